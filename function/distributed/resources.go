@@ -157,7 +157,7 @@ const requestEvery = 10 * time.Second
 func (s system) memberListObject(list chart.Object) protocol.Object {
 	object := protocol.Object{
 		Name: list.Name, Namespace: s.Namespace, Labels: map[string]string{v1alpha1.LabelChroma: s.Name},
-		Manifest: list.Manifest, Policies: []string{"Observe", "Create", "Delete"}, Config: s.Settings.Claims.ProviderConfig,
+		Manifest: list.Manifest, Policies: []string{"Observe", "Create", "Delete"}, Config: s.Settings.PVCs.ProviderConfig,
 	}
 	observed := s.Observed[list.Role]
 	if observed == nil {

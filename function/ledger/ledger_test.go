@@ -280,7 +280,7 @@ func TestFromStatus(t *testing.T) {
 			status: v1alpha1.ChromaStatus{DataVersion: "1.5.9"},
 		},
 		"Empty": {
-			reason: "A Chroma whose claim is empty has one that says so.",
+			reason: "A Chroma whose PVC is empty has one that says so.",
 			status: v1alpha1.ChromaStatus{DataRecord: uid + "/0"},
 			want:   new(known(t, 0)),
 		},
@@ -334,101 +334,101 @@ func TestMerge(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		status *Record
-		claim  Record
+		pvc    Record
 		want   want
 	}{
 		"FirstReconciliation": {
 			reason: "Without a record in the status the PVC's counts: a Chroma created again knows everything.",
-			claim:  known(t, 7, "chroma 1.5.9"),
+			pvc:    known(t, 7, "chroma 1.5.9"),
 			want:   want{Record: known(t, 7, "chroma 1.5.9")},
 		},
 		"Agreed": {
 			reason: "Both places hold it: what it covers may start.",
-			status: new(known(t, 7, "chroma 1.5.9")), claim: known(t, 7, "chroma 1.5.9"),
+			status: new(known(t, 7, "chroma 1.5.9")), pvc: known(t, 7, "chroma 1.5.9"),
 			want: want{Record: known(t, 7, "chroma 1.5.9"), Agreed: true},
 		},
 		"NoImageInStatus": {
 			reason: "A definition that is older than the field keeps the recovery image out of the status, and out of nothing else.",
-			status: new(known(t, 7, "chroma 1.5.9")), claim: known(t, 6, "chroma 1.5.9").WithRecoveryImage("docker.io/chromadb/chroma:1.5.9"),
+			status: new(known(t, 7, "chroma 1.5.9")), pvc: known(t, 6, "chroma 1.5.9").WithRecoveryImage("docker.io/chromadb/chroma:1.5.9"),
 			want: want{Record: known(t, 6, "chroma 1.5.9").WithRecoveryImage("docker.io/chromadb/chroma:1.5.9"), Agreed: true},
 		},
 		"RestoredOverOwn": {
 			reason: "A user applied the manifest of another PVC to this one. Its older version does not count.",
 			status: new(known(t, 1, "chroma 1.5.9")),
-			claim:  FromAnnotations(uid, annotations("data-record", other+"/12", "data-version", "1.5.8", "data-product", "chroma", "data-versions", "chroma=1.5.8")),
+			pvc:    FromAnnotations(uid, annotations("data-record", other+"/12", "data-version", "1.5.8", "data-product", "chroma", "data-versions", "chroma=1.5.8")),
 			want:   want{Record: known(t, 1, "chroma 1.5.9")},
 		},
 		"PVCAhead": {
 			reason: "The status is written last, and a crash can come before it.",
-			status: new(known(t, 7, "chroma 1.5.8")), claim: known(t, 8, "chroma 1.5.9"),
+			status: new(known(t, 7, "chroma 1.5.8")), pvc: known(t, 8, "chroma 1.5.9"),
 			want: want{Record: known(t, 8, "chroma 1.5.9")},
 		},
 		"StatusAhead": {
 			reason: "The provider has not written the PVC yet.",
-			status: new(known(t, 8, "chroma 1.5.9")), claim: known(t, 7, "chroma 1.5.8"),
+			status: new(known(t, 8, "chroma 1.5.9")), pvc: known(t, 7, "chroma 1.5.8"),
 			want: want{Record: known(t, 8, "chroma 1.5.9")},
 		},
 		"HigherSerialIsNotHigherVersion": {
 			reason: "The serial counts, not the content: a declaration ends an incident that the older record still has.",
-			status: new(known(t, 8, "chroma 1.5.9")), claim: unknown(known(t, 7, "chroma 1.5.9"), "abcd2345-7"),
+			status: new(known(t, 8, "chroma 1.5.9")), pvc: unknown(known(t, 7, "chroma 1.5.9"), "abcd2345-7"),
 			want: want{Record: known(t, 8, "chroma 1.5.9")},
 		},
 		"SameSerialHigherVersion": {
 			reason: "The record that says more counts, with a serial that says that it is another one.",
-			status: new(known(t, 7, "chroma 1.5.8")), claim: known(t, 7, "chroma 1.5.9"),
+			status: new(known(t, 7, "chroma 1.5.8")), pvc: known(t, 7, "chroma 1.5.9"),
 			want: want{Record: known(t, 8, "chroma 1.5.9")},
 		},
 		"SameSerialUnknown": {
 			reason: "If one of the two records says unknown, the version is unknown.",
-			status: new(known(t, 7, "chroma 1.5.9")), claim: unknown(known(t, 7, "chroma 1.5.8"), "abcd2345-7"),
+			status: new(known(t, 7, "chroma 1.5.9")), pvc: unknown(known(t, 7, "chroma 1.5.8"), "abcd2345-7"),
 			want: want{Record: unknown(known(t, 8, "chroma 1.5.9"), "abcd2345-7")},
 		},
 		"SameSerialOtherProducts": {
 			reason: "Versions of two products are not compared.",
-			status: new(known(t, 7, "chroma 1.5.9")), claim: known(t, 7, "vecturadb 1.0.0-preview.3"),
+			status: new(known(t, 7, "chroma 1.5.9")), pvc: known(t, 7, "vecturadb 1.0.0-preview.3"),
 			want: want{Record: unknown(known(t, 8, "chroma 1.5.9", "vecturadb 1.0.0-preview.3"), "*")},
 		},
 		"SameSerialTwoIncidents": {
 			reason: "A declaration for one incident does not end the other: they become a third.",
-			status: new(unknown(known(t, 7, "chroma 1.5.9"), "abcd2345-6")), claim: unknown(known(t, 7, "chroma 1.5.9"), "wxyz2345-7"),
+			status: new(unknown(known(t, 7, "chroma 1.5.9"), "abcd2345-6")), pvc: unknown(known(t, 7, "chroma 1.5.9"), "wxyz2345-7"),
 			want: want{Record: unknown(known(t, 8, "chroma 1.5.9"), "*")},
 		},
 		"SameSerialNothingRan": {
 			reason: "An empty record contradicts nothing.",
-			status: new(known(t, 0)), claim: known(t, 0, "chroma 1.5.9"),
+			status: new(known(t, 0)), pvc: known(t, 0, "chroma 1.5.9"),
 			want: want{Record: known(t, 1, "chroma 1.5.9")},
 		},
 		"SameSerialSettled": {
 			reason: "Both settlements stay.",
-			status: new(settled(known(t, 7, "chroma 1.5.9"), "wxyz2345-5")), claim: settled(known(t, 7, "chroma 1.5.9"), "abcd2345-6"),
+			status: new(settled(known(t, 7, "chroma 1.5.9"), "wxyz2345-5")), pvc: settled(known(t, 7, "chroma 1.5.9"), "abcd2345-6"),
 			want: want{Record: settled(known(t, 8, "chroma 1.5.9"), "abcd2345-6", "wxyz2345-5")},
 		},
 		"SameSerialRecovery": {
 			reason: "The recovery image of the newer data is the newer one.",
-			status: new(recovering(known(t, 7, "chroma 1.5.9"), "c:1.5.9")), claim: recovering(known(t, 7, "chroma 1.5.10"), "c:1.5.10"),
+			status: new(recovering(known(t, 7, "chroma 1.5.9"), "c:1.5.9")), pvc: recovering(known(t, 7, "chroma 1.5.10"), "c:1.5.10"),
 			want: want{Record: recovering(known(t, 8, "chroma 1.5.10"), "c:1.5.10")},
 		},
 		"AnotherPVC": {
 			reason: "Records of different PVCs are never compared, whatever their serials.",
 			status: new(Record{PVCUID: other, Serial: 99, Schema: Schema}.Raise(version(t, "chroma 1.9.0"))),
-			claim:  known(t, 2, "chroma 1.5.9"),
+			pvc:    known(t, 2, "chroma 1.5.9"),
 			want:   want{Record: known(t, 2, "chroma 1.5.9")},
 		},
 		"AnotherPVCWithoutRecord": {
 			reason: "The status of another PVC does not make this one known.",
 			status: new(Record{PVCUID: other, Serial: 99, Schema: Schema}.Raise(version(t, "chroma 1.5.9"))),
-			claim:  FromAnnotations(uid, nil),
+			pvc:    FromAnnotations(uid, nil),
 			want:   want{Record: unknown(known(t, 0), "*")},
 		},
 		"PVCStripped": {
 			reason: "Annotations removed manually lose nothing while the status has the record.",
-			status: new(known(t, 7, "chroma 1.5.9")), claim: FromAnnotations(uid, nil),
+			status: new(known(t, 7, "chroma 1.5.9")), pvc: FromAnnotations(uid, nil),
 			want: want{Record: known(t, 7, "chroma 1.5.9")},
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			merged := Merge(tc.status, tc.claim)
+			merged := Merge(tc.status, tc.pvc)
 			if tc.want.Record.Incident == "*" && isCode(merged.Record.Incident) {
 				tc.want.Record.Incident = merged.Record.Incident
 			}
@@ -458,7 +458,7 @@ func TestMergeWithUnfinishedWrite(t *testing.T) {
 		"Ahead":      {"A record counts even if the reconciliation ended before it wrote the status.", both, known(t, 8, "chroma 1.5.9"), Merged{Record: known(t, 8, "chroma 1.5.9")}},
 		"Incident":   {"So does what it did not understand.", both, unknown(known(t, 8, "chroma 1.5.8"), "abcd2345-8"), Merged{Record: unknown(known(t, 8, "chroma 1.5.8"), "abcd2345-8")}},
 		"Imageless":  {"A status whose definition is older than the recovery image does not say that there is none.", both, imaged.Record, imaged},
-		"AnotherPVC": {"A record of another claim does not count at all.", both, other, both},
+		"AnotherPVC": {"A record of another PVC does not count at all.", both, other, both},
 		"NewerOnWay": {"A newer function wrote it: everything is kept.", both, newer, Merged{Record: newer}},
 		"NewerThere": {"What a newer function wrote stays.", Merged{Record: newer}, known(t, 8, "chroma 1.5.9"), Merged{Record: newer}},
 	}

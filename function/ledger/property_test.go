@@ -194,9 +194,9 @@ func FuzzFromAnnotations(f *testing.F) {
 func FuzzFromStatus(f *testing.F) {
 	f.Add(uid+"/3", uid, int64(1), "1.5.9", "chroma", "1.5.9", true, "abcd2345-3")
 	f.Add("x", "", int64(-1), "", "", "", true, "")
-	f.Fuzz(func(t *testing.T, number, claim string, schema int64, version, product, chroma string, unknown bool, incident string) {
+	f.Fuzz(func(t *testing.T, number, pvc string, schema int64, version, product, chroma string, unknown bool, incident string) {
 		r := FromStatus(v1alpha1.ChromaStatus{
-			DataRecord: number, PVCUID: claim, DataSchema: schema, DataVersion: version, DataProduct: v1alpha1.Product(product),
+			DataRecord: number, PVCUID: pvc, DataSchema: schema, DataVersion: version, DataProduct: v1alpha1.Product(product),
 			DataVersions:       map[v1alpha1.Product]string{v1alpha1.ProductChroma: chroma},
 			DataVersionUnknown: unknown, DataVersionUnknownIncident: incident,
 		})

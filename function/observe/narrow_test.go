@@ -96,27 +96,27 @@ func TestNarrow(t *testing.T) {
 			in: &fnv1.RunFunctionRequest{
 				Observed: &fnv1.State{
 					Composite: managed(t, "chroma.chromadotnet.org/v1alpha1", "Chroma", someFields()),
-					Resources: map[string]*fnv1.Resource{"claim": managed(t, "kubernetes.m.crossplane.io/v1alpha1", "Object", someFields())},
+					Resources: map[string]*fnv1.Resource{"pvc": managed(t, "kubernetes.m.crossplane.io/v1alpha1", "Object", someFields())},
 				},
 				RequiredResources: map[string]*fnv1.Resources{"namespace": {Items: []*fnv1.Resource{managed(t, "example.org/v1", "Policy", someFields())}}},
 			},
 			want: &fnv1.RunFunctionRequest{
 				Observed: &fnv1.State{
 					Composite: managed(t, "chroma.chromadotnet.org/v1alpha1", "Chroma", nil),
-					Resources: map[string]*fnv1.Resource{"claim": managed(t, "kubernetes.m.crossplane.io/v1alpha1", "Object", nil)},
+					Resources: map[string]*fnv1.Resource{"pvc": managed(t, "kubernetes.m.crossplane.io/v1alpha1", "Object", nil)},
 				},
 				RequiredResources: map[string]*fnv1.Resources{"namespace": {Items: []*fnv1.Resource{managed(t, "example.org/v1", "Policy", nil)}}},
 			},
 		},
 		"ManagedFieldsThatAreRead": {
-			reason: "What was sent of a Pod before, and who made a claim, stands nowhere else.",
+			reason: "What was sent of a Pod before, and who made a PVC, stands nowhere else.",
 			in: &fnv1.RunFunctionRequest{
 				Observed:          &fnv1.State{Composite: pod(t, "xr"), Resources: map[string]*fnv1.Resource{"pod": managed(t, "v1", "Pod", someFields())}},
-				RequiredResources: map[string]*fnv1.Resources{"claim": {Items: []*fnv1.Resource{managed(t, "v1", "PersistentVolumeClaim", someFields())}}},
+				RequiredResources: map[string]*fnv1.Resources{"pvc": {Items: []*fnv1.Resource{managed(t, "v1", "PersistentVolumeClaim", someFields())}}},
 			},
 			want: &fnv1.RunFunctionRequest{
 				Observed:          &fnv1.State{Composite: pod(t, "xr"), Resources: map[string]*fnv1.Resource{"pod": managed(t, "v1", "Pod", someFields())}},
-				RequiredResources: map[string]*fnv1.Resources{"claim": {Items: []*fnv1.Resource{managed(t, "v1", "PersistentVolumeClaim", someFields())}}},
+				RequiredResources: map[string]*fnv1.Resources{"pvc": {Items: []*fnv1.Resource{managed(t, "v1", "PersistentVolumeClaim", someFields())}}},
 			},
 		},
 		"NoneFound": {

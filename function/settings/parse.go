@@ -55,14 +55,14 @@ func Parse(content map[string]any, environment Environment) (Settings, error) {
 		}
 	}
 	out := Settings{
-		Claims: Claims{
+		PVCs: PVCs{
 			ProviderConfig: ProviderConfig{Kind: string(input.ProviderConfigKindCluster), Name: DefaultProviderConfigName},
 			AccessMode:     corev1.ReadWriteOnce,
 		},
 	}
 	var invalid field.ErrorList
 	invalid = append(invalid, parseImages(&in, environment, &out)...)
-	invalid = append(invalid, parseClaims(in.Claims, &out.Claims)...)
+	invalid = append(invalid, parsePVCs(in.Claims, &out.PVCs)...)
 	invalid = append(invalid, parseSecurity(in.Security, &out.Security)...)
 	invalid = append(invalid, parseAgent(in.Agent, environment, &out.Agent)...)
 	invalid = append(invalid, parseChecks(in.Checks, environment, &out.Checks)...)
@@ -106,7 +106,7 @@ func parseImages(in *input.Input, environment Environment, out *Settings) field.
 	return nil
 }
 
-func parseClaims(in *input.Claims, out *Claims) field.ErrorList {
+func parsePVCs(in *input.Claims, out *PVCs) field.ErrorList {
 	if in == nil {
 		return nil
 	}

@@ -12,7 +12,7 @@ import (
 // Settings of one composition step, validated.
 type Settings struct {
 	Images   Images
-	Claims   Claims
+	PVCs     PVCs
 	Security Security
 	Agent    Agent
 	Checks   Checks
@@ -27,8 +27,8 @@ type Images struct {
 	Allowed image.AllowList
 }
 
-// Claims has the settings of new PVCs.
-type Claims struct {
+// PVCs has the settings of new PVCs.
+type PVCs struct {
 	// ProviderConfig that the Objects refer to.
 	ProviderConfig ProviderConfig
 	// AccessMode of new PVCs. ReadWriteOncePod also keeps out a second Pod on the same node, if the CSI driver

@@ -86,13 +86,13 @@ func (f *fake) RunFunction(_ context.Context, request *fnv1.RunFunctionRequest) 
 			Composite: &fnv1.Resource{Resource: message(map[string]any{"status": map[string]any{"image": image}})},
 			Resources: map[string]*fnv1.Resource{
 				"config": {Resource: message(map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": name + "-config"}, "data": map[string]any{"config.yaml": "port: 8000"}}), Ready: fnv1.Ready_READY_TRUE},
-				"claim":  {Resource: message(claimObject(name, namespace)), Ready: fnv1.Ready_READY_TRUE},
+				"pvc":    {Resource: message(pvcObject(name, namespace)), Ready: fnv1.Ready_READY_TRUE},
 				"pod":    {Resource: message(podOf(name, image)), Ready: fnv1.Ready_READY_TRUE},
 			},
 		},
 		Requirements: &fnv1.Requirements{Resources: map[string]*fnv1.ResourceSelector{
-			"pod":   selector("Pod", namespace, name+"-1"),
-			"claim": selector("PersistentVolumeClaim", namespace, name+"-1"),
+			"pod": selector("Pod", namespace, name+"-1"),
+			"pvc": selector("PersistentVolumeClaim", namespace, name+"-1"),
 		}},
 		Conditions: []*fnv1.Condition{{Type: "ServerReady", Status: fnv1.Status_STATUS_CONDITION_TRUE, Reason: "PodReady", Target: fnv1.Target_TARGET_COMPOSITE_AND_CLAIM.Enum()}},
 	}
@@ -130,7 +130,7 @@ func message(content map[string]any) *structpb.Struct {
 	return s
 }
 
-func claimObject(name, namespace string) map[string]any {
+func pvcObject(name, namespace string) map[string]any {
 	return map[string]any{
 		"apiVersion": kindObject().GroupVersion().String(), "kind": kindObject().Kind, "metadata": map[string]any{"name": name + "-pvc"},
 		"spec": map[string]any{

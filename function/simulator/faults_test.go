@@ -70,7 +70,7 @@ func TestStaleCache(t *testing.T) {
 	f.calls = nil
 	c.reconcile(store.KeyOf(xrOf(c)))
 	seen := func() string {
-		required := f.calls[len(f.calls)-1].GetRequiredResources()["claim"].GetItems()[0].GetResource()
+		required := f.calls[len(f.calls)-1].GetRequiredResources()["pvc"].GetItems()[0].GetResource()
 		return required.GetFields()["metadata"].GetStructValue().GetFields()["annotations"].GetStructValue().GetFields()["serial"].GetStringValue()
 	}
 	if got := seen(); got != "1" {

@@ -202,13 +202,13 @@ func TestRestoredSnapshot(t *testing.T) {
 	applied(t, c, server("demo", older))
 	snapshot := c.Objects()
 	applied(t, c, server("demo", newer), server("other", newer))
-	claim := c.Get(kindPVC(), simulator.Namespace, "demo-1").GetUID()
+	pvc := c.Get(kindPVC(), simulator.Namespace, "demo-1").GetUID()
 	c.Restore(snapshot)
 	settled(t, c)
 	if c.Get(kindServer(), simulator.Namespace, "other") != nil || store.Text(xrOf(c), "status", "image") != older {
 		t.Errorf("want the older state, got %v", xrOf(c))
 	}
-	v := c.Volume(claim)
+	v := c.Volume(pvc)
 	if last := v.Openings[len(v.Openings)-1]; len(v.Running()) != 1 || last.Image != older || len(v.Openings) != 3 {
 		t.Errorf("the volume keeps its history, the old server runs again on it: got %v", v.Openings)
 	}

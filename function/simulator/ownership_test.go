@@ -24,7 +24,7 @@ func owned(t *testing.T, c *cluster, with bool) {
 	if pvc(c) != nil {
 		metadata["uid"] = uidOf(pvc(c))
 	}
-	applied(t, c, objectFor("k9", withoutDelete(), claimManifest("1Gi", nil, metadata)))
+	applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", nil, metadata)))
 }
 
 func TestPVCEndsWithItsOwner(t *testing.T) {
@@ -64,8 +64,8 @@ func TestPVCOutlivesItsComposite(t *testing.T) {
 					t.Errorf("the %s must be gone, got %v", kind, o)
 				}
 			}
-			if claim := c.Get(kindPVC(), simulator.Namespace, "demo-1"); claim == nil || deleting(claim) {
-				t.Errorf("the PVC must stay, got %v", claim)
+			if pvc := c.Get(kindPVC(), simulator.Namespace, "demo-1"); pvc == nil || deleting(pvc) {
+				t.Errorf("the PVC must stay, got %v", pvc)
 			}
 		})
 	}
@@ -87,12 +87,12 @@ func TestPVCInUseStaysTerminating(t *testing.T) {
 	applied(t, c, server("demo", newer))
 	must(t, c.Delete(kindPVC(), simulator.Namespace, "demo-1", ""))
 	c.Advance(5 * time.Minute)
-	if claim := c.Get(kindPVC(), simulator.Namespace, "demo-1"); claim == nil || !deleting(claim) {
-		t.Fatalf("a PVC in use must stay, marked for deletion, got %v", claim)
+	if pvc := c.Get(kindPVC(), simulator.Namespace, "demo-1"); pvc == nil || !deleting(pvc) {
+		t.Fatalf("a PVC in use must stay, marked for deletion, got %v", pvc)
 	}
 	f.change = func(_ *fnv1.RunFunctionRequest, r *fnv1.RunFunctionResponse) {
 		delete(r.GetDesired().GetResources(), "pod")
-		delete(r.GetDesired().GetResources(), "claim")
+		delete(r.GetDesired().GetResources(), "pvc")
 	}
 	must(t, c.Annotate(kindServer(), simulator.Namespace, "demo", "look", "again"))
 	settled(t, c)

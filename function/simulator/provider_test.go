@@ -24,7 +24,7 @@ func objectFor(name string, policies []any, manifest map[string]any) *unstructur
 	}})
 }
 
-func claimManifest(size string, annotations map[string]any, metadata map[string]any) map[string]any {
+func pvcManifest(size string, annotations map[string]any, metadata map[string]any) map[string]any {
 	m := map[string]any{"name": "k9-pvc", "namespace": simulator.Namespace}
 	if annotations != nil {
 		m["annotations"] = annotations
@@ -67,7 +67,7 @@ func TestProviderKubernetes(t *testing.T) {
 			reason: "The PVC appears, its copy stands in the Object's status, Ready and Synced are True.",
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
-				applied(t, c, objectFor("k9", withoutDelete(), claimManifest("1Gi", map[string]any{"serial": "1"}, nil)))
+				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", map[string]any{"serial": "1"}, nil)))
 				got := told(obj(c), "Ready") + ", " + told(obj(c), "Synced") + ", " + store.Text(obj(c), "status", "atProvider", "manifest", "metadata", "uid")
 				if diff := cmp.Diff("True Available, True ReconcileSuccess, "+uidOf(pvc(c)), got); diff != "" {
 					t.Errorf("Object: -want, +got:\n%s", diff)
@@ -83,8 +83,8 @@ func TestProviderKubernetes(t *testing.T) {
 			reason: "An annotation in the manifest is on the PVC at once, and in the Object's status.",
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
-				applied(t, c, objectFor("k9", withoutDelete(), claimManifest("1Gi", map[string]any{"serial": "1"}, nil)))
-				must(t, c.Apply(objectFor("k9", withoutDelete(), claimManifest("1Gi", map[string]any{"serial": "2"}, nil))))
+				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", map[string]any{"serial": "1"}, nil)))
+				must(t, c.Apply(objectFor("k9", withoutDelete(), pvcManifest("1Gi", map[string]any{"serial": "2"}, nil))))
 				c.Advance(100 * time.Millisecond)
 				got := pvc(c).GetAnnotations()["serial"] + store.Text(obj(c), "status", "atProvider", "manifest", "metadata", "annotations", "serial")
 				if got != "22" {
@@ -96,7 +96,7 @@ func TestProviderKubernetes(t *testing.T) {
 			reason: "The Object's copy is as old as ten minutes; the Object of a deleted PVC says Ready and Synced until then.",
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
-				applied(t, c, objectFor("k9", withoutDelete(), claimManifest("1Gi", nil, map[string]any{})))
+				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", nil, map[string]any{})))
 				c.Advance(time.Minute)
 				first := pvc(c).GetUID()
 				must(t, c.Delete(kindPVC(), simulator.Namespace, "k9-pvc", ""))
@@ -114,8 +114,8 @@ func TestProviderKubernetes(t *testing.T) {
 			reason: "The provider's update is a server-side apply, which creates: leaving out Create does not protect.",
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
-				applied(t, c, objectFor("k9", withoutDelete(), claimManifest("1Gi", nil, nil)))
-				applied(t, c, objectFor("k9", withoutCreate(), claimManifest("1Gi", nil, nil)))
+				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", nil, nil)))
+				applied(t, c, objectFor("k9", withoutCreate(), pvcManifest("1Gi", nil, nil)))
 				c.Advance(time.Minute)
 				must(t, c.Delete(kindPVC(), simulator.Namespace, "k9-pvc", ""))
 				c.Advance(11 * time.Minute)
@@ -131,7 +131,7 @@ func TestProviderKubernetes(t *testing.T) {
 			reason: "A PVC that vanishes within 30 s of its creation is waited for.",
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
-				applied(t, c, objectFor("k9", withoutDelete(), claimManifest("1Gi", nil, nil)))
+				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", nil, nil)))
 				must(t, c.Delete(kindPVC(), simulator.Namespace, "k9-pvc", ""))
 				c.Advance(time.Second)
 				must(t, c.Annotate(kindObject(), simulator.Namespace, "k9", "look", "again"))
@@ -147,9 +147,9 @@ func TestProviderKubernetes(t *testing.T) {
 			reason: "With the PVC's UID in the manifest nothing is made in its place; Ready stays True without Create.",
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
-				applied(t, c, objectFor("k9", withoutDelete(), claimManifest("1Gi", nil, nil)))
+				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", nil, nil)))
 				uid := uidOf(pvc(c))
-				applied(t, c, objectFor("k9", withoutCreate(), claimManifest("1Gi", map[string]any{"serial": "1"}, map[string]any{"uid": uid})))
+				applied(t, c, objectFor("k9", withoutCreate(), pvcManifest("1Gi", map[string]any{"serial": "1"}, map[string]any{"uid": uid})))
 				if pvc(c).GetAnnotations()["serial"] != "1" {
 					t.Error("with the right UID annotations go on as before")
 				}
@@ -165,9 +165,9 @@ func TestProviderKubernetes(t *testing.T) {
 			reason: "The same with Create: Ready turns False.",
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
-				applied(t, c, objectFor("k9", withoutDelete(), claimManifest("1Gi", nil, nil)))
+				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", nil, nil)))
 				uid := uidOf(pvc(c))
-				applied(t, c, objectFor("k9", withoutDelete(), claimManifest("1Gi", nil, map[string]any{"uid": uid})))
+				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", nil, map[string]any{"uid": uid})))
 				must(t, c.Delete(kindPVC(), simulator.Namespace, "k9-pvc", ""))
 				c.Advance(11 * time.Minute)
 				want := `False Creating, False ReconcileError create failed: cannot create object: cannot create object: Operation cannot be fulfilled on persistentvolumeclaims "k9-pvc": uid mismatch: the provided object specified uid ` + uid + `, and no existing object was found`
@@ -180,9 +180,9 @@ func TestProviderKubernetes(t *testing.T) {
 			reason: "What the manifest names is overwritten, other labels and annotations stay.",
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
-				manifest := claimManifest("1Gi", map[string]any{"serial": "99", "theirs": "1"}, nil)
+				manifest := pvcManifest("1Gi", map[string]any{"serial": "99", "theirs": "1"}, nil)
 				must(t, c.Apply(object(kindPVC(), simulator.Namespace, "k9-pvc", map[string]any{"metadata": manifest["metadata"], "spec": manifest["spec"]})))
-				applied(t, c, objectFor("k9", withoutDelete(), claimManifest("1Gi", map[string]any{"serial": "1"}, nil)))
+				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", map[string]any{"serial": "1"}, nil)))
 				if got := pvc(c).GetAnnotations(); got["serial"] != "1" || got["theirs"] != "1" {
 					t.Errorf("annotations: got %v", got)
 				}
@@ -193,7 +193,7 @@ func TestProviderKubernetes(t *testing.T) {
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
 				must(t, c.Apply(object(kindQuota(), simulator.Namespace, "few", map[string]any{"spec": map[string]any{"hard": map[string]any{"persistentvolumeclaims": "0"}}})))
-				must(t, c.Apply(objectFor("k9", withoutDelete(), claimManifest("1Gi", nil, nil))))
+				must(t, c.Apply(objectFor("k9", withoutDelete(), pvcManifest("1Gi", nil, nil))))
 				c.Advance(5 * time.Second)
 				want := `False Creating, False ReconcileError create failed: cannot create object: cannot create object: persistentvolumeclaims "k9-pvc" is forbidden: exceeded quota: few, requested: persistentvolumeclaims=1, used: persistentvolumeclaims=0, limited: persistentvolumeclaims=0`
 				if diff := cmp.Diff(want, told(obj(c), "Ready")+", "+told(obj(c), "Synced")); diff != "" {
@@ -205,9 +205,9 @@ func TestProviderKubernetes(t *testing.T) {
 			reason: "A smaller size is refused in the dry run; Ready stays True and the manifest's annotations are not written.",
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
-				applied(t, c, objectFor("k9", withoutDelete(), claimManifest("2Gi", map[string]any{"serial": "1"}, nil)))
+				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("2Gi", map[string]any{"serial": "1"}, nil)))
 				bound(t, c)
-				must(t, c.Apply(objectFor("k9", withoutDelete(), claimManifest("1Gi", map[string]any{"serial": "2"}, nil))))
+				must(t, c.Apply(objectFor("k9", withoutDelete(), pvcManifest("1Gi", map[string]any{"serial": "2"}, nil))))
 				c.Advance(5 * time.Second)
 				want := `1, True Available, False ReconcileError observe failed: cannot get desired state: cannot dry run SSA: PersistentVolumeClaim "k9-pvc" is invalid: spec.resources.requests.storage: Forbidden: field can not be less than status.capacity`
 				if diff := cmp.Diff(want, pvc(c).GetAnnotations()["serial"]+", "+told(obj(c), "Ready")+", "+told(obj(c), "Synced")); diff != "" {
@@ -216,11 +216,11 @@ func TestProviderKubernetes(t *testing.T) {
 			},
 		},
 		"PendingPVCsCannotChangeTheirSize": {
-			reason: "While a claim is Pending its spec is immutable.",
+			reason: "While a PVC is Pending its spec is immutable.",
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
-				applied(t, c, objectFor("k9", withoutDelete(), claimManifest("1Gi", nil, nil)))
-				must(t, c.Apply(objectFor("k9", withoutDelete(), claimManifest("2Gi", nil, nil))))
+				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", nil, nil)))
+				must(t, c.Apply(objectFor("k9", withoutDelete(), pvcManifest("2Gi", nil, nil))))
 				c.Advance(5 * time.Second)
 				if got := told(obj(c), "Synced"); !strings.HasSuffix(got, `PersistentVolumeClaim "k9-pvc" is invalid: spec: Forbidden: spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims`) {
 					t.Errorf("Synced: got %s", got)
@@ -231,9 +231,9 @@ func TestProviderKubernetes(t *testing.T) {
 			reason: "A larger size reaches the PVC's capacity when its class allows it.",
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
-				applied(t, c, objectFor("k9", withoutDelete(), claimManifest("1Gi", nil, nil)))
+				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", nil, nil)))
 				bound(t, c)
-				applied(t, c, objectFor("k9", withoutDelete(), claimManifest("3Gi", nil, nil)))
+				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("3Gi", nil, nil)))
 				if got := store.Text(pvc(c), "status", "capacity", "storage"); got != "3Gi" {
 					t.Errorf("capacity: got %s", got)
 				}
@@ -243,11 +243,11 @@ func TestProviderKubernetes(t *testing.T) {
 			reason: "An Object with name, UID and annotations alone works beside the first, also while the first one's size is refused.",
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
-				applied(t, c, objectFor("k9", withoutDelete(), claimManifest("2Gi", map[string]any{"serial": "1"}, nil)))
+				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("2Gi", map[string]any{"serial": "1"}, nil)))
 				bound(t, c)
 				uid := map[string]any{"uid": uidOf(pvc(c))}
-				must(t, c.Apply(objectFor("k9", withoutDelete(), claimManifest("1Gi", map[string]any{"serial": "2"}, uid))))
-				must(t, c.Apply(objectFor("k9-version-record", withoutCreate(), claimManifest("", map[string]any{"version": "1.5.9"}, uid))))
+				must(t, c.Apply(objectFor("k9", withoutDelete(), pvcManifest("1Gi", map[string]any{"serial": "2"}, uid))))
+				must(t, c.Apply(objectFor("k9-version-record", withoutCreate(), pvcManifest("", map[string]any{"version": "1.5.9"}, uid))))
 				c.Advance(10 * time.Second)
 				if got := pvc(c).GetAnnotations(); got["version"] != "1.5.9" || got["serial"] != "1" {
 					t.Errorf("annotations: got %v", got)
@@ -262,7 +262,7 @@ func TestProviderKubernetes(t *testing.T) {
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
 				must(t, c.Delete(store.Kind("kubernetes.m.crossplane.io/v1alpha1", "ProviderConfig"), simulator.Namespace, "default", ""))
-				must(t, c.Apply(objectFor("k9", withoutDelete(), claimManifest("1Gi", nil, nil))))
+				must(t, c.Apply(objectFor("k9", withoutDelete(), pvcManifest("1Gi", nil, nil))))
 				c.Advance(time.Second)
 				if got := told(obj(c), "Synced"); got != `False ReconcileError connect failed: cannot get provider config: ProviderConfig.kubernetes.m.crossplane.io "default" not found` {
 					t.Errorf("Synced: got %s", got)
@@ -277,7 +277,7 @@ func TestProviderKubernetes(t *testing.T) {
 			reason: "[Observe, Create, Delete]: what differs from the manifest stays, and Synced is True.",
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
-				applied(t, c, objectFor("k9", []any{"Observe", "Create", "Delete"}, claimManifest("1Gi", map[string]any{"serial": "1"}, nil)))
+				applied(t, c, objectFor("k9", []any{"Observe", "Create", "Delete"}, pvcManifest("1Gi", map[string]any{"serial": "1"}, nil)))
 				must(t, c.Annotate(kindPVC(), simulator.Namespace, "k9-pvc", "serial", "2"))
 				must(t, c.Annotate(kindObject(), simulator.Namespace, "k9", "look", "again"))
 				c.Advance(11 * time.Minute)
@@ -290,7 +290,7 @@ func TestProviderKubernetes(t *testing.T) {
 			reason: "[Observe, Create, Update]: the PVC outlives its Object, also when the provider was down meanwhile.",
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
-				applied(t, c, objectFor("k9", withoutDelete(), claimManifest("1Gi", nil, nil)))
+				applied(t, c, objectFor("k9", withoutDelete(), pvcManifest("1Gi", nil, nil)))
 				c.SetProviderDown(true)
 				must(t, c.Delete(kindObject(), simulator.Namespace, "k9", metav1.DeletePropagationForeground))
 				c.Advance(time.Minute)
@@ -308,7 +308,7 @@ func TestProviderKubernetes(t *testing.T) {
 			reason: "An Object with Delete that is deleted in its first 30 s goes only after that time.",
 			run: func(t *testing.T, c *cluster) {
 				t.Helper()
-				applied(t, c, objectFor("k9", everything(), claimManifest("1Gi", nil, nil)))
+				applied(t, c, objectFor("k9", everything(), pvcManifest("1Gi", nil, nil)))
 				must(t, c.Delete(kindObject(), simulator.Namespace, "k9", ""))
 				c.Advance(20 * time.Second)
 				if obj(c) == nil || pvc(c) != nil {

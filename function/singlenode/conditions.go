@@ -19,7 +19,7 @@ import (
 func Facts(of *chroma.Chroma) finding.Facts {
 	facts := finding.Facts{
 		"kind": chroma.Kind, "name": of.GetName(), "namespace": of.GetNamespace(),
-		"pod": chroma.PodName(of.GetName()), "pvc": chroma.ClaimName(of.GetName()), "node": of.Status.Node,
+		"pod": chroma.PodName(of.GetName()), "pvc": chroma.PVCName(of.GetName()), "node": of.Status.Node,
 	}
 	// An image to go back to.
 	if running := cmp.Or(of.Status.Image, of.Status.RecoveryImage); running != of.Spec.Image {
@@ -74,7 +74,7 @@ func (k known) serverFinding(pod podPlan, retries []chroma.Retry) finding.Findin
 	}{
 		{chroma.RoleConfig, finding.ConfigRefused}, {chroma.RoleService, finding.ServiceRefused},
 		{chroma.RoleNetworkPolicy, finding.NetworkPolicyRefused},
-		{chroma.RoleClaim, finding.PVCRefused}, {chroma.RoleLedger, finding.PVCRefused},
+		{chroma.RolePVC, finding.PVCRefused}, {chroma.RoleLedger, finding.PVCRefused},
 	} {
 		if slices.ContainsFunc(retries, func(r chroma.Retry) bool { return r.Role == write.role }) {
 			refusal, _ := k.Refusal(write.role)

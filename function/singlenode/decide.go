@@ -103,7 +103,7 @@ func (w world) know() (known, error) {
 	spec := w.chroma.Spec
 	in := w.Input
 	in.Content = map[string]string{
-		chroma.RoleClaim:   spec.Storage.Size.String() + " " + spec.Storage.StorageClass,
+		chroma.RolePVC:     spec.Storage.Size.String() + " " + spec.Storage.StorageClass,
 		chroma.RoleLedger:  string(k.volume.pinned),
 		chroma.RoleConfig:  objects.Hash(config),
 		chroma.RoleService: objects.Hash(spec.Service),
@@ -150,7 +150,7 @@ func (k known) result(pod podPlan) (reconcile.Result, error) {
 	}
 	slices.SortFunc(plan.Retries, func(a, b chroma.Retry) int { return cmp.Compare(a.Role, b.Role) })
 	ttl := min(pod.ttl, cmp.Or(plan.Again, pod.ttl))
-	if differs && k.Obstacle(chroma.RoleClaim) == protocol.None || k.Obstacle(chroma.RoleService) == protocol.Deleting { // Neither is watched.
+	if differs && k.Obstacle(chroma.RolePVC) == protocol.None || k.Obstacle(chroma.RoleService) == protocol.Deleting { // Neither is watched.
 		ttl = min(ttl, ttlSoon)
 	}
 	status := k.status(record, server, plan.Retries)

@@ -13,7 +13,7 @@ import (
 
 // pvcObject writes the PVC through provider-kubernetes. It also says whether the PVC differs from the manifest.
 func (k known) pvcObject(size sizePlan) (resource protocol.Resource, differs bool) {
-	out := protocol.Resource{Role: chroma.RoleClaim, Ready: k.volume.state == volumeUsable}
+	out := protocol.Resource{Role: chroma.RolePVC, Ready: k.volume.state == volumeUsable}
 	var pvc objects.PVC
 	switch {
 	case k.record.Newer(), k.volume.state == volumeAbsent && k.pod != nil: // The Pod would run on a PVC without a record.
@@ -23,14 +23,14 @@ func (k known) pvcObject(size sizePlan) (resource protocol.Resource, differs boo
 	case k.volume.state == volumeUsable:
 		pvc = k.knownPVC(size.send)
 		differs = k.differs(pvc)
-	case k.volume.state == volumeTaken && k.Obstacle(chroma.RoleClaim) == protocol.None:
+	case k.volume.state == volumeTaken && k.Obstacle(chroma.RolePVC) == protocol.None:
 		out.Policy = protocol.Delete // An Object that asks for a new PVC would take over the one of others.
 		return out, false
 	default:
 		return out, false
 	}
-	reconcileRequest := protocol.ReconcileRequest(k.Observed[chroma.RoleClaim], k.pvc, differs)
-	out.Policy, out.Manifest = protocol.Apply, objects.PVCObject(pvc, k.settings.Claims.ProviderConfig, reconcileRequest)
+	reconcileRequest := protocol.ReconcileRequest(k.Observed[chroma.RolePVC], k.pvc, differs)
+	out.Policy, out.Manifest = protocol.Apply, objects.PVCObject(pvc, k.settings.PVCs.ProviderConfig, reconcileRequest)
 	return out, differs
 }
 
@@ -39,7 +39,7 @@ func (k known) newPVC() objects.PVC {
 	out := objects.PVC{
 		Chroma: k.chroma.GetName(), Namespace: k.chroma.GetNamespace(), Owner: k.pvcOwner(), Size: *k.chroma.Spec.Storage.Size,
 		Mark:        string(k.Owner.UID) + "/" + k.chroma.GetCreationTimestamp().UTC().Format(time.RFC3339),
-		AccessModes: []corev1.PersistentVolumeAccessMode{k.settings.Claims.AccessMode},
+		AccessModes: []corev1.PersistentVolumeAccessMode{k.settings.PVCs.AccessMode},
 	}
 	if class := k.chroma.Spec.Storage.StorageClass; class != "" {
 		out.StorageClass = &class
@@ -79,7 +79,7 @@ func (k known) differs(want objects.PVC) bool {
 // deletionPolicy in effect: Delete as long as the PVC or its manifest has this Chroma as an owner, and already when the
 // next reconciliation sets it.
 func (k known) deletionPolicy() chroma.PVCDeletionPolicy {
-	object := k.Observed[chroma.RoleClaim]
+	object := k.Observed[chroma.RolePVC]
 	if k.chroma.Spec.PVCDeletionPolicy == chroma.PVCDelete || k.pvc != nil && k.owns(k.pvc) || object != nil && k.owns(protocol.Manifest(object)) {
 		return chroma.PVCDelete
 	}

@@ -24,7 +24,7 @@ type resourceName struct{ role, apiVersion, kind, name string }
 func resourceNames(of *chroma.Chroma) []resourceName {
 	names := []resourceName{
 		{chroma.RolePod, "v1", "Pod", chroma.PodName(of.GetName())},
-		{chroma.RoleClaim, protocol.ObjectAPIVersion, protocol.ObjectKind, chroma.ClaimObjectName(of.GetName())},
+		{chroma.RolePVC, protocol.ObjectAPIVersion, protocol.ObjectKind, chroma.PVCObjectName(of.GetName())},
 		{chroma.RoleLedger, protocol.ObjectAPIVersion, protocol.ObjectKind, chroma.LedgerObjectName(of.GetName())},
 		{chroma.RoleConfig, "v1", "ConfigMap", chroma.ConfigName(of.GetName())},
 		{chroma.RoleService, "v1", "Service", chroma.ServiceName(of.GetName())},
@@ -40,7 +40,7 @@ func resourceNames(of *chroma.Chroma) []resourceName {
 func (w world) questions() map[string]reconcile.Requirement {
 	namespace := w.chroma.GetNamespace()
 	questions := map[string]reconcile.Requirement{
-		askPVC: {APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: namespace, Name: chroma.ClaimName(w.chroma.GetName())},
+		askPVC: {APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: namespace, Name: chroma.PVCName(w.chroma.GetName())},
 	}
 	if w.chroma.Spec.Backup != nil {
 		questions[askBackups] = askForBackups(w.chroma)

@@ -161,6 +161,6 @@ func (k known) recordObject(r record) protocol.Resource {
 		differs = differs || k.pvc.GetAnnotations()[key] != value
 	}
 	out.Policy, out.Manifest = protocol.Apply, objects.RecordObject(k.chroma.GetName(), k.chroma.GetNamespace(), k.volume.pinned, annotations,
-		k.settings.Claims.ProviderConfig, protocol.ReconcileRequest(object, k.pvc, differs))
+		k.settings.PVCs.ProviderConfig, protocol.ReconcileRequest(object, k.pvc, differs))
 	return out
 }

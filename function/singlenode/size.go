@@ -17,7 +17,7 @@ import (
 )
 
 // roleSize of the retry for a size that the API server refused.
-const roleSize = "claim-size"
+const roleSize = "pvc-size"
 
 // A sizePlan says which size the manifest of the PVC gets.
 type sizePlan struct {
@@ -83,7 +83,7 @@ func (k known) retrySize(want string) (chroma.Retry, bool) {
 	if k.Now.Sub(retry.Last.Time) < protocol.Backoff(retry.Attempts) {
 		return retry, true
 	}
-	if object := k.Observed[chroma.RoleClaim]; object != nil && protocol.Trouble(object) != "" {
+	if object := k.Observed[chroma.RolePVC]; object != nil && protocol.Trouble(object) != "" {
 		sent, _, _ := unstructured.NestedString(protocol.Manifest(object).Object, "spec", "resources", "requests", "storage")
 		if sent == want {
 			return chroma.Retry{

@@ -46,7 +46,7 @@ func (k known) start() podPlan {
 
 // pending says what has to be observed before a Pod is created.
 func (k known) pending(next candidate) finding.Finding {
-	object := k.Observed[chroma.RoleClaim]
+	object := k.Observed[chroma.RolePVC]
 	refusal, _ := k.Refusal(chroma.RolePod)
 	switch {
 	case object == nil, protocol.Manifest(object).GetUID() != k.volume.pinned:
@@ -103,7 +103,7 @@ func (k known) create(plan podPlan) podPlan {
 
 // rival is another Pod that mounts the PVC and has not ended.
 func (k known) rival() finding.Finding {
-	pvc := chroma.ClaimName(k.chroma.GetName())
+	pvc := chroma.PVCName(k.chroma.GetName())
 	var rivals []string
 	for _, pod := range k.neighbours {
 		mounts := slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {

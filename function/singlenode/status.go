@@ -14,7 +14,7 @@ func (k known) status(record record, server finding.Finding, retries []chroma.Re
 	status.Conditions = nil
 	status.Phase = phaseOf(server, status.Image != "")
 	status.DefaultImage = k.wanted.kept
-	status.Endpoint, status.PVC = k.endpoint(), chroma.ClaimName(name)
+	status.Endpoint, status.PVC = k.endpoint(), chroma.PVCName(name)
 	status.PVCUID, status.AcceptedPVC = string(k.volume.pinned), k.volume.accepted
 	status.PVCDeletionPolicy = k.deletionPolicy()
 	status.ObservedGeneration = k.chroma.GetGeneration()

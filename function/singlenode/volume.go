@@ -77,7 +77,7 @@ func (w world) pinned() types.UID {
 
 // writtenUID is the UID of the PVC in the manifests of our Objects, other than some.
 func (w world) writtenUID(others ...types.UID) types.UID {
-	for _, role := range []string{chroma.RoleClaim, chroma.RoleLedger} {
+	for _, role := range []string{chroma.RolePVC, chroma.RoleLedger} {
 		object := w.Observed[role]
 		if object == nil {
 			continue
@@ -153,7 +153,7 @@ func (w world) owns(object metav1.Object) bool {
 func (k known) volumeFinding() finding.Finding {
 	switch k.volume.state {
 	case volumeAbsent:
-		if object := k.Observed[chroma.RoleClaim]; object != nil && protocol.Trouble(object) != "" {
+		if object := k.Observed[chroma.RolePVC]; object != nil && protocol.Trouble(object) != "" {
 			return finding.Finding{Reason: finding.PVCRefused, Detail: protocol.Trouble(object)}
 		}
 		return finding.New(finding.PVCPending, nil)
@@ -171,7 +171,7 @@ func (k known) volumeFinding() finding.Finding {
 	if k.pvc != nil {
 		fact = "found-pvc"
 	}
-	return finding.New(finding.PVCLost, finding.Facts{"uid": string(k.volume.pinned), fact: chroma.ClaimName(k.chroma.GetName())})
+	return finding.New(finding.PVCLost, finding.Facts{"uid": string(k.volume.pinned), fact: chroma.PVCName(k.chroma.GetName())})
 }
 
 // volumeTTL is the time to the next check whether a server can start on the volume.

@@ -30,7 +30,7 @@ func worldOf(pvc *corev1.PersistentVolumeClaim, status chroma.ChromaStatus, pvcO
 	w.chroma.Spec.Storage = &chroma.Storage{Size: &size}
 	w.State = protocol.Observe(protocol.Input{
 		Owner: protocol.Owner{APIVersion: "chroma.chromadotnet.org/v1alpha1", Kind: "Chroma", Name: "demo", UID: "xr"}, Now: born().Time,
-		Observed: map[string]*unstructured.Unstructured{chroma.RoleClaim: pvcObject, chroma.RoleLedger: recordObject},
+		Observed: map[string]*unstructured.Unstructured{chroma.RolePVC: pvcObject, chroma.RoleLedger: recordObject},
 	})
 	return w
 }
@@ -130,24 +130,24 @@ func TestFindVolume(t *testing.T) {
 
 func TestPinned(t *testing.T) {
 	cases := map[string]struct {
-		reason        string
-		status        string
-		followed      string
-		claim, ledger *unstructured.Unstructured
-		want          types.UID
+		reason      string
+		status      string
+		followed    string
+		pvc, ledger *unstructured.Unstructured
+		want        types.UID
 	}{
 		"None":         {reason: "No PVC was seen yet."},
-		"Status":       {reason: "The status comes first.", status: "a", claim: naming("b"), ledger: naming("b"), want: "a"},
-		"Object":       {reason: "The status was lost.", claim: naming("a"), ledger: naming("b"), want: "a"},
-		"New":          {reason: "An Object that creates a PVC names none.", claim: naming("")},
+		"Status":       {reason: "The status comes first.", status: "a", pvc: naming("b"), ledger: naming("b"), want: "a"},
+		"Object":       {reason: "The status was lost.", pvc: naming("a"), ledger: naming("b"), want: "a"},
+		"New":          {reason: "An Object that creates a PVC names none.", pvc: naming("")},
 		"Record":       {reason: "The PVC's Object is gone, too.", ledger: naming("a"), want: "a"},
-		"RecordOfLost": {reason: "The PVC's Object was created again after the status was lost.", claim: naming(""), ledger: naming("a"), want: "a"},
-		"GivenUp":      {reason: "A user replaced the PVC, but the Object is outdated.", followed: "new/a", claim: naming("a"), ledger: naming("a")},
-		"RecordBehind": {reason: "A user replaced the PVC, but the record's Object is outdated.", followed: "new/a", claim: naming(""), ledger: naming("a")},
+		"RecordOfLost": {reason: "The PVC's Object was created again after the status was lost.", pvc: naming(""), ledger: naming("a"), want: "a"},
+		"GivenUp":      {reason: "A user replaced the PVC, but the Object is outdated.", followed: "new/a", pvc: naming("a"), ledger: naming("a")},
+		"RecordBehind": {reason: "A user replaced the PVC, but the record's Object is outdated.", followed: "new/a", pvc: naming(""), ledger: naming("a")},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			w := worldOf(nil, chroma.ChromaStatus{PVCUID: tc.status, AcceptedPVC: tc.followed}, tc.claim, tc.ledger)
+			w := worldOf(nil, chroma.ChromaStatus{PVCUID: tc.status, AcceptedPVC: tc.followed}, tc.pvc, tc.ledger)
 			if got := w.pinned(); got != tc.want {
 				t.Errorf("\n%s\npinned(): want %q, got %q", tc.reason, tc.want, got)
 			}
@@ -194,7 +194,7 @@ func TestPlanSize(t *testing.T) {
 	}{
 		"Same":    {reason: "Nothing to do.", want: "10Gi", phase: corev1.ClaimBound, send: "10Gi"},
 		"Equal":   {reason: "The same size in another unit.", want: "10240Mi", phase: corev1.ClaimBound, send: "10Gi"},
-		"Shrink":  {reason: "Claims cannot shrink.", want: "5Gi", phase: corev1.ClaimBound, send: "10Gi", because: finding.StorageNotShrunk},
+		"Shrink":  {reason: "PVCs cannot shrink.", want: "5Gi", phase: corev1.ClaimBound, send: "10Gi", because: finding.StorageNotShrunk},
 		"Pending": {reason: "The size is immutable until the PVC has a volume.", want: "20Gi", phase: corev1.ClaimPending, send: "10Gi", because: finding.StorageFixed},
 		"Asking":  {reason: "The function first reads the StorageClass.", want: "20Gi", phase: corev1.ClaimBound, send: "10Gi"},
 		"Grow":    {reason: "The class allows it.", want: "20Gi", phase: corev1.ClaimBound, class: expandable(true), given: true, send: "20Gi"},

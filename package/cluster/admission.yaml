@@ -31,17 +31,17 @@ spec:
   - name: effective
     expression: >-
       has(oldObject.status) && has(oldObject.status.pvcDeletionPolicy) ? oldObject.status.pvcDeletionPolicy : 'Retain'
-  - name: claim
+  - name: pvc
     expression: >-
       has(oldObject.status) && has(oldObject.status.pvc) ? oldObject.status.pvc : oldObject.metadata.name + '-1'
   validations:
   - expression: variables.wanted != 'Retain' || variables.effective != 'Delete' || variables.leaving
     reason: Forbidden
     messageExpression: >-
-      'spec.pvcDeletionPolicy is Retain, but PVC ' + variables.claim + ' would still be deleted. Try again in a few seconds, '
+      'spec.pvcDeletionPolicy is Retain, but PVC ' + variables.pvc + ' would still be deleted. Try again in a few seconds, '
       + 'when status.pvcDeletionPolicy is Retain. If it does not change, the function or provider-kubernetes is not running. '
       + 'To keep the volume without them, run this command, set spec.pvcDeletionPolicy to Delete, and delete the Chroma: '
-      + 'kubectl patch pv "$(kubectl get pvc ' + variables.claim + ' -n ' + oldObject.metadata.namespace
+      + 'kubectl patch pv "$(kubectl get pvc ' + variables.pvc + ' -n ' + oldObject.metadata.namespace
       + ' -o jsonpath={.spec.volumeName})" -p \'{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}\''
 ---
 apiVersion: admissionregistration.k8s.io/v1

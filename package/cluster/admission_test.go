@@ -27,7 +27,7 @@ func (e *expression) GetName() string            { return e.name }
 func (e *expression) GetExpression() string      { return e.text }
 func (e *expression) ReturnTypes() []*celgo.Type { return []*celgo.Type{celgo.AnyType} }
 
-// policy that guards claims, evaluated by the API server's own code.
+// policy that guards PVCs, evaluated by the API server's own code.
 type policy struct {
 	matcher               matchconditions.Matcher
 	validations, messages cel.ConditionEvaluator
@@ -119,13 +119,13 @@ func TestPolicyKeepsPVCOfRetainedChroma(t *testing.T) {
 		namespace        *corev1.Namespace
 		refused          bool
 	}{
-		"SwitchedToRetain":   {"The claim would still go: the switch has not been carried out.", chroma.PVCRetain, chroma.PVCDelete, person, stays, true},
+		"SwitchedToRetain":   {"The PVC would still go: the switch has not been carried out.", chroma.PVCRetain, chroma.PVCDelete, person, stays, true},
 		"DefaultIsRetain":    {"A spec that says nothing says Retain.", "", chroma.PVCDelete, person, stays, true},
-		"Retain":             {"The claim stays.", chroma.PVCRetain, chroma.PVCRetain, person, stays, false},
-		"Delete":             {"The claim goes as the spec says.", chroma.PVCDelete, chroma.PVCDelete, person, stays, false},
-		"SwitchedToDelete":   {"The claim would stay, which loses nothing.", chroma.PVCDelete, chroma.PVCRetain, person, stays, false},
-		"NothingWasMade":     {"Without a status there is no claim yet.", chroma.PVCRetain, "", person, stays, false},
-		"TheNamespaceGoes":   {"The claim goes with the Namespace, which one Chroma must not hold for ever.", chroma.PVCRetain, chroma.PVCDelete, person, goes, false},
+		"Retain":             {"The PVC stays.", chroma.PVCRetain, chroma.PVCRetain, person, stays, false},
+		"Delete":             {"The PVC goes as the spec says.", chroma.PVCDelete, chroma.PVCDelete, person, stays, false},
+		"SwitchedToDelete":   {"The PVC would stay, which loses nothing.", chroma.PVCDelete, chroma.PVCRetain, person, stays, false},
+		"NothingWasMade":     {"Without a status there is no PVC yet.", chroma.PVCRetain, "", person, stays, false},
+		"TheNamespaceGoes":   {"The PVC goes with the Namespace, which one Chroma must not hold for ever.", chroma.PVCRetain, chroma.PVCDelete, person, goes, false},
 		"Crossplane":         {"It finishes a deletion that was let through.", chroma.PVCRetain, chroma.PVCDelete, crossplane, stays, false},
 		"AnotherOfTheirName": {"An account of the same name elsewhere is not Crossplane.", chroma.PVCRetain, chroma.PVCDelete, "system:serviceaccount:vectors:crossplane", stays, true},
 	}

@@ -124,7 +124,7 @@ func exercise(t *testing.T, into permissions) {
 	must(unstructured.SetNestedField(classed.Object, "important", "spec", "priorityClassName"))
 	must(c.Apply(classed))
 	c.Advance(time.Minute)
-	// A claim that grows, and a Pod that vanishes with its Node.
+	// A PVC that grows, and a Pod that vanishes with its Node.
 	must(c.Apply(single("20Gi")))
 	c.Advance(time.Minute)
 	node := c.Get(corev1.SchemeGroupVersion.WithKind("Pod"), simulator.Namespace, chroma.PodName("single"))

@@ -22,7 +22,7 @@ func (s *server) load(t *testing.T, name string) {
 	t.Helper()
 	objects := fixture.Load(t, name)
 	uids := map[string]string{}
-	// Owners refer to nobody, so a composite comes before what it composes, and the claim before who knows its UID.
+	// Owners refer to nobody, so a composite comes before what it composes, and the PVC before who knows its UID.
 	slices.SortStableFunc(objects, func(a, b *unstructured.Unstructured) int { return rank(a) - rank(b) })
 	for _, object := range objects {
 		if strings.HasSuffix(object.GetKind(), "ProviderConfig") {

@@ -66,7 +66,7 @@ func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Ac
 	}
 	object := named(cluster.Chroma(), o.as)
 	object.SetNamespace(namespace)
-	for _, taken := range []*unstructured.Unstructured{named(cluster.Chroma(), o.as), named(cluster.PersistentVolumeClaim(), chroma.ClaimName(o.as))} {
+	for _, taken := range []*unstructured.Unstructured{named(cluster.Chroma(), o.as), named(cluster.PersistentVolumeClaim(), chroma.PVCName(o.as))} {
 		found, err := client.Find(ctx, taken.GroupVersionKind(), namespace, taken.GetName())
 		if err != nil {
 			return change.Action{}, err

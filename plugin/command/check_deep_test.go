@@ -89,7 +89,7 @@ func TestDeepCheckNeedsRunningServer(t *testing.T) {
 		code  exit.Code
 		want  string
 	}{
-		"NoServer":    {state: "claim-lost", args: []string{"demo"}, code: exit.Fine, want: "there is no ready server"},
+		"NoServer":    {state: "pvc-lost", args: []string{"demo"}, code: exit.Fine, want: "there is no ready server"},
 		"File":        {state: "ready", args: []string{"-f", "-"}, code: exit.Usage, want: "--deep needs a running server"},
 		"Distributed": {state: "distributed-ready", args: []string{"demo"}, code: exit.Usage, want: "--deep is for single-node Chromas"},
 	}

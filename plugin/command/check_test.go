@@ -107,7 +107,7 @@ func TestCheck(t *testing.T) {
 		"no-permission": {state: "ready", world: &world{denied: "persistentvolumeclaims"}},
 		"no-account":    {state: "ready", world: &world{denied: "*"}},
 		"no-function":   {state: "no-function"},
-		"no-server":     {state: "claim-lost"},
+		"no-server":     {state: "pvc-lost"},
 		"replaced":      {state: "object-replaced"},
 		"no-probe":      {state: "ready", args: []string{"--write=false"}},
 	}

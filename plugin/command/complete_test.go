@@ -17,7 +17,7 @@ func TestCompletionFromTheCluster(t *testing.T) {
 		want  string
 	}{
 		"Name":         {reason: "Names of Chroma.", args: []string{"status", "d"}, want: "demo\n"},
-		"Claim":        {reason: "Names of PVCs.", args: []string{"volume", "adopt", "d"}, want: "demo-1\n"},
+		"PVC":          {reason: "Names of PVCs.", args: []string{"volume", "adopt", "d"}, want: "demo-1\n"},
 		"Image":        {reason: "Images that run.", args: []string{"upgrade", "check", "demo", "--image", "docker"}, want: "docker.io/chromadb/chroma:1.5.9\n"},
 		"Namespace":    {reason: "Namespaces.", args: []string{"status", "--namespace", "def"}, want: "default\n"},
 		"Reason":       {reason: "Reasons of the table.", args: []string{"explain", "PVCL"}, want: "PVCLost\n"},

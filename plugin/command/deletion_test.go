@@ -15,7 +15,7 @@ import (
 
 const (
 	chromas   = "/apis/chroma.chromadotnet.org/v1alpha1/namespaces/default/chromas/demo"
-	claims    = "/persistentvolumeclaims/demo-1"
+	pvcs      = "/persistentvolumeclaims/demo-1"
 	lose      = `"spec":{"pvcDeletionPolicy":"Delete"}`
 	takenBack = `kubectl patch chroma.chroma.chromadotnet.org -n default demo --type merge -p '{"spec":{"pvcDeletionPolicy":"Retain"}}'`
 )
@@ -97,9 +97,9 @@ type crossplane struct {
 	server *fixture.Server
 	// composite and its UID.
 	kind, name, uid string
-	// patched and deleted are the looks since then, at the Chroma and at the claim; gone those at the composite.
+	// patched and deleted are the looks since then, at the Chroma and at the PVC; gone those at the composite.
 	patched, deleted, gone atomic.Int64
-	// terminating claims are seen so often before they are gone.
+	// terminating PVCs are seen so often before they are gone.
 	terminating int64
 	// also decides what else happens to a request.
 	also fixture.Fault
@@ -123,7 +123,7 @@ func (c *crossplane) serve(w http.ResponseWriter, r *http.Request) bool {
 		c.patched.Store(1)
 	case r.Method == http.MethodDelete:
 		c.deleted.Store(1)
-	case strings.HasSuffix(r.URL.Path, claims) && c.deleted.Load() > 0:
+	case strings.HasSuffix(r.URL.Path, pvcs) && c.deleted.Load() > 0:
 		c.collect(c.deleted.Add(1))
 	case strings.HasSuffix(r.URL.Path, "chromas/demo") && c.patched.Load() > 0 && c.deleted.Load() == 0:
 		c.carryOut(c.patched.Add(1))
@@ -135,7 +135,7 @@ func (c *crossplane) serve(w http.ResponseWriter, r *http.Request) bool {
 	return false
 }
 
-// carryOut the policy: first in the spec of the composite, then in its status, and last on the claim.
+// carryOut the policy: first in the spec of the composite, then in its status, and last on the PVC.
 func (c *crossplane) carryOut(look int64) {
 	switch look {
 	case 2:
@@ -155,7 +155,7 @@ func (c *crossplane) carryOut(look int64) {
 	}
 }
 
-// collect the claim, which a Pod holds for a while.
+// collect the PVC, which a Pod holds for a while.
 func (c *crossplane) collect(look int64) {
 	switch look {
 	case 2:
@@ -228,7 +228,7 @@ func TestDeleteWaitsForMemberLists(t *testing.T) {
 func TestDeleteData(t *testing.T) {
 	t.Parallel()
 	for name, composite := range map[string]struct{ state, kind, name string }{
-		"TheClaimWentOnlyWhenItIsGone":   {"ready", "Chroma", "demo"},
+		"WaitsUntilPVCIsDeleted":         {"ready", "Chroma", "demo"},
 		"BehindAClaimTheCompositeCounts": {"claim-backed", "XChroma", "demo-6a5fb"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -244,13 +244,13 @@ func TestDeleteData(t *testing.T) {
 			}
 		})
 	}
-	t.Run("AClaimThatIsHeldDidNotGo", func(t *testing.T) {
+	t.Run("PVCInUseTimesOut", func(t *testing.T) {
 		t.Parallel()
 		c := of(t, "ready", "Chroma", "demo")
 		c.terminating = 1000
 		got := told(t, c.server, "delete", "demo", "-n", "default", "--delete-data", "--wait", "-y", "--timeout", "3s")
 		if got.Code != exit.TimedOut || !strings.Contains(got.Err, "Something still uses it") {
-			t.Errorf("want a claim that is held, got:\n%s", got)
+			t.Errorf("want a PVC that is held, got:\n%s", got)
 		}
 	})
 	t.Run("AReadThatFailsOnceIsTriedAgain", func(t *testing.T) {

@@ -24,7 +24,7 @@ func TestExplain(t *testing.T) {
 		"Condition":  {reason: "The type of a condition has its reasons.", args: []string{"UpgradeBlocked"}, want: []string{"refuses or delays a change", "DowngradeChangesFormat"}},
 		"Crossplane": {reason: "Users ask about Crossplane's conditions too.", args: []string{"Ready"}, want: []string{"Crossplane sets this condition"}},
 		"Both":       {reason: "Completed is a reason and the type of a condition.", args: []string{"Completed"}, want: []string{"exited with code 0", "deployed every ValdRelease"}},
-		"Object":     {reason: "The reasons that a Chroma has are explained with their messages.", state: "claim-lost", args: []string{"demo"}, want: []string{"PVCLost", "    kubectl chroma volume accept demo -n default --new\n"}},
+		"Object":     {reason: "The reasons that a Chroma has are explained with their messages.", state: "pvc-lost", args: []string{"demo"}, want: []string{"PVCLost", "    kubectl chroma volume accept demo -n default --new\n"}},
 		"Good":       {reason: "Conditions without a problem are one line.", state: "ready", args: []string{"demo"}, want: []string{"Good: "}},
 		"Fresh":      {reason: "A Chroma without conditions has nothing to explain.", state: "no-status", args: []string{"demo"}, code: exit.Error, want: []string{"no conditions", "kubectl describe chroma demo -n default"}},
 		"Empty":      {reason: "Nothing is neither a reason nor a name.", args: []string{""}, code: exit.Usage, want: []string{"name a reason"}},

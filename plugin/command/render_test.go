@@ -145,7 +145,7 @@ func TestRenderErrors(t *testing.T) {
 
 func TestRenderUsesRequiredObjects(t *testing.T) {
 	chroma := chromaHead + "spec: {image: 'docker.io/chromadb/chroma:1.5.8', storage: {size: 10Gi}}\n"
-	got := fixture.Run(t, nil, chroma, "render", "-f", "-", "--required", "testdata/render/inputs/claim.yaml", "-o", "name")
+	got := fixture.Run(t, nil, chroma, "render", "-f", "-", "--required", "testdata/render/inputs/pvc.yaml", "-o", "name")
 	if got.Code != exit.Refused || !strings.Contains(got.Err, "Downgrade") {
 		t.Errorf("want 1.5.8 refused on a PVC that 1.5.9 has opened, got:\n%s", got)
 	}

@@ -14,8 +14,8 @@ func TestRestart(t *testing.T) {
 	cases := map[string]fixture.Change{
 		"Server":      {Reason: "The command deletes only the Pod.", State: "ready", Args: args("--yes"), Writes: 1},
 		"Incident":    {Reason: "The function would not start the server again, so it is not stopped.", State: "incident", Args: args("--yes"), Code: exit.Refused},
-		"Terminating": {Reason: "The Pod keeps a PVC that is being deleted, so it is not deleted.", State: "claim-terminating", Args: args("--yes"), Code: exit.Refused},
-		"NoPod":       {Reason: "Without a Pod there is nothing to restart.", State: "claim-lost", Args: args("--yes"), Code: exit.Unhealthy},
+		"Terminating": {Reason: "The Pod keeps a PVC that is being deleted, so it is not deleted.", State: "pvc-terminating", Args: args("--yes"), Code: exit.Refused},
+		"NoPod":       {Reason: "Without a Pod there is nothing to restart.", State: "pvc-lost", Args: args("--yes"), Code: exit.Unhealthy},
 		"Distributed": {Reason: "A distributed Chroma has many servers. The error has the command for one.", State: "distributed-ready", Args: args("--yes"), Code: exit.Usage},
 		"NotAsked":    {Reason: "Without a terminal, --yes is required.", State: "ready", Args: args(), Code: exit.Usage},
 		"Client":      {Reason: "A client-side dry run prints what would be deleted.", State: "ready", Args: args("--dry-run", "client")},

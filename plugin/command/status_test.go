@@ -165,9 +165,9 @@ func TestForbiddenObjectIsNotDeleted(t *testing.T) {
 		// want is in the output, and never is not.
 		want, never []string
 	}{
-		"NoPVCs":    {reason: "A claim that may not be read can be there.", state: "ready", fault: fixture.Forbid("/persistentvolumeclaims"), code: exit.Fine, want: []string{"PVC          demo-1  cannot be read", `cannot get resource "persistentvolumeclaims"`}, never: []string{"does not exist", "PVCLost"}},
+		"NoPVCs":    {reason: "A PVC that may not be read can be there.", state: "ready", fault: fixture.Forbid("/persistentvolumeclaims"), code: exit.Fine, want: []string{"PVC          demo-1  cannot be read", `cannot get resource "persistentvolumeclaims"`}, never: []string{"does not exist", "PVCLost"}},
 		"PVCHangs":  {reason: "Nor does a read that hangs say that it is gone.", state: "ready", fault: fixture.Hang("/persistentvolumeclaims"), code: exit.Fine, want: []string{"PVC          demo-1  cannot be read"}, never: []string{"does not exist", "PVCLost"}},
-		"PVCBreaks": {reason: "What the cluster has said stands.", state: "claim-lost", fault: fixture.Break("/persistentvolumeclaims"), code: exit.Unhealthy, want: []string{"PVC          demo-1  cannot be read", "PVCLost"}, never: []string{"demo-1  does not exist"}},
+		"PVCBreaks": {reason: "What the cluster has said stands.", state: "pvc-lost", fault: fixture.Break("/persistentvolumeclaims"), code: exit.Unhealthy, want: []string{"PVC          demo-1  cannot be read", "PVCLost"}, never: []string{"demo-1  does not exist"}},
 		"NoPods":    {reason: "A Pod that may not be read can run.", state: "ready", fault: fixture.Forbid("/pods"), code: exit.Fine, want: []string{"Name         demo-1  cannot be read"}, never: []string{"does not exist", "after the next reconciliation"}},
 		"PodHangs":  {reason: "Nor does a read that hangs say that there is none.", state: "ready", fault: fixture.Hang("/pods"), code: exit.Fine, want: []string{"Name         demo-1  cannot be read"}, never: []string{"does not exist", "after the next reconciliation"}},
 	}

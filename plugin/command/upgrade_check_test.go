@@ -28,7 +28,7 @@ func TestCheckAndPlan(t *testing.T) {
 		"check/not-allowed":     {"ready", "example.org/chroma:1.5.9"},
 		"check/without-version": {"ready", repository + "latest"},
 		"check/incident":        {"incident", repository + "1.5.9"},
-		"check/claim-lost":      {"claim-lost", repository + "1.5.9"},
+		"check/pvc-lost":        {"pvc-lost", repository + "1.5.9"},
 		"check/claim-backed":    {"claim-backed", repository + "1.5.8"},
 		"plan/newer":            {"ready", repository + "1.5.10"},
 		"plan/older":            {"ready", repository + "1.5.8"},

@@ -11,13 +11,13 @@ import (
 
 func TestAcceptAtTerminal(t *testing.T) {
 	restored := func(s *fixture.Server) {
-		claim := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "PersistentVolumeClaim"}}
-		claim.SetNamespace("default")
-		claim.SetName("demo-1")
-		claim.SetUID("restored")
-		s.Add(claim)
+		pvc := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "PersistentVolumeClaim"}}
+		pvc.SetNamespace("default")
+		pvc.SetName("demo-1")
+		pvc.SetUID("restored")
+		s.Add(pvc)
 	}
-	fixture.Question{State: "claim-lost", Args: []string{"volume", "accept", "demo", "--new"}, Text: "Start chroma default/demo with an empty PVC?"}.Test(t, map[string]fixture.Reply{
+	fixture.Question{State: "pvc-lost", Args: []string{"volume", "accept", "demo", "--new"}, Text: "Start chroma default/demo with an empty PVC?"}.Test(t, map[string]fixture.Reply{
 		"Yes": {Reason: "The user answers yes.", Answer: "yes", Want: "chroma default/demo changed", Writes: 1},
 		"No":  {Reason: "The user answers no.", Answer: "no", Code: exit.Error, Want: "not confirmed: nothing was changed"},
 		"Restored": {

@@ -13,7 +13,7 @@ import (
 )
 
 func TestList(t *testing.T) {
-	for _, state := range []string{"ready", "retained", "claim-lost"} {
+	for _, state := range []string{"ready", "retained", "pvc-lost"} {
 		t.Run(state, func(t *testing.T) {
 			server := fixture.Serve(t, fixture.Load(t, state)...)
 			fixture.Golden(t, "volume/"+state+".txt", fixture.Run(t, server, "", "volume", "list", "-A").String())
@@ -76,8 +76,8 @@ func TestAdoptRefusesUsedPVC(t *testing.T) {
 				"kind": "PersistentVolumeClaim", "metadata": map[string]any{"name": "demo-1", "namespace": "default"},
 			}}},
 		})},
-		"Owner": {reason: "The PVC would be deleted together with its owner.", want: "deleted together with its owner, ConfigMap keeper", edit: func(claim *unstructured.Unstructured) {
-			claim.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: "v1", Kind: "ConfigMap", Name: "keeper", UID: "1"}})
+		"Owner": {reason: "The PVC would be deleted together with its owner.", want: "deleted together with its owner, ConfigMap keeper", edit: func(pvc *unstructured.Unstructured) {
+			pvc.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: "v1", Kind: "ConfigMap", Name: "keeper", UID: "1"}})
 		}},
 	}
 	for name, tc := range cases {

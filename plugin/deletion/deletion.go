@@ -79,7 +79,7 @@ func (o *options) release(argument string) error {
 }
 
 func (o *options) decide(_ context.Context, v *live.View) (change.Action, error) {
-	name, pvc := change.Name(v.Object), chroma.ClaimName(v.Name())
+	name, pvc := change.Name(v.Object), chroma.PVCName(v.Name())
 	switch {
 	case v.Distributed() && o.lose:
 		return change.Action{}, exit.Errorf(exit.Refused, "the data of a distributed Chroma is in Postgres and a bucket, and is never deleted: use --keep-data")
@@ -88,8 +88,8 @@ func (o *options) decide(_ context.Context, v *live.View) (change.Action, error)
 			Question: fmt.Sprintf("Delete %s? The data in Postgres and the bucket is kept.", name),
 			Write:    func(ctx context.Context) error { return o.distributed(ctx, v) },
 		}, nil
-	case v.ClaimError != nil:
-		return change.Action{}, fmt.Errorf("cannot tell what would happen to the data of %s, so nothing was changed: %w", name, v.ClaimError)
+	case v.PVCError != nil:
+		return change.Action{}, fmt.Errorf("cannot tell what would happen to the data of %s, so nothing was changed: %w", name, v.PVCError)
 	}
 	policy, question := chroma.PVCRetain, fmt.Sprintf("Delete %s, and keep its PVC %s?", name, pvc)
 	if o.lose {

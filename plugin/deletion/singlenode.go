@@ -32,7 +32,7 @@ func (o *options) singleNode(ctx context.Context, v *live.View, policy chroma.PV
 		return o.Delete(ctx, v.Object)
 	}
 	// Without a PVC the policy does not matter.
-	if v.Claim != nil {
+	if v.PVC != nil {
 		if err := o.inEffect(ctx, v, policy); err != nil {
 			return restore(err, v, before, policy)
 		}
@@ -75,7 +75,7 @@ func (o *options) inEffect(ctx context.Context, v *live.View, policy chroma.PVCD
 				return false, err
 			}
 		}
-		pvc, err := o.Cluster.Find(ctx, cluster.PersistentVolumeClaim(), v.Namespace(), chroma.ClaimName(v.Name()))
+		pvc, err := o.Cluster.Find(ctx, cluster.PersistentVolumeClaim(), v.Namespace(), chroma.PVCName(v.Name()))
 		if err != nil || pvc == nil {
 			return err == nil, err
 		}
@@ -99,14 +99,14 @@ func reports(object *unstructured.Unstructured, policy chroma.PVCDeletionPolicy)
 
 // data says what happens to the PVC. With --wait it checks that.
 func (o *options) data(ctx context.Context, v *live.View, policy chroma.PVCDeletionPolicy) error {
-	name := chroma.ClaimName(v.Name())
+	name := chroma.PVCName(v.Name())
 	if o.wait {
 		if err := o.gone(ctx, v); err != nil {
 			return err
 		}
 	}
 	switch {
-	case v.Claim == nil:
+	case v.PVC == nil:
 		return o.say("It has no PVC %s.", name)
 	case policy == chroma.PVCDelete && !o.wait:
 		return o.say("Its PVC %s is deleted too.", name)
@@ -117,7 +117,7 @@ func (o *options) data(ctx context.Context, v *live.View, policy chroma.PVCDelet
 	find := func(ctx context.Context) (bool, error) {
 		pvc, err := o.Cluster.Find(ctx, cluster.PersistentVolumeClaim(), v.Namespace(), name)
 		if err == nil {
-			exists = pvc != nil && pvc.GetUID() == v.Claim.GetUID()
+			exists = pvc != nil && pvc.GetUID() == v.PVC.GetUID()
 			deleting = exists && pvc.GetDeletionTimestamp() != nil
 		}
 		return err == nil && !exists, err

@@ -98,7 +98,7 @@ func (v *View) roleOf(object *unstructured.Unstructured) string {
 	case v.SingleNode():
 		return map[string]string{
 			chroma.PodName(name): chroma.RolePod, chroma.ConfigName(name): chroma.RoleConfig, chroma.ServiceName(name): chroma.RoleService,
-			chroma.ClaimObjectName(name): chroma.RoleClaim, chroma.LedgerObjectName(name): chroma.RoleLedger,
+			chroma.PVCObjectName(name): chroma.RolePVC, chroma.LedgerObjectName(name): chroma.RoleLedger,
 		}[object.GetName()]
 	}
 	return ""

@@ -82,7 +82,7 @@ func (v *View) parts() map[string]types.UID {
 	}
 	if v.SingleNode() {
 		// The PVC is not a composed resource, and neither is a Pod that the function deletes.
-		parts["PersistentVolumeClaim "+chroma.ClaimName(v.Name())] = ""
+		parts["PersistentVolumeClaim "+chroma.PVCName(v.Name())] = ""
 		parts["Pod "+chroma.PodName(v.Name())] = ""
 	}
 	return parts

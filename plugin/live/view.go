@@ -40,10 +40,10 @@ type View struct {
 	Observed map[string]*unstructured.Unstructured
 	// Replaced is the finding about a composed object without its role, which ends every reconciliation. None: there is none.
 	Replaced finding.Finding
-	// Claim is the PVC with the data. Nil without a ClaimError: it does not exist.
-	Claim *unstructured.Unstructured
-	// ClaimError says why the PVC cannot be read. It may exist.
-	ClaimError error
+	// PVC is the PVC with the data. Nil without a PVCError: it does not exist.
+	PVC *unstructured.Unstructured
+	// PVCError says why the PVC cannot be read. It may exist.
+	PVCError error
 	// Pod of a single-node server. Nil without a PodError: it does not exist.
 	Pod *unstructured.Unstructured
 	// PodError says why the Pod cannot be read. It may exist.
@@ -148,7 +148,7 @@ func (v *View) Objects() []*unstructured.Unstructured {
 		all = append(all, v.Observed[role])
 	}
 	var out []*unstructured.Unstructured
-	for _, object := range append(all, v.Claim, v.Pod) {
+	for _, object := range append(all, v.PVC, v.Pod) {
 		if object != nil && !slices.Contains(out, object) {
 			out = append(out, object)
 		}
@@ -233,8 +233,8 @@ func (v *View) read(ctx context.Context, client *cluster.Client) error {
 	}
 	if v.SingleNode() {
 		group.Go(func() {
-			v.Claim, v.ClaimError = v.fetch(ctx, client, cluster.PersistentVolumeClaim(), v.Namespace(), chroma.ClaimName(v.Name()))
-			v.note(v.ClaimError)
+			v.PVC, v.PVCError = v.fetch(ctx, client, cluster.PersistentVolumeClaim(), v.Namespace(), chroma.PVCName(v.Name()))
+			v.note(v.PVCError)
 		})
 	}
 	if !v.eventless {

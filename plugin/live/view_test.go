@@ -38,11 +38,11 @@ func TestForbiddenObjectIsNotAbsent(t *testing.T) {
 	cases := map[string]struct {
 		reason, state string
 		fault         fixture.Fault
-		claim, pod    bool
+		pvc, pod      bool
 	}{
 		"All":       {reason: "The view has all existing objects.", state: "ready"},
-		"Lost":      {reason: "What is absent is no error.", state: "claim-lost"},
-		"Claim":     {reason: "A claim that may not be read is not absent.", state: "ready", fault: fixture.Forbid("/persistentvolumeclaims"), claim: true},
+		"Lost":      {reason: "What is absent is no error.", state: "pvc-lost"},
+		"PVC":       {reason: "A PVC that may not be read is not absent.", state: "ready", fault: fixture.Forbid("/persistentvolumeclaims"), pvc: true},
 		"Pod":       {reason: "Nor is a Pod.", state: "ready", fault: fixture.Forbid("/pods"), pod: true},
 		"PodBroken": {reason: "Nor is one that the server cannot find out about.", state: "ready", fault: fixture.Break("/pods/demo-1"), pod: true},
 	}
@@ -51,11 +51,11 @@ func TestForbiddenObjectIsNotAbsent(t *testing.T) {
 			server := fixture.Serve(t, fixture.Load(t, tc.state)...)
 			server.Fault = tc.fault
 			v := gather(t, server, "default")
-			if (v.ClaimError != nil) != tc.claim || (v.PodError != nil) != tc.pod {
-				t.Errorf("\n%s\nclaim: %v\nPod: %v", tc.reason, v.ClaimError, v.PodError)
+			if (v.PVCError != nil) != tc.pvc || (v.PodError != nil) != tc.pod {
+				t.Errorf("\n%s\nclaim: %v\nPod: %v", tc.reason, v.PVCError, v.PodError)
 			}
-			if v.ClaimError != nil && v.Claim != nil || v.PodError != nil && v.Pod != nil {
-				t.Errorf("\n%s\nan object and an error: %v %v", tc.reason, v.Claim, v.Pod)
+			if v.PVCError != nil && v.PVC != nil || v.PodError != nil && v.Pod != nil {
+				t.Errorf("\n%s\nan object and an error: %v %v", tc.reason, v.PVC, v.Pod)
 			}
 		})
 	}

@@ -34,7 +34,7 @@ func TestForward(t *testing.T) {
 	}{
 		"Server":    {reason: "The only Pod of a single server.", state: "ready", fault: refuse, code: exit.Error, want: "cannot forward to Pod demo-1", path: "/pods/demo-1/portforward"},
 		"Frontend":  {reason: "A frontend of a distributed Chroma.", state: "distributed-ready", fault: refuse, code: exit.Error, want: "cannot forward to Pod rust-frontend-service", path: "/pods/rust-frontend-service"},
-		"NoPod":     {reason: "Without a Pod there is nothing to forward to.", state: "claim-lost", code: exit.Unhealthy, want: "kubectl chroma status"},
+		"NoPod":     {reason: "Without a Pod there is nothing to forward to.", state: "pvc-lost", code: exit.Unhealthy, want: "kubectl chroma status"},
 		"Forbidden": {reason: "The missing permission is named.", state: "ready", fault: fixture.Forbid("/portforward"), code: exit.Error, want: "cannot create resource"},
 		"Hangs":     {reason: "A server that does not connect is given up.", state: "ready", fault: fixture.Hang("/portforward"), code: exit.TimedOut, want: "no answer within 300ms"},
 		"Cut":       {reason: "A connection that breaks is told.", state: "ready", fault: fixture.Cut("/portforward"), code: exit.Error, want: "cannot forward to Pod demo-1"},

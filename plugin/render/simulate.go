@@ -36,7 +36,7 @@ func (s *scene) simulate() (*outcome, error) {
 		if err != nil {
 			return nil, err
 		}
-		if err := run.Place(append(simulation.Furniture(object.Unstructured), simulation.ProviderConfig(namespaceOf(object.Unstructured), with.Claims.ProviderConfig))...); err != nil {
+		if err := run.Place(append(simulation.Furniture(object.Unstructured), simulation.ProviderConfig(namespaceOf(object.Unstructured), with.PVCs.ProviderConfig))...); err != nil {
 			return nil, err
 		}
 	}

@@ -22,7 +22,7 @@ func (c *collector) objects() []*unstructured.Unstructured {
 
 // surroundings are the StorageClass of the PVC, and the nodes of the Pods.
 func (c *collector) surroundings(ctx context.Context, pods []*unstructured.Unstructured) []*unstructured.Unstructured {
-	out := []*unstructured.Unstructured{c.find(ctx, cluster.StorageClass(), live.Text(c.view.Claim, "spec", "storageClassName"))}
+	out := []*unstructured.Unstructured{c.find(ctx, cluster.StorageClass(), live.Text(c.view.PVC, "spec", "storageClassName"))}
 	var nodes []string
 	for _, pod := range pods {
 		nodes = append(nodes, live.Text(pod, "spec", "nodeName"))

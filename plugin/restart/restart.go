@@ -53,10 +53,10 @@ func (o *options) server(ctx context.Context, v *live.View) (change.Action, erro
 		return change.Action{}, fmt.Errorf("cannot read the Pod of %s, so nothing was deleted: %w", name, v.PodError)
 	case v.Pod == nil:
 		return refuse(exit.Unhealthy, "%s has no Pod at the moment. To see why: kubectl chroma status %s", name, change.Arguments(v.Object))
-	case v.ClaimError != nil:
-		return change.Action{}, fmt.Errorf("cannot tell whether the data would be kept, so nothing was deleted: %w", v.ClaimError)
-	case v.Claim != nil && v.Claim.GetDeletionTimestamp() != nil:
-		return refuse(exit.Refused, "PVC %s is being deleted, and its data would be lost with the Pod. To see how to copy the data first: kubectl chroma status %s", v.Claim.GetName(), change.Arguments(v.Object))
+	case v.PVCError != nil:
+		return change.Action{}, fmt.Errorf("cannot tell whether the data would be kept, so nothing was deleted: %w", v.PVCError)
+	case v.PVC != nil && v.PVC.GetDeletionTimestamp() != nil:
+		return refuse(exit.Refused, "PVC %s is being deleted, and its data would be lost with the Pod. To see how to copy the data first: kubectl chroma status %s", v.PVC.GetName(), change.Arguments(v.Object))
 	}
 	if class != "" {
 		found, err := o.Cluster.Find(ctx, cluster.PriorityClass(), "", class)

@@ -48,12 +48,12 @@ func factsOf(v *live.View) finding.Facts {
 	case v.Distributed():
 		facts["current"] = v.Chroma.Status.Version
 	default:
-		facts["pod"], facts["pvc"], facts["node"] = chroma.PodName(v.Name()), chroma.ClaimName(v.Name()), v.Chroma.Status.Node
+		facts["pod"], facts["pvc"], facts["node"] = chroma.PodName(v.Name()), chroma.PVCName(v.Name()), v.Chroma.Status.Node
 		facts["incident"] = v.Chroma.Status.DataVersionUnknownIncident
 		facts["running"] = v.Chroma.Status.Image
-		if v.Claim != nil {
+		if v.PVC != nil {
 			facts["found-pvc"] = facts["pvc"]
-		} else if v.ClaimError == nil {
+		} else if v.PVCError == nil {
 			facts["missing-pvc"] = facts["pvc"]
 		}
 	}

@@ -44,7 +44,7 @@ func modelOf(v *live.View) v1.Status {
 // write: the function tries again from time to time, and then reports no refusal. If an object was replaced, Crossplane does
 // not call the function. A Secret that cannot be read may be missing, and then the function keeps the Pod.
 func answered(v *live.View) bool {
-	return v.Answer != nil && v.Replaced.None() && len(live.Conditions(v.XR)) > 0 && v.ClaimError == nil && v.PodError == nil && !v.SecretAssumed && v.Object.GetDeletionTimestamp() == nil &&
+	return v.Answer != nil && v.Replaced.None() && len(live.Conditions(v.XR)) > 0 && v.PVCError == nil && v.PodError == nil && !v.SecretAssumed && v.Object.GetDeletionTimestamp() == nil &&
 		(v.Chroma == nil || len(v.Chroma.Status.Retries) == 0)
 }
 
@@ -118,7 +118,7 @@ func chromaPart(v *live.View, out *v1.Status) {
 		return
 	}
 	out.Image = v1.Image{Wanted: cmp.Or(of.Spec.Image, of.Status.DefaultImage), LastReady: of.Status.Image, Recovery: of.Status.RecoveryImage}
-	out.Data, out.Claim, out.Volume = dataOf(of), claimOf(v), volumeOf(v.Volume)
+	out.Data, out.PVC, out.Volume = dataOf(of), pvcOf(v), volumeOf(v.Volume)
 	switch {
 	case v.Pod != nil:
 		out.Access = "open to everyone who can reach the Service"

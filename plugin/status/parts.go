@@ -19,25 +19,25 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
-func claimOf(v *live.View) *v1.Claim {
+func pvcOf(v *live.View) *v1.PVC {
 	status := v.Chroma.Status
-	out := &v1.Claim{
-		Name: chroma.ClaimName(v.Name()), UID: status.PVCUID, Policy: cmp.Or(string(v.Chroma.Spec.PVCDeletionPolicy), string(chroma.PVCRetain)),
+	out := &v1.PVC{
+		Name: chroma.PVCName(v.Name()), UID: status.PVCUID, Policy: cmp.Or(string(v.Chroma.Spec.PVCDeletionPolicy), string(chroma.PVCRetain)),
 		PolicyInEffect: string(status.PVCDeletionPolicy),
 	}
 	switch {
-	case v.ClaimError != nil:
-		out.Unreadable = v.ClaimError.Error()
+	case v.PVCError != nil:
+		out.Unreadable = v.PVCError.Error()
 		return out
-	case v.Claim == nil && status.PVCUID == "":
+	case v.PVC == nil && status.PVCUID == "":
 		return nil
-	case v.Claim == nil:
+	case v.PVC == nil:
 		out.Missing = true
 		return out
 	}
-	out.UID, out.Deleting = string(v.Claim.GetUID()), v.Claim.GetDeletionTimestamp() != nil
-	out.Phase, out.StorageClass = live.Text(v.Claim, "status", "phase"), live.Text(v.Claim, "spec", "storageClassName")
-	out.Requested, out.Capacity = live.Text(v.Claim, "spec", "resources", "requests", "storage"), live.Text(v.Claim, "status", "capacity", "storage")
+	out.UID, out.Deleting = string(v.PVC.GetUID()), v.PVC.GetDeletionTimestamp() != nil
+	out.Phase, out.StorageClass = live.Text(v.PVC, "status", "phase"), live.Text(v.PVC, "spec", "storageClassName")
+	out.Requested, out.Capacity = live.Text(v.PVC, "spec", "resources", "requests", "storage"), live.Text(v.PVC, "status", "capacity", "storage")
 	return out
 }
 

@@ -128,7 +128,7 @@ func (p printer) version(s v1.Status) {
 			p.line("Incident", p.palette.Bad(s.Data.Incident)+"  the version of the data is unknown")
 		}
 	}
-	p.claim(s.Claim)
+	p.pvc(s.PVC)
 }
 
 // opened says which versions have opened the data.
@@ -157,33 +157,33 @@ func opened(data v1.Data) string {
 	return text
 }
 
-func (p printer) claim(claim *v1.Claim) {
-	if claim == nil {
+func (p printer) pvc(pvc *v1.PVC) {
+	if pvc == nil {
 		return
 	}
-	state := claim.Phase
+	state := pvc.Phase
 	switch {
-	case claim.Unreadable != "":
+	case pvc.Unreadable != "":
 		state = p.palette.Warn("cannot be read")
-	case claim.Missing:
-		state = p.palette.Bad("does not exist") + "  UID " + claim.UID
-	case claim.Deleting:
+	case pvc.Missing:
+		state = p.palette.Bad("does not exist") + "  UID " + pvc.UID
+	case pvc.Deleting:
 		state = p.palette.Bad("is being deleted")
 	}
-	size := claim.Requested
-	if claim.Capacity != "" && claim.Capacity != claim.Requested {
-		size = claim.Capacity + ", " + claim.Requested + " requested"
+	size := pvc.Requested
+	if pvc.Capacity != "" && pvc.Capacity != pvc.Requested {
+		size = pvc.Capacity + ", " + pvc.Requested + " requested"
 	}
-	p.line("PVC", strings.Join(slices.DeleteFunc([]string{claim.Name, state, size, claim.StorageClass}, func(part string) bool { return part == "" }), "  "))
-	policy := claim.Policy
-	if claim.PolicyInEffect != "" && claim.PolicyInEffect != claim.Policy {
-		policy = claim.PolicyInEffect + "  " + p.palette.Warn(claim.Policy+" is not in effect yet")
+	p.line("PVC", strings.Join(slices.DeleteFunc([]string{pvc.Name, state, size, pvc.StorageClass}, func(part string) bool { return part == "" }), "  "))
+	policy := pvc.Policy
+	if pvc.PolicyInEffect != "" && pvc.PolicyInEffect != pvc.Policy {
+		policy = pvc.PolicyInEffect + "  " + p.palette.Warn(pvc.Policy+" is not in effect yet")
 	}
 	p.line("On deletion", policy+" the PVC")
 }
 
 func (p printer) pod(s v1.Status) {
-	if s.Mode != string(chroma.ModeSingleNode) || s.Pod == nil && s.Claim == nil {
+	if s.Mode != string(chroma.ModeSingleNode) || s.Pod == nil && s.PVC == nil {
 		return
 	}
 	p.section("Pod")

@@ -25,7 +25,7 @@ func copied(ctx context.Context, client *cluster.Client, v *live.View, now time.
 	if err != nil {
 		return nil, err
 	}
-	objects := []*unstructured.Unstructured{simulation.ProviderConfig(v.Namespace(), with.Claims.ProviderConfig)}
+	objects := []*unstructured.Unstructured{simulation.ProviderConfig(v.Namespace(), with.PVCs.ProviderConfig)}
 	for _, object := range simulation.Furniture(v.Object) {
 		// Classes and Secrets come from the real cluster. One that is missing there is missing here too.
 		if kind := object.GroupVersionKind(); kind.Kind != "Namespace" {

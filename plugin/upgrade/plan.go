@@ -145,7 +145,7 @@ func compare(view *live.View, upgraded chroma.ChromaStatus, plan *v1.UpgradePlan
 	}
 	plan.WayBack = textOf(back)
 	if !back.Allowed && back.Finding().Reason != finding.Downgrade {
-		plan.NextSteps = slices.Insert(plan.NextSteps, 0, v1.NextStep{Why: fmt.Sprintf("Back up PVC %s first.", chroma.ClaimName(view.Name()))})
+		plan.NextSteps = slices.Insert(plan.NextSteps, 0, v1.NextStep{Why: fmt.Sprintf("Back up PVC %s first.", chroma.PVCName(view.Name()))})
 	}
 	return nil
 }

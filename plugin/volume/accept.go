@@ -43,21 +43,21 @@ func (o *acceptOptions) decide(_ context.Context, v *live.View) (change.Action, 
 	refuse := func(format string, args ...any) (change.Action, error) {
 		return change.Action{}, exit.Errorf(exit.Refused, format, args...)
 	}
-	name, pvc, lost := change.Name(v.Object), chroma.ClaimName(v.Name()), v.Chroma.Status.PVCUID
+	name, pvc, lost := change.Name(v.Object), chroma.PVCName(v.Name()), v.Chroma.Status.PVCUID
 	switch {
 	case v.Distributed():
 		return refuse("%s is distributed: its data is in Postgres and a bucket, not in a PVC", name)
 	case lost == "":
 		return refuse("%s has not used a PVC yet, so there is nothing to accept", name)
-	case v.ClaimError != nil:
-		return change.Action{}, fmt.Errorf("cannot tell whether PVC %s is lost, so nothing was changed: %w", pvc, v.ClaimError)
-	case v.Claim != nil && string(v.Claim.GetUID()) == lost:
+	case v.PVCError != nil:
+		return change.Action{}, fmt.Errorf("cannot tell whether PVC %s is lost, so nothing was changed: %w", pvc, v.PVCError)
+	case v.PVC != nil && string(v.PVC.GetUID()) == lost:
 		return refuse("PVC %s holds the data of %s: it is not lost", pvc, name)
-	case v.Claim != nil && v.Claim.GetDeletionTimestamp() != nil:
+	case v.PVC != nil && v.PVC.GetDeletionTimestamp() != nil:
 		return refuse("PVC %s is being deleted: try again when it is gone", pvc)
-	case v.Claim != nil && o.empty:
+	case v.PVC != nil && o.empty:
 		return refuse("PVC %s exists: delete it first, or omit --new to use it", pvc)
-	case v.Claim == nil && !o.empty:
+	case v.PVC == nil && !o.empty:
 		return refuse("PVC %s does not exist: restore it under this name, or start with an empty one with --new", pvc)
 	}
 	action := change.Action{Chroma: v.Object}
@@ -65,11 +65,11 @@ func (o *acceptOptions) decide(_ context.Context, v *live.View) (change.Action, 
 	action.Explanation = fmt.Sprintf("Lost:  PVC %s, UID %s, version %s", pvc, lost, openedBy(string(status.DataProduct), status.DataVersion, status.DataVersionUnknown))
 	action.Question = fmt.Sprintf("Start %s with an empty PVC?", name)
 	if !o.empty {
-		found, err := describe(v.Claim)
+		found, err := describe(v.PVC)
 		if err != nil {
 			return change.Action{}, err
 		}
-		value = string(v.Claim.GetUID())
+		value = string(v.PVC.GetUID())
 		action.Explanation += fmt.Sprintf("\nFound: PVC %s, UID %s, created %s, version %s", pvc, value, found.Created, openedBy(found.Product, found.Version, found.Unknown))
 		action.Question = fmt.Sprintf("Use this PVC for %s?", name)
 	}

@@ -55,7 +55,7 @@ func adopt(ctx context.Context, o *change.Options, name string) (change.Action, 
 	}
 	of, named := strings.CutSuffix(name, "-1")
 	switch used := users.of(namespace, name); {
-	case !named || chroma.ClaimName(of) != name:
+	case !named || chroma.PVCName(of) != name:
 		return refuse("a Chroma NAME uses only the PVC NAME-1. Clone the PVC to such a name first")
 	case pvc.GetDeletionTimestamp() != nil:
 		return refuse("it is being deleted")

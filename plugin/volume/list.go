@@ -45,7 +45,7 @@ A PVC that nothing uses was kept when its Chroma was deleted. To use it again, c
 				_, _ = fmt.Fprintln(f.Streams.ErrOut, "note: "+note)
 			}
 			if unused {
-				list = slices.DeleteFunc(list, func(c v1.RetainedClaim) bool { return c.InUse })
+				list = slices.DeleteFunc(list, func(c v1.RetainedPVC) bool { return c.InUse })
 			}
 			return print(f, output, list)
 		},
@@ -57,16 +57,16 @@ A PVC that nothing uses was kept when its Chroma was deleted. To use it again, c
 }
 
 // find the PVCs, and what uses them.
-func find(ctx context.Context, client *cluster.Client, namespace string) ([]v1.RetainedClaim, []string, error) {
+func find(ctx context.Context, client *cluster.Client, namespace string) ([]v1.RetainedPVC, []string, error) {
 	found, err := client.List(ctx, cluster.PersistentVolumeClaim(), namespace, chroma.LabelChroma)
 	if err != nil || len(found) == 0 {
-		return []v1.RetainedClaim{}, nil, err
+		return []v1.RetainedPVC{}, nil, err
 	}
 	users, notes, err := usersIn(ctx, client, namespace)
 	if err != nil {
 		return nil, nil, err
 	}
-	out := make([]v1.RetainedClaim, 0, len(found))
+	out := make([]v1.RetainedPVC, 0, len(found))
 	for _, object := range found {
 		pvc, err := describe(object)
 		if err != nil {
@@ -80,13 +80,13 @@ func find(ctx context.Context, client *cluster.Client, namespace string) ([]v1.R
 }
 
 // describe a PVC and its version record.
-func describe(object *unstructured.Unstructured) (v1.RetainedClaim, error) {
+func describe(object *unstructured.Unstructured) (v1.RetainedPVC, error) {
 	pvc := &corev1.PersistentVolumeClaim{}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, pvc); err != nil {
-		return v1.RetainedClaim{}, fmt.Errorf("cannot read PVC %s: %w", object.GetName(), err)
+		return v1.RetainedPVC{}, fmt.Errorf("cannot read PVC %s: %w", object.GetName(), err)
 	}
 	record := ledger.FromAnnotations(string(pvc.UID), pvc.Annotations)
-	out := v1.RetainedClaim{
+	out := v1.RetainedPVC{
 		Namespace: pvc.Namespace, Name: pvc.Name, Chroma: pvc.Labels[chroma.LabelChroma], Phase: string(pvc.Status.Phase),
 		Product: string(record.Last), Unknown: record.Unknown, Created: live.Timestamp(pvc.CreationTimestamp.Time),
 	}
@@ -101,9 +101,9 @@ func describe(object *unstructured.Unstructured) (v1.RetainedClaim, error) {
 	return out, nil
 }
 
-func print(f factory.Factory, output string, list []v1.RetainedClaim) error {
+func print(f factory.Factory, output string, list []v1.RetainedPVC) error {
 	if output != "" {
-		return terminal.Document(f.Streams.Out, output, v1.ClaimList{Header: v1.HeaderOf(v1.KindClaimList), Items: list})
+		return terminal.Document(f.Streams.Out, output, v1.PVCList{Header: v1.HeaderOf(v1.KindPVCList), Items: list})
 	}
 	if len(list) == 0 {
 		_, err := fmt.Fprintln(f.Streams.ErrOut, "No PVCs found.")

@@ -33,7 +33,7 @@ func usersIn(ctx context.Context, client *cluster.Client, namespace string) (out
 	}
 	for _, object := range chromas {
 		if live.Text(object, "spec", "mode") != string(chroma.ModeDistributed) {
-			out.add(object.GetNamespace(), chroma.ClaimName(object.GetName()), "Chroma "+object.GetName())
+			out.add(object.GetNamespace(), chroma.PVCName(object.GetName()), "Chroma "+object.GetName())
 		}
 	}
 	pods, err := client.List(ctx, cluster.Pod(), namespace, "")

@@ -56,7 +56,7 @@ func newPod(ctx context.Context, of *cluster, folder string) (*pod, error) {
 	return p, errors.Join(os.MkdirAll(p.volume(), 0o750), os.WriteFile(p.password(), []byte(repositoryPassword), 0o600), command(ctx, "go", "build", "-o", p.agent(), "./agent").Run())
 }
 
-func (p *pod) volume() string      { return filepath.Join(p.folder, chroma.ClaimName(p.name)) }
+func (p *pod) volume() string      { return filepath.Join(p.folder, chroma.PVCName(p.name)) }
 func (p *pod) agent() string       { return filepath.Join(p.folder, "bin", "agent") }
 func (p *pod) termination() string { return filepath.Join(p.folder, "termination-log") }
 

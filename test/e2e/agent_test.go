@@ -197,8 +197,8 @@ func (s *scene) folderOf(name string) string {
 	s.Helper()
 	volumes := strings.Fields(s.kubectl("get", "pv", "-o", `jsonpath={range .items[*]}{.metadata.name}={.spec.claimRef.name}{"\n"}{end}`))
 	for _, line := range volumes {
-		volume, claim, _ := strings.Cut(line, "=")
-		if strings.HasPrefix(volume, s.unique) && (name == "" && claim == "" || name != "" && claim == chroma.ClaimName(name)) {
+		volume, pvc, _ := strings.Cut(line, "=")
+		if strings.HasPrefix(volume, s.unique) && (name == "" && pvc == "" || name != "" && pvc == chroma.PVCName(name)) {
 			return filepath.Join(s.node.Folder(), "volumes", volume)
 		}
 	}

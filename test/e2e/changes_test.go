@@ -78,7 +78,7 @@ func TestCompositionSwitched(t *testing.T) {
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
 	s.write("demo")
-	pod, claim := s.pod("demo").UID, s.pvc("demo").UID
+	pod, pvc := s.pod("demo").UID, s.pvc("demo").UID
 
 	name := s.copyComposition("chromas."+chroma.Group, "other", map[string]any{"images": map[string]any{"allowed": []any{repository}}})
 	for _, to := range []string{name, "chromas." + chroma.Group} {
@@ -97,7 +97,7 @@ func TestCompositionSwitched(t *testing.T) {
 		if to == name && s.pod("demo").UID != pod {
 			t.Error("the Pod was replaced")
 		}
-		if s.pvc("demo").UID != claim {
+		if s.pvc("demo").UID != pvc {
 			t.Error("the PVC was replaced")
 		}
 		s.verify("demo")

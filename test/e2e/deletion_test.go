@@ -85,8 +85,8 @@ func TestDeletion(t *testing.T) {
 			}
 			// A late deletion of the PVC would have happened by then.
 			time.Sleep(3 * time.Second)
-			if claim := s.pvc("demo"); claim == nil || claim.UID != uid || claim.DeletionTimestamp != nil {
-				t.Errorf("\n%s\nthe PVC with UID %s is lost: %+v", tc.reason, uid, claim)
+			if pvc := s.pvc("demo"); pvc == nil || pvc.UID != uid || pvc.DeletionTimestamp != nil {
+				t.Errorf("\n%s\nthe PVC with UID %s is lost: %+v", tc.reason, uid, pvc)
 			}
 		})
 	}
@@ -97,14 +97,14 @@ func TestDeletion(t *testing.T) {
 func TestRetainRightBefore(t *testing.T) {
 	names := []string{"one", "two", "three", "four"}
 	s := newScene(t, len(names))
-	claims := map[string]types.UID{}
+	pvcs := map[string]types.UID{}
 	for _, name := range names {
 		s.apply(manifest(name, "1.5.9", policy(chroma.PVCDelete)))
 	}
 	for _, name := range names {
 		s.waitReady(name, "1.5.9")
 		s.waitEffective(name, chroma.PVCDelete)
-		claims[name] = s.pvc(name).UID
+		pvcs[name] = s.pvc(name).UID
 	}
 	var refused []string
 	for _, name := range names {
@@ -122,7 +122,7 @@ func TestRetainRightBefore(t *testing.T) {
 	}
 	for _, name := range names {
 		s.waitGone(name)
-		if claim := s.pvc(name); claim == nil || claim.UID != claims[name] || claim.DeletionTimestamp != nil {
+		if pvc := s.pvc(name); pvc == nil || pvc.UID != pvcs[name] || pvc.DeletionTimestamp != nil {
 			t.Errorf("the PVC of %s is lost", name)
 		}
 	}

@@ -41,14 +41,14 @@ func TestDeletionWhileDown(t *testing.T) {
 			// Crossplane waits up to two minutes for the function in a reconciliation that began before the deletion.
 			s.wait("both Chromas and one PVC deleted", 2*time.Minute+patience, func() (string, bool) {
 				seen := s.kubectl("get", "chromas,pvc", "-o", "name")
-				return seen, strings.TrimSpace(seen) == "persistentvolumeclaim/"+chroma.ClaimName("kept")
+				return seen, strings.TrimSpace(seen) == "persistentvolumeclaim/"+chroma.PVCName("kept")
 			})
 			up()
 			s.waitGone("kept")
 			s.waitGone("gone")
 			time.Sleep(3 * time.Second)
-			if claim := s.pvc("kept"); claim == nil || claim.UID != kept || claim.DeletionTimestamp != nil {
-				t.Errorf("the retained PVC is lost: %+v", claim)
+			if pvc := s.pvc("kept"); pvc == nil || pvc.UID != kept || pvc.DeletionTimestamp != nil {
+				t.Errorf("the retained PVC is lost: %+v", pvc)
 			}
 		})
 	}
@@ -64,7 +64,7 @@ func TestRetainWhileDown(t *testing.T) {
 	s.apply(manifest("demo", "1.5.9", policy(chroma.PVCDelete)))
 	s.waitReady("demo", "1.5.9")
 	s.waitEffective("demo", chroma.PVCDelete)
-	claim := s.pvc("demo").UID
+	pvc := s.pvc("demo").UID
 
 	up := s.takeDown(functionPods)
 	s.kubectl("patch", "chroma", "demo", "--type=merge", "-p", `{"spec":{"pvcDeletionPolicy":"Retain"}}`)
@@ -77,7 +77,7 @@ func TestRetainWhileDown(t *testing.T) {
 	s.waitEffective("demo", chroma.PVCRetain)
 	s.kubectl("delete", "chroma", "demo", "--wait=false")
 	s.waitGone("demo")
-	if got := s.pvc("demo"); got == nil || got.UID != claim || got.DeletionTimestamp != nil {
+	if got := s.pvc("demo"); got == nil || got.UID != pvc || got.DeletionTimestamp != nil {
 		t.Error("the PVC is lost")
 	}
 }

@@ -63,7 +63,7 @@ func TestManualEdits(t *testing.T) {
 	s.verify("demo")
 
 	message := s.waitCondition("unbound", "ServerReady", "False", "Unschedulable")
-	s.says(message, "StorageClass no-such-class does not exist", "pvc/"+chroma.ClaimName("unbound"))
+	s.says(message, "StorageClass no-such-class does not exist", "pvc/"+chroma.PVCName("unbound"))
 }
 
 // TestUnschedulable creates a Chroma that no node can run. Its condition has the scheduler's message.

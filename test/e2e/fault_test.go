@@ -50,7 +50,7 @@ func TestFaults(t *testing.T) {
 				s.apply(manifest("demo", "1.4.1", nil))
 				s.waitReady("demo", "1.4.1")
 				s.write("demo")
-				claim := s.pvc("demo").UID
+				pvc := s.pvc("demo").UID
 
 				delay := delays[(round+i)%len(delays)]
 				began := time.Now()
@@ -60,8 +60,8 @@ func TestFaults(t *testing.T) {
 				s.waitUpgraded()
 				s.verify("demo")
 				s.logf("TestFaults: %s killed %s into the upgrade, which took %.1f s", fault.name, delay, time.Since(began).Seconds())
-				if got := s.pvc("demo"); got.UID != claim || got.Annotations[chroma.AnnotationDataVersion] != "1.5.9" {
-					t.Errorf("the PVC has UID %s and record %q, want %s and 1.5.9", got.UID, got.Annotations[chroma.AnnotationDataVersion], claim)
+				if got := s.pvc("demo"); got.UID != pvc || got.Annotations[chroma.AnnotationDataVersion] != "1.5.9" {
+					t.Errorf("the PVC has UID %s and record %q, want %s and 1.5.9", got.UID, got.Annotations[chroma.AnnotationDataVersion], pvc)
 				}
 			})
 		}
@@ -74,9 +74,9 @@ func (s *scene) waitUpgraded() {
 	s.wait("the upgrade", 4*time.Minute, func() (string, bool) {
 		// Read the Pod first: the version in the record can only rise between the two reads.
 		pod := s.pod("demo")
-		claim := s.pvc("demo")
-		if pod != nil && claim != nil && pod.Spec.Containers[0].Image == image("1.5.9") && claim.Annotations[chroma.AnnotationDataVersion] != "1.5.9" {
-			s.Errorf("a Pod with 1.5.9 exists, but the record has %q", claim.Annotations[chroma.AnnotationDataVersion])
+		pvc := s.pvc("demo")
+		if pod != nil && pvc != nil && pod.Spec.Containers[0].Image == image("1.5.9") && pvc.Annotations[chroma.AnnotationDataVersion] != "1.5.9" {
+			s.Errorf("a Pod with 1.5.9 exists, but the record has %q", pvc.Annotations[chroma.AnnotationDataVersion])
 		}
 		return s.settled("demo", image("1.5.9"))
 	})

@@ -32,7 +32,7 @@ func kindOf(group, version, resource, name string) kind {
 var (
 	kindNamespace     = kindOf("", "v1", "namespaces", "Namespace")
 	kindPod           = kindOf("", "v1", "pods", "Pod")
-	kindClaim         = kindOf("", "v1", "persistentvolumeclaims", "PersistentVolumeClaim")
+	kindPVC           = kindOf("", "v1", "persistentvolumeclaims", "PersistentVolumeClaim")
 	kindVolume        = kindOf("", "v1", "persistentvolumes", "PersistentVolume")
 	kindDeployment    = kindOf("apps", "v1", "deployments", "Deployment")
 	kindStatefulSet   = kindOf("apps", "v1", "statefulsets", "StatefulSet")
@@ -214,7 +214,7 @@ func (s *scene) pod(name string) *corev1.Pod {
 
 func (s *scene) pvc(name string) *corev1.PersistentVolumeClaim {
 	s.Helper()
-	return read[corev1.PersistentVolumeClaim](s, kindClaim, chroma.ClaimName(name))
+	return read[corev1.PersistentVolumeClaim](s, kindPVC, chroma.PVCName(name))
 }
 
 func (s *scene) chroma(name string) *chroma.Chroma {

@@ -149,24 +149,24 @@ func TestPlugin(t *testing.T) {
 
 	t.Log("Deleting the Chroma, and using its PVC again")
 	uid := s.pvc("demo").UID
-	s.says(s.chromaCommand(fine, "delete", "demo", "--keep-data", "--wait", "--yes"), chroma.ClaimName("demo"))
-	if claim := s.pvc("demo"); claim == nil || claim.UID != uid || s.chroma("demo") != nil {
+	s.says(s.chromaCommand(fine, "delete", "demo", "--keep-data", "--wait", "--yes"), chroma.PVCName("demo"))
+	if pvc := s.pvc("demo"); pvc == nil || pvc.UID != uid || s.chroma("demo") != nil {
 		t.Fatal("the PVC is lost, or the Chroma still exists")
 	}
 	s.waitGone("demo") // The Pod still uses the PVC.
-	s.says(s.chromaCommand(fine, "volume", "list", "--unused"), chroma.ClaimName("demo"), "1.5.9")
-	s.chromaCommand(fine, "volume", "adopt", chroma.ClaimName("demo"), "--yes")
+	s.says(s.chromaCommand(fine, "volume", "list", "--unused"), chroma.PVCName("demo"), "1.5.9")
+	s.chromaCommand(fine, "volume", "adopt", chroma.PVCName("demo"), "--yes")
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
 	s.verify("demo")
 
 	t.Log("Losing the PVC")
-	s.kubectl("delete", "pvc", chroma.ClaimName("demo"), "--wait=false")
+	s.kubectl("delete", "pvc", chroma.PVCName("demo"), "--wait=false")
 	s.kubectl("delete", "pod", chroma.PodName("demo"), "--wait=false")
 	s.waitCondition("demo", "ServerReady", "False", "PVCLost")
 	s.chromaCommand(fine, "volume", "accept", "demo", "--new", "--yes")
 	s.waitReady("demo", "1.5.9")
-	s.says(s.chromaCommand(fine, "delete", "demo", "--delete-data", "--wait", "--yes"), chroma.ClaimName("demo"))
+	s.says(s.chromaCommand(fine, "delete", "demo", "--delete-data", "--wait", "--yes"), chroma.PVCName("demo"))
 	// The Chroma exists until its Pod has stopped.
 	s.wait("PVC deleted", time.Minute, func() (string, bool) { return "it exists", s.pvc("demo") == nil })
 }

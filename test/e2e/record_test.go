@@ -62,11 +62,11 @@ func TestRestoredPVC(t *testing.T) {
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
 	s.write("demo")
-	backup, err := s.get(t.Context(), kindClaim, s.namespace, chroma.ClaimName("demo"))
+	backup, err := s.get(t.Context(), kindPVC, s.namespace, chroma.PVCName("demo"))
 	if err != nil || backup == nil {
 		t.Fatalf("cannot read the PVC: %v", err)
 	}
-	s.kubectl("delete", "pvc", chroma.ClaimName("demo"), "--wait=false")
+	s.kubectl("delete", "pvc", chroma.PVCName("demo"), "--wait=false")
 	s.losePod("demo")
 	s.waitCondition("demo", "ServerReady", "False", "PVCLost")
 	volume, _, _ := unstructured.NestedString(backup.Object, "spec", "volumeName")
@@ -90,7 +90,7 @@ func TestRestoredPVC(t *testing.T) {
 			removed = append(removed, annotation+"-")
 		}
 	}
-	s.kubectl(append([]string{"annotate", "pvc", chroma.ClaimName("demo")}, removed...)...)
+	s.kubectl(append([]string{"annotate", "pvc", chroma.PVCName("demo")}, removed...)...)
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
 	s.verify("demo")

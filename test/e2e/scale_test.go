@@ -92,7 +92,7 @@ func TestScale(t *testing.T) {
 func (s *scene) versions() map[string]string {
 	s.Helper()
 	out := map[string]string{}
-	for _, of := range []kind{kindChroma, kindObject, kindPod, kindClaim, kindOf("", "v1", "configmaps", "ConfigMap"), kindOf("", "v1", "services", "Service")} {
+	for _, of := range []kind{kindChroma, kindObject, kindPod, kindPVC, kindOf("", "v1", "configmaps", "ConfigMap"), kindOf("", "v1", "services", "Service")} {
 		err := retry.OnError(retry.DefaultBackoff, func(error) bool { return true }, func() error {
 			list, err := s.client.Resource(of.resource).Namespace(s.namespace).List(s.Context(), listAll)
 			if err != nil {

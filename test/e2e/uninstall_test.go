@@ -49,15 +49,15 @@ func TestConfigurationRemoved(t *testing.T) {
 	}
 	s.verify("demo")
 
-	claim := s.pvc("demo").UID
-	s.says(s.chromaCommand(fine, "delete", "demo", "--keep-data", "--wait", "--yes"), "PVC "+chroma.ClaimName("demo")+" was kept")
+	pvc := s.pvc("demo").UID
+	s.says(s.chromaCommand(fine, "delete", "demo", "--keep-data", "--wait", "--yes"), "PVC "+chroma.PVCName("demo")+" was kept")
 	s.waitNoDefinitions(t.Context(), name)
 	s.installConfiguration(t.Context(), name, source)
 	installed = true
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
 	s.verify("demo")
-	if s.pvc("demo").UID != claim {
+	if s.pvc("demo").UID != pvc {
 		t.Error("the PVC was replaced")
 	}
 }

@@ -25,7 +25,7 @@ func TestPluginClaimVariant(t *testing.T) {
 	composite := s.composite("demo").GetName()
 
 	t.Log("Looking")
-	s.says(s.chromaCommand(fine, "status", "demo"), "XChroma "+composite, "Chroma 1.4.1", chroma.ClaimName("demo")+"  Bound")
+	s.says(s.chromaCommand(fine, "status", "demo"), "XChroma "+composite, "Chroma 1.4.1", chroma.PVCName("demo")+"  Bound")
 	s.says(s.chromaCommand(fine, "status", "-A"), s.namespace, "1.4.1", "Ready")
 	s.says(s.chromaCommand(fine, "explain", "demo"), "PodReady")
 	s.says(s.chromaCommand(fine, "check", "demo"), "a collection was created, written to and deleted", "Permissions of Crossplane")
@@ -64,11 +64,11 @@ func TestPluginClaimVariant(t *testing.T) {
 
 	t.Log("Deleting")
 	kept := s.pvc("demo").UID
-	s.says(s.chromaCommand(fine, "delete", "demo", "--keep-data", "--wait", "--yes"), chroma.ClaimName("demo"))
-	if claim := s.pvc("demo"); claim == nil || claim.UID != kept || claim.DeletionTimestamp != nil || s.chroma("demo") != nil {
+	s.says(s.chromaCommand(fine, "delete", "demo", "--keep-data", "--wait", "--yes"), chroma.PVCName("demo"))
+	if pvc := s.pvc("demo"); pvc == nil || pvc.UID != kept || pvc.DeletionTimestamp != nil || s.chroma("demo") != nil {
 		t.Fatal("the PVC is lost, or the Chroma still exists")
 	}
-	s.says(s.chromaCommand(fine, "delete", "gone", "--delete-data", "--wait", "--yes"), chroma.ClaimName("gone"))
+	s.says(s.chromaCommand(fine, "delete", "gone", "--delete-data", "--wait", "--yes"), chroma.PVCName("gone"))
 	// The Chroma exists until its Pod has stopped.
 	s.wait("PVC deleted", time.Minute, func() (string, bool) { return "it exists", s.pvc("gone") == nil })
 	s.chromaCommand(fine, "delete", "old", "--keep-data", "--wait", "--yes")
@@ -76,10 +76,10 @@ func TestPluginClaimVariant(t *testing.T) {
 	unused := ""
 	s.wait("PVC unused", time.Minute, func() (string, bool) {
 		unused = s.chromaCommand(fine, "volume", "list", "--unused")
-		return unused, strings.Contains(unused, chroma.ClaimName("old"))
+		return unused, strings.Contains(unused, chroma.PVCName("old"))
 	})
-	s.says(unused, chroma.ClaimName("demo"), "1.5.9")
-	if strings.Contains(unused, chroma.ClaimName("gone")) {
+	s.says(unused, chroma.PVCName("demo"), "1.5.9")
+	if strings.Contains(unused, chroma.PVCName("gone")) {
 		t.Errorf("the list has a deleted PVC:\n%s", unused)
 	}
 	if left := s.kubectl("get", "xchromas", "-o", "name"); strings.TrimSpace(left) != "" {

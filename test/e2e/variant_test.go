@@ -37,7 +37,7 @@ func TestClaimVariant(t *testing.T) {
 	s.waitGone("kept")
 	s.waitGone("gone")
 	s.wait("PVC of gone deleted", time.Minute, func() (string, bool) { return "it exists", s.pvc("gone") == nil })
-	if claim := s.pvc("kept"); claim == nil || claim.UID != uid || claim.DeletionTimestamp != nil {
+	if pvc := s.pvc("kept"); pvc == nil || pvc.UID != uid || pvc.DeletionTimestamp != nil {
 		t.Errorf("the PVC of kept is lost")
 	}
 }

@@ -90,7 +90,7 @@ func firm(rules []Rule, firmly ...string) []Rule {
 
 // decided rules are for commands that do what the function decides. They must read all that it decides by.
 func decided(rules []Rule, more ...string) []Rule {
-	return firm(rules, append(more, getClaims, getXChromas, "get pods", "get configmaps", "get services", "get objects", "get priorityclasses", "list resourcequotas", "list limitranges")...)
+	return firm(rules, append(more, getPVCs, getXChromas, "get pods", "get configmaps", "get services", "get objects", "get priorityclasses", "list resourcequotas", "list limitranges")...)
 }
 
 // restarting a single-node server, but only if the function would start the next one.
@@ -99,7 +99,7 @@ func restarting() []Rule {
 }
 
 const (
-	getClaims   = "get persistentvolumeclaims"
+	getPVCs     = "get persistentvolumeclaims"
 	getXChromas = "get xchromas"
 )
 
@@ -123,7 +123,7 @@ func Commands() []Command {
 		{"completion", []Rule{
 			like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("list", "", "persistentvolumeclaims"), like("list", "", "namespaces"),
 		}},
-		{"delete", firm(append(reading(), patch, need("delete", groupChroma, "chromas"), like("list", groupProvider, "objects")), getClaims, getXChromas)},
+		{"delete", firm(append(reading(), patch, need("delete", groupChroma, "chromas"), like("list", groupProvider, "objects")), getPVCs, getXChromas)},
 		{"explain", both(view(), parts())},
 		{"hibernate", firm(append(reading(), patch), getXChromas)},
 		{"incident declare", firm(append(reading(), patch), getXChromas)},
@@ -144,7 +144,7 @@ func Commands() []Command {
 		{"upgrade plan", decided(deciding())},
 		{"wake", firm(append(reading(), patch), getXChromas)},
 		{"version", []Rule{like("list", groupPackages, "functions")}},
-		{"volume accept", firm(append(reading(), patch), getClaims, getXChromas)},
+		{"volume accept", firm(append(reading(), patch), getPVCs, getXChromas)},
 		{"volume adopt", []Rule{
 			need("get", "", "persistentvolumeclaims"), need("patch", "", "persistentvolumeclaims"), need("list", groupChroma, "chromas"),
 			need("list", groupProvider, "objects"), need("list", "", "pods"),

@@ -104,10 +104,10 @@ func disturbances() []action {
 		{8, action{"hand: image during a reconciliation", (*run).editInsidePass}},
 		{10, action{"hand: label, configuration or port", (*run).editObject}},
 		{14, action{"hand: Pod deleted", (*run).deletePod}},
-		{20, action{"hand: claim deleted", (*run).deleteClaim}},
-		{20, action{restoredClaim, (*run).restoreClaim}},
+		{20, action{"hand: PVC deleted", (*run).deletePVC}},
+		{20, action{restoredPVC, (*run).restorePVC}},
 		{11, action{"hand: Object deleted", (*run).deleteObject}},
-		{11, action{"hand: record removed from the claim", (*run).eraseRecord}},
+		{11, action{"hand: record removed from the PVC", (*run).eraseRecord}},
 		{6, action{"webhook switched", (*run).switchWebhook}},
 		{14, action{"Crossplane crashes", (*run).crash}},
 		{7, action{"Crossplane down and up", (*run).crossplaneDown}},
@@ -121,7 +121,7 @@ func disturbances() []action {
 		{9, action{"image that does not work", (*run).breakImage}},
 		{9, action{"agent that does not work", (*run).breakAgent}},
 		{10, action{"agent disabled, or enabled", (*run).switchAgent}},
-		{12, action{"claim lost with its Pod, and cloned without its record", (*run).cloneClaim}},
+		{12, action{"PVC lost with its Pod, and cloned without its record", (*run).clonePVC}},
 		{10, action{"no node fits", (*run).noNode}},
 		{11, action{"node lost", (*run).loseNode}},
 		{7, action{"provider down", (*run).providerDown}},
@@ -247,15 +247,15 @@ func (r *run) setOverrides(t *choice) bool {
 
 // declare what really ran: a user who looked.
 func (r *run) declare(t *choice) bool {
-	of, claim := r.chroma("demo"), r.claim("demo")
-	if of == nil || claim == nil || !of.Status.DataVersionUnknown {
+	of, pvc := r.chroma("demo"), r.pvc("demo")
+	if of == nil || pvc == nil || !of.Status.DataVersionUnknown {
 		return false
 	}
 	code := of.Status.DataVersionUnknownIncident
 	if t.between(0, 3) == 0 {
 		code = "wrong"
 	}
-	known := r.oracle.truths[claim.GetUID()]
+	known := r.oracle.truths[pvc.GetUID()]
 	declared := "chroma:1.5.9"
 	if known != nil {
 		if version, ok := known.Versions[known.Last]; ok {
@@ -278,16 +278,16 @@ func (r *run) acceptPVC(*choice) bool {
 
 // acceptance of the PVC that replaced the lost one. Empty: no PVC is lost.
 func (r *run) acceptance() string {
-	of, claim := r.chroma("demo"), r.claim("demo")
+	of, pvc := r.chroma("demo"), r.pvc("demo")
 	switch {
 	case of == nil || of.Status.PVCUID == "":
 		return ""
-	case claim == nil:
+	case pvc == nil:
 		return chroma.AcceptNewPVCPrefix + of.Status.PVCUID
-	case string(claim.GetUID()) == of.Status.PVCUID:
+	case string(pvc.GetUID()) == of.Status.PVCUID:
 		return ""
 	}
-	return string(claim.GetUID())
+	return string(pvc.GetUID())
 }
 
 func (r *run) editImage(t *choice) bool {
@@ -350,8 +350,8 @@ func (r *run) deletePod(*choice) bool {
 	return r.Delete(kindPod, namespace, "demo-1", metav1.DeletePropagationBackground) == nil
 }
 
-func (r *run) deleteClaim(*choice) bool {
-	return r.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground) == nil
+func (r *run) deletePVC(*choice) bool {
+	return r.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground) == nil
 }
 
 func (r *run) deleteObject(t *choice) bool {
@@ -361,14 +361,14 @@ func (r *run) deleteObject(t *choice) bool {
 
 // eraseRecord is an edit of the PVC that takes a part of the record away.
 func (r *run) eraseRecord(t *choice) bool {
-	if r.claim("demo") == nil {
+	if r.pvc("demo") == nil {
 		return false
 	}
 	key := pick(t, []string{chroma.AnnotationDataRecord, chroma.AnnotationDataVersion, chroma.AnnotationDataVersions, chroma.AnnotationRecoveryImage})
-	if known := r.oracle.truths[r.claim("demo").GetUID()]; key == chroma.AnnotationDataVersions && known != nil {
+	if known := r.oracle.truths[r.pvc("demo").GetUID()]; key == chroma.AnnotationDataVersions && known != nil {
 		known.erased = true
 	}
-	return r.Annotate(kindClaim, namespace, "demo-1", key, "") == nil
+	return r.Annotate(kindPVC, namespace, "demo-1", key, "") == nil
 }
 
 func (r *run) switchWebhook(t *choice) bool {

@@ -94,7 +94,7 @@ func TestRefusedPodFallsBack(t *testing.T) {
 	w.Admit(func(request *store.Request) error { return memoryPolicy(request, most) })
 	w.apply(chromaOf("demo", image158, withMemory("1Gi")))
 	w.settle()
-	pvc := w.claim("demo").GetUID()
+	pvc := w.pvc("demo").GetUID()
 	w.apply(chromaOf("demo", image159, withMemory("2Gi")))
 	w.Advance(30 * time.Second)
 	if got := w.running("demo"); got != image158 {
@@ -104,7 +104,7 @@ func TestRefusedPodFallsBack(t *testing.T) {
 	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.PodRefused)
 	w.says(finding.UpgradeBlocked, "denied request: at most 1Gi", "The server runs with the last spec that was ready", "kubectl chroma restart demo -n default")
-	if got := w.podsCreated(); got != 2 || w.claim("demo").GetUID() != pvc {
+	if got := w.podsCreated(); got != 2 || w.pvc("demo").GetUID() != pvc {
 		t.Errorf("want one more Pod on the same data, got %d Pods", got)
 	}
 
@@ -158,10 +158,10 @@ func TestRefusedSpecStartsOnRestoredData(t *testing.T) {
 	})
 	w.apply(chromaOf("demo", image159, nil))
 	w.settle()
-	w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.settle()
 	w.apply(foreign(handedOver(), map[string]any{chroma.AnnotationDataVersion: "1.5.9"}))
-	w.annotate("demo", chroma.AnnotationAcceptPVC, string(w.claim("demo").GetUID()))
+	w.annotate("demo", chroma.AnnotationAcceptPVC, string(w.pvc("demo").GetUID()))
 	w.settle()
 	refuses = false
 	w.settle()

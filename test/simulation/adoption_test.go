@@ -31,7 +31,7 @@ func TestForeignPVCIsUnchanged(t *testing.T) {
 			w.settle()
 			w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.NameConflict)
 			w.says(finding.ServerReady, "kubectl label pvc demo-1 -n default")
-			for _, entry := range w.claim("demo").GetManagedFields() {
+			for _, entry := range w.pvc("demo").GetManagedFields() {
 				if strings.HasPrefix(entry.Manager, "provider-kubernetes/") || strings.HasPrefix(entry.Manager, previous.ManagerPrefix) {
 					t.Errorf("\n%s\nit was written to by %s", tc.reason, entry.Manager)
 				}
@@ -51,7 +51,7 @@ func TestForeignPVCNeedsDeclaredVersion(t *testing.T) {
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.DataVersionUnknown)
 	code := w.chroma("demo").Status.DataVersionUnknownIncident
 	w.says(finding.UpgradeBlocked, "kubectl chroma incident show demo -n default", code)
-	if w.Volume(w.claim("demo").GetUID()).Openings != nil {
+	if w.Volume(w.pvc("demo").GetUID()).Openings != nil {
 		t.Fatalf("a server opened data of an unknown version")
 	}
 	w.annotate("demo", chroma.AnnotationDeclaredDataVersion, "1.5.8/"+code)
@@ -67,7 +67,7 @@ func TestDeletionPolicyIsOwnerReference(t *testing.T) {
 	for _, policy := range []chroma.PVCDeletionPolicy{chroma.PVCDelete, chroma.PVCRetain, chroma.PVCDelete, chroma.PVCRetain} {
 		w.apply(chromaOf("demo", image159, withPolicy(policy)))
 		w.settle()
-		of, owners := w.chroma("demo"), w.claim("demo").GetOwnerReferences()
+		of, owners := w.chroma("demo"), w.pvc("demo").GetOwnerReferences()
 		if of.Status.PVCDeletionPolicy != policy {
 			t.Errorf("policy in effect: want %s, got %s", policy, of.Status.PVCDeletionPolicy)
 		}
@@ -85,7 +85,7 @@ func TestChangeToDeleteDeletesPVC(t *testing.T) {
 	w.apply(chromaOf("demo", image159, withPolicy(chroma.PVCDelete)))
 	w.settle()
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)
-	if w.claim("demo") != nil {
+	if w.pvc("demo") != nil {
 		t.Errorf("the PVC is still there")
 	}
 }

@@ -36,25 +36,25 @@ func (w *world) setAgent(mode string) {
 
 // wear the volume: a power failure can have damaged an index, perhaps a large one, and the agent cannot read every volume.
 func (r *run) wear(c *choice) {
-	if claim := r.claim("demo"); claim != nil && r.Volume(claim.GetUID()) != nil {
-		volume := r.Volume(claim.GetUID())
+	if pvc := r.pvc("demo"); pvc != nil && r.Volume(pvc.GetUID()) != nil {
+		volume := r.Volume(pvc.GetUID())
 		volume.Damaged = c.coin()
 		condition := c.IntN(6)
 		volume.Unreadable, volume.TooLarge = condition == 0, condition > 2
 	}
 }
 
-// cloneClaim from a snapshot of the disk: the new PVC has none of the annotations.
-func (r *run) cloneClaim(c *choice) bool {
-	original := r.Get(kindClaim, namespace, "demo-1")
-	if original == nil || r.Volume(original.GetUID()) == nil || !r.deleteClaim(c) {
+// clonePVC from a snapshot of the disk: the new PVC has none of the annotations.
+func (r *run) clonePVC(c *choice) bool {
+	original := r.Get(kindPVC, namespace, "demo-1")
+	if original == nil || r.Volume(original.GetUID()) == nil || !r.deletePVC(c) {
 		return false
 	}
 	r.deletePod(c)
-	if !r.until(200, func() bool { return r.claim("demo") == nil }) || r.Apply(foreign(handedOver(), nil)) != nil {
+	if !r.until(200, func() bool { return r.pvc("demo") == nil }) || r.Apply(foreign(handedOver(), nil)) != nil {
 		return true // It is lost.
 	}
-	clone := r.claim("demo").GetUID()
+	clone := r.pvc("demo").GetUID()
 	r.CloneVolume(original.GetUID(), clone)
 	known := shown(r.Volume(clone))
 	known.erased = true

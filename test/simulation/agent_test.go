@@ -191,7 +191,7 @@ func TestDataIntact(t *testing.T) {
 			w := newWorld(t, nil)
 			w.apply(chromaOf("demo", image159, func(c *chroma.Chroma) { c.Spec.Storage.KeepLog = &tc.keepLog }))
 			w.settle()
-			volume := w.Volume(w.claim("demo").GetUID())
+			volume := w.Volume(w.pvc("demo").GetUID())
 			volume.Damaged, volume.TooLarge, volume.Unreadable = tc.volume.Damaged, tc.volume.TooLarge, tc.volume.Unreadable
 			if tc.emptied {
 				volume.Openings = nil
@@ -208,7 +208,7 @@ func TestDataIntact(t *testing.T) {
 // TestDataOfNewVersionNeedsUpdate: the agent cannot check a data format that it does not know. A restart does not change that.
 func TestDataOfNewVersionNeedsUpdate(t *testing.T) {
 	w := ready(t, image159)
-	w.Volume(w.claim("demo").GetUID()).Unreadable = true
+	w.Volume(w.pvc("demo").GetUID()).Unreadable = true
 	w.apply(chromaOf("demo", chromas+":1.99.0", nil))
 	w.settle()
 	w.want("demo", finding.DataIntact, metav1.ConditionUnknown, finding.NotChecked)
@@ -218,7 +218,7 @@ func TestDataOfNewVersionNeedsUpdate(t *testing.T) {
 // TestRewrittenImageNeedsNoUpdate: a webhook replaced the tag by a digest, but the agent knows the version.
 func TestRewrittenImageNeedsNoUpdate(t *testing.T) {
 	w := ready(t, image159)
-	w.Volume(w.claim("demo").GetUID()).Unreadable = true
+	w.Volume(w.pvc("demo").GetUID()).Unreadable = true
 	w.SetImageWebhook(func(string) string { return chromas + "@sha256:" + strings.Repeat("a", 64) }, false)
 	w.restart()
 	w.settle()
@@ -236,12 +236,12 @@ func clonedFrom(t *testing.T, image string) *world {
 
 // cloneVolume for a PVC without a version record, and delete the original and its Chroma.
 func (w *world) cloneVolume() {
-	original := w.claim("demo").GetUID()
+	original := w.pvc("demo").GetUID()
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)
-	w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.settle()
 	w.apply(foreign(handedOver(), nil))
-	w.CloneVolume(original, w.claim("demo").GetUID())
+	w.CloneVolume(original, w.pvc("demo").GetUID())
 }
 
 // TestClonedPVCStartsServer with the version record on the volume: the annotations of the original were lost.
@@ -278,7 +278,7 @@ func TestCloneOfEmptyVolumeStartsServer(t *testing.T) {
 	w.apply(chromaOf("demo", image159, nil))
 	w.settle()
 	w.cloneVolume()
-	if shown(w.Volume(w.claim("demo").GetUID())).Unknown {
+	if shown(w.Volume(w.pvc("demo").GetUID())).Unknown {
 		t.Error("the checks take an empty volume for data of an unknown version")
 	}
 	w.apply(chromaOf("demo", image141, nil))

@@ -30,12 +30,12 @@ func TestRestoredPVCStartsServer(t *testing.T) {
 	}{
 		"NewChroma": {"A copied manifest, or a backup of the PVC alone.", func(w *world, pvc *unstructured.Unstructured) {
 			w.deleteChroma("demo", metav1.DeletePropagationBackground)
-			w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+			w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 			w.settle()
 			w.apply(fromBackup(pvc), chromaOf("demo", image159, nil))
 		}},
 		"SameChroma": {"The PVC was lost, and its record says that this is a copy of it.", func(w *world, pvc *unstructured.Unstructured) {
-			w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+			w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 			w.losePod()
 			w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.PVCLost)
 			w.apply(fromBackup(pvc))
@@ -53,17 +53,17 @@ func TestRestoredPVCStartsServer(t *testing.T) {
 	for name, tc := range sample.Cases(cases) {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)
-			lost := w.claim("demo").GetUID()
+			lost := w.pvc("demo").GetUID()
 			w.changes = nil
-			tc.restore(w, w.Get(kindClaim, namespace, "demo-1"))
+			tc.restore(w, w.Get(kindPVC, namespace, "demo-1"))
 			w.settle()
 			w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
 			w.want("demo", finding.UpgradeBlocked, metav1.ConditionFalse, finding.NotBlocked)
-			if got := w.running("demo"); got != image159 || w.claim("demo").GetUID() == lost {
+			if got := w.running("demo"); got != image159 || w.pvc("demo").GetUID() == lost {
 				t.Errorf("\n%s\nwant %s on the restored PVC, got %q", tc.reason, image159, got)
 			}
 			for _, c := range w.changes {
-				if c.Key.GVK == kindClaim && c.Outcome == store.OutcomeUpdated && c.After.GetAnnotations()[chroma.AnnotationDataVersion] != "1.5.9" {
+				if c.Key.GVK == kindPVC && c.Outcome == store.OutcomeUpdated && c.After.GetAnnotations()[chroma.AnnotationDataVersion] != "1.5.9" {
 					t.Errorf("\n%s\n%s overwrote the version record: %v", tc.reason, c.Actor, c.After.GetAnnotations())
 				}
 			}

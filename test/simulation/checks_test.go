@@ -21,7 +21,7 @@ func TestChecksAllow(t *testing.T) {
 		"DeclaredWhileNextVersionIsAsked": {
 			"The record has the declared version and the one in the Pod, which the agent refuses.", func(r *run) {
 				r.create(chromas + ":1.5.7")
-				r.cloneClaim(nil)
+				r.clonePVC(nil)
 				r.ask(preview3)
 				r.acceptPVC(nil)
 				r.until(500, func() bool { return r.pod("demo") != nil })
@@ -35,12 +35,12 @@ func TestChecksAllow(t *testing.T) {
 				r.create(image159)
 				r.ask("ghcr.io/vecturadb/vecturadb:1.0.0-preview.2")
 				r.rival(image159, chroma.PVCRetain)
-				r.cloneClaim(nil)
+				r.clonePVC(nil)
 				r.ask(chromas + ":1.5.8")
 				r.acceptPVC(nil)
 				r.until(500, func() bool { return r.pod("demo") != nil })
 				r.declareAs("vecturadb:1.0.0-preview.2")
-				r.until(500, func() bool { return r.claim("demo").GetAnnotations()[chroma.AnnotationDataAhead] != "" })
+				r.until(500, func() bool { return r.pvc("demo").GetAnnotations()[chroma.AnnotationDataAhead] != "" })
 				r.deleteRival(nil)
 				r.ask(preview3)
 				r.Advance(time.Minute)
@@ -49,7 +49,7 @@ func TestChecksAllow(t *testing.T) {
 		"DeclaredForImageThatNeverStarted": {
 			"The agent refuses the server, and says what opened the data.", func(r *run) {
 				r.create(image159)
-				r.cloneClaim(nil)
+				r.clonePVC(nil)
 				r.ask(image141)
 				r.acceptPVC(nil)
 				r.until(500, func() bool { return r.pod("demo") != nil })
@@ -109,7 +109,7 @@ func TestChecksAllow(t *testing.T) {
 				r.create(image141)
 				r.ask(preview3)
 				r.Advance(time.Minute)
-				r.restoreClaim(nil)
+				r.restorePVC(nil)
 				r.spec.Spec.PriorityClassName = ""
 				r.recreate(preview3, 0)
 				r.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)
@@ -132,11 +132,11 @@ func TestChecksAllow(t *testing.T) {
 				r.create(image159)
 				r.oracle.stale = true
 				r.FreezeCaches(kindPod)
-				r.deleteClaim(nil)
+				r.deletePVC(nil)
 				r.deletePod(nil)
-				r.until(500, func() bool { return r.claim("demo") == nil })
+				r.until(500, func() bool { return r.pvc("demo") == nil })
 				r.must(r.Apply(foreign(handedOver(), nil)))
-				r.oracle.truths[r.claim("demo").GetUID()] = recorded(records(nil, r.claim("demo")))
+				r.oracle.truths[r.pvc("demo").GetUID()] = recorded(records(nil, r.pvc("demo")))
 				r.until(500, func() bool { return r.pod("demo") != nil })
 				r.heal(nil)
 				r.acceptPVC(nil)
@@ -156,9 +156,9 @@ func TestChecksAllow(t *testing.T) {
 func replaceUnseenPVC(r *run) {
 	r.create(chromas + ":1.5.7")
 	r.oracle.stale = true
-	r.FreezeCaches(kindClaim)
-	r.cloneClaim(nil)
-	r.restoreClaim(nil)
+	r.FreezeCaches(kindPVC)
+	r.clonePVC(nil)
+	r.restorePVC(nil)
 	r.until(500, func() bool { return r.pod("demo") != nil && started(r.pod("demo")) })
 	r.heal(nil)
 	r.acceptPVC(nil)

@@ -46,8 +46,8 @@ func TestDeletedClaimKeepsPVC(t *testing.T) {
 				w.apply(chromaOf("demo", image159, withPolicy(policy)))
 				w.settle()
 				w.deleteChroma("demo", propagation)
-				if survived := w.claim("demo") != nil; survived != (policy == chroma.PVCRetain) {
-					t.Errorf("the volume's claim survived: %v", survived)
+				if survived := w.pvc("demo") != nil; survived != (policy == chroma.PVCRetain) {
+					t.Errorf("the PVC survived: %v", survived)
 				}
 				if w.pod("demo") != nil {
 					t.Errorf("the Pod is still there")

@@ -20,9 +20,9 @@ type composedPod struct {
 	ahead []chroma.Product
 	// known is what the records said.
 	known compatibility.Data
-	// claim that it was composed on, and what had truly run on it.
-	claim types.UID
-	data  compatibility.Data
+	// PVC that it was composed on, and what had truly run on it.
+	pvc  types.UID
+	data compatibility.Data
 	// restored with a snapshot of the cluster, or created again on another PVC, and not composed on the current data.
 	restored bool
 	// fromBackup says that the server needs the data of a backup.
@@ -32,26 +32,26 @@ type composedPod struct {
 // compose notes a Pod that we have created.
 func (o *oracle) compose(pod types.UID, image string, overrides compatibility.Overrides) {
 	of := &composedPod{image: image, overrides: overrides}
-	if seen := o.seen.read(); seen.claim != nil {
-		record := records(seen.chroma.DeepCopy(), seen.claim)
+	if seen := o.seen.read(); seen.pvc != nil {
+		record := records(seen.chroma.DeepCopy(), seen.pvc)
 		of.ahead, of.known = record.Ahead, record.Data()
 	}
 	of.fromBackup = o.seen.chroma.Spec.Storage.Source != nil && o.seen.chroma.Status.Image == "" && !o.stale
 	o.composed[pod] = of
-	if claim := o.w.claim("demo"); claim != nil {
-		of.claim, of.data = claim.GetUID(), copied(compatibility.Data{})
-		if t := o.truths[of.claim]; t != nil {
+	if pvc := o.w.pvc("demo"); pvc != nil {
+		of.pvc, of.data = pvc.GetUID(), copied(compatibility.Data{})
+		if t := o.truths[of.pvc]; t != nil {
 			of.data = copied(t.Data)
 		}
-		if o.stale && o.seen.claim != nil && o.seen.claim.GetUID() != of.claim {
+		if o.stale && o.seen.pvc != nil && o.seen.pvc.GetUID() != of.pvc {
 			// An old cache still has the earlier PVC: the function can judge only that one. Later, the agent says what the volume shows.
-			of.data, o.truthOf(of.claim).told = copied(of.known), true
+			of.data, o.truthOf(of.pvc).told = copied(of.known), true
 		}
 		// With an old cache, Crossplane creates a deleted Pod again. If a user has replaced the PVC meanwhile, the agent in this Pod writes
 		// the versions of the old PVC to the new one.
 		again, lost := o.seen.pod.pod != "" && o.seen.pod.pod != pod, o.seen.chroma.Status.PVCUID
-		if o.stale && again && lost != "" && lost != string(of.claim) {
-			of.restored, o.truthOf(of.claim).told = true, true
+		if o.stale && again && lost != "" && lost != string(of.pvc) {
+			of.restored, o.truthOf(of.pvc).told = true, true
 		}
 	}
 }
@@ -60,7 +60,7 @@ func (o *oracle) compose(pod types.UID, image string, overrides compatibility.Ov
 func (o *oracle) judge(uid types.UID, composed *composedPod, version compatibility.Version) {
 	t := o.truths[uid]
 	data, overrides := t.Data, composed.overrides
-	if composed.claim == uid {
+	if composed.pvc == uid {
 		data = composed.data
 	}
 	if t.words[composed.image] {

@@ -44,7 +44,7 @@ func TestRetainRightBeforeDeletion(t *testing.T) {
 			}
 			w.settle()
 			w.deleteChroma("demo", propagation)
-			if w.claim("demo") == nil {
+			if w.pvc("demo") == nil {
 				t.Errorf("the PVC is gone")
 			}
 		})
@@ -177,7 +177,7 @@ func TestReasonsOfRefusedWrites(t *testing.T) {
 		"Pod":       {reason: "A quota for Pods.", kind: "pods", want: finding.PodRefused},
 		"ConfigMap": {reason: "A quota for ConfigMaps.", kind: "configmaps", want: finding.ConfigRefused},
 		"Service":   {reason: "A quota for Services.", kind: "services", want: finding.ServiceRefused},
-		"Claim":     {reason: "A quota for claims, which the provider reports.", kind: "persistentvolumeclaims", want: finding.PVCRefused},
+		"PVC":       {reason: "A quota for PVCs, which the provider reports.", kind: "persistentvolumeclaims", want: finding.PVCRefused},
 	}
 	for name, tc := range sample.Cases(cases) {
 		t.Run(name, func(t *testing.T) {
@@ -232,7 +232,7 @@ func TestOutOfServiceTaintReplacesPod(t *testing.T) {
 func TestLostPVCKnownFromRecordObject(t *testing.T) {
 	w := ready(t, image158)
 	lost := w.chroma("demo").Status.PVCUID
-	w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.losePod()
 	w.must(w.Delete(simulatorKindObject(), namespace, "demo-pvc", metav1.DeletePropagationBackground))
 	w.settle()
@@ -240,7 +240,7 @@ func TestLostPVCKnownFromRecordObject(t *testing.T) {
 	w.restoreStatus(map[string]any{})
 	w.settle()
 	w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.PVCLost)
-	if w.claim("demo") != nil {
+	if w.pvc("demo") != nil {
 		t.Fatalf("the lost PVC was replaced by an empty one")
 	}
 	w.annotate("demo", chroma.AnnotationAcceptPVC, chroma.AcceptNewPVCPrefix+lost)

@@ -42,7 +42,7 @@ func TestUpgradeRecordsVersionFirst(t *testing.T) {
 	if got := w.running("demo"); got != image159 {
 		t.Errorf("image of the ready Pod: want %s, got %q", image159, got)
 	}
-	if got := w.claim("demo").GetAnnotations()[chroma.AnnotationDataVersion]; got != "1.5.9" {
+	if got := w.pvc("demo").GetAnnotations()[chroma.AnnotationDataVersion]; got != "1.5.9" {
 		t.Errorf("data-version of the PVC: want 1.5.9, got %q", got)
 	}
 }

@@ -17,7 +17,7 @@ func (r *run) debug(c store.Change) {
 	switch c.Key.GVK.Kind {
 	case "PersistentVolumeClaim":
 		a := c.After.GetAnnotations()
-		fmt.Fprintf(os.Stderr, "%s %s %s claim: record %s versions %s last %s ahead %q unknown %q recovery %s\n", at, c.Actor, c.Outcome, a[chroma.AnnotationDataRecord], a[chroma.AnnotationDataVersions], a[chroma.AnnotationDataProduct], a[chroma.AnnotationDataAhead], a[chroma.AnnotationDataVersionUnknown], a[chroma.AnnotationRecoveryImage])
+		fmt.Fprintf(os.Stderr, "%s %s %s PVC: record %s versions %s last %s ahead %q unknown %q recovery %s\n", at, c.Actor, c.Outcome, a[chroma.AnnotationDataRecord], a[chroma.AnnotationDataVersions], a[chroma.AnnotationDataProduct], a[chroma.AnnotationDataAhead], a[chroma.AnnotationDataVersionUnknown], a[chroma.AnnotationRecoveryImage])
 	case "Pod":
 		pod := decode[podLike](r.t, c.After)
 		if len(pod.Spec.Containers) > 0 {

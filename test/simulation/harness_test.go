@@ -48,7 +48,7 @@ var (
 	// the kind stands for the claims of a definition that was there before, or comes next.
 	kindRival = kindChroma.GroupVersion().WithKind("Rival")
 	kindPod   = corev1.SchemeGroupVersion.WithKind("Pod")
-	kindClaim = corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaim")
+	kindPVC   = corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaim")
 
 	kindPriorityClass = schedulingv1.SchemeGroupVersion.WithKind("PriorityClass")
 )
@@ -241,10 +241,10 @@ func (w *world) pod(name string) *corev1.Pod {
 	return decode[corev1.Pod](w.t, w.Get(kindPod, namespace, chroma.PodName(name)))
 }
 
-// claim of a Chroma, or nil.
-func (w *world) claim(name string) *corev1.PersistentVolumeClaim {
+// PVC of a Chroma, or nil.
+func (w *world) pvc(name string) *corev1.PersistentVolumeClaim {
 	w.t.Helper()
-	return decode[corev1.PersistentVolumeClaim](w.t, w.Get(kindClaim, namespace, chroma.ClaimName(name)))
+	return decode[corev1.PersistentVolumeClaim](w.t, w.Get(kindPVC, namespace, chroma.PVCName(name)))
 }
 
 func decode[T any](t *testing.T, from *unstructured.Unstructured) *T {

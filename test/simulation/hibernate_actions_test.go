@@ -24,7 +24,7 @@ func (r *run) switchBackup(*choice) bool {
 
 // hibernate is invariant 11: the server stops, and its data and its Service stay. The next server starts on the same PVC.
 func (r *run) hibernate(c *choice) bool {
-	claim := r.claim("demo").GetUID()
+	pvc := r.pvc("demo").GetUID()
 	if !r.switchHibernation(c) {
 		return false
 	}
@@ -36,7 +36,7 @@ func (r *run) hibernate(c *choice) bool {
 		r.oracle.violatef(11, "the server does not stop: %s", r.condition("demo", finding.ServerReady))
 	}
 	r.Advance(5 * time.Minute)
-	if r.pod("demo") != nil || r.claim("demo") == nil || r.claim("demo").GetUID() != claim || r.Get(kindNamed("Service"), namespace, "demo-rw") == nil {
+	if r.pod("demo") != nil || r.pvc("demo") == nil || r.pvc("demo").GetUID() != pvc || r.Get(kindNamed("Service"), namespace, "demo-rw") == nil {
 		r.oracle.violatef(11, "a hibernated Chroma has a Pod, or lost its PVC or its Service")
 	}
 	return r.switchHibernation(c)

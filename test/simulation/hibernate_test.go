@@ -14,7 +14,7 @@ func TestHibernationKeepsTheData(t *testing.T) {
 	w := newWorld(t, nil)
 	w.apply(chromaOf("demo", image158, nil))
 	w.settle()
-	before := w.claim("demo").GetUID()
+	before := w.pvc("demo").GetUID()
 	w.apply(chromaOf("demo", image158, func(c *chroma.Chroma) { c.Spec.Hibernate = true }))
 	w.settle()
 	w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.Hibernated)
@@ -30,7 +30,7 @@ func TestHibernationKeepsTheData(t *testing.T) {
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.DowngradeChangesFormat)
 	w.apply(chromaOf("demo", image159, nil))
 	w.settle()
-	if got := w.running("demo"); got != image159 || w.claim("demo").GetUID() != before {
+	if got := w.running("demo"); got != image159 || w.pvc("demo").GetUID() != before {
 		t.Errorf("awake again: want %s on the same PVC, got %q", image159, got)
 	}
 }

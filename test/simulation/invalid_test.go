@@ -174,7 +174,7 @@ func TestInvalidSpecStillRetainsPVC(t *testing.T) {
 	w.settle()
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)
 	w.settle()
-	if w.claim("demo") == nil {
+	if w.pvc("demo") == nil {
 		t.Error("the PVC went with the Chroma")
 	}
 }

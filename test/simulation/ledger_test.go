@@ -18,12 +18,12 @@ import (
 	"github.com/function-chroma/function-chroma/function/simulator/store"
 )
 
-// recordOnClaim are the annotations of the PVC that hold the record.
-func (w *world) recordOnClaim() map[string]string {
+// recordOnPVC are the annotations of the PVC that hold the record.
+func (w *world) recordOnPVC() map[string]string {
 	w.t.Helper()
 	out := map[string]string{}
 	for _, key := range recordKeys() {
-		if value, found := w.claim("demo").GetAnnotations()[key]; found {
+		if value, found := w.pvc("demo").GetAnnotations()[key]; found {
 			out[key] = value
 		}
 	}
@@ -34,7 +34,7 @@ func TestRecordPrecedesPod(t *testing.T) {
 	w := ready(t, image158)
 	w.apply(chromaOf("demo", image159, nil))
 	w.settle()
-	status, claim, created := "", "", []string{}
+	status, pvc, created := "", "", []string{}
 	for _, c := range w.changes {
 		if c.After == nil {
 			continue
@@ -42,16 +42,16 @@ func TestRecordPrecedesPod(t *testing.T) {
 		switch c.Key.GVK {
 		case kindChroma:
 			status, _, _ = unstructured.NestedString(c.After.Object, "status", "dataVersion")
-		case kindClaim:
-			claim = c.After.GetAnnotations()[chroma.AnnotationDataVersion]
+		case kindPVC:
+			pvc = c.After.GetAnnotations()[chroma.AnnotationDataVersion]
 		case kindPod:
 			if c.Outcome != store.OutcomeCreated {
 				continue
 			}
 			_, version, _ := strings.Cut(decode[podLike](t, c.After).Spec.Containers[0].Image, ":")
 			created = append(created, version)
-			if status != version || claim != version {
-				t.Errorf("a Pod with %s was created while the status said %q and the PVC %q", version, status, claim)
+			if status != version || pvc != version {
+				t.Errorf("a Pod with %s was created while the status said %q and the PVC %q", version, status, pvc)
 			}
 		}
 	}
@@ -63,12 +63,12 @@ func TestRecordPrecedesPod(t *testing.T) {
 func TestOnlyLedgerObjectWritesRecord(t *testing.T) {
 	w := ready(t, image158)
 	w.edit("docker.io/chromadb/chroma:latest") // The record of an incident has all of its fields.
-	claim := w.Get(kindClaim, namespace, "demo-1")
+	pvc := w.Get(kindPVC, namespace, "demo-1")
 	for _, key := range recordKeys() {
-		if _, found := claim.GetAnnotations()[key]; !found {
+		if _, found := pvc.GetAnnotations()[key]; !found {
 			t.Errorf("the PVC lacks the annotation %s", key)
 		}
-		owners := previous.Owners(claim, "metadata", "annotations", key)
+		owners := previous.Owners(pvc, "metadata", "annotations", key)
 		if diff := cmp.Diff([]previous.Owner{{Manager: "provider-kubernetes/demo-version-record"}}, owners, cmpopts.IgnoreFields(previous.Owner{}, "Since")); diff != "" {
 			t.Errorf("who writes %s: -want, +got:\n%s", key, diff)
 		}
@@ -80,22 +80,22 @@ func TestOnlyLedgerObjectWritesRecord(t *testing.T) {
 func TestRemovedRecordIsRestored(t *testing.T) {
 	w := ready(t, image159)
 	w.Advance(12 * time.Minute) // The provider looked two or three minutes ago.
-	before := w.recordOnClaim()
+	before := w.recordOnPVC()
 	if len(before) != len(recordKeys()) {
 		t.Fatalf("a record without some of its fields: %v", before)
 	}
-	w.must(w.Edit(kindClaim, namespace, "demo-1", simulator.ManagerEdit, func(claim *unstructured.Unstructured) {
-		annotations := claim.GetAnnotations()
+	w.must(w.Edit(kindPVC, namespace, "demo-1", simulator.ManagerEdit, func(pvc *unstructured.Unstructured) {
+		annotations := pvc.GetAnnotations()
 		for _, key := range recordKeys() {
 			delete(annotations, key)
 		}
-		claim.SetAnnotations(annotations)
+		pvc.SetAnnotations(annotations)
 	}))
-	if got := w.recordOnClaim(); len(got) != 0 {
+	if got := w.recordOnPVC(); len(got) != 0 {
 		t.Fatalf("it was not removed: %v", got)
 	}
 	w.Advance(90 * time.Second)
-	if diff := cmp.Diff(before, w.recordOnClaim()); diff != "" {
+	if diff := cmp.Diff(before, w.recordOnPVC()); diff != "" {
 		t.Errorf("record on the PVC: -before, +after:\n%s", diff)
 	}
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionFalse, finding.NotBlocked)
@@ -104,7 +104,7 @@ func TestRemovedRecordIsRestored(t *testing.T) {
 func TestRefusedSizeKeepsRecord(t *testing.T) {
 	w := ready(t, image158)
 	w.Admit(func(request *store.Request) error {
-		if request.Key.GVK != kindClaim || request.Object == nil {
+		if request.Key.GVK != kindPVC || request.Object == nil {
 			return nil
 		}
 		if size, _, _ := unstructured.NestedString(request.Object.Object, "spec", "resources", "requests", "storage"); size == "20Gi" {
@@ -114,7 +114,7 @@ func TestRefusedSizeKeepsRecord(t *testing.T) {
 	})
 	w.apply(chromaOf("demo", image159, func(c *chroma.Chroma) { c.Spec.Storage = storageOf("20Gi") }))
 	w.Advance(5 * time.Minute)
-	if got := w.claim("demo").GetAnnotations()[chroma.AnnotationDataVersion]; got != "1.5.9" || w.running("demo") != image159 {
+	if got := w.pvc("demo").GetAnnotations()[chroma.AnnotationDataVersion]; got != "1.5.9" || w.running("demo") != image159 {
 		t.Errorf("want the upgrade recorded and done, got a record of %s and %q running", got, w.running("demo"))
 	}
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.PVCRefused)
@@ -122,7 +122,7 @@ func TestRefusedSizeKeepsRecord(t *testing.T) {
 
 func TestSimulatedVolumeRemembersVersions(t *testing.T) {
 	w := ready(t, image158)
-	claim := w.claim("demo").GetUID()
+	pvc := w.pvc("demo").GetUID()
 	w.edit(image159)
 	w.apply(chromaOf("demo", image159, nil))
 	w.settle()
@@ -130,7 +130,7 @@ func TestSimulatedVolumeRemembersVersions(t *testing.T) {
 	w.settle()
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)
 	var got []string
-	for _, opening := range w.Volume(claim).Openings {
+	for _, opening := range w.Volume(pvc).Openings {
 		got = append(got, opening.Image)
 	}
 	if diff := cmp.Diff([]string{image158, image159, preview3}, slices.Compact(got)); diff != "" {

@@ -140,9 +140,9 @@ func TestUnstartedVersionIsNoDowngrade(t *testing.T) {
 func TestMistypedTagAfterRestore(t *testing.T) {
 	const mistyped = chromas + ":1.5.90"
 	w := ready(t, image159)
-	w.BackUp(w.claim("demo").GetUID(), "demo")
+	w.BackUp(w.pvc("demo").GetUID(), "demo")
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)
-	w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.SetImageFault(mistyped, simulator.ImageFault{Pull: true})
 	for _, image := range []string{image141, mistyped, image159} {
 		w.apply(chromaOf("demo", image, restored))
@@ -156,9 +156,9 @@ func TestMistypedTagAfterRestore(t *testing.T) {
 // TestRefusedProductStaysRefused: two products were recorded for a new Chroma before its agent restored the data of one of them.
 func TestRefusedProductStaysRefused(t *testing.T) {
 	w := ready(t, preview3)
-	w.BackUp(w.claim("demo").GetUID(), "demo")
+	w.BackUp(w.pvc("demo").GetUID(), "demo")
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)
-	w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.Refuse(&faults.Refusal{Actor: simulator.ActorCrossplane, Kind: "Pod", Code: 403, Message: "exceeded quota"})
 	for _, image := range []string{preview3, image141} {
 		w.apply(chromaOf("demo", image, restored))
@@ -186,7 +186,7 @@ func TestImageChangeWhilePodGetsNode(t *testing.T) {
 		recorded func(*world) bool
 	}{
 		"Scheduled":       {preview3, image141, restored, func(*world) bool { return true }},
-		"Restored":        {preview3, image141, restored, func(w *world) bool { return w.Volume(w.claim("demo").GetUID()) != nil }},
+		"Restored":        {preview3, image141, restored, func(w *world) bool { return w.Volume(w.pvc("demo").GetUID()) != nil }},
 		"RestoredRunning": {preview3, image141, restored, runs},
 		"RestoredCrashed": {preview3, image141, restored, crashed},
 		"Running":         {image159, chromas + ":1.5.10", nil, runs},
@@ -194,9 +194,9 @@ func TestImageChangeWhilePodGetsNode(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, tc.before)
 			if tc.change != nil {
-				w.BackUp(w.claim("demo").GetUID(), "demo")
+				w.BackUp(w.pvc("demo").GetUID(), "demo")
 				w.deleteChroma("demo", metav1.DeletePropagationBackground)
-				w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+				w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 			}
 			w.SetUnschedulable(true)
 			w.apply(chromaOf("demo", preview3, tc.change))

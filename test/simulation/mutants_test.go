@@ -151,7 +151,7 @@ func (r *run) recreate(image string, pause time.Duration) {
 // lose the PVC, while nobody looks.
 func (r *run) lose() {
 	r.SetFunctionDown(true)
-	r.deleteClaim(nil)
+	r.deletePVC(nil)
 	r.deletePod(nil)
 	r.Advance(time.Minute)
 }
@@ -163,7 +163,7 @@ func (r *run) restore(labels map[string]any, version string) {
 	r.must(err)
 	t := newTruth()
 	open(&t.Data, parsed, chroma.ProductChroma, false)
-	r.oracle.truths[r.claim("demo").GetUID()] = t
+	r.oracle.truths[r.pvc("demo").GetUID()] = t
 }
 
 func handedOver() map[string]any {
@@ -187,15 +187,15 @@ func recreatedOlder(r *run) {
 	r.recreate(image158, time.Minute)
 }
 
-func claimDeleted(r *run) {
+func pvcDeleted(r *run) {
 	r.create(image158)
-	r.deleteClaim(nil)
+	r.deletePVC(nil)
 	r.Advance(time.Minute)
 	r.ask(image159)
 	r.Advance(3 * time.Minute)
 }
 
-func claimLost(r *run) {
+func pvcLost(r *run) {
 	r.create(image159)
 	r.lose()
 	r.SetFunctionDown(false)
@@ -302,12 +302,12 @@ func withoutNamespace(result *reconcile.Result, kind string) {
 
 // repin has the observed manifest of the PVC name another UID, none when it is empty.
 func repin(w *seen, uid string) {
-	object := w.Observed[chroma.RoleClaim]
+	object := w.Observed[chroma.RolePVC]
 	if object == nil {
 		return
 	}
 	object = object.DeepCopy()
-	w.Observed[chroma.RoleClaim] = object
+	w.Observed[chroma.RolePVC] = object
 	unstructured.RemoveNestedField(object.Object, "spec", "forProvider", "manifest", "metadata", "uid")
 	if uid != "" {
 		_ = unstructured.SetNestedField(object.Object, uid, "spec", "forProvider", "manifest", "metadata", "uid")
@@ -388,8 +388,8 @@ func mutants() map[string]mutant {
 				}
 			},
 		},
-		"ForgetTheClaimsUID": {
-			reason: "A manifest without the UID of the PVC makes a new, empty one in place of a lost one.", invariant: 4, story: claimLost,
+		"ForgetUIDOfPVC": {
+			reason: "A manifest without the UID of the PVC makes a new, empty one in place of a lost one.", invariant: 4, story: pvcLost,
 			observe: func(w *seen) {
 				if w.chroma.Status.PVCUID != "" {
 					repin(w, w.chroma.Status.PVCUID)
@@ -397,7 +397,7 @@ func mutants() map[string]mutant {
 			},
 			answer: func(_ *seen, a *reconcile.Result) {
 				for _, object := range a.Resources {
-					if manifest, ok := object.Manifest.(map[string]any); ok && object.Role == chroma.RoleClaim {
+					if manifest, ok := object.Manifest.(map[string]any); ok && object.Role == chroma.RolePVC {
 						unstructured.RemoveNestedField(manifest, "spec", "forProvider", "manifest", "metadata", "uid")
 					}
 				}
@@ -409,8 +409,8 @@ func mutants() map[string]mutant {
 			observe: func(w *seen) { w.hide("neighbours", ending) },
 			answer:  func(_ *seen, a *reconcile.Result) { withoutNamespace(a, "Pod") },
 		},
-		"ForgetTheNamespaceOfTheRequiredClaim": {
-			reason: "Without a namespace Crossplane answers that there is no such claim: it is never seen.", invariant: 7, story: newerAsked,
+		"ForgetTheNamespaceOfTheRequiredPVC": {
+			reason: "Without a namespace Crossplane answers that there is no such PVC: it is never seen.", invariant: 7, story: newerAsked,
 			answer: func(_ *seen, a *reconcile.Result) { withoutNamespace(a, "PersistentVolumeClaim") },
 		},
 		"ForgetTheResourceVersionOnKeep": {
@@ -460,11 +460,11 @@ func mutants() map[string]mutant {
 				})
 			},
 		},
-		"DropTheClaimOnARefusal": {
+		"DropThePVCOnARefusal": {
 			reason: "A refused spec lets go of what holds the PVC.", invariant: 4, story: olderAsked,
 			answer: func(_ *seen, a *reconcile.Result) {
 				if blocked(a) {
-					without(a, chroma.RoleClaim, chroma.RoleLedger)
+					without(a, chroma.RolePVC, chroma.RoleLedger)
 				}
 			},
 		},
@@ -482,14 +482,14 @@ func mutants() map[string]mutant {
 				w.chroma.SetAnnotations(map[string]string{chroma.AnnotationAllowDowngrade: chroma.AnnotationTrue})
 			},
 		},
-		"ReplaceWhileTheClaimTerminates": {
-			reason: "The running Pod is all that still holds the PVC.", invariant: 4, story: claimDeleted,
+		"ReplaceWhileThePVCTerminates": {
+			reason: "The running Pod is all that still holds the PVC.", invariant: 4, story: pvcDeleted,
 			observe: func(w *seen) {
 				w.edit("persistent-volume-claim", func(pvc *unstructured.Unstructured) { pvc.SetDeletionTimestamp(nil) })
 			},
 		},
-		"ForgetThePinnedClaim": {
-			reason: "A PVC that is not there was never there.", invariant: 4, story: claimLost,
+		"ForgetThePinnedPVC": {
+			reason: "A PVC that is not there was never there.", invariant: 4, story: pvcLost,
 			observe: func(w *seen) {
 				if w.Required["persistent-volume-claim"].Absent() {
 					w.chroma.Status.PVCUID = ""
@@ -497,7 +497,7 @@ func mutants() map[string]mutant {
 				}
 			},
 		},
-		"CompareTheRecordsOfTwoClaims": {
+		"CompareTheRecordsOfTwoPVCs": {
 			reason: "The record of the lost PVC outdoes that of the one that was restored.", invariant: 2,
 			story: func(r *run) {
 				r.create(image158)
@@ -524,7 +524,7 @@ func mutants() map[string]mutant {
 				r.recreate(image159, 0)
 			},
 			observe: func(w *seen) {
-				for _, role := range []string{chroma.RolePod, chroma.RoleConfig, chroma.RoleService, chroma.RoleClaim, chroma.RoleLedger} {
+				for _, role := range []string{chroma.RolePod, chroma.RoleConfig, chroma.RoleService, chroma.RolePVC, chroma.RoleLedger} {
 					w.hide(role, func(object *unstructured.Unstructured) bool {
 						return slices.ContainsFunc(object.GetOwnerReferences(), func(owner metav1.OwnerReference) bool { return owner.UID != w.chroma.GetUID() })
 					})
@@ -535,14 +535,14 @@ func mutants() map[string]mutant {
 				})
 			},
 		},
-		"AdoptAClaimOfOthers": {
+		"AdoptPVCOfOthers": {
 			reason: "A PVC without the two labels belongs to another user.", invariant: 8,
 			story: func(r *run) {
 				r.restore(nil, "1.5.8")
-				r.oracle.foreign[r.claim("demo").GetUID()] = true
+				r.oracle.foreign[r.pvc("demo").GetUID()] = true
 				r.create(image159)
 				r.oracle.foreign = nil // It is handed over.
-				r.must(r.Edit(kindClaim, namespace, "demo-1", simulator.ManagerEdit, func(pvc *unstructured.Unstructured) {
+				r.must(r.Edit(kindPVC, namespace, "demo-1", simulator.ManagerEdit, func(pvc *unstructured.Unstructured) {
 					_ = unstructured.SetNestedMap(pvc.Object, handedOver(), "metadata", "labels")
 				}))
 			},
@@ -617,11 +617,11 @@ func mutants() map[string]mutant {
 				}
 			},
 		},
-		"OverwriteTheRecordOfARestoredClaim": {
+		"OverwriteTheRecordOfARestoredPVC": {
 			reason: "The record of the backup is all that tells which versions have opened the data.", invariant: 2,
 			story: func(r *run) {
 				r.create(image159)
-				r.restoreClaim(nil)
+				r.restorePVC(nil)
 				r.ask(image158)
 				r.Advance(3 * time.Minute)
 			},
@@ -773,7 +773,7 @@ func mutants() map[string]mutant {
 				r.create(image159)
 				r.SetImageFault(agentImage, simulator.ImageFault{Pull: true})
 				r.SetFunctionDown(true)
-				r.cloneClaim(nil)
+				r.clonePVC(nil)
 				r.ask(image158)
 				r.SetFunctionDown(false)
 				r.Advance(time.Minute)

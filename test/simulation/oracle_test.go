@@ -36,9 +36,9 @@ type oracle struct {
 	composed map[types.UID]*composedPod
 	// declarations that the function has seen. The user may have changed the annotation since.
 	declarations map[string]bool
-	// accepted claims: a user's word that an empty PVC is wanted.
+	// accepted PVCs: a user's word that an empty PVC is wanted.
 	accepted map[string]bool
-	// pinned is the last claim that the status of an XR named.
+	// pinned is the last PVC that the status of an XR named.
 	pinned map[types.UID]string
 	// foreign objects, which belong to another user.
 	foreign map[types.UID]bool
@@ -60,9 +60,9 @@ type observedPass struct {
 	// xr is the UID of the Chroma.
 	xr types.UID
 	at time.Time
-	// chroma, claim and pod are read from the request when they are asked for first.
+	// chroma, PVC and pod are read from the request when they are asked for first.
 	chroma *chroma.Chroma
-	claim  *corev1.PersistentVolumeClaim
+	pvc    *corev1.PersistentVolumeClaim
 	pod    sighting
 
 	// What was really there at that time.
@@ -110,9 +110,9 @@ func (p *observedPass) read() *observedPass {
 		}
 	}
 	if found := request.Required["persistent-volume-claim"].Object(); found != nil {
-		claim := &corev1.PersistentVolumeClaim{}
-		if into(found, claim) {
-			p.claim = claim
+		pvc := &corev1.PersistentVolumeClaim{}
+		if into(found, pvc) {
+			p.pvc = pvc
 		}
 	}
 	return p
@@ -140,8 +140,8 @@ func (o *oracle) asked(req *fnv1.RunFunctionRequest) {
 	if annotations.GetFields()[chroma.AnnotationAllowProductChange].GetStringValue() != chroma.AnnotationTrue {
 		return
 	}
-	if claim := o.w.Get(kindClaim, namespace, "demo-1"); claim != nil && o.truths[claim.GetUID()] != nil {
-		o.truths[claim.GetUID()].words[fieldAt(req.GetObserved().GetComposite().GetResource(), "spec").GetFields()["image"].GetStringValue()] = true
+	if pvc := o.w.Get(kindPVC, namespace, "demo-1"); pvc != nil && o.truths[pvc.GetUID()] != nil {
+		o.truths[pvc.GetUID()].words[fieldAt(req.GetObserved().GetComposite().GetResource(), "spec").GetFields()["image"].GetStringValue()] = true
 	}
 }
 
@@ -174,10 +174,10 @@ func (o *oracle) look() {
 	if pod := o.w.Get(kindPod, namespace, "demo-1"); pod != nil && pod.GetDeletionTimestamp() != nil {
 		o.seen.ending = pod.GetUID()
 	}
-	if claim := o.w.Get(kindClaim, namespace, "demo-1"); claim != nil {
-		gone := slices.ContainsFunc(claim.GetOwnerReferences(), func(owner metav1.OwnerReference) bool { return o.w.Store().ByUID(owner.UID) == nil })
-		if claim.GetDeletionTimestamp() != nil || gone {
-			o.seen.doomed = claim.GetUID()
+	if pvc := o.w.Get(kindPVC, namespace, "demo-1"); pvc != nil {
+		gone := slices.ContainsFunc(pvc.GetOwnerReferences(), func(owner metav1.OwnerReference) bool { return o.w.Store().ByUID(owner.UID) == nil })
+		if pvc.GetDeletionTimestamp() != nil || gone {
+			o.seen.doomed = pvc.GetUID()
 		}
 	}
 	for _, name := range []string{"demo-version-record", "demo-pvc"} { // The PVC's Object outdoes the one of the record.
@@ -223,7 +223,7 @@ func (o *oracle) changed(c store.Change) {
 	case "Pod":
 		o.podChanged(c)
 	case "PersistentVolumeClaim":
-		o.claimChanged(c)
+		o.pvcChanged(c)
 	case "Object":
 		o.objectChanged(c)
 	case kindChroma.Kind, kindXChroma.Kind:
@@ -256,7 +256,7 @@ func (o *oracle) oneServer(uid string, volume *simulator.Volume) {
 		}
 	}
 	if running > 1 {
-		o.violatef(1, "%d servers run on the volume of claim %s", running, uid)
+		o.violatef(1, "%d servers run on the volume of PVC %s", running, uid)
 	}
 }
 
@@ -276,7 +276,7 @@ func (o *oracle) podChanged(c store.Change) {
 		// One that was kept, and has gone before the write, is created again: a resourceVersion does not stop that, and a UID
 		// would make Crossplane write forever (PROTOCOL-VERIFIED 4 and 5).
 		if o.seen.doomed != "" && !o.stale && o.seen.read().pod.pod == "" {
-			o.violatef(4, "a Pod was composed on claim %s, which is on its way out", o.seen.doomed)
+			o.violatef(4, "a Pod was composed on PVC %s, which is on its way out", o.seen.doomed)
 		}
 		o.recovered(c.After.GetAnnotations()[chroma.AnnotationWantedImage])
 		// The webhook may have rewritten the image: what we asked for stands in our annotation.
@@ -382,7 +382,7 @@ func (o *oracle) statusChanged(c store.Change) {
 	}
 	o.pinned[c.After.GetUID()] = uid
 	if before == "" && o.seen.doomed == types.UID(uid) && o.seen.manifest != uid && !o.stale {
-		o.violatef(4, "claim %s was taken although it is on its way out", uid)
+		o.violatef(4, "PVC %s was taken although it is on its way out", uid)
 	}
 }
 
@@ -392,18 +392,18 @@ func (o *oracle) stopped(c store.Change) {
 	if pod.Status.Phase != corev1.PodRunning || pod.GetDeletionTimestamp() != nil {
 		return // No server runs in it.
 	}
-	claim, of := o.seen.read().claim, o.seen.chroma
-	if claim == nil || of == nil {
-		o.violatef(5, "a Pod was stopped although its claim was not seen")
+	pvc, of := o.seen.read().pvc, o.seen.chroma
+	if pvc == nil || of == nil {
+		o.violatef(5, "a Pod was stopped although its PVC was not seen")
 		return
 	}
-	if claim.GetDeletionTimestamp() != nil {
-		o.violatef(4, "a Pod was stopped while its claim terminates")
+	if pvc.GetDeletionTimestamp() != nil {
+		o.violatef(4, "a Pod was stopped while its PVC terminates")
 	}
 	if of.Spec.Hibernate {
 		return
 	}
-	merged := ledger.Merge(ledger.FromStatus(of.Status), ledger.FromAnnotations(string(claim.GetUID()), claim.GetAnnotations()))
+	merged := ledger.Merge(ledger.FromStatus(of.Status), ledger.FromAnnotations(string(pvc.GetUID()), pvc.GetAnnotations()))
 	wanted := of.Spec.Image
 	if wanted == "" {
 		wanted = of.Status.DefaultImage
@@ -435,18 +435,18 @@ func (o *oracle) stopped(c store.Change) {
 	}
 }
 
-// claimChanged is invariant 4: a PVC under Retain is never deleted by us, Crossplane or the provider, nor replaced by an
+// pvcChanged is invariant 4: a PVC under Retain is never deleted by us, Crossplane or the provider, nor replaced by an
 // empty one.
-func (o *oracle) claimChanged(c store.Change) {
+func (o *oracle) pvcChanged(c store.Change) {
 	switch c.Outcome {
 	case store.OutcomeMarked, store.OutcomeRemoved:
 		if c.Actor == "crossplane" || c.Actor == "provider-kubernetes" {
-			o.violatef(4, "%s deleted a claim", c.Actor)
+			o.violatef(4, "%s deleted a PVC", c.Actor)
 		}
 		dying := o.w.Get(kindNamespace(), "", namespace)
 		dies := dying == nil || dying.GetDeletionTimestamp() != nil
 		if c.Actor == "garbage-collector" && len(c.Before.GetOwnerReferences()) == 0 && c.Before.GetDeletionTimestamp() == nil && !dies {
-			o.violatef(4, "a claim without an owner was collected")
+			o.violatef(4, "a PVC without an owner was collected")
 		}
 	case store.OutcomeCreated:
 		if c.Actor != "provider-kubernetes" {
@@ -457,7 +457,7 @@ func (o *oracle) claimChanged(c store.Change) {
 			return
 		}
 		if lost := o.pinned[metav1.GetControllerOf(object).UID]; o.w.Volume(types.UID(lost)) != nil && !o.accepted[lost] {
-			o.violatef(4, "the lost claim %s was replaced by an empty one", lost)
+			o.violatef(4, "the lost PVC %s was replaced by an empty one", lost)
 		}
 	case store.OutcomeUpdated:
 	}
@@ -465,17 +465,17 @@ func (o *oracle) claimChanged(c store.Change) {
 
 // recorded is invariant 3: both records together are never below what our own Pods have run, or say unknown.
 func (o *oracle) recorded() {
-	claim := o.w.claim("demo")
-	if claim == nil {
+	pvc := o.w.pvc("demo")
+	if pvc == nil {
 		return
 	}
-	t := o.truths[claim.GetUID()]
+	t := o.truths[pvc.GetUID()]
 	if t == nil || len(t.ours) == 0 {
 		return
 	}
 	var merged ledger.Record
 	for _, of := range append(o.w.xrs(), nil) {
-		merged = records(of, claim)
+		merged = records(of, pvc)
 		below := func(product chroma.Product) bool {
 			highest, ok := merged.Versions[product]
 			return !ok || t.ours[product].NewerThan(highest)
@@ -510,8 +510,8 @@ func defaultAllowed() image.AllowList {
 }
 
 // records in both places, together. A newer schema does not matter for what they say.
-func records(of *chroma.Chroma, claim *corev1.PersistentVolumeClaim) ledger.Record {
-	annotations := maps.Clone(claim.GetAnnotations())
+func records(of *chroma.Chroma, pvc *corev1.PersistentVolumeClaim) ledger.Record {
+	annotations := maps.Clone(pvc.GetAnnotations())
 	if annotations[chroma.AnnotationDataSchema] != "" {
 		annotations[chroma.AnnotationDataSchema] = strconv.FormatInt(ledger.Schema, 10)
 	}
@@ -520,5 +520,5 @@ func records(of *chroma.Chroma, claim *corev1.PersistentVolumeClaim) ledger.Reco
 		of.Status.DataSchema = 0
 		status = ledger.FromStatus(of.Status)
 	}
-	return ledger.Merge(status, ledger.FromAnnotations(string(claim.GetUID()), annotations)).Record
+	return ledger.Merge(status, ledger.FromAnnotations(string(pvc.GetUID()), annotations)).Record
 }

@@ -18,31 +18,31 @@ import (
 
 // What a sequence can come to. Each has to come in a long run.
 const (
-	createdAnew      = "outcome: Chroma created and ready"
-	createdAgain     = "outcome: Chroma created again on its claim and ready"
-	backAgain        = "outcome: server back with the same image"
-	upgraded         = "outcome: upgrade finished"
-	downgraded       = "outcome: downgrade finished"
-	productChanged   = "outcome: product change finished"
-	imageRefused     = "outcome: image refused"
-	claimAdopted     = "outcome: claim adopted"
-	claimAccepted    = "outcome: claim accepted"
-	claimWasLost     = "outcome: claim lost"
-	claimTerminating = "outcome: claim terminating"
-	claimGrown       = "outcome: claim grown"
-	orphanTaken      = "outcome: orphan taken over"
-	incidentRaised   = "outcome: incident raised"
-	incidentEnded    = "outcome: incident ended"
-	writeRefused     = "outcome: refused write told"
-	nameConflict     = "outcome: name conflict told"
-	predecessor      = "outcome: predecessor awaited"
-	nodeAwaited      = "outcome: lost node awaited"
-	newerRecord      = "outcome: record of a newer function left alone"
-	rivalConflict    = "outcome: second Chroma of the name told of the conflict"
-	rivalReady       = "outcome: second Chroma of the name ready where the first is gone"
-	passConflict     = "pass: conflict"
-	passCrashed      = "pass: crashed"
-	passFailed       = "pass: failed"
+	createdAnew    = "outcome: Chroma created and ready"
+	createdAgain   = "outcome: Chroma created again on its PVC and ready"
+	backAgain      = "outcome: server back with the same image"
+	upgraded       = "outcome: upgrade finished"
+	downgraded     = "outcome: downgrade finished"
+	productChanged = "outcome: product change finished"
+	imageRefused   = "outcome: image refused"
+	pvcAdopted     = "outcome: PVC adopted"
+	pvcAccepted    = "outcome: PVC accepted"
+	pvcWasLost     = "outcome: PVC lost"
+	pvcTerminating = "outcome: PVC terminating"
+	pvcGrown       = "outcome: PVC grown"
+	orphanTaken    = "outcome: orphan taken over"
+	incidentRaised = "outcome: incident raised"
+	incidentEnded  = "outcome: incident ended"
+	writeRefused   = "outcome: refused write told"
+	nameConflict   = "outcome: name conflict told"
+	predecessor    = "outcome: predecessor awaited"
+	nodeAwaited    = "outcome: lost node awaited"
+	newerRecord    = "outcome: record of a newer function left alone"
+	rivalConflict  = "outcome: second Chroma of the name told of the conflict"
+	rivalReady     = "outcome: second Chroma of the name ready where the first is gone"
+	passConflict   = "pass: conflict"
+	passCrashed    = "pass: crashed"
+	passFailed     = "pass: failed"
 )
 
 // answered is the outcome that the agent reported a state of the volume.
@@ -53,8 +53,8 @@ func outcomes() []string {
 	return []string{
 		answered(chroma.VolumeEmpty), answered(chroma.VolumeIntact), answered(chroma.VolumeIndexRebuilt), answered(chroma.VolumeIndexDamaged),
 		answered(chroma.VolumeIndexNotBuilt), answered(chroma.VolumeLogIncomplete), answered(chroma.VolumeNotChecked),
-		createdAnew, createdAgain, backAgain, upgraded, downgraded, productChanged, imageRefused, claimAdopted, claimAccepted, claimWasLost, claimTerminating,
-		claimGrown, orphanTaken, incidentRaised, incidentEnded, writeRefused, nameConflict, predecessor, nodeAwaited, newerRecord, rivalConflict, rivalReady,
+		createdAnew, createdAgain, backAgain, upgraded, downgraded, productChanged, imageRefused, pvcAdopted, pvcAccepted, pvcWasLost, pvcTerminating,
+		pvcGrown, orphanTaken, incidentRaised, incidentEnded, writeRefused, nameConflict, predecessor, nodeAwaited, newerRecord, rivalConflict, rivalReady,
 		passConflict, passCrashed, passFailed,
 	}
 }
@@ -67,9 +67,9 @@ func told(because finding.Reason) string {
 	case finding.PodRefused, finding.ConfigRefused, finding.ServiceRefused, finding.PVCRefused:
 		return writeRefused
 	case finding.PVCLost:
-		return claimWasLost
+		return pvcWasLost
 	case finding.PVCTerminating:
-		return claimTerminating
+		return pvcTerminating
 	case finding.NameConflict:
 		return nameConflict
 	case finding.WaitingForPredecessor:
@@ -99,10 +99,10 @@ func (r *run) outcome(c store.Change) {
 		r.counts[orphanTaken]++
 	}
 	switch c.Key.GVK {
-	case kindClaim:
+	case kindPVC:
 		before, after := decode[corev1.PersistentVolumeClaim](r.t, c.Before), decode[corev1.PersistentVolumeClaim](r.t, c.After)
 		if grown := after.Spec.Resources.Requests.Storage(); grown.Cmp(*before.Spec.Resources.Requests.Storage()) > 0 {
-			r.counts[claimGrown]++
+			r.counts[pvcGrown]++
 		}
 	case kindChroma, kindXChroma:
 		if xr := r.xr("demo"); xr != nil && xr.GetUID() == c.After.GetUID() {
@@ -145,13 +145,13 @@ func (r *run) statusOutcome(c store.Change) {
 		r.ready(after)
 	}
 	if before.Status.PVCUID == "" && after.Status.PVCUID != "" && r.Volume(types.UID(after.Status.PVCUID)) != nil {
-		r.counts[claimAdopted]++
+		r.counts[pvcAdopted]++
 	}
 	if !before.Status.DataVersionUnknown && after.Status.DataVersionUnknown {
 		r.counts[incidentRaised]++
 	}
 	if after.Status.AcceptedPVC != before.Status.AcceptedPVC && after.Status.AcceptedPVC != "" {
-		r.counts[claimAccepted]++
+		r.counts[pvcAccepted]++
 	}
 	if c.Actor == simulator.ActorCrossplane {
 		r.incidentEnded(before, after)
@@ -168,8 +168,8 @@ func (r *run) incidentEnded(before, after *chroma.Chroma) {
 	if before.Status.PVCUID == after.Status.PVCUID {
 		incidents = append(incidents, before.Status.DataVersionUnknownIncident)
 	}
-	if claim := r.claim("demo"); claim != nil && string(claim.GetUID()) == after.Status.PVCUID {
-		incidents = append(incidents, claim.GetAnnotations()[chroma.AnnotationDataVersionUnknown])
+	if pvc := r.pvc("demo"); pvc != nil && string(pvc.GetUID()) == after.Status.PVCUID {
+		incidents = append(incidents, pvc.GetAnnotations()[chroma.AnnotationDataVersionUnknown])
 	}
 	// The Object is written before the status: what it held is what the reconciliation has seen.
 	if onItsWay := r.oracle.seen.onItsWay; onItsWay != nil && string(onItsWay.GetUID()) == after.Status.PVCUID {

@@ -104,8 +104,8 @@ func TestPodOnLostNodeIsKept(t *testing.T) {
 	w.apply(chromaOf("demo", image159, nil))
 	w.Advance(20 * time.Minute)
 	w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.NodeLost)
-	claim := w.claim("demo").GetUID()
-	if n := len(w.Volume(claim).Running()); n != 1 {
+	pvc := w.pvc("demo").GetUID()
+	if n := len(w.Volume(pvc).Running()); n != 1 {
 		t.Errorf("servers on the volume: %d", n)
 	}
 	w.SetNodeLost("node-1", false)
@@ -146,7 +146,7 @@ func TestNamesOfOthersAreNeverTouched(t *testing.T) {
 		"Pod": {Object: map[string]any{"apiVersion": "v1", "kind": "Pod", "metadata": map[string]any{"name": "demo-1", "namespace": namespace},
 			"spec": map[string]any{"containers": []any{map[string]any{"name": "mine", "image": "busybox:1"}}}}},
 	}
-	cases["ObjectOfTheClaim"], cases["ObjectOfTheRecord"] = observingObject("demo-pvc"), observingObject("demo-version-record")
+	cases["ObjectOfThePVC"], cases["ObjectOfTheRecord"] = observingObject("demo-pvc"), observingObject("demo-version-record")
 	for name, theirs := range sample.Cases(cases) {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)

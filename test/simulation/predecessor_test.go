@@ -33,7 +33,7 @@ func composed() map[schema.GroupVersionKind][]string {
 		kindPod: {chroma.PodName("demo")},
 		corev1.SchemeGroupVersion.WithKind("ConfigMap"): {chroma.ConfigName("demo")},
 		corev1.SchemeGroupVersion.WithKind("Service"):   {chroma.ServiceName("demo")},
-		simulatorKindObject():                           {chroma.ClaimObjectName("demo"), chroma.LedgerObjectName("demo")},
+		simulatorKindObject():                           {chroma.PVCObjectName("demo"), chroma.LedgerObjectName("demo")},
 	}
 }
 

@@ -173,7 +173,7 @@ func withoutResponsive(o *unstructured.Unstructured) map[string]any {
 }
 
 // guard is the admission policy that is shipped beside the package: a Chroma whose spec says Retain is not deleted while
-// its claim would still go with it.
+// its PVC would still go with it.
 func guard(request *store.Request) error {
 	if request.Verb != store.VerbDelete || request.Key.GVK.Kind != kindChroma.Kind || request.Actor == "crossplane" || request.Before == nil {
 		return nil
@@ -183,7 +183,7 @@ func guard(request *store.Request) error {
 		return err
 	}
 	if of.Spec.PVCDeletionPolicy != chroma.PVCDelete && of.Status.PVCDeletionPolicy == chroma.PVCDelete {
-		return fmt.Errorf("the claim would still go with the Chroma")
+		return fmt.Errorf("the PVC would still go with the Chroma")
 	}
 	return nil
 }
@@ -353,7 +353,7 @@ func (r *run) calm(t fataler, c *choice) {
 		r.disturbed("calm: " + next.name)
 		r.check(t)
 		speak := r.follow
-		if slices.Contains([]string{restoredClaim, mistypedTag, brokenAgent, hibernated}, next.name) {
+		if slices.Contains([]string{restoredPVC, mistypedTag, brokenAgent, hibernated}, next.name) {
 			speak = func(*choice) bool { return false }
 		}
 		r.getReady(t, c, speak)
@@ -387,8 +387,8 @@ func (r *run) getReady(t fataler, c *choice, speak func(*choice) bool) {
 // serves tells whether the server is ready with an image, which a webhook may have rewritten. A Pod or a PVC that is on its
 // way out serves only for now, and the condition may not tell yet.
 func (r *run) serves(image string) bool {
-	of, pod, claim := r.Get(kindChroma, namespace, "demo"), r.pod("demo"), r.claim("demo")
-	if of == nil || pod == nil || claim == nil || of.GetDeletionTimestamp() != nil || pod.GetDeletionTimestamp() != nil || claim.GetDeletionTimestamp() != nil {
+	of, pod, pvc := r.Get(kindChroma, namespace, "demo"), r.pod("demo"), r.pvc("demo")
+	if of == nil || pod == nil || pvc == nil || of.GetDeletionTimestamp() != nil || pod.GetDeletionTimestamp() != nil || pvc.GetDeletionTimestamp() != nil {
 		return false
 	}
 	status, _, _ := simulator.Condition(of, string(finding.ServerReady))
@@ -429,15 +429,15 @@ func (r *run) agree(c *choice) bool {
 
 // mustSpeak tells whether a PVC or an incident waits for a user's word.
 func (r *run) mustSpeak(of *chroma.Chroma) bool {
-	claim := r.claim("demo")
-	return r.lostClaim() || r.refusedPod() || r.needsRestart() || r.lacksSecret() || (claim != nil && claim.GetDeletionTimestamp() != nil) || of.Status.DataVersionUnknown
+	pvc := r.pvc("demo")
+	return r.lostPVC() || r.refusedPod() || r.needsRestart() || r.lacksSecret() || (pvc != nil && pvc.GetDeletionTimestamp() != nil) || of.Status.DataVersionUnknown
 }
 
-// lostClaim says whether a condition asks for the PVC to use. A server can run on another one that a stale cache did not show.
-func (r *run) lostClaim() bool {
-	claim := r.claim("demo")
+// lostPVC says whether a condition asks for the PVC to use. A server can run on another one that a stale cache did not show.
+func (r *run) lostPVC() bool {
+	pvc := r.pvc("demo")
 	return r.because(finding.ServerReady) == finding.PVCLost ||
-		r.because(finding.UpgradeBlocked) == finding.PVCLost && claim != nil && claim.GetDeletionTimestamp() == nil
+		r.because(finding.UpgradeBlocked) == finding.PVCLost && pvc != nil && pvc.GetDeletionTimestamp() == nil
 }
 
 func (r *run) because(kind finding.ConditionType) finding.Reason {
@@ -456,10 +456,10 @@ func (r *run) follow(c *choice) bool {
 		return false
 	case r.lacksSecret():
 		return r.createSecret()
-	case r.lostClaim():
+	case r.lostPVC():
 		return of.GetAnnotations()[chroma.AnnotationAcceptPVC] != r.acceptance() && r.acceptPVC(c)
 	}
-	if claim := r.claim("demo"); claim != nil && claim.GetDeletionTimestamp() != nil {
+	if pvc := r.pvc("demo"); pvc != nil && pvc.GetDeletionTimestamp() != nil {
 		pod := r.pod("demo")
 		return pod != nil && pod.GetDeletionTimestamp() == nil && r.deletePod(c) // The data is copied out; let it go.
 	}

@@ -35,8 +35,8 @@ func TestChromaReadyWithServer(t *testing.T) {
 		"NeverReady": {reason: "The server does not answer.", before: func(w *world) {
 			w.SetImageFault(image159, simulator.ImageFault{NeverReady: true})
 		}, server: finding.PodNotReady},
-		"NoClaim": {reason: "The data is gone.", after: func(w *world) {
-			w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+		"NoPVC": {reason: "The data is gone.", after: func(w *world) {
+			w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 			w.losePod()
 		}, server: finding.PVCLost},
 		"Unknown": {reason: "The server runs, and nobody knows what.", after: func(w *world) { w.edit(chromas + ":latest") }, server: finding.PodReady},

@@ -148,7 +148,7 @@ func TestChecksKeepDeclarationOfRestoredCluster(t *testing.T) {
 	r.Advance(10 * time.Second)
 	r.setAgent("Disabled")
 	r.SetUnschedulable(true)
-	r.cloneClaim(nil)
+	r.clonePVC(nil)
 	for r.Advance(10 * time.Second); r.follow(nil); {
 		r.Advance(10 * time.Second)
 	}

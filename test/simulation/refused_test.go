@@ -91,19 +91,19 @@ func TestPVCWithoutVolumeExplainsFix(t *testing.T) {
 	w.says(finding.UpgradeBlocked, "no data yet", "kubectl delete -n default chroma/demo pvc/demo-1")
 
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)
-	w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.SetUnschedulable(false)
 	w.apply(chromaOf("demo", image159, sized("10Gi")))
 	w.settle()
 	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
-	if got := w.claim("demo").Spec.Resources.Requests.Storage().String(); got != "10Gi" {
+	if got := w.pvc("demo").Spec.Resources.Requests.Storage().String(); got != "10Gi" {
 		t.Errorf("size: want 10Gi, got %s", got)
 	}
 }
 
 func TestDeletedPVCExplainsCopy(t *testing.T) {
 	w := ready(t, image159)
-	w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.settle()
 	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.PVCTerminating)
@@ -118,7 +118,7 @@ func TestLostNodeIsExplained(t *testing.T) {
 	w.Advance(20 * time.Minute)
 	w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.NodeLost)
 	w.says(finding.ServerReady, "Restart the node", "kubectl taint node node-1 node.kubernetes.io/out-of-service=nodeshutdown:NoExecute")
-	running := w.Volume(w.claim("demo").GetUID()).Running()
+	running := w.Volume(w.pvc("demo").GetUID()).Running()
 	if len(running) != 1 || running[0].Forced || w.pod("demo") == nil {
 		t.Errorf("the Pod was removed by force, or a second server started: %v", running)
 	}
@@ -132,7 +132,7 @@ func TestLostPVCOutranksRefusedConfig(t *testing.T) {
 	w.apply(chromaOf("demo", image159, nil))
 	w.Advance(5 * time.Minute)
 	w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.ConfigRefused)
-	w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.Advance(5 * time.Minute)
 	w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.PVCLost)
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.PVCLost)

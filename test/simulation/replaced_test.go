@@ -26,7 +26,7 @@ func TestReplacedObjectIsTakenOver(t *testing.T) {
 		})},
 		"ConfigMap": {chroma.RoleConfig, objectOf("v1", "ConfigMap", "demo-config", map[string]any{"data": map[string]any{"config.yaml": "persist_path: /tmp"}})},
 		"Pod":       {chroma.RolePod, objectOf("v1", "Pod", "demo-1", map[string]any{"spec": pod})},
-		"PVCObject": {chroma.RoleClaim, objectOf(protocol.ObjectAPIVersion, protocol.ObjectKind, "demo-pvc", map[string]any{
+		"PVCObject": {chroma.RolePVC, objectOf(protocol.ObjectAPIVersion, protocol.ObjectKind, "demo-pvc", map[string]any{
 			"spec": map[string]any{"managementPolicies": []any{"*"}, "forProvider": map[string]any{"manifest": map[string]any{
 				"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": map[string]any{"name": "demo-1", "namespace": namespace},
 			}}},
@@ -35,7 +35,7 @@ func TestReplacedObjectIsTakenOver(t *testing.T) {
 	for name, tc := range sample.Cases(cases) {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)
-			data := w.claim("demo").GetUID()
+			data := w.pvc("demo").GetUID()
 			kind := tc.object.GroupVersionKind()
 			w.SetCrossplaneDown(true) // Otherwise Crossplane creates the object again first.
 			w.must(w.Delete(kind, namespace, tc.object.GetName(), metav1.DeletePropagationBackground))
@@ -52,7 +52,7 @@ func TestReplacedObjectIsTakenOver(t *testing.T) {
 			w.must(w.Annotate(kind, namespace, tc.object.GetName(), "crossplane.io/composition-resource-name", tc.role))
 			w.settle()
 			w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
-			if w.running("demo") != image159 || !w.reachable() || w.claim("demo").GetUID() != data || w.claim("demo").Status.Phase != corev1.ClaimBound {
+			if w.running("demo") != image159 || !w.reachable() || w.pvc("demo").GetUID() != data || w.pvc("demo").Status.Phase != corev1.ClaimBound {
 				t.Errorf("the server does not run on its data again")
 			}
 		})

@@ -134,11 +134,11 @@ func TestRestoreRefusesOlderVersion(t *testing.T) {
 	}) {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)
-			volume := w.Volume(w.claim("demo").GetUID())
+			volume := w.Volume(w.pvc("demo").GetUID())
 			if tc.record != nil {
 				volume.Record = *tc.record
 			}
-			w.BackUp(w.claim("demo").GetUID(), "demo")
+			w.BackUp(w.pvc("demo").GetUID(), "demo")
 			w.apply(chromaOf("copy", image141, restored))
 			w.settle()
 			w.want("copy", finding.UpgradeBlocked, metav1.ConditionTrue, finding.DowngradeChangesFormat)
@@ -159,7 +159,7 @@ func TestRestoreRefusesOlderVersion(t *testing.T) {
 func TestRestoreStartsVersionOfBackup(t *testing.T) {
 	const mirror = "registry.example.org/search/database"
 	w := ready(t, image159)
-	w.BackUp(w.claim("demo").GetUID(), "demo")
+	w.BackUp(w.pvc("demo").GetUID(), "demo")
 	images, err := structpb.NewValue(map[string]any{
 		"default": mirror + ":1.5.8", "allowed": []any{mirror}, "products": map[string]any{mirror: "chroma"},
 	})
@@ -218,9 +218,9 @@ func TestDeclaredVersionIsNotOfBackup(t *testing.T) {
 	}) {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image158)
-			w.BackUp(w.claim("demo").GetUID(), "demo")
+			w.BackUp(w.pvc("demo").GetUID(), "demo")
 			w.deleteChroma("demo", metav1.DeletePropagationBackground)
-			w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+			w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 			w.SetImageFault(agentImage, simulator.ImageFault{Pull: true})
 			w.apply(chromaOf("demo", image158, restored))
 			w.settle()
@@ -241,9 +241,9 @@ func TestDeclaredVersionIsNotOfBackup(t *testing.T) {
 // TestManualEditOfRestoredServerCounts: VecturaDB opened the restored data, which the volume does not show. Chroma must not follow without a permission.
 func TestManualEditOfRestoredServerCounts(t *testing.T) {
 	w := ready(t, image158)
-	w.BackUp(w.claim("demo").GetUID(), "demo")
+	w.BackUp(w.pvc("demo").GetUID(), "demo")
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)
-	w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	for _, image := range []string{image158, preview3} {
 		w.SetImageFault(image, simulator.ImageFault{Exits: true, ExitCode: 1})
 	}

@@ -21,9 +21,9 @@ func (r *run) restoreBackup(c *choice) bool {
 	if pod == nil || !started(pod) || !r.hasAgent() || r.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground) != nil {
 		return false
 	}
-	r.BackUp(r.claim("demo").GetUID(), "demo")
-	r.deleteClaim(c)
-	if !r.until(200, func() bool { return !r.exists() && r.claim("demo") == nil }) {
+	r.BackUp(r.pvc("demo").GetUID(), "demo")
+	r.deletePVC(c)
+	if !r.until(200, func() bool { return !r.exists() && r.pvc("demo") == nil }) {
 		return true // Its PVC stays, with the data.
 	}
 	of := &chroma.Chroma{}
@@ -48,7 +48,7 @@ func (o *oracle) restored(uid types.UID, volume *simulator.Volume) *truth {
 	t.backup, t.settled = t.Versions, o.truthOf(uid).settled // A user may declare an image before the volume has its data.
 	o.truths[uid] = t
 	for _, composed := range o.composed {
-		if composed.claim == uid {
+		if composed.pvc == uid {
 			composed.data = copied(t.Data)
 		}
 	}
@@ -57,8 +57,8 @@ func (o *oracle) restored(uid types.UID, volume *simulator.Volume) *truth {
 
 // restoredVersions count as run when a reconciliation has seen the ready server.
 func (o *oracle) restoredVersions(uid types.UID, t *truth) {
-	claim, of := o.seen.read().claim, o.seen.chroma
-	if claim == nil || claim.GetUID() != uid || !slices.ContainsFunc(of.Status.Conditions, func(c metav1.Condition) bool {
+	pvc, of := o.seen.read().pvc, o.seen.chroma
+	if pvc == nil || pvc.GetUID() != uid || !slices.ContainsFunc(of.Status.Conditions, func(c metav1.Condition) bool {
 		return c.Type == string(finding.ServerReady) && c.Status == metav1.ConditionTrue
 	}) {
 		return

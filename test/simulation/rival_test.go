@@ -56,7 +56,7 @@ func TestTwoChromasWithOneName(t *testing.T) {
 		r.check(t)
 		r.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.Downgrade)
 		if got := r.running("demo"); got != image159 {
-			t.Errorf("the record on the claim counts: want %s, got %q", image159, got)
+			t.Errorf("the record on the PVC counts: want %s, got %q", image159, got)
 		}
 	})
 }
@@ -64,13 +64,13 @@ func TestTwoChromasWithOneName(t *testing.T) {
 func TestPVCOfOtherChromaIsNotAdopted(t *testing.T) {
 	r := newRun(t, 1, realFunction)
 	r.rival(image159, chroma.PVCDelete)
-	claim := r.claim("demo").GetUID()
+	pvc := r.pvc("demo").GetUID()
 	r.must(r.Delete(kindRival, namespace, "demo", metav1.DeletePropagationBackground))
-	r.create(image158) // While the first one's claim is still there.
+	r.create(image158) // While the first one's PVC is still there.
 	r.Advance(3 * time.Minute)
 	r.check(t)
-	if got := r.claim("demo"); got == nil || got.GetUID() == claim {
-		t.Errorf("want a new claim, got %v", got)
+	if got := r.pvc("demo"); got == nil || got.GetUID() == pvc {
+		t.Errorf("want a new PVC, got %v", got)
 	}
 	if got := r.running("demo"); got != image158 {
 		t.Errorf("running: want %s, got %q", image158, got)

@@ -50,15 +50,15 @@ func (o *oracle) rebase() {
 	clear(o.truths)
 	clear(o.pinned)
 	var holder *chroma.Chroma
-	claim, volumes := o.w.claim("demo"), maps.Clone(o.w.Volumes())
-	if claim != nil && o.w.Volume(claim.GetUID()) == nil {
-		volumes[string(claim.GetUID())] = &simulator.Volume{} // No server has opened it yet.
+	pvc, volumes := o.w.pvc("demo"), maps.Clone(o.w.Volumes())
+	if pvc != nil && o.w.Volume(pvc.GetUID()) == nil {
+		volumes[string(pvc.GetUID())] = &simulator.Volume{} // No server has opened it yet.
 	}
 	for _, of := range o.w.xrs() {
 		if of.Status.PVCUID != "" {
 			o.pinned[of.GetUID()] = of.Status.PVCUID
 		}
-		if claim != nil && of.Status.PVCUID == string(claim.GetUID()) {
+		if pvc != nil && of.Status.PVCUID == string(pvc.GetUID()) {
 			holder = of
 		}
 	}
@@ -67,8 +67,8 @@ func (o *oracle) rebase() {
 	}
 	for uid, volume := range volumes {
 		t := newTruth()
-		if claim != nil && string(claim.GetUID()) == uid {
-			pod, record := o.w.pod("demo"), records(holder, claim)
+		if pvc != nil && string(pvc.GetUID()) == uid {
+			pod, record := o.w.pod("demo"), records(holder, pvc)
 			if t = recorded(*cmp.Or(beforeUnstarted(holder, pod), &record)); record.Lost() || len(volume.Openings) == 0 && len(record.Settled) == 0 {
 				t = shown(volume) // What a user has declared still counts.
 			}

@@ -138,15 +138,15 @@ func (o *oracle) grant(before, after *unstructured.Unstructured) {
 // the provider has written it there. Until then the status and the ledger Object have it, which a successor reads while it
 // waits for them to go. What our own Pods have run is on the PVC before.
 func (o *oracle) forget() {
-	claim := o.w.claim("demo")
-	if claim == nil {
+	pvc := o.w.pvc("demo")
+	if pvc == nil {
 		return
 	}
-	t, record := o.truths[claim.GetUID()], records(nil, claim)
+	t, record := o.truths[pvc.GetUID()], records(nil, pvc)
 	if t == nil || record.Unknown {
 		return
 	}
-	uid := string(claim.GetUID())
+	uid := string(pvc.GetUID())
 	for _, of := range o.w.xrs() {
 		if told := ledger.FromStatus(of.Status); told != nil && told.PVCUID == uid && told.Serial > record.Serial {
 			return
@@ -154,7 +154,7 @@ func (o *oracle) forget() {
 	}
 	if object := o.w.Get(simulatorKindObject(), namespace, chroma.LedgerObjectName("demo")); object != nil {
 		manifest := protocol.Manifest(object)
-		if manifest.GetUID() == claim.GetUID() && ledger.FromAnnotations(uid, manifest.GetAnnotations()).Serial > record.Serial {
+		if manifest.GetUID() == pvc.GetUID() && ledger.FromAnnotations(uid, manifest.GetAnnotations()).Serial > record.Serial {
 			return
 		}
 	}
@@ -195,10 +195,10 @@ func (o *oracle) passed() {
 
 // last product that the records named which the reconciliation saw.
 func (p *observedPass) last() chroma.Product {
-	if p.read().claim == nil || p.chroma == nil {
+	if p.read().pvc == nil || p.chroma == nil {
 		return ""
 	}
-	return records(p.chroma.DeepCopy(), p.claim).Last
+	return records(p.chroma.DeepCopy(), p.pvc).Last
 }
 
 // declared is called when a declaration has ended an incident: a user's word on what ran.
@@ -245,11 +245,11 @@ func (o *oracle) declared(of *chroma.Chroma) {
 
 // lacks tells whether the PVC does not name the versions.
 func (o *oracle) lacks(uid string, versions map[chroma.Product]compatibility.Version) bool {
-	claim := o.w.claim("demo")
-	if claim == nil || string(claim.GetUID()) != uid {
+	pvc := o.w.pvc("demo")
+	if pvc == nil || string(pvc.GetUID()) != uid {
 		return false
 	}
-	named := records(nil, claim).Versions
+	named := records(nil, pvc).Versions
 	for product := range versions {
 		if _, is := named[product]; !is {
 			return true
@@ -263,7 +263,7 @@ func (o *oracle) open(uid, pod types.UID, version compatibility.Version, product
 	open(&o.truths[uid].Data, version, product, ours)
 	o.truths[uid].opened(version)
 	for other, composed := range o.composed {
-		if composed.claim == uid && other != pod {
+		if composed.pvc == uid && other != pod {
 			open(&composed.data, version, product, ours)
 		}
 	}

@@ -37,9 +37,9 @@ func undertakings() []action {
 		{"to the other product", (*run).changeProduct},
 		{"Pod deleted on a node that is lost and found", (*run).loseAndFind},
 		{"Pod deleted on a node that is lost and found", (*run).loseAndFind},
-		{"claim deleted with its Pod, and a new one accepted", (*run).beginAnew},
+		{"PVC deleted with its Pod, and a new one accepted", (*run).beginAnew},
 		{"image changed manually, and declared", (*run).editAndDeclare},
-		{restoredClaim, (*run).restoreClaim},
+		{restoredPVC, (*run).restorePVC},
 		{restoredBackup, (*run).restoreBackup},
 		{"access control switched", (*run).controlAccess},
 		{brokenAgent, (*run).startWithoutAgent},
@@ -51,10 +51,10 @@ func undertakings() []action {
 
 // After these undertakings, the server starts without an answer of the user.
 const (
-	restoredClaim = "claim lost with its Pod, and restored from a backup"
-	mistypedTag   = "tag mistyped, and corrected"
-	brokenAgent   = "Pod deleted while the agent does not work"
-	hibernated    = "server hibernated, and started again"
+	restoredPVC = "PVC lost with its Pod, and restored from a backup"
+	mistypedTag = "tag mistyped, and corrected"
+	brokenAgent = "Pod deleted while the agent does not work"
+	hibernated  = "server hibernated, and started again"
 )
 
 // imageMistyped does not exist.
@@ -116,17 +116,17 @@ func (r *run) loseAndFind(c *choice) bool {
 
 // beginAnew on a new PVC, as a user does who deletes the old one.
 func (r *run) beginAnew(c *choice) bool {
-	return r.deleteClaim(c) && r.deletePod(c) && r.until(200, func() bool { return r.because(finding.ServerReady) == finding.PVCLost })
+	return r.deletePVC(c) && r.deletePod(c) && r.until(200, func() bool { return r.because(finding.ServerReady) == finding.PVCLost })
 }
 
-// restoreClaim from a backup, with the data of the same time.
-func (r *run) restoreClaim(c *choice) bool {
-	backup := r.Get(kindClaim, namespace, "demo-1")
-	if backup == nil || !r.deleteClaim(c) {
+// restorePVC from a backup, with the data of the same time.
+func (r *run) restorePVC(c *choice) bool {
+	backup := r.Get(kindPVC, namespace, "demo-1")
+	if backup == nil || !r.deletePVC(c) {
 		return false
 	}
 	r.deletePod(c)
-	if !r.until(200, func() bool { return r.claim("demo") == nil }) || r.Apply(fromBackup(backup)) != nil {
+	if !r.until(200, func() bool { return r.pvc("demo") == nil }) || r.Apply(fromBackup(backup)) != nil {
 		return true // It is lost.
 	}
 	record, opened := records(nil, decode[corev1.PersistentVolumeClaim](r.t, backup)), r.oracle.truthOf(backup.GetUID()).Versions
@@ -134,7 +134,7 @@ func (r *run) restoreClaim(c *choice) bool {
 		_, started := opened[product]
 		return !started && product != record.Last && slices.Contains(record.Ahead, product) // The agent shows that it never started.
 	})
-	r.oracle.truths[r.claim("demo").GetUID()] = recorded(record)
+	r.oracle.truths[r.pvc("demo").GetUID()] = recorded(record)
 	return true
 }
 

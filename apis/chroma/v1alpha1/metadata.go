@@ -70,7 +70,7 @@ const (
 
 // Roles of composed resources: crossplane.io/composition-resource-name. They must never change.
 const (
-	RoleClaim   = "pvc"
+	RolePVC     = "pvc"
 	RoleLedger  = "version-record"
 	RoleConfig  = "config"
 	RoleService = "service"
@@ -87,8 +87,8 @@ const ComponentBackup = "backup"
 
 // Names of the objects of a single-node Chroma.
 
-// ClaimName of the PVC with the data.
-func ClaimName(chroma string) string { return chroma + "-1" }
+// PVCName of the PVC with the data.
+func PVCName(chroma string) string { return chroma + "-1" }
 
 // PodName of the server. It never changes, so the API server admits only one Pod at a time.
 func PodName(chroma string) string { return chroma + "-1" }
@@ -102,8 +102,8 @@ func ServiceName(chroma string) string { return chroma + "-rw" }
 // NetworkPolicyName of the NetworkPolicy.
 func NetworkPolicyName(chroma string) string { return chroma + "-access" }
 
-// ClaimObjectName of the Object that manages the PVC.
-func ClaimObjectName(chroma string) string { return chroma + "-pvc" }
+// PVCObjectName of the Object that manages the PVC.
+func PVCObjectName(chroma string) string { return chroma + "-pvc" }
 
 // LedgerObjectName of the Object that writes the version record to the PVC.
 func LedgerObjectName(chroma string) string { return chroma + "-version-record" }

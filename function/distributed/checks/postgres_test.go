@@ -48,7 +48,7 @@ func TestPostgres(t *testing.T) {
 		"WrongPassword": {reason: "the password is not that of the user", change: func(p *distributed.PostgresTarget) { p.Password = wrongPassword }, want: finding.AuthenticationFailed},
 		"WrongUser":     {reason: "Postgres tells no difference, nor do we", change: func(p *distributed.PostgresTarget) { p.Username = "nobody" }, want: finding.AuthenticationFailed},
 		"NoDatabase":    {reason: "Chroma does not create it", change: func(p *distributed.PostgresTarget) { p.Database = "absent" }, want: finding.DatabaseNotFound},
-		"NoRight":       {reason: "the user may not connect to the database", change: func(p *distributed.PostgresTarget) { p.Database = "closed" }, want: finding.AccessDenied},
+		"NoPermission":  {reason: "the user may not connect to the database", change: func(p *distributed.PostgresTarget) { p.Database = "closed" }, want: finding.AccessDenied},
 		"NoRightToRead": {reason: "the migration could not read its table either", change: func(p *distributed.PostgresTarget) { p.Database = "unreadable" }, want: finding.AccessDenied},
 		"StrangeTable":  {reason: "a table that is not Atlas's stops the migration", change: func(p *distributed.PostgresTarget) { p.Database = "strange" }, want: finding.Unreachable},
 		"ClosedPort":    {reason: "nothing listens", change: func(p *distributed.PostgresTarget) { p.Host, p.Port = closedPort(t) }, want: finding.Unreachable},

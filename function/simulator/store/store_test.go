@@ -24,7 +24,7 @@ func configMap(data map[string]any, metadata map[string]any) *unstructured.Unstr
 	return &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": m, "data": data}}
 }
 
-func claim(size string) *unstructured.Unstructured {
+func pvc(size string) *unstructured.Unstructured {
 	return &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": map[string]any{"name": "c", "namespace": "n"},
 		"spec": map[string]any{"accessModes": []any{"ReadWriteOnce"}, "resources": map[string]any{"requests": map[string]any{"storage": size}}},
@@ -141,10 +141,10 @@ func TestValidation(t *testing.T) {
 		second *unstructured.Unstructured
 		want   string
 	}{
-		"SizeZero":        {reason: "A PVC of no size.", first: claim("0"), want: `PersistentVolumeClaim "c" is invalid: spec.resources[storage]: Invalid value: "0": must be greater than zero`},
-		"PendingGrows":    {reason: "A PVC that is not bound cannot change.", first: claim("1Gi"), second: claim("2Gi"), want: immutable},
-		"BoundShrinks":    {reason: "Not below its capacity.", first: claim("2Gi"), status: bind, second: claim("1Gi"), want: `PersistentVolumeClaim "c" is invalid: spec.resources.requests.storage: Forbidden: field can not be less than status.capacity`},
-		"BoundGrows":      {reason: "A bound PVC may grow.", first: claim("2Gi"), status: bind, second: claim("3Gi")},
+		"SizeZero":        {reason: "A PVC of no size.", first: pvc("0"), want: `PersistentVolumeClaim "c" is invalid: spec.resources[storage]: Invalid value: "0": must be greater than zero`},
+		"PendingGrows":    {reason: "A PVC that is not bound cannot change.", first: pvc("1Gi"), second: pvc("2Gi"), want: immutable},
+		"BoundShrinks":    {reason: "Not below its capacity.", first: pvc("2Gi"), status: bind, second: pvc("1Gi"), want: `PersistentVolumeClaim "c" is invalid: spec.resources.requests.storage: Forbidden: field can not be less than status.capacity`},
+		"BoundGrows":      {reason: "A bound PVC may grow.", first: pvc("2Gi"), status: bind, second: pvc("3Gi")},
 		"PodImageChanges": {reason: "The image of a Pod may change.", first: pod("a:1"), second: pod("a:2")},
 		"PodFieldChanges": {
 			reason: "Nothing else of it.", first: pod("a:1"),

@@ -43,7 +43,7 @@ func Pod(of *chroma.Chroma, image string, product chroma.Product, security setti
 		WithContainers(container(of, image)).
 		WithVolumes(
 			applycorev1.Volume().WithName(volumeData).WithPersistentVolumeClaim(
-				applycorev1.PersistentVolumeClaimVolumeSource().WithClaimName(chroma.ClaimName(name))),
+				applycorev1.PersistentVolumeClaimVolumeSource().WithClaimName(chroma.PVCName(name))),
 			applycorev1.Volume().WithName(volumeConfig).WithConfigMap(
 				applycorev1.ConfigMapVolumeSource().WithName(chroma.ConfigName(name))),
 			// Without a writable /tmp the server starts, but fails when it indexes about a thousand records.

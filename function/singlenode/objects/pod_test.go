@@ -113,7 +113,7 @@ func TestPodHasWhatChromaNeeds(t *testing.T) {
 		"AgentPullSecrets": {reason: "The registry of the agent can be private.", got: pod.Spec.ImagePullSecrets, want: []corev1.LocalObjectReference{{Name: "registry"}}},
 		"AgentResources": {reason: "The administrator sets them for the time while the server runs.",
 			got: pod.Spec.Containers[1].Resources, want: corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("96Mi")}}},
-		"Claim": {reason: "Only the PVC <name>-1 is ever used.", got: pod.Spec.Volumes[0].PersistentVolumeClaim.ClaimName, want: "demo-1"},
+		"PVC": {reason: "Only the PVC <name>-1 is ever used.", got: pod.Spec.Volumes[0].PersistentVolumeClaim.ClaimName, want: "demo-1"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

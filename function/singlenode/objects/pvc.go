@@ -32,7 +32,7 @@ type PVC struct {
 // PVCObject writes the PVC through provider-kubernetes. Crossplane would delete a PVC that it composes directly together
 // with the composite.
 func PVCObject(pvc PVC, config settings.ProviderConfig, reconcileRequest string) map[string]any {
-	manifest := applycorev1.PersistentVolumeClaim(chroma.ClaimName(pvc.Chroma), pvc.Namespace).
+	manifest := applycorev1.PersistentVolumeClaim(chroma.PVCName(pvc.Chroma), pvc.Namespace).
 		WithLabels(PVCLabels(pvc.Chroma)).
 		WithSpec(applycorev1.PersistentVolumeClaimSpec().
 			WithAccessModes(pvc.AccessModes...).
@@ -49,13 +49,13 @@ func PVCObject(pvc PVC, config settings.ProviderConfig, reconcileRequest string)
 		manifest.WithOwnerReferences(applymetav1.OwnerReference().
 			WithAPIVersion(owner.APIVersion).WithKind(owner.Kind).WithName(owner.Name).WithUID(owner.UID))
 	}
-	return object(chroma.ClaimObjectName(pvc.Chroma), pvc.Chroma, pvc.Namespace, manifest, config, reconcileRequest)
+	return object(chroma.PVCObjectName(pvc.Chroma), pvc.Chroma, pvc.Namespace, manifest, config, reconcileRequest)
 }
 
 // RecordObject writes the version record to the PVC. It is an Object of its own: when the API server refuses a manifest,
 // for a smaller size for instance, it refuses the annotations too.
 func RecordObject(name, namespace string, uid types.UID, record map[string]string, config settings.ProviderConfig, reconcileRequest string) map[string]any {
-	manifest := applycorev1.PersistentVolumeClaim(chroma.ClaimName(name), namespace).WithUID(uid).WithAnnotations(record)
+	manifest := applycorev1.PersistentVolumeClaim(chroma.PVCName(name), namespace).WithUID(uid).WithAnnotations(record)
 	return object(chroma.LedgerObjectName(name), name, namespace, manifest, config, reconcileRequest)
 }
 

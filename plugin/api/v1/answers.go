@@ -2,20 +2,20 @@ package v1
 
 // Kinds of the documents here.
 const (
-	KindClaimList  = "ClaimList"
+	KindPVCList    = "PVCList"
 	KindCheckList  = "CheckList"
 	KindLintResult = "LintResult"
 )
 
-// ClaimList is the output of volume list.
-type ClaimList struct {
+// PVCList is the output of volume list.
+type PVCList struct {
 	Header
 	// The PVCs, sorted by namespace and name.
-	Items []RetainedClaim `json:"items"`
+	Items []RetainedPVC `json:"items"`
 }
 
-// RetainedClaim is a PVC with Chroma's data.
-type RetainedClaim struct {
+// RetainedPVC is a PVC with Chroma's data.
+type RetainedPVC struct {
 	// The namespace of the PVC.
 	Namespace string `json:"namespace"`
 	// The name of the PVC.

@@ -47,7 +47,7 @@ type Status struct {
 	// The data of a single-node Chroma.
 	Data *Data `json:"data,omitempty"`
 	// The PVC of a single-node Chroma.
-	Claim *Claim `json:"claim,omitempty"`
+	PVC *PVC `json:"pvc,omitempty"`
 	// What the volume of a single-node Chroma has. Missing if the agent does not answer.
 	Volume *Volume `json:"volume,omitempty"`
 	// The Pod of a single-node Chroma.
@@ -121,8 +121,8 @@ type Data struct {
 	Record string `json:"record,omitempty"`
 }
 
-// Claim is the PVC with the data.
-type Claim struct {
+// PVC is the PVC with the data.
+type PVC struct {
 	// The name of the PVC.
 	Name string `json:"name"`
 	// The UID of the PVC with the data. A PVC with the same name and another UID has other data.

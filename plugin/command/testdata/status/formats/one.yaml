@@ -1,15 +1,6 @@
 access: open to everyone who can reach the Service
 apiVersion: plugin.chroma.chromadotnet.org/v1
 attention: Downgrade
-claim:
-  capacity: 10Gi
-  name: demo-1
-  phase: Bound
-  policy: Retain
-  policyInEffect: Retain
-  requested: 10Gi
-  storageClass: standard
-  uid: 2e2ac0ea-0000-4000-8000-00000000000a
 conditions:
 - reason: WatchCircuitClosed
   since: "2026-01-01T00:00:01Z"
@@ -144,6 +135,15 @@ pod:
   phase: Running
   ready: true
   restarts: 0
+pvc:
+  capacity: 10Gi
+  name: demo-1
+  phase: Bound
+  policy: Retain
+  policyInEffect: Retain
+  requested: 10Gi
+  storageClass: standard
+  uid: 2e2ac0ea-0000-4000-8000-00000000000a
 resources:
 - object: ConfigMap demo-config
   role: config

@@ -38,8 +38,8 @@ func TestDeletionPolicies(t *testing.T) {
 					t.Errorf("policy in effect: want %s, got %s", policy, got)
 				}
 				w.deleteChroma("demo", propagation)
-				if survived := w.claim("demo") != nil; survived != (policy == chroma.PVCRetain) {
-					t.Errorf("claim survived: %v", survived)
+				if survived := w.pvc("demo") != nil; survived != (policy == chroma.PVCRetain) {
+					t.Errorf("PVC survived: %v", survived)
 				}
 				if w.pod("demo") != nil {
 					t.Errorf("the Pod is still there")
@@ -56,11 +56,11 @@ func TestRetainedPVCSurvivesOutage(t *testing.T) {
 		for _, propagation := range []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationForeground} {
 			t.Run(name+string(propagation), func(t *testing.T) {
 				w := ready(t, image159)
-				claim := w.claim("demo").GetUID()
+				pvc := w.pvc("demo").GetUID()
 				w.SetFunctionDown(down.function)
 				w.SetProviderDown(down.provider)
 				w.deleteChroma("demo", propagation)
-				if got := w.claim("demo"); got == nil || got.GetDeletionTimestamp() != nil {
+				if got := w.pvc("demo"); got == nil || got.GetDeletionTimestamp() != nil {
 					t.Fatalf("the PVC is gone, or going")
 				}
 				w.SetFunctionDown(false)
@@ -71,7 +71,7 @@ func TestRetainedPVCSurvivesOutage(t *testing.T) {
 				}
 				w.apply(chromaOf("demo", image159, nil))
 				w.settle()
-				if got := w.running("demo"); got != image159 || w.claim("demo").GetUID() != claim {
+				if got := w.running("demo"); got != image159 || w.pvc("demo").GetUID() != pvc {
 					t.Errorf("created again on the same PVC: got %q", got)
 				}
 			})
@@ -81,16 +81,16 @@ func TestRetainedPVCSurvivesOutage(t *testing.T) {
 
 func TestUsedPVCIsProtected(t *testing.T) {
 	w := ready(t, image159)
-	w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.Advance(time.Hour)
-	if claim := w.claim("demo"); claim == nil || claim.GetDeletionTimestamp() == nil || w.running("demo") != image159 {
-		t.Fatalf("want a PVC on its way out under a running Pod, got %v and %q", claim, w.running("demo"))
+	if pvc := w.pvc("demo"); pvc == nil || pvc.GetDeletionTimestamp() == nil || w.running("demo") != image159 {
+		t.Fatalf("want a PVC on its way out under a running Pod, got %v and %q", pvc, w.running("demo"))
 	}
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.PVCTerminating)
 	w.must(w.Delete(kindPod, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.settle()
-	if w.claim("demo") != nil || w.pod("demo") != nil {
-		t.Errorf("the PVC is still there, or something was started: %v, %v", w.claim("demo"), w.pod("demo"))
+	if w.pvc("demo") != nil || w.pod("demo") != nil {
+		t.Errorf("the PVC is still there, or something was started: %v, %v", w.pvc("demo"), w.pod("demo"))
 	}
 }
 
@@ -104,18 +104,18 @@ func TestDeletionPolicyChange(t *testing.T) {
 		t.Errorf("policy in effect: want Retain, got %s", got)
 	}
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)
-	if w.claim("demo") == nil {
+	if w.pvc("demo") == nil {
 		t.Errorf("the PVC is gone")
 	}
 }
 
 func TestRecreatedChromaReadsRecord(t *testing.T) {
 	w := ready(t, image159)
-	claim := w.claim("demo").GetUID()
+	pvc := w.pvc("demo").GetUID()
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)
 	w.apply(chromaOf("demo", image158, nil))
 	w.settle()
-	if w.claim("demo").GetUID() != claim {
+	if w.pvc("demo").GetUID() != pvc {
 		t.Fatalf("another PVC")
 	}
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.Downgrade)
@@ -144,7 +144,7 @@ func TestDeleteAndCreateAtOnce(t *testing.T) {
 				w := newWorld(t, nil)
 				w.apply(chromaOf("demo", image159, withPolicy(policy)))
 				w.settle()
-				claim := w.claim("demo").GetUID()
+				pvc := w.pvc("demo").GetUID()
 				w.SetProviderDown(down)
 				w.must(w.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground))
 				w.Until(1000, func() bool { return w.Get(kindChroma, namespace, "demo") == nil })
@@ -155,7 +155,7 @@ func TestDeleteAndCreateAtOnce(t *testing.T) {
 				if got := w.running("demo"); got != image159 {
 					t.Errorf("running: want %s, got %q", image159, got)
 				}
-				if same := w.claim("demo").GetUID() == claim; same != (policy == chroma.PVCRetain) {
+				if same := w.pvc("demo").GetUID() == pvc; same != (policy == chroma.PVCRetain) {
 					t.Errorf("the same PVC: %v", same)
 				}
 			})
@@ -212,7 +212,7 @@ func TestAdoptionNeedsBothLabels(t *testing.T) {
 // The notes are the provider's: kept by us they would be written back each time.
 func TestLostPVCSettles(t *testing.T) {
 	w := ready(t, image159)
-	w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.losePod()
 	w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.PVCLost)
 	w.changes = nil
@@ -233,8 +233,8 @@ func TestLostPVCSettles(t *testing.T) {
 
 func TestLostPVCIsNotReplaced(t *testing.T) {
 	w := ready(t, image159)
-	lost := w.claim("demo").GetUID()
-	w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+	lost := w.pvc("demo").GetUID()
+	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.settle()
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.PVCTerminating)
 	if got := w.running("demo"); got != image159 {
@@ -250,32 +250,32 @@ func TestLostPVCIsNotReplaced(t *testing.T) {
 	w.must(w.Delete(kindPod, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.settle()
 	w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.PVCLost)
-	if w.claim("demo") != nil {
+	if w.pvc("demo") != nil {
 		t.Fatalf("the lost PVC was replaced by an empty one")
 	}
 
 	w.annotate("demo", chroma.AnnotationAcceptPVC, "new/"+string(lost))
 	w.settle()
 	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
-	if claim := w.claim("demo"); claim == nil || claim.GetUID() == lost {
-		t.Errorf("a new PVC was asked for: %v", claim)
+	if pvc := w.pvc("demo"); pvc == nil || pvc.GetUID() == lost {
+		t.Errorf("a new PVC was asked for: %v", pvc)
 	}
 }
 
 func TestReplacementPVCNeedsConfirmation(t *testing.T) {
 	w := ready(t, image159)
 	w.SetFunctionDown(true)
-	w.must(w.Delete(kindClaim, namespace, "demo-1", metav1.DeletePropagationBackground))
+	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.must(w.Delete(kindPod, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.settle()
 	w.apply(foreign(map[string]any{chroma.LabelChroma: "demo", chroma.LabelManagedBy: chroma.ManagedByOperator}, map[string]any{chroma.AnnotationDataVersion: "1.5.8"}))
 	w.SetFunctionDown(false)
 	w.settle()
 	w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.PVCLost)
-	w.annotate("demo", chroma.AnnotationAcceptPVC, string(w.claim("demo").GetUID()))
+	w.annotate("demo", chroma.AnnotationAcceptPVC, string(w.pvc("demo").GetUID()))
 	w.settle()
 	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
-	if got := w.chroma("demo").Status.PVCUID; got != string(w.claim("demo").GetUID()) {
+	if got := w.chroma("demo").Status.PVCUID; got != string(w.pvc("demo").GetUID()) {
 		t.Errorf("status.pvcUID: %s", got)
 	}
 }
@@ -300,7 +300,7 @@ func TestPVCMountedByOtherPod(t *testing.T) {
 
 func TestSuccessorAdoptsOrphans(t *testing.T) {
 	w := ready(t, image159)
-	pod, claim := w.pod("demo").GetUID(), w.claim("demo").GetUID()
+	pod, pvc := w.pod("demo").GetUID(), w.pvc("demo").GetUID()
 	w.deleteChroma("demo", metav1.DeletePropagationOrphan)
 	if w.pod("demo") == nil {
 		t.Fatalf("the Pod was not orphaned")
@@ -308,8 +308,8 @@ func TestSuccessorAdoptsOrphans(t *testing.T) {
 	w.apply(chromaOf("demo", image159, nil))
 	w.settle()
 	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
-	if w.pod("demo").GetUID() != pod || w.claim("demo").GetUID() != claim {
-		t.Errorf("Pod or claim are others now")
+	if w.pod("demo").GetUID() != pod || w.pvc("demo").GetUID() != pvc {
+		t.Errorf("Pod or PVC are others now")
 	}
 	if controller := metav1.GetControllerOf(w.pod("demo")); controller == nil || controller.UID != w.chroma("demo").GetUID() {
 		t.Errorf("the Pod was not adopted: %v", controller)
@@ -325,14 +325,14 @@ func TestPVCExpansion(t *testing.T) {
 	}
 	w.apply(sized("20Gi"))
 	w.settle()
-	if got := w.claim("demo").Spec.Resources.Requests.Storage().String(); got != "20Gi" {
+	if got := w.pvc("demo").Spec.Resources.Requests.Storage().String(); got != "20Gi" {
 		t.Errorf("size: want 20Gi, got %s", got)
 	}
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionFalse, finding.NotBlocked)
 	w.apply(sized("5Gi"))
 	w.settle()
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.StorageNotShrunk)
-	if got := w.claim("demo").Spec.Resources.Requests.Storage().String(); got != "20Gi" {
+	if got := w.pvc("demo").Spec.Resources.Requests.Storage().String(); got != "20Gi" {
 		t.Errorf("size: want 20Gi, got %s", got)
 	}
 	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
@@ -348,12 +348,12 @@ func TestRefusedExpansionIsRetried(t *testing.T) {
 	if _, _, message := simulator.Condition(w.Get(kindChroma, namespace, "demo"), string(finding.UpgradeBlocked)); !strings.Contains(message, "exceeded quota: disk") {
 		t.Errorf("message without the API's words: %s", message)
 	}
-	if got := w.claim("demo").Spec.Resources.Requests.Storage().String(); got != "10Gi" || w.pod("demo").GetUID() != pod {
+	if got := w.pvc("demo").Spec.Resources.Requests.Storage().String(); got != "10Gi" || w.pod("demo").GetUID() != pod {
 		t.Errorf("want 10Gi and the same Pod, got %s", got)
 	}
 	w.AcceptAll()
 	w.Advance(2 * time.Minute)
-	if got := w.claim("demo").Spec.Resources.Requests.Storage().String(); got != "20Gi" {
+	if got := w.pvc("demo").Spec.Resources.Requests.Storage().String(); got != "20Gi" {
 		t.Errorf("it was not tried again: %s", got)
 	}
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionFalse, finding.NotBlocked)
@@ -361,13 +361,13 @@ func TestRefusedExpansionIsRetried(t *testing.T) {
 
 func TestDeletedObjectKeepsData(t *testing.T) {
 	w := ready(t, image159)
-	claim, pod := w.claim("demo").GetUID(), w.pod("demo").GetUID()
+	pvc, pod := w.pvc("demo").GetUID(), w.pod("demo").GetUID()
 	object := simulatorKindObject()
 	w.must(w.Delete(object, namespace, "demo-pvc", metav1.DeletePropagationBackground))
 	w.must(w.Delete(object, namespace, "demo-version-record", metav1.DeletePropagationBackground))
 	w.settle()
-	if w.claim("demo").GetUID() != claim || w.pod("demo").GetUID() != pod {
-		t.Errorf("claim or Pod are others now")
+	if w.pvc("demo").GetUID() != pvc || w.pod("demo").GetUID() != pod {
+		t.Errorf("PVC or Pod are others now")
 	}
 	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
 	if w.Get(object, namespace, "demo-pvc") == nil || w.Get(object, namespace, "demo-version-record") == nil {

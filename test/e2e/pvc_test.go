@@ -16,8 +16,8 @@ func TestPVCDeleted(t *testing.T) {
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
 	s.write("demo")
-	claim, pod := s.pvc("demo").UID, s.pod("demo").UID
-	s.kubectl("delete", "pvc", chroma.ClaimName("demo"), "--wait=false")
+	pvc, pod := s.pvc("demo").UID, s.pod("demo").UID
+	s.kubectl("delete", "pvc", chroma.PVCName("demo"), "--wait=false")
 
 	s.waitCondition("demo", "UpgradeBlocked", "True", "PVCTerminating")
 	// A change of the spec does not stop the server either.
@@ -34,9 +34,9 @@ func TestPVCDeleted(t *testing.T) {
 	if got := s.pvc("demo"); got != nil {
 		t.Fatalf("a new PVC was created without a confirmation: %s", got.UID)
 	}
-	s.kubectl("annotate", "chroma", "demo", chroma.AnnotationAcceptPVC+"="+chroma.AcceptNewPVCPrefix+string(claim))
+	s.kubectl("annotate", "chroma", "demo", chroma.AnnotationAcceptPVC+"="+chroma.AcceptNewPVCPrefix+string(pvc))
 	s.waitReady("demo", "1.5.9")
-	if got := s.pvc("demo").UID; got == claim {
+	if got := s.pvc("demo").UID; got == pvc {
 		t.Error("want another PVC, got the lost one")
 	}
 }
@@ -55,7 +55,7 @@ func TestSecondPod(t *testing.T) {
 				"name": "pause", "image": "e2e.local/pause:1",
 				"volumeMounts": []any{map[string]any{"name": "data", "mountPath": "/data"}},
 			}},
-			"volumes": []any{map[string]any{"name": "data", "persistentVolumeClaim": map[string]any{"claimName": chroma.ClaimName("demo")}}},
+			"volumes": []any{map[string]any{"name": "data", "persistentVolumeClaim": map[string]any{"claimName": chroma.PVCName("demo")}}},
 		},
 	})
 	s.kubectl("delete", "pod", chroma.PodName("demo"), "--wait=false")
@@ -75,8 +75,8 @@ func TestObjectDeleted(t *testing.T) {
 	s.apply(manifest("demo", "1.5.9", policy(chroma.PVCDelete)))
 	s.waitReady("demo", "1.5.9")
 	s.write("demo")
-	claim, pod := s.pvc("demo").UID, s.pod("demo").UID
-	for _, name := range []string{chroma.ClaimObjectName("demo"), chroma.LedgerObjectName("demo")} {
+	pvc, pod := s.pvc("demo").UID, s.pod("demo").UID
+	for _, name := range []string{chroma.PVCObjectName("demo"), chroma.LedgerObjectName("demo")} {
 		object, err := s.get(t.Context(), kindObject, s.namespace, name)
 		if err != nil || object == nil {
 			t.Fatalf("cannot find Object %s: %v", name, err)
@@ -89,7 +89,7 @@ func TestObjectDeleted(t *testing.T) {
 	}
 	s.waitReady("demo", "1.5.9")
 	s.verify("demo")
-	if s.pvc("demo").UID != claim || s.pod("demo").UID != pod {
+	if s.pvc("demo").UID != pvc || s.pod("demo").UID != pod {
 		t.Error("the PVC or the Pod was replaced")
 	}
 }

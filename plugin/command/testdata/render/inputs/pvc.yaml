@@ -1,4 +1,4 @@
-# A claim that a Chroma of this name has retained: Chroma 1.5.9 has run on it.
+# A PVC that a Chroma of this name has retained: Chroma 1.5.9 has run on it.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
