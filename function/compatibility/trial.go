@@ -148,8 +148,8 @@ func Passages() []Passage {
 // original is the source of changes that this project takes from the original operator.
 func original() Trial {
 	return Trial{
-		Compared: "The table of upgrades in the original operator, ChromaDB.Operator",
-		Outcome:  "it allows this change. This project has not tested it",
+		Compared: "The table of upgrades in the original operator",
+		Outcome:  "ChromaDB.Operator allows this change. This project has not tested it",
 	}
 }
 

@@ -30,6 +30,9 @@ func TestCheckAndPlan(t *testing.T) {
 		"check/incident":        {"incident", repository + "1.5.9"},
 		"check/pvc-lost":        {"pvc-lost", repository + "1.5.9"},
 		"check/claim-backed":    {"claim-backed", repository + "1.5.8"},
+		"check/corrected-tag":   {"pull", repository + "1.5.9"},
+		"plan/corrected-tag":    {"pull", repository + "1.5.9"},
+		"plan/hibernated":       {"hibernated", repository + "1.5.10"},
 		"plan/newer":            {"ready", repository + "1.5.10"},
 		"plan/older":            {"ready", repository + "1.5.8"},
 		"plan/same":             {"ready", repository + "1.5.9"},
@@ -51,6 +54,20 @@ func TestCheckAndPlan(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestQuotaRefusesCheckAndPlan(t *testing.T) {
+	limits := map[string]any{"limits.cpu": "1m"}
+	server := fixture.Serve(t, append(fixture.Load(t, "ready"), &unstructured.Unstructured{Object: map[string]any{
+		"apiVersion": "v1", "kind": "ResourceQuota", "metadata": map[string]any{"name": "cpu", "namespace": "default"},
+		"spec": map[string]any{"hard": limits}, "status": map[string]any{"hard": limits, "used": limits},
+	}})...)
+	for _, command := range []string{"check", "plan"} {
+		got := fixture.Run(t, server, "", "upgrade", command, "demo", "-n", "default", "--image", "1.5.10")
+		if got.Code != exit.Refused || !strings.Contains(got.Out, "resourcequota/cpu") {
+			t.Errorf("%s: want a refusal that names the quota, got:\n%s", command, got)
+		}
 	}
 }
 

@@ -29,6 +29,7 @@ func answer(ctx context.Context, client *cluster.Client, v *live.View, q questio
 	if err != nil {
 		return out, err
 	}
+	v = withoutUnstarted(v)
 	verdict, err := change.Judge(v, q.image, v.Object.GetAnnotations())
 	if err != nil {
 		return out, err
@@ -75,6 +76,19 @@ func answer(ctx context.Context, client *cluster.Client, v *live.View, q questio
 		out.WayBack = textOf(back)
 	}
 	return out, nil
+}
+
+// withoutUnstarted returns the view with the version record from before an image that cannot be pulled. This image never opened the data.
+func withoutUnstarted(v *live.View) *live.View {
+	before := ledger.Parse(live.Text(v.Pod, "metadata", "annotations", chroma.AnnotationDataBefore))
+	if before == nil || v.Chroma.Status.DataVersionUnknown || live.Text(v.Pod, "status", "phase") != "Pending" ||
+		live.ConditionOf(v.Object, string(finding.ServerReady)).Reason != string(finding.ImagePullBackOff) {
+		return v
+	}
+	earlier := *v
+	earlier.Chroma = v.Chroma.DeepCopy()
+	before.WriteStatus(&earlier.Chroma.Status)
+	return &earlier
 }
 
 // isAboutSize says whether a reason of UpgradeBlocked is about the size of the PVC. It holds back no image.

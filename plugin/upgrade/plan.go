@@ -63,20 +63,7 @@ func (o *planOptions) run(ctx context.Context, argument string) error {
 		return exit.Errorf(exit.Usage, "cannot preview an upgrade of %s: it is distributed, or Crossplane has not composed it yet", change.Name(view.Object))
 	}
 	o.image = change.ImageOf(view, o.image)
-	run, err := copied(ctx, client, view, o.factory.Now())
-	if err != nil {
-		return fmt.Errorf("cannot copy %s into a simulated cluster: %w", change.Name(view.Object), err)
-	}
-	start := run.Now()
-	if err := run.Edit(view.Object.GroupVersionKind(), view.Namespace(), view.Name(), cluster.Manager, func(u *unstructured.Unstructured) {
-		_ = unstructured.SetNestedField(u.Object, o.image, "spec", "image")
-	}); err != nil {
-		return fmt.Errorf("cannot change the image in the simulated cluster: %w", err)
-	}
-	if err := run.Run(); err != nil {
-		return err
-	}
-	plan, err := planOf(view, run, o.image, start)
+	plan, err := o.simulate(ctx, client, view)
 	if err != nil {
 		return err
 	}
@@ -92,12 +79,44 @@ func (o *planOptions) run(ctx context.Context, argument string) error {
 	return nil
 }
 
-// planOf an upgrade that was simulated.
-func planOf(view *live.View, run *simulation.Simulation, image string, start time.Time) (v1.UpgradePlan, error) {
+// simulate the upgrade with a copy of the objects.
+func (o *planOptions) simulate(ctx context.Context, client *cluster.Client, view *live.View) (v1.UpgradePlan, error) {
 	plan := v1.UpgradePlan{
-		Header: v1.HeaderOf(v1.KindUpgradePlan), Namespace: view.Namespace(), Name: view.Name(), From: view.Chroma.Status.Image, To: image,
-		Unchanged: image == cmp.Or(view.Chroma.Spec.Image, view.Chroma.Status.DefaultImage), Steps: trace.Of(run.Steps, start), Notes: view.Notes,
+		Header: v1.HeaderOf(v1.KindUpgradePlan), Namespace: view.Namespace(), Name: view.Name(), From: view.Chroma.Status.Image, To: o.image,
+		Unchanged: o.image == cmp.Or(view.Chroma.Spec.Image, view.Chroma.Status.DefaultImage), Notes: view.Notes,
 	}
+	// The copy has no quotas: their usage depends on all Pods of the namespace.
+	decision, err := view.Ask(ctx, client, question{image: o.image}.apply)
+	if err != nil {
+		return plan, err
+	}
+	if blocked := decision.Condition(string(finding.UpgradeBlocked)); blocked.Finding.Reason == finding.PodRefused {
+		plan.Refused, plan.Message, plan.Runs = blocked.Reason, blocked.Message, plan.From
+		return plan, nil
+	}
+	run, err := copied(ctx, client, view, o.factory.Now())
+	if err != nil {
+		return plan, fmt.Errorf("cannot copy %s into a simulated cluster: %w", change.Name(view.Object), err)
+	}
+	if view.Chroma.Spec.Hibernate {
+		plan.Notes = append(plan.Notes, "the Chroma is hibernated: the plan shows what happens when you wake it")
+	}
+	start := run.Now()
+	if err := run.Edit(view.Object.GroupVersionKind(), view.Namespace(), view.Name(), cluster.Manager, func(u *unstructured.Unstructured) {
+		_ = unstructured.SetNestedField(u.Object, o.image, "spec", "image")
+		unstructured.RemoveNestedField(u.Object, "spec", "hibernate")
+	}); err != nil {
+		return plan, fmt.Errorf("cannot change the image in the simulated cluster: %w", err)
+	}
+	if err := run.Run(); err != nil {
+		return plan, err
+	}
+	return withResult(plan, view, run, start)
+}
+
+// withResult adds what happened in the simulated cluster to a plan.
+func withResult(plan v1.UpgradePlan, view *live.View, run *simulation.Simulation, start time.Time) (v1.UpgradePlan, error) {
+	plan.Steps = trace.Of(run.Steps, start)
 	plan.Down, plan.Up = outage(run.Steps, start)
 	plan.Replaced = plan.Down != nil
 	xr := run.Get(view.XR.GroupVersionKind(), view.XR.GetNamespace(), view.XR.GetName())
@@ -116,7 +135,7 @@ func planOf(view *live.View, run *simulation.Simulation, image string, start tim
 	if plan.Unchanged {
 		return plan, nil
 	}
-	err := compare(view, composite.Status, &plan)
+	err := compare(withoutUnstarted(view), composite.Status, &plan)
 	return plan, err
 }
 
