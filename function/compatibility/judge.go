@@ -86,7 +86,11 @@ func judgeStep(from, to Version, data Data) step {
 	case from.Product == v1alpha1.ProductVecturaDB && to.Product == v1alpha1.ProductChroma:
 		return judgeWayBack(from, to, data.Last)
 	case to.OlderThan(from):
-		return judgeDowngrade(from, to, slices.Contains(data.Ahead, from.Product))
+		neverReady := slices.Contains(data.Ahead, from.Product)
+		if neverReady && to.OlderThan(data.Ready) && !sameFormat(data.Ready, to) && !data.Ready.NewerThan(from) {
+			return judgeDowngrade(data.Ready, to, false) // The data has at least the format of the version that was ready.
+		}
+		return judgeDowngrade(from, to, neverReady)
 	case to.Product == v1alpha1.ProductVecturaDB:
 		return judgePassage(from, to, slices.Contains(data.Ahead, from.Product))
 	}
@@ -128,8 +132,7 @@ func judgeWayBack(from, to Version, last v1alpha1.Product) step {
 	return s
 }
 
-// judgeDowngrade within one product. A version that was never ready can always be left with the first permission: its data
-// serves nobody.
+// judgeDowngrade within one product. A version that was never ready can be left with allow-downgrade alone.
 func judgeDowngrade(from, to Version, neverReady bool) step {
 	s := step{Crossing: crossing(from, to), refusal: refuse(finding.Downgrade, from, to)}
 	s.needed = []Annotation{{Key: v1alpha1.AnnotationAllowDowngrade, Value: v1alpha1.AnnotationTrue}}

@@ -21,6 +21,8 @@ type Data struct {
 	// Ahead are the products whose highest version was recorded, but was not ready yet. Its server may have migrated the data,
 	// so the version counts for downgrades. It allows no change to VecturaDB: the data may still be of an older version.
 	Ahead []v1alpha1.Product
+	// Ready is the version that was ready last. Zero: none is known.
+	Ready Version
 	// Unknown says whether an unknown version may have opened the data.
 	Unknown bool
 	// Incident is the code that a declaration of the version has to name.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/function/image"
 )
 
 // Schema of the records that this package writes.
@@ -58,6 +59,15 @@ func (r Record) Data() compatibility.Data {
 		Unknown:  r.Unknown || r.Newer(),
 		Incident: r.Incident,
 	}
+}
+
+// Judge whether a version may open the data of a Chroma, with the given overrides. The status says which image was ready last.
+func (r Record) Judge(wanted compatibility.Version, status v1alpha1.ChromaStatus, overrides compatibility.Overrides) compatibility.Verdict {
+	data := r.Data()
+	if ready, err := image.Parse(status.Image); err == nil {
+		data.Ready, _ = image.ExactVersion(ready, wanted.Product)
+	}
+	return compatibility.Judge(compatibility.Question{Data: data, Wanted: wanted, Overrides: overrides})
 }
 
 // Covers says whether the record already says that the version may have run, as the product that runs now. A Pod with

@@ -49,8 +49,6 @@ func (w world) judge(text string, r record) candidate {
 	if !refused.None() {
 		return candidate{image: text, finding: refused}
 	}
-	verdict := compatibility.Judge(compatibility.Question{
-		Data: r.Data(), Wanted: release.Version, Overrides: w.chroma.GetAnnotations(),
-	})
+	verdict := r.Judge(release.Version, w.chroma.Status, w.chroma.GetAnnotations())
 	return candidate{image: text, release: release, verdict: verdict, finding: verdict.Finding()}
 }

@@ -38,11 +38,8 @@ func Judge(v *live.View, wanted string, annotations map[string]string) (Verdict,
 	if !refused.None() {
 		out.Findings = []finding.Finding{refused}
 	} else {
-		question := compatibility.Question{Wanted: release.Version, Overrides: annotations}
-		if record := ledger.FromStatus(v.Chroma.Status); record != nil {
-			question.Data = record.Data()
-		}
-		out.Verdict, out.Version = compatibility.Judge(question), release.Version
+		record := cmp.Or(ledger.FromStatus(v.Chroma.Status), &ledger.Record{})
+		out.Verdict, out.Version = record.Judge(release.Version, v.Chroma.Status, annotations), release.Version
 	}
 	facts := singlenode.Facts(v.Chroma)
 	if facts["running"] == out.Image {

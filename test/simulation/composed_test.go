@@ -42,6 +42,9 @@ func (o *oracle) compose(pod types.UID, image string, overrides compatibility.Ov
 		of.pvc, of.data = pvc.GetUID(), copied(compatibility.Data{})
 		if t := o.truths[of.pvc]; t != nil {
 			of.data = copied(t.Data)
+			if ready, _ := versionOf(o.seen.chroma.Status.Image); t.served[ready] {
+				of.data.Ready = ready
+			}
 		}
 		if o.stale && o.seen.pvc != nil && o.seen.pvc.GetUID() != of.pvc {
 			// An old cache still has the earlier PVC: the function can judge only that one. Later, the agent says what the volume shows.
