@@ -36,6 +36,9 @@ func (r Record) OnVolume(found v1alpha1.VolumeStatus) *Record {
 		r.Versions[product] = version
 	}
 	r.Last, r.Ahead, r.Unknown, r.Incident = found.LastProduct, nil, false, ""
+	if r.Empty() { // Parse takes an empty record with a serial for a lost one.
+		r.Serial, r.RecoveryImage = 0, ""
+	}
 	return &r
 }
 

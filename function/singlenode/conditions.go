@@ -94,7 +94,7 @@ func (k known) upgradeFinding(pod podPlan, size sizePlan) finding.Finding {
 		return k.volumeFinding()
 	case k.refused.Attempts > 0 && !k.record.Unknown:
 		return k.refusedFinding()
-	case rewritten && !k.record.Unknown && found.Reason == finding.Downgrade:
+	case rewritten && !k.record.Unknown && found.Reason == finding.Downgrade && !k.outdated():
 		return k.edit.rewritten // The webhook causes the downgrade: allowing it would change nothing.
 	case k.record.Unknown, !k.wanted.allowed():
 		switch volume := reportOf(k.pod); {

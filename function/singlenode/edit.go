@@ -73,7 +73,11 @@ func (w world) webhookEdit(observed, wanted string) edit {
 	} else {
 		e.opened = ran // An earlier reconciliation saw this image, so the ready Pod runs it.
 	}
-	if asked := w.versionOf(wanted); !ran.IsZero() && !asked.Equal(ran) {
+	switch {
+	case ran.IsZero():
+	case ran.Equal(w.versionOf(wanted)):
+		e.seen = nil // A mirror or a digest: the function has recorded this version already.
+	default:
 		e.rewritten = finding.New(finding.ImageRewritten, finding.Facts{"image": wanted, "rewritten": observed, "version": ran.Title()})
 	}
 	return e

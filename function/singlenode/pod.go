@@ -170,9 +170,10 @@ func (k known) replace() podPlan {
 		return plan
 	}
 	// Another image in place: the API server checks quotas, LimitRanges and the priority only for new Pods. But the agent has to know
-	// which image opens the volume.
-	other := k.before != nil && k.pod.GetAnnotations()[chroma.AnnotationWantedImage] != next.image
-	inPlace := other && !hasAgent(k.pod) && k.chroma.Spec.Access == nil
+	// which image opens the volume, and a webhook may name its mirror only in new Pods.
+	asked := k.pod.GetAnnotations()[chroma.AnnotationWantedImage]
+	other := k.before != nil && asked != next.image
+	inPlace := other && !hasAgent(k.pod) && k.chroma.Spec.Access == nil && asked == imageOf(k.pod)
 	if !inPlace {
 		plan.questions = k.askForRules()
 		if k.chroma.Spec.Access != nil {

@@ -38,6 +38,9 @@ func (w world) askForRules() map[string]reconcile.Requirement {
 
 // predictedRefusal of the Pod that replaces the running one.
 func (k known) predictedRefusal() finding.Finding {
+	if k.before != nil && podFinding(k.pod).Reason == finding.ImagePullBackOff && imageOf(k.pod) != k.chroma.Status.Image {
+		return finding.Finding{} // No server runs. After a real refusal, the last spec that was ready starts.
+	}
 	if !k.answers[askQuotas].Answered || !k.answers[askLimitRanges].Answered {
 		return finding.New(finding.Observing, nil)
 	}
@@ -75,7 +78,11 @@ func (k known) orLastReady() (known, error) {
 	if at < 0 && !invalid && (!refused || k.pod != nil || refusal.Attempts < refusalsOfSpec) {
 		return k, nil
 	}
-	last, found := k.withLastReady(k.openedBefore().RecoveryImage)
+	recovery := k.openedBefore().RecoveryImage
+	if at >= 0 && k.pod != nil { // The Pod has the last ready image. The record can still name the refused one.
+		recovery = cmp.Or(k.pod.GetAnnotations()[chroma.AnnotationWantedImage], recovery)
+	}
+	last, found := k.withLastReady(recovery)
 	if !found || objects.UserHash(&last.chroma.Spec, last.chroma.Spec.Image) == wanted {
 		return k, nil
 	}

@@ -501,6 +501,12 @@ func versionOf(text string) (compatibility.Version, chroma.Product) {
 	return version, product
 }
 
+func sameVersion(a, b string) bool {
+	first, _ := versionOf(a)
+	second, _ := versionOf(b)
+	return a == b || !first.IsZero() && first.Equal(second)
+}
+
 func defaultAllowed() image.AllowList {
 	list, err := image.ParseAllowList(image.DefaultRepositories())
 	if err != nil {

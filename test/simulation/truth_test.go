@@ -86,8 +86,8 @@ func (o *oracle) openings(uid types.UID, volume *simulator.Volume) bool {
 	for ; t.openings < len(volume.Openings); t.openings++ {
 		opening := volume.Openings[t.openings]
 		composed, ours := o.composed[opening.Pod]
-		// The same image set by a hand is not ours.
-		ours = ours && composed.image == opening.Image && composedImage(o.w.Get(kindPod, namespace, opening.PodName))
+		// The same image from a manual edit is not ours. The same version from a mirror is.
+		ours = ours && sameVersion(composed.image, opening.Image) && composedImage(o.w.Get(kindPod, namespace, opening.PodName))
 		version, product := versionOf(opening.Image)
 		if !ours {
 			seen := sighting{pod: opening.Pod, image: opening.Image}

@@ -1,0 +1,123 @@
+package simulation
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/function/simulator"
+	"github.com/function-chroma/function-chroma/function/simulator/store"
+	"github.com/function-chroma/function-chroma/test/sample"
+)
+
+// TestRollbackOpensOnlyAllowedImages, with the agent and without it.
+func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
+	const mistyped = chromas + ":1.5.90"
+	type step func(*world)
+	ask := func(image string) step { return func(w *world) { w.apply(chromaOf("demo", image, withMemory("1Gi"))) } }
+	askLarger := func(image string) step { return func(w *world) { w.apply(chromaOf("demo", image, withMemory("2Gi"))) } }
+	allowDowngrade := func(w *world) { w.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue) }
+	allowFormat := func(w *world) { w.annotate("demo", chroma.AnnotationAllowFormatDowngrade, "1.4.1") }
+	crash159 := func(w *world) { w.SetImageFault(image159, simulator.ImageFault{Exits: true, ExitCode: 1}) }
+	mirror := func(w *world) { w.SetImageWebhook(mirrored, false) }
+	quota := func(w *world) { w.apply(memoryQuota("1500Mi")) }
+	refuseLarger := func(w *world) {
+		w.Admit(func(r *store.Request) error { return memoryPolicy(r, resource.MustParse("1Gi")) })
+	}
+	refuse159 := func(w *world) {
+		w.Admit(func(r *store.Request) error {
+			if r.Key.GVK == kindPod && r.Before == nil && decode[corev1.Pod](w.t, r.Object).Spec.Containers[0].Image == image159 {
+				return store.NewForbidden(r.Key, "the image is not signed")
+			}
+			return nil
+		})
+	}
+	losePod := (*world).losePod
+	for name, tc := range sample.Cases(map[string]struct {
+		steps []step
+		// opened are the images that opened the data. The last image runs.
+		opened     []string
+		blocked    finding.Reason
+		needsAgent bool
+	}{
+		"RefusedUpgradeAndLostPod": {
+			steps:  []step{refuseLarger, ask(image141), askLarger(image159), losePod, ask(image141)},
+			opened: []string{image141}, blocked: finding.NotBlocked,
+		},
+		"RefusedImage": {
+			steps:  []step{refuse159, ask(image141), ask(image159), losePod},
+			opened: []string{image141}, blocked: finding.PodRefused,
+		},
+		"QuotaAndLostPods": {
+			steps:  []step{quota, ask(image141), askLarger(image159), losePod, losePod},
+			opened: []string{image141}, blocked: finding.PodRefused,
+		},
+		"RefusedMistypedTag": {
+			steps:  []step{refuseLarger, ask(image159), askLarger(mistyped), losePod},
+			opened: []string{image159}, blocked: finding.PodRefused,
+		},
+		"CorrectedTagAboveQuota": {
+			steps:  []step{quota, ask(image158), ask(mistyped), askLarger(image158)},
+			opened: []string{image158}, blocked: finding.PodRefused,
+		},
+		"MistypedTagOfDeletedChroma": {
+			steps:  []step{ask(mistyped), func(w *world) { w.deleteChroma("demo", metav1.DeletePropagationBackground) }, ask(image159)},
+			opened: []string{image159}, blocked: finding.NotBlocked, needsAgent: true, // Only the volume shows that nothing started.
+		},
+		"OlderFormatAfterMistypedTag": {
+			steps:  []step{ask(image159), ask(mistyped), allowDowngrade, ask(image141)},
+			opened: []string{image159}, blocked: finding.DowngradeChangesFormat,
+		},
+		"OlderFormatAfterCrash": {
+			steps:  []step{crash159, ask(image158), ask(image159), allowDowngrade, ask(image141), losePod},
+			opened: []string{image158, image159, image158}, blocked: finding.DowngradeChangesFormat,
+		},
+		"AllowedOlderFormatAfterCrash": {
+			steps:  []step{crash159, ask(image158), ask(image159), allowDowngrade, allowFormat, ask(image141)},
+			opened: []string{image158, image159, image141}, blocked: finding.DowngradeAllowed,
+		},
+		"MistypedTagWithMirror": {
+			steps:  []step{mirror, ask(image159), ask(mistyped), ask(image159), ask(preview3)},
+			opened: []string{mirrored(image159), preview3}, blocked: finding.NotBlocked,
+		},
+		"DowngradeAfterRewrittenImage": {
+			steps:  []step{func(w *world) { w.SetImageWebhook(strings.NewReplacer(image158, image159).Replace, false) }, ask(image158), ask(chromas + ":1.5.7")},
+			opened: []string{image159}, blocked: finding.Downgrade,
+		},
+	}) {
+		for _, agent := range []string{"Enabled", "Disabled"} {
+			if tc.needsAgent && agent == "Disabled" {
+				continue
+			}
+			t.Run(name+"/Agent"+agent, func(t *testing.T) {
+				w := newWorld(t, nil)
+				w.setAgent(agent)
+				w.SetImageFault(mistyped, simulator.ImageFault{Pull: true})
+				w.SetImageFault(mirrored(mistyped), simulator.ImageFault{Pull: true})
+				for _, step := range tc.steps {
+					step(w)
+					w.Advance(6 * time.Minute) // The kubelet's longest back-off is five minutes.
+				}
+				var opened []string
+				for _, opening := range w.Volume(w.pvc("demo").GetUID()).Openings {
+					opened = append(opened, opening.Image)
+				}
+				if diff := cmp.Diff(tc.opened, slices.Compact(opened)); diff != "" {
+					t.Errorf("images that opened the data: -want, +got:\n%s", diff)
+				}
+				if _, got, _ := simulator.Condition(w.xr("demo"), string(finding.UpgradeBlocked)); got != string(tc.blocked) {
+					t.Errorf("UpgradeBlocked: want %s, got %s", tc.blocked, got)
+				}
+				w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
+			})
+		}
+	}
+}
