@@ -9,8 +9,15 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 )
 
-// history of the versions that migrated the wanted database, oldest first.
-func (s system) history() []string { return slices.Concat(s.recorded(), s.unrecorded()) }
+// history of the versions that migrated the wanted database, oldest first. The Job of a downgrade completes last, but changes nothing
+// in the database. Only if the age of a version is unknown, the order is that of the Jobs.
+func (s system) history() []string {
+	history := slices.Concat(s.recorded(), s.unrecorded())
+	if !slices.ContainsFunc(history, func(commit string) bool { return age(commit) < 0 }) {
+		slices.SortFunc(history, func(a, b string) int { return cmp.Compare(age(a), age(b)) })
+	}
+	return history
+}
 
 // recorded history of the wanted database, in the status.
 func (s system) recorded() []string {
@@ -84,8 +91,7 @@ func (s system) unlessAllowed(downgrade finding.Finding) finding.Finding {
 	return downgrade
 }
 
-// record the versions that were migrated since, and where the data is. The order is that of the migrations: a downgrade changes
-// nothing in the database.
+// record the versions that were migrated since, and where the data is.
 func (s system) record(status *v1alpha1.ChromaStatus) {
 	before := s.chroma.Status
 	status.VersionHistory, status.MigratedDatabase = before.VersionHistory, before.MigratedDatabase

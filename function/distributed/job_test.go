@@ -319,3 +319,26 @@ func TestRunningMigrationIsNotStopped(t *testing.T) {
 		}
 	})
 }
+
+// The older version has never run on this database, so its Job completes after that of the newer version.
+func TestDowngradeKeepsOrderOfVersions(t *testing.T) {
+	c := running(t, "52ce844")
+	for _, step := range []struct {
+		version, allow string
+		want           finding.Reason
+	}{
+		{version: "93652ec", allow: "true", want: finding.DowngradeAllowed},
+		{version: "52ce844", want: finding.NotBlocked},
+		{version: "93652ec", want: finding.Downgrade},
+	} {
+		c.spec()["version"] = step.version
+		c.annotate(v1alpha1.AnnotationAllowDowngrade, step.allow)
+		for range 5 {
+			c.pass()
+			c.settle()
+		}
+		if got := c.condition(finding.UpgradeBlocked).Reason; got != step.want {
+			t.Errorf("%s: UpgradeBlocked: want %s, got %s", step.version, step.want, got)
+		}
+	}
+}
