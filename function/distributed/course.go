@@ -53,8 +53,11 @@ func (s system) unlessStarted(why finding.Finding) finding.Finding {
 }
 
 // checkFinding says that Postgres or the bucket cannot be used yet. It matters before anything is created, and before
-// another database or bucket is used. A check that fails later stops nothing.
+// another database or bucket is used. A check that fails later only delays a new migration.
 func (s system) checkFinding() finding.Finding {
+	if s.chroma.Status.DatabaseIdentity != "" && !s.postgres.works() && s.job() == nil && !s.migrated() {
+		return s.failedCheck() // Another server may have the address, and a migration cannot be undone.
+	}
 	if s.started() && s.sameBucket() && (len(s.history()) > 0 || s.migrates(s.job())) {
 		return finding.Finding{}
 	}

@@ -77,3 +77,27 @@ func TestReplacedDatabaseIsMigrated(t *testing.T) {
 		t.Errorf("another Job migrates the new one, got a record of %s, a Job: %t", got, c.has(job))
 	}
 }
+
+// While the check of Postgres has no answer, another server can have the address.
+func TestMigrationWaitsForIdentity(t *testing.T) {
+	c := running(t, "93652ec")
+	c.checks.Database = "7/sysdb"
+	c.pass()
+	recorded := c.checks
+	c.spec()["version"], c.checks.Database = "52ce844", "8/sysdb"
+	c.pass()
+	c.checks.Postgres, c.checks.Database, c.checks.Revision = finding.New(finding.Timeout, nil), "", ""
+	for range 5 {
+		c.pass()
+	}
+	if got := c.condition(finding.UpgradeBlocked).Reason; c.has(job) || got != finding.WaitingForChecks {
+		t.Fatalf("no Job migrates a database that was refused, got %s, a Job: %t", got, c.has(job))
+	}
+	c.checks = recorded
+	for range 5 {
+		c.pass()
+	}
+	if !c.has(job) {
+		t.Error("a Job migrates the recorded database")
+	}
+}
