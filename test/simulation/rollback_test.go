@@ -40,6 +40,7 @@ func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
 			return nil
 		})
 	}
+	deleteChroma := func(w *world) { w.deleteChroma("demo", metav1.DeletePropagationBackground) }
 	losePod := (*world).losePod
 	for name, tc := range sample.Cases(map[string]struct {
 		steps []step
@@ -69,7 +70,7 @@ func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
 			opened: []string{image158}, blocked: finding.PodRefused,
 		},
 		"MistypedTagOfDeletedChroma": {
-			steps:  []step{ask(mistyped), func(w *world) { w.deleteChroma("demo", metav1.DeletePropagationBackground) }, ask(image159)},
+			steps:  []step{ask(mistyped), deleteChroma, ask(image159)},
 			opened: []string{image159}, blocked: finding.NotBlocked, needsAgent: true, // Only the volume shows that nothing started.
 		},
 		"OlderFormatAfterMistypedTag": {
@@ -78,6 +79,10 @@ func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
 		},
 		"OlderFormatAfterCrash": {
 			steps:  []step{crash159, ask(image158), ask(image159), allowDowngrade, ask(image141), losePod},
+			opened: []string{image158, image159, image158}, blocked: finding.DowngradeChangesFormat,
+		},
+		"OlderFormatAfterCrashOfDeletedChroma": {
+			steps:  []step{crash159, ask(image158), ask(image159), deleteChroma, ask(image159), allowDowngrade, ask(image141), losePod},
 			opened: []string{image158, image159, image158}, blocked: finding.DowngradeChangesFormat,
 		},
 		"AllowedOlderFormatAfterCrash": {
