@@ -72,6 +72,8 @@ func (w world) unstarted(v volume, r record, e edit) (record, *ledger.Record) {
 	case !ended && running && (wanted || !allowed):
 		return undone, nil
 	case ended, running:
+	case wanted && w.pod.Spec.NodeName == "":
+		return undone, before // If a user deletes this Pod, it is gone at once, and so is its annotation.
 	case status.State.Terminated != nil:
 		return r, before // The kubelet removes the Pod, and has found no container in it.
 	case report != nil && w.pod.GetDeletionTimestamp() != nil && status.ContainerID == "":

@@ -41,6 +41,7 @@ func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
 		})
 	}
 	deleteChroma := func(w *world) { w.deleteChroma("demo", metav1.DeletePropagationBackground) }
+	full := func(full bool) step { return func(w *world) { w.SetUnschedulable(full) } }
 	losePod := (*world).losePod
 	for name, tc := range sample.Cases(map[string]struct {
 		steps []step
@@ -64,6 +65,10 @@ func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
 		"RefusedMistypedTag": {
 			steps:  []step{refuseLarger, ask(image159), askLarger(mistyped), losePod},
 			opened: []string{image159}, blocked: finding.PodRefused,
+		},
+		"RefusedUpgradeAndLostUnscheduledPod": {
+			steps:  []step{refuseLarger, ask(image141), full(true), askLarger(image159), losePod, full(false)},
+			opened: []string{image141}, blocked: finding.PodRefused,
 		},
 		"CorrectedTagAboveQuota": {
 			steps:  []step{quota, ask(image158), ask(mistyped), askLarger(image158)},
