@@ -5524,8 +5524,8 @@ spec:
                   <host>:<port>/<database>. Distributed only.
                 type: string
               migratedVersion:
-                description: MigratedVersion is the version that migrated the database
-                  last. Distributed only.
+                description: MigratedVersion is the newest version that migrated the
+                  database. Distributed only.
                 type: string
               node:
                 description: |-

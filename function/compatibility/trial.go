@@ -56,7 +56,7 @@ func Steps() []Step {
 			"settings and, in C, arrays in the metadata. Compared were counts, ids, documents, metadata, embeddings, settings, " +
 			"vector queries and filters. Then the second server wrote more, and the first server opened the data again"
 		source    = "The source code of the migrations in the git tags. No server of 1.2.x was available"
-		identical = "Records and search results stay the same."
+		identical = "Both versions return the same records and search results."
 		panics    = "The older server crashes at startup, because it does not know the newer migrations. The data is not damaged: " +
 			"the newer version can still open it."
 		cosine = "Version 1.2.2 starts without an error, but ignores the settings of collections that newer versions wrote. It " +

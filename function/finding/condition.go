@@ -5,7 +5,7 @@ func (c ConditionType) Meaning() string {
 	return map[ConditionType]string{
 		ServerReady:          "Whether the server answers.",
 		UpgradeBlocked:       "Whether the function refuses or delays a change of the spec, for example another image. The running server continues.",
-		DataIntact:           "Whether the vector indexes are intact, and a power failure can lose no record. The agent checks this before the server starts.",
+		DataIntact:           "Whether the vector indexes are intact, and a power failure cannot lose records. The agent checks this before the server starts.",
 		BackupReady:          "Whether the last backup succeeded, and the next one is possible.",
 		PostgresReady:        "Whether distributed Chroma can use Postgres with the given credentials.",
 		ObjectStorageReady:   "Whether distributed Chroma can use the bucket with the given credentials.",

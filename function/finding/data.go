@@ -25,7 +25,7 @@ func Data() []Entry {
 			keep).
 			because("If you have a backup from before the upgrade, restore it instead of allowing the downgrade."),
 		problem(ProductChange, on(UpgradeBlocked), "Change to Chroma refused: <data> opened this data last. Chroma 1.5.9 cannot read SPANN collections and "+
-			"sparse vectors, and cannot write to collections with BM25.",
+			"sparse vectors. Writes to collections with BM25 fail or lose vectors.",
 			do("To allow it", "kubectl chroma allow product-change <name> -n <namespace>"),
 			keep).
 			because(chromaOnVecturaDB),

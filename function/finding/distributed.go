@@ -12,7 +12,7 @@ func Distributed() []Entry {
 	checkNetwork := advise("Check the host, the port and the network policies.")
 	return []Entry{
 		good(ComponentsReady, on(ServerReady), "All components are ready.",
-			do("To stop the migration to the other version", "kubectl delete job <job> -n <namespace>")),
+			do("If a Job still migrates Postgres to another version, you can stop it", "kubectl delete job <job> -n <namespace>")),
 		waiting(ComponentsStarting, on(ServerReady), "<object> is not ready yet. The next components wait for it.",
 			do("If this lasts, see why", "kubectl describe <type/name> -n <namespace>")),
 		waiting(FoundationPending, on(ServerReady), "<object> does not exist yet. The components wait for it.",

@@ -34,7 +34,7 @@ func SingleNode() []Entry {
 		waiting(Restoring, on(ServerReady), "The backup is being restored into the new volume.",
 			do("To follow it", "kubectl logs <pod> -n <namespace> -c restore -f")),
 		problem(RestoreFailed, on(ServerReady), "The backup was not restored.",
-			do("Correct the Secret. To restore another backup, delete the Chroma and its empty PVC, and create the Chroma again", "kubectl delete -n <namespace> chroma/<name> pvc/<pvc>")).
+			do("If the Secret of the repository is wrong, correct it. To restore another backup, delete the Chroma and its empty PVC, and create the Chroma again", "kubectl delete -n <namespace> chroma/<name> pvc/<pvc>")).
 			because("Kubernetes repeats the restore from its beginning. The server starts only after a successful restore."),
 		problem(RestoreNeedsAgent, on(ServerReady), "The backup cannot be restored, because the agent cannot run. The server does not start without its data.",
 			advise("Correct the cause, or set agent.mode and agent.image in the Input of the Composition.")),
@@ -78,7 +78,7 @@ func SingleNode() []Entry {
 			events,
 			do("Correct the cause. To try the new spec again", "kubectl chroma restart <retry> -n <namespace>"),
 			advise("Correct the cause. While no server runs, the function retries automatically.")).
-			because("If a ResourceQuota or LimitRange forbids the new Pod, the old Pod keeps running. After any other refusal, the server starts again with the last spec that was ready."),
+			because("If a ResourceQuota or LimitRange forbids the new Pod, the old Pod keeps running. After any other refusal, the server starts again with the last spec that was ready, if that version can read the data."),
 		problem(ServiceRefused, on(ServerReady), "The API server refused the Service.", events, retry),
 		problem(ConfigRefused, on(ServerReady), "The API server refused the ConfigMap.", events, retry),
 		problem(CrashLoopBackOff, on(ServerReady), "The server in Pod <pod> keeps exiting with code <exit-code>.", lastLog, goBack),

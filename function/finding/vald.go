@@ -25,7 +25,7 @@ func Vald() []Entry {
 			because("An old Vald stays until you confirm the switch, because the function cannot see whether the new Vald has all vectors."),
 		waiting(SuccessorNotDeployed, on(SwitchPending), "These old Valds stay until the new ones are deployed: <clusters>.",
 			do("To delete the old Valds now, even if clients use them", annotate+valdv1.AnnotationSwitchImmediately+"=true")).
-			because("With the annotation, the function deletes old Valds as soon as the new ValdReleases exist, like the Vald Operator."),
+			because("With the annotation " + valdv1.AnnotationSwitchImmediately + ", the function deletes old Valds as soon as the new ValdReleases exist, like the Vald Operator."),
 		problem(OldClusterUnreachable, on(SwitchPending), "provider-kubernetes cannot reach the clusters of these old Valds, so the function cannot delete them: <clusters>.",
 			do("To see why", "kubectl describe objects.kubernetes.m.crossplane.io -n <namespace>")),
 		good(SwitchComplete, on(SwitchPending), "Only the Valds of the spec run."),

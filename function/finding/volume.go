@@ -5,7 +5,7 @@ package finding
 // <collections> are the names of the collections that a finding is about.
 func Volume() []Entry {
 	return []Entry{
-		good(Intact, on(DataIntact), "The data is intact, and a power failure can lose no record."),
+		good(Intact, on(DataIntact), "The data is intact, and a power failure cannot lose records."),
 		good(IndexRebuilt, on(DataIntact), "The vector indexes of <collections> were damaged. The agent built them again from Chroma's write-ahead log, and no record is lost.").
 			because("Chroma never syncs its vector indexes to the disk, so a power failure can damage them."),
 		problem(IndexNotBuilt, on(DataIntact), "The vector indexes of <collections> are damaged, and the memory limit is too small to build them again. Until you raise "+

@@ -64,7 +64,7 @@ func (r *Report) add(c *Check) {
 	}
 }
 
-// logComplete says whether a power failure can lose no record.
+// logComplete says whether a power failure cannot lose records.
 func (r *Report) logComplete() bool {
 	return r.Kept && len(r.Damaged)+len(r.NotBuilt)+len(r.Unlogged) == 0
 }

@@ -61,7 +61,7 @@ func (c *checker) permissions(ctx context.Context, distributed bool) {
 		c.addf(name, warning, "unknown: namespace %s has no ServiceAccount %s. Name the ones of Crossplane with --crossplane-namespace and --crossplane-account", c.namespace, c.account)
 		return
 	}
-	c.addf(name, failed, "%s cannot %s. To grant the permissions: kubectl chroma install | kubectl apply --server-side -f -", c.user(), strings.Join(lacks, "; "))
+	c.addf(name, failed, "%s cannot %s. To grant the permissions, install again, with the same flags as before: kubectl chroma install | kubectl apply --server-side -f -", c.user(), strings.Join(lacks, "; "))
 }
 
 // user name of Crossplane's ServiceAccount.

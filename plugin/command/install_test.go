@@ -56,10 +56,10 @@ func TestInstallApplies(t *testing.T) {
 		// writes that reach the API server without a dry run.
 		writes bool
 	}{
-		"Yes":      {reason: "What is said yes to is applied, and what has no namespace is named without one.", args: append(apply, "--yes"), want: "clusterrole function-chroma:crossplane applied", writes: true},
+		"Yes":      {reason: "--yes applies all objects. Cluster-scoped objects are printed without a namespace.", args: append(apply, "--yes"), want: "clusterrole function-chroma:crossplane applied", writes: true},
 		"NotAsked": {reason: "Permissions and policies affect the whole cluster, so the user has to confirm them.", args: apply, code: exit.Usage, want: "validatingadmissionpolicy chroma-retain"},
 		"NoKind": {
-			reason: "What the API server refuses is told, and the rest is applied.", args: append(apply, "--yes"),
+			reason: "The command reports refused objects, and applies the others.", args: append(apply, "--yes"),
 			fault: fixture.Forbid("/clusterproviderconfigs"), code: exit.Error, want: "cannot apply ClusterProviderConfig",
 		},
 		"Client":  {reason: "A dry run of the client asks nothing and writes nothing.", args: append(apply, "--dry-run", "client"), want: "would be applied"},

@@ -52,7 +52,7 @@ func restore(err error, v *live.View, before, policy chroma.PVCDeletionPolicy) e
 	if before == policy {
 		return err
 	}
-	return fmt.Errorf("%w\nspec.pvcDeletionPolicy can be %s now. To restore it: kubectl patch chroma.%s -n %s %s --type merge -p '{\"spec\":{\"pvcDeletionPolicy\":\"%s\"}}'",
+	return fmt.Errorf("%w\nspec.pvcDeletionPolicy may have changed to %s. To restore the old policy: kubectl patch chroma.%s -n %s %s --type merge -p '{\"spec\":{\"pvcDeletionPolicy\":\"%s\"}}'",
 		err, policy, chroma.Group, v.Namespace(), v.Name(), before)
 }
 
@@ -111,7 +111,7 @@ func (o *options) data(ctx context.Context, v *live.View, policy chroma.PVCDelet
 	case policy == chroma.PVCDelete && !o.wait:
 		return o.say("Its PVC %s is deleted too.", name)
 	case policy == chroma.PVCRetain && !o.wait:
-		return o.say("Its PVC %s is kept. A new Chroma %s uses it.", name, v.Name())
+		return o.say("Its PVC %s is kept. To use it again, create a Chroma with the name %s.", name, v.Name())
 	}
 	exists, deleting := false, false
 	find := func(ctx context.Context) (bool, error) {
@@ -129,7 +129,7 @@ func (o *options) data(ctx context.Context, v *live.View, policy chroma.PVCDelet
 		if !exists || deleting {
 			return exit.Errorf(exit.Unhealthy, "PVC %s was deleted, or is being deleted, although it should be kept", name)
 		}
-		return o.say("PVC %s was kept. A new Chroma %s uses it.", name, v.Name())
+		return o.say("PVC %s was kept. To use it again, create a Chroma with the name %s.", name, v.Name())
 	}
 	if err := o.Wait(ctx, o.timeout, "the deletion of PVC "+name, find); err != nil {
 		if deleting {

@@ -83,7 +83,7 @@ func (o *planOptions) run(ctx context.Context, argument string) error {
 func (o *planOptions) simulate(ctx context.Context, client *cluster.Client, view *live.View) (v1.UpgradePlan, error) {
 	plan := v1.UpgradePlan{
 		Header: v1.HeaderOf(v1.KindUpgradePlan), Namespace: view.Namespace(), Name: view.Name(), From: view.Chroma.Status.Image, To: o.image,
-		Unchanged: o.image == cmp.Or(view.Chroma.Spec.Image, view.Chroma.Status.DefaultImage), Notes: view.Notes,
+		Unchanged: o.image == cmp.Or(view.Chroma.Spec.Image, view.Chroma.Status.DefaultImage), Steps: []v1.PlanStep{}, Notes: view.Notes,
 	}
 	// The copy has no quotas: their usage depends on all Pods of the namespace.
 	decision, err := view.Ask(ctx, client, question{image: o.image}.apply)

@@ -19,7 +19,7 @@ func (o *planOptions) print(plan v1.UpgradePlan) error {
 	}
 	verdict, recorded, stops, starts := palette.Good("can be upgraded"), "", "The server is not replaced.", ""
 	if plan.Recorded != "" {
-		recorded = plan.Recorded + " is recorded as the newest version that has opened the data."
+		recorded = plan.Recorded + " will be recorded as the newest version that has opened the data."
 	}
 	switch {
 	case plan.Refused != "":
@@ -27,7 +27,7 @@ func (o *planOptions) print(plan v1.UpgradePlan) error {
 	case plan.Unchanged:
 		verdict = palette.Good("has this image already")
 	case !plan.Replaced:
-		stops, starts = "No server runs yet. Its Pod gets the new image.", plan.Runs
+		stops, starts = "No server runs now.", plan.Runs
 	case plan.Up == nil:
 		verdict = palette.Bad("does not become ready")
 		stops = "The server stops " + soon(*plan.Down) + ". The new server does not become ready."

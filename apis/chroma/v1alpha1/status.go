@@ -118,7 +118,7 @@ type ChromaStatus struct {
 	// +optional
 	// +listType=atomic
 	VersionHistory []string `json:"versionHistory,omitempty"`
-	// MigratedVersion is the version that migrated the database last. Distributed only.
+	// MigratedVersion is the newest version that migrated the database. Distributed only.
 	// +optional
 	MigratedVersion string `json:"migratedVersion,omitempty"`
 	// MigratedDatabase is the database of versionHistory, as <host>:<port>/<database>. Distributed only.

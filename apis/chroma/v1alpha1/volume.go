@@ -8,7 +8,7 @@ type VolumeState string
 const (
 	// VolumeEmpty: no server has opened the volume yet.
 	VolumeEmpty VolumeState = "Empty"
-	// VolumeIntact: all indexes are intact, and a power failure can lose no record.
+	// VolumeIntact: all indexes are intact, and a power failure cannot lose records.
 	VolumeIntact VolumeState = "Intact"
 	// VolumeIndexRebuilt: the agent rebuilt damaged indexes from the log. No record is lost.
 	VolumeIndexRebuilt VolumeState = "IndexRebuilt"

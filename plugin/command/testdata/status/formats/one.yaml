@@ -12,8 +12,8 @@ conditions:
   status: "True"
   type: ServerReady
 - message: 'Downgrade refused: this data was opened by Chroma 1.5.9, newer than Chroma
-    1.5.8. Records and search results stay the same. To allow it: kubectl chroma allow
-    downgrade demo -n default'
+    1.5.8. Both versions return the same records and search results. To allow it:
+    kubectl chroma allow downgrade demo -n default'
   reason: Downgrade
   since: "2026-01-01T00:00:01Z"
   status: "True"
@@ -48,8 +48,8 @@ decision:
   status: "True"
   type: ServerReady
 - message: 'Downgrade refused: this data was opened by Chroma 1.5.9, newer than Chroma
-    1.5.8. Records and search results stay the same. To allow it: kubectl chroma allow
-    downgrade demo -n default'
+    1.5.8. Both versions return the same records and search results. To allow it:
+    kubectl chroma allow downgrade demo -n default'
   reason: Downgrade
   status: "True"
   type: UpgradeBlocked
@@ -103,14 +103,14 @@ events:
 - count: 1
   last: "2026-01-01T00:00:01Z"
   message: 'Downgrade refused: this data was opened by Chroma 1.5.9, newer than Chroma
-    1.5.8. Records and search results stay the same. To allow it: kubectl chroma allow
-    downgrade demo -n default'
+    1.5.8. Both versions return the same records and search results. To allow it:
+    kubectl chroma allow downgrade demo -n default'
   object: Chroma demo
   reason: Downgrade
   warning: true
 headline: 'docker.io/chromadb/chroma:1.5.9 runs. Downgrade refused: this data was
-  opened by Chroma 1.5.9, newer than Chroma 1.5.8. Records and search results stay
-  the same.'
+  opened by Chroma 1.5.9, newer than Chroma 1.5.8. Both versions return the same records
+  and search results.'
 healthy: true
 image:
   lastReady: docker.io/chromadb/chroma:1.5.9
