@@ -21,8 +21,6 @@ import (
 // the version never opened the data. So each Pod has an annotation with the earlier version record. The next Pod gets the
 // same annotation until a container starts. Then the function removes the versions that never started from the record.
 
-// The agent in the Pod also reports which versions have opened the data. Its report can have versions that the record lacks.
-
 // podSent precedes the earlier record in the status once Crossplane has sent the Pod. If the API server forbids the Pod, Crossplane
 // does not write the status. If the Pod is invalid, the condition Synced names it. Otherwise the Pod existed.
 const podSent = "sent "
@@ -36,17 +34,7 @@ func (w world) unstarted(v volume, r record, e edit) (record, *ledger.Record) {
 	}
 	before, report := ledger.Parse(written), reportOf(w.pod)
 	if report != nil {
-		started := compatibility.Version{}
-		if report.State != chroma.VolumeRefused {
-			started = w.versionOf(imageOf(w.pod))
-		}
-		r = r.with(r.Joined(*report, started, w.restores()))
-		if before == nil || !before.Equal(before.Joined(*report, started, w.restores())) {
-			before = nil
-			if len(r.Settled) == 0 { // What a user declared stays, although the volume does not show it.
-				before = r.OnVolume(*report)
-			}
-		}
+		r, before = w.withReport(*report, r, before, e)
 	}
 	if before == nil || before.PVCUID != r.PVCUID || r.Newer() || r.Unknown || e.manual || e.seen != nil {
 		return r, nil
@@ -86,6 +74,25 @@ func (w world) unstarted(v volume, r record, e edit) (record, *ledger.Record) {
 		return undone, nil
 	}
 	return r, nil
+}
+
+// withReport adds the versions that the agent found on the volume to the record and to the earlier record.
+func (w world) withReport(report chroma.VolumeStatus, r record, before *ledger.Record, e edit) (record, *ledger.Record) {
+	started := compatibility.Version{}
+	if report.State != chroma.VolumeRefused {
+		started = w.versionOf(imageOf(w.pod))
+	}
+	r = r.with(r.Joined(report, started, w.restores()))
+	if e.seen == nil && !r.Unknown && !started.IsZero() && started.String() == report.LastVersion { // The volume names no repository.
+		r = r.recoverWith(w.pod.GetAnnotations()[chroma.AnnotationWantedImage], started)
+	}
+	switch {
+	case before != nil && before.Equal(before.Joined(report, started, w.restores())):
+		return r, before
+	case len(r.Settled) > 0: // What a user declared stays, although the volume does not show it.
+		return r, nil
+	}
+	return r, r.OnVolume(report)
 }
 
 // dataBefore returns the version record from before the Pods that never started. The next Pod gets it as an annotation.

@@ -38,24 +38,26 @@ func (o *oracle) compose(pod types.UID, image string, overrides compatibility.Ov
 	}
 	of.fromBackup = o.seen.chroma.Spec.Storage.Source != nil && o.seen.chroma.Status.Image == "" && !o.stale
 	o.composed[pod] = of
-	if pvc := o.w.pvc("demo"); pvc != nil {
-		of.pvc, of.data = pvc.GetUID(), copied(compatibility.Data{})
-		if t := o.truths[of.pvc]; t != nil {
-			of.data = copied(t.Data)
-			if ready, _ := versionOf(o.seen.chroma.Status.Image); t.served[ready] {
-				of.data.Ready = ready
-			}
+	pvc := o.w.pvc("demo")
+	if pvc == nil {
+		return
+	}
+	of.pvc, of.data = pvc.GetUID(), copied(compatibility.Data{})
+	if t := o.truths[of.pvc]; t != nil {
+		of.data = copied(t.Data)
+		if ready, _ := versionOf(o.seen.chroma.Status.Image); t.served[ready] {
+			of.data.Ready = ready
 		}
-		if o.stale && o.seen.pvc != nil && o.seen.pvc.GetUID() != of.pvc {
-			// An old cache still has the earlier PVC: the function can judge only that one. Later, the agent says what the volume shows.
-			of.data, o.truthOf(of.pvc).told = copied(of.known), true
-		}
-		// With an old cache, Crossplane creates a deleted Pod again. If a user has replaced the PVC meanwhile, the agent in this Pod writes
-		// the versions of the old PVC to the new one.
-		again, lost := o.seen.pod.pod != "" && o.seen.pod.pod != pod, o.seen.chroma.Status.PVCUID
-		if o.stale && again && lost != "" && lost != string(of.pvc) {
-			of.restored, o.truthOf(of.pvc).told = true, true
-		}
+	}
+	if o.stale && o.seen.pvc != nil && o.seen.pvc.GetUID() != of.pvc {
+		// An old cache still has the earlier PVC: the function can judge only that one. Later, the agent says what the volume shows.
+		of.data, o.truthOf(of.pvc).told = copied(of.known), true
+	}
+	// With an old cache, Crossplane creates a deleted Pod again. If a user has replaced the PVC meanwhile, the agent in this Pod writes
+	// the versions of the old PVC to the new one.
+	again, lost := o.seen.pod.pod != "" && o.seen.pod.pod != pod, o.seen.chroma.Status.PVCUID
+	if o.stale && again && lost != "" && lost != string(of.pvc) {
+		of.restored, o.truthOf(of.pvc).told = true, true
 	}
 }
 

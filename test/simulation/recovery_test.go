@@ -247,3 +247,19 @@ func TestLostPodIsNotStartedElsewhere(t *testing.T) {
 		t.Errorf("with the node back: want %s, got %q", image159, got)
 	}
 }
+
+// TestClonedPVCGetsRecoveryImage from the volume: the user asks for a refused image before the first server is ready.
+func TestClonedPVCGetsRecoveryImage(t *testing.T) {
+	r := newRun(t, 1, realFunction)
+	r.create(image159)
+	r.clonePVC(nil)
+	r.acceptPVC(nil)
+	r.until(500, func() bool { return r.pod("demo") != nil })
+	r.ask(image141)
+	r.settle()
+	r.losePod()
+	r.check(t)
+	if got := r.running("demo"); got != image159 {
+		t.Errorf("want %s, which opened the volume last, got %q", image159, got)
+	}
+}
