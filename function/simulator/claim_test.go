@@ -24,7 +24,7 @@ func kindServerPVC() schema.GroupVersionKind { return kindServer() }
 func claimed(request *fnv1.RunFunctionRequest, r *fnv1.RunFunctionResponse) {
 	reference := request.GetObserved().GetComposite().GetResource().AsMap()["spec"].(map[string]any)["claimRef"].(map[string]any)
 	name, namespace := reference["name"].(string), reference["namespace"].(string)
-	for role, content := range map[string]map[string]any{"pod": podOf(name, newer), "claim": pvcObject(name, namespace), "config": {"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": name + "-config"}}} {
+	for role, content := range map[string]map[string]any{"pod": podOf(name, newer), "pvc": pvcObject(name, namespace), "config": {"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": name + "-config"}}} {
 		content["metadata"].(map[string]any)["namespace"] = namespace
 		r.Desired.Resources[role].Resource = message(content)
 	}
