@@ -2,6 +2,7 @@ package singlenode
 
 import (
 	"maps"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -102,6 +103,9 @@ func (r record) seen(e edit) record {
 		r = r.with(r.Observe(*e.seen))
 		if e.allowed && !r.Unknown {
 			r = r.recoverWith(e.seen.Image, e.seen.Version)
+			if e.ready && slices.Contains(r.Ahead, r.Last) && e.seen.Version.Reads(r.Versions[r.Last]) {
+				r = r.with(r.WithRecoveryImage(e.seen.Image)) // The newest version was never ready.
+			}
 		}
 	}
 	if !e.opened.IsZero() {

@@ -27,6 +27,7 @@ func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
 	allowDowngrade := func(w *world) { w.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue) }
 	allowFormat := func(w *world) { w.annotate("demo", chroma.AnnotationAllowFormatDowngrade, "1.4.1") }
 	crash159 := func(w *world) { w.SetImageFault(image159, simulator.ImageFault{Exits: true, ExitCode: 1}) }
+	set158 := func(w *world) { w.must(w.SetImage(namespace, "demo-1", image158)) }
 	mirror := func(w *world) { w.SetImageWebhook(mirrored, false) }
 	quota := func(w *world) { w.apply(memoryQuota("1500Mi")) }
 	refuseLarger := func(w *world) {
@@ -93,6 +94,10 @@ func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
 		"AllowedOlderFormatAfterCrash": {
 			steps:  []step{crash159, ask(image158), ask(image159), allowDowngrade, allowFormat, ask(image141)},
 			opened: []string{image158, image159, image141}, blocked: finding.DowngradeAllowed,
+		},
+		"ManualRollbackAndLostPod": {
+			steps:  []step{crash159, ask(image159), ask(image158), set158, losePod},
+			opened: []string{image159, image158}, blocked: finding.Downgrade,
 		},
 		"MistypedTagWithMirror": {
 			steps:  []step{mirror, ask(image159), ask(mistyped), ask(image159), ask(preview3)},
