@@ -104,6 +104,10 @@ func (r *run) outcome(c store.Change) {
 		if grown := after.Spec.Resources.Requests.Storage(); grown.Cmp(*before.Spec.Resources.Requests.Storage()) > 0 {
 			r.counts[pvcGrown]++
 		}
+		// A declaration reaches the PVC also when the Chroma is deleted before its status has it.
+		if r.isDeclared(before.GetAnnotations()[chroma.AnnotationDataVersionUnknown]) && r.xr("demo") == nil {
+			r.oracle.forget()
+		}
 	case kindChroma, kindXChroma:
 		if xr := r.xr("demo"); xr != nil && xr.GetUID() == c.After.GetUID() {
 			r.statusOutcome(c)
@@ -180,12 +184,19 @@ func (r *run) incidentEnded(before, after *chroma.Chroma) {
 		return
 	}
 	r.counts[incidentEnded]++
-	for word := range r.oracle.declarations {
-		if slices.ContainsFunc(incidents, func(code string) bool { return strings.HasSuffix(word, "/"+code) }) {
-			r.oracle.declared(after)
-			return
+	if slices.ContainsFunc(incidents, r.isDeclared) {
+		r.oracle.declared(after)
+	}
+}
+
+// isDeclared says whether a user has declared the version for an incident.
+func (r *run) isDeclared(incident string) bool {
+	for declaration := range r.oracle.declarations {
+		if incident != "" && strings.HasSuffix(declaration, "/"+incident) {
+			return true
 		}
 	}
+	return false
 }
 
 // ready is called when the server got ready.
