@@ -180,9 +180,11 @@ func (o *oracle) look() {
 			o.seen.doomed = pvc.GetUID()
 		}
 	}
-	for _, name := range []string{"demo-version-record", "demo-pvc"} { // The PVC's Object outdoes the one of the record.
-		object := o.w.Get(simulatorKindObject(), namespace, name)
-		if object == nil || !controlledBy(object, o.seen.xr) {
+	for _, role := range []string{chroma.RoleLedger, chroma.RolePVC} { // The PVC's Object outdoes the one of the record.
+		object := o.w.Get(simulatorKindObject(), namespace, "demo-"+role)
+		// Crossplane adds an orphan to the Chroma's references before it sets the owner.
+		referenced := o.seen.request.GetObserved().GetResources()[role] != nil
+		if object == nil || !controlledBy(object, o.seen.xr) && (!referenced || metav1.GetControllerOf(object) != nil) {
 			continue
 		}
 		if uid, named, _ := unstructured.NestedString(object.Object, "spec", "forProvider", "manifest", "metadata", "uid"); named {
