@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/simulator"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
@@ -46,6 +47,8 @@ func restoring(pod *corev1.Pod) bool {
 func (o *oracle) restored(uid types.UID, volume *simulator.Volume) *truth {
 	t := shown(volume)
 	t.backup, t.settled = t.Versions, o.truthOf(uid).settled // A user may declare an image before the volume has its data.
+	// No image was ready on this PVC yet. If the Pod is deleted at once, the function never learns the version of the backup.
+	t.latest = compatibility.Version{}
 	o.truths[uid] = t
 	for _, composed := range o.composed {
 		if composed.pvc == uid {
