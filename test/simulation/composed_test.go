@@ -27,6 +27,8 @@ type composedPod struct {
 	restored bool
 	// fromBackup says that the server needs the data of a backup.
 	fromBackup bool
+	// continues says that the version record was lost, and that this version opened the data last.
+	continues bool
 }
 
 // compose notes a Pod that we have created.
@@ -44,7 +46,8 @@ func (o *oracle) compose(pod types.UID, image string, overrides compatibility.Ov
 	}
 	of.pvc, of.data = pvc.GetUID(), copied(compatibility.Data{})
 	if t := o.truths[of.pvc]; t != nil {
-		of.data = copied(t.Data)
+		version, _ := versionOf(image)
+		of.data, of.continues = copied(t.Data), of.known.Unknown && t.served[version] && t.latest == version
 		if ready, _ := versionOf(o.seen.chroma.Status.Image); t.served[ready] {
 			of.data.Ready = ready
 		}
@@ -80,7 +83,7 @@ func (o *oracle) judge(uid types.UID, composed *composedPod, version compatibili
 		data.Ahead = slices.Concat(data.Ahead, composed.ahead)
 		verdict = compatibility.Judge(compatibility.Question{Data: data, Wanted: version, Overrides: overrides})
 	}
-	if verdict.Allowed || composed.restored || !data.Unknown && t.served[version] {
+	if verdict.Allowed || composed.restored || !data.Unknown && (t.served[version] || composed.continues && composed.pvc == uid) {
 		return
 	}
 	known := compatibility.Question{Data: composed.known, Wanted: version, Overrides: overrides}
