@@ -179,6 +179,10 @@ func (r *run) incidentEnded(before, after *chroma.Chroma) {
 	if onItsWay := r.oracle.seen.onItsWay; onItsWay != nil && string(onItsWay.GetUID()) == after.Status.PVCUID {
 		incidents = append(incidents, onItsWay.GetAnnotations()[chroma.AnnotationDataVersionUnknown])
 	}
+	// The declaration can reach the PVC first, while a restored status is from before the incident.
+	if t := r.oracle.truths[types.UID(after.Status.PVCUID)]; t != nil && t.Unknown && len(before.Status.DataIncidentsSettled) == 0 {
+		incidents = append(incidents, after.Status.DataIncidentsSettled...)
+	}
 	incidents = slices.DeleteFunc(incidents, func(code string) bool { return code == "" })
 	if len(incidents) == 0 {
 		return
