@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/simulator"
@@ -58,6 +60,22 @@ func TestChecksAllow(t *testing.T) {
 				r.declareAs("vecturadb:1.0.0-preview.3")
 				r.until(500, func() bool { return refusedByAgent(r) })
 				r.ask(image159)
+			},
+		},
+		"ManualUpgradeThatNeverReachedThePVC": {
+			"A limit in docs/install.md: the provider is down, so only the deleted Chroma knew of 1.5.9.", func(r *run) {
+				r.spec.Spec.Image, r.spec.Spec.PVCDeletionPolicy = chromas+":1.2.2", chroma.PVCRetain
+				r.createXR(nil)
+				r.until(500, func() bool { return r.pod("demo") != nil })
+				r.SetProviderDown(true)
+				r.Advance(time.Minute)
+				r.must(r.SetImage(namespace, "demo-1", image159))
+				r.Advance(time.Minute)
+				r.must(r.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground))
+				r.Advance(time.Minute)
+				r.SetProviderDown(false)
+				r.Advance(time.Minute)
+				r.create(chromas + ":1.2.2")
 			},
 		},
 		"VersionFoundAfterRestoredCluster": {

@@ -165,7 +165,7 @@ func (o *oracle) forget() {
 	}
 	if slices.ContainsFunc(record.Ahead, func(product chroma.Product) bool {
 		highest, opened := t.Versions[product]
-		return !opened || !record.Versions[product].Equal(highest)
+		return !opened || record.Versions[product].NewerThan(highest)
 	}) {
 		return // The next version is recorded before it opens the data, and may never do so.
 	}
