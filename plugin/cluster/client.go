@@ -194,7 +194,7 @@ func (c *Client) explain(err error, verb string, kind schema.GroupVersionKind, n
 	case meta.IsNoMatchError(err), noKind(err):
 		return fmt.Errorf("cannot %s %s: the API server does not serve %s: %w", verb, what, kind.GroupVersion(), err)
 	case verb == "read" && apierrors.IsNotFound(err) && (kind == Chroma() || kind == ValdOperatorRelease()):
-		return fmt.Errorf("cannot read %s: %w\nTo list all: kubectl chroma status -A", what, err)
+		return fmt.Errorf("cannot read %s: %w. To list all: kubectl chroma status -A", what, err)
 	}
 	return fmt.Errorf("cannot %s %s: %w", verb, what, err)
 }
