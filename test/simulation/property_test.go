@@ -350,6 +350,9 @@ func (r *run) calm(t fataler, c *choice) {
 		if !next.do(r, c) {
 			continue
 		}
+		if next.name == restoredBackup {
+			r.setAgent("Enabled") // A restore needs the agent. The last Pod can have started before a user disabled it.
+		}
 		r.disturbed("calm: " + next.name)
 		r.check(t)
 		speak := r.follow

@@ -30,7 +30,6 @@ func (r *run) restoreBackup(c *choice) bool {
 	of := &chroma.Chroma{}
 	restored(of)
 	r.spec.Spec.Storage.Source = of.Spec.Storage.Source
-	r.setAgent("Enabled") // A restore needs the agent. The last Pod can have started before a user disabled it.
 	r.createXR(c)
 	if c.coin() && r.until(200, func() bool { return restoring(r.pod("demo")) }) {
 		r.deletePod(c)
