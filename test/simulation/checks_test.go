@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"math/rand/v2"
 	"strings"
 	"testing"
 	"time"
@@ -14,7 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/sample"
 )
 
-// TestChecksAllow what the function does right, although a user has said or done something wrong before.
+// TestChecksAllow what the function does right after a user's mistake, and what the docs name as a limit.
 func TestChecksAllow(t *testing.T) {
 	for name, tc := range sample.Cases(map[string]struct {
 		reason string
@@ -60,6 +61,32 @@ func TestChecksAllow(t *testing.T) {
 				r.declareAs("vecturadb:1.0.0-preview.3")
 				r.until(500, func() bool { return refusedByAgent(r) })
 				r.ask(image159)
+			},
+		},
+		"DeclaredWhileLastVersionStartsOnClone": {
+			"After an allowed downgrade, preview.2 opened the data last. The agent lets it continue.", func(r *run) {
+				r.create(preview3)
+				r.downgrade(nil)
+				r.Advance(3 * time.Minute)
+				r.annotate("demo", chroma.AnnotationAllowDowngrade, "")
+				r.annotate("demo", chroma.AnnotationAllowFormatDowngrade, "")
+				r.clonePVC(nil)
+				r.acceptPVC(nil)
+				r.until(500, func() bool { return r.pod("demo") != nil })
+				r.declareAs("chroma:1.5.9")
+				r.Advance(time.Minute)
+			},
+		},
+		"DeclaredBeforeOlderStatusIsRestored": {
+			"The restored status is from before the incident. The PVC already has the declared version.", func(r *run) {
+				r.create(image141)
+				r.savedStatus = r.xr("demo")
+				r.must(r.SetImage(namespace, "demo-1", "busybox:1"))
+				r.Advance(time.Minute)
+				r.declareAs("chroma:1.4.1")
+				r.restoreStatus(&choice{rand.New(rand.NewPCG(1, 1))})
+				r.CrashCrossplane(5, false) // After the version record, before the status.
+				r.Advance(time.Minute)
 			},
 		},
 		"ManualUpgradeThatNeverReachedThePVC": {

@@ -47,7 +47,8 @@ func (o *oracle) compose(pod types.UID, image string, overrides compatibility.Ov
 	of.pvc, of.data = pvc.GetUID(), copied(compatibility.Data{})
 	if t := o.truths[of.pvc]; t != nil {
 		version, _ := versionOf(image)
-		of.data, of.continues = copied(t.Data), of.known.Unknown && t.served[version] && t.latest == version
+		of.data = copied(t.Data)
+		of.continues = of.known.Unknown && t.served[version] && t.latest == version
 		if ready, _ := versionOf(o.seen.chroma.Status.Image); t.served[ready] {
 			of.data.Ready = ready
 		}
@@ -83,7 +84,8 @@ func (o *oracle) judge(uid types.UID, composed *composedPod, version compatibili
 		data.Ahead = slices.Concat(data.Ahead, composed.ahead)
 		verdict = compatibility.Judge(compatibility.Question{Data: data, Wanted: version, Overrides: overrides})
 	}
-	if verdict.Allowed || composed.restored || !data.Unknown && (t.served[version] || composed.continues && composed.pvc == uid) {
+	wasReady := t.served[version] || composed.continues && composed.pvc == uid
+	if verdict.Allowed || composed.restored || !data.Unknown && wasReady {
 		return
 	}
 	known := compatibility.Question{Data: composed.known, Wanted: version, Overrides: overrides}
