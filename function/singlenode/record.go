@@ -138,6 +138,16 @@ func (r record) recoverWith(image string, version compatibility.Version) record 
 	return r.with(r.WithRecoveryImage(image))
 }
 
+// recoversWithPod says whether the image of the ready Pod becomes the recovery image. The Pod must run the wanted version, or a
+// version that reads the data. The agent's report can name a version that crashed before this Pod started.
+func (r record) recoversWithPod(e edit, wanted compatibility.Version) bool {
+	if e.manual || e.opened.IsZero() || e.opened.Product != r.Last {
+		return false
+	}
+	steady := e.seen == nil && !r.Unknown && !slices.Contains(r.Ahead, r.Last)
+	return e.opened.Equal(wanted) || steady && e.opened.Reads(r.Versions[r.Last])
+}
+
 // with another content, which the status and the PVC do not have yet.
 func (r record) with(next ledger.Record) record {
 	r.agreed = r.agreed && next.Equal(r.Record)

@@ -26,7 +26,10 @@ func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
 	askLarger := func(image string) step { return func(w *world) { w.apply(chromaOf("demo", image, withMemory("2Gi"))) } }
 	allowDowngrade := func(w *world) { w.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue) }
 	allowFormat := func(w *world) { w.annotate("demo", chroma.AnnotationAllowFormatDowngrade, "1.4.1") }
+	forbidDowngrade := func(w *world) { w.annotate("demo", chroma.AnnotationAllowDowngrade, "") }
+	crash158 := func(w *world) { w.SetImageFault(image158, simulator.ImageFault{Exits: true, ExitCode: 1}) }
 	crash159 := func(w *world) { w.SetImageFault(image159, simulator.ImageFault{Exits: true, ExitCode: 1}) }
+	eraseVersions := func(w *world) { w.must(w.Annotate(kindPVC, namespace, "demo-1", chroma.AnnotationDataVersions, "")) }
 	set158 := func(w *world) { w.must(w.SetImage(namespace, "demo-1", image158)) }
 	mirror := func(w *world) { w.SetImageWebhook(mirrored, false) }
 	quota := func(w *world) { w.apply(memoryQuota("1500Mi")) }
@@ -98,6 +101,10 @@ func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
 		"ManualRollbackAndLostPod": {
 			steps:  []step{crash159, ask(image159), ask(image158), set158, losePod},
 			opened: []string{image159, image158}, blocked: finding.Downgrade,
+		},
+		"CrashedDowngradeAndErasedVersions": {
+			steps:  []step{crash158, ask(image159), allowDowngrade, ask(image158), forbidDowngrade, losePod, eraseVersions, losePod},
+			opened: []string{image159, image158, image159}, blocked: finding.Downgrade, needsAgent: true, // Only the volume has the versions.
 		},
 		"MistypedTagWithMirror": {
 			steps:  []step{mirror, ask(image159), ask(mistyped), ask(image159), ask(preview3)},
