@@ -10,7 +10,7 @@ func Backup() []Entry {
 		good(BackupSucceeded, on(BackupReady), "The last backup is from <time>. It has <records> records in <collections> collections (<size>).", now),
 		waiting(BackupPending, on(BackupReady), "There is no backup yet. The first one follows the schedule.", now),
 		problem(BackupFailed, on(BackupReady), "The last backup failed.", log),
-		problem(BackupOverdue, on(BackupReady), "The backup of <scheduled> has not succeeded within an hour. The last successful backup: <last>.",
+		problem(BackupOverdue, on(BackupReady), "The backup scheduled for <scheduled> has not succeeded within an hour. The last successful backup: <last>.",
 			do("To see why", "kubectl get jobs,pods -n <namespace> -l "+backupPods)),
 		problem(BackupSuspended, on(BackupReady), "CronJob <cronjob> is suspended, so there are no scheduled backups.",
 			do("To resume them", "kubectl patch cronjob <cronjob> -n <namespace> -p", `{"spec":{"suspend":false}}`)),

@@ -6,7 +6,7 @@ package finding
 func Data() []Entry {
 	keep := do("To keep the running version", "kubectl chroma upgrade apply <name> -n <namespace> --image <running>")
 	tested := advise("Choose a version that was tested on this data: <tested>. No annotation allows another version.")
-	first := advise("Change to <first> first, and wait until it is ready. The upgrade was tested only from there.")
+	first := advise("Change to <first> first, and wait until it is ready. The change was tested only from <first>.")
 	const chromaOnVecturaDB = "Chroma 1.5.9 cannot read SPANN collections. From other collections, Chroma reads the records, documents " +
 		"and metadata, but not the sparse vectors, which stay in the data. " +
 		"Writes to collections with BM25 fail with the Python client. Other clients write records without their BM25 vectors, " +
@@ -28,7 +28,7 @@ func Data() []Entry {
 			"sparse vectors. Writes to collections with BM25 fail or lose vectors.",
 			do("To allow it", "kubectl chroma allow product-change <name> -n <namespace>"),
 			keep).
-			because(chromaOnVecturaDB),
+			because("Chroma reads the records, documents and metadata of other collections. Their sparse vectors stay in the data."),
 		problem(ProductChangeNotKnown, on(UpgradeBlocked), "Change refused: <version> was never tested on data that <data> has opened.",
 			tested,
 			first,

@@ -19,7 +19,7 @@ func Distributed() []Entry {
 			do("If this lasts, see the events", "kubectl describe chroma <name> -n <namespace>")),
 		waiting(MemberListPending, on(ServerReady), "<object> does not exist yet. The components wait until provider-kubernetes has created it.",
 			do("If this lasts, see the Objects of provider-kubernetes", "kubectl get objects.kubernetes.m.crossplane.io -n <namespace>")).
-			because("If this lasts, provider-kubernetes is not running or has no ProviderConfig, or the definition memberlists.chroma.cluster is not installed."),
+			because("Possible causes: provider-kubernetes is not running, its ClusterProviderConfig is missing, or the CRD memberlists.chroma.cluster is missing."),
 		waiting(MigrationRunning, on(ServerReady, Migrated), "<object> prepares Postgres for version <version>. All components wait for it.",
 			do("If this lasts, read its log", "kubectl logs <type/name> -n <namespace>"),
 			do("If it has no Pod, see why", "kubectl describe <type/name> -n <namespace>")),
@@ -42,7 +42,7 @@ func Distributed() []Entry {
 			setVersion("To go back to the current version", "<current>"),
 			setVersion("To set a supported version", "VERSION"),
 			advise("A newer release of the function may support the version.")),
-		problem(PostgresNewer, on(UpgradeBlocked), "A newer Chroma migrated the database to revision <data>. <version> supports revisions up to <latest>.",
+		problem(PostgresNewer, on(UpgradeBlocked), "A newer Chroma migrated the database to <data>. <version> supports revisions up to <latest>.",
 			do("To allow the older version", "kubectl chroma allow downgrade <name> -n <namespace>"),
 			setVersion("To set the version that migrated the database, or a newer one", "VERSION")),
 		problem(DataChange, on(ServerReady, UpgradeBlocked), "The data of this Chroma is in <from>, but the spec points to <to>.",
@@ -60,7 +60,7 @@ func Distributed() []Entry {
 		problem(KeyMissing, on(PostgresReady, ObjectStorageReady), "Secret <secret> has no value for the key <key>.", setKey("To set it")),
 		problem(InvalidCredentials, on(PostgresReady, ObjectStorageReady), "The key <key> of Secret <secret> has characters that Chroma cannot use. There may be a line break at its end.",
 			setKey("To set another value")).
-			because("Credentials of Postgres can have letters, digits and . _ ~ - only. Credentials of the bucket cannot have spaces and line breaks."),
+			because("Postgres credentials may contain only letters, digits, dots, underscores, tildes and hyphens. Bucket credentials must not contain spaces or line breaks."),
 		problem(Unreachable, on(PostgresReady, ObjectStorageReady), "<service> cannot be used.", checkNetwork),
 		problem(Timeout, on(PostgresReady, ObjectStorageReady), "<service> does not answer in time.", checkNetwork),
 		problem(AuthenticationFailed, on(PostgresReady, ObjectStorageReady), "<service> refused the credentials.", editSecret),

@@ -8,7 +8,7 @@ func Vald() []Entry {
 	annotate := "kubectl annotate valdoperatorrelease <name> -n <namespace> --overwrite "
 	return []Entry{
 		waiting(Progressing, on(WaitingCreateVrs, ValdCompleted), "The function creates the ValdReleases, and the Vald Helm Operator deploys them.",
-			do("If this lasts with delivery: Objects, see what provider-kubernetes reports", "kubectl get objects.kubernetes.m.crossplane.io -n <namespace>")),
+			do("If this lasts and the setting delivery is Objects, check provider-kubernetes", "kubectl get objects.kubernetes.m.crossplane.io -n <namespace>")),
 		problem(Pending, on(WaitingClusterCreate), "An active cluster has no id or no name, or no entry of spec.infrastructure is active.", edit).
 			because("Existing ValdReleases stay unchanged until then. Another system may fill in the id."),
 		good(Succeeded, on(WaitingClusterCreate, WaitingCreateVrs, ValdCompleted), "The phase is complete."),

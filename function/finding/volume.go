@@ -18,7 +18,7 @@ func Volume() []Entry {
 			advise("If the storage still has the old data, connect it again before you write new data."),
 			do("To find the last backup with the data", "kubectl chroma backup list <name> -n <namespace>"),
 			do("To restore it beside this Chroma", "kubectl chroma restore ID --of <name> --as <name>-restored -n <namespace>")).
-			because("The storage can have another folder or disk than before, for example after a node was installed again."),
+			because("The volume may now point to a different folder or disk, for example after a node was reinstalled."),
 		problem(LogIncomplete, on(DataIntact), "The data is intact, but a power failure can lose records of <collections>.",
 			do("To keep the log after the next restart", "kubectl patch chroma <unkept-log> -n <namespace> --type=merge -p", `{"spec":{"storage":{"keepLog":true}}}`),
 			do("Enlarge the volume with spec.storage.size, and restart the server", "kubectl chroma restart <name> -n <namespace>")).

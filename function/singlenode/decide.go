@@ -92,7 +92,7 @@ func (w world) know() (known, error) {
 	k.record = k.record.seen(k.edit)
 	k.asks = w.asksVolume(k.record)
 	k.wanted = w.wantedImage(k.volume, k.record.known(k.asks))
-	if k.record.recoversWithPod(k.edit, k.wanted.release.Version) {
+	if k.record.podImageIsRecoveryImage(k.edit, k.wanted.release.Version) {
 		k.record = k.record.with(k.record.WithRecoveryImage(cmp.Or(w.pod.GetAnnotations()[chroma.AnnotationWantedImage], imageOf(w.pod))))
 	}
 	k.recovery = w.recoveryImage(k.record)

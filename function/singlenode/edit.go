@@ -30,8 +30,8 @@ type edit struct {
 	seen *ledger.Sighting
 	// allowed says whether the seen image is from an allowed repository.
 	allowed bool
-	// ready says that the image of a manual edit is ready. Until the kubelet acts, the ready container has the earlier image.
-	ready bool
+	// editedImageReady says that the container runs the manually set image and is ready. Until the kubelet acts, the old image is ready.
+	editedImageReady bool
 	// opened is the version of the ready Pod, which has opened the data.
 	opened compatibility.Version
 }
@@ -49,7 +49,7 @@ func (w world) findEdit() edit {
 		e = w.manualEdit(observed, wanted)
 		if e.seen != nil && !e.seen.Unstarted {
 			e.opened = e.seen.Version
-			e.ready = isReady(w.pod) && w.versionOf(containerOf(w.pod).Image).Equal(e.opened)
+			e.editedImageReady = isReady(w.pod) && w.versionOf(containerOf(w.pod).Image).Equal(e.opened)
 		}
 	case wanted != "" && observed != wanted:
 		e = w.webhookEdit(observed, wanted)

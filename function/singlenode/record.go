@@ -103,7 +103,7 @@ func (r record) seen(e edit) record {
 		r = r.with(r.Observe(*e.seen))
 		if e.allowed && !r.Unknown {
 			r = r.recoverWith(e.seen.Image, e.seen.Version)
-			if e.ready && slices.Contains(r.Ahead, r.Last) && e.seen.Version.Reads(r.Versions[r.Last]) {
+			if e.editedImageReady && slices.Contains(r.Ahead, r.Last) && e.seen.Version.Reads(r.Versions[r.Last]) {
 				r = r.with(r.WithRecoveryImage(e.seen.Image)) // The newest version was never ready.
 			}
 		}
@@ -138,14 +138,14 @@ func (r record) recoverWith(image string, version compatibility.Version) record 
 	return r.with(r.WithRecoveryImage(image))
 }
 
-// recoversWithPod says whether the image of the ready Pod becomes the recovery image. The Pod must run the wanted version, or a
-// version that reads the data. The agent's report can name a version that crashed before this Pod started.
-func (r record) recoversWithPod(e edit, wanted compatibility.Version) bool {
+// podImageIsRecoveryImage is true if the ready Pod runs the wanted version, or a version that can read the data.
+// The Pod's image then replaces the image from the agent's report, which may have crashed.
+func (r record) podImageIsRecoveryImage(e edit, wanted compatibility.Version) bool {
 	if e.manual || e.opened.IsZero() || e.opened.Product != r.Last {
 		return false
 	}
-	steady := e.seen == nil && !r.Unknown && !slices.Contains(r.Ahead, r.Last)
-	return e.opened.Equal(wanted) || steady && e.opened.Reads(r.Versions[r.Last])
+	noChangePending := e.seen == nil && !r.Unknown && !slices.Contains(r.Ahead, r.Last)
+	return e.opened.Equal(wanted) || noChangePending && e.opened.Reads(r.Versions[r.Last])
 }
 
 // with another content, which the status and the PVC do not have yet.

@@ -15,7 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/sample"
 )
 
-// TestChecksAllow what the function does right after a user's mistake, and what the docs name as a limit.
+// TestChecksAllow verifies that the checks accept the documented limits, and correct behaviour after a user's mistake.
 func TestChecksAllow(t *testing.T) {
 	for name, tc := range sample.Cases(map[string]struct {
 		reason string
@@ -78,7 +78,7 @@ func TestChecksAllow(t *testing.T) {
 			},
 		},
 		"DeclaredBeforeOlderStatusIsRestored": {
-			"The restored status is from before the incident. The PVC already has the declared version.", func(r *run) {
+			"The restored status is older than the incident. The PVC already has the declared version.", func(r *run) {
 				r.create(image141)
 				r.savedStatus = r.xr("demo")
 				r.must(r.SetImage(namespace, "demo-1", "busybox:1"))
@@ -90,7 +90,7 @@ func TestChecksAllow(t *testing.T) {
 			},
 		},
 		"ManualUpgradeThatNeverReachedThePVC": {
-			"A limit in docs/install.md: the provider is down, so only the deleted Chroma knew of 1.5.9.", func(r *run) {
+			"A limit in docs/install.md: the provider is down, so only the status of the deleted Chroma recorded 1.5.9.", func(r *run) {
 				r.spec.Spec.Image, r.spec.Spec.PVCDeletionPolicy = chromas+":1.2.2", chroma.PVCRetain
 				r.createXR(nil)
 				r.until(500, func() bool { return r.pod("demo") != nil })

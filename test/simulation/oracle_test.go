@@ -180,7 +180,7 @@ func (o *oracle) look() {
 			o.seen.doomed = pvc.GetUID()
 		}
 	}
-	for _, role := range []string{chroma.RoleLedger, chroma.RolePVC} { // The PVC's Object outdoes the one of the record.
+	for _, role := range []string{chroma.RoleLedger, chroma.RolePVC} { // The PVC's Object overrides the version record's Object.
 		object := o.w.Get(simulatorKindObject(), namespace, "demo-"+role)
 		// Crossplane adds an orphan to the Chroma's references before it sets the owner.
 		referenced := o.seen.request.GetObserved().GetResources()[role] != nil

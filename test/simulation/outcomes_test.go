@@ -104,7 +104,7 @@ func (r *run) outcome(c store.Change) {
 		if grown := after.Spec.Resources.Requests.Storage(); grown.Cmp(*before.Spec.Resources.Requests.Storage()) > 0 {
 			r.counts[pvcGrown]++
 		}
-		// A declaration reaches the PVC also when the Chroma is deleted before its status has it.
+		// The PVC gets the declared version even if a user deletes the Chroma before the status is written.
 		if r.isDeclared(before.GetAnnotations()[chroma.AnnotationDataVersionUnknown]) && r.xr("demo") == nil {
 			r.oracle.forget()
 		}

@@ -351,7 +351,7 @@ func (r *run) calm(t fataler, c *choice) {
 			continue
 		}
 		if next.name == restoredBackup {
-			r.setAgent("Enabled") // A restore needs the agent. The last Pod can have started before a user disabled it.
+			r.setAgent("Enabled") // A restore needs the agent. A user may have disabled the agent after the last Pod started.
 		}
 		r.disturbed("calm: " + next.name)
 		r.check(t)
