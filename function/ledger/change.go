@@ -30,13 +30,24 @@ func (r *Record) open(version compatibility.Version, ahead bool) {
 // recovers says whether the recovery image was ready on the data and can read what a version has written. A newer version
 // takes the place of an image that was not ready yet.
 func (r Record) recovers(version compatibility.Version) bool {
+	recovery := r.recoveryVersion()
+	return !recovery.IsZero() && recovery.Reads(version) && (!r.NeedsReadyImage() || !recovery.OlderThan(version))
+}
+
+// NeedsReadyImage says whether the highest version was never ready, and the record has no recovery image of another version.
+func (r Record) NeedsReadyImage() bool {
+	recovery := r.recoveryVersion()
+	return slices.Contains(r.Ahead, r.Last) && (recovery.IsZero() || recovery.Equal(r.Versions[r.Last]))
+}
+
+// recoveryVersion is the version of the recovery image, zero if it has none.
+func (r Record) recoveryVersion() compatibility.Version {
 	parsed, err := image.Parse(r.RecoveryImage)
 	if err != nil {
-		return false
+		return compatibility.Version{}
 	}
-	recovery, unknown := image.ExactVersion(parsed, r.Last)
-	ready := !slices.Contains(r.Ahead, r.Last) || !recovery.Equal(r.Versions[r.Last])
-	return unknown.None() && recovery.Reads(version) && (ready || !recovery.OlderThan(version))
+	version, _ := image.ExactVersion(parsed, r.Last)
+	return version
 }
 
 // IsRaised says whether this is the earlier record, raised for the version and otherwise unchanged.

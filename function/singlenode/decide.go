@@ -93,7 +93,7 @@ func (w world) know() (known, error) {
 	k.asks = w.asksVolume(k.record)
 	k.wanted = w.wantedImage(k.volume, k.record.known(k.asks))
 	if k.record.podImageIsRecoveryImage(k.edit, k.wanted.release.Version) {
-		k.record = k.record.with(k.record.WithRecoveryImage(cmp.Or(w.pod.GetAnnotations()[chroma.AnnotationWantedImage], imageOf(w.pod))))
+		k.record = k.record.with(k.record.WithRecoveryImage(k.edit.readyImage))
 	}
 	k.recovery = w.recoveryImage(k.record)
 	if k.before != nil && !k.wanted.allowed() {

@@ -1,6 +1,7 @@
 package singlenode
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -34,6 +35,8 @@ type edit struct {
 	editedImageReady bool
 	// opened is the version of the ready Pod, which has opened the data.
 	opened compatibility.Version
+	// readyImage is the image that the function asked for, if its version is ready. Empty after a manual edit.
+	readyImage string
 }
 
 // findEdit of the image with managedFields. If the function no longer manages the image, a user changed it. If the image differs from the one
@@ -58,6 +61,9 @@ func (w world) findEdit() edit {
 	}
 	if !isReady(w.pod) {
 		e.opened = compatibility.Version{}
+	}
+	if asked := cmp.Or(wanted, observed); !e.manual && !e.opened.IsZero() && w.versionOf(asked).Equal(e.opened) {
+		e.readyImage = asked
 	}
 	if e.seen != nil {
 		_, refused := image.Resolve(e.seen.Image, w.chroma.Spec.Product, w.settings.Images.Allowed)

@@ -103,8 +103,8 @@ func (r record) seen(e edit) record {
 		r = r.with(r.Observe(*e.seen))
 		if e.allowed && !r.Unknown {
 			r = r.recoverWith(e.seen.Image, e.seen.Version)
-			if e.editedImageReady && slices.Contains(r.Ahead, r.Last) && e.seen.Version.Reads(r.Versions[r.Last]) {
-				r = r.with(r.WithRecoveryImage(e.seen.Image)) // The newest version was never ready.
+			if e.editedImageReady && r.NeedsReadyImage() && e.seen.Version.Reads(r.Versions[r.Last]) {
+				r = r.with(r.WithRecoveryImage(e.seen.Image))
 			}
 		}
 	}
@@ -141,7 +141,7 @@ func (r record) recoverWith(image string, version compatibility.Version) record 
 // podImageIsRecoveryImage is true if the ready Pod runs the wanted version, or a version that can read the data.
 // The Pod's image then replaces the image from the agent's report, which may have crashed.
 func (r record) podImageIsRecoveryImage(e edit, wanted compatibility.Version) bool {
-	if e.manual || e.opened.IsZero() || e.opened.Product != r.Last {
+	if e.readyImage == "" || e.opened.Product != r.Last {
 		return false
 	}
 	noChangePending := e.seen == nil && !r.Unknown && !slices.Contains(r.Ahead, r.Last)

@@ -384,6 +384,7 @@ func (r *run) switchWebhook(t *choice) bool {
 		// A digest alone, and another version.
 		func(string) string { return "docker.io/chromadb/chroma@sha256:" + strings.Repeat("c", 64) },
 		func(image string) string { return strings.Replace(image, ":1.5.8", ":1.5.9", 1) },
+		func(image string) string { return strings.Replace(image, ":1.4.1", ":1.5.9", 1) }, // Another data format.
 	}), t.coin())
 	return true
 }

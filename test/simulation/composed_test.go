@@ -27,7 +27,7 @@ type composedPod struct {
 	restored bool
 	// fromBackup says that the server needs the data of a backup.
 	fromBackup bool
-	// continues says that the version record was lost, and that this version opened the data last.
+	// continues says that the version record was lost, that this version was ready last, and that it can read what has opened the data since.
 	continues bool
 }
 

@@ -20,7 +20,7 @@ import (
 
 // TestRollbackOpensOnlyAllowedImages, with the agent and without it.
 func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
-	const mistyped = chromas + ":1.5.90"
+	const mistyped, image157 = chromas + ":1.5.90", chromas + ":1.5.7"
 	type step func(*world)
 	ask := func(image string) step { return func(w *world) { w.apply(chromaOf("demo", image, withMemory("1Gi"))) } }
 	askLarger := func(image string) step { return func(w *world) { w.apply(chromaOf("demo", image, withMemory("2Gi"))) } }
@@ -31,6 +31,21 @@ func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
 	crash159 := func(w *world) { w.SetImageFault(image159, simulator.ImageFault{Exits: true, ExitCode: 1}) }
 	eraseVersions := func(w *world) { w.must(w.Annotate(kindPVC, namespace, "demo-1", chroma.AnnotationDataVersions, "")) }
 	set158 := func(w *world) { w.must(w.SetImage(namespace, "demo-1", image158)) }
+	set157 := func(w *world) { w.must(w.SetImage(namespace, "demo-1", image157)) }
+	setMissing158 := func(w *world) { // The function sees the edit before the kubelet acts.
+		const missing = "ghcr.io/chroma-core/chroma:1.5.8"
+		node := w.pod("demo").Spec.NodeName
+		w.SetImageFault(missing, simulator.ImageFault{Pull: true})
+		w.SetNodeLost(node, true)
+		w.must(w.SetImage(namespace, "demo-1", missing))
+		w.Advance(3 * time.Second)
+		w.SetNodeLost(node, false)
+	}
+	missing159 := func(w *world) { w.SetImageFault(image159, simulator.ImageFault{Pull: true}) }
+	rewrite := func(from, to string) step {
+		return func(w *world) { w.SetImageWebhook(strings.NewReplacer(from, to).Replace, false) }
+	}
+	noWebhook := func(w *world) { w.SetImageWebhook(nil, false) }
 	mirror := func(w *world) { w.SetImageWebhook(mirrored, false) }
 	quota := func(w *world) { w.apply(memoryQuota("1500Mi")) }
 	refuseLarger := func(w *world) {
@@ -111,8 +126,20 @@ func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
 			opened: []string{mirrored(image159), preview3}, blocked: finding.NotBlocked,
 		},
 		"DowngradeAfterRewrittenImage": {
-			steps:  []step{func(w *world) { w.SetImageWebhook(strings.NewReplacer(image158, image159).Replace, false) }, ask(image158), ask(chromas + ":1.5.7")},
+			steps:  []step{rewrite(image158, image159), ask(image158), ask(image157)},
 			opened: []string{image159}, blocked: finding.Downgrade,
+		},
+		"OlderFormatAfterRewrittenImage": {
+			steps:  []step{rewrite(image141, image159), ask(image141), ask(image159), noWebhook, deleteChroma, ask(image141)},
+			opened: []string{image159}, blocked: finding.DowngradeChangesFormat,
+		},
+		"MissingImageAfterManualEdit": {
+			steps:  []step{missing159, ask(image158), ask(image157), set157, ask(image159), ask(image158)},
+			opened: []string{image158, image157, image158}, blocked: finding.NotBlocked,
+		},
+		"MissingManualImageAfterRollback": {
+			steps:  []step{crash159, ask(image158), ask(image159), allowDowngrade, ask(image158), forbidDowngrade, setMissing158, losePod},
+			opened: []string{image158, image159, image158}, blocked: finding.Downgrade,
 		},
 	}) {
 		for _, agent := range []string{"Enabled", "Disabled"} {

@@ -265,6 +265,8 @@ func (o *oracle) open(uid, pod types.UID, version compatibility.Version, product
 	for other, composed := range o.composed {
 		if composed.pvc == uid && other != pod {
 			open(&composed.data, version, product, ours)
+			next, _ := versionOf(composed.image)
+			composed.continues = composed.continues && next.Reads(version)
 		}
 	}
 }
