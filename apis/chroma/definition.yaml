@@ -5572,6 +5572,11 @@ spec:
                 description: RecoveryImage is the image that the server restarts with
                   while the function refuses spec.image.
                 type: string
+              refusedDataChange:
+                description: |-
+                  RefusedDataChange is the change of the database or bucket that the function refuses, as "<old> -> <new>". To allow it, set the
+                  annotation allow-data-change to this value. Distributed only.
+                type: string
               repairs:
                 additionalProperties:
                   description: Repair of a component of a distributed Chroma.

@@ -47,6 +47,10 @@ func TestDataIsIdentifiedByContent(t *testing.T) {
 			if got.Reason != tc.want || !strings.HasSuffix(got.Message, tc.command) {
 				t.Errorf("\n%s\nUpgradeBlocked: want %s %s, got %s: %s", tc.reason, tc.want, tc.command, got.Reason, got.Message)
 			}
+			annotation := strings.NewReplacer("--from ", "", " --to ", " -> ").Replace(tc.command)
+			if diff := cmp.Diff(annotation, c.status().RefusedDataChange); diff != "" {
+				t.Errorf("\n%s\nrefusedDataChange: -want, +got:\n%s", tc.reason, diff)
+			}
 			if tc.want == finding.NotBlocked {
 				return
 			}

@@ -96,7 +96,11 @@ func (s system) record(status *v1alpha1.ChromaStatus) {
 	before := s.chroma.Status
 	status.VersionHistory, status.MigratedDatabase = before.VersionHistory, before.MigratedDatabase
 	status.DatabaseIdentity, status.Bucket = before.DatabaseIdentity, before.Bucket
-	held := finding.First(s.refused, s.dataFinding(), s.checkFinding())
+	data := s.dataFinding()
+	if data.Reason == finding.DataChange {
+		status.RefusedDataChange = v1alpha1.DataChange(data.Facts["from"], data.Facts["to"])
+	}
+	held := finding.First(s.refused, data, s.checkFinding())
 	if !held.None() || (!s.migrated() && len(s.unrecorded()) == 0) {
 		return
 	}

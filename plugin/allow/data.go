@@ -2,7 +2,6 @@ package allow
 
 import (
 	"context"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -44,7 +43,7 @@ func (o *options) dataChange(v *live.View, from, to string) (change.Action, erro
 	if blocked.Reason != string(finding.DataChange) {
 		return change.Action{Explanation: name + " does not ask for another database or bucket. No permission is needed."}, nil
 	}
-	if !strings.HasSuffix(blocked.Message, " --from "+finding.Quote(from)+" --to "+finding.Quote(to)) {
+	if v.Chroma.Status.RefusedDataChange != chroma.DataChange(from, to) {
 		return change.Action{}, exit.Errorf(exit.Refused, "%s asks for another change: %s", name, blocked.Message)
 	}
 	action := o.write(v, "Use "+to+" for "+name+"?", map[string]any{chroma.AnnotationAllowDataChange: chroma.DataChange(from, to)})

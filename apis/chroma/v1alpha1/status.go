@@ -130,6 +130,10 @@ type ChromaStatus struct {
 	// Bucket with the data, as <endpoint>/<bucket>. Distributed only.
 	// +optional
 	Bucket string `json:"bucket,omitempty"`
+	// RefusedDataChange is the change of the database or bucket that the function refuses, as "<old> -> <new>". To allow it, set the
+	// annotation allow-data-change to this value. Distributed only.
+	// +optional
+	RefusedDataChange string `json:"refusedDataChange,omitempty"`
 	// Components of a distributed Chroma. Each entry has the name of a Deployment or StatefulSet, the replicas that it should have,
 	// the ready replicas, and the members of its MemberList, if it has one.
 	// +optional
