@@ -39,8 +39,8 @@ func TestMalformedRequestIsFatal(t *testing.T) {
 			xr:   changed(func(xr map[string]any) { xr["spec"] = map[string]any{"storage": []any{"10Gi"}} }),
 			want: "spec.storage"},
 		"UnknownInput": {reason: "A slip of the pen in the Composition.", xr: requests.Example(), input: map[string]any{"images": map[string]any{"defualt": "x"}}, want: `unknown field "images.defualt"`},
-		"BadInput": {reason: "A value that cannot be.", xr: requests.Example(), input: map[string]any{"claims": map[string]any{"accessMode": "ReadWriteMany"}},
-			want: "claims.accessMode"},
+		"BadInput": {reason: "A value that cannot be.", xr: requests.Example(), input: map[string]any{"pvcs": map[string]any{"accessMode": "ReadWriteMany"}},
+			want: "pvcs.accessMode"},
 	}
 	fn := requests.NewFunction(t, requests.Start)
 	for name, tc := range cases {

@@ -62,7 +62,7 @@ func Parse(content map[string]any, environment Environment) (Settings, error) {
 	}
 	var invalid field.ErrorList
 	invalid = append(invalid, parseImages(&in, environment, &out)...)
-	invalid = append(invalid, parsePVCs(in.Claims, &out.PVCs)...)
+	invalid = append(invalid, parsePVCs(in.PVCs, &out.PVCs)...)
 	invalid = append(invalid, parseSecurity(in.Security, &out.Security)...)
 	invalid = append(invalid, parseAgent(in.Agent, environment, &out.Agent)...)
 	invalid = append(invalid, parseChecks(in.Checks, environment, &out.Checks)...)
@@ -106,11 +106,11 @@ func parseImages(in *input.Input, environment Environment, out *Settings) field.
 	return nil
 }
 
-func parsePVCs(in *input.Claims, out *PVCs) field.ErrorList {
+func parsePVCs(in *input.PVCs, out *PVCs) field.ErrorList {
 	if in == nil {
 		return nil
 	}
-	path := field.NewPath("claims")
+	path := field.NewPath("pvcs")
 	out.AccessMode = cmp.Or(in.AccessMode, out.AccessMode)
 	invalid := oneOf(path.Child("accessMode"), in.AccessMode, corev1.ReadWriteOnce, corev1.ReadWriteOncePod)
 	if ref := in.ProviderConfigRef; ref != nil {

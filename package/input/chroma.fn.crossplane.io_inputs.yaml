@@ -119,38 +119,6 @@ spec:
                 - Disabled
                 type: string
             type: object
-          claims:
-            description: Claims has the settings of the PVCs of single-node Chromas.
-            properties:
-              accessMode:
-                default: ReadWriteOnce
-                description: |-
-                  AccessMode of new PVCs. Existing PVCs keep their access mode. With ReadWriteOncePod, Kubernetes lets only one Pod use the
-                  volume, if the CSI driver supports it.
-                enum:
-                - ReadWriteOnce
-                - ReadWriteOncePod
-                type: string
-              providerConfigRef:
-                description: ProviderConfigRef is the configuration that provider-kubernetes
-                  uses to write PVCs. It must point to this cluster.
-                properties:
-                  kind:
-                    default: ClusterProviderConfig
-                    description: 'Kind of the configuration: ProviderConfig, in the
-                      namespace of the Chroma, or ClusterProviderConfig.'
-                    enum:
-                    - ProviderConfig
-                    - ClusterProviderConfig
-                    type: string
-                  name:
-                    default: default
-                    description: Name of the configuration.
-                    maxLength: 253
-                    minLength: 1
-                    type: string
-                type: object
-            type: object
           images:
             description: Images says which images may run.
             properties:
@@ -195,6 +163,38 @@ spec:
               More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
             type: string
           metadata:
+            type: object
+          pvcs:
+            description: PVCs has the settings of the PVCs of single-node Chromas.
+            properties:
+              accessMode:
+                default: ReadWriteOnce
+                description: |-
+                  AccessMode of new PVCs. Existing PVCs keep their access mode. With ReadWriteOncePod, Kubernetes lets only one Pod use the
+                  volume, if the CSI driver supports it.
+                enum:
+                - ReadWriteOnce
+                - ReadWriteOncePod
+                type: string
+              providerConfigRef:
+                description: ProviderConfigRef is the configuration that provider-kubernetes
+                  uses to write PVCs. It must point to this cluster.
+                properties:
+                  kind:
+                    default: ClusterProviderConfig
+                    description: 'Kind of the configuration: ProviderConfig, in the
+                      namespace of the Chroma, or ClusterProviderConfig.'
+                    enum:
+                    - ProviderConfig
+                    - ClusterProviderConfig
+                    type: string
+                  name:
+                    default: default
+                    description: Name of the configuration.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                type: object
             type: object
           security:
             description: Security of the single-node server's Pod.

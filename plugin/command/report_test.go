@@ -88,7 +88,7 @@ func TestReportHasSettingsOfFunction(t *testing.T) {
 		case "CompositionRevision":
 			steps, _, _ := unstructured.NestedSlice(object.Object, "spec", "pipeline")
 			steps[0].(map[string]any)["input"] = map[string]any{
-				"apiVersion": "chroma.fn.crossplane.io/v1beta1", "kind": "Input", "claims": map[string]any{"accessMode": "ReadWriteOncePod"},
+				"apiVersion": "chroma.fn.crossplane.io/v1beta1", "kind": "Input", "pvcs": map[string]any{"accessMode": "ReadWriteOncePod"},
 			}
 			_ = unstructured.SetNestedSlice(object.Object, steps, "spec", "pipeline")
 		case "Function":

@@ -72,7 +72,7 @@ func Captured(tb testing.TB) []*fnv1.RunFunctionRequest {
 	tb.Helper()
 	var cluster *simulator.Cluster
 	r := &recorder{fn: NewFunction(tb, func() time.Time { return cluster.Now() })}
-	input := Struct(tb, map[string]any{"claims": map[string]any{"providerConfigRef": map[string]any{"kind": "ProviderConfig", "name": "default"}}})
+	input := Struct(tb, map[string]any{"pvcs": map[string]any{"providerConfigRef": map[string]any{"kind": "ProviderConfig", "name": "default"}}})
 	var err error
 	cluster, err = simulator.New(simulator.Config{Start: Start(), Composites: []simulator.Composite{{Kind: chroma.GroupVersionKind(), Function: r, Input: input}}})
 	if err != nil {

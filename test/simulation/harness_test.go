@@ -108,7 +108,7 @@ func build(t *testing.T, change func(*simulator.Config)) *world {
 	}
 	input, err := structpb.NewStruct(map[string]any{
 		"apiVersion": "chroma.fn.crossplane.io/v1beta1", "kind": "Input",
-		"claims": map[string]any{"providerConfigRef": map[string]any{"kind": "ProviderConfig", "name": "default"}},
+		"pvcs": map[string]any{"providerConfigRef": map[string]any{"kind": "ProviderConfig", "name": "default"}},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -21,7 +21,7 @@ func (w *world) allow(repositories ...any) {
 	w.t.Helper()
 	input, err := structpb.NewStruct(map[string]any{
 		"apiVersion": "chroma.fn.crossplane.io/v1beta1", "kind": "Input", "images": map[string]any{"allowed": repositories},
-		"claims": map[string]any{"providerConfigRef": map[string]any{"kind": "ProviderConfig", "name": "default"}},
+		"pvcs": map[string]any{"providerConfigRef": map[string]any{"kind": "ProviderConfig", "name": "default"}},
 	})
 	w.must(err)
 	w.SetInput(kindChroma, input)

@@ -18,9 +18,9 @@ type Input struct {
 	// +optional
 	Images *Images `json:"images,omitempty"`
 
-	// Claims has the settings of the PVCs of single-node Chromas.
+	// PVCs has the settings of the PVCs of single-node Chromas.
 	// +optional
-	Claims *Claims `json:"claims,omitempty"`
+	PVCs *PVCs `json:"pvcs,omitempty"`
 
 	// Security of the single-node server's Pod.
 	// +optional
@@ -69,8 +69,8 @@ type Images struct {
 // +kubebuilder:validation:Enum=chroma;vecturadb
 type Product string
 
-// Claims has the settings of the PVCs of single-node Chromas.
-type Claims struct {
+// PVCs has the settings of the PVCs of single-node Chromas.
+type PVCs struct {
 	// ProviderConfigRef is the configuration that provider-kubernetes uses to write PVCs. It must point to this cluster.
 	// +optional
 	ProviderConfigRef *ProviderConfigReference `json:"providerConfigRef,omitempty"`

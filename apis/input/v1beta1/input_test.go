@@ -52,7 +52,7 @@ func TestSchema(t *testing.T) {
 			reason: "Every field at once.",
 			input: `
 images: {default: docker.io/chromadb/chroma:1.5.9, allowed: [docker.io/chromadb/chroma, mirror.example.com/*], products: {mirror.example.com/search: chroma}}
-claims: {providerConfigRef: {kind: ClusterProviderConfig, name: default}, accessMode: ReadWriteOncePod}
+pvcs: {providerConfigRef: {kind: ClusterProviderConfig, name: default}, accessMode: ReadWriteOncePod}
 security: {assignment: Function, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000}
 agent: {mode: Enabled, image: registry.example.com/function-chroma:v1.2.3, pullSecrets: [registry], resources: {requests: {cpu: 10m}, limits: {memory: 64Mi}}}
 checks: {mode: Enabled, hosts: {allowed: [10.0.0.0/8], denied: ["*.internal"]}}
@@ -67,8 +67,8 @@ vald:
 		"Platform":       {reason: "OpenShift assigns the numbers.", input: "security: {assignment: Platform}"},
 		"PlatformNumber": {reason: "Then they must not be set.", input: "security: {assignment: Platform, fsGroup: 1}", want: "leave out"},
 		"Root":           {reason: "The server never runs as root.", input: "security: {runAsUser: 0}", want: "greater than or equal to 1"},
-		"AccessMode":     {reason: "Two nodes must not write to one volume.", input: "claims: {accessMode: ReadWriteMany}", want: "Unsupported value"},
-		"Kind":           {reason: "provider-kubernetes has two kinds.", input: "claims: {providerConfigRef: {kind: Secret}}", want: "Unsupported value"},
+		"AccessMode":     {reason: "Two nodes must not write to one volume.", input: "pvcs: {accessMode: ReadWriteMany}", want: "Unsupported value"},
+		"Kind":           {reason: "provider-kubernetes has two kinds.", input: "pvcs: {providerConfigRef: {kind: Secret}}", want: "Unsupported value"},
 		"AgentMode":      {reason: "The agent is on or off.", input: "agent: {mode: Maybe}", want: "Unsupported value"},
 		"CheckMode":      {reason: "Checks are on or off.", input: "checks: {mode: Maybe}", want: "Unsupported value"},
 		"Delivery":       {reason: "There are two ways.", input: "vald: {delivery: Mail}", want: "Unsupported value"},
