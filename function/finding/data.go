@@ -28,7 +28,7 @@ func Data() []Entry {
 			"sparse vectors. Writes to collections with BM25 fail or lose vectors.",
 			do("To allow it", "kubectl chroma allow product-change <name> -n <namespace>"),
 			keep).
-			because("Chroma reads the records, documents and metadata of other collections. Their sparse vectors stay in the data."),
+			because(chromaOnVecturaDB),
 		problem(ProductChangeNotKnown, on(UpgradeBlocked), "Change refused: <version> was never tested on data that <data> has opened.",
 			tested,
 			first,
