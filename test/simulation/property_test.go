@@ -504,8 +504,10 @@ func TestSimulation(t *testing.T) {
 			t.Run("player", func(t *testing.T) {
 				t.Parallel()
 				for seed, more := play.next(); more; seed, more = play.next() {
+					started := false
 					// One that fails ends alone.
 					t.Run(fmt.Sprintf("SIM_SEED=%d", seed), func(t *testing.T) {
+						started = true
 						c := &choice{rand.New(rand.NewPCG(seed, 1))}
 						define := withRivals
 						if c.between(0, 2) == 0 {
@@ -515,6 +517,9 @@ func TestSimulation(t *testing.T) {
 						r.play(seeded{t, seed}, c, c.between(disturbancesPerSequence/2, disturbancesPerSequence*2))
 						play.took(t, r.counts)
 					})
+					if !started {
+						return // After -failfast, or with -run for one seed, the actions would never be enough.
+					}
 				}
 			})
 		}
