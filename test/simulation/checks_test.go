@@ -105,6 +105,20 @@ func TestChecksAllow(t *testing.T) {
 				r.create(chromas + ":1.2.2")
 			},
 		},
+		"ManualUpgradeHiddenByStaleCache": {
+			"A limit in docs/install.md: the PVC has 1.5.9, but the new Chroma sees the PVC from before the edit.", func(r *run) {
+				r.spec.Spec.PVCDeletionPolicy = chroma.PVCRetain
+				r.create(image158)
+				r.oracle.stale = true
+				r.FreezeCaches(kindPVC)
+				r.must(r.SetImage(namespace, "demo-1", image159))
+				r.Advance(time.Minute)
+				r.must(r.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground))
+				r.Advance(time.Minute)
+				r.setAgent("Disabled")
+				r.create(image158)
+			},
+		},
 		"VersionFoundAfterRestoredCluster": {
 			"The snapshot has 1.5.7. The agent finds 1.5.9 on the volume, and VecturaDB may open data of 1.5.9.", func(r *run) {
 				r.create(chromas + ":1.5.7")

@@ -89,7 +89,8 @@ func (o *oracle) judge(uid types.UID, composed *composedPod, version compatibili
 		return
 	}
 	known := compatibility.Question{Data: composed.known, Wanted: version, Overrides: overrides}
-	if t.told && o.complete(uid, composed.known) && compatibility.Judge(known).Allowed {
+	excused := t.told && o.complete(uid, composed.known) || t.overlooked && covers(composed.known.Versions, t.ours)
+	if excused && compatibility.Judge(known).Allowed {
 		t.Data = copied(composed.known)
 		return
 	}

@@ -135,6 +135,7 @@ func (o *oracle) asked(req *fnv1.RunFunctionRequest) {
 	o.seen = &observedPass{request: req, xr: types.UID(xr), at: o.w.Now()}
 	o.passes[o.seen.xr] = o.seen
 	o.look()
+	o.overlook()
 	annotations := fieldAt(req.GetObserved().GetComposite().GetResource(), "metadata", "annotations")
 	o.declarations[annotations.GetFields()[chroma.AnnotationDeclaredDataVersion].GetStringValue()] = true
 	if annotations.GetFields()[chroma.AnnotationAllowProductChange].GetStringValue() != chroma.AnnotationTrue {

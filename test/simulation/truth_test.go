@@ -43,6 +43,8 @@ type truth struct {
 	erased bool
 	// told says that a user has declared, erased or restored a record of the data. From then on, the function can follow only the records.
 	told bool
+	// overlooked says that a stale cache hid the version of a manual edit from a new Chroma. docs/install.md names this limit.
+	overlooked bool
 }
 
 func newTruth() *truth {
@@ -173,6 +175,18 @@ func (o *oracle) forget() {
 	t.Data = copied(record.Data())
 	t.servesRecorded(record)
 	t.Ahead = slices.DeleteFunc(t.Ahead, func(product chroma.Product) bool { return !slices.Contains(ahead, product) })
+}
+
+// overlook notes whether a Chroma without a version record sees an older version on the PVC than the PVC has.
+func (o *oracle) overlook() {
+	status := fieldAt(o.seen.request.GetObserved().GetComposite().GetResource(), "status")
+	if !o.stale || status.GetFields()["dataRecord"].GetStringValue() != "" {
+		return
+	}
+	cached, pvc := o.seen.read().pvc, o.w.pvc("demo")
+	if cached != nil && pvc != nil && cached.GetUID() == pvc.GetUID() && !covers(records(nil, cached).Versions, records(nil, pvc).Versions) {
+		o.truthOf(pvc.GetUID()).overlooked = true
+	}
 }
 
 // passed is called when a reconciliation came to its end: what it observed counts now.
