@@ -37,7 +37,7 @@ func Merge(status *Record, pvc Record) Merged {
 	}
 }
 
-// With a record that is on its way to the PVC. It counts if its serial is higher.
+// With a record that is on its way to the PVC. It counts if its serial is higher, or if the PVC has a damaged copy of it.
 func (m Merged) With(onItsWay Record) Merged {
 	switch {
 	case m.Record.Newer() || onItsWay.PVCUID != m.Record.PVCUID:
@@ -46,6 +46,8 @@ func (m Merged) With(onItsWay Record) Merged {
 		return Merged{Record: onItsWay}
 	case onItsWay.Equal(m.Record):
 		m.Record.RecoveryImage = cmp.Or(m.Record.RecoveryImage, onItsWay.RecoveryImage)
+	case onItsWay.Serial == m.Record.Serial && m.Record.Lost() && !onItsWay.Unknown:
+		return Merged{Record: combine(m.Record, onItsWay)}
 	}
 	return m
 }

@@ -18,6 +18,35 @@ import (
 	"github.com/function-chroma/function-chroma/test/sample"
 )
 
+// TestErasedVersionsKeepManualEdit: the agent's report is from before the edit, so it cannot replace the erased versions.
+func TestErasedVersionsKeepManualEdit(t *testing.T) {
+	for name, statusIsBehind := range map[string]bool{"StatusIsCurrent": false, "StatusIsBehind": true} {
+		t.Run(name, func(t *testing.T) {
+			w := ready(t, image141)
+			w.apply(chromaOf("demo", image159, nil))
+			w.settle()
+			w.edit(preview3)
+			w.annotate("demo", chroma.AnnotationDeclaredDataVersion, "vecturadb:1.0.0-preview.3/"+w.chroma("demo").Status.DataVersionUnknownIncident)
+			if statusIsBehind {
+				w.Admit(func(r *store.Request) error {
+					if r.Key.GVK == kindChroma && r.Subresource == "status" {
+						return store.NewConflict(r.Key)
+					}
+					return nil
+				})
+			}
+			w.Advance(time.Minute)
+			w.must(w.Annotate(kindPVC, namespace, "demo-1", chroma.AnnotationDataVersions, ""))
+			w.Advance(time.Minute)
+			got := w.pvc("demo").GetAnnotations()
+			want := []string{"chroma=1.5.9,vecturadb=1.0.0-preview.3", "vecturadb"}
+			if diff := cmp.Diff(want, []string{got[chroma.AnnotationDataVersions], got[chroma.AnnotationDataProduct]}); diff != "" {
+				t.Errorf("versions and last product on the PVC: -want, +got:\n%s", diff)
+			}
+		})
+	}
+}
+
 // TestRollbackOpensOnlyAllowedImages, with the agent and without it.
 func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
 	const mistyped, image157 = chromas + ":1.5.90", chromas + ":1.5.7"
