@@ -185,7 +185,7 @@ func TestMirrorAsDefaultImage(t *testing.T) {
 	input, err := structpb.NewStruct(map[string]any{
 		"apiVersion": "chroma.fn.crossplane.io/v1beta1", "kind": "Input",
 		"images": map[string]any{"default": mirror + ":1.5.9", "allowed": []any{mirror}, "products": map[string]any{mirror: "chroma"}},
-		"pvcs": map[string]any{"providerConfigRef": map[string]any{"kind": "ProviderConfig", "name": "default"}},
+		"pvcs":   map[string]any{"providerConfigRef": map[string]any{"kind": "ProviderConfig", "name": "default"}},
 	})
 	w.must(err)
 	w.SetInput(kindChroma, input)
