@@ -83,7 +83,7 @@ func (w world) withReport(report chroma.VolumeStatus, r record, before *ledger.R
 		started = w.versionOf(imageOf(w.pod))
 	}
 	if r.Lost() && e.seen != nil && r.IsSettled(e.seen.Incident(r.PVCUID)) {
-		return r, nil // The report is older than the edit, and only the lost record had the version that a user declared for the edit.
+		return r, nil // The report is older than the edit, so the user must declare the version again.
 	}
 	r = r.with(r.Joined(report, started, w.restores()))
 	if e.seen == nil && !r.Unknown && !started.IsZero() && started.String() == report.LastVersion { // The volume names no repository.

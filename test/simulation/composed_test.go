@@ -27,7 +27,7 @@ type composedPod struct {
 	restored bool
 	// fromBackup says that the server needs the data of a backup.
 	fromBackup bool
-	// continues says that the version record was lost, that this version was ready last, and that it can read what has opened the data since.
+	// continues says that the version record was lost, but this version was ready last and can still read the data.
 	continues bool
 }
 

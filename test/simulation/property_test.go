@@ -518,7 +518,7 @@ func TestSimulation(t *testing.T) {
 						play.took(t, r.counts)
 					})
 					if !started {
-						return // After -failfast, or with -run for one seed, the actions would never be enough.
+						return // go test skips sequences after -failfast, or with -run. The loop would never end.
 					}
 				}
 			})
