@@ -108,7 +108,7 @@ func TestChecksAllow(t *testing.T) {
 		"ManualUpgradeHiddenByStaleCache": {
 			"A limit in docs/install.md: the PVC has 1.5.9, but the new Chroma sees the PVC from before the edit.", func(r *run) {
 				r.spec.Spec.PVCDeletionPolicy = chroma.PVCRetain
-				r.create(image158)
+				r.create(image141)
 				r.oracle.stale = true
 				r.FreezeCaches(kindPVC)
 				r.must(r.SetImage(namespace, "demo-1", image159))
@@ -116,7 +116,7 @@ func TestChecksAllow(t *testing.T) {
 				r.must(r.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground))
 				r.Advance(time.Minute)
 				r.setAgent("Disabled")
-				r.create(image158)
+				r.create(image141)
 			},
 		},
 		"VersionFoundAfterRestoredCluster": {
