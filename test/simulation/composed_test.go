@@ -91,7 +91,7 @@ func (o *oracle) judge(uid types.UID, composed *composedPod, version compatibili
 	known := compatibility.Question{Data: composed.known, Wanted: version, Overrides: overrides}
 	excused := t.told && o.complete(uid, composed.known) || t.overlooked && covers(composed.known.Versions, t.ours)
 	if excused && compatibility.Judge(known).Allowed {
-		t.Data = copied(composed.known)
+		t.Data, t.overlooked = copied(composed.known), false
 		return
 	}
 	o.violatef(2, "we composed %s on data of %v: %s", composed.image, data.Versions, verdict.Finding().Text())

@@ -44,6 +44,7 @@ type truth struct {
 	// told says that a user has declared, erased or restored a record of the data. From then on, the function can follow only the records.
 	told bool
 	// overlooked says that a stale cache hid the version of a manual edit from a new Chroma. docs/install.md names this limit.
+	// It excuses one start of a server.
 	overlooked bool
 }
 
