@@ -248,3 +248,33 @@ func TestLostPVCKnownFromRecordObject(t *testing.T) {
 	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
 	w.want("demo", finding.DataIntact, metav1.ConditionTrue, finding.Intact) // The user wanted an empty volume.
 }
+
+// TestReplacingPVCWithStaleCache follows the advice in docs/install.md: wait for PVCLost before you replace a PVC.
+func TestReplacingPVCWithStaleCache(t *testing.T) {
+	for name, tc := range map[string]struct {
+		reason       string
+		wait, starts bool
+	}{
+		"AfterPVCLost":  {reason: "No server starts before a user accepts the new PVC.", wait: true},
+		"BeforePVCLost": {reason: "The documented limit: Crossplane creates the Pod that its cache still has.", starts: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := ready(t, image159)
+			if !tc.wait {
+				w.FreezeCaches(kindPod, kindPVC)
+			}
+			w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
+			w.must(w.Delete(kindPod, namespace, "demo-1", metav1.DeletePropagationBackground))
+			w.Advance(time.Minute)
+			if tc.wait {
+				w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.PVCLost)
+				w.FreezeCaches(kindPod, kindPVC)
+			}
+			w.apply(foreign(handedOver(), nil))
+			w.Advance(5 * time.Minute)
+			if got := w.pod("demo") != nil; got != tc.starts {
+				t.Errorf("%s\na Pod exists: want %t, got %t", tc.reason, tc.starts, got)
+			}
+		})
+	}
+}
