@@ -119,6 +119,24 @@ func TestChecksAllow(t *testing.T) {
 				r.create(image141)
 			},
 		},
+		"ReadyOnlyInRestoredPod": {
+			"In the snapshot, the Pod of 1.5.8 is ready, but the record does not say so yet.", func(r *run) {
+				r.setAgent("Disabled")
+				r.create(image159)
+				r.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)
+				r.spec.Spec.Image = image158
+				r.applySpec()
+				r.until(500, func() bool { return r.running("demo") == image158 && serverReady(r.Get(kindPod, namespace, "demo-1")) })
+				snapshot := r.Objects()
+				r.ask(image159)
+				r.SetImageFault(image158, simulator.ImageFault{Pull: true})
+				r.restoreObjects(snapshot)
+				r.ask(chromas + ":1.0.20")
+				r.deletePod(nil)
+				r.Advance(time.Minute)
+				r.SetImageFault(image158, simulator.ImageFault{})
+			},
+		},
 		"VersionFoundAfterRestoredCluster": {
 			"The snapshot has 1.5.7. The agent finds 1.5.9 on the volume, and VecturaDB may open data of 1.5.9.", func(r *run) {
 				r.create(chromas + ":1.5.7")

@@ -76,6 +76,10 @@ func (o *oracle) rebase() {
 			if pod != nil && !t.Unknown {
 				t.settled[sighting{pod: pod.GetUID(), image: pod.Spec.Containers[0].Image}] = compatibility.Version{}
 			}
+			if object := o.w.Get(kindPod, namespace, "demo-1"); pod != nil && serverReady(object) {
+				version, _ := versionOf(pod.Status.ContainerStatuses[0].Image)
+				t.served[version] = true // The snapshot can be older than the record of this.
+			}
 		}
 		t.openings, t.told = len(volume.Openings), true
 		// The record on the volume is not restored: the server may start with the version that opened the data last. The function
