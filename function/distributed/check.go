@@ -112,7 +112,7 @@ func validHeader(value string) bool {
 func (w world) service(name, question, secret string, valid func(string) bool, checked finding.Finding, keys ...string) service {
 	credentials, wrong := readSecret(w.Required[question], valid, keys)
 	check := finding.First(wrong, checked, finding.New(finding.CheckPending, nil))
-	if w.Settings.Checks.Disabled {
+	if w.Settings.Checks.Disabled && wrong.Reason != finding.InvalidCredentials {
 		check = finding.New(finding.CheckDisabled, nil)
 	}
 	facts := finding.Facts{"service": name, "secret": secret, "namespace": w.Namespace, "user": keys[0], "password": keys[1]}

@@ -34,7 +34,11 @@ func TestChecksPrecedeCreation(t *testing.T) {
 			checks: distributed.Checks{Postgres: good, ObjectStorage: good}, postgres: finding.CheckPassed, bucket: finding.KeyMissing},
 		"EmptyKey": {reason: "an empty key is none", change: func(c *cluster) { c.secret("s3", map[string]string{"accessKeyId": "", "secretAccessKey": "b"}) },
 			checks: distributed.Checks{Postgres: good, ObjectStorage: good}, postgres: finding.CheckPassed, bucket: finding.KeyMissing},
-		"Shell": {reason: "a password reaches a shell unquoted", change: func(c *cluster) { c.secret("pg", map[string]string{"username": "a", "password": "b$(reboot)"}) },
+		"InvalidWhileDisabled": {reason: "checking the characters needs no connection", change: func(c *cluster) {
+			c.with.Checks.Disabled = true
+			c.secret("pg", map[string]string{"username": "a", "password": "b@elsewhere/"})
+		}, postgres: finding.InvalidCredentials, bucket: finding.CheckDisabled},
+		"URL": {reason: "the migration's URL has the password unescaped", change: func(c *cluster) { c.secret("pg", map[string]string{"username": "a", "password": "b$(reboot)"}) },
 			checks: distributed.Checks{Postgres: good, ObjectStorage: good}, postgres: finding.InvalidCredentials, bucket: finding.CheckPassed},
 		"LineEnd": {reason: "a key with the line end of a file signs nothing", change: func(c *cluster) {
 			c.secret("s3", map[string]string{"accessKeyId": "a", "secretAccessKey": "b\n"})

@@ -108,7 +108,7 @@ func sysdbCommand(version chart.Version, values chart.Values) string {
 }
 
 // quoted words of a shell.
-var quoted = regexp.MustCompile(`'[^']*'`)
+var quoted = regexp.MustCompile(`'[^']*'|"\$[A-Z_]+"`)
 
 // TestDeriveInert gives every value that reaches the sysdb's shell or a URL any text. What is accepted is inert there.
 func TestDeriveInert(t *testing.T) {
@@ -129,7 +129,7 @@ func TestDeriveInert(t *testing.T) {
 			return
 		}
 		flags := strings.TrimPrefix(sysdbCommand(version, values), "coordinator coordinator ")
-		inert := strings.NewReplacer("$(POSTGRES_USERNAME)", "", "$(POSTGRES_PASSWORD)", "").Replace(quoted.ReplaceAllString(flags, ""))
+		inert := quoted.ReplaceAllString(flags, "")
 		if at := strings.IndexFunc(inert, func(r rune) bool {
 			return !strings.ContainsRune("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~:/= ", r)
 		}); at >= 0 {
@@ -141,8 +141,8 @@ func TestDeriveInert(t *testing.T) {
 	})
 }
 
-// To a shell, the brackets of an IPv6 address are a pattern for the names of files.
-func TestShellKeepsIPv6Endpoint(t *testing.T) {
+// To a shell, the brackets of an IPv6 address are a pattern for the names of files. A Secret can change after the function checked it.
+func TestShellKeepsValues(t *testing.T) {
 	folder := t.TempDir()
 	if err := os.MkdirAll(filepath.Join(folder, "--s3-endpoint=http:", "5"), 0o700); err != nil {
 		t.Fatal(err)
@@ -154,15 +154,19 @@ func TestShellKeepsIPv6Endpoint(t *testing.T) {
 	if !wrong.None() {
 		t.Fatal(wrong.Text())
 	}
-	flags := strings.NewReplacer("coordinator coordinator", "printf '%s\n'", "$(POSTGRES_USERNAME)", "", "$(POSTGRES_PASSWORD)", "").Replace(sysdbCommand(version, values))
-	shell := exec.CommandContext(t.Context(), "/bin/sh", "-c", flags)
-	shell.Dir = folder
+	const secret = `a b;echo 'c' "$(id)"`
+	// The kubelet replaces $(NAME) before the shell starts.
+	kubelet := strings.NewReplacer("coordinator coordinator", "printf '%s\n'", "$(POSTGRES_USERNAME)", secret, "$(POSTGRES_PASSWORD)", secret)
+	shell := exec.CommandContext(t.Context(), "/bin/sh", "-c", kubelet.Replace(sysdbCommand(version, values)))
+	shell.Dir, shell.Env = folder, []string{"POSTGRES_USERNAME=" + secret, "POSTGRES_PASSWORD=" + secret}
 	output, err := shell.Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := "--s3-endpoint=http://[fd00::5]"; !slices.Contains(strings.Split(string(output), "\n"), want) {
-		t.Errorf("the sysdb gets %s, got:\n%s", want, output)
+	for _, want := range []string{"--s3-endpoint=http://[fd00::5]", "--username=" + secret, "--password=" + secret} {
+		if !slices.Contains(strings.Split(string(output), "\n"), want) {
+			t.Errorf("the sysdb gets %s, got:\n%s", want, output)
+		}
 	}
 }
 

@@ -14,7 +14,7 @@
   objects: Deployment/sysdb
   fields: [spec/template/spec/containers/0/flags/--s3-force-path-style]
 
-- reason: The environment variables with the credentials of Postgres have another name.
+- reason: The environment variables with the credentials of Postgres have another name, and the shell reads them in quotes.
   objects: Deployment/sysdb
   fields:
     - spec/template/spec/containers/0/env/PG_USERNAME

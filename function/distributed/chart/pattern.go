@@ -26,7 +26,7 @@ var (
 	registryPattern = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9._:/-]{0,253}[A-Za-z0-9])?$`)
 )
 
-// ValidCredential says whether a credential needs no quotes in a shell command and in a URL.
+// ValidCredential says whether a credential can stand unescaped in the URL of the migration.
 func ValidCredential(value string) bool {
 	return credentialPattern.MatchString(value)
 }

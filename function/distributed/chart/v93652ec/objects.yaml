@@ -315,7 +315,7 @@ spec:
             - /bin/sh
             - -c
             # The bucket is never created: the sysdb fails to start with credentials that may not do so. With empty keys it takes them
-            # from its environment.
+            # from its environment. The shell reads the credentials: the kubelet would paste $(NAME) into the command without quotes.
             - >-
               coordinator coordinator
               --bucket-name=${bucket}
@@ -324,7 +324,7 @@ spec:
               --db-name=${postgresDatabase}
               --db-port=${postgresPort}
               --kubernetes-namespace=${namespace}
-              --password=$(POSTGRES_PASSWORD)
+              --password="$POSTGRES_PASSWORD"
               --read-db-address=${postgresHost}
               --s3-access-key-id=
               ${endpointFlag}
@@ -332,7 +332,7 @@ spec:
               --s3-region=${region}
               --s3-secret-access-key=
               --ssl-mode=${postgresSSLMode}
-              --username=$(POSTGRES_USERNAME)
+              --username="$POSTGRES_USERNAME"
               --version-file-enabled=true
           env:
             - {name: OPTL_TRACING_ENDPOINT, value: "otel-collector.${namespace}.svc.cluster.local:4317"}

@@ -790,7 +790,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   annotations:
-    chroma.chromadotnet.org/rendering: 3ab29fb3f99c928b3216661ab735aca8
+    chroma.chromadotnet.org/rendering: b7c674a55e21716a6f3d6d0cbcd26ea3
     chroma.chromadotnet.org/user-hash: b36b55b4bed2038492b2c0873637f961
   labels:
     chroma.chromadotnet.org/chroma: demo
@@ -815,9 +815,9 @@ spec:
         - -c
         - coordinator coordinator --bucket-name=sysdb.chroma --create-bucket-if-not-exists=false
           --db-address=10.0.0.5 --db-name=sysdb --db-port=6432 --kubernetes-namespace=worker
-          --password=$(POSTGRES_PASSWORD) --read-db-address=10.0.0.5 --s3-access-key-id=
+          --password="$POSTGRES_PASSWORD" --read-db-address=10.0.0.5 --s3-access-key-id=
           --s3-endpoint=http://10.43.119.132:8333 --s3-force-path-style=true --s3-region=us-east-1
-          --s3-secret-access-key= --ssl-mode=disable --username=$(POSTGRES_USERNAME)
+          --s3-secret-access-key= --ssl-mode=disable --username="$POSTGRES_USERNAME"
           --version-file-enabled=true
         env:
         - name: OPTL_TRACING_ENDPOINT

@@ -712,7 +712,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   annotations:
-    chroma.chromadotnet.org/rendering: 0bb725d910bdcdf8e4d19e127aed496e
+    chroma.chromadotnet.org/rendering: 35fd06e7da601add690ac8dec573edd8
     chroma.chromadotnet.org/user-hash: 7abeac3875139a214a5bb6849e7d60d4
   labels:
     chroma.chromadotnet.org/chroma: numbers
@@ -737,9 +737,9 @@ spec:
         - -c
         - coordinator coordinator --bucket-name=0123 --create-bucket-if-not-exists=false
           --db-address=db.example.com --db-name=1e3 --db-port=5432 --kubernetes-namespace=2026
-          --password=$(POSTGRES_PASSWORD) --read-db-address=db.example.com --s3-access-key-id=
+          --password="$POSTGRES_PASSWORD" --read-db-address=db.example.com --s3-access-key-id=
           --s3-endpoint= --s3-force-path-style=false --s3-region=eu-central-1 --s3-secret-access-key=
-          --ssl-mode=require --username=$(POSTGRES_USERNAME) --version-file-enabled=true
+          --ssl-mode=require --username="$POSTGRES_USERNAME" --version-file-enabled=true
         env:
         - name: OPTL_TRACING_ENDPOINT
           value: otel-collector.2026.svc.cluster.local:4317
