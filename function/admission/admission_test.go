@@ -77,6 +77,13 @@ func TestJudge(t *testing.T) {
 			quotaOf(amounts("requests.example.com/gpu", "1"), amounts("requests.example.com/gpu", "0")), podOf(container("server", nil, amounts("example.com/gpu", "2"))), nil,
 			"exceeded quota: team, requested: requests.example.com/gpu=2, used: requests.example.com/gpu=0, limited: requests.example.com/gpu=1",
 		},
+		"DevicesCountOnlyAsRequests": {
+			quotaOf(amounts("limits.example.com/gpu", "0", "example.com/gpu", "0"), nil), podOf(container("server", nil, amounts("example.com/gpu", "2"))), nil, "",
+		},
+		"HugePagesCountByName": {
+			quotaOf(amounts("hugepages-2Mi", "0", "limits.hugepages-2Mi", "0"), amounts("hugepages-2Mi", "0")), podOf(container("server", nil, amounts("hugepages-2Mi", "2Mi"))), nil,
+			"exceeded quota: team, requested: hugepages-2Mi=2Mi, used: hugepages-2Mi=0, limited: hugepages-2Mi=0",
+		},
 		"QuotaNeedsLimits": {
 			quotaOf(amounts("limits.cpu", "8", "cpu", "8"), nil), podOf(small, container("agent", amounts("cpu", "1"), nil)), nil,
 			"failed quota: team: must specify cpu for: server; limits.cpu for: agent,server",

@@ -107,16 +107,18 @@ func unspecified(pod corev1.Pod, hard corev1.ResourceList) string {
 	return strings.Join(missing, "; ")
 }
 
-// named requests and limits the way a quota names them: a request of CPU is cpu and requests.cpu.
+// named requests and limits the way a quota names them: a request of CPU is cpu and requests.cpu. A device counts only as
+// requests.<name>, as in Kubernetes' podComputeUsageHelper.
 func named(requests, limits corev1.ResourceList) corev1.ResourceList {
-	out := maps.Clone(requests)
-	if out == nil {
-		out = corev1.ResourceList{}
-	}
+	standard := []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage}
+	out := corev1.ResourceList{}
 	for name, quantity := range requests {
 		out[corev1.DefaultResourceRequestsPrefix+name] = quantity
+		if slices.Contains(standard, name) || strings.HasPrefix(string(name), corev1.ResourceHugePagesPrefix) {
+			out[name] = quantity
+		}
 	}
-	for name, quantity := range limits {
+	for name, quantity := range quota.Mask(limits, standard) {
 		out["limits."+name] = quantity
 	}
 	return out
