@@ -168,7 +168,7 @@ func TestFromAnnotations(t *testing.T) {
 		},
 		"ProductInOtherCase": {
 			reason:      "A user may write the product as its name is written.",
-			annotations: annotations("data-version", "1.0.0-preview.3", "data-product", "VecturaDB"),
+			annotations: annotations("data-version", "1.0.0-preview.3", "data-product", "VecturaDB", "data-versions", "VecturaDB=1.0.0-preview.3"),
 			want:        known(t, 0, "vecturadb 1.0.0-preview.3"),
 		},
 		"IncidentOfAnotherProduct": {

@@ -22,7 +22,7 @@ func FromAnnotations(pvcUID string, annotations map[string]string) Record {
 		schema:        annotations[v1alpha1.AnnotationDataSchema],
 		version:       annotations[v1alpha1.AnnotationDataVersion],
 		product:       strings.ToLower(annotations[v1alpha1.AnnotationDataProduct]),
-		versions:      annotations[v1alpha1.AnnotationDataVersions],
+		versions:      strings.ToLower(annotations[v1alpha1.AnnotationDataVersions]),
 		ahead:         annotations[v1alpha1.AnnotationDataAhead],
 		incident:      annotations[v1alpha1.AnnotationDataVersionUnknown],
 		settled:       annotations[v1alpha1.AnnotationDataIncidentsSettled],
