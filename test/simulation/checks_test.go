@@ -121,14 +121,13 @@ func TestChecksAllow(t *testing.T) {
 		},
 		"ReadyOnlyInRestoredPod": {
 			"In the snapshot, the Pod of 1.5.8 is ready, but the record does not say so yet.", func(r *run) {
-				r.setAgent("Disabled")
 				r.create(image159)
 				r.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)
-				r.spec.Spec.Image = image158
-				r.applySpec()
+				r.ask(image158)
 				r.until(500, func() bool { return r.running("demo") == image158 && serverReady(r.Get(kindPod, namespace, "demo-1")) })
 				snapshot := r.Objects()
 				r.ask(image159)
+				r.Advance(time.Minute)
 				r.SetImageFault(image158, simulator.ImageFault{Pull: true})
 				r.restoreObjects(snapshot)
 				r.ask(chromas + ":1.0.20")
