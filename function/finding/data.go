@@ -5,9 +5,9 @@ package finding
 // <version> is the version that the spec asks for, <data> the newest one that has opened the data.
 func Data() []Entry {
 	keep := do("To keep the running version", "kubectl chroma upgrade apply <name> -n <namespace> --image <running>")
-	tested := advise("Choose a version that was tested on this data: <tested>. No annotation allows another version.")
-	first := advise("Change to <first> first, and wait until it is ready. The change was tested only from <first>.")
-	const chromaOnVecturaDB = "Chroma 1.5.9 cannot read SPANN collections. From other collections, Chroma reads the records, documents " +
+	tested := advise("Choose a version that can open this data: <tested>. No annotation allows another version.")
+	first := advise("Change to <first> first, and wait until it is ready. The change is allowed only from <first>.")
+	const chromaOnVecturaDB = "From collections without SPANN, Chroma reads the records, documents " +
 		"and metadata, but not the sparse vectors, which stay in the data. " +
 		"Writes to collections with BM25 fail with the Python client. Other clients write records without their BM25 vectors, " +
 		"or keep the old vectors of documents that they change."
@@ -16,7 +16,7 @@ func Data() []Entry {
 		good(DowngradeAllowed, on(UpgradeBlocked), "An annotation allows <version> on data that <data> has opened.", unneeded()),
 		good(ProductChangeAllowed, on(UpgradeBlocked), "Chroma runs on data that VecturaDB has opened. Do not write with Chroma to collections with sparse vectors or BM25.",
 			unneeded()).
-			because(chromaOnVecturaDB),
+			because("Chroma 1.5.9 cannot read SPANN collections. " + chromaOnVecturaDB),
 		problem(Downgrade, on(UpgradeBlocked), "Downgrade refused: this data was opened by <data>, newer than <version>.",
 			do("To allow it", "kubectl chroma allow downgrade <name> -n <namespace>"),
 			keep),
@@ -37,7 +37,7 @@ func Data() []Entry {
 		problem(DataVersionUnknown, on(UpgradeBlocked), "It is unknown which version opened this data (incident <incident>). Until you declare the version, the function does not start or replace the server.",
 			do("To find the version and declare it", "kubectl chroma incident show <name> -n <namespace>")).
 			because("An image without a known version may have run, or the PVC has no readable version record."),
-		problem(VersionRecordNewer, on(UpgradeBlocked), "A newer version of the function wrote the version record of this data. The installed version does not change this Chroma.",
+		problem(VersionRecordNewer, on(ServerReady, UpgradeBlocked), "A newer version of the function wrote the version record of this data. The installed version does not change this Chroma.",
 			do("Install the newer version of the function again. To see the installed one", "kubectl chroma version")),
 		problem(ImageInvalid, on(UpgradeBlocked), `The image "<image>" is not a valid image reference.`,
 			advise("Use a reference like docker.io/chromadb/chroma:1.5.9."),

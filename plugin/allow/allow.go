@@ -28,8 +28,8 @@ annotations that the change needs.`,
 		Example: `  kubectl chroma allow downgrade demo
   kubectl chroma allow downgrade demo --revoke`,
 	},
-		newPermission(f, "downgrade", "Allow an older version with the same data format", chroma.AnnotationAllowDowngrade),
-		newPermission(f, "format-downgrade", "Allow an older version with another data format", chroma.AnnotationAllowDowngrade, chroma.AnnotationAllowFormatDowngrade),
+		newPermission(f, "downgrade", "Allow downgrades within one data format, until you revoke it", chroma.AnnotationAllowDowngrade),
+		newPermission(f, "format-downgrade", "Allow downgrades to another data format, until you revoke it", chroma.AnnotationAllowDowngrade, chroma.AnnotationAllowFormatDowngrade),
 		newPermission(f, "product-change", "Allow the change from VecturaDB, a fork of Chroma, back to Chroma", chroma.AnnotationAllowProductChange, chroma.AnnotationAllowDowngrade, chroma.AnnotationAllowFormatDowngrade),
 		newDataChange(f),
 	)

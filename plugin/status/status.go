@@ -56,7 +56,7 @@ The plugin also runs its own copy of the function, and shows the conditions that
 With a name, the command exits with 4 if the server is not ready or Crossplane does not reconcile it. With --watch, it
 ends when the server is ready and has the latest spec. It exits with 3 if the function refuses the latest spec.`,
 		Example: `  kubectl chroma status                 # all Chromas of the namespace
-  kubectl chroma status demo            # one Chroma, and how to fix it
+  kubectl chroma status demo            # one Chroma in detail, with fixes
   kubectl chroma status demo --verbose  # with composed resources and events
   kubectl chroma status demo --watch    # follow an upgrade
   kubectl chroma status demo -o json    # for scripts`,

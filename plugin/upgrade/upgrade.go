@@ -11,7 +11,7 @@ import (
 func New(f factory.Factory) *cobra.Command {
 	return factory.Group(&cobra.Command{
 		Use:   "upgrade COMMAND",
-		Short: "Check, preview and apply another image",
+		Short: "Check, preview and apply an upgrade or downgrade",
 		Long:  "Check whether another image can run on the data, preview the upgrade, and apply it.",
 		Example: `  kubectl chroma upgrade check demo --image 1.5.9
   kubectl chroma upgrade plan demo --image 1.5.9

@@ -18,7 +18,7 @@ func newAdopt(f factory.Factory) *cobra.Command {
 	o := &change.Options{Factory: f}
 	command := &cobra.Command{
 		Use:   "adopt PVC",
-		Short: "Let a new Chroma use the data of an existing PVC",
+		Short: "Label the PVC NAME-1, so that a new Chroma NAME uses its data",
 		Long: `Label a PVC so that a new Chroma uses its data.
 
 A Chroma uses only the PVC with its name and "-1": demo uses demo-1. To use a PVC with another name, clone it first
