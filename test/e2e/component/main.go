@@ -30,7 +30,8 @@ func main() {
 func run(ctx context.Context, arguments []string) error {
 	switch filepath.Base(arguments[0]) {
 	case "sh":
-		return runSysdb(ctx, strings.Fields(arguments[2]))
+		// Like a shell, replace "$NAME" with the variable. TestShellKeepsValues runs the command in a real shell.
+		return runSysdb(ctx, strings.Fields(os.ExpandEnv(strings.ReplaceAll(arguments[2], `"`, ""))))
 	case "chroma":
 		if err := readConfig(arguments[2]); err != nil {
 			return err
