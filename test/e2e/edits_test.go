@@ -47,12 +47,19 @@ func TestManualEdits(t *testing.T) {
 	}
 	s.enforce("Audit")
 	t.Cleanup(func() { s.enforce("Deny") })
-	s.wait("policy off", patience, func() (string, bool) {
-		said, err := s.tryKubectl(forget...)
-		return said, err == nil
+	// Repeat the edit: the policy changes with a delay, and a running reconciliation writes the annotation again.
+	s.wait("demo Synced=False ReconcileError", patience, func() (string, bool) {
+		if said, err := s.tryKubectl(forget...); err != nil {
+			return said, false
+		}
+		object, err := s.get(t.Context(), kindChroma, s.namespace, "demo")
+		if err != nil || object == nil {
+			return "no Chroma", false
+		}
+		_, reason, message := conditionOf(object, "Synced")
+		return reason + ": " + message, reason == "ReconcileError"
 	})
 	s.kubectl("delete", "pod", chroma.PodName("demo"))
-	s.waitCondition("demo", "Synced", "False", "ReconcileError")
 	s.says(s.chromaCommand(unhealthy, "check", "demo"), "Service "+service.Name)
 	status := v1.Status{}
 	if err := json.Unmarshal([]byte(s.chromaCommand(unhealthy, "status", "demo", "-o", "json")), &status); err != nil || len(status.NextSteps) == 0 {
