@@ -60,6 +60,7 @@ func TestManualEdits(t *testing.T) {
 		return reason + ": " + message, reason == "ReconcileError"
 	})
 	s.kubectl("delete", "pod", chroma.PodName("demo"))
+	s.waitCondition("demo", "Synced", "False", "ReconcileError")
 	s.says(s.chromaCommand(unhealthy, "check", "demo"), "Service "+service.Name)
 	status := v1.Status{}
 	if err := json.Unmarshal([]byte(s.chromaCommand(unhealthy, "status", "demo", "-o", "json")), &status); err != nil || len(status.NextSteps) == 0 {
