@@ -5,7 +5,7 @@ package finding
 // <version> is the version that the spec asks for, <data> the newest one that has opened the data.
 func Data() []Entry {
 	keep := do("To keep the running version", "kubectl chroma upgrade apply <name> -n <namespace> --image <running>")
-	tested := advise("Choose a version that can open this data: <tested>. No annotation allows another version.")
+	tested := advise("Choose a version that is allowed on this data: <tested>. No annotation allows another version.")
 	first := advise("Change to <first> first, and wait until it is ready. The change is allowed only from <first>.")
 	const chromaOnVecturaDB = "From collections without SPANN, Chroma reads the records, documents " +
 		"and metadata, but not the sparse vectors, which stay in the data. " +

@@ -78,7 +78,7 @@ func (o *oracle) rebase() {
 			}
 			if object := o.w.Get(kindPod, namespace, "demo-1"); pod != nil && serverReady(object) {
 				version, _ := versionOf(pod.Status.ContainerStatuses[0].Image)
-				t.served[version] = true // The snapshot can be older than the record of this.
+				t.served[version] = true // The Pod in the snapshot can be ready before the version record says so.
 			}
 		}
 		t.openings, t.told = len(volume.Openings), true
