@@ -52,7 +52,7 @@ func New(streams genericiooptions.IOStreams, getenv func(string) string, now fun
 	}
 	group("See what is running", status.New(f), explain.New(f), check.New(f), portforward.New(f), report.New(f))
 	group("Change a Chroma", upgrade.New(f), restart.New(f), restart.NewRepair(f), backup.NewHibernate(f), backup.NewWake(f), deletion.New(f))
-	group("Protect and recover data", backup.New(f), backup.NewRestore(f), allow.New(f), incident.New(f), volume.New(f))
+	group("Protect its data", backup.New(f), backup.NewRestore(f), allow.New(f), incident.New(f), volume.New(f))
 	group("Without a cluster", lint.New(f), render.New(f))
 	group("Set up", install.New(f), version.New(f), completion.New(streams, plugin), newOptions(plugin))
 	plugin.SetHelpCommand(newHelp(plugin))
