@@ -104,6 +104,35 @@ func TestCopyUnderLoadRestoresEveryWrite(t *testing.T) {
 	}
 }
 
+// TestCopyCountsWritesInTheLog: the server logs a write first, and then changes its tables. A copy can be made in between.
+func TestCopyCountsWritesInTheLog(t *testing.T) {
+	t.Parallel()
+	program := server.Require(t, testVersion)
+	folder, before := documents(t, program, true)
+	v, err := Open(t.Context(), folder)
+	must(t, err)
+	for _, entry := range []struct {
+		operation int
+		id        string
+	}{{opAdd, "new"}, {opAdd, "0"}, {opUpsert, "newer"}, {opUpsert, "newest"}, {opUpdate, "unknown"}, {opDelete, "1"}, {opDelete, "never"}} {
+		_, err := v.database.ExecContext(t.Context(), `INSERT INTO embeddings_queue (operation, topic, id, vector, encoding)
+			SELECT ?, topic, ?, vector, encoding FROM embeddings_queue WHERE vector IS NOT NULL LIMIT 1`, entry.operation, entry.id)
+		must(t, err)
+	}
+	must(t, v.Close())
+	contents, err := Verify(t.Context(), folder)
+	must(t, err)
+
+	chroma := client.New(server.Start(t, program, server.Options{Volume: folder}).URL)
+	collection, err := chroma.Collection(t.Context(), "documents")
+	must(t, err)
+	served, err := chroma.Count(t.Context(), collection.ID)
+	must(t, err)
+	if want := len(before["documents"]) + 2; contents.Records != want || served != want {
+		t.Errorf("want %d records, got %d in the copy and %d from the server", want, contents.Records, served)
+	}
+}
+
 func TestOnlyRestorableCopyIsGood(t *testing.T) {
 	sample.Test(t)
 	t.Parallel()

@@ -37,9 +37,11 @@ func (w write) apply(operation int, number int64, hasVector bool) write {
 type record struct {
 	// stored is the last write that changed the tables of the records. 0: they do not have the record.
 	stored int64
+	// exists says whether the tables have the record after the server has applied the whole log.
+	exists bool
 	// created is when the tables got the record, in Unix seconds.
 	created int64
-	// log is the result of the whole log, indexed of the log up to the last write to the index.
+	// log is the result of the log up to the last write to the tables, indexed up to the last write to the index.
 	log, indexed write
 	// index is the result of the index on disk and the log after it.
 	index write
@@ -69,7 +71,7 @@ func (v *Volume) records(ctx context.Context, c *Collection, labels map[string]u
 			return err
 		}
 		r := set.of(id)
-		r.stored, r.created = numberOf(number), created
+		r.stored, r.exists, r.created = numberOf(number), true, created
 		return nil
 	}, `SELECT embedding_id, seq_id, unixepoch(created_at) FROM embeddings WHERE segment_id = ?`, c.metadata); err != nil {
 		return nil, err
@@ -81,6 +83,10 @@ func (v *Volume) records(ctx context.Context, c *Collection, labels map[string]u
 			return err
 		}
 		r, hasVector := set.of(id), length.Valid && length.Int64 == int64(4*c.dimension)
+		if number > c.applied { // The server applies this write at the next request.
+			r.exists = operation != opDelete && (r.exists || operation != opUpdate)
+			return nil
+		}
 		if operation == opAdd && r.log.last == 0 && r.stored != 0 && r.created < written {
 			return nil // The record is older than the log, so the server ignored this addition.
 		}
@@ -91,7 +97,7 @@ func (v *Volume) records(ctx context.Context, c *Collection, labels map[string]u
 			r.index = r.index.apply(operation, number, hasVector)
 		}
 		return nil
-	}, `SELECT seq_id, id, operation, length(vector), unixepoch(created_at) FROM embeddings_queue WHERE topic = ? AND seq_id <= ? ORDER BY seq_id`, c.topic(), c.applied)
+	}, `SELECT seq_id, id, operation, length(vector), unixepoch(created_at) FROM embeddings_queue WHERE topic = ? ORDER BY seq_id`, c.topic())
 }
 
 // numberOf a write in the table of the records. Chroma 0.4 wrote it as bytes.
@@ -112,7 +118,7 @@ func numberOf(value any) int64 {
 func (s recordSet) count() int {
 	n := 0
 	for _, r := range s {
-		if r.stored != 0 {
+		if r.exists {
 			n++
 		}
 	}
