@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sys/unix"
 )
 
 // Temporary is the suffix of the folders that an interrupted Build leaves.
@@ -138,29 +139,38 @@ func normalize(vector []float32) float32 {
 }
 
 // link all elements, on all processors, with the good links of an old index.
-func (b *builder) link(ctx context.Context, old string) error {
-	points, err := b.points()
+func (b *builder) link(ctx context.Context, old string) (err error) {
+	file, err := os.Open(filepath.Join(b.folder, fileVectors))
 	if err != nil {
 		return err
 	}
+	defer file.Close()
+	points, err := b.points(file)
+	if err != nil {
+		return err
+	}
+	// The kernel reads only the pages that are used, and can free them again. The length must not be 0.
+	links, vector, size := b.sizes()
+	mapped, err := unix.Mmap(int(file.Fd()), 0, max(1, len(b.ids)*size), unix.PROT_READ, unix.MAP_SHARED)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, unix.Munmap(mapped)) }()
+	points.exact = func(element uint32) []byte { return mapped[int(element)*size+links:][:vector] }
 	b.graph = newGraph(points, b.M, b.EFConstruction)
 	if err := b.reuse(old); err != nil {
 		return err
 	}
-	next := atomic.Int64{}
+	order, next := b.graph.order(), atomic.Int64{}
 	workers, ctx := errgroup.WithContext(ctx)
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() error {
 			s := b.graph.searcher()
-			// The elements with more than one level come first: the other searches begin there.
-			for i, count := next.Add(1)-1, int64(len(b.ids)); i < 2*count; i = next.Add(1) - 1 {
+			for i := next.Add(1) - 1; i < int64(len(order)); i = next.Add(1) - 1 {
 				if err := ctx.Err(); err != nil {
 					return err
 				}
-				element := uint32(i % count) //nolint:gosec // An index has fewer than 2^32 elements.
-				if (b.graph.levels(element) > 0) == (i < count) {
-					s.insert(element)
-				}
+				s.insert(order[i])
 			}
 			return nil
 		})
@@ -173,12 +183,7 @@ func (b *builder) link(ctx context.Context, old string) error {
 }
 
 // points reads the vectors.
-func (b *builder) points() (*points, error) {
-	file, err := os.Open(filepath.Join(b.folder, fileVectors))
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
+func (b *builder) points(file io.Reader) (*points, error) {
 	center := make([]float32, b.Dimension)
 	if b.Space != "ip" {
 		for i, sum := range b.sum {

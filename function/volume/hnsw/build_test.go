@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"syscall"
 	"testing"
@@ -110,6 +112,60 @@ func TestBuild(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestNearVectorsAreLinked: successive records can be similar, and nearer than one byte for each value can show.
+func TestNearVectorsAreLinked(t *testing.T) {
+	next, topic := embeddings(20), []float32(nil)
+	cases := map[string]func(i int) []float32{
+		"line": func(i int) []float32 { return []float32{float32(i), float32(i % 7), 1} },
+		"similar-texts": func(i int) []float32 {
+			if i%500 == 0 {
+				topic = next()
+			}
+			vector := next()
+			for k := range vector {
+				vector[k] = topic[k] + vector[k]/1000
+			}
+			return vector
+		},
+	}
+	for name, vectorOf := range cases {
+		t.Run(name, func(t *testing.T) {
+			vectors := make([][]float32, 2000)
+			for i := range vectors {
+				vectors[i] = vectorOf(i)
+			}
+			b := builder{Parameters: Parameters{Space: "l2", Dimension: len(vectors[0]), M: 16, EFConstruction: 100}, folder: t.TempDir()}
+			if err := errors.Join(b.writeVectors(recordsOf(vectors)), b.link(t.Context(), t.TempDir())); err != nil {
+				t.Fatal(err)
+			}
+			unlinked := 0
+			for element := range uint32(len(vectors)) {
+				if list := b.graph.list(element, 0); !slices.Contains(list[1:1+list[0]], nearestTo(element, vectors)) {
+					unlinked++
+				}
+			}
+			// Two elements that are inserted at the same time do not see each other.
+			if unlinked > len(vectors)/10 {
+				t.Errorf("%d of %d elements have no link to their nearest neighbor", unlinked, len(vectors))
+			}
+		})
+	}
+}
+
+func nearestTo(element uint32, vectors [][]float32) (nearest uint32) {
+	least := float32(math.MaxFloat32)
+	for other, vector := range vectors {
+		sum := float32(0)
+		for i, value := range vectors[element] {
+			sum += (value - vector[i]) * (value - vector[i])
+		}
+		if uint32(other) != element && sum < least {
+			nearest, least = uint32(other), sum
+		}
+	}
+	return nearest
 }
 
 func TestGoodLinksAreReused(t *testing.T) {

@@ -41,6 +41,25 @@ func newGraph(p *points, m, ef int) *graph {
 	return g
 }
 
+// order of insertion. It is random, because successive records are often similar, and two elements that are inserted at the same time
+// do not link to each other. The elements with more than one level come first: the other searches begin there.
+func (g *graph) order() []uint32 {
+	order := make([]uint32, len(g.sizes))
+	for i := range order {
+		order[i] = uint32(i)
+	}
+	random := rand.New(rand.NewPCG(0, 1)) //nolint:gosec // The order is no secret.
+	random.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
+	upper := 0
+	for i, element := range order {
+		if g.levels(element) > 0 {
+			order[upper], order[i] = element, order[upper]
+			upper++
+		}
+	}
+	return order
+}
+
 func levelFactor(m int) float64 { return 1 / math.Log(float64(m)) }
 
 // levels of an element above level 0.
