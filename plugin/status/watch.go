@@ -18,7 +18,6 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/target"
-	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
 // Follow an object until it is ready and has the latest spec, for commands that have changed it.
@@ -47,7 +46,11 @@ func (o *Options) follow(ctx context.Context) error {
 			view.ReadVolume(ctx, o.client)
 			last = modelOf(view)
 		}
-		return fmt.Sprintf("%s %s/%s  %s: %s", last.Of, last.Namespace, last.Name, terminal.Dash(last.Phase), last.Headline), done, nil
+		line := last.Headline
+		if last.Phase != "" {
+			line = last.Phase + ": " + line
+		}
+		return fmt.Sprintf("%s %s/%s  %s", last.Of, last.Namespace, last.Name, line), done, nil
 	})
 	if last.Name != "" {
 		printer := o.printer()
