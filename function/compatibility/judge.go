@@ -173,7 +173,7 @@ func untested(table []Passage, from, to Version) finding.Finding {
 	refused := refuse(because, from, to)
 	switch {
 	case len(targets) > 0:
-		return refused.With(finding.Facts{"tested": strings.Join(targets, " or ")})
+		return refused.With(finding.Facts{"allowed": strings.Join(targets, " or ")})
 	case len(sources) > 0:
 		return refused.With(finding.Facts{"first": strings.Join(sources, " or ")})
 	}

@@ -5,7 +5,7 @@ package finding
 // <version> is the version that the spec asks for, <data> the newest one that has opened the data.
 func Data() []Entry {
 	keep := do("To keep the running version", "kubectl chroma upgrade apply <name> -n <namespace> --image <running>")
-	tested := advise("Choose a version that is allowed on this data: <tested>. No annotation allows another version.")
+	allowed := advise("Choose a version that is allowed on this data: <allowed>. No annotation allows another version.")
 	first := advise("Change to <first> first, and wait until it is ready. The change is allowed only from <first>.")
 	const chromaOnVecturaDB = "From collections without SPANN, Chroma reads the records, documents " +
 		"and metadata, but not the sparse vectors, which stay in the data. " +
@@ -30,10 +30,10 @@ func Data() []Entry {
 			keep).
 			because(chromaOnVecturaDB),
 		problem(ProductChangeNotKnown, on(UpgradeBlocked), "Change refused: <version> was never tested on data that <data> has opened.",
-			tested,
+			allowed,
 			first,
 			keep),
-		problem(UpgradeNotKnown, on(UpgradeBlocked), "Upgrade refused: <version> was never tested on data that <data> has opened.", tested, first, keep),
+		problem(UpgradeNotKnown, on(UpgradeBlocked), "Upgrade refused: <version> was never tested on data that <data> has opened.", allowed, first, keep),
 		problem(DataVersionUnknown, on(UpgradeBlocked), "It is unknown which version opened this data (incident <incident>). Until you declare the version, the function does not start or replace the server.",
 			do("To find the version and declare it", "kubectl chroma incident show <name> -n <namespace>")).
 			because("An image without a known version may have run, or the PVC has no readable version record."),
