@@ -104,7 +104,7 @@ func TestCopyUnderLoadRestoresEveryWrite(t *testing.T) {
 	}
 }
 
-// TestCopyCountsWritesInTheLog: the server logs a write first, and then changes its tables. A copy can be made in between.
+// TestCopyCountsWritesInTheLog: the server logs a write first, and then changes its tables. A copy can be made between these steps.
 func TestCopyCountsWritesInTheLog(t *testing.T) {
 	t.Parallel()
 	program := server.Require(t, testVersion)
@@ -114,7 +114,7 @@ func TestCopyCountsWritesInTheLog(t *testing.T) {
 	for _, entry := range []struct {
 		operation int
 		id        string
-	}{{opAdd, "new"}, {opAdd, "0"}, {opUpsert, "newer"}, {opUpsert, "newest"}, {opUpdate, "unknown"}, {opDelete, "1"}, {opDelete, "never"}} {
+	}{{opAdd, "new-1"}, {opAdd, "0"}, {opUpsert, "new-2"}, {opUpsert, "new-3"}, {opUpdate, "missing"}, {opDelete, "1"}, {opDelete, "missing"}} {
 		_, err := v.database.ExecContext(t.Context(), `INSERT INTO embeddings_queue (operation, topic, id, vector, encoding)
 			SELECT ?, topic, ?, vector, encoding FROM embeddings_queue WHERE vector IS NOT NULL LIMIT 1`, entry.operation, entry.id)
 		must(t, err)
@@ -128,7 +128,7 @@ func TestCopyCountsWritesInTheLog(t *testing.T) {
 	must(t, err)
 	served, err := chroma.Count(t.Context(), collection.ID)
 	must(t, err)
-	if want := len(before["documents"]) + 2; contents.Records != want || served != want {
+	if want := len(before["documents"]) + 3 - 1; contents.Records != want || served != want {
 		t.Errorf("want %d records, got %d in the copy and %d from the server", want, contents.Records, served)
 	}
 }

@@ -41,7 +41,7 @@ type record struct {
 	exists bool
 	// created is when the tables got the record, in Unix seconds.
 	created int64
-	// log is the result of the log up to the last write to the tables, indexed up to the last write to the index.
+	// log is the result of the writes that the tables have, and indexed of those that the index on disk has.
 	log, indexed write
 	// index is the result of the index on disk and the log after it.
 	index write
@@ -83,7 +83,7 @@ func (v *Volume) records(ctx context.Context, c *Collection, labels map[string]u
 			return err
 		}
 		r, hasVector := set.of(id), length.Valid && length.Int64 == int64(4*c.dimension)
-		if number > c.applied { // The server applies this write at the next request.
+		if number > c.applied { // The server applies this write at the next request. An update creates no record.
 			r.exists = operation != opDelete && (r.exists || operation != opUpdate)
 			return nil
 		}

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"sync/atomic"
+	"unsafe"
 
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sys/unix"
@@ -149,19 +150,22 @@ func (b *builder) link(ctx context.Context, old string) (err error) {
 	if err != nil {
 		return err
 	}
-	// The kernel reads only the pages that are used, and can free them again. The length must not be 0.
-	links, vector, size := b.sizes()
-	mapped, err := unix.Mmap(int(file.Fd()), 0, max(1, len(b.ids)*size), unix.PROT_READ, unix.MAP_SHARED)
+	// The kernel reads only the pages that are used, and can free them again. Mmap refuses the length 0.
+	links, _, size := b.sizes()
+	mapped, err := unix.Mmap(int(file.Fd()), 0, max(1, len(b.ids)*size), unix.PROT_READ, unix.MAP_PRIVATE)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, unix.Munmap(mapped)) }()
-	points.exact = func(element uint32) []byte { return mapped[int(element)*size+links:][:vector] }
+	points.exact = func(element uint32) []float32 {
+		//nolint:gosec // The file has aligned floats in the byte order of amd64 and arm64.
+		return unsafe.Slice((*float32)(unsafe.Pointer(&mapped[int(element)*size+links])), b.Dimension)
+	}
 	b.graph = newGraph(points, b.M, b.EFConstruction)
 	if err := b.reuse(old); err != nil {
 		return err
 	}
-	order, next := b.graph.order(), atomic.Int64{}
+	order, next := b.graph.insertionOrder(), atomic.Int64{}
 	workers, ctx := errgroup.WithContext(ctx)
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() error {

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"syscall"
@@ -114,8 +115,9 @@ func TestBuild(t *testing.T) {
 	}
 }
 
-// TestNearVectorsAreLinked: successive records can be similar, and nearer than one byte for each value can show.
+// TestNearVectorsAreLinked: neither quantization nor concurrent insertion may hide the nearest neighbor.
 func TestNearVectorsAreLinked(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(4))
 	next, topic := embeddings(20), []float32(nil)
 	cases := map[string]func(i int) []float32{
 		"line": func(i int) []float32 { return []float32{float32(i), float32(i % 7), 1} },
@@ -146,7 +148,7 @@ func TestNearVectorsAreLinked(t *testing.T) {
 					unlinked++
 				}
 			}
-			// Two elements that are inserted at the same time do not see each other.
+			// Two elements that are inserted at the same time cannot link to each other.
 			if unlinked > len(vectors)/10 {
 				t.Errorf("%d of %d elements have no link to their nearest neighbor", unlinked, len(vectors))
 			}

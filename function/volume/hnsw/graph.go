@@ -41,9 +41,9 @@ func newGraph(p *points, m, ef int) *graph {
 	return g
 }
 
-// order of insertion. It is random, because successive records are often similar, and two elements that are inserted at the same time
-// do not link to each other. The elements with more than one level come first: the other searches begin there.
-func (g *graph) order() []uint32 {
+// insertionOrder is random, because successive records are often similar, and two elements that are inserted at the same time cannot
+// link to each other. The elements of the upper levels come first, because searches begin there.
+func (g *graph) insertionOrder() []uint32 {
 	order := make([]uint32, len(g.sizes))
 	for i := range order {
 		order[i] = uint32(i)

@@ -1,13 +1,13 @@
 package hnsw
 
 import (
-	"encoding/binary"
 	"math"
 
+	"github.com/tphakala/simd/f32"
 	"github.com/tphakala/simd/i8"
 )
 
-// points are the vectors with one byte for each value, because most of the time passes with reading vectors from memory.
+// points are the vectors, quantized to 8 bits. A build spends most of its time reading vectors from memory.
 type points struct {
 	dimension int
 	values    []int8
@@ -15,8 +15,8 @@ type points struct {
 	// product says that the distance is the inner product. Otherwise it is the square of the Euclidean distance, which also gives the
 	// order of normalized vectors.
 	product bool
-	// exact returns the encoded vector of an element, for points that are too near to tell apart.
-	exact func(element uint32) []byte
+	// exact returns the original vector of an element, for points that are too near to tell apart.
+	exact func(element uint32) []float32
 }
 
 // size of a point: the factor of its values, and the square of its length.
@@ -54,18 +54,12 @@ func (p *points) distanceWith(a, b uint32, product int32) float32 {
 	if p.product {
 		return -dot
 	}
-	rounding := float32(p.dimension) * (x.factor*x.factor + y.factor*y.factor)
-	if distance := x.square + y.square - 2*dot; distance >= rounding {
-		return distance
+	// Below this distance, the rounding of the values can change the order.
+	reliable := float32(p.dimension) * (x.factor*x.factor + y.factor*y.factor)
+	distance := x.square + y.square - 2*dot
+	if distance < reliable {
+		exact := f32.EuclideanDistance(p.exact(a), p.exact(b))
+		return exact * exact
 	}
-	return exactDistance(p.exact(a), p.exact(b))
-}
-
-// exactDistance is the square of the Euclidean distance between two encoded vectors.
-func exactDistance(a, b []byte) (sum float32) {
-	for ; len(a) >= 4 && len(b) >= 4; a, b = a[4:], b[4:] {
-		difference := math.Float32frombits(binary.LittleEndian.Uint32(a)) - math.Float32frombits(binary.LittleEndian.Uint32(b))
-		sum += difference * difference
-	}
-	return sum
+	return distance
 }
