@@ -23,6 +23,8 @@ import (
 
 // TestScale creates many Chromas with unschedulable Pods, and prints the time, CPU and memory. The steady state must have no writes.
 func TestScale(t *testing.T) {
+	// The only parallel test runs last. Deleting its Chromas keeps provider-kubernetes busy for minutes, and a later test would time out.
+	t.Parallel()
 	count := 300
 	if text := os.Getenv("E2E_SCALE"); text != "" {
 		var err error
