@@ -114,7 +114,12 @@ func (k known) dataBefore(raised record) string {
 		return k.record.Text()
 	}
 	status := ledger.FromStatus(k.chroma.Status)
-	if k.pod == nil || status == nil || status.Serial != k.record.Serial {
+	switch {
+	case k.pod == nil, status == nil:
+		return ""
+	case k.statusMissedRaise(*status):
+		return status.Text()
+	case status.Serial != k.record.Serial:
 		return ""
 	}
 	// The running Pod can have the same earlier record as the next one, but only if its version was in that record. If anything else was
@@ -126,6 +131,15 @@ func (k known) dataBefore(raised record) string {
 		return ""
 	}
 	return before
+}
+
+// statusMissedRaise says whether the wanted version was recorded, but Crossplane could not write the status afterwards. That version has not
+// started if the status names this Pod, and the Pod has only ever run a version that the status has.
+func (k known) statusMissedRaise(status ledger.Record) bool {
+	container := containerOf(k.pod)
+	unchanged := k.chroma.Status.PodUID == string(k.pod.GetUID()) && container != nil && container.RestartCount == 0 && !k.edit.manual
+	return unchanged && status.Serial < k.record.Serial && status.Covers(k.versionOf(imageOf(k.pod))) &&
+		!status.Covers(k.wanted.release.Version) && k.record.IsRaised(status, k.wanted.release.Version)
 }
 
 // namesPod says whether the composite names the Pod. Crossplane writes the name before it creates the Pod.

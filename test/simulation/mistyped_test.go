@@ -11,6 +11,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/simulator"
+	"github.com/function-chroma/function-chroma/function/simulator/store"
 	"github.com/function-chroma/function-chroma/test/faults"
 	"github.com/function-chroma/function-chroma/test/sample"
 )
@@ -23,6 +24,8 @@ func TestMistypedTagLeavesNoTrace(t *testing.T) {
 		mistyped []string
 		// agent that starts in no Pod.
 		agent simulator.ImageFault
+		// conflict: the write of the status fails in the reconciliation that records the version.
+		conflict bool
 		// meanwhile happens before the user corrects the image.
 		meanwhile func(*world)
 	}{
@@ -31,6 +34,7 @@ func TestMistypedTagLeavesNoTrace(t *testing.T) {
 		"OtherProduct":            {mistyped: []string{preview3}},
 		"AgentMissing":            {mistyped: []string{newer}, agent: simulator.ImageFault{Pull: true}},
 		"AgentCrashes":            {mistyped: []string{newer}, agent: simulator.ImageFault{Exits: true, ExitCode: 1}},
+		"StatusConflict":          {mistyped: []string{newer}, conflict: true},
 		"PodDeleted":              {mistyped: []string{newer}, meanwhile: func(w *world) { w.losePod(); w.losePod() }},
 		"PodStopping":             {mistyped: []string{newer}, meanwhile: deletePod},
 		"OtherProductPodStopping": {mistyped: []string{preview3}, meanwhile: deletePod},
@@ -46,6 +50,13 @@ func TestMistypedTagLeavesNoTrace(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)
 			w.SetImageFault(agentImage, tc.agent)
+			w.Admit(func(r *store.Request) error {
+				if tc.conflict && r.Key.GVK == kindChroma && r.Subresource == "status" {
+					tc.conflict = false
+					return store.NewConflict(r.Key)
+				}
+				return nil
+			})
 			for _, image := range tc.mistyped {
 				w.SetImageFault(image, simulator.ImageFault{Pull: true})
 				w.apply(chromaOf("demo", image, nil))
