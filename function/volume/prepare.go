@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/function/volume/hnsw"
+	"github.com/function-chroma/function-chroma/function/volume/report"
 	"github.com/function-chroma/function-chroma/function/volume/versions"
 )
 
@@ -22,6 +23,8 @@ type Options struct {
 	KeepLog bool
 	// Host of the next server.
 	Host Host
+	// Progress is called often, and by one goroutine at a time. It can be nil.
+	Progress func(report.Progress)
 }
 
 // understood says whether this package knows the data format of the wanted version.

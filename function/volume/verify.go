@@ -22,6 +22,8 @@ type Contents struct {
 	Collections int
 	// Records of all collections.
 	Records int
+	// Incomplete collections have records whose vectors the copy does not restore.
+	Incomplete []string
 }
 
 // Verify that a copy restores all records: the database is intact, and its log is complete.
@@ -47,15 +49,14 @@ func Verify(ctx context.Context, folder string) (found Contents, err error) {
 		return found, err
 	}
 	found = Contents{Size: info.Size(), Formats: inspection.Formats, Collections: len(inspection.Collections)}
-	var incomplete []string
 	for _, c := range inspection.Collections {
 		found.Records += c.Records
 		if !c.Rebuildable() {
-			incomplete = append(incomplete, c.Name)
+			found.Incomplete = append(found.Incomplete, c.Name)
 		}
 	}
-	if len(incomplete) > 0 {
-		return found, fmt.Errorf("%w: the log lacks records of %s", ErrNotRestorable, strings.Join(incomplete, ", "))
+	if len(found.Incomplete) > 0 {
+		return found, fmt.Errorf("%w: the log lacks records of %s", ErrNotRestorable, strings.Join(found.Incomplete, ", "))
 	}
 	return found, nil
 }

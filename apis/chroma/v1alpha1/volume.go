@@ -1,7 +1,7 @@
 package v1alpha1
 
 // A VolumeState says in which state the agent found the volume when it prepared the volume for the server.
-// +kubebuilder:validation:Enum=Empty;Intact;IndexRebuilt;IndexDamaged;IndexNotBuilt;LogIncomplete;NotChecked;Refused
+// +kubebuilder:validation:Enum=Empty;Intact;IndexRebuilt;IndexDamaged;IndexNotBuilt;LogIncomplete;NotChecked;Refused;DatabaseDamaged
 type VolumeState string
 
 // The states.
@@ -22,6 +22,8 @@ const (
 	VolumeNotChecked VolumeState = "NotChecked"
 	// VolumeRefused: the version of the server cannot open the data, so the agent does not let the server start.
 	VolumeRefused VolumeState = "Refused"
+	// VolumeDatabaseDamaged: SQLite finds damage in chroma.sqlite3. The agent changes no data, and the server starts all the same.
+	VolumeDatabaseDamaged VolumeState = "DatabaseDamaged"
 )
 
 // VolumeStatus is what the agent reported when it prepared the volume. The kubelet passes it on as the termination message of the
@@ -29,6 +31,9 @@ const (
 type VolumeStatus struct {
 	// State of the volume.
 	State VolumeState `json:"state"`
+	// WasEmpty: no server had opened the volume. A new volume that the agent does not protect has this field instead of the state Empty.
+	// +optional
+	WasEmpty bool `json:"wasEmpty,omitempty"`
 	// Collections whose index was rebuilt, is damaged, or lacks vectors in the log. A long list ends with "…".
 	// +optional
 	// +listType=atomic
@@ -49,3 +54,6 @@ type VolumeStatus struct {
 	// +optional
 	LastVersion string `json:"lastVersion,omitempty"`
 }
+
+// HadNoData says whether no server had opened the volume when the agent prepared it.
+func (s *VolumeStatus) HadNoData() bool { return s.State == VolumeEmpty || s.WasEmpty }
