@@ -25,7 +25,7 @@ func (v *Volume) BuildIndex(ctx context.Context, c *Check) error {
 	} else if !c.Rebuildable() {
 		return fmt.Errorf("cannot build the index of %q: %w", c.Name, ErrIncompleteLog)
 	}
-	if err := hnsw.Build(ctx, v.indexFolder(&c.Collection), c.parameters, records); err != nil {
+	if err := hnsw.Build(ctx, v.indexFolder(&c.Collection), c.parameters, records, nil); err != nil {
 		return fmt.Errorf("cannot build the index of %q: %w", c.Name, err)
 	}
 	return nil

@@ -44,12 +44,15 @@ var ErrParameters = errors.New("unsupported parameters")
 
 // Build an index, and put it in the place of the one in the folder. The function records must add each record once.
 //
+// The function progress can be nil. Build calls it with the number of linked elements: first with 0, and last with the total. Only one
+// goroutine calls it at a time.
+//
 // Build uses all processors, and about a third of the memory that the server needs for the index. It can be interrupted at any time.
-func Build(ctx context.Context, folder string, p Parameters, records func(add func(id string, vector []byte) error) error) error {
+func Build(ctx context.Context, folder string, p Parameters, records func(add func(id string, vector []byte) error) error, progress func(done, total int)) error {
 	if p.M < 2 || p.M > maxLinks/2 || p.Dimension < 1 {
 		return fmt.Errorf("cannot build an index with %+v: %w", p, ErrParameters)
 	}
-	b := builder{Parameters: p, folder: folder + Temporary}
+	b := builder{Parameters: p, folder: folder + Temporary, progress: progress}
 	if err := errors.Join(os.RemoveAll(b.folder), os.Mkdir(b.folder, 0o750)); err != nil {
 		return fmt.Errorf("cannot build an index: %w", err)
 	}
@@ -72,7 +75,8 @@ func Build(ctx context.Context, folder string, p Parameters, records func(add fu
 type builder struct {
 	Parameters
 
-	folder string
+	folder   string
+	progress func(done, total int)
 	// ids of the elements.
 	ids []string
 	// sum of all vectors.
@@ -166,6 +170,7 @@ func (b *builder) link(ctx context.Context, old string) (err error) {
 		return err
 	}
 	order, next := b.graph.insertionOrder(), atomic.Int64{}
+	linked := newCounter(len(order), b.progress)
 	workers, ctx := errgroup.WithContext(ctx)
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() error {
@@ -175,6 +180,7 @@ func (b *builder) link(ctx context.Context, old string) (err error) {
 					return err
 				}
 				s.insert(order[i])
+				linked.add()
 			}
 			return nil
 		})

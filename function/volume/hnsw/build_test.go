@@ -43,7 +43,7 @@ func embeddings(dimension int) func() []float32 {
 }
 
 func build(ctx context.Context, folder string, p Parameters, vectors [][]float32) error {
-	return Build(ctx, folder, p, recordsOf(vectors))
+	return Build(ctx, folder, p, recordsOf(vectors), nil)
 }
 
 func recordsOf(vectors [][]float32) func(add func(string, []byte) error) error {
@@ -251,7 +251,7 @@ func BenchmarkBuild(b *testing.B) {
 				}
 			}
 			return nil
-		}); err != nil {
+		}, nil); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -262,4 +262,25 @@ func BenchmarkBuild(b *testing.B) {
 	b.ReportMetric(time.Duration(usage.Utime.Nano()+usage.Stime.Nano()).Seconds()/float64(b.N), "cpu-s/op")
 	b.ReportMetric(float64(usage.Maxrss)/1024, "peak-MiB")
 	b.ReportMetric(float64(p.Memory(count))/(1<<20), "expected-MiB")
+}
+
+func TestProgressCountsEachElement(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(4))
+	for _, total := range []int{0, 1, 500} {
+		t.Run(strconv.Itoa(total), func(t *testing.T) {
+			vectors, next, want := make([][]float32, total), embeddings(4), [][2]int{{0, total}}
+			for i := range vectors {
+				vectors[i], want = next(), append(want, [2]int{i + 1, total})
+			}
+			var got [][2]int
+			record := func(done, total int) { got = append(got, [2]int{done, total}) }
+			p := Parameters{Space: "l2", Dimension: 4, M: 16, EFConstruction: 100}
+			if err := Build(t.Context(), filepath.Join(t.TempDir(), "index"), p, recordsOf(vectors), record); err != nil {
+				t.Fatal(err)
+			}
+			if diff := cmp.Diff(want, got); diff != "" {
+				t.Errorf("progress: -want, +got:\n%s", diff)
+			}
+		})
+	}
 }
