@@ -5678,6 +5678,7 @@ spec:
                     - LogIncomplete
                     - NotChecked
                     - Refused
+                    - DatabaseDamaged
                     type: string
                   versions:
                     additionalProperties:
@@ -5685,6 +5686,11 @@ spec:
                     description: 'Versions has the highest version of each product
                       that opened the data. Empty: the volume does not show it.'
                     type: object
+                  wasEmpty:
+                    description: 'WasEmpty: no server had opened the volume. A new
+                      volume that the agent does not protect has this field instead
+                      of the state Empty.'
+                    type: boolean
                   withoutWAL:
                     description: 'WithoutWAL: SQLite''s WAL mode does not work on
                       this volume, for example on NFS. Without it, backups are not
