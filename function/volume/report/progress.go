@@ -1,10 +1,21 @@
 package report
 
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+)
+
 // A Step of the agent's work before the server starts.
 type Step string
 
 // The steps, and what their Progress counts.
 const (
+	// StepDownload counts the bytes of a backup.
+	StepDownload Step = "Download"
 	// StepCheckDatabase counts tables.
 	StepCheckDatabase Step = "CheckDatabase"
 	// StepCheckIndexes counts collections.
@@ -20,7 +31,35 @@ type Progress struct {
 	Step Step `json:"step"`
 	// Collection that the step works on, if it is one.
 	Collection string `json:"collection,omitempty"`
-	// Done is how much of the Total is finished.
+	// Done is how much of the Total is finished. A Total of 0 is unknown.
 	Done  int64 `json:"done"`
 	Total int64 `json:"total"`
+}
+
+// betweenLines is the least time between two lines of a log, unless a step begins for the first time.
+const betweenLines = 2 * time.Second
+
+// Log returns a function that writes the progress as lines of JSON, which the plugin reads from the log of the container. It leaves out
+// most calls: a volume can have thousands of collections. One goroutine at a time may call it.
+func Log(out io.Writer) func(Progress) {
+	begun, last := map[Step]bool{}, time.Time{}
+	return func(progress Progress) {
+		if begun[progress.Step] && time.Since(last) < betweenLines {
+			return
+		}
+		begun[progress.Step], last = true, time.Now()
+		if line, err := json.Marshal(progress); err == nil {
+			fmt.Fprintf(out, "%s\n", line)
+		}
+	}
+}
+
+// LastProgress in a log. Nil: the log has none, like that of an older agent.
+func LastProgress(log string) *Progress {
+	for _, line := range slices.Backward(strings.Split(log, "\n")) {
+		if progress := (&Progress{}); json.Unmarshal([]byte(line), progress) == nil && progress.Step != "" {
+			return progress
+		}
+	}
+	return nil
 }
