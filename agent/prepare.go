@@ -12,11 +12,14 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/function/volume"
+	"github.com/function-chroma/function-chroma/function/volume/report"
 	"github.com/function-chroma/function-chroma/function/volume/versions"
 )
 
 // Prepare a volume for the next server.
 type Prepare struct {
+	Relay
+
 	Folder     string                  `help:"Folder of the volume."                                                                  required:""`
 	PVC        string                  `help:"UID of the PVC."                                                                        name:"pvc"`
 	Version    compatibility.Version   `help:"Version of the server, like chroma=1.5.9."                                              required:""`
@@ -25,8 +28,6 @@ type Prepare struct {
 	Last       compatibility.Version   `help:"Version that opened the data last, from the version record of the function."`
 	Unknown    bool                    `help:"The function does not know which versions opened the data. Only the volume can decide."`
 	Annotation map[string]string       `help:"Annotation of the Chroma that allows a version."                                        mapsep:"none"`
-
-	TerminationLog string `default:"/dev/termination-log" help:"File for the status, which the kubelet copies into the status of the Pod."`
 }
 
 // errRefused ends the agent with code 1, so that the server does not start.
@@ -34,14 +35,17 @@ var errRefused = errors.New("the version of the server must not open the data")
 
 // Run writes the status of the volume. A failure does not stop the server: only a refused version does.
 func (p Prepare) Run(ctx context.Context, out io.Writer) error {
-	status, err := p.prepare(ctx)
+	status, err := p.prepare(ctx, out)
 	if err != nil {
 		status = p.failed(err)
+	}
+	if err := p.begin(p.Folder); err != nil {
+		fmt.Fprintln(out, err)
 	}
 	return p.report(out, status)
 }
 
-func (p Prepare) prepare(ctx context.Context) (status v1alpha1.VolumeStatus, err error) {
+func (p Prepare) prepare(ctx context.Context, out io.Writer) (status v1alpha1.VolumeStatus, err error) {
 	// Building an index needs much memory. More garbage collection costs little then.
 	debug.SetGCPercent(25)
 	// SQLite can read beyond the memory of a damaged file.
@@ -56,8 +60,9 @@ func (p Prepare) prepare(ctx context.Context) (status v1alpha1.VolumeStatus, err
 		Request: versions.Request{
 			Wanted: p.Version, Known: p.Known, Last: p.Last, Unknown: p.Unknown, Overrides: p.Annotation,
 		},
-		KeepLog: p.KeepLog,
-		Host:    volume.Host{Boot: strings.TrimSpace(string(boot)), PVC: p.PVC},
+		KeepLog:  p.KeepLog,
+		Progress: report.Log(out),
+		Host:     volume.Host{Boot: strings.TrimSpace(string(boot)), PVC: p.PVC},
 	})
 }
 

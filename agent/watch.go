@@ -11,7 +11,6 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"os"
 	"runtime/debug"
 	"sync"
 	"time"
@@ -34,6 +33,8 @@ const (
 
 // Watch the volume of a running server.
 type Watch struct {
+	Relay
+
 	Folder  string `help:"Folder of the volume."                                      required:""`
 	Address string `default:":8001"                                                 help:"Address at which to answer the plugin."`
 	Server  string `default:"http://localhost:8000"                                   help:"URL of the server."`
@@ -45,7 +46,8 @@ type Watch struct {
 	Certificate string `help:"Folder with the certificate of the proxy. Without it, the proxy does not use TLS."`
 	Proxy       string `default:":8000"                                                                               help:"Address of the proxy."`
 
-	TerminationLog string `default:"/dev/termination-log" help:"File for the status of a volume whose log is incomplete."`
+	// Report is no command of its own, because an older agent would fail with an unknown command. It ignores an unknown flag.
+	Report string `help:"Do nothing but report a changed status of the volume in this folder. The proxy cannot end for that."`
 
 	// state is locked while its file changes.
 	state    *sync.Mutex
@@ -55,11 +57,15 @@ type Watch struct {
 
 // Run until the Pod ends. Other failures than of the proxy are only logged: a container that fails makes the Pod unready.
 func (w Watch) Run(ctx context.Context, out io.Writer) error {
+	log := func(err error) { fmt.Fprintln(out, err) }
+	if w.Report != "" {
+		w.awaitChange(ctx, w.Report, log)
+		return nil
+	}
 	w.state, w.requests = &sync.Mutex{}, newRequests()
 	w.volume = &described{read: func() (report.Volume, error) { return volume.Describe(ctx, w.Folder) }}
 	// The garbage collector then runs more often, which costs little here.
 	debug.SetGCPercent(20)
-	log := func(err error) { fmt.Fprintln(out, err) }
 	clients := sync.WaitGroup{}
 	defer clients.Wait()
 	if w.Tokens != "" {
@@ -100,9 +106,8 @@ func (w Watch) protect(ctx context.Context, out io.Writer, clients *sync.WaitGro
 // keep the log. The last check is when the Pod ends, so that the volume has the number of the server's starts. Later writes are safe: the
 // server itself keeps the log, and the database has this setting.
 //
-// If the log becomes incomplete, keep ends once: the kubelet then reads the status, and starts the agent again. A proxy runs on.
+// If the status of the volume changes, keep ends to report it. A proxy runs on: another container then reports the status.
 func (w Watch) keep(ctx context.Context, log func(error)) {
-	reported := w.report(log)
 	for last := false; !last; {
 		next := untilChanged
 		err := w.locked(func() error { return volume.Keep(context.WithoutCancel(ctx), w.Folder) })
@@ -111,10 +116,8 @@ func (w Watch) keep(ctx context.Context, log func(error)) {
 		} else if err != nil {
 			log(err)
 		}
-		if !reported {
-			if reported = w.report(log); reported && w.Tokens == "" {
-				return
-			}
+		if w.Tokens == "" && w.pass(w.Folder, log) {
+			return
 		}
 		last = ctx.Err() != nil
 		select {
@@ -122,19 +125,6 @@ func (w Watch) keep(ctx context.Context, log func(error)) {
 		case <-time.After(next):
 		}
 	}
-}
-
-// report an incomplete log, and say whether it did.
-func (w Watch) report(log func(error)) bool {
-	message, incomplete := volume.LogIncomplete(w.Folder)
-	if _, err := os.Stat(w.TerminationLog); !incomplete || err != nil {
-		return false // Without Kubernetes, the file does not exist.
-	}
-	if err := os.WriteFile(w.TerminationLog, message, 0o600); err != nil {
-		log(fmt.Errorf("cannot report the incomplete log: %w", err))
-		return false
-	}
-	return true
 }
 
 func (w Watch) locked(change func() error) error {

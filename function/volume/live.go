@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/volume/report"
 )
 
@@ -52,15 +51,6 @@ func Describe(ctx context.Context, folder string) (found report.Volume, err erro
 			(SELECT count(*) FROM embeddings_queue) * (SELECT CAST(coalesce(avg(150 + coalesce(length(vector), 0) + length(metadata)), 0) AS INTEGER)
 				FROM (SELECT vector, metadata FROM embeddings_queue ORDER BY seq_id DESC LIMIT 100))`)
 	return found, err
-}
-
-// LogIncomplete returns the Message of a volume if its last status says this.
-func LogIncomplete(folder string) (message []byte, incomplete bool) {
-	s, err := readState(folder)
-	if err != nil || s.Prepared == nil || s.Prepared.State != v1alpha1.VolumeLogIncomplete {
-		return nil, false
-	}
-	return Message(*s.Prepared), true
 }
 
 // CheckAll lets the next start of the Pod compare every vector, and try again to build an index that needed too much memory. The request needs

@@ -147,7 +147,9 @@ func (p *pod) run(ctx context.Context, arguments []string, folder, instead strin
 	for _, argument := range arguments {
 		local = append(local, strings.Replace(argument, "--folder="+folder, "--folder="+instead, 1))
 	}
-	if arguments[0] != objects.Prepare {
+	if arguments[0] == objects.Prepare {
+		local = append(local, "--relayed="+filepath.Join(p.folder, "relayed"))
+	} else {
 		local = append(local, "--restic="+p.restic.path)
 	}
 	c := command(ctx, p.agent(), append(local[1:], local[0])...)

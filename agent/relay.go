@@ -1,0 +1,102 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/function-chroma/function-chroma/function/volume"
+)
+
+// untilReported is how often the container that only reports looks for a changed status.
+const untilReported = 2 * time.Second
+
+// A Relay passes the status of the volume to the function. The Pod has no credentials, so the only way is the termination message of a
+// container. The kubelet reads it when the container ends, and then starts the container again.
+type Relay struct {
+	TerminationLog string `default:"/dev/termination-log"             help:"File for the status, which the kubelet copies into the status of the Pod."`
+	Relayed        string `default:"/tmp/function-chroma-status.json" help:"File that remembers the last status while a container restarts."`
+}
+
+// relayed is the last status of the volume that needs no further report.
+type relayed struct {
+	Message string `json:"message"`
+	// Passed says that a container has ended for the message. Otherwise, prepare left the message on the volume.
+	Passed bool `json:"passed,omitempty"`
+}
+
+// begin with the status that prepare left on the volume. If prepare failed, that status is an earlier one, and must not be reported.
+func (r Relay) begin(folder string) error {
+	if !r.inPod() {
+		return nil
+	}
+	message, _ := volume.Changed(folder)
+	return r.remember(relayed{Message: string(message)})
+}
+
+// pass a new status to the kubelet, and say whether the container must end for it. It ends once for each status, and never after an
+// error: the kubelet would restart it without end.
+func (r Relay) pass(folder string, log func(error)) (end bool) {
+	if !r.inPod() {
+		return false
+	}
+	last := r.last()
+	message, changed := volume.Changed(folder)
+	isNew := message != nil && string(message) != last.Message && (changed || last.Passed)
+	if isNew {
+		last = relayed{Message: string(message), Passed: true}
+	}
+	// The kubelet keeps only the message of a container's last end. So a crash must leave the status again.
+	if written, _ := os.ReadFile(r.TerminationLog); last.Passed && string(written) != last.Message {
+		if err := os.WriteFile(r.TerminationLog, []byte(last.Message), 0o600); err != nil {
+			log(fmt.Errorf("cannot report the status of the volume: %w", err))
+			return false
+		}
+	}
+	if !isNew {
+		return false
+	}
+	if err := r.remember(last); err != nil {
+		log(err)
+		return false
+	}
+	return true
+}
+
+// awaitChange returns when the container must end for a new status, or when the Pod ends.
+func (r Relay) awaitChange(ctx context.Context, folder string, log func(error)) {
+	for !r.pass(folder, log) {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(untilReported):
+		}
+	}
+}
+
+// inPod says whether a kubelet has created the file for the termination message.
+func (r Relay) inPod() bool {
+	_, err := os.Stat(r.TerminationLog)
+	return err == nil
+}
+
+func (r Relay) last() relayed {
+	last := relayed{}
+	if text, err := os.ReadFile(r.Relayed); err != nil || json.Unmarshal(text, &last) != nil {
+		return relayed{} // At worst, the status is reported once more.
+	}
+	return last
+}
+
+func (r Relay) remember(last relayed) error {
+	text, err := json.Marshal(last)
+	if err == nil {
+		err = os.WriteFile(r.Relayed, text, 0o600)
+	}
+	if err != nil {
+		return fmt.Errorf("cannot remember the status of the volume: %w", err)
+	}
+	return nil
+}
