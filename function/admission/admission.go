@@ -43,6 +43,34 @@ func (r Rules) Judge(template corev1.PodTemplateSpec, replaced *corev1.Pod) Refu
 	return Refusal{}
 }
 
+// Affords says whether the rules allow a Pod that is larger than needed. The surplus may take a quarter of what a quota has left beside the
+// needed Pod and the awaited ones. So the quota keeps room for other Pods that are being replaced.
+func (r Rules) Affords(larger, needed corev1.PodTemplateSpec, replaced *corev1.Pod, awaited ...corev1.PodTemplateSpec) bool {
+	if r.Judge(larger, replaced).Message != "" {
+		return false
+	}
+	for _, of := range r.Quotas {
+		counted := func(template corev1.PodTemplateSpec) corev1.ResourceList {
+			if pod := r.WithDefaults(corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}); counts(of, pod) {
+				return usage(pod)
+			}
+			return nil
+		}
+		total := quota.Add(usedWithout(of, replaced), counted(needed))
+		for _, template := range awaited {
+			total = quota.Add(total, counted(template))
+		}
+		surplus := quota.RemoveZeros(quota.SubtractWithNonNegativeResult(counted(larger), counted(needed)))
+		for range 4 {
+			total = quota.Add(total, surplus)
+		}
+		if fits, _ := quota.LessThanOrEqual(quota.Mask(total, quota.ResourceNames(surplus)), of.Status.Hard); !fits {
+			return false
+		}
+	}
+	return true
+}
+
 // WithDefaults returns the Pod with the requests and limits that the API server sets before it checks a new Pod: requests
 // equal the limits, and the LimitRanges set what is still missing.
 func (r Rules) WithDefaults(pod corev1.Pod) corev1.Pod {

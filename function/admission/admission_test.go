@@ -128,3 +128,30 @@ func TestJudge(t *testing.T) {
 		})
 	}
 }
+
+func TestAffords(t *testing.T) {
+	limited := func(cpu string) corev1.PodTemplateSpec {
+		return corev1.PodTemplateSpec{Spec: podOf(container("server", amounts("cpu", "1"), amounts("cpu", cpu))).Spec}
+	}
+	running := &corev1.Pod{Spec: limited("1").Spec}
+	for name, tc := range map[string]struct {
+		rules    Rules
+		replaced *corev1.Pod
+		awaited  []corev1.PodTemplateSpec
+		want     bool
+	}{
+		"NoRules":          {want: true},
+		"QuarterOfTheRest": {rules: quotaOf(amounts("limits.cpu", "6"), amounts("limits.cpu", "1")), want: true},
+		"MoreThanAQuarter": {rules: quotaOf(amounts("limits.cpu", "6"), amounts("limits.cpu", "1100m"))},
+		"ReplacedIsFreed":  {rules: quotaOf(amounts("limits.cpu", "6"), amounts("limits.cpu", "2")), replaced: running, want: true},
+		"AwaitedPod":       {rules: quotaOf(amounts("limits.cpu", "6"), amounts("limits.cpu", "1")), awaited: []corev1.PodTemplateSpec{limited("1")}},
+		"OtherResource":    {rules: quotaOf(amounts("requests.cpu", "1"), amounts("requests.cpu", "0")), awaited: []corev1.PodTemplateSpec{limited("1")}, want: true},
+		"LimitRange":       {rules: limitsOf(corev1.LimitRangeItem{Type: corev1.LimitTypeContainer, Max: amounts("cpu", "1")})},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if got := tc.rules.Affords(limited("2"), limited("1"), tc.replaced, tc.awaited...); got != tc.want {
+				t.Errorf("2 CPUs instead of 1: want %t, got %t", tc.want, got)
+			}
+		})
+	}
+}

@@ -19,12 +19,9 @@ func checkQuota(of corev1.ResourceQuota, pod corev1.Pod, replaced *corev1.Pod) e
 	if !counts(of, pod) {
 		return nil
 	}
-	hard, used := of.Status.Hard, of.Status.Used
+	hard, used := of.Status.Hard, usedWithout(of, replaced)
 	if missing := unspecified(pod, hard); missing != "" {
 		return fmt.Errorf("failed quota: %s: must specify %s", of.Name, missing)
-	}
-	if replaced != nil && counts(of, *replaced) {
-		used = quota.Subtract(used, quota.Mask(usage(*replaced), quota.ResourceNames(used)))
 	}
 	requested := quota.Mask(quota.RemoveZeros(usage(pod)), quota.ResourceNames(hard))
 	total := quota.Mask(quota.Add(used, requested), quota.ResourceNames(requested))
@@ -33,6 +30,15 @@ func checkQuota(of corev1.ResourceQuota, pod corev1.Pod, replaced *corev1.Pod) e
 			text(quota.Mask(requested, exceeded)), text(quota.Mask(used, exceeded)), text(quota.Mask(hard, exceeded)))
 	}
 	return nil
+}
+
+// usedWithout is what a quota has counted, less the replaced Pod.
+func usedWithout(of corev1.ResourceQuota, replaced *corev1.Pod) corev1.ResourceList {
+	used := of.Status.Used
+	if replaced == nil || !counts(of, *replaced) {
+		return used
+	}
+	return quota.Subtract(used, quota.Mask(usage(*replaced), quota.ResourceNames(used)))
 }
 
 // counts says whether the quota counts the Pod: all of its scopes have to match.

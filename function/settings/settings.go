@@ -58,6 +58,10 @@ type Agent struct {
 	Resources corev1.ResourceRequirements
 	// ProxyResources replace them if the agent is the proxy in front of the server.
 	ProxyResources corev1.ResourceRequirements
+	// BackupResources replace them if the agent serves backups, and the namespace affords it. The best come first.
+	BackupResources []corev1.ResourceRequirements
+	// ReportResources are for the container beside the proxy that reports a changed status.
+	ReportResources corev1.ResourceRequirements
 }
 
 // Unavailable says that no image is known, like outside a cluster.

@@ -32,6 +32,8 @@ const (
 	askAgent = "function-revision"
 	// roleAgent marks the retry that says why a Pod has no agent.
 	roleAgent = "agent"
+	// flagUnkeptLog tells prepare that the server deletes its log.
+	flagUnkeptLog = "--keep-log=false"
 	// retryAgent is when a new Pod tries the same image again.
 	retryAgent = time.Hour
 	// pullTime is how long the server waits for the image of the agent, and crashTime how long after the agent exited.
@@ -51,9 +53,17 @@ func (w world) askForAgent() map[string]reconcile.Requirement {
 	return questions
 }
 
-// agent of the settings, with the image of the function if they name none.
-func (w world) agent() settings.Agent {
-	agent := w.settings.Agent
+// An agentPlan is the agent of a new Pod. Without an image, the Pod has none.
+type agentPlan struct {
+	settings.Agent
+
+	// report has the resources of the container that reports beside the proxy. Nil: the Pod has no such container.
+	report *corev1.ResourceRequirements
+}
+
+// agent of the settings, with the image of the function if they name none. It has only the resources that it cannot do without.
+func (w world) agent() agentPlan {
+	agent := agentPlan{Agent: w.settings.Agent}
 	if revision := w.answers[askAgent].Object(); agent.Image == "" && revision != nil {
 		agent.Image, _, _ = unstructured.NestedString(revision.Object, "status", "resolvedImage")
 	}
@@ -64,34 +74,44 @@ func (w world) agent() settings.Agent {
 }
 
 // planAgent for a new Pod. If the Pod gets none, the retry says why.
-func (k known) planAgent(next candidate) (settings.Agent, chroma.Retry) {
+func (k known) planAgent(next candidate) (agentPlan, chroma.Retry) {
 	agent := k.agent()
 	failed := k.retryOfAgent()
-	refusal, refused := k.Refusal(chroma.RolePod)
+	refusals := k.unpredictedRefusals()
 	var without string
 	switch {
 	case agent.Disabled, agent.Unavailable():
-		return settings.Agent{}, chroma.Retry{}
-	// Without the agent, the server would start without its data, or open to everyone.
-	case agent.Image != "" && (k.restores() || k.chroma.Spec.Access != nil):
-		return agent, chroma.Retry{}
+		return agentPlan{}, chroma.Retry{}
 	case agent.Image == "":
 		without = "The function does not know its own image."
+	case k.restores(), k.chroma.Spec.Access != nil:
+		// Without the agent, the server would start without its data, or open to everyone.
 	case path.Base(failed.Refused) == path.Base(agent.Image) && k.Now.Sub(failed.Last.Time) < retryAgent: // A webhook can name a mirror.
-		return settings.Agent{}, failed
-	case refused && !strings.Contains(refusal.Message, " quota: "): // A quota can still count the old Pod.
+		return agentPlan{}, failed
+	case refusals > k.refusalsOfLargerAgent():
 		without = "The API server refused the Pod with the agent."
 	default:
 		without = k.refusesAgent(next, agent)
 	}
-	if without != "" {
-		return settings.Agent{}, k.agentFailed(agent.Image, without)
+	switch {
+	case without != "":
+		return agentPlan{}, k.agentFailed(agent.Image, without)
+	case refusals > 0: // A policy can refuse only the larger agent.
+		return agent, chroma.Retry{}
 	}
-	return agent, chroma.Retry{}
+	return k.enlarged(next, agent), chroma.Retry{}
+}
+
+// unpredictedRefusals of the Pod so far. Those of a quota do not count: it can still count the old Pod.
+func (w world) unpredictedRefusals() int32 {
+	if refusal, refused := w.Refusal(chroma.RolePod); refused && !strings.Contains(refusal.Message, " quota: ") {
+		return max(1, refusal.Attempts)
+	}
+	return 0
 }
 
 // refusesAgent says which quota or LimitRange refuses a Pod only because of the agent.
-func (k known) refusesAgent(next candidate, agent settings.Agent) string {
+func (k known) refusesAgent(next candidate, agent agentPlan) string {
 	if k.judgePod(podPlan{next: &next}).Message != "" {
 		return ""
 	}
@@ -109,7 +129,7 @@ func (k known) prepareArguments(next candidate) []string {
 	text := func(version compatibility.Version) string { return string(version.Product) + "=" + version.String() }
 	arguments := []string{"--pvc=" + string(k.volume.pinned), "--version=" + text(next.release.Version)}
 	if !ptr.Deref(k.chroma.Spec.Storage.KeepLog, true) {
-		arguments = append(arguments, "--keep-log=false")
+		arguments = append(arguments, flagUnkeptLog)
 	}
 	for _, product := range slices.Sorted(maps.Keys(data.Versions)) {
 		if restores || product != data.Last && slices.Contains(data.Ahead, product) && len(data.Settled) == 0 {

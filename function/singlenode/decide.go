@@ -3,6 +3,7 @@
 // Each file has one question. observe.go: which objects exist? names.go: who owns the names? volume.go: which PVC has the data?
 // record.go: which versions opened the data? unstarted.go: which never started? edit.go: who changed the image of the Pod?
 // image.go: which image can run? pod.go and start.go: keep, replace or create the Pod? refused.go: does the API server refuse it?
+// agent.go and larger.go: which agent does the Pod get? report.go: what has the agent found?
 // hibernate.go: should the server run? backup.go and restore.go: how are backups made and restored?
 // conditions.go and status.go report the result.
 package singlenode

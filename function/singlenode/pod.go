@@ -18,7 +18,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 )
 
@@ -37,7 +36,7 @@ type podPlan struct {
 	// next image to run. Its version is recorded before its Pod exists.
 	next *candidate
 	// agent of the new Pod. Without an image the Pod has none, and withoutAgent says why.
-	agent        settings.Agent
+	agent        agentPlan
 	withoutAgent chroma.Retry
 	// correct the image of the Pod in place.
 	correct bool
@@ -288,12 +287,15 @@ func (k known) newPod(plan podPlan) *applycorev1.PodApplyConfiguration {
 	if plan.agent.Image == "" {
 		return pod
 	}
-	pod = objects.WithAgent(pod, plan.agent, k.prepareArguments(*plan.next))
+	pod = objects.WithAgent(pod, plan.agent.Agent, k.prepareArguments(*plan.next))
 	if k.chroma.Spec.Backup != nil {
 		pod = objects.WithBackup(pod, k.chroma.Spec.Backup.RepositorySecret)
 	}
 	if k.chroma.Spec.Access != nil {
 		pod = objects.WithAccess(pod, *k.chroma.Spec.Access)
+	}
+	if plan.agent.report != nil {
+		pod = objects.WithReport(pod, *plan.agent.report)
 	}
 	if k.restores() {
 		pod = objects.WithRestore(pod, k.chroma.Spec.Storage.Source.Backup)

@@ -75,7 +75,7 @@ func (k known) orLastReady() (known, error) {
 	at := slices.IndexFunc(k.Retries, func(r chroma.Retry) bool { return r.Role == roleSpec && r.Refused == wanted })
 	refusal, refused := k.Refusal(chroma.RolePod)
 	invalid := !k.invalidPod.None() && (k.pod == nil || ended(k.pod)) // A running Pod stays.
-	if at < 0 && !invalid && (!refused || k.pod != nil || refusal.Attempts < refusalsOfSpec) {
+	if at < 0 && !invalid && (!refused || k.pod != nil || refusal.Attempts < refusalsOfSpec+k.refusalsOfLargerAgent()) {
 		return k, nil
 	}
 	recovery := k.openedBefore().RecoveryImage

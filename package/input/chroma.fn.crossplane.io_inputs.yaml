@@ -50,7 +50,7 @@ spec:
               resources:
                 description: |-
                   Resources of the agent while the server runs. Default: 100m CPU and 64Mi memory, as requests and limits. With spec.access, the limits
-                  are 1 CPU and 256Mi.
+                  are 1 CPU and 256Mi. With spec.backup, the limit of CPU is up to 1, if the LimitRanges and quotas of the namespace have room for it.
                 properties:
                   limits:
                     additionalProperties:

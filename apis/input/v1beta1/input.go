@@ -178,7 +178,7 @@ type Agent struct {
 	PullSecrets []string `json:"pullSecrets,omitempty"`
 
 	// Resources of the agent while the server runs. Default: 100m CPU and 64Mi memory, as requests and limits. With spec.access, the limits
-	// are 1 CPU and 256Mi.
+	// are 1 CPU and 256Mi. With spec.backup, the limit of CPU is up to 1, if the LimitRanges and quotas of the namespace have room for it.
 	// +optional
 	Resources *AgentResources `json:"resources,omitempty"`
 }

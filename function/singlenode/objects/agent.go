@@ -15,6 +15,8 @@ const (
 	Prepare = "prepare"
 	// Watch keeps Chroma's log while the server runs. It is no sidecar, because the kubelet starts the server up to a second after a sidecar.
 	Watch = "watch"
+	// Report ends to report a changed status of the volume. Only a Pod whose Watch is the proxy has it: the proxy must not end.
+	Report = "report"
 
 	agentProgram  = "/agent"
 	agentPort     = 8001
@@ -45,6 +47,24 @@ func WithAgent(pod *applycorev1.PodApplyConfiguration, agent settings.Agent, arg
 	for _, name := range agent.PullSecrets {
 		pod.Spec.WithImagePullSecrets(applycorev1.LocalObjectReference().WithName(name))
 	}
+	return pod
+}
+
+// WithReport adds the container Report to a Pod with the agent. It runs the command of Watch, because an older agent fails with an unknown
+// command. Such an agent ignores --report, and the other flags leave it nothing to do.
+func WithReport(pod *applycorev1.PodApplyConfiguration, needs corev1.ResourceRequirements) *applycorev1.PodApplyConfiguration {
+	prepare := pod.Spec.InitContainers[0]
+	pod.Spec.WithContainers(applycorev1.Container().
+		WithName(Report).
+		WithImage(*prepare.Image).
+		WithCommand(agentProgram).
+		WithArgs(Watch, "--report="+DataPath, "--folder=/none", "--address=127.0.0.1:0", "--backups=127.0.0.1:0").
+		WithSecurityContext(prepare.SecurityContext).
+		WithResources(resources(needs.Requests, needs.Limits)).
+		WithVolumeMounts(
+			applycorev1.VolumeMount().WithName(volumeData).WithMountPath(DataPath).WithReadOnly(true),
+			applycorev1.VolumeMount().WithName(volumeTmp).WithMountPath("/tmp"),
+		))
 	return pod
 }
 

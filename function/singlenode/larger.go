@@ -1,0 +1,62 @@
+package singlenode
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+)
+
+// The agent works better with more than it needs: more CPU for backups, and a container that reports beside the proxy. A Pod gets these only
+// if its namespace affords them, so that they never cost a Pod its agent.
+
+// largerAgents than the needed one, the best first.
+func (w world) largerAgents(needed agentPlan) []agentPlan {
+	var out []agentPlan
+	switch {
+	case w.chroma.Spec.Access != nil:
+		// If a LimitRange refuses so small a container, it still allows one like the proxy.
+		for _, resources := range []corev1.ResourceRequirements{needed.ReportResources, needed.Resources} {
+			out = append(out, agentPlan{Agent: needed.Agent, report: &resources})
+		}
+	case w.chroma.Spec.Backup != nil:
+		for _, resources := range needed.BackupResources {
+			larger := needed
+			larger.Resources = resources
+			out = append(out, larger)
+		}
+	}
+	return out
+}
+
+// enlarged returns the best agent that the namespace affords, with room for the Pod of a backup.
+func (k known) enlarged(next candidate, needed agentPlan) agentPlan {
+	options := k.largerAgents(needed)
+	if len(options) == 0 {
+		return needed
+	}
+	templateOf := func(agent agentPlan) corev1.PodTemplateSpec {
+		return *reconcile.Convert[corev1.PodTemplateSpec](k.newPod(podPlan{next: &next, agent: agent}))
+	}
+	smallest := templateOf(needed)
+	var awaited []corev1.PodTemplateSpec
+	if k.chroma.Spec.Backup != nil {
+		job := objects.Backups{Of: k.chroma, Server: &corev1.Pod{Spec: smallest.Spec}, Security: k.settings.Security}.CronJob()
+		awaited = append(awaited, *reconcile.Convert[corev1.PodTemplateSpec](job.Spec.JobTemplate.Spec.Template))
+	}
+	best := slices.IndexFunc(options, func(agent agentPlan) bool { return k.rules.Affords(templateOf(agent), smallest, k.pod, awaited...) })
+	if best < 0 {
+		return needed
+	}
+	return options[best]
+}
+
+// refusalsOfLargerAgent is the number of tries that a larger agent adds before a Pod goes without the agent. With spec.access, none does.
+func (w world) refusalsOfLargerAgent() int32 {
+	if agent := w.agent(); agent.Disabled || agent.Unavailable() || w.chroma.Spec.Access != nil || len(w.largerAgents(agent)) == 0 {
+		return 0
+	}
+	return 1
+}
