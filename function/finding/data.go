@@ -49,7 +49,8 @@ func Data() []Entry {
 			advise("Use a tag like <example>. A digest may follow."),
 			keep),
 		problem(VersionNotSupported, on(UpgradeBlocked), "<version> is not supported. Use Chroma 1.0.0 or later.", keep).
-			because("Chroma 0.x stores its data in other files. Migrate them with Chroma's own tools."),
+			because("Only the servers of 0.x are not supported: Chroma 1.x opens and migrates a folder of 0.4 to 0.6. " +
+				"Chroma 0.3 stores its data in Parquet files. Migrate those with Chroma's own tools first."),
 		problem(UnknownProduct, on(UpgradeBlocked), "The function does not know whether <repository> contains Chroma or VecturaDB.",
 			do("To set spec.product to chroma or vecturadb", "kubectl patch chroma <name> -n <namespace> --type=merge -p", `{"spec":{"product":"PRODUCT"}}`),
 			keep),

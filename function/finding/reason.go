@@ -51,14 +51,16 @@ const DataIntact ConditionType = "DataIntact"
 
 // Reasons of DataIntact.
 const (
-	Intact        Reason = "Intact"
-	IndexRebuilt  Reason = "IndexRebuilt"
-	IndexNotBuilt Reason = "IndexNotBuilt"
-	IndexDamaged  Reason = "IndexDamaged"
-	DataMissing   Reason = "DataMissing"
-	LogIncomplete Reason = "LogIncomplete"
-	NotChecked    Reason = "NotChecked"
-	AgentDisabled Reason = "AgentDisabled"
+	Intact          Reason = "Intact"
+	IndexRebuilt    Reason = "IndexRebuilt"
+	IndexNotBuilt   Reason = "IndexNotBuilt"
+	IndexDamaged    Reason = "IndexDamaged"
+	DatabaseDamaged Reason = "DatabaseDamaged"
+	WithoutWAL      Reason = "WithoutWAL"
+	DataMissing     Reason = "DataMissing"
+	LogIncomplete   Reason = "LogIncomplete"
+	NotChecked      Reason = "NotChecked"
+	AgentDisabled   Reason = "AgentDisabled"
 )
 
 // BackupReady says whether the last backup of a single-node Chroma succeeded. It is there only with a backup in the spec.

@@ -21,7 +21,8 @@ func SingleNode() []Entry {
 	retry := advise("Correct the cause. The function retries automatically.")
 	return []Entry{
 		good(PodReady, on(ServerReady), "Pod <pod> is ready."),
-		waiting(PodStarting, on(ServerReady), "Pod <pod> is starting.", follow).
+		waiting(PodStarting, on(ServerReady), "Pod <pod> is starting.", follow,
+			do("To read the log of the agent", "kubectl logs <pod> -n <namespace> -c <working-agent> -f")).
 			because("A new version migrates the data before it answers. On a large volume this takes minutes."),
 		waiting(PodNotReady, on(ServerReady), "The server in Pod <pod> runs but fails its readiness probe.",
 			do("To read its log", "kubectl logs <pod> -n <namespace>")),

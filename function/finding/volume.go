@@ -4,6 +4,7 @@ package finding
 //
 // <collections> are the names of the collections that a finding is about.
 func Volume() []Entry {
+	restore := do("To restore it beside this Chroma", "kubectl chroma restore ID --of <name> --as <name>-restored -n <namespace>")
 	return []Entry{
 		good(Intact, on(DataIntact), "The data is intact, and a power failure cannot lose records."),
 		good(IndexRebuilt, on(DataIntact), "The vector indexes of <collections> were damaged. The agent built them again from Chroma's write-ahead log, and no record is lost.").
@@ -14,19 +15,28 @@ func Volume() []Entry {
 		problem(IndexDamaged, on(DataIntact), "The vector indexes of <collections> are damaged, and Chroma's write-ahead log cannot restore them. Chroma still serves the records, "+
 			"documents and metadata, but only the vectors that are in the log.",
 			advise("Upsert the records of these collections again, with their vectors. An update does not repair the index.")),
+		problem(DatabaseDamaged, on(DataIntact), "SQLite found damage in the database chroma.sqlite3. The agent changed nothing. Requests can fail or lack records.",
+			do("To find a backup from before the damage", "kubectl chroma backup list <name> -n <namespace>"),
+			restore,
+			advise("Without a backup, copy the records that the server still returns into a new Chroma.")).
+			because("The database has the records and Chroma's write-ahead log, so the agent cannot build it again. kubectl chroma repair checks it."),
 		problem(DataMissing, on(DataIntact), "The volume was empty when the server started, although an earlier server had data on it.",
 			advise("If the storage still has the old data, connect it again before you write new data."),
 			do("To find the last backup with the data", "kubectl chroma backup list <name> -n <namespace>"),
-			do("To restore it beside this Chroma", "kubectl chroma restore ID --of <name> --as <name>-restored -n <namespace>")).
+			restore).
 			because("The volume may now point to a different folder or disk, for example after a node was reinstalled."),
 		problem(LogIncomplete, on(DataIntact), "The data is intact, but a power failure can lose records of <collections>.",
 			do("To keep the log after the next restart", "kubectl patch chroma <unkept-log> -n <namespace> --type=merge -p", `{"spec":{"storage":{"keepLog":true}}}`),
 			do("Enlarge the volume with spec.storage.size, and restart the server", "kubectl chroma restart <name> -n <namespace>")).
 			because("The agent builds a damaged index again from Chroma's write-ahead log. The log needs about as much space as the vectors, and 15 % of the volume must stay free."),
+		problem(WithoutWAL, on(DataIntact), "The data is intact, but a power failure can undo the creation of a collection, and lose its records.",
+			advise("Move the data to a PVC on a local or block disk.")).
+			because("SQLite's WAL mode does not work on this volume, for example on NFS. Without it, SQLite does not sync the end of a transaction."),
 		problem(NotChecked, on(DataIntact), "The agent has not checked the data, so a power failure can damage it.",
 			advise("Set <agent-setting> in the Input of the Composition. The next Pod then has the agent."),
 			advise("Correct the cause, or set another image in agent.image in the Input of the Composition. After an hour, the next Pod tries <agent-image> again."),
-			advise("This release of function-chroma cannot read the data of <new-version>, so backups fail too. A newer release may support it."),
+			advise("This release of function-chroma does not know <new-version>. The agent protects its data only if it knows the files that the server writes. "+
+				"If this lasts while the server runs, update function-chroma, or take snapshots of the volume."),
 			do("To check the data, restart the server", "kubectl chroma restart <name> -n <namespace>")).
 			because("The agent checks the data before the server starts, and keeps Chroma's write-ahead log, from which it builds damaged indexes again."),
 		good(AgentDisabled, on(DataIntact), "The agent is disabled, so a power failure can damage the data.",

@@ -24,7 +24,7 @@ func (r Record) Lost() bool { return r.Unknown && strings.HasPrefix(r.Incident, 
 
 // OnVolume returns the record with only those versions that the agent found on the volume. It is nil if the volume shows none.
 func (r Record) OnVolume(found v1alpha1.VolumeStatus) *Record {
-	if r.Newer() || len(found.Versions) == 0 && found.State != v1alpha1.VolumeEmpty {
+	if r.Newer() || len(found.Versions) == 0 && !found.HadNoData() {
 		return nil
 	}
 	r.Versions = map[v1alpha1.Product]compatibility.Version{}

@@ -67,14 +67,21 @@ func requestOf(arguments []string) (request versions.Request, keepLog bool) {
 	return request, keepLog
 }
 
-// prepare the volume for the next server. If the agent knows the data format no more, it still records the versions.
+// prepare the volume for the next server. If the agent knows the data format no more, it still records the versions. The real agent checks a
+// version outside the table again when its server answers. Here, such a version stays NotChecked.
 func (v *Volume) prepare(request versions.Request, keepLog bool) chroma.VolumeStatus {
 	if v.Unreadable && request.Unknown { // Only the volume could decide.
 		return chroma.VolumeStatus{State: chroma.VolumeRefused}
 	}
 	if v.empty() {
 		v.Record, v.LogKept = versions.Record{}.Allow(request.Wanted), keepLog
-		return chroma.VolumeStatus{State: chroma.VolumeEmpty}
+		status := chroma.VolumeStatus{State: chroma.VolumeEmpty}
+		if !keepLog {
+			status = chroma.VolumeStatus{State: chroma.VolumeLogIncomplete, Message: messageUnkept}
+		}
+		status = unlessUnknown(status, request.Wanted)
+		status.WasEmpty = status.State != chroma.VolumeEmpty
+		return status
 	}
 	record := v.Record.After(len(v.Openings)).With(request)
 	if verdict := record.Judge(request); !verdict.Allowed {
@@ -93,10 +100,20 @@ func (v *Volume) prepare(request versions.Request, keepLog bool) chroma.VolumeSt
 	case v.Damaged:
 		status.State = chroma.VolumeIndexDamaged
 	case !keepLog:
-		status.State = chroma.VolumeLogIncomplete
+		status.State, status.Message = chroma.VolumeLogIncomplete, messageUnkept
 	}
 	if !v.Damaged { // Otherwise, only the log can have the vectors.
-		v.LogKept = keepLog
+		v.LogKept, status = keepLog, unlessUnknown(status, request.Wanted)
 	}
 	return record.Report(status)
+}
+
+const messageUnkept = "Chroma does not keep the log."
+
+// unlessUnknown returns the status for a version of the table. Nothing can be promised for another version.
+func unlessUnknown(status chroma.VolumeStatus, version compatibility.Version) chroma.VolumeStatus {
+	if compatibility.FormatOf(version) != compatibility.FormatUnknown {
+		return status
+	}
+	return chroma.VolumeStatus{State: chroma.VolumeNotChecked, Message: "The data format of " + version.Title() + " is unknown."}
 }

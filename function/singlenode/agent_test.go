@@ -74,11 +74,6 @@ func TestServerWaitsBrieflyForAgent(t *testing.T) {
 
 // TestLogOfRunningServer: watch ends to report a log that became incomplete.
 func TestLogOfRunningServer(t *testing.T) {
-	ended := func(name string, second int, message string) corev1.ContainerStatus {
-		return corev1.ContainerStatus{Name: name, LastTerminationState: corev1.ContainerState{
-			Terminated: &corev1.ContainerStateTerminated{FinishedAt: metav1.Unix(int64(second), 0), Message: message},
-		}}
-	}
 	const incomplete = `{"state":"LogIncomplete"}`
 	cases := map[string]struct {
 		reason         string
@@ -86,10 +81,10 @@ func TestLogOfRunningServer(t *testing.T) {
 		hadData        bool
 		want           finding.Reason
 	}{
-		"Incomplete": {reason: "The volume is almost full.", prepare: ended(objects.Prepare, 1, `{"state":"Intact"}`), watch: ended(objects.Watch, 2, incomplete), want: finding.LogIncomplete},
-		"Restarted":  {reason: "After a reboot of the node, prepare has completed the log.", prepare: ended(objects.Prepare, 3, `{"state":"Intact"}`), watch: ended(objects.Watch, 2, incomplete), want: finding.Intact},
-		"Crashed":    {reason: "A crash leaves no message.", prepare: ended(objects.Prepare, 1, `{"state":"Intact"}`), watch: ended(objects.Watch, 2, ""), want: finding.Intact},
-		"Missing":    {reason: "The lost data matters more.", prepare: ended(objects.Prepare, 1, `{"state":"Empty"}`), watch: ended(objects.Watch, 2, incomplete), hadData: true, want: finding.DataMissing},
+		"Incomplete": {reason: "The volume is almost full.", prepare: endedWith(objects.Prepare, 1, `{"state":"Intact"}`), watch: endedWith(objects.Watch, 2, incomplete), want: finding.LogIncomplete},
+		"Restarted":  {reason: "After a reboot of the node, prepare has completed the log.", prepare: endedWith(objects.Prepare, 3, `{"state":"Intact"}`), watch: endedWith(objects.Watch, 2, incomplete), want: finding.Intact},
+		"Crashed":    {reason: "A crash leaves no message.", prepare: endedWith(objects.Prepare, 1, `{"state":"Intact"}`), watch: endedWith(objects.Watch, 2, ""), want: finding.Intact},
+		"Missing":    {reason: "The lost data matters more.", prepare: endedWith(objects.Prepare, 1, `{"state":"Empty"}`), watch: endedWith(objects.Watch, 2, incomplete), hadData: true, want: finding.DataMissing},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

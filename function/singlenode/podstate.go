@@ -19,6 +19,8 @@ const (
 	probedAfter = 15 * time.Second
 	// schedulingTime is how long a Pod without a node counts as starting. The cluster may be adding a node or creating a volume.
 	schedulingTime = 5 * time.Minute
+	// quickCheck is how long the agent works before the condition says so. Most checks are shorter, and each change costs a write.
+	quickCheck = 5 * time.Second
 	// bindingTime is how long a PVC can wait for an existing volume, which needs no StorageClass object.
 	bindingTime = 15 * time.Second
 )
@@ -40,11 +42,24 @@ func serverState(pod *corev1.Pod, now time.Time) finding.Finding {
 			return finding.New(finding.PodNotReady, nil)
 		}
 	}
-	found := finding.First(podFinding(pod), finding.New(finding.PodStarting, nil))
+	found := finding.First(podFinding(pod), startingState(pod, now))
 	if found.Reason == finding.Unschedulable && now.Sub(pod.CreationTimestamp.Time) < schedulingTime {
 		found.Reason = finding.PodStarting
 	}
 	return found
+}
+
+// startingState of a Pod: whether the server waits for the agent.
+func startingState(pod *corev1.Pod, now time.Time) finding.Finding {
+	for _, status := range pod.Status.InitContainerStatuses {
+		if running := status.State.Running; status.Name == objects.Prepare && running != nil && now.Sub(running.StartedAt.Time) > quickCheck {
+			return finding.Finding{
+				Reason: finding.PodStarting, Facts: finding.Facts{"working-agent": objects.Prepare},
+				Detail: "The agent is checking the data, and builds missing or damaged indexes before the server starts.",
+			}
+		}
+	}
+	return finding.New(finding.PodStarting, nil)
 }
 
 // ended says whether the Pod has ended for good, so that it is replaced.
@@ -80,7 +95,9 @@ func runs(pod *corev1.Pod) bool {
 // podFinding says why a server is not ready. A failing agent is not the reason.
 func podFinding(pod *corev1.Pod) finding.Finding {
 	without := *pod
-	without.Status.ContainerStatuses = slices.DeleteFunc(slices.Clone(pod.Status.ContainerStatuses), isWatch)
+	without.Status.ContainerStatuses = slices.DeleteFunc(slices.Clone(pod.Status.ContainerStatuses), func(status corev1.ContainerStatus) bool {
+		return isWatch(status) || status.Name == objects.Report
+	})
 	return protocol.PodFinding(without)
 }
 

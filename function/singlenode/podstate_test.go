@@ -6,6 +6,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
@@ -54,7 +55,9 @@ func TestServerState(t *testing.T) {
 			pod.SetNamespace("default")
 			agent := exited(2, "Error") // It is never the reason.
 			agent.Name = objects.Watch
-			pod.Status.ContainerStatuses = []corev1.ContainerStatus{agent}
+			report := agent
+			report.Name = objects.Report
+			pod.Status.ContainerStatuses = []corev1.ContainerStatus{agent, report}
 			if tc.container != nil {
 				tc.container.Name, tc.container.Image = objects.Container, "chromadb/chroma:1.5.9"
 				pod.Status.ContainerStatuses = []corev1.ContainerStatus{*tc.container, agent}
@@ -66,6 +69,29 @@ func TestServerState(t *testing.T) {
 			}
 			if got.Reason != tc.want || !strings.Contains(said, tc.says) || strings.Contains(said, "<") {
 				t.Errorf("\n%s\nserverState(...): want %s with %q, got %s: %s", tc.reason, tc.want, tc.says, got.Reason, said)
+			}
+		})
+	}
+}
+
+func TestStartingPodNamesWorkingAgent(t *testing.T) {
+	now := time.Now()
+	for name, tc := range map[string]struct {
+		container string
+		running   time.Duration
+		named     bool
+	}{
+		"QuickCheck": {container: objects.Prepare, running: time.Second},
+		"LongCheck":  {container: objects.Prepare, running: time.Minute, named: true},
+		"Injected":   {container: "mesh", running: time.Minute},
+	} {
+		t.Run(name, func(t *testing.T) {
+			pod := &corev1.Pod{Status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{{
+				Name: tc.container, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(now.Add(-tc.running))}},
+			}}}}
+			got := serverState(pod, now)
+			if got.Reason != finding.PodStarting || strings.Contains(got.Text(), "The agent is checking the data") != tc.named {
+				t.Errorf("want PodStarting, and the agent in its message: %t, got %s: %s", tc.named, got.Reason, got.Text())
 			}
 		})
 	}

@@ -13,6 +13,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/function/image"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 )
@@ -62,28 +63,78 @@ func volumeReason(state chroma.VolumeState) finding.Reason {
 		return finding.IndexDamaged
 	case chroma.VolumeLogIncomplete:
 		return finding.LogIncomplete
+	case chroma.VolumeDatabaseDamaged:
+		return finding.DatabaseDamaged
 	case chroma.VolumeNotChecked, chroma.VolumeRefused:
 		return finding.NotChecked
 	}
 	return ""
 }
 
-// volumeStatus is the last report about the volume, nil while a server runs without the agent. Watch ends to report a log that became
-// incomplete.
+// volumeStatus is the last report about the volume, nil while a server runs without the agent.
 func (k known) volumeStatus() *chroma.VolumeStatus {
-	if k.pod != nil {
-		prepared, before := reportIn(k.pod.Status.InitContainerStatuses, objects.Prepare)
-		if watched, at := reportIn(k.pod.Status.ContainerStatuses, objects.Watch); watched != nil && !at.Before(&before) {
-			return watched
-		}
-		if prepared != nil {
-			return prepared
-		}
+	if report := k.lastReport(); report != nil {
+		return k.afterEdit(report)
 	}
-	if k.pod != nil && !hasAgent(k.pod) || k.volume.renewed {
+	stored := k.chroma.Status.Volume
+	if stored == nil || k.pod != nil && !hasAgent(k.pod) || k.volume.renewed {
 		return nil
 	}
-	return k.chroma.Status.Volume
+	last, _ := image.Resolve(k.chroma.Status.Image, k.chroma.Spec.Product, k.settings.Images.Allowed)
+	return unlessUnprotected(stored, last.Version, ptr.Deref(k.chroma.Spec.Storage.KeepLog, true))
+}
+
+// lastReport in the Pod. While the server runs, a container of the agent ends to report a changed status.
+func (w world) lastReport() *chroma.VolumeStatus {
+	if w.pod == nil {
+		return nil
+	}
+	last, since := reportIn(w.pod.Status.InitContainerStatuses, objects.Prepare)
+	if prepare := objects.AgentOf(w.pod); last != nil && prepare != nil {
+		last = unlessUnprotected(last, w.toldVersion(), !slices.Contains(prepare.Args, flagUnkeptLog))
+	}
+	for _, container := range []string{objects.Watch, objects.Report} {
+		if changed, at := reportIn(w.pod.Status.ContainerStatuses, container); changed != nil && !at.Before(&since) {
+			last, since = changed, at
+		}
+	}
+	return last
+}
+
+// toldVersion is the version for which the agent in the Pod prepares the volume. A webhook or a user can change only the image.
+func (w world) toldVersion() compatibility.Version {
+	return w.versionOf(w.pod.GetAnnotations()[chroma.AnnotationWantedImage])
+}
+
+// unlessUnprotected corrects an older agent, which calls every new volume Empty, although this state promises protection.
+func unlessUnprotected(status *chroma.VolumeStatus, version compatibility.Version, keepsLog bool) *chroma.VolumeStatus {
+	corrected := *status
+	switch {
+	case status.State != chroma.VolumeEmpty:
+		return status
+	case !version.IsZero() && compatibility.FormatOf(version) == compatibility.FormatUnknown:
+		corrected.State, corrected.Message = chroma.VolumeNotChecked, "The data format of "+version.Title()+" is unknown."
+	case !keepsLog:
+		corrected.State, corrected.Message = chroma.VolumeLogIncomplete, "Chroma does not keep the log."
+	default:
+		return status
+	}
+	corrected.WasEmpty = true
+	return &corrected
+}
+
+// afterEdit withdraws the promise of a report if the Pod runs a version of an unknown data format, and the agent expected another one.
+func (k known) afterEdit(status *chroma.VolumeStatus) *chroma.VolumeStatus {
+	if !k.edit.manual && k.edit.rewritten.None() || intact(volumeReason(status.State)) != metav1.ConditionTrue {
+		return status
+	}
+	if runs := k.versionOf(imageOf(k.pod)); compatibility.FormatOf(runs) != compatibility.FormatUnknown || !runs.IsZero() && runs.Equal(k.toldVersion()) {
+		return status
+	}
+	withdrawn := *status
+	withdrawn.State, withdrawn.WasEmpty, withdrawn.Collections = chroma.VolumeNotChecked, status.HadNoData(), nil
+	withdrawn.Message = "The Pod has another image than the agent expected."
+	return &withdrawn
 }
 
 // dataFinding says whether the data is intact. None: that is not known yet.
@@ -102,13 +153,26 @@ func (k known) dataFinding(volume *chroma.VolumeStatus, without chroma.Retry) fi
 		return finding.New(finding.NotChecked, nil)
 	case volume == nil:
 		return finding.Finding{}
-	case prepared != nil && prepared.State == chroma.VolumeEmpty && k.pod.GetAnnotations()[chroma.AnnotationHasData] != "":
+	case prepared != nil && prepared.HadNoData() && k.pod.GetAnnotations()[chroma.AnnotationHasData] != "":
 		return finding.New(finding.DataMissing, nil)
 	}
+	return k.reportFinding(*volume)
+}
+
+// reportFinding is what a report of the agent means for the user.
+func (k known) reportFinding(volume chroma.VolumeStatus) finding.Finding {
 	collections := cmp.Or(strings.Join(volume.Collections, ", "), "some collections")
 	found := finding.Finding{Reason: volumeReason(volume.State), Detail: volume.Message, Facts: finding.Facts{"collections": collections}}
-	if volume.State == chroma.VolumeNotChecked && k.pod != nil { // A webhook can have changed the image, but not what the agent was told.
-		if version := k.versionOf(k.pod.GetAnnotations()[chroma.AnnotationWantedImage]); compatibility.FormatOf(version) == compatibility.FormatUnknown {
+	switch protected := intact(found.Reason) == metav1.ConditionTrue; {
+	case protected && volume.WithoutWAL:
+		if found.Reason == finding.IndexRebuilt {
+			found.Detail = found.Text()
+		}
+		found.Reason = finding.WithoutWAL
+	case protected && k.pod != nil && objects.ReportsOnlyAtStart(k.pod):
+		found.Detail = strings.TrimSpace(found.Detail + " This Pod reports a later change only after its next start.")
+	case volume.State == chroma.VolumeNotChecked && k.pod != nil:
+		if version := k.toldVersion(); compatibility.FormatOf(version) == compatibility.FormatUnknown {
 			found.Facts["new-version"] = version.Title()
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -124,17 +125,57 @@ func TestDeletedLogIsReported(t *testing.T) {
 	s := newIndexed(t, 1)
 	s.waitCondition("demo", "DataIntact", "True", "Intact")
 	pod := s.pod("demo").UID
-	data, err := volume.Open(t.Context(), s.folderOf("demo"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := errors.Join(data.KeepLog(t.Context(), false), data.Close()); err != nil {
-		t.Fatal(err)
-	}
+	s.stopKeepingLog("demo")
 	s.waitCondition("demo", "DataIntact", "False", "LogIncomplete")
 	s.finds("demo", 1500)
 	if now := s.pod("demo"); now.UID != pod || now.Status.ContainerStatuses[0].RestartCount > 0 {
 		t.Error("the server was restarted")
+	}
+}
+
+// TestDeletedLogIsReportedBesideProxy, which must not end for it.
+func TestDeletedLogIsReportedBesideProxy(t *testing.T) {
+	s := newIndexed(t, 1)
+	open := s.pod("demo").UID
+	s.kubectl("create", "secret", "generic", "demo-tokens", "--from-literal=app=T0ken.s3cret~5b2e")
+	s.apply(manifest("demo", "1.5.9", func(spec map[string]any) {
+		spec["access"] = map[string]any{"tokensSecret": map[string]any{"name": "demo-tokens"}}
+	}))
+	s.wait("a Pod with the proxy", patience, func() (string, bool) {
+		pod := s.pod("demo")
+		return "the old Pod", pod != nil && pod.UID != open
+	})
+	s.waitReady("demo", "1.5.9")
+	s.waitCondition("demo", "DataIntact", "True", "Intact")
+	s.stopKeepingLog("demo")
+	s.waitCondition("demo", "DataIntact", "False", "LogIncomplete")
+	s.wait("a ready Pod", patience, func() (string, bool) { return "not ready", podReady(s.pod("demo")) })
+	restarts := map[string]int32{}
+	for _, container := range s.pod("demo").Status.ContainerStatuses {
+		restarts[container.Name] = container.RestartCount
+	}
+	if diff := cmp.Diff(map[string]int32{objects.Container: 0, objects.Watch: 0, objects.Report: 1}, restarts); diff != "" {
+		t.Errorf("restarts: -want, +got:\n%s", diff)
+	}
+}
+
+// TestNewVolumeWithoutLogIsNotProtected from its first start on.
+func TestNewVolumeWithoutLogIsNotProtected(t *testing.T) {
+	s := newScene(t, 1)
+	s.apply(manifest("demo", "1.5.9", func(spec map[string]any) { spec["storage"] = map[string]any{"size": "1Gi", "keepLog": false} }))
+	s.waitReady("demo", "1.5.9")
+	s.waitCondition("demo", "DataIntact", "False", "LogIncomplete")
+}
+
+// stopKeepingLog of a running server, as `chroma vacuum` does.
+func (s *scene) stopKeepingLog(name string) {
+	s.Helper()
+	data, err := volume.Open(s.Context(), s.folderOf(name))
+	if err != nil {
+		s.Fatal(err)
+	}
+	if err := errors.Join(data.KeepLog(s.Context(), false), data.Close()); err != nil {
+		s.Fatal(err)
 	}
 }
 

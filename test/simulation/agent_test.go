@@ -205,6 +205,28 @@ func TestDataIntact(t *testing.T) {
 	}
 }
 
+func TestDataIntactOfNewVolume(t *testing.T) {
+	for name, tc := range map[string]struct {
+		image   string
+		keepLog bool
+		want    string
+	}{
+		"Protected":  {image159, true, "True Intact"},
+		"WithoutLog": {image159, false, "False LogIncomplete"},
+		"VecturaDB":  {preview3, true, "Unknown NotChecked"},
+		"NewVersion": {chromas + ":1.99.0", true, "Unknown NotChecked"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, nil)
+			w.apply(chromaOf("demo", tc.image, func(c *chroma.Chroma) { c.Spec.Storage.KeepLog = &tc.keepLog }))
+			w.settle()
+			if got := w.condition("demo", finding.DataIntact); got != tc.want {
+				t.Errorf("DataIntact: want %s, got %s", tc.want, got)
+			}
+		})
+	}
+}
+
 // TestDataOfNewVersionNeedsUpdate: the agent cannot check a data format that it does not know. A restart does not change that.
 func TestDataOfNewVersionNeedsUpdate(t *testing.T) {
 	w := ready(t, image159)
@@ -212,7 +234,7 @@ func TestDataOfNewVersionNeedsUpdate(t *testing.T) {
 	w.apply(chromaOf("demo", chromas+":1.99.0", nil))
 	w.settle()
 	w.want("demo", finding.DataIntact, metav1.ConditionUnknown, finding.NotChecked)
-	w.says(finding.DataIntact, "cannot read the data of Chroma 1.99.0")
+	w.says(finding.DataIntact, "does not know Chroma 1.99.0")
 }
 
 // TestRewrittenImageNeedsNoUpdate: a webhook replaced the tag by a digest, but the agent knows the version.

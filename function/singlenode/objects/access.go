@@ -1,6 +1,8 @@
 package objects
 
 import (
+	"slices"
+
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
@@ -54,6 +56,12 @@ func WithAccess(pod *applycorev1.PodApplyConfiguration, access chroma.Access) *a
 		}
 	}
 	return pod
+}
+
+// ReportsOnlyAtStart says whether a Pod has the proxy, but no container that reports a changed status of the volume.
+func ReportsOnlyAtStart(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == VolumeTokens }) &&
+		!slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == Report })
 }
 
 // secretVolume is not optional: without the Secret, the Pod does not start.

@@ -1,0 +1,128 @@
+package singlenode
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/settings"
+	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+)
+
+// endedWith is a container that has left a termination message at some second.
+func endedWith(name string, second int, message string) corev1.ContainerStatus {
+	return corev1.ContainerStatus{Name: name, LastTerminationState: corev1.ContainerState{
+		Terminated: &corev1.ContainerStateTerminated{FinishedAt: metav1.Unix(int64(second), 0), Message: message},
+	}}
+}
+
+func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
+	const (
+		repository     = "docker.io/chromadb/chroma"
+		empty, checked = `{"state":"Empty"}`, `{"state":"Intact"}`
+		promise        = "a power failure cannot lose records"
+	)
+	prepared := func(version string, product chroma.Product) func(*known) {
+		return func(k *known) {
+			k.pod.Annotations[chroma.AnnotationWantedImage], k.pod.Annotations[chroma.AnnotationWantedProduct] = version, string(product)
+			k.pod.Spec.Containers[0].Image = version
+		}
+	}
+	edited := func(image string) func(*known) {
+		return func(k *known) { k.pod.Spec.Containers[0].Image, k.edit.manual = image, true }
+	}
+	hibernated := func(image string, keepLog bool) func(*known) {
+		return func(k *known) {
+			k.pod, k.chroma.Spec.Storage.KeepLog = nil, &keepLog
+			k.chroma.Status.Image, k.chroma.Status.Volume = image, &chroma.VolumeStatus{State: chroma.VolumeEmpty}
+		}
+	}
+	cases := map[string]struct {
+		reason   string
+		report   string
+		change   func(*known)
+		want     string
+		promised bool
+		says     string
+	}{
+		"New": {reason: "The agent protects a new volume.", report: empty, want: "True Intact", promised: true},
+		"OldAgentWithoutLog": {
+			reason: "An older agent calls every new volume Empty.", report: empty, want: "False LogIncomplete",
+			change: func(k *known) { k.pod.Spec.InitContainers[0].Args = []string{"--keep-log=false"} },
+		},
+		"OldAgentNewVersion": {
+			reason: "An older agent does not protect a version outside its table.", report: empty, change: prepared(repository+":1.99.0", chroma.ProductChroma),
+			want: "Unknown NotChecked", says: "does not know Chroma 1.99.0",
+		},
+		"OldAgentVecturaDB": {
+			reason: "No format of VecturaDB is known.", report: empty, change: prepared("example.org/vecturadb:1.0.0", chroma.ProductVecturaDB), want: "Unknown NotChecked",
+		},
+		"NewVersionWithKnownFiles": {
+			reason: "The files decide.", report: `{"state":"NotChecked","wasEmpty":true}`, want: "True Intact", promised: true,
+			change: func(k *known) {
+				prepared(repository+":1.99.0", chroma.ProductChroma)(k)
+				k.pod.Status.ContainerStatuses = []corev1.ContainerStatus{endedWith(objects.Watch, 2, checked)}
+			},
+		},
+		"Hibernated":           {reason: "The status keeps the last report.", change: hibernated(repository+":1.5.9", true), want: "True Intact", promised: true},
+		"HibernatedWithoutLog": {reason: "An older function wrote the status.", change: hibernated(repository+":1.5.9", false), want: "False LogIncomplete"},
+		"HibernatedNewVersion": {reason: "An older function wrote the status.", change: hibernated(repository+":1.99.0", true), want: "Unknown NotChecked"},
+		"WithoutWAL":           {reason: "A new collection can be undone.", report: `{"state":"Intact","withoutWAL":true}`, want: "Unknown WithoutWAL"},
+		"RebuiltWithoutWAL": {
+			reason: "The user still learns of the repair.", report: `{"state":"IndexRebuilt","collections":["books"],"withoutWAL":true}`,
+			want: "Unknown WithoutWAL", says: "indexes of books were damaged",
+		},
+		"DamagedWithoutWAL": {reason: "The damage matters more.", report: `{"state":"IndexDamaged","withoutWAL":true}`, want: "False IndexDamaged"},
+		"EditedToKnown":     {reason: "The agent keeps the log of this version, too.", report: checked, change: edited(repository + ":1.5.8"), want: "True Intact", promised: true},
+		"EditedToUnknown":   {reason: "The agent expected another version.", report: checked, change: edited(repository + ":1.99.0"), want: "Unknown NotChecked"},
+		"EditedToLatest":    {reason: "Any version can run.", report: checked, change: edited(repository + ":latest"), want: "Unknown NotChecked"},
+		"EditedDamaged":     {reason: "An edit hides no damage.", report: `{"state":"IndexDamaged"}`, change: edited(repository + ":1.99.0"), want: "False IndexDamaged"},
+		"Missing": {
+			reason: "An unprotected volume can have lost its data, too.", report: `{"state":"LogIncomplete","wasEmpty":true}`, want: "False DataMissing",
+			change: func(k *known) { k.pod.Annotations[chroma.AnnotationHasData] = chroma.AnnotationTrue },
+		},
+		"DatabaseDamaged": {
+			reason: "Only a backup helps.", report: `{"state":"DatabaseDamaged","message":"Page 5 is never used"}`,
+			want: "False DatabaseDamaged", says: "Page 5 is never used. To find a backup from before the damage: kubectl chroma backup list demo",
+		},
+		"ProxyAlone": {
+			reason: "The proxy cannot end to report a change.", report: checked, want: "True Intact", promised: true, says: "only after its next start",
+			change: func(k *known) { k.pod.Spec.Volumes = []corev1.Volume{{Name: objects.VolumeTokens}} },
+		},
+		"ReportBesideProxy": {
+			reason: "The latest report counts.", report: checked, want: "False LogIncomplete",
+			change: func(k *known) {
+				k.pod.Status.ContainerStatuses = []corev1.ContainerStatus{endedWith(objects.Watch, 2, checked), endedWith(objects.Report, 3, `{"state":"LogIncomplete"}`)}
+			},
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			parsed, err := settings.Parse(map[string]any{"agent": map[string]any{"image": "example.org/agent:1"}}, settings.Environment{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			k := known{world: worldOf(nil, chroma.ChromaStatus{}, nil, nil)}
+			k.settings, k.pod = parsed, &corev1.Pod{
+				ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{}},
+				Spec:       corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare}}, Containers: []corev1.Container{{Name: objects.Container}}},
+				Status:     corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{endedWith(objects.Prepare, 1, tc.report)}},
+			}
+			prepared(repository+":1.5.9", chroma.ProductChroma)(&k)
+			if tc.change != nil {
+				tc.change(&k)
+			}
+			found := k.dataFinding(k.volumeStatus(), chroma.Retry{}).With(Facts(k.chroma))
+			if diff := cmp.Diff(tc.want, string(intact(found.Reason))+" "+string(found.Reason)); diff != "" {
+				t.Errorf("\n%s\nDataIntact: -want, +got:\n%s", tc.reason, diff)
+			}
+			if message := found.Message(); strings.Contains(message, promise) != tc.promised || !strings.Contains(message, tc.says) {
+				t.Errorf("\n%s\nwant the promise: %t, and %q, got: %s", tc.reason, tc.promised, tc.says, message)
+			}
+		})
+	}
+}
