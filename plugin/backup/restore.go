@@ -32,7 +32,9 @@ func NewRestore(f factory.Factory) *cobra.Command {
 		Long: `Create a Chroma from a backup. Existing data is never overwritten.
 
 If the Chroma of the backup is still in the namespace, the new Chroma gets its settings, except for
-spec.service and spec.backup. Otherwise it gets the defaults.`,
+spec.service and spec.backup. Otherwise it gets the defaults.
+
+With --wait, the command shows how far the agent is with the download and with each index.`,
 		Example: `  kubectl chroma restore latest --of demo --as demo-copy --wait
 
   # After the namespace was lost. Create the Secret demo-backup first.

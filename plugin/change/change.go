@@ -73,6 +73,8 @@ type Action struct {
 	Write func(context.Context) error
 	// Chroma to watch after the change, if any.
 	Chroma *unstructured.Unstructured
+	// Failure ends the wait for the Chroma. Nil: only the timeout does.
+	Failure status.Failure
 	// Next command after the change. Empty: the one that watches the Chroma.
 	Next string
 }
@@ -125,7 +127,7 @@ func (o *Options) Run(ctx context.Context, decide func(context.Context) (Action,
 		return err
 	}
 	if o.Follow {
-		return status.Follow(ctx, o.Factory, o.Cluster, action.Chroma, o.Timeout)
+		return status.Follow(ctx, o.Factory, o.Cluster, action.Chroma, o.Timeout, action.Failure)
 	}
 	if action.Next == "" && action.Chroma != nil {
 		action.Next = "kubectl chroma status " + Arguments(action.Chroma) + " -w"

@@ -123,8 +123,9 @@ same permissions as the real change.
 - ` + "`upgrade apply`" + ` creates a Pod only in a dry run.
 - ` + "`check`" + ` writes to the server through its Service, and deletes what it has written.
 - ` + "`status`, `report` and `repair`" + ` ask the agent in the Pod of a server, through ` + "`pods/proxy`" + `.
+- ` + "`status`" + ` reads the progress of a check or a restore from the log of the agent, through ` + "`pods/log`" + `.
 - ` + "`delete --wait`" + ` of a distributed Chroma also lists its Objects.
-- ` + "`restart --wait`, `repair` and `upgrade apply --wait`" + ` also need the permissions of ` + "`status`" + `.
+- ` + "`restart --wait`, `repair`, `restore --wait` and `upgrade apply --wait`" + ` also need the permissions of ` + "`status`" + `.
 - ` + "`install`" + ` needs permissions only with ` + "`--apply`" + `.
 
 | Command | Needed | Optional |

@@ -17,25 +17,36 @@ import (
 func TestStatusShowsVolume(t *testing.T) {
 	cases := map[string]struct {
 		state chroma.VolumeStatus
-		purge bool
+		// function is the state in the status of the Chroma.
+		function chroma.VolumeState
+		purge    bool
 		// free space in GiB. 0: 4 of 10.
 		free int64
 		want string
 	}{
-		"Full":      {state: chroma.VolumeStatus{State: chroma.VolumeIntact}, purge: true, free: 1, want: "intact, log not kept: less than 15 % of the volume is free"},
-		"Empty":     {state: chroma.VolumeStatus{State: chroma.VolumeEmpty}, want: "intact, log complete, 2.0 MiB"},
-		"Intact":    {state: chroma.VolumeStatus{State: chroma.VolumeIntact}, want: "intact, log complete, 2.0 MiB"},
-		"NotKept":   {state: chroma.VolumeStatus{State: chroma.VolumeIntact}, purge: true, want: "intact, log not kept"},
-		"Rebuilt":   {state: chroma.VolumeStatus{State: chroma.VolumeIndexRebuilt, Collections: []string{"a", "b"}}, want: "rebuilt: a, b; log complete, 2.0 MiB"},
-		"Damaged":   {state: chroma.VolumeStatus{State: chroma.VolumeIndexDamaged, Collections: []string{"a"}}, want: "damaged: a; log incomplete"},
-		"NotBuilt":  {state: chroma.VolumeStatus{State: chroma.VolumeIndexNotBuilt, Collections: []string{"a"}}, want: "not built: a; log complete, 2.0 MiB"},
-		"Log":       {state: chroma.VolumeStatus{State: chroma.VolumeLogIncomplete, Collections: []string{"a"}}, want: "intact, log incomplete"},
+		"Full":     {state: chroma.VolumeStatus{State: chroma.VolumeIntact}, purge: true, free: 1, want: "intact, log not kept: less than 15 % of the volume is free"},
+		"Empty":    {state: chroma.VolumeStatus{State: chroma.VolumeEmpty}, want: "intact, log complete, 2.0 MiB"},
+		"Intact":   {state: chroma.VolumeStatus{State: chroma.VolumeIntact}, want: "intact, log complete, 2.0 MiB"},
+		"NotKept":  {state: chroma.VolumeStatus{State: chroma.VolumeIntact}, purge: true, want: "intact, log not kept"},
+		"Rebuilt":  {state: chroma.VolumeStatus{State: chroma.VolumeIndexRebuilt, Collections: []string{"a", "b"}}, want: "rebuilt: a, b; log complete, 2.0 MiB"},
+		"Damaged":  {state: chroma.VolumeStatus{State: chroma.VolumeIndexDamaged, Collections: []string{"a"}}, want: "damaged: a; log incomplete"},
+		"NotBuilt": {state: chroma.VolumeStatus{State: chroma.VolumeIndexNotBuilt, Collections: []string{"a"}}, want: "not built: a; log complete, 2.0 MiB"},
+		"Log":      {state: chroma.VolumeStatus{State: chroma.VolumeLogIncomplete, Collections: []string{"a"}}, want: "intact, log incomplete"},
+		"WithoutWAL": {
+			state: chroma.VolumeStatus{State: chroma.VolumeIntact, WithoutWAL: true},
+			want:  "intact, log complete, 2.0 MiB\n  Database     without WAL mode: a power failure can undo the creation of a collection",
+		},
+		"Database":  {state: chroma.VolumeStatus{State: chroma.VolumeDatabaseDamaged}, want: "not checked\n  Database     damaged"},
+		"Withdrawn": {state: chroma.VolumeStatus{State: chroma.VolumeIntact}, function: chroma.VolumeNotChecked, want: "not checked"},
 		"Unchecked": {state: chroma.VolumeStatus{State: chroma.VolumeNotChecked, Message: "disk I/O error"}, want: "not checked"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			server := fixture.Serve(t, fixture.Load(t, "ready")...)
 			server.AddAgent("demo-1")
+			server.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
+				_ = unstructured.SetNestedField(u.Object, string(cmp.Or(tc.function, tc.state.State)), "status", "volume", "state")
+			})
 			free := cmp.Or(tc.free, 4)
 			server.Agent = &report.Volume{Size: 10 << 30, Free: free << 30, Collections: 1, Records: 12000, LogSize: 2 << 20, LogKept: !tc.purge, Prepared: &tc.state}
 			got := fixture.Run(t, server, "", "status", "demo", "-n", "default")
@@ -54,12 +65,29 @@ Volume
 
 // TestStatusOfNewVolume: before the server's first start, nothing can be said about indexes and their log.
 func TestStatusOfNewVolume(t *testing.T) {
-	server := fixture.Serve(t, fixture.Load(t, "ready")...)
-	server.AddAgent("demo-1")
-	server.Agent = &report.Volume{Size: 10 << 30, Free: 10 << 30, Prepared: &chroma.VolumeStatus{State: chroma.VolumeEmpty}}
-	got := fixture.Run(t, server, "", "status", "demo", "-n", "default")
-	if !strings.Contains(got.Out, "0 collections, 0 records\n\n") {
-		t.Errorf("want the space and the content alone, got:\n%s", got)
+	for _, prepared := range []chroma.VolumeStatus{{State: chroma.VolumeEmpty}, {State: chroma.VolumeLogIncomplete, WasEmpty: true}} {
+		server := fixture.Serve(t, fixture.Load(t, "ready")...)
+		server.AddAgent("demo-1")
+		server.Agent = &report.Volume{Size: 10 << 30, Free: 10 << 30, Prepared: &prepared}
+		got := fixture.Run(t, server, "", "status", "demo", "-n", "default")
+		if !strings.Contains(got.Out, "0 collections, 0 records\n\n") {
+			t.Errorf("%s: want the space and the content alone, got:\n%s", prepared.State, got)
+		}
+	}
+}
+
+// TestStatusCountsNoReportAsRestart: the agent ends to report a changed status of the volume.
+func TestStatusCountsNoReportAsRestart(t *testing.T) {
+	for code, shown := range map[int64]bool{0: false, 2: true} {
+		server := fixture.Serve(t, fixture.Load(t, "ready")...)
+		server.Edit("Pod", "demo-1", func(u *unstructured.Unstructured) {
+			containers, _, _ := unstructured.NestedSlice(u.Object, "status", "containerStatuses")
+			agent := map[string]any{"name": "report", "restartCount": int64(1), "lastState": map[string]any{"terminated": map[string]any{"exitCode": code}}}
+			_ = unstructured.SetNestedSlice(u.Object, append(containers, agent), "status", "containerStatuses")
+		})
+		if got := fixture.Run(t, server, "", "status", "demo", "-n", "default"); strings.Contains(got.Out, "Restarts") != shown {
+			t.Errorf("exit code %d: want a line for restarts: %t, got:\n%s", code, shown, got)
+		}
 	}
 }
 

@@ -52,6 +52,8 @@ type View struct {
 	SecretAssumed bool
 	// Volume as the agent sees it. Nil until ReadVolume has an answer.
 	Volume *report.Volume
+	// Progress of the agent before the server starts. Nil until ReadProgress has found it.
+	Progress *report.Progress
 
 	Machinery Machinery
 	Events    []v1.Event

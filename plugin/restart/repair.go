@@ -7,15 +7,19 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/function/singlenode"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/function/volume/report"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/status"
 )
 
 // NewRepair command: a restart with a full check of the volume.
@@ -23,10 +27,12 @@ func NewRepair(f factory.Factory) *cobra.Command {
 	o := &options{Options: change.Options{Factory: f, Follow: true}}
 	command := o.Command(&cobra.Command{
 		Use:   "repair NAME",
-		Short: "Check all vectors of a single-node Chroma, and rebuild damaged indexes",
-		Long: `Restart the server of a single-node Chroma with a full check. Before the next server starts, the agent in its Pod compares
-every vector with Chroma's write-ahead log, and builds damaged indexes again. Before you confirm, the command prints the
-expected downtime.
+		Short: "Check all data of a single-node Chroma, and rebuild damaged indexes",
+		Long: `Restart the server of a single-node Chroma with a full check. Before the next server starts, the agent in its Pod checks
+the SQLite database, compares every vector with Chroma's write-ahead log, and builds damaged indexes again. Before you confirm,
+the command prints the expected downtime.
+
+The agent cannot repair the database. If it is damaged, the agent changes nothing, and the command exits with 4.
 
 A normal restart checks less, if the volume was not moved and the node was not rebooted.`,
 		Example: `  # Which collections have a problem?
@@ -56,7 +62,8 @@ func (o *options) repair(ctx context.Context, v *live.View) (change.Action, erro
 	}
 	restart := action.Write
 	action.Explanation = explain(*o.volume)
-	action.Question = fmt.Sprintf("Restart the server of %s, and check all vectors?", change.Name(v.Object))
+	action.Question = fmt.Sprintf("Restart the server of %s, and check the database and all vectors?", change.Name(v.Object))
+	action.Failure = damagedDatabase(v.Pod.GetUID())
 	action.Write = func(ctx context.Context) error {
 		if !o.Dry() {
 			if err := live.RequestCheck(ctx, o.Cluster, v.Pod); err != nil {
@@ -66,6 +73,22 @@ func (o *options) repair(ctx context.Context, v *live.View) (change.Action, erro
 		return restart(ctx)
 	}
 	return action, nil
+}
+
+// damagedDatabase is the failure of a repair. Only the Pod after the deleted one has its result.
+func damagedDatabase(deleted types.UID) status.Failure {
+	return func(v *live.View) error {
+		found := v.Prepared()
+		if found == nil || found.State != chroma.VolumeDatabaseDamaged || v.Pod.GetUID() == deleted {
+			return nil
+		}
+		damage := finding.Finding{Reason: finding.DatabaseDamaged, Detail: found.Message}.With(singlenode.Facts(v.Chroma))
+		text := damage.Text()
+		for _, fix := range damage.Fixes() {
+			text += "\n" + fix.String()
+		}
+		return exit.Errorf(exit.Unhealthy, "%s", text)
+	}
 }
 
 // Bytes of vectors that the agent compares in a second, and that it adds to an index in a second. Measured with two CPUs and 1,000,000 vectors of
@@ -80,13 +103,13 @@ func explain(volume report.Volume) string {
 	seconds := func(speed int64) string {
 		return duration.HumanDuration(time.Duration(1+volume.VectorSize/speed) * time.Second)
 	}
-	text := fmt.Sprintf("No request is answered for about %s, while the agent compares all vectors. If it finds damaged indexes, it builds them again before "+
-		"the server starts. This takes up to %s more.", seconds(compared), seconds(indexed))
+	text := fmt.Sprintf("No request is answered for about %s, while the agent compares all vectors. It checks the database too, which takes longer with many "+
+		"documents. If it finds damaged indexes, it builds them again before the server starts. This takes up to %s more.", seconds(compared), seconds(indexed))
 	if volume.Prepared == nil {
 		return text
 	}
 	state := volume.Prepared.State
-	if slices.Contains([]chroma.VolumeState{chroma.VolumeIndexDamaged, chroma.VolumeIndexNotBuilt, chroma.VolumeLogIncomplete}, state) {
+	if slices.Contains([]chroma.VolumeState{chroma.VolumeIndexDamaged, chroma.VolumeIndexNotBuilt, chroma.VolumeLogIncomplete, chroma.VolumeDatabaseDamaged}, state) {
 		text += fmt.Sprintf(" The last check found %[1]s, and a repair alone does not fix this. To see what to do: kubectl chroma explain %[1]s", state)
 	}
 	return text

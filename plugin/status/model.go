@@ -118,7 +118,7 @@ func chromaPart(v *live.View, out *v1.Status) {
 		return
 	}
 	out.Image = v1.Image{Wanted: cmp.Or(of.Spec.Image, of.Status.DefaultImage), LastReady: of.Status.Image, Recovery: of.Status.RecoveryImage}
-	out.Data, out.PVC, out.Volume = dataOf(of), pvcOf(v), volumeOf(v.Volume)
+	out.Data, out.PVC, out.Volume = dataOf(of), pvcOf(v), volumeOf(v.Volume, of.Status.Volume)
 	switch {
 	case v.Pod != nil:
 		out.Access = "open to everyone who can reach the Service"
@@ -126,6 +126,7 @@ func chromaPart(v *live.View, out *v1.Status) {
 			out.Access = "only clients with a token in Secret " + tokens
 		}
 		out.Pod, out.Image.Running = podOf(v.Pod)
+		out.Pod.Progress = progressOf(v.Progress)
 	case v.PodError != nil:
 		out.Pod = &v1.Pod{Name: chroma.PodName(v.Name()), Unreadable: v.PodError.Error()}
 	}

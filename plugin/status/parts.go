@@ -14,6 +14,8 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/function/vald"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -51,6 +53,9 @@ func podOf(object *unstructured.Unstructured) (*v1.Pod, string) {
 		Deleting: pod.DeletionTimestamp != nil, Ready: live.IsServing(object),
 	}
 	for _, container := range pod.Status.ContainerStatuses {
+		if ended := protocol.Terminated(container); container.Name != objects.Container && ended != nil && ended.ExitCode == 0 {
+			continue // The agent ends to report a changed status of the volume.
+		}
 		out.Restarts += int64(container.RestartCount)
 		switch {
 		case container.State.Waiting != nil:

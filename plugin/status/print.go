@@ -206,6 +206,7 @@ func (p printer) pod(s v1.Status) {
 	}
 	p.line("Name", s.Pod.Name)
 	p.line("State", s.Pod.Phase+", "+state)
+	p.line("Agent", work(s.Pod.Progress))
 	p.line("Node", s.Pod.Node)
 	if s.Pod.Restarts > 0 {
 		p.line("Restarts", p.palette.Warn(strconv.FormatInt(s.Pod.Restarts, 10)))

@@ -124,7 +124,7 @@ func (o *Options) Run(ctx context.Context) error {
 	case o.argument == "":
 		return o.table(ctx)
 	case o.watch:
-		return o.follow(ctx)
+		return o.follow(ctx, nil)
 	}
 	status, err := o.one(ctx)
 	if err != nil {
@@ -170,6 +170,7 @@ func (o *Options) one(ctx context.Context) (v1.Status, error) {
 		return v1.Status{}, o.absent(ctx, err)
 	}
 	view.ReadVolume(ctx, o.client)
+	view.ReadProgress(ctx, o.client)
 	return modelOf(view), nil
 }
 

@@ -2,6 +2,7 @@ package status
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/dustin/go-humanize"
@@ -12,8 +13,8 @@ import (
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 )
 
-// volumeOf an answer of the agent.
-func volumeOf(volume *report.Volume) *v1.Volume {
+// volumeOf an answer of the agent. The function's status of the volume can withdraw a promise: the agent does not know the image of the server.
+func volumeOf(volume *report.Volume, status *chroma.VolumeStatus) *v1.Volume {
 	if volume == nil {
 		return nil
 	}
@@ -23,6 +24,11 @@ func volumeOf(volume *report.Volume) *v1.Volume {
 	}
 	if volume.Prepared != nil {
 		out.State, out.Affected = string(volume.Prepared.State), volume.Prepared.Collections
+		out.WasEmpty, out.WithoutWAL = volume.Prepared.HadNoData(), volume.Prepared.WithoutWAL
+	}
+	promises := []chroma.VolumeState{chroma.VolumeEmpty, chroma.VolumeIntact, chroma.VolumeIndexRebuilt}
+	if status != nil && status.State == chroma.VolumeNotChecked && slices.Contains(promises, chroma.VolumeState(out.State)) {
+		out.State, out.Affected = string(status.State), nil
 	}
 	return out
 }
@@ -34,8 +40,14 @@ func (p printer) volume(volume *v1.Volume) {
 	p.section("Volume")
 	p.line("Space", fmt.Sprintf("%s used, %s free", size(volume.Size-volume.Free), size(volume.Free)))
 	p.line("Content", number(volume.Collections, "collection")+", "+number(volume.Records, "record"))
-	if volume.Collections > 0 || volume.State != string(chroma.VolumeEmpty) {
+	if volume.Collections > 0 || !volume.WasEmpty {
 		p.line("Indexes", p.indexes(*volume))
+	}
+	switch {
+	case volume.State == string(chroma.VolumeDatabaseDamaged):
+		p.line("Database", p.palette.Bad("damaged"))
+	case volume.WithoutWAL:
+		p.line("Database", p.palette.Warn("without WAL mode: a power failure can undo the creation of a collection"))
 	}
 }
 

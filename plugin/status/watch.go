@@ -20,18 +20,22 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/target"
 )
 
-// Follow an object until it is ready and has the latest spec, for commands that have changed it.
-func Follow(ctx context.Context, f factory.Factory, client *cluster.Client, object *unstructured.Unstructured, timeout time.Duration) error {
+// A Failure of a change that is no use waiting for, or that a ready server hides. Nil: the view shows none.
+type Failure func(*live.View) error
+
+// Follow an object until it is ready and has the latest spec, for commands that have changed it. The failure can be nil.
+func Follow(ctx context.Context, f factory.Factory, client *cluster.Client, object *unstructured.Unstructured, timeout time.Duration, failure Failure) error {
 	o := &Options{
 		factory: f, client: client, palette: f.Palette(), argument: object.GetName(), namespace: object.GetNamespace(), timeout: timeout,
 		target: target.Target{Kind: object.GroupVersionKind(), Name: object.GetName()},
 	}
-	return o.follow(ctx)
+	return o.follow(ctx, failure)
 }
 
 // follow the object until its server is ready. Each change is a line, and the whole status is printed at the end.
-func (o *Options) follow(ctx context.Context) error {
+func (o *Options) follow(ctx context.Context, failure Failure) error {
 	var last v1.Status
+	var failed error
 	err := o.factory.Watch(ctx, o.timeout, "a ready server that has the latest spec", func(ctx context.Context) (string, bool, error) {
 		view, err := live.Glance(ctx, o.client, o.target.Kind, o.namespace, o.target.Name, o.factory.Now())
 		if err == nil {
@@ -40,13 +44,20 @@ func (o *Options) follow(ctx context.Context) error {
 		if err != nil {
 			return "", false, o.absent(ctx, err)
 		}
+		view.ReadProgress(ctx, o.client)
 		last = modelOf(view)
-		done := settled(view, last)
+		if failure != nil {
+			failed = failure(view)
+		}
+		done := failed != nil || settled(view, last)
 		if done {
 			view.ReadVolume(ctx, o.client)
 			last = modelOf(view)
 		}
 		line := last.Headline
+		if last.Pod != nil && last.Pod.Progress != nil {
+			line = "The agent is " + work(last.Pod.Progress) + "."
+		}
 		if last.Phase != "" {
 			line = last.Phase + ": " + line
 		}
@@ -55,6 +66,9 @@ func (o *Options) follow(ctx context.Context) error {
 	if last.Name != "" {
 		printer := o.printer()
 		_, _ = io.WriteString(o.factory.Streams.Out, printer.body(last)+printer.foot(last))
+	}
+	if failed != nil {
+		return failed
 	}
 	if blocked := latest(last, string(finding.UpgradeBlocked)); err == nil && blocked.Status == statusTrue {
 		return exit.Errorf(exit.Refused, "the change to the spec is blocked: %s", blocked.Reason)

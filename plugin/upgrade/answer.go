@@ -56,6 +56,9 @@ func answer(ctx context.Context, client *cluster.Client, v *live.View, q questio
 	if out.Allowed && out.From != out.To && !q.isFile {
 		out.NextSteps = []v1.NextStep{toApply(v, out.To)}
 	}
+	if out.Allowed {
+		out.Notes = append(out.Notes, protectionNotes(out.From, verdict)...)
+	}
 	for _, needed := range verdict.Needed {
 		out.Annotations = append(out.Annotations, needed.Key+"="+needed.Value)
 	}

@@ -146,8 +146,12 @@ func compare(view *live.View, upgraded chroma.ChromaStatus, plan *v1.UpgradePlan
 		plan.Recorded = record.Versions[record.Last].Title()
 	}
 	verdict, err := change.Judge(view, plan.To, view.Object.GetAnnotations())
-	if err != nil || len(verdict.Crossings) == 0 {
+	if err != nil {
 		return err
+	}
+	plan.Notes = append(plan.Notes, protectionNotes(plan.From, verdict)...)
+	if len(verdict.Crossings) == 0 {
+		return nil
 	}
 	plan.Trial = trialOf(verdict.Crossings[0])
 	if before := ledger.FromStatus(view.Chroma.Status); plan.Trial == "" && !slices.Contains(before.Ahead, before.Last) {

@@ -138,7 +138,7 @@ func Commands() []Command {
 		{"repair", append(restarting(), need("get", "", "pods/proxy"), need("create", "", "pods/proxy"))},
 		{"restart", restarting()},
 		{"restore", []Rule{need("get", groupChroma, "chromas"), need("get", "", "persistentvolumeclaims"), need("create", groupChroma, "chromas")}},
-		{"status", both(append(view(), like("get", "", "pods/proxy"), like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases")), parts())},
+		{"status", both(append(view(), like("get", "", "pods/proxy"), like("get", "", "pods/log"), like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases")), parts())},
 		{"upgrade apply", decided(append(deciding(), patch, need("create", "", "pods"), like("get", "batch", "cronjobs"), like("create", "batch", "jobs"), like("get", "batch", "jobs")))},
 		{"upgrade check", both(decided(deciding()), []Rule{like("list", groupChroma, "chromas")})},
 		{"upgrade plan", decided(deciding())},

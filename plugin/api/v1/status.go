@@ -165,6 +165,10 @@ type Volume struct {
 	State string `json:"state,omitempty"`
 	// The names of the collections that this state is about.
 	Affected []string `json:"affected,omitempty"`
+	// Whether the volume had no data before the server started.
+	WasEmpty bool `json:"wasEmpty,omitempty"`
+	// Whether SQLite's WAL mode does not work on the volume, as on NFS.
+	WithoutWAL bool `json:"withoutWAL,omitempty"`
 }
 
 // Pod of the server.
@@ -187,6 +191,20 @@ type Pod struct {
 	Deleting bool `json:"deleting,omitempty"`
 	// Why the plugin could not read the Pod. The Pod may exist.
 	Unreadable string `json:"unreadable,omitempty"`
+	// What the agent does before the server starts, according to its log.
+	Progress *Progress `json:"progress,omitempty"`
+}
+
+// Progress of the agent's current step.
+type Progress struct {
+	// The step: Download, CheckDatabase, CheckIndexes, CompleteLog or BuildIndex.
+	Step string `json:"step"`
+	// The collection that the step works on.
+	Collection string `json:"collection,omitempty"`
+	// How much of the total is finished.
+	Done int64 `json:"done"`
+	// The number of bytes, tables, collections or records of the step. 0 if it is unknown.
+	Total int64 `json:"total"`
 }
 
 // Component of a distributed Chroma.

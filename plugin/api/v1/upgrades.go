@@ -85,7 +85,7 @@ type UpgradePlan struct {
 	NextSteps []NextStep `json:"nextSteps,omitempty"`
 	// The steps, in their order.
 	Steps []PlanStep `json:"steps"`
-	// What the plugin could not read.
+	// What the plugin could not read, and other remarks.
 	Notes []string `json:"notes,omitempty"`
 }
 

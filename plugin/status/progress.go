@@ -1,0 +1,47 @@
+package status
+
+import (
+	"fmt"
+
+	"github.com/dustin/go-humanize"
+
+	"github.com/function-chroma/function-chroma/function/volume/report"
+	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+)
+
+// progressOf a line in the agent's log.
+func progressOf(progress *report.Progress) *v1.Progress {
+	if progress == nil {
+		return nil
+	}
+	return &v1.Progress{Step: string(progress.Step), Collection: progress.Collection, Done: progress.Done, Total: progress.Total}
+}
+
+// work of the agent as text. It has a percentage, because --watch prints each change. Empty: the agent does not say what it does.
+func work(progress *v1.Progress) string {
+	if progress == nil {
+		return ""
+	}
+	var step, total string
+	switch report.Step(progress.Step) {
+	case report.StepDownload:
+		step, total = "downloading the backup", size(progress.Total)
+	case report.StepCheckDatabase:
+		step, total = "checking the database", number(progress.Total, "table")
+	case report.StepCheckIndexes:
+		step, total = "checking the indexes", number(progress.Total, "collection")
+	case report.StepCompleteLog:
+		step, total = "completing the log", number(progress.Total, "record")
+	case report.StepBuildIndex:
+		step, total = "building the index", number(progress.Total, "record")
+	default: // The agent is newer than the plugin.
+		step, total = "at the step "+progress.Step, humanize.Comma(progress.Total)
+	}
+	if progress.Collection != "" {
+		step += fmt.Sprintf(" (collection %q)", progress.Collection)
+	}
+	if progress.Total <= 0 {
+		return step
+	}
+	return fmt.Sprintf("%s, %d %% of %s", step, 100*min(progress.Done, progress.Total)/progress.Total, total)
+}
