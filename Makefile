@@ -222,8 +222,8 @@ trial-power: ## Cut the power of Chroma servers on Linux as root: FAILURES=20 CH
 	go run ./test/power $(if $(FAILURES),-failures $(FAILURES)) $(if $(CHROMA),-version $(CHROMA)) $(if $(FILESYSTEM),-filesystem $(FILESYSTEM))
 
 .PHONY: bench-index
-bench-index: ## Measure how long the agent needs to build a vector index: RECORDS=1000000.
-	RECORDS=$(RECORDS) GOGC=25 go test -run '^$$' -bench Build -benchtime 1x ./function/volume/hnsw
+bench-index: ## Compare the build of a vector index with hnswlib. Needs g++ and libhnswlib-dev: RECORDS=100000.
+	RECORDS=$(RECORDS) GOGC=25 go test -run '^$$' -bench '^BenchmarkBuild$$' -benchtime 1x -timeout 0 ./function/volume/hnsw
 
 .PHONY: clean
 clean: ## Remove all build results and cached tools.

@@ -6,8 +6,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
-	"math"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -78,11 +76,7 @@ type builder struct {
 	folder   string
 	progress func(done, total int)
 	// ids of the elements.
-	ids []string
-	// sum of all vectors.
-	sum []float64
-	// keys of the vectors, for the links of the old index.
-	keys  map[uint64]uint32
+	ids   []string
 	graph *graph
 }
 
@@ -105,7 +99,6 @@ func (b *builder) sizes() (links, vector, element int) {
 // writeVectors writes the elements without their links. An index for cosine has normalized vectors, and their lengths in length.bin.
 func (b *builder) writeVectors(records func(add func(id string, vector []byte) error) error) error {
 	links, vector, size := b.sizes()
-	b.sum = make([]float64, b.Dimension)
 	return b.write(fileLengths, func(lengths *bufio.Writer) error {
 		return b.write(fileVectors, func(elements *bufio.Writer) error {
 			element := make([]byte, size)
@@ -117,9 +110,6 @@ func (b *builder) writeVectors(records func(add func(id string, vector []byte) e
 				if b.Space == "cosine" {
 					length = normalize(values)
 				}
-				for i, value := range values {
-					b.sum[i] += float64(value)
-				}
 				b.ids = append(b.ids, id)
 				encode(element[links:links], values)
 				binary.LittleEndian.PutUint64(element[links+vector:], uint64(len(b.ids)))
@@ -130,19 +120,6 @@ func (b *builder) writeVectors(records func(add func(id string, vector []byte) e
 	})
 }
 
-// normalize a vector, and return its length.
-func normalize(vector []float32) float32 {
-	sum := 0.0
-	for _, value := range vector {
-		sum += float64(value) * float64(value)
-	}
-	length := math.Sqrt(sum)
-	for i := range vector {
-		vector[i] = float32(float64(vector[i]) / (length + 1e-30))
-	}
-	return float32(length)
-}
-
 // link all elements, on all processors, with the good links of an old index.
 func (b *builder) link(ctx context.Context, old string) (err error) {
 	file, err := os.Open(filepath.Join(b.folder, fileVectors))
@@ -150,10 +127,6 @@ func (b *builder) link(ctx context.Context, old string) (err error) {
 		return err
 	}
 	defer file.Close()
-	points, err := b.points(file)
-	if err != nil {
-		return err
-	}
 	// The kernel reads only the pages that are used, and can free them again. Mmap refuses the length 0.
 	links, _, size := b.sizes()
 	mapped, err := unix.Mmap(int(file.Fd()), 0, max(1, len(b.ids)*size), unix.PROT_READ, unix.MAP_PRIVATE)
@@ -161,17 +134,17 @@ func (b *builder) link(ctx context.Context, old string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, unix.Munmap(mapped)) }()
-	points.exact = func(element uint32) []float32 {
+	exact := func(element uint32) []float32 {
 		//nolint:gosec // The file has aligned floats in the byte order of amd64 and arm64.
 		return unsafe.Slice((*float32)(unsafe.Pointer(&mapped[int(element)*size+links])), b.Dimension)
 	}
-	b.graph = newGraph(points, b.M, b.EFConstruction)
+	b.graph = newGraph(newPoints(b.Space, len(b.ids), b.Dimension, exact), b.M, b.EFConstruction)
 	if err := b.reuse(old); err != nil {
 		return err
 	}
 	order, next := b.graph.insertionOrder(), atomic.Int64{}
 	linked := newCounter(len(order), b.progress)
-	workers, ctx := errgroup.WithContext(ctx)
+	workers := errgroup.Group{}
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() error {
 			s := b.graph.searcher()
@@ -188,31 +161,12 @@ func (b *builder) link(ctx context.Context, old string) (err error) {
 	if err := workers.Wait(); err != nil {
 		return err
 	}
-	b.graph.searcher().connect()
+	s := b.graph.searcher()
+	if err := s.connect(ctx); err != nil {
+		return err
+	}
+	s.chainGroups()
 	return nil
-}
-
-// points reads the vectors.
-func (b *builder) points(file io.Reader) (*points, error) {
-	center := make([]float32, b.Dimension)
-	if b.Space != "ip" {
-		for i, sum := range b.sum {
-			center[i] = float32(sum / float64(len(b.ids)))
-		}
-	}
-	b.keys = make(map[uint64]uint32, len(b.ids))
-	all := newPoints(len(b.ids), b.Dimension, b.Space == "ip")
-	links, vector, size := b.sizes()
-	from, element := bufio.NewReaderSize(file, 1<<20), make([]byte, size)
-	for i := range b.ids {
-		if _, err := io.ReadFull(from, element); err != nil {
-			return nil, err
-		}
-		values := Decode(element[links : links+vector])
-		b.keys[keyOf(values)] = uint32(i)
-		all.set(uint32(i), values, center)
-	}
-	return all, nil
 }
 
 // writeLinks writes the links on level 0 into the elements.
@@ -265,7 +219,7 @@ func (b *builder) writeHeader() error {
 			Version: 1, Capacity: uint64(len(b.ids)), Elements: uint64(len(b.ids)),
 			ElementSize: uint64(size), LabelOffset: uint64(links + vector), VectorOffset: uint64(links),
 			MaxLevel: int32(b.graph.levels(b.graph.entry)), EntryPoint: b.graph.entry,
-			MaxLinks: uint64(b.M), MaxLinks0: uint64(2 * b.M), M: uint64(b.M), LevelFactor: levelFactor(b.M), EFConstruction: uint64(b.graph.ef),
+			MaxLinks: uint64(b.M), MaxLinks0: uint64(2 * b.M), M: uint64(b.M), LevelFactor: levelFactor(b.M), EFConstruction: uint64(max(b.M, b.EFConstruction)),
 		})
 	})
 }

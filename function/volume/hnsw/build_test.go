@@ -11,9 +11,7 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
-	"syscall"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
@@ -78,6 +76,7 @@ func TestBuild(t *testing.T) {
 		"many-links": {Parameters{Space: "l2", M: 100, EFConstruction: 10}, many},
 		"duplicates": {Parameters{Space: "l2", M: 16, EFConstruction: 100}, same},
 		"zeros":      {Parameters{Space: "cosine", M: 16, EFConstruction: 100}, [][]float32{make([]float32, 20), make([]float32, 20), many[0]}},
+		"extremes":   {Parameters{Space: "l2", M: 16, EFConstruction: 100}, [][]float32{slices.Repeat([]float32{-3e38}, 20), many[0], slices.Repeat([]float32{3e38}, 20)}},
 		"one":        {Parameters{Space: "cosine", M: 16, EFConstruction: 100}, many[:1]},
 	}
 	for name, tc := range cases {
@@ -230,38 +229,6 @@ func TestInterruptedBuildKeepsIndex(t *testing.T) {
 	if left, err := filepath.Glob(folder + "?*"); err != nil || len(left) != 0 {
 		t.Errorf("want no other folders, got %v: %v", left, err)
 	}
-}
-
-// BenchmarkBuild builds an index for 20,000 embeddings of 384 dimensions, or for the number in RECORDS.
-func BenchmarkBuild(b *testing.B) {
-	count := 20_000
-	if text := os.Getenv("RECORDS"); text != "" {
-		var err error
-		if count, err = strconv.Atoi(text); err != nil {
-			b.Fatal(err)
-		}
-	}
-	p := Parameters{Space: "cosine", Dimension: 384, M: 16, EFConstruction: 100}
-	for b.Loop() {
-		next := embeddings(p.Dimension)
-		if err := Build(b.Context(), filepath.Join(b.TempDir(), "index"), p, func(add func(string, []byte) error) error {
-			for i := range count {
-				if err := add(fmt.Sprintf("record-%032d", i), Encode(next())); err != nil {
-					return err
-				}
-			}
-			return nil
-		}, nil); err != nil {
-			b.Fatal(err)
-		}
-	}
-	usage := syscall.Rusage{}
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
-		b.Fatal(err)
-	}
-	b.ReportMetric(time.Duration(usage.Utime.Nano()+usage.Stime.Nano()).Seconds()/float64(b.N), "cpu-s/op")
-	b.ReportMetric(float64(usage.Maxrss)/1024, "peak-MiB")
-	b.ReportMetric(float64(p.Memory(count))/(1<<20), "expected-MiB")
 }
 
 func TestProgressCountsEachElement(t *testing.T) {

@@ -3,7 +3,6 @@ package hnsw
 import (
 	"math"
 	"math/rand/v2"
-	"slices"
 	"sync"
 )
 
@@ -11,6 +10,7 @@ import (
 // of the level below, for the long distances. Several goroutines insert elements at the same time.
 type graph struct {
 	*points
+	groups
 
 	// m links of a new element are chosen from the nearest ef elements.
 	m, ef int
@@ -26,19 +26,40 @@ type graph struct {
 	locks [1 << 12]sync.Mutex
 }
 
+// leastEF is the least number of candidates for links. With fewer, the recall is a matter of luck, and the build is hardly faster.
+const leastEF = 40
+
 // newGraph returns a graph that has only its entry, and the levels of all elements.
 func newGraph(p *points, m, ef int) *graph {
-	g := &graph{points: p, m: m, ef: max(m, ef), links: make([]uint32, len(p.sizes)*(1+2*m)), upper: map[uint32][][]uint32{}, linked: make([]bool, len(p.sizes))}
-	random := rand.New(rand.NewPCG(0, 0))       //nolint:gosec // The levels are no secret.
-	for element := range uint32(len(p.sizes)) { //nolint:gosec // An index has fewer than 2^32 elements.
+	g := &graph{
+		points: p, groups: findGroups(p), m: m, ef: max(2*m, ef, leastEF),
+		links: onHugePages[uint32](len(p.sizes) * (1 + 2*m)), upper: map[uint32][][]uint32{}, linked: make([]bool, len(p.sizes)),
+	}
+	random := rand.New(rand.NewPCG(0, 0)) //nolint:gosec // The levels are no secret.
+	for element := range p.count() {
+		if g.chained[element] {
+			continue
+		}
 		for range int(-math.Log(1-random.Float64()) * levelFactor(m)) {
 			g.upper[element] = append(g.upper[element], make([]uint32, 1+m))
 		}
-		if g.levels(element) > g.levels(g.entry) {
+		if g.chained[g.entry] || g.levels(element) > g.levels(g.entry) {
 			g.entry = element
 		}
 	}
+	// From an extreme vector, all others can have the same distance.
+	g.enterAt(func(element uint32) bool { return !g.chained[element] && g.precise(element) })
 	return g
+}
+
+// enterAt exchanges the levels of the entry and of the first suitable element, unless the entry is suitable.
+func (g *graph) enterAt(suitable func(element uint32) bool) {
+	for element := uint32(0); element < g.count() && !suitable(g.entry); element++ {
+		if suitable(element) {
+			g.upper[element], g.upper[g.entry] = g.upper[g.entry], g.upper[element]
+			g.entry = element
+		}
+	}
 }
 
 // insertionOrder is random, because successive records are often similar, and two elements that are inserted at the same time cannot
@@ -74,54 +95,3 @@ func (g *graph) list(element uint32, level int) []uint32 {
 }
 
 func (g *graph) lock(element uint32) *sync.Mutex { return &g.locks[int(element)%len(g.locks)] }
-
-// link an element to a new one. A full list keeps the best links.
-func (g *graph) link(from, to uint32, level int) {
-	lock := g.lock(from)
-	lock.Lock()
-	defer lock.Unlock()
-	list := g.list(from, level)
-	if slices.Contains(list[1:1+list[0]], to) || add(list, to) {
-		return
-	}
-	all := make([]candidate, 0, len(list))
-	for _, element := range list[1:] {
-		all = append(all, candidate{element: element, distance: g.distance(from, element)})
-	}
-	all = append(all, candidate{element: to, distance: g.distance(from, to)})
-	slices.SortFunc(all, byDistance)
-	replaceLinks(list, g.choose(all, len(list)-1))
-}
-
-// write all links of an element.
-func (g *graph) write(element uint32, level int, links []candidate) {
-	lock := g.lock(element)
-	lock.Lock()
-	defer lock.Unlock()
-	replaceLinks(g.list(element, level), links)
-}
-
-func replaceLinks(list []uint32, links []candidate) {
-	list[0] = uint32(len(links)) //nolint:gosec // A list has few links.
-	for i, c := range links {
-		list[1+i] = c.element
-	}
-}
-
-// choose links to near elements in different directions: none that is nearer to a chosen element. The candidates are sorted by distance,
-// and are overwritten.
-func (g *graph) choose(candidates []candidate, most int) []candidate {
-	if len(candidates) < most {
-		return candidates
-	}
-	chosen := candidates[:0]
-	for _, c := range candidates {
-		if len(chosen) == most {
-			break
-		}
-		if !slices.ContainsFunc(chosen, func(other candidate) bool { return g.distance(c.element, other.element) < c.distance }) {
-			chosen = append(chosen, c)
-		}
-	}
-	return chosen
-}

@@ -2,64 +2,159 @@ package hnsw
 
 import (
 	"math"
+	"slices"
+	"unsafe"
 
 	"github.com/tphakala/simd/f32"
 	"github.com/tphakala/simd/i8"
+	"golang.org/x/sys/unix"
 )
 
-// points are the vectors, quantized to 8 bits. A build spends most of its time reading vectors from memory.
+// points are the vectors, seen from their center and quantized to 8 bits. A build spends most of its time reading vectors from memory.
+// Where the quantized values could give a wrong order, a distance comes from the exact vectors.
 type points struct {
+	space     string
 	dimension int
-	values    []int8
-	sizes     []size
-	// product says that the distance is the inner product. Otherwise it is the square of the Euclidean distance, which also gives the
-	// order of normalized vectors.
-	product bool
-	// exact returns the original vector of an element, for points that are too near to tell apart.
+	// values has a row of this width for each point.
+	width  int
+	values []int8
+	sizes  []size
+	// exact returns the vector of an element, as the index has it.
 	exact func(element uint32) []float32
 }
 
-// size of a point: the factor of its values, and the square of its length.
-type size struct{ factor, square float32 }
-
-func newPoints(count, dimension int, product bool) *points {
-	return &points{dimension: dimension, values: make([]int8, count*dimension), sizes: make([]size, count), product: product}
+// size of a point.
+type size struct {
+	// factor of its values, and the square of its length.
+	factor, square float32
+	// offset is the point's own share of each distance.
+	offset float32
+	// blur is the square of the distance within which the rounding of its values can change an order. It can be infinite.
+	blur float32
 }
 
-// set a point to a vector, seen from the center of all vectors.
-func (p *points) set(element uint32, vector, center []float32) {
-	largest := float32(math.SmallestNonzeroFloat32 * math.MaxInt8)
-	for i := range vector {
-		vector[i] -= center[i]
-		largest = max(largest, vector[i], -vector[i])
+func newPoints(space string, count, dimension int, exact func(element uint32) []float32) *points {
+	width := (dimension + block - 1) / block * block
+	p := &points{space: space, dimension: dimension, width: width, values: onHugePages[int8](count * width), sizes: make([]size, count), exact: exact}
+	center, scratch := p.center(), make([]float32, dimension)
+	for element := range p.count() {
+		p.sizes[element] = p.quantize(element, center, scratch)
 	}
-	factor, values := largest/math.MaxInt8, p.of(element)
-	for i, value := range vector {
+	return p
+}
+
+// onHugePages returns a slice for random access. With small pages, the processor would look up the address of nearly every row.
+func onHugePages[T int8 | uint32](length int) []T {
+	all := make([]T, length)
+	if bytes := length * int(unsafe.Sizeof(all[0])); bytes >= 2<<20 {
+		// It is only advice, and not every kernel takes it.
+		_ = unix.Madvise(unsafe.Slice((*byte)(unsafe.Pointer(&all[0])), bytes), unix.MADV_HUGEPAGE) //nolint:gosec // The same memory.
+	}
+	return all
+}
+
+func (p *points) count() uint32 { return uint32(len(p.sizes)) } //nolint:gosec // An index has fewer than 2^32 elements.
+
+// center has the median of each dimension, from a sample. One extreme value would move the mean away from all other vectors.
+func (p *points) center() []float32 {
+	const samples = 255
+	center, values := make([]float32, p.dimension), []float32(nil)
+	for i := range center {
+		values = values[:0]
+		for element := uint32(0); element < p.count(); element += 1 + p.count()/samples {
+			if value := p.exact(element)[i]; finite(value) {
+				values = append(values, value)
+			}
+		}
+		if slices.Sort(values); len(values) > 0 {
+			center[i] = values[len(values)/2]
+		}
+	}
+	return center
+}
+
+func finite(value float32) bool { return math.Abs(float64(value)) <= math.MaxFloat32 }
+
+// quantize the vector of an element, and return its size.
+func (p *points) quantize(element uint32, center, scratch []float32) size {
+	// Within these limits, no step of a distance overflows or underflows.
+	const least, most = 1e-30, 1e36
+	vector, imprecise := p.exact(element), size{blur: float32(math.Inf(1))}
+	f32.Sub(scratch, vector, center)
+	own := f32.DotProduct(vector, vector)
+	if square := f32.DotProduct(scratch, scratch); !(square > least && square < most && own < most) || p.space == "cosine" && own == 0 {
+		return imprecise
+	}
+	factor, values := max(f32.Max(scratch), -f32.Min(scratch))/math.MaxInt8, p.of(element)
+	for i, value := range scratch {
 		values[i] = int8(math.RoundToEven(float64(value / factor)))
 	}
-	p.sizes[element] = size{factor, factor * factor * float32(i8.DotProduct(values, values))}
-}
-
-func (p *points) of(element uint32) []int8 { return p.values[int(element)*p.dimension:][:p.dimension] }
-
-// distance between two points. Only the order of distances matters.
-func (p *points) distance(a, b uint32) float32 {
-	return p.distanceWith(a, b, i8.DotProduct(p.of(a), p.of(b)))
-}
-
-// distanceWith is the distance, given the product of the values.
-func (p *points) distanceWith(a, b uint32, product int32) float32 {
-	x, y := p.sizes[a], p.sizes[b]
-	dot := x.factor * y.factor * float32(product)
-	if p.product {
-		return -dot
+	s := size{factor: factor, square: factor * factor * float32(i8.DotProduct(values, values)), blur: float32(p.dimension) * factor * factor}
+	s.offset = s.square
+	if p.space == "ip" {
+		// x·y = (x-c)·(y-c) + (x·c - c·c/2) + (y·c - c·c/2). The rounding hides the direction of a vector that is much shorter than c.
+		s.offset = f32.DotProduct(center, center) - 2*f32.DotProduct(vector, center)
+		if own < s.blur {
+			return imprecise
+		}
 	}
-	// Below this distance, the rounding of the values can change the order.
-	reliable := float32(p.dimension) * (x.factor*x.factor + y.factor*y.factor)
-	distance := x.square + y.square - 2*dot
-	if distance < reliable {
-		exact := f32.EuclideanDistance(p.exact(a), p.exact(b))
-		return exact * exact
+	return s
+}
+
+// precise says whether the quantized values of a point are of any use. Those of an extreme vector are not.
+func (p *points) precise(element uint32) bool { return finite(p.sizes[element].blur) }
+
+func (p *points) of(element uint32) []int8 { return p.values[int(element)*p.width:][:p.width] }
+
+// distance between two points. Only the order of distances matters. It is never NaN.
+func (p *points) distance(a, b uint32) float32 {
+	if distance, reliable := p.sizes[a].estimate(p.sizes[b], i8.DotProduct(p.of(a), p.of(b))); reliable {
+		return distance
+	}
+	return p.exactDistance(a, b)
+}
+
+// distancesTo several points. The slice products is scratch space.
+func (p *points) distancesTo(distances []float32, products []int32, from uint32, others []uint32) {
+	prefetch(p.values, p.width, others)
+	multiply(products, p.of(from), p.values, others)
+	own, sizes := p.sizes[from], p.sizes
+	for i, other := range others {
+		distance, reliable := own.estimate(sizes[other], products[i])
+		if !reliable {
+			distance = p.exactDistance(from, other)
+		}
+		distances[i] = distance
+	}
+}
+
+// estimate the distance between two points from the product of their values.
+func (x size) estimate(y size, product int32) (distance float32, reliable bool) {
+	twice := 2 * x.factor * y.factor * float32(product)
+	return x.offset + y.offset - twice, x.square+y.square-twice > x.blur+y.blur
+}
+
+// exactDistance is the square of the Euclidean distance, which also gives the order of normalized vectors, or -2 times the inner product.
+func (p *points) exactDistance(a, b uint32) float32 {
+	x, y := p.exact(a), p.exact(b)
+	var distance float32
+	switch {
+	case p.space == "ip":
+		distance = -2 * f32.DotProduct(x, y)
+	case p.space == "cosine" && (isZero(x) || isZero(y)):
+		distance = 2 // For the server, the zero vector is at a right angle to all vectors.
+	default:
+		distance = f32.EuclideanDistance(x, y)
+		distance *= distance
+	}
+	if isNaN(distance) {
+		return float32(math.Inf(1))
 	}
 	return distance
 }
+
+func isZero(vector []float32) bool {
+	return !slices.ContainsFunc(vector, func(value float32) bool { return value != 0 })
+}
+
+func isNaN(value float32) bool { return math.IsNaN(float64(value)) }

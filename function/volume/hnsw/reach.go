@@ -1,6 +1,9 @@
 package hnsw
 
-import "slices"
+import (
+	"context"
+	"slices"
+)
 
 // reach marks all elements that a search on level 0 can find from an element, and returns their number. The links are lists of one
 // width, each with the number of its links first.
@@ -13,7 +16,7 @@ func reach(links []uint32, width int, from uint32, reached []bool) int {
 	for ; len(next) > 0; found++ {
 		list := links[int(next[len(next)-1])*width:]
 		next = next[:len(next)-1]
-		for _, to := range list[1 : 1+list[0]] {
+		for _, to := range linksIn(list) {
 			if !reached[to] {
 				reached[to] = true
 				next = append(next, to)
@@ -23,30 +26,65 @@ func reach(links []uint32, width int, from uint32, reached []bool) int {
 	return found
 }
 
-// connect the elements that no other element links to. Among many equal vectors, and with inner products, hnswlib leaves some.
-func (s *searcher) connect() {
-	width, reached := 1+2*s.m, make([]bool, len(s.sizes))
+// connect the inserted elements that no other element links to. With few links, and with inner products, hnswlib leaves many.
+func (s *searcher) connect(ctx context.Context) error {
+	width, reached := 1+2*s.m, slices.Clone(s.chained)
 	if len(reached) == 0 {
-		return
+		return nil
 	}
 	reach(s.links, width, s.entry, reached)
-	for element := range uint32(len(reached)) { //nolint:gosec // An index has fewer than 2^32 elements.
+	tail := uint32(none)
+	for element := range s.count() {
 		if reached[element] {
 			continue
 		}
-		start := candidate{element: s.entry, distance: s.distance(element, s.entry)}
-		near := s.list(s.nearest(element, start, 0, s.ef)[0].element, 0)
-		if !add(near, element) {
-			// The element takes the place of the last link, and links to what was there.
-			last, own := near[width-1], s.list(element, 0)
-			near[width-1] = element
-			if !slices.Contains(own[1:1+own[0]], last) && !add(own, last) {
-				own[width-1] = last
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		near := s.nearest(element, candidate{element: s.entry, distance: s.distance(element, s.entry)}, 0, leastEF)
+		if free := slices.IndexFunc(near, func(c candidate) bool { return s.hasSpace(c.element) }); free >= 0 {
+			s.splice(near[free].element, element)
+		} else {
+			// Searches need all links of the near elements, so only one of them gives a link up.
+			if tail == none {
+				tail = near[len(near)-1].element
 			}
+			s.splice(tail, element)
+			tail = element
 		}
 		reach(s.links, width, element, reached)
 	}
+	return nil
 }
+
+// splice links an element to one that nothing reaches yet. In a full list, that one takes the place of the last link, and links to what
+// was there.
+func (g *graph) splice(from, to uint32) {
+	list, own := g.list(from, 0), g.list(to, 0)
+	if add(list, to) {
+		return
+	}
+	last := list[len(list)-1]
+	list[len(list)-1] = to
+	if !slices.Contains(linksIn(own), last) && !add(own, last) {
+		own[len(own)-1] = last
+	}
+}
+
+// incoming counts the links to each element on level 0.
+func (g *graph) incoming() []uint32 {
+	counts := make([]uint32, g.count())
+	for element := range g.count() {
+		for _, to := range linksIn(g.list(element, 0)) {
+			counts[to]++
+		}
+	}
+	return counts
+}
+
+func (g *graph) hasSpace(element uint32) bool { return len(linksIn(g.list(element, 0))) < 2*g.m }
+
+func linksIn(list []uint32) []uint32 { return list[1 : 1+list[0]] }
 
 // add a link to a list if it has space.
 func add(list []uint32, element uint32) bool {

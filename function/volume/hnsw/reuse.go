@@ -41,49 +41,99 @@ func (b *builder) reuse(old string) error {
 			each(position, element)
 		}
 	}
+	keys := b.graph.keys()
 	var now []uint32 // The new elements by their old positions.
 	if err := elements(func(_ int, element []byte) {
 		key := keyOf(Decode(element[links : links+vector]))
-		found, exists := b.keys[key]
+		found, exists := keys[key]
 		if !exists {
 			found = none
 		}
-		delete(b.keys, key) // Equal vectors have one old element each.
+		delete(keys, key) // Equal vectors have one old element each.
 		now = append(now, found)
 	}); err != nil {
 		return err
 	}
-	incoming := make([]uint16, len(b.ids))
 	if err := elements(func(position int, element []byte) {
-		if now[position] == none {
-			return
-		}
-		list := b.graph.list(now[position], 0)
-		for i := range min(int(binary.LittleEndian.Uint16(element)), 2*b.M) {
-			to := binary.LittleEndian.Uint32(element[4+4*i:])
-			if int(to) < len(now) && now[to] != none && now[to] != now[position] {
-				add(list, now[to])
-				incoming[now[to]]++
-			}
+		if position < len(now) && now[position] != none {
+			b.graph.adopt(now[position], element[:links], now)
 		}
 	}); err != nil {
 		return err
 	}
-	least := b.M / 4
-	for element, count := range incoming {
-		b.graph.linked[element] = int(count) > least && int(b.graph.list(uint32(element), 0)[0]) > least
-	}
-	b.graph.enterAtLinked()
+	b.graph.keepGoodLinks()
 	return nil
 }
 
-// enterAtLinked exchanges the levels of the entry and of a linked element, because a search on level 0 can begin at the entry.
-func (g *graph) enterAtLinked() {
-	if linked := slices.Index(g.linked, true); linked >= 0 && !g.linked[g.entry] {
-		to := uint32(linked) //nolint:gosec // An index has fewer than 2^32 elements.
-		g.upper[to], g.upper[g.entry] = g.upper[g.entry], g.upper[to]
-		g.entry = to
+// keys returns the inserted elements by the keys of their vectors. A key of several different vectors leads to none.
+func (g *graph) keys() map[uint64]uint32 {
+	keys := make(map[uint64]uint32, g.count())
+	for element := range g.count() {
+		if g.chained[element] {
+			continue
+		}
+		key := keyOf(g.exact(element))
+		if _, taken := keys[key]; taken {
+			keys[key] = none
+		} else {
+			keys[key] = element
+		}
 	}
+	return keys
+}
+
+// adopt the old list of an element. The element is linked if it has kept most of its links.
+func (g *graph) adopt(element uint32, old []byte, now []uint32) {
+	list, count := g.list(element, 0), min(int(binary.LittleEndian.Uint16(old)), 2*g.m)
+	for i := range count {
+		to := binary.LittleEndian.Uint32(old[4+4*i:])
+		if int(to) < len(now) && now[to] != none && now[to] != element && !slices.Contains(linksIn(list), now[to]) {
+			add(list, now[to])
+		}
+	}
+	kept := int(list[0])
+	g.linked[element] = kept > g.m/4 && 2*kept > count
+}
+
+// keepGoodLinks drops all old links if they are too few or too bad for the searches that insert the other elements.
+func (g *graph) keepGoodLinks() {
+	incoming := g.incoming()
+	var linked []uint32
+	for element := range g.count() {
+		if g.linked[element] = g.linked[element] && int(incoming[element]) > g.m/4; g.linked[element] {
+			linked = append(linked, element)
+		}
+	}
+	if 3*len(linked) <= 2*len(g.linked) || !g.linksAreNear(linked) {
+		clear(g.links)
+		clear(g.linked)
+		return
+	}
+	// A search on level 0 can begin at the entry.
+	g.enterAt(func(element uint32) bool { return g.linked[element] })
+	g.enterAt(func(element uint32) bool { return g.linked[element] && g.precise(element) })
+}
+
+// linksAreNear says whether most elements of a sample link to one of their nearest elements. The old index can be complete and still bad.
+func (g *graph) linksAreNear(elements []uint32) bool {
+	const samples, mostNearer = 32, 10
+	good := 0
+	for i := range samples {
+		element, best := elements[i*len(elements)/samples], float32(math.Inf(1))
+		for _, to := range linksIn(g.list(element, 0)) {
+			best = min(best, g.distance(element, to))
+		}
+		nearer := 0
+		for _, other := range elements {
+			if other != element && g.distance(element, other) < best {
+				nearer++
+			}
+		}
+		if nearer < mostNearer {
+			good++
+		}
+	}
+	return 8*good >= 7*samples
 }
 
 // keyOf a vector, from the first bits of its values. Chroma rounds normalized vectors differently.

@@ -3,8 +3,6 @@ package hnsw
 import (
 	"cmp"
 	"slices"
-
-	"github.com/tphakala/simd/i8"
 )
 
 // candidate for a link.
@@ -24,9 +22,12 @@ type searcher struct {
 	seen   []uint8
 	search uint8
 	found  []candidate
-	fresh  []candidate
-	values [][]int8
-	dots   []int32
+
+	// These slices only save allocations.
+	full              []candidate
+	elements, chosen  []uint32
+	distances, limits []float32
+	products          []int32
 }
 
 func (g *graph) searcher() *searcher { return &searcher{graph: g, seen: make([]uint8, len(g.sizes))} }
@@ -37,23 +38,25 @@ func (s *searcher) insert(element uint32) {
 	if s.linked[element] {
 		lowest = 1
 	}
-	if element == s.entry || s.levels(element) < lowest {
+	if element == s.entry || s.chained[element] || s.levels(element) < lowest {
 		return
 	}
 	near := candidate{element: s.entry, distance: s.distance(element, s.entry)}
 	for level := s.levels(s.entry); level > s.levels(element); level-- {
 		near = s.nearest(element, near, level, 1)[0]
 	}
-	chosen := make([][]candidate, s.levels(element)+1)
+	chosen := make([][]uint32, s.levels(element)+1)
 	for level := s.levels(element); level >= lowest; level-- {
 		found := s.nearest(element, near, level, s.ef)
 		near = found[0]
-		chosen[level] = slices.Clone(s.choose(found, s.m))
-		s.write(element, level, chosen[level])
+		chosen[level] = slices.Clone(s.choose(found, s.newLinks(level)))
+		for _, to := range chosen[level] {
+			s.link(element, to, level)
+		}
 	}
 	for level, links := range chosen {
 		for _, to := range links {
-			s.link(to.element, element, level)
+			s.link(to, element, level)
 		}
 	}
 }
@@ -73,38 +76,62 @@ func (s *searcher) nearest(element uint32, from candidate, level, ef int) []cand
 			continue
 		}
 		s.found[next].followed = true
-		for _, c := range s.follow(element, s.found[next].element, level) {
-			if len(s.found) == ef {
-				if c.distance >= s.found[ef-1].distance {
-					continue
-				}
-				s.found = s.found[:ef-1]
+		fresh := s.follow(s.found[next].element, level)
+		for i, distance := range s.measure(element, fresh) {
+			if len(s.found) < ef || distance < s.found[ef-1].distance {
+				next = min(next, s.keep(candidate{element: fresh[i], distance: distance}, ef))
+				prefetch(s.links, 1+2*s.m, fresh[i:i+1])
 			}
-			at, _ := slices.BinarySearchFunc(s.found, c, byDistance)
-			s.found = slices.Insert(s.found, at, c)
-			next = min(next, at)
 		}
 	}
 	return s.found
 }
 
-// follow the links of an element to those that this search has not seen, and return their distances to the new element.
-func (s *searcher) follow(element, of uint32, level int) []candidate {
-	s.fresh, s.values = s.fresh[:0], s.values[:0]
-	lock := s.lock(of)
+// keep a candidate among the nearest ef, and return its position. The processor cannot predict the comparisons of a binary search, so
+// this one has no branches.
+func (s *searcher) keep(c candidate, ef int) int {
+	at := 0
+	for size := len(s.found); size > 1; size -= size / 2 {
+		at += size / 2 * oneIf(s.found[at+size/2].distance <= c.distance)
+	}
+	at += oneIf(s.found[at].distance <= c.distance)
+	if len(s.found) < ef {
+		s.found = append(s.found, c)
+	}
+	copy(s.found[at+1:], s.found[at:])
+	s.found[at] = c
+	return at
+}
+
+// oneIf compiles to an instruction without a branch.
+func oneIf(condition bool) int {
+	if condition {
+		return 1
+	}
+	return 0
+}
+
+// follow the links of an element to those that this search has not seen.
+func (s *searcher) follow(element uint32, level int) []uint32 {
+	lock := s.lock(element)
 	lock.Lock()
-	list := s.list(of, level)
-	for _, to := range list[1 : 1+list[0]] {
-		if s.seen[to] != s.search {
-			s.seen[to] = s.search
-			s.fresh, s.values = append(s.fresh, candidate{element: to}), append(s.values, s.of(to))
-		}
-	}
+	s.elements = append(s.elements[:0], linksIn(s.list(element, level))...)
 	lock.Unlock()
-	s.dots = slices.Grow(s.dots[:0], len(s.fresh))[:len(s.fresh)]
-	i8.DotProductBatch(s.dots, s.values, s.of(element))
-	for i, c := range s.fresh {
-		s.fresh[i].distance = s.distanceWith(element, c.element, s.dots[i])
+	fresh, seen, search, count := s.elements, s.seen, s.search, 0
+	for _, to := range fresh {
+		fresh[count] = to
+		count += oneIf(seen[to] != search)
+		seen[to] = search
 	}
-	return s.fresh
+	return fresh[:count]
+}
+
+// measure the distances from an element to others. The result is valid until the next call.
+func (s *searcher) measure(element uint32, others []uint32) []float32 {
+	if len(others) > len(s.products) {
+		s.products, s.distances = make([]int32, len(others)), make([]float32, len(others))
+	}
+	distances := s.distances[:len(others)]
+	s.distancesTo(distances, s.products, element, others)
+	return distances
 }
