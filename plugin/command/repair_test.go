@@ -1,6 +1,7 @@
 package command_test
 
 import (
+	"net/http"
 	"testing"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -32,6 +33,13 @@ func TestRepair(t *testing.T) {
 				agent(s)
 				s.Agent.Prepared.State = chroma.VolumeLogIncomplete
 			},
+		},
+		"Unreadable": {
+			Reason: "A damaged database must not prevent its check.", State: "ready", Before: agent, Args: args("--yes"), Writes: 2, Want: "the downtime is unknown",
+			Fault: fixture.Once("/proxy/volume", 0, func(w http.ResponseWriter, _ *http.Request) bool {
+				http.Error(w, "database disk image is malformed", http.StatusInternalServerError)
+				return true
+			}),
 		},
 		"Distributed": {Reason: "Only single-node Chromas have an agent.", State: "distributed-ready", Args: args("--yes"), Code: exit.Usage},
 	}

@@ -2,7 +2,9 @@ package restart
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
@@ -16,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/function/volume/report"
 	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/cluster"
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -55,13 +58,13 @@ func (o *options) repair(ctx context.Context, v *live.View) (change.Action, erro
 	if !live.HasAgent(v.Pod) {
 		return change.Action{}, exit.Errorf(exit.Unhealthy, "%s has no agent, which checks the volume. To see why: kubectl chroma explain %s", change.Name(v.Pod), change.Arguments(v.Object))
 	}
-	if o.volume == nil { // The explanation stays the same while clients write.
-		if o.volume, err = live.AskAgent(ctx, o.Cluster, v.Pod); err != nil {
-			return change.Action{}, fmt.Errorf("%w\nNothing was changed. To see the log of the agent: kubectl logs -n %s %s -c %s", err, v.Namespace(), v.Pod.GetName(), objects.Watch)
+	if o.downtime == "" { // The explanation stays the same while clients write.
+		if o.downtime, err = o.askDowntime(ctx, v); err != nil {
+			return change.Action{}, err
 		}
 	}
 	restart := action.Write
-	action.Explanation = explain(*o.volume)
+	action.Explanation = o.downtime
 	action.Question = fmt.Sprintf("Restart the server of %s, and check the database and all vectors?", change.Name(v.Object))
 	action.Failure = damagedDatabase(v.Pod.GetUID())
 	action.Write = func(ctx context.Context) error {
@@ -73,6 +76,19 @@ func (o *options) repair(ctx context.Context, v *live.View) (change.Action, erro
 		return restart(ctx)
 	}
 	return action, nil
+}
+
+// askDowntime of a repair. An agent that cannot read the database does not know it, but a damaged database is a reason for the repair.
+func (o *options) askDowntime(ctx context.Context, v *live.View) (string, error) {
+	volume, err := live.AskAgent(ctx, o.Cluster, v.Pod)
+	if failed, answered := errors.AsType[cluster.ServerError](err); answered && failed.Code == http.StatusInternalServerError {
+		return fmt.Sprintf("The agent cannot read the volume (%v), so the downtime is unknown. No request is answered while the agent checks the "+
+			"database and all vectors.", failed), nil
+	}
+	if err != nil {
+		return "", fmt.Errorf("%w\nNothing was changed. To see the log of the agent: kubectl logs -n %s %s -c %s", err, v.Namespace(), v.Pod.GetName(), objects.Watch)
+	}
+	return explain(*volume), nil
 }
 
 // damagedDatabase is the failure of a repair. Only the Pod after the deleted one has its result.

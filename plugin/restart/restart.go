@@ -10,7 +10,6 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
-	"github.com/function-chroma/function-chroma/function/volume/report"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 	"github.com/function-chroma/function-chroma/plugin/exit"
@@ -20,8 +19,8 @@ import (
 
 type options struct {
 	change.Options
-	// volume as the agent reported it before a repair.
-	volume *report.Volume
+	// downtime of a repair, as it was explained to the user.
+	downtime string
 }
 
 // New command.
