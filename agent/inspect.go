@@ -73,6 +73,9 @@ func record(found *volume.Inspection) string {
 
 // writers are the versions of Chroma that write these data formats.
 func writers(names []string) string {
+	if len(names) == 0 {
+		return "Chroma 0.4 to 0.6"
+	}
 	spans := []string{}
 	for _, format := range compatibility.Formats() {
 		if !slices.Contains(names, format.Name) {

@@ -4,8 +4,11 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"runtime/debug"
 	"strconv"
+	"syscall"
 	"testing"
+	"time"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/volume/hnsw"
@@ -68,13 +71,60 @@ func BenchmarkPrepare(b *testing.B) {
 			prepare(here)
 		}
 	})
-	b.Run("AfterReboot", func(b *testing.B) {
-		for i := 0; b.Loop(); i++ {
-			next := here
-			next.Host.Boot = fmt.Sprint(i)
-			prepare(next)
+	b.Run("AfterReboot", func(b *testing.B) { afterReboots(b, folder) })
+}
+
+// afterReboots measures full checks, with the garbage collection of the agent.
+func afterReboots(b *testing.B, folder string) {
+	b.Helper()
+	defer debug.SetGCPercent(debug.SetGCPercent(25))
+	cpu := func() time.Duration {
+		usage := syscall.Rusage{}
+		if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
+			b.Fatal(err)
 		}
-	})
+		return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+	}
+	before, next := cpu(), options()
+	for b.Loop() {
+		next.Host.Boot = fmt.Sprint(time.Now())
+		if status, err := Prepare(b.Context(), folder, next); err != nil || status.State != v1alpha1.VolumeIntact {
+			b.Fatal(status, err)
+		}
+	}
+	b.ReportMetric((cpu()-before).Seconds()/float64(b.N), "cpu-s/op")
+}
+
+// BenchmarkPrepareCollections measures a full check of 2,000 collections, each with an index of 20 records.
+func BenchmarkPrepareCollections(b *testing.B) {
+	folder := b.TempDir()
+	if _, err := Prepare(b.Context(), folder, options()); err != nil {
+		b.Fatal(err)
+	}
+	records, random := client.Records{}, rand.New(rand.NewPCG(1, 1))
+	for i := range 20 {
+		vector := make([]float32, 384)
+		for k := range vector {
+			vector[k] = random.Float32()
+		}
+		records.IDs, records.Embeddings = append(records.IDs, fmt.Sprint(i)), append(records.Embeddings, vector)
+	}
+	running := server.Start(b, server.Require(b, testVersion), server.Options{Volume: folder})
+	if err := Keep(b.Context(), folder); err != nil {
+		b.Fatal(err)
+	}
+	for i := range 2000 {
+		chroma := client.New(running.URL)
+		collection, err := chroma.CreateCollection(b.Context(), client.Collection{Name: fmt.Sprint("user-", i), Configuration: []byte(`{"hnsw":{"sync_threshold":10}}`)})
+		if err == nil {
+			err = chroma.Add(b.Context(), collection.ID, records)
+		}
+		if err != nil {
+			b.Fatal(err)
+		}
+	}
+	server.StopClean(b, running)
+	afterReboots(b, folder)
 }
 
 // addToTables writes records as the server does, but a million in a minute. Prepare then builds their index.

@@ -2,6 +2,7 @@ package volume
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"os"
@@ -11,6 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/function-chroma/function-chroma/function/volume/hnsw"
+	"github.com/function-chroma/function-chroma/function/volume/report"
 )
 
 // errKilled says that the last attempt to build an index was killed, and that the next one would be too.
@@ -18,79 +20,79 @@ var errKilled = errors.New("the last attempt was killed")
 
 // BuildIndex of a collection, as it was when the server last wrote the index. The server applies the later writes itself. It could also
 // build the whole index, but needs several times as long and more memory, and all writes wait.
+//
+// If vectors are lost, the new index has all others, and the old one is set aside.
 func (v *Volume) BuildIndex(ctx context.Context, c *Check) error {
-	records := v.logged(ctx, c)
+	folder, records := v.indexFolder(&c.Collection), v.available(ctx, c)
 	if c.Index == IndexIntact {
 		records = c.indexedVectors
-	} else if !c.Rebuildable() {
-		return fmt.Errorf("cannot build the index of %q: %w", c.Name, ErrIncompleteLog)
 	}
-	if err := hnsw.Build(ctx, v.indexFolder(&c.Collection), c.parameters, records, nil); err != nil {
+	into := folder
+	if c.lost > 0 {
+		into += salvaged
+	}
+	err := hnsw.Build(ctx, into, c.parameters, records, func(done, total int) { v.advance(report.StepBuildIndex, c.Name, done, total) })
+	if err == nil && into != folder {
+		err = hnsw.Exchange(folder, into)
+	}
+	if err != nil {
 		return fmt.Errorf("cannot build the index of %q: %w", c.Name, err)
 	}
 	return nil
 }
 
-// logged returns a function that adds the vectors of the log.
-func (v *Volume) logged(ctx context.Context, c *Check) func(add func(id string, vector []byte) error) error {
+// salvaged is the suffix of a new index that lacks vectors, until the old one is set aside.
+const salvaged = ".salvaged"
+
+// available returns a function that adds the vectors of the log, and those that only other sources have.
+func (v *Volume) available(ctx context.Context, c *Check) func(add func(id string, vector []byte) error) error {
 	return func(add func(id string, vector []byte) error) error {
-		return v.each(ctx, func(row scanner) error {
-			number, id, vector := int64(0), "", []byte(nil)
-			if err := row.Scan(&number, &id, &vector); err != nil || c.records[id].indexed.vector != number {
+		number, id, vector := int64(0), "", sql.RawBytes{}
+		if err := v.each(ctx, func(row scanner) error {
+			if err := row.Scan(&number, &id, &vector); err != nil {
 				return err
 			}
+			if r := c.records[id]; r.indexed.vector != number || !r.logged() {
+				return nil
+			}
 			return add(id, vector)
-		}, `SELECT seq_id, id, vector FROM embeddings_queue WHERE topic = ? AND seq_id <= ? AND vector IS NOT NULL ORDER BY seq_id`, c.topic(), c.indexed)
+		}, `SELECT seq_id, id, vector FROM embeddings_queue WHERE topic = ? AND seq_id <= ? AND vector IS NOT NULL ORDER BY seq_id`, c.topic(), c.indexed); err != nil {
+			return err
+		}
+		return v.unlogged(ctx, c, add)
 	}
 }
 
 // indexedVectors adds the vectors of an intact index.
-func (c *Check) indexedVectors(add func(id string, vector []byte) error) (err error) {
-	read, done, err := c.index.Vectors(c.parameters.Space == "cosine")
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, done()) }()
+func (c *Check) indexedVectors(add func(id string, vector []byte) error) error {
 	for id := range c.index.Labels {
-		vector, err := read(id)
-		if err != nil {
-			return err
+		if !c.vectors.Has(id) {
+			continue // The log has a later write.
 		}
-		if err := add(id, hnsw.Encode(vector)); err != nil {
+		if err := add(id, c.vectors.Read(id)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// connected checks a collection. If searches cannot find all vectors of an intact index, it builds the index again from these vectors.
-func (v *Volume) connected(ctx context.Context, collection Collection, host Host) (*Check, error) {
-	c, err := v.Check(ctx, collection)
-	if err != nil || c.Index != IndexIntact || c.index.Connected() {
-		return c, err
+// rebuild a damaged index, and say what became of it. If that fails, the server builds it at the next request to the collection. But if the
+// memory limit is too small for the agent, it is too small for the server, which would be killed again and again.
+func (v *Volume) rebuild(ctx context.Context, c *Check, host Host) (outcome, error) {
+	folder, err := v.indexFolder(&c.Collection), v.attempt(ctx, c, host)
+	switch killed := errors.Is(err, errKilled); {
+	case err == nil || ctx.Err() != nil:
+		return outcomeBuilt, err
+	case c.Rebuildable() && !killed:
+		return outcomeLeftToServer, v.DeleteIndex(c)
+	case c.Rebuildable() && (c.broken || c.index == nil):
+		return outcomeNotBuilt, hnsw.Block(folder)
+	case c.broken:
+		return outcomeUnchanged, hnsw.SetAside(folder)
+	case killed && c.lost == 0:
+		return outcomeNotBuilt, nil
 	}
-	if err := v.attempt(ctx, c, host); err != nil {
-		return c, ctx.Err()
-	}
-	return v.Check(ctx, collection)
-}
-
-// rebuild a damaged index. If that fails, the server builds it at the next request to the collection. But if the memory limit is too small
-// for the agent, it is too small for the server, which would be killed again and again.
-func (v *Volume) rebuild(ctx context.Context, c *Check, host Host) error {
-	err := v.attempt(ctx, c, host)
-	if errors.Is(err, errKilled) {
-		c.notBuilt = true
-		if c.index != nil {
-			return nil // The server can read it.
-		}
-		return hnsw.Block(v.indexFolder(&c.Collection))
-	}
-	c.built = err == nil
-	if c.built || ctx.Err() != nil {
-		return err
-	}
-	return v.DeleteIndex(c)
+	return outcomeUnchanged, nil
 }
 
 // attempt to build an index. If the memory could be too small, a file remembers the attempt until it ends: one that was killed is repeated

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/function-chroma/function-chroma/function/volume/hnsw"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
@@ -64,21 +65,21 @@ func TestKilledBuildIsNotRepeated(t *testing.T) {
 	limit, err := memoryLimit()
 	must(t, err)
 	v, host := &Volume{folder: t.TempDir()}, Host{Boot: "a"}
-	c := &Check{Collection: Collection{vectors: "index"}, MissingInLog: 1}
+	c := &Check{Collection: Collection{segment: "index"}}
 	c.parameters.Dimension = int(limit)
 	c.records = recordSet{"record": &record{}}
 	attempt := func(host Host) error { return v.attempt(t.Context(), c, host) }
-	if err := attempt(host); !errors.Is(err, ErrIncompleteLog) {
-		t.Fatalf("the first attempt: want %v, got %v", ErrIncompleteLog, err)
+	if err := attempt(host); !errors.Is(err, hnsw.ErrParameters) {
+		t.Fatalf("the first attempt: want %v, got %v", hnsw.ErrParameters, err)
 	}
-	if err := attempt(host); !errors.Is(err, ErrIncompleteLog) {
+	if err := attempt(host); !errors.Is(err, hnsw.ErrParameters) {
 		t.Errorf("after an attempt that ended: want another one, got %v", err)
 	}
 	must(t, os.WriteFile(v.indexFolder(&c.Collection)+".attempt", fmt.Appendf(nil, "boot a, memory limit %d", limit), 0o600))
 	if err := attempt(host); !errors.Is(err, errKilled) {
 		t.Errorf("after an attempt that was killed: want %v, got %v", errKilled, err)
 	}
-	if err := attempt(Host{Boot: "b"}); !errors.Is(err, ErrIncompleteLog) {
+	if err := attempt(Host{Boot: "b"}); !errors.Is(err, hnsw.ErrParameters) {
 		t.Errorf("after a reboot: want another attempt, got %v", err)
 	}
 }

@@ -14,3 +14,8 @@ func (m Migrations) Formats() []string {
 		return nil
 	}
 }
+
+// Python says whether Chroma 0.4 to 0.6 wrote the data, and no later release has opened it. Chroma 1.x migrates it at its first start.
+func (m Migrations) Python() bool {
+	return m.System >= 1 && m.System <= 9 && m.Metadata >= 1 && m.Metadata <= 4 && m.Queue >= 1 && m.Queue <= 2
+}

@@ -1,10 +1,14 @@
 package volume
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"strings"
+
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/volume/hnsw"
 )
 
 // longLog is the number of entries from which on creating the SQL index takes too long for a waiting server.
@@ -26,20 +30,64 @@ func Keep(ctx context.Context, folder string) (err error) {
 	if err != nil {
 		return err
 	}
-	next := before
+	next, status := before, before.message()
 	next.Record = before.Record.After(starts)
-	changed := next.Record.Starts != before.Record.Starts
-	if before.KeepLog && v.known(ctx) == nil {
-		switched, err := v.followDisk(ctx, folder, &next)
-		if err != nil {
-			return err
-		}
+	changed, unknown := next.Record.Starts != before.Record.Starts, v.known(ctx)
+	switch {
+	case unknown != nil, before.Record.Running().Product == v1alpha1.ProductVecturaDB:
+		err = v.releaseLog(ctx, &next)
+	case before.KeepLog:
+		var switched bool
+		switched, err = v.followDisk(ctx, folder, &next)
 		changed = changed || switched
 	}
-	if !changed {
+	if err != nil {
+		return err
+	}
+	if next.Doubt = v.doubt(ctx, next, unknown); !changed && next.Doubt == before.Doubt {
 		return nil
 	}
+	next.Changed = next.Changed || !bytes.Equal(status, next.message())
 	return writeState(folder, next)
+}
+
+// doubt says why the data of a running server is not protected. The files decide, once the server has opened them.
+func (v *Volume) doubt(ctx context.Context, s state, unknown error) string {
+	running := s.Record.Running()
+	switch {
+	case errors.Is(unknown, ErrUnknownFormat):
+		return "The server has changed the database to a format that the agent does not know."
+	case unknown != nil, running.Product != v1alpha1.ProductChroma, len(s.Record.Allowed) > 0:
+		return s.Doubt
+	case !untested(running):
+		return ""
+	}
+	collections, err := v.Collections(ctx)
+	if err != nil {
+		return s.Doubt
+	}
+	for i := range collections {
+		if c := &collections[i]; c.vectorType != localIndex || c.indexed != 0 && !hnsw.KnownHeader(v.indexFolder(c), c.dimension) {
+			return "The server writes indexes in a format that the agent does not know."
+		}
+	}
+	return ""
+}
+
+// releaseLog lets a server whose data is unknown delete the log if the volume is full. An earlier server can have kept the log.
+func (v *Volume) releaseLog(ctx context.Context, s *state) error {
+	disk, err := readDisk(v.folder)
+	if err != nil || !disk.full() || s.OnlyInLog {
+		return err
+	}
+	// The setting is changed only while it is exactly as this package wrote it.
+	if text, err := v.logSetting(ctx); err != nil || text != logSetting(false) {
+		return nil
+	}
+	if err := s.distrustLog(v.folder); err != nil {
+		return err
+	}
+	return v.besideServer(ctx, func() error { return v.setPurge(ctx, true) })
 }
 
 // followDisk keeps the log unless the disk is full, and says whether the state has changed.
@@ -56,7 +104,10 @@ func (v *Volume) followDisk(ctx context.Context, folder string, next *state) (ch
 		if err := next.distrustLog(folder); err != nil {
 			return false, err
 		}
-		if next.LogComplete, err = v.switchLog(ctx, keep); err != nil {
+		if err := v.besideServer(ctx, func() (err error) {
+			next.LogComplete, err = v.switchLog(ctx, keep)
+			return err
+		}); err != nil {
 			return false, err
 		}
 		changed = true
@@ -89,12 +140,28 @@ func (v *Volume) KeepLog(ctx context.Context, keep bool) error {
 	return v.indexLog(ctx)
 }
 
+// setPurge, if the database has this setting. Before 0.5.5, Chroma always kept the log, and 1.x continues to keep such a log.
 func (v *Volume) setPurge(ctx context.Context, purge bool) error {
-	if _, err := v.database.ExecContext(ctx, fmt.Sprintf(`INSERT OR REPLACE INTO embeddings_queue_config (id, config_json_str)
-		VALUES (1, '{"automatically_purge":%t,"_type":"EmbeddingsQueueConfigurationInternal"}')`, purge)); err != nil {
+	if exists, err := v.has(ctx, "embeddings_queue_config", "config_json_str"); err != nil || !exists {
+		return err
+	}
+	if _, err := v.database.ExecContext(ctx, `INSERT OR REPLACE INTO embeddings_queue_config (id, config_json_str) VALUES (1, ?)`, logSetting(purge)); err != nil {
 		return fmt.Errorf("cannot keep the log: %w", err)
 	}
 	return nil
+}
+
+func logSetting(purge bool) string {
+	return fmt.Sprintf(`{"automatically_purge":%t,"_type":"EmbeddingsQueueConfigurationInternal"}`, purge)
+}
+
+// logSetting in the database. Empty: there is none yet.
+func (v *Volume) logSetting(ctx context.Context) (text string, err error) {
+	if exists, err := v.has(ctx, "embeddings_queue_config", "config_json_str"); err != nil || !exists {
+		return "", err
+	}
+	err = v.each(ctx, func(row scanner) error { return row.Scan(&text) }, `SELECT config_json_str FROM embeddings_queue_config`)
+	return text, err
 }
 
 // indexLog creates the SQL index that the server needs to find the entries of one collection in a long log.
@@ -108,8 +175,8 @@ func (v *Volume) indexLog(ctx context.Context) error {
 // keepsLog says whether the server keeps the log now. It returns ErrEmpty until a new server has created the setting: another write would
 // stop the server in that moment.
 func (v *Volume) keepsLog(ctx context.Context) (kept bool, err error) {
-	text := ""
-	if err := v.each(ctx, func(row scanner) error { return row.Scan(&text) }, `SELECT config_json_str FROM embeddings_queue_config`); err != nil {
+	text, err := v.logSetting(ctx)
+	if err != nil {
 		return false, err
 	}
 	if text == "" {
@@ -121,7 +188,7 @@ func (v *Volume) keepsLog(ctx context.Context) (kept bool, err error) {
 // create the database of a new volume, so that its journal mode is right from the start. The server creates the tables.
 func create(ctx context.Context, folder string, options Options) (withoutWAL bool, err error) {
 	disk, err := readDisk(folder)
-	if err != nil || !options.understood() {
+	if err != nil || !options.chroma() {
 		return false, err
 	}
 	v, err := connect(folder, "rwc")

@@ -23,7 +23,7 @@ func Describe(ctx context.Context, folder string) (found report.Volume, err erro
 		return found, err
 	}
 	found.Size, found.Free = int64(disk.size), int64(disk.free)
-	found.Prepared, found.Checked, found.BackedUp = s.Prepared, s.Checked, s.BackedUp
+	found.Prepared, found.Checked, found.BackedUp = s.status(), s.Checked, s.BackedUp
 	running := s.Record.Running()
 	found.Product, found.Version = running.Product, running.String()
 	v, err := Open(ctx, folder)
@@ -38,7 +38,7 @@ func Describe(ctx context.Context, folder string) (found report.Volume, err erro
 	if _, err := v.database.ExecContext(ctx, `PRAGMA cache_size = -200`); err != nil {
 		return found, fmt.Errorf("cannot limit the cache: %w", err)
 	}
-	if found.LogKept, err = v.keepsLog(ctx); err != nil {
+	if found.LogKept, err = v.keepsLog(ctx); err != nil && !errors.Is(err, ErrEmpty) {
 		return found, err
 	}
 	// The last entries stand for all: the whole log can have gigabytes.

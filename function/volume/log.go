@@ -1,9 +1,12 @@
 package volume
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"encoding/binary"
+	"math"
+	"slices"
 )
 
 // Operations in the log.
@@ -37,14 +40,20 @@ func (w write) apply(operation int, number int64, hasVector bool) write {
 type record struct {
 	// stored is the last write that changed the tables of the records. 0: they do not have the record.
 	stored int64
-	// exists says whether the tables have the record after the server has applied the whole log.
-	exists bool
-	// created is when the tables got the record, in Unix seconds.
-	created int64
+	// created is when the tables got the record, in Unix seconds. createdBy is the last write that can have created it.
+	created, createdBy int64
 	// log is the result of the writes that the tables have, and indexed of those that the index on disk has.
 	log, indexed write
 	// index is the result of the index on disk and the log after it.
 	index write
+	// updated is the last update with a vector that a replay ignores, because the log has not created the record.
+	updated int64
+	// exists says whether the tables have the record after the server has applied the whole log.
+	exists bool
+	// addedAgain says that the server has ignored an addition, because the record is older than the log.
+	addedAgain bool
+	// stale says that the index on disk has an older vector than the log.
+	stale bool
 }
 
 // A recordSet has all records that a collection has now or had in its log.
@@ -59,48 +68,100 @@ func (s recordSet) of(id string) *record {
 	return r
 }
 
-// records replays the log of a collection, and reads its tables. The labels are those of the index on disk, if there is one.
-func (v *Volume) records(ctx context.Context, c *Collection, labels map[string]uint32) (recordSet, error) {
-	set := recordSet{}
-	for id := range labels {
-		set.of(id).index = write{last: 1, vector: 1}
-	}
-	if err := v.each(ctx, func(row scanner) error {
-		id, number, created := "", any(nil), int64(0)
-		if err := row.Scan(&id, &number, &created); err != nil {
-			return err
-		}
-		r := set.of(id)
-		r.stored, r.exists, r.created = numberOf(number), true, created
-		return nil
-	}, `SELECT embedding_id, seq_id, unixepoch(created_at) FROM embeddings WHERE segment_id = ?`, c.metadata); err != nil {
-		return nil, err
-	}
-	// length() does not read the vector.
-	return set, v.each(ctx, func(row scanner) error {
-		number, id, operation, length, written := int64(0), "", 0, sql.NullInt64{}, int64(0)
-		if err := row.Scan(&number, &id, &operation, &length, &written); err != nil {
-			return err
-		}
-		r, hasVector := set.of(id), length.Valid && length.Int64 == int64(4*c.dimension)
-		if number > c.applied { // The server applies this write at the next request. An update creates no record.
-			r.exists = operation != opDelete && (r.exists || operation != opUpdate)
-			return nil
-		}
-		if operation == opAdd && r.log.last == 0 && r.stored != 0 && r.created < written {
-			return nil // The record is older than the log, so the server ignored this addition.
-		}
-		r.log = r.log.apply(operation, number, hasVector)
-		if number <= c.indexed {
-			r.indexed = r.log
-		} else {
-			r.index = r.index.apply(operation, number, hasVector)
-		}
-		return nil
-	}, `SELECT seq_id, id, operation, length(vector), unixepoch(created_at) FROM embeddings_queue WHERE topic = ? ORDER BY seq_id`, c.topic())
+// An entry of the log.
+type entry struct {
+	number, written int64
+	id              string
+	operation       int
+	// vector is valid until the next entry.
+	vector sql.RawBytes
 }
 
-// numberOf a write in the table of the records. Chroma 0.4 wrote it as bytes.
+// readRecords of a collection from its index and its tables, and replays its log.
+func (v *Volume) readRecords(ctx context.Context, c *Check) error {
+	c.records = recordSet{}
+	if c.index != nil {
+		c.records = make(recordSet, len(c.index.Labels))
+		for id := range c.index.Labels {
+			if c.vectors.Has(id) {
+				c.records.of(id).index = write{last: 1, vector: 1}
+			}
+		}
+	}
+	if err := v.readTables(ctx, c); err != nil {
+		return err
+	}
+	e := entry{}
+	if err := v.each(ctx, func(row scanner) error {
+		err := row.Scan(&e.number, &e.id, &e.operation, &e.vector, &e.written)
+		if err == nil {
+			c.replay(&e)
+		}
+		return err
+	}, `SELECT seq_id, id, operation, vector, unixepoch(created_at) FROM embeddings_queue WHERE topic = ? ORDER BY seq_id`, c.topic()); err != nil {
+		return err
+	}
+	if c.records.missing() == 0 {
+		return nil
+	}
+	return v.openAside(ctx, c)
+}
+
+// readTables of the records of a collection.
+func (v *Volume) readTables(ctx context.Context, c *Check) error {
+	type row struct {
+		key    int64
+		record *record
+	}
+	var rows []row
+	key, id, number, created := int64(0), "", any(nil), int64(0)
+	err := v.each(ctx, func(columns scanner) error {
+		if err := columns.Scan(&key, &id, &number, &created); err != nil {
+			return err
+		}
+		r := c.records.of(id)
+		r.stored, r.exists, r.created = numberOf(number), true, created
+		rows = append(rows, row{key, r})
+		return nil
+	}, `SELECT id, embedding_id, seq_id, unixepoch(created_at) FROM embeddings WHERE segment_id = ?`, c.metadata)
+	// A new row has the highest key. So a record is older than the last write of each record with a higher key.
+	slices.SortFunc(rows, func(a, b row) int { return cmp.Compare(b.key, a.key) })
+	least := int64(math.MaxInt64)
+	for _, row := range rows {
+		least = min(least, row.record.stored)
+		row.record.createdBy = least
+	}
+	return err
+}
+
+// replay an entry of the log.
+func (c *Check) replay(e *entry) {
+	r, hasVector := c.records.of(e.id), len(e.vector) > 0 && len(e.vector) == 4*c.dimension
+	switch {
+	case e.number > c.applied: // The server applies this write at the next request. An update creates no record.
+		r.exists = e.operation != opDelete && (r.exists || e.operation != opUpdate)
+		return
+	case e.operation == opAdd && r.log.last == 0 && r.stored != 0 && (r.created < e.written || r.createdBy < e.number):
+		r.addedAgain = true
+		return
+	case e.operation == opUpdate && r.log.last == 0 && hasVector:
+		r.updated = e.number
+	}
+	r.log = r.log.apply(e.operation, e.number, hasVector)
+	if e.number > c.indexed {
+		r.index = r.index.apply(e.operation, e.number, hasVector)
+		return
+	}
+	r.indexed = r.log
+	switch {
+	case e.operation == opDelete:
+		r.stale = false
+	case e.number == r.log.vector, e.number == r.updated:
+		r.stale = c.vectors.Searchable(e.id) && !c.vectors.Equal(e.id, e.vector)
+	}
+}
+
+// numberOf a write in the tables of the records and of the segments. Chroma 0.x wrote it as bytes.
 func numberOf(value any) int64 {
 	switch value := value.(type) {
 	case int64:

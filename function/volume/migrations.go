@@ -77,7 +77,7 @@ func read(ctx context.Context, database *sql.DB) (Migrations, error) {
 		case "embeddings_queue":
 			migrations.Queue = last
 		default:
-			return Migrations{}, fmt.Errorf("cannot tell what the migrations of %q do: no known release of Chroma has them", dir)
+			return Migrations{}, fmt.Errorf("cannot tell what the migrations of %q do: %w", dir, ErrUnknownFormat)
 		}
 	}
 	if err := rows.Err(); err != nil {

@@ -10,9 +10,21 @@ import (
 
 // hnswConfiguration is a part of the configuration of a collection.
 type hnswConfiguration struct {
-	Space          string `json:"space"`
-	MaxNeighbors   int    `json:"max_neighbors"`
-	EFConstruction int    `json:"ef_construction"`
+	Space          string  `json:"space"`
+	MaxNeighbors   int     `json:"max_neighbors"`
+	EFConstruction int     `json:"ef_construction"`
+	EFSearch       int     `json:"ef_search"`
+	SyncThreshold  int     `json:"sync_threshold"`
+	ResizeFactor   float64 `json:"resize_factor"`
+}
+
+// or another configuration, for each field that is not set.
+func (c hnswConfiguration) or(other hnswConfiguration) hnswConfiguration {
+	return hnswConfiguration{
+		Space: cmp.Or(c.Space, other.Space), MaxNeighbors: cmp.Or(c.MaxNeighbors, other.MaxNeighbors),
+		EFConstruction: cmp.Or(c.EFConstruction, other.EFConstruction), EFSearch: cmp.Or(c.EFSearch, other.EFSearch),
+		SyncThreshold: cmp.Or(c.SyncThreshold, other.SyncThreshold), ResizeFactor: cmp.Or(c.ResizeFactor, other.ResizeFactor),
+	}
 }
 
 // settings of a collection, in all places where Chroma has written them.
@@ -46,15 +58,12 @@ func (s settings) parameters(dimension int) hnsw.Parameters {
 	// If the text is missing or unreadable, the next place has the parameters.
 	_ = json.Unmarshal([]byte(s.schema.String), &schema)
 	_ = json.Unmarshal([]byte(s.configuration.String), &configuration)
-	first, second := schema.Keys["#embedding"].Vectors.Index.Config, configuration.Index.HNSW
-	usual := hnsw.Parameters{Space: "l2", Dimension: dimension, M: 16, EFConstruction: 100}
-	found := hnsw.Parameters{
-		Space: cmp.Or(first.Space, second.Space, usual.Space), Dimension: dimension,
-		M:              cmp.Or(first.HNSW.MaxNeighbors, second.MaxNeighbors, usual.M),
-		EFConstruction: cmp.Or(first.HNSW.EFConstruction, second.EFConstruction, usual.EFConstruction),
+	index := schema.Keys["#embedding"].Vectors.Index.Config
+	index.HNSW.Space = index.Space
+	usual := hnswConfiguration{Space: "l2", MaxNeighbors: 16, EFConstruction: 100, EFSearch: 100, SyncThreshold: 1000, ResizeFactor: 1.2}
+	found := index.HNSW.or(configuration.Index.HNSW).or(usual)
+	if found == usual { // The server ignores the metadata as soon as a user changes any setting.
+		found = hnswConfiguration{Space: s.space.String, MaxNeighbors: int(s.m.Int64), EFConstruction: int(s.ef.Int64)}.or(usual)
 	}
-	if found == usual {
-		found.Space, found.M, found.EFConstruction = cmp.Or(s.space.String, found.Space), cmp.Or(int(s.m.Int64), found.M), cmp.Or(int(s.ef.Int64), found.EFConstruction)
-	}
-	return found
+	return hnsw.Parameters{Space: found.Space, Dimension: dimension, M: found.MaxNeighbors, EFConstruction: found.EFConstruction}
 }

@@ -27,9 +27,23 @@ type Options struct {
 	Progress func(report.Progress)
 }
 
-// understood says whether this package knows the data format of the wanted version.
-func (o Options) understood() bool {
-	return compatibility.FormatOf(o.Wanted) != compatibility.FormatUnknown
+// chroma says whether the wanted server is Chroma. VecturaDB has formats of its own.
+func (o Options) chroma() bool { return o.Wanted.Product == v1alpha1.ProductChroma }
+
+// doubt says why the data may not be protected from the next start on, whatever its files are now. Empty: there is no doubt.
+func (o Options) doubt(last compatibility.Version) string {
+	switch {
+	case !o.chroma():
+		return fmt.Sprintf("The agent does not know the data format of %s.", o.Wanted.Title())
+	case untested(o.Wanted) && (last.IsZero() || !last.Equal(o.Wanted)):
+		return fmt.Sprintf("The agent does not know %s. It protects the data if the server keeps a known data format.", o.Wanted.Title())
+	}
+	return ""
+}
+
+// untested says whether only the files can show the data format of a version.
+func untested(version compatibility.Version) bool {
+	return compatibility.FormatOf(version) == compatibility.FormatUnknown
 }
 
 // Prepare the data in a folder for the next server: judge its version, keep the log, complete it, and build damaged indexes again. The
@@ -39,47 +53,81 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 	if err != nil {
 		return v1alpha1.VolumeStatus{}, err
 	}
-	next := state{Host: options.Host, KeepLog: options.KeepLog && options.understood(), Checked: before.Checked}
+	next := state{Host: options.Host, KeepLog: options.KeepLog && options.chroma(), Checked: before.Checked}
 	if next.Host.PVC == before.Host.PVC { // A clone has no backup yet.
 		next.BackedUp = before.BackedUp
 	}
 	v, err := open(ctx, folder)
-	if other := otherFile(folder); errors.Is(err, ErrEmpty) && options.Unknown && other != "" {
-		return v1alpha1.VolumeStatus{
-			State: v1alpha1.VolumeRefused, Message: fmt.Sprintf("The volume has no %s in its top folder, but other files, such as %q.", Database, other),
-		}, nil
-	}
 	if errors.Is(err, ErrEmpty) {
-		next.Record = versions.Record{}.Allow(options.Wanted)
-		next.Prepared = &v1alpha1.VolumeStatus{State: v1alpha1.VolumeEmpty}
-		err = keepIndexes(folder)
-		withoutWAL, failed := create(ctx, folder, options)
-		next.Prepared.WithoutWAL = withoutWAL
-		return *next.Prepared, errors.Join(err, failed, writeState(folder, next))
+		return prepareEmpty(ctx, folder, options, next)
 	}
 	if err != nil {
 		return v1alpha1.VolumeStatus{}, err
 	}
 	defer v.Close()
+	v.progress = options.Progress
 	starts, err := v.starts(ctx)
 	if err != nil {
 		return v1alpha1.VolumeStatus{}, err
 	}
 	migrations, _ := read(ctx, v.database) // An unknown format is reported below.
-	opened := before.Record.After(starts).Written(migrations.Formats(), options.Request)
-	if verdict := opened.Judge(options.Request); !verdict.Allowed {
+	request := options.Request
+	first := migrations.Python() && options.chroma() && request.Unknown // Every release of 1.x can be the first one to open this data.
+	request.Unknown = request.Unknown && !first
+	opened := before.Record.After(starts).Written(migrations.Formats(), request)
+	if verdict := opened.Judge(request); !verdict.Allowed {
 		return opened.Refused(verdict), nil
 	}
-	status := v1alpha1.VolumeStatus{}
-	if report, err := v.prepare(ctx, options, before, starts); err != nil {
-		status.State, status.Message, next.OnlyInLog = v1alpha1.VolumeNotChecked, err.Error(), true
-	} else {
-		status, next.LogComplete, next.OnlyInLog, next.Checked = report.status(), report.logComplete(), report.OnlyInLog, time.Now()
-		status.WithoutWAL = report.WithoutWAL
+	next.Record, next.Doubt = opened.Allow(options.Wanted), options.doubt(opened.Last)
+	status := v.protect(ctx, options, before, starts, &next)
+	if first { // The function starts no server without a version.
+		opened = opened.With(versions.Request{Known: []compatibility.Version{options.Wanted}})
 	}
 	status = opened.Report(status)
-	next.Record, next.Prepared = opened.Allow(options.Wanted), &status
-	return status, writeState(folder, next)
+	next.Prepared = &status
+	return *next.status(), writeState(folder, next)
+}
+
+// prepareEmpty prepares a volume that no server has opened.
+func prepareEmpty(ctx context.Context, folder string, options Options, next state) (v1alpha1.VolumeStatus, error) {
+	if other := otherFile(folder); options.Unknown && other != "" {
+		return v1alpha1.VolumeStatus{
+			State: v1alpha1.VolumeRefused, Message: fmt.Sprintf("The volume has no %s in its top folder, but other files, such as %q.", Database, other),
+		}, nil
+	}
+	next.Record, next.Doubt = versions.Record{}.Allow(options.Wanted), options.doubt(compatibility.Version{})
+	next.Prepared = &v1alpha1.VolumeStatus{State: v1alpha1.VolumeEmpty}
+	if !options.KeepLog && options.chroma() {
+		next.Prepared = &v1alpha1.VolumeStatus{State: v1alpha1.VolumeLogIncomplete, Message: messageNotKept, WasEmpty: true}
+	}
+	err := keepIndexes(folder)
+	withoutWAL, failed := create(ctx, folder, options)
+	next.Prepared.WithoutWAL = withoutWAL
+	return *next.status(), errors.Join(err, failed, writeState(folder, next))
+}
+
+// protect the data if its files are known, and note in the next state what the agent beside the server has to know.
+func (v *Volume) protect(ctx context.Context, options Options, before state, starts int, next *state) v1alpha1.VolumeStatus {
+	if err := v.known(ctx); err != nil || !options.chroma() {
+		next.OnlyInLog = before.OnlyInLog && before.KeepLog
+		if err != nil {
+			return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: err.Error()}
+		}
+		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: next.Doubt}
+	}
+	found, err := v.prepare(ctx, options, before, starts)
+	if err != nil {
+		// The next start checks the database again, until a user has replaced it.
+		next.OnlyInLog, next.CheckAll = true, before.CheckAll
+		if errors.Is(err, errDatabaseDamaged) {
+			return v1alpha1.VolumeStatus{State: v1alpha1.VolumeDatabaseDamaged, Message: err.Error()}
+		}
+		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: err.Error()}
+	}
+	next.LogComplete, next.OnlyInLog, next.Checked = found.logComplete(), found.OnlyInLog, time.Now()
+	status := found.status()
+	status.WithoutWAL = found.WithoutWAL
+	return status
 }
 
 // otherFile returns the name of a file that a new volume does not have. A user may have put the data into another folder.
@@ -94,13 +142,12 @@ func otherFile(folder string) string {
 	return ""
 }
 
-// prepare data that the wanted version may open. If the page cache can be trusted, the sizes of the files are enough.
+// prepare data of a known format. If the page cache can be trusted, the sizes of the files are enough.
 func (v *Volume) prepare(ctx context.Context, options Options, before state, starts int) (*Report, error) {
-	if !options.understood() {
-		return nil, fmt.Errorf("cannot check the volume: the data format of %s is unknown", options.Wanted.Title())
-	}
-	if err := v.known(ctx); err != nil {
-		return nil, err
+	if before.CheckAll { // Nothing may be removed or built because of what a damaged database says.
+		if err := v.checkDatabase(ctx); err != nil {
+			return nil, err
+		}
 	}
 	if err := v.clean(ctx); err != nil {
 		return nil, err
@@ -118,78 +165,40 @@ func (v *Volume) prepare(ctx context.Context, options Options, before state, sta
 			return nil, err
 		}
 	}
-	report := &Report{Kept: options.KeepLog && !disk.full(), Full: disk.full()}
-	if report.Kept {
-		if err := v.KeepLog(ctx, true); err != nil {
-			return nil, err
-		}
+	found := &Report{Kept: options.KeepLog && !disk.full(), Full: disk.full()}
+	if found.WithoutWAL, err = v.setJournal(ctx, disk); err != nil {
+		return nil, err
+	}
+	if found.Kept {
+		err = v.KeepLog(ctx, true)
+	} else if !found.Full {
+		err = v.indexLog(ctx) // Otherwise the check reads the whole log for each collection.
+	}
+	if err != nil {
+		return nil, err
 	}
 	collections, err := v.Collections(ctx)
 	if err != nil {
 		return nil, err
 	}
-	logged := before.LogComplete || !report.Kept
+	logged := before.LogComplete || !found.Kept
 	if !logged || !before.trusted(options.Host, starts) || !v.sizesFit(collections) {
-		if err := v.repair(ctx, collections, options.Host, report); err != nil {
+		if err := v.repair(ctx, collections, options.Host, found); err != nil {
 			return nil, err
 		}
 	}
-	if !report.Kept {
-		if err := v.setPurge(ctx, !report.OnlyInLog); err != nil {
-			return nil, err
-		}
+	if !found.Kept {
+		err = v.setPurge(ctx, !found.OnlyInLog)
 	}
-	report.WithoutWAL, err = v.setJournal(ctx, disk)
-	return report, err
-}
-
-// repair checks each collection, and does what its check asks for. An error with one collection does not stop the others.
-func (v *Volume) repair(ctx context.Context, collections []Collection, host Host, report *Report) (err error) {
-	for _, collection := range collections {
-		c, failed := v.connected(ctx, collection, host)
-		disk, unreadable := readDisk(v.folder)
-		if failed == nil {
-			failed = v.apply(ctx, c, c.remedy(report.Kept && unreadable == nil && disk.fits(c)), host)
-		}
-		if failed == nil {
-			report.add(c)
-		}
-		err = errors.Join(err, failed)
-	}
-	return err
-}
-
-func (v *Volume) apply(ctx context.Context, c *Check, remedy remedy, host Host) error {
-	switch remedy {
-	case remedyRebuild:
-		return v.rebuild(ctx, c, host)
-	case remedySetAside:
-		return hnsw.SetAside(v.indexFolder(&c.Collection))
-	case remedyCompleteLog:
-		written, err := v.CompleteLog(ctx, c)
-		c.MissingInLog -= written
-		if err != nil || c.Index != IndexDamaged || !c.Rebuildable() {
-			return err
-		}
-		completed, err := v.Check(ctx, c.Collection)
-		if err != nil {
-			return err
-		}
-		*c = *completed
-		return v.rebuild(ctx, c, host)
-	default:
-		if c.Index != IndexIntact || c.MissingInLog > 0 {
-			return nil
-		}
-		return hnsw.RemoveAside(v.indexFolder(&c.Collection))
-	}
+	return found, err
 }
 
 // sizesFit is the quick check: the server has written all files of each index, and they have the sizes that their header says.
 func (v *Volume) sizesFit(collections []Collection) bool {
 	for i := range collections {
-		index, err := v.openIndex(&collections[i])
-		if !errors.Is(err, hnsw.ErrNone) && (err != nil || !index.Finished()) {
+		c := &collections[i]
+		index, err := hnsw.Open(v.indexFolder(c), c.dimension, c.indexed != 0)
+		if c.vectorType != localIndex || !errors.Is(err, hnsw.ErrNone) && (err != nil || !index.Finished()) {
 			return false
 		}
 	}

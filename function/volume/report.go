@@ -1,44 +1,64 @@
 package volume
 
-import "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+import (
+	"fmt"
 
-// A remedy for a collection.
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+)
+
+// A remedy for the index of a collection.
 type remedy string
 
 const (
 	remedyNone remedy = "None"
-	// remedyRebuild builds a damaged index again from the log.
+	// remedyRebuild builds a damaged index again, from all vectors that are left.
 	remedyRebuild remedy = "Rebuild"
-	// remedySetAside renames an index that the server cannot read. Records and documents are then served, without the lost vectors.
-	remedySetAside remedy = "SetAside"
-	// remedyCompleteLog writes the vectors of a readable index into the log.
-	remedyCompleteLog remedy = "CompleteLog"
+	// remedyConnect builds an intact index again from its own vectors, because searches cannot find all of them.
+	remedyConnect remedy = "Connect"
+	// remedyRemoveAside removes the indexes that were set aside, because the index and the log have all vectors again.
+	remedyRemoveAside remedy = "RemoveAside"
 )
 
-// remedy for the collection. space says whether the missing vectors fit into the log.
-func (c *Check) remedy(space bool) remedy {
+// remedy for the index. One that the server can use is replaced only by a better one.
+func (c *Check) remedy() remedy {
 	switch {
-	case c.Index == IndexDamaged && c.Rebuildable():
+	case c.Index == IndexDamaged && (c.broken || c.gains > 0 && c.losses == 0):
 		return remedyRebuild
-	case c.Index == IndexDamaged && c.index == nil:
-		return remedySetAside
-	case c.index != nil && c.MissingInLog > 0 && space:
-		return remedyCompleteLog
-	default:
-		return remedyNone
+	case c.Index == IndexIntact && !c.index.Connected():
+		return remedyConnect
+	case c.Index == IndexIntact && c.MissingInLog == 0:
+		return remedyRemoveAside
 	}
+	return remedyNone
 }
+
+// An outcome says what became of an index.
+type outcome int
+
+const (
+	outcomeUnchanged outcome = iota
+	outcomeBuilt
+	// outcomeLeftToServer: the index is deleted, and the server builds it from the log.
+	outcomeLeftToServer
+	// outcomeNotBuilt: the memory limit is too small.
+	outcomeNotBuilt
+)
 
 // A Report of what Prepare found and did. It names the collections.
 type Report struct {
-	// Rebuilt collections had a damaged index. The log restores all their records.
+	// Rebuilt collections had a damaged index. The new one has all their records.
 	Rebuilt []string
-	// Damaged collections have a damaged index, and the log cannot restore all their records.
+	// Damaged collections have a damaged index, and lack vectors.
 	Damaged []string
 	// NotBuilt collections have a damaged index, and the memory limit is too small to build it.
 	NotBuilt []string
 	// Unlogged collections have records that the log cannot restore.
 	Unlogged []string
+	// Unknown collections have an index that this package does not understand. WhyUnknown says why, for one of them.
+	Unknown    []string
+	WhyUnknown string
+	// Salvaged counts the vectors that only a damaged index had.
+	Salvaged int
 	// Kept says that the server keeps the log.
 	Kept bool
 	// OnlyInLog says that a damaged index was not built, and the log has vectors of it.
@@ -50,26 +70,31 @@ type Report struct {
 }
 
 // add a collection after its remedy.
-func (r *Report) add(c *Check) {
-	r.OnlyInLog = r.OnlyInLog || c.onlyInLog()
+func (r *Report) add(c *Check, result outcome) {
+	r.OnlyInLog = r.OnlyInLog || result != outcomeBuilt && c.onlyInLog()
 	switch {
-	case c.notBuilt:
+	case c.Index == IndexUnknown:
+		r.Unknown, r.WhyUnknown = append(r.Unknown, c.Name), c.Damage
+	case result == outcomeNotBuilt:
 		r.NotBuilt = append(r.NotBuilt, c.Name)
-	case c.Index == IndexDamaged && c.Rebuildable():
-		r.Rebuilt = append(r.Rebuilt, c.Name)
-	case c.Index == IndexDamaged:
+	case c.Index == IndexDamaged && (result == outcomeUnchanged || c.lost > 0):
 		r.Damaged = append(r.Damaged, c.Name)
-	case !c.Rebuildable():
+	case c.MissingInLog > 0:
 		r.Unlogged = append(r.Unlogged, c.Name)
+	case c.Index == IndexDamaged:
+		r.Rebuilt = append(r.Rebuilt, c.Name)
 	}
 }
 
 // logComplete says whether a power failure cannot lose records.
 func (r *Report) logComplete() bool {
-	return r.Kept && len(r.Damaged)+len(r.NotBuilt)+len(r.Unlogged) == 0
+	return r.Kept && len(r.Damaged)+len(r.NotBuilt)+len(r.Unlogged)+len(r.Unknown) == 0
 }
 
-const messageFull = "Less than 15 % of the volume is free, so Chroma deletes the log."
+const (
+	messageFull    = "Less than 15 % of the volume is free, so Chroma deletes the log."
+	messageNotKept = "Chroma does not keep the log."
+)
 
 // status of the volume for the function: the worst of what the report has.
 func (r *Report) status() v1alpha1.VolumeStatus {
@@ -78,12 +103,22 @@ func (r *Report) status() v1alpha1.VolumeStatus {
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeIndexDamaged, Collections: r.Damaged}
 	case len(r.NotBuilt) > 0:
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeIndexNotBuilt, Collections: r.NotBuilt}
+	case len(r.Unknown) > 0:
+		return v1alpha1.VolumeStatus{
+			State: v1alpha1.VolumeNotChecked, Collections: r.Unknown,
+			Message: fmt.Sprintf("The agent has left the index of %q unchanged: %s.", r.Unknown[len(r.Unknown)-1], r.WhyUnknown),
+		}
 	case r.Full:
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeLogIncomplete, Message: messageFull}
 	case !r.Kept:
-		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeLogIncomplete, Message: "Chroma does not keep the log."}
+		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeLogIncomplete, Message: messageNotKept}
 	case len(r.Unlogged) > 0:
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeLogIncomplete, Collections: r.Unlogged}
+	case len(r.Rebuilt) > 0 && r.Salvaged > 0:
+		return v1alpha1.VolumeStatus{
+			State: v1alpha1.VolumeIndexRebuilt, Collections: r.Rebuilt,
+			Message: fmt.Sprintf("The log lacked %d vectors. The agent took them from damaged indexes, and cannot tell whether they are the latest ones.", r.Salvaged),
+		}
 	case len(r.Rebuilt) > 0:
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeIndexRebuilt, Collections: r.Rebuilt}
 	default:

@@ -273,7 +273,7 @@ func TestDamagedIndexIsBuiltAgain(t *testing.T) {
 				name, len(want[name]), c.Index, c.Damage, c.MissingInLog, c.Records)
 		}
 		if damage := damages()[name]; damage != nil {
-			damage(t, v.indexFolder(&c.Collection), filepath.Join(old, c.vectors))
+			damage(t, v.indexFolder(&c.Collection), filepath.Join(old, c.segment))
 		}
 	}
 	for name, c := range check(t, v) {
@@ -307,7 +307,7 @@ func TestDamageWithoutLogLosesNoDocuments(t *testing.T) {
 	v, err := Open(t.Context(), folder)
 	must(t, err)
 	index := v.indexFolder(&check(t, v)["damaged"].Collection)
-	must(t, os.Truncate(filepath.Join(index, "link_lists.bin"), 10))
+	must(t, os.Truncate(filepath.Join(index, "data_level0.bin"), 100_000))
 	must(t, v.Close())
 	for i := range 2 {
 		status, err := Prepare(t.Context(), folder, options())

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -28,7 +29,7 @@ type Host struct {
 // state that the volume remembers.
 type state struct {
 	Host Host `json:"host"`
-	// KeepLog says that the server should keep the log. False also for data that this package does not understand.
+	// KeepLog says that the server should keep the log, if the format of the data is known.
 	KeepLog bool `json:"keepLog"`
 	// LogComplete says that the log had all records, and that the server keeps the log since then.
 	LogComplete bool `json:"logComplete"`
@@ -40,10 +41,30 @@ type state struct {
 	Record versions.Record `json:"record"`
 	// Prepared is the last status. While the server runs, only its log can change it.
 	Prepared *v1alpha1.VolumeStatus `json:"prepared,omitempty"`
+	// Doubt says why the data may not be protected, although it was intact before the server started.
+	Doubt string `json:"doubt,omitempty"`
+	// Changed says that the status has changed since the server started.
+	Changed bool `json:"changed,omitempty"`
 	// Checked is when the data was last checked.
 	Checked time.Time `json:"checked,omitzero"`
 	// BackedUp is when the last successful backup was started.
 	BackedUp time.Time `json:"backedUp,omitzero"`
+}
+
+// status of the volume now. Nil: no agent has prepared it.
+func (s state) status() *v1alpha1.VolumeStatus {
+	if s.Doubt == "" || !s.protected() {
+		return s.Prepared
+	}
+	status := *s.Prepared
+	status.State, status.Message, status.Collections, status.WasEmpty = v1alpha1.VolumeNotChecked, s.Doubt, nil, status.HadNoData()
+	return &status
+}
+
+// protected says whether the last status promises that a power failure loses nothing.
+func (s state) protected() bool {
+	good := []v1alpha1.VolumeState{v1alpha1.VolumeEmpty, v1alpha1.VolumeIntact, v1alpha1.VolumeIndexRebuilt}
+	return s.Prepared != nil && slices.Contains(good, s.Prepared.State)
 }
 
 // trusted says whether the page cache still has all writes to intact indexes. The last server must have run on this host, and the agent must
@@ -52,12 +73,7 @@ func (s state) trusted(host Host, starts int) bool {
 	if host.Boot == "" || s.Host != host || s.Record.Starts != starts || s.CheckAll || s.Prepared == nil {
 		return false
 	}
-	switch s.Prepared.State {
-	case v1alpha1.VolumeEmpty, v1alpha1.VolumeIntact, v1alpha1.VolumeIndexRebuilt, v1alpha1.VolumeLogIncomplete:
-		return true
-	default:
-		return false
-	}
+	return s.protected() || s.Prepared.State == v1alpha1.VolumeLogIncomplete
 }
 
 // distrustLog before the server keeps the log again. Otherwise, after an interruption, the log would count as complete, although the server
@@ -72,12 +88,7 @@ func (s *state) distrustLog(folder string) error {
 
 // reportLog as incomplete if the data was intact until now, and say whether it did.
 func (s *state) reportLog(disk disk) bool {
-	if s.LogComplete || s.Prepared == nil {
-		return false
-	}
-	switch s.Prepared.State {
-	case v1alpha1.VolumeEmpty, v1alpha1.VolumeIntact, v1alpha1.VolumeIndexRebuilt:
-	default:
+	if s.LogComplete || !s.protected() {
 		return false
 	}
 	s.Prepared.State, s.Prepared.Collections, s.Prepared.Message = v1alpha1.VolumeLogIncomplete, nil, "Chroma has deleted a part of the log."

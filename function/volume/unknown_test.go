@@ -1,12 +1,19 @@
 package volume
 
 import (
+	"encoding/json"
+	"io"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/test/sample"
+	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/server/client"
 )
 
 func TestUnknownDataIsLeftAlone(t *testing.T) {
@@ -16,17 +23,15 @@ func TestUnknownDataIsLeftAlone(t *testing.T) {
 	}{
 		"FormatOfVecturaDB": {map[string]int{"sysdb": 20, "metadb": 9, "embeddings_queue": 2}, "vecturadb=1.0.0-preview.9"},
 		"FutureFormat":      {map[string]int{"sysdb": 11, "metadb": 6, "embeddings_queue": 2}, "chroma=1.5.9"},
-		"FutureVersion":     {map[string]int{"sysdb": 10, "metadb": 6, "embeddings_queue": 2}, "chroma=1.9.0"},
+		"FutureFolder":      {map[string]int{"sysdb": 10, "metadb": 6, "embeddings_queue": 2, "vectordb": 1}, "chroma=1.9.0"},
+		"BeforeVecturaDB":   {map[string]int{"sysdb": 10, "metadb": 6, "embeddings_queue": 2}, "vecturadb=1.0.0-preview.9"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			folder := makeVolume(t, tc.last, `CREATE TABLE acquire_write (id INTEGER PRIMARY KEY)`, `INSERT INTO acquire_write VALUES (1)`,
 				`CREATE TABLE collections (id TEXT PRIMARY KEY)`)
 			before := listing(t, folder)
-			options := options()
-			options.Wanted = compatibility.Version{}
-			must(t, options.Wanted.UnmarshalText([]byte(tc.wanted)))
-			status, err := Prepare(t.Context(), folder, options)
+			status, err := Prepare(t.Context(), folder, optionsFor(t, tc.wanted))
 			if err != nil || status.State != v1alpha1.VolumeNotChecked || status.Message == "" {
 				t.Errorf("want a message, got %+v: %v", status, err)
 			}
@@ -38,4 +43,143 @@ func TestUnknownDataIsLeftAlone(t *testing.T) {
 			}
 		})
 	}
+}
+
+func optionsFor(t *testing.T, wanted string) Options {
+	t.Helper()
+	options := options()
+	options.Wanted = compatibility.Version{}
+	must(t, options.Wanted.UnmarshalText([]byte(wanted)))
+	return options
+}
+
+// indexOf the only collection of a volume.
+func indexOf(t *testing.T, folder string) string {
+	t.Helper()
+	found, err := filepath.Glob(filepath.Join(folder, uuid))
+	if err != nil || len(found) != 1 {
+		t.Fatalf("want one index, got %v: %v", found, err)
+	}
+	return found[0]
+}
+
+func execute(t *testing.T, folder, statement string) {
+	t.Helper()
+	v, err := open(t.Context(), folder)
+	must(t, err)
+	_, err = v.database.ExecContext(t.Context(), statement)
+	must(t, err)
+	must(t, v.Close())
+}
+
+func changeFile(t *testing.T, path string, change func([]byte) []byte) {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	must(t, err)
+	must(t, os.WriteFile(path, change(text), 0o600))
+}
+
+func laterHeader(t *testing.T, index string) {
+	t.Helper()
+	changeFile(t, filepath.Join(index, "header.bin"), func(text []byte) []byte { return append([]byte{2}, text[1:]...) })
+}
+
+func TestUnknownIndexIsLeftAlone(t *testing.T) {
+	t.Parallel()
+	program := server.Require(t, testVersion)
+	cases := map[string]func(t *testing.T, index string){
+		"LaterHeader": laterHeader,
+		"OtherPickle": func(t *testing.T, index string) {
+			must(t, os.WriteFile(filepath.Join(index, "index_metadata.pickle"), []byte("\x80\x03]K\x01a."), 0o600))
+		},
+		"OtherFiles": func(t *testing.T, index string) {
+			must(t, os.Rename(filepath.Join(index, "index_metadata.pickle"), filepath.Join(index, "ids.bin")))
+		},
+	}
+	for name, change := range sample.Cases(cases) {
+		t.Run(name, func(t *testing.T) {
+			folder, _ := documents(t, program, true)
+			index := indexOf(t, folder)
+			change(t, index)
+			before := listing(t, index)
+			status, err := Prepare(t.Context(), folder, options())
+			if err != nil || status.State != v1alpha1.VolumeNotChecked || !cmp.Equal([]string{"documents"}, status.Collections) {
+				t.Errorf("want one collection that is not checked, got %+v: %v", status, err)
+			}
+			if !cmp.Equal(before, listing(t, index)) {
+				t.Error("the index has changed")
+			}
+		})
+	}
+}
+
+func TestNewVolumePromisesOnlyProtection(t *testing.T) {
+	for name, tc := range map[string]struct {
+		wanted  string
+		keepLog bool
+		want    v1alpha1.VolumeState
+	}{
+		"Protected":    {"chroma=1.5.9", true, v1alpha1.VolumeEmpty},
+		"WithoutLog":   {"chroma=1.5.9", false, v1alpha1.VolumeLogIncomplete},
+		"VecturaDB":    {"vecturadb=1.0.0-preview.9", true, v1alpha1.VolumeNotChecked},
+		"LaterVersion": {"chroma=1.5.10", true, v1alpha1.VolumeNotChecked},
+	} {
+		t.Run(name, func(t *testing.T) {
+			options := optionsFor(t, tc.wanted)
+			options.KeepLog = tc.keepLog
+			status, err := Prepare(t.Context(), t.TempDir(), options)
+			if err != nil || status.State != tc.want || !status.HadNoData() {
+				t.Errorf("want a new volume that is %s, got %+v: %v", tc.want, status, err)
+			}
+		})
+	}
+}
+
+// TestFilesDecideProtection runs a known server as the next patch release, and then changes its files as a later release could.
+func TestFilesDecideProtection(t *testing.T) {
+	t.Parallel()
+	folder, occupy := smallVolume(t)
+	options, program := optionsFor(t, "chroma=1.5.10"), server.Require(t, testVersion)
+	want := func(when string, state v1alpha1.VolumeState, changed, kept bool) {
+		t.Helper()
+		must(t, Keep(t.Context(), folder))
+		message, gotChanged := Changed(folder)
+		status := v1alpha1.VolumeStatus{}
+		must(t, json.Unmarshal(message, &status))
+		v, err := open(t.Context(), folder)
+		must(t, err)
+		defer v.Close()
+		gotKept, err := v.keepsLog(t.Context())
+		if err != nil || status.State != state || gotChanged != changed || gotKept != kept {
+			t.Fatalf("%s: want %s, changed %t, log kept %t, got %s, %t, %t: %v", when, state, changed, kept, message, gotChanged, gotKept, err)
+		}
+	}
+	_, err := Prepare(t.Context(), folder, options)
+	must(t, err)
+	running := server.Start(t, program, server.Options{Volume: folder})
+	want("after the first start", v1alpha1.VolumeEmpty, true, true)
+	chroma := client.New(running.URL)
+	_, err = chroma.CreateCollection(t.Context(), client.Collection{Name: "documents"})
+	must(t, err)
+	fill(t, chroma, "documents", 0)
+	content := map[string]content{"documents": contentOf(t, chroma, "documents")}
+	must(t, Export(t.Context(), folder, io.Discard))
+	server.StopClean(t, running)
+
+	index := indexOf(t, folder)
+	must(t, os.Truncate(filepath.Join(index, "header.bin"), 0))
+	_, err = Prepare(t.Context(), folder, options)
+	must(t, err)
+	want("after a power failure", v1alpha1.VolumeIndexRebuilt, false, true)
+
+	_, err = Prepare(t.Context(), folder, optionsFor(t, "chroma=1.5.11"))
+	must(t, err)
+	want("before another release starts", v1alpha1.VolumeNotChecked, false, true)
+	compareContent(t, program, folder, content)
+	want("after it has started", v1alpha1.VolumeIntact, true, true)
+	laterHeader(t, index)
+	want("with another format of the index", v1alpha1.VolumeNotChecked, true, true)
+	execute(t, folder, `INSERT INTO migrations VALUES ('sysdb', 11, '', '', '')`)
+	occupy()
+	want("with another migration, and almost full", v1alpha1.VolumeNotChecked, true, false)
 }

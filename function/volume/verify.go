@@ -37,12 +37,10 @@ func Verify(ctx context.Context, folder string) (found Contents, err error) {
 		return found, err
 	}
 	defer func() { err = errors.Join(err, v.Close()) }()
-	result := ""
-	if err := v.each(ctx, func(row scanner) error { return row.Scan(&result) }, `PRAGMA integrity_check(1)`); err != nil {
+	if err := v.checkDatabase(ctx); errors.Is(err, errDatabaseDamaged) {
+		return found, fmt.Errorf("%w: %w", ErrNotRestorable, err)
+	} else if err != nil {
 		return found, err
-	}
-	if result != "ok" {
-		return found, fmt.Errorf("%w: SQLite reports %s", ErrNotRestorable, result)
 	}
 	inspection, err := v.Inspect(ctx)
 	if err != nil {

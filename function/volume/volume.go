@@ -1,8 +1,10 @@
 // Package volume reads, checks and repairs the data of a stopped single-node Chroma.
 //
 // chroma.sqlite3 has the records and a log of all writes, and survives a power failure. The vector index of each collection does
-// not: Chroma never syncs its files. If the log is complete, the server can build a deleted index again. So this package keeps the
-// log, and deletes an index only if the index is damaged and the log proves to be complete. Every step can be interrupted and repeated.
+// not: Chroma never syncs its files. If the log is complete, a damaged index can be built again. So this package keeps the log.
+//
+// After this package has run, the server returns everything that it would have returned without it. An index is taken away only for a better
+// one, or if the server cannot use it. Files of an unknown format stay. Every step can be interrupted and repeated.
 package volume
 
 import (
@@ -16,6 +18,8 @@ import (
 	"path/filepath"
 
 	_ "modernc.org/sqlite" // The driver with the name sqlite, without cgo.
+
+	"github.com/function-chroma/function-chroma/function/volume/report"
 )
 
 // Database is the file with everything except the vector indexes.
@@ -32,6 +36,16 @@ var (
 type Volume struct {
 	folder   string
 	database *sql.DB
+	// statements are prepared once, because a volume can have thousands of collections.
+	statements map[string]*sql.Stmt
+	// progress of long work. It can be nil.
+	progress func(report.Progress)
+}
+
+func (v *Volume) advance(step report.Step, collection string, done, total int) {
+	if v.progress != nil {
+		v.progress(report.Progress{Step: step, Collection: collection, Done: int64(done), Total: int64(total)})
+	}
 }
 
 // Open the data in a folder. SQLite then completes or undoes a write that a power failure interrupted.
@@ -103,16 +117,22 @@ func connect(folder, mode string) (*Volume, error) {
 	}
 	// Settings of a connection, such as its temporary tables, hold for all statements.
 	database.SetMaxOpenConns(1)
-	return &Volume{folder: folder, database: database}, nil
+	return &Volume{folder: folder, database: database, statements: map[string]*sql.Stmt{}}, nil
 }
 
 // known returns an error if no known release of Chroma wrote the data.
 func (v *Volume) known(ctx context.Context) error {
 	migrations, err := read(ctx, v.database)
-	if err == nil && len(migrations.Formats()) == 0 {
+	if err == nil && len(migrations.Formats()) == 0 && !migrations.Python() {
 		err = fmt.Errorf("cannot check %s: %w with the migrations %+v", Database, ErrUnknownFormat, migrations)
 	}
 	return err
+}
+
+// has says whether the database has a table with a column.
+func (v *Volume) has(ctx context.Context, table, column string) (exists bool, err error) {
+	err = v.each(ctx, func(row scanner) error { return row.Scan(&exists) }, `SELECT count(*) FROM pragma_table_info(?) WHERE name = ?`, table, column)
+	return exists, err
 }
 
 // Close the database.
@@ -130,7 +150,15 @@ type scanner interface {
 
 // each runs a query and calls scan for each row.
 func (v *Volume) each(ctx context.Context, scan func(scanner) error, query string, arguments ...any) error {
-	rows, err := v.database.QueryContext(ctx, query, arguments...)
+	statement := v.statements[query]
+	if statement == nil {
+		var err error
+		if statement, err = v.database.PrepareContext(ctx, query); err != nil { //nolint:sqlclosecheck // It ends with the database.
+			return fmt.Errorf("cannot read %s: %w", Database, err)
+		}
+		v.statements[query] = statement
+	}
+	rows, err := statement.QueryContext(ctx, arguments...)
 	if err != nil {
 		return fmt.Errorf("cannot read %s: %w", Database, err)
 	}

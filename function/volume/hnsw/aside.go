@@ -6,39 +6,62 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 )
 
-// SetAside renames the folder of an index that cannot be read. Without an index, the server still serves records and documents. A torn
-// index can kill the server at the first request.
+// SetAside renames the folder of a damaged index. Without an index, the server still serves records and documents. A torn index can kill
+// the server at the first request.
 func SetAside(folder string) error {
 	if _, err := os.Stat(filepath.Join(folder, fileIDs)); errors.Is(err, fs.ErrNotExist) {
 		return nil // The server ignores an index without IDs.
 	}
 	// After another power failure, only the first one has the older vectors.
-	to := folder + aside
-	for i := 2; ; i++ {
-		if _, err := os.Stat(to); err != nil {
-			break
-		}
-		to = fmt.Sprintf("%s%s-%d", folder, aside, i)
-	}
-	if err := os.Rename(folder, to); err != nil {
+	if err := os.Rename(folder, asideName(folder, len(Aside(folder)))); err != nil {
 		return fmt.Errorf("cannot set an index aside: %w", err)
 	}
 	return nil
 }
 
-// aside is the suffix of an index that was set aside.
-const aside = ".damaged"
+// SuffixAside follows the name of an index that was set aside.
+const SuffixAside = ".damaged"
+
+// asideName of an index that follows some earlier ones.
+func asideName(folder string, earlier int) string {
+	if earlier == 0 {
+		return folder + SuffixAside
+	}
+	return fmt.Sprintf("%s%s-%d", folder, SuffixAside, earlier+1)
+}
+
+// Aside returns the folders of the indexes that were set aside, the oldest first. It does not list the volume, which can have thousands of
+// folders.
+func Aside(folder string) (found []string) {
+	for {
+		name := asideName(folder, len(found))
+		if _, err := os.Lstat(name); err != nil {
+			return found
+		}
+		found = append(found, name)
+	}
+}
 
 // RemoveAside removes the indexes that were set aside, once the collection has all its vectors again.
 func RemoveAside(folder string) error {
-	found, err := filepath.Glob(folder + aside + "*")
-	for _, index := range found {
-		err = errors.Join(err, os.RemoveAll(index))
+	for _, index := range slices.Backward(Aside(folder)) {
+		if err := os.RemoveAll(index); err != nil {
+			return fmt.Errorf("cannot remove a damaged index: %w", err)
+		}
 	}
-	if err != nil {
-		return fmt.Errorf("cannot remove a damaged index: %w", err)
+	return nil
+}
+
+// Exchange sets an index aside, and puts another one in its place.
+func Exchange(folder, by string) error {
+	if err := SetAside(folder); err != nil {
+		return err
+	}
+	if err := replace(folder, by); err != nil {
+		return fmt.Errorf("cannot replace a damaged index: %w", err)
 	}
 	return nil
 }

@@ -96,16 +96,9 @@ func TestBuild(t *testing.T) {
 			if lost := index.unreachable(); lost != 0 {
 				t.Errorf("searches cannot find %d elements", lost)
 			}
-			vector, done, err := index.Vectors(tc.parameters.Space == "cosine")
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer done()
+			defer index.Close()
 			for i, want := range tc.vectors {
-				got, err := vector(fmt.Sprint("record ", i))
-				if err != nil {
-					t.Fatal(err)
-				}
+				got := Decode(index.Vectors(tc.parameters.Space == "cosine").Read(fmt.Sprint("record ", i)))
 				if diff := cmp.Diff(want, got, cmpopts.EquateApprox(1e-5, 0)); diff != "" {
 					t.Fatalf("record %d: -want, +got:\n%s", i, diff)
 				}

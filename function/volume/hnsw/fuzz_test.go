@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -35,22 +37,44 @@ func pickled() []byte {
 	return append(text, opSetItems, opSetItems, opStop)
 }
 
+// python is the same file as Chroma 0.x writes it: an object, with texts that refer to earlier ones.
+const python = "\x80\x05\x95\x00\x00\x00\x00\x00\x00\x00\x00\x8c\x01m\x94\x8c\x01C\x94\x93\x94)\x81\x94}\x94(" +
+	"\x8c\x14total_elements_added\x94K\x05\x8c\x0clabel_to_id_\x94}\x94K\x01\x8c\x01a\x94s" +
+	"\x8c\x0bid_to_label\x94}\x94(h\x08K\x01\x8c\x01b\x94K\x05u\x8c\x0cid_to_seq_id\x94}\x94j\x08\x00\x00\x00M\x00\x01sub."
+
 func TestParseIDs(t *testing.T) {
-	labels, total, err := parseIDs(bytes.NewReader(pickled()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(map[string]uint32{"a": 1, "b": 2}, labels); diff != "" || total != 2 {
-		t.Errorf("parseIDs(...): -want, +got:\n%s\nwant 2 elements, got %d", diff, total)
+	rust := string(pickled())
+	for name, tc := range map[string]struct {
+		text string
+		want ids
+		err  error
+	}{
+		"Rust":          {text: rust, want: ids{labels: map[string]uint32{"a": 1, "b": 2}, total: 2}},
+		"Python":        {text: python, want: ids{labels: map[string]uint32{"a": 1, "b": 5}, total: 5, position: 256}},
+		"NoRecords":     {text: "\x80\x03}(\x8c\x0bid_to_label}u.", want: ids{labels: map[string]uint32{}}},
+		"Truncated":     {text: python[:60], err: io.EOF},
+		"Zeros":         {text: rust[:20] + strings.Repeat("\x00", 20) + rust[40:], err: errPickle},
+		"NoPickle":      {text: "The memory limit is too small.", err: io.ErrUnexpectedEOF},
+		"BytesAfterEnd": {text: rust + "\x00", err: errPickle},
+		"OtherItems":    {text: "\x80\x03}(\x8c\x03idsK\x01u.", err: ErrUnknown},
+		"List":          {text: "\x80\x03}(\x8c\x0bid_to_label](\x8c\x01aeu.", err: ErrUnknown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			got, err := parseIDs(strings.NewReader(tc.text))
+			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(ids{})); diff != "" || !errors.Is(err, tc.err) {
+				t.Errorf("parseIDs(...): want the error %v, got %v; -want, +got:\n%s", tc.err, err, diff)
+			}
+		})
 	}
 }
 
 func FuzzParseIDs(f *testing.F) {
 	f.Add(pickled())
+	f.Add([]byte(python))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		labels, _, err := parseIDs(bytes.NewReader(text))
-		if err == nil && len(labels) > len(text) {
-			t.Errorf("%d labels in %d bytes", len(labels), len(text))
+		found, err := parseIDs(bytes.NewReader(text))
+		if err == nil && len(found.labels) > len(text) {
+			t.Errorf("%d labels in %d bytes", len(found.labels), len(text))
 		}
 	})
 }
@@ -85,7 +109,12 @@ func open(t *testing.T, head, elements, links []byte) error {
 	if err != nil {
 		return err
 	}
-	return index.Verify()
+	defer index.Close()
+	err = index.Verify()
+	if vectors := index.Vectors(true); vectors.Has("a") && len(vectors.Read("a")) != 8 {
+		t.Errorf("want a vector of 8 bytes, got %v", vectors.Read("a"))
+	}
+	return err
 }
 
 func TestOpenValidIndex(t *testing.T) {
@@ -101,8 +130,8 @@ func FuzzOpen(f *testing.F) {
 	f.Add(head, elements, links)
 	f.Fuzz(func(t *testing.T, head, elements, links []byte) {
 		var damage Damage
-		if err := open(t, head, elements, links); err != nil && !errors.As(err, &damage) {
-			t.Errorf("want damage, got %v", err)
+		if err := open(t, head, elements, links); err != nil && !errors.As(err, &damage) && !errors.Is(err, ErrUnknown) {
+			t.Errorf("want damage or an unknown format, got %v", err)
 		}
 	})
 }

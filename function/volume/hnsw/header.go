@@ -2,6 +2,8 @@ package hnsw
 
 import (
 	"encoding/binary"
+	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 )
@@ -14,6 +16,9 @@ const (
 	fileLinks   = "link_lists.bin"
 	fileIDs     = "index_metadata.pickle"
 )
+
+// files of an index. The server writes them in this order.
+func files() []string { return []string{fileHeader, fileVectors, fileLengths, fileLinks, fileIDs} }
 
 // header is header.bin: 100 bytes, little endian, without padding. Chroma's fork of hnswlib writes it.
 type header struct {
@@ -42,28 +47,33 @@ const (
 	maxLinks = 1 << 16
 )
 
-// readHeader checks the header against the dimension of the collection.
+// readHeader checks that the header describes elements with the dimension of the collection.
 func readHeader(folder string, dimension int) (header, error) {
 	h := header{}
 	text, err := os.ReadFile(filepath.Join(folder, fileHeader))
 	if err != nil {
-		return h, missing(fileHeader, err)
+		return h, missing(folder, fileHeader, err)
 	}
-	if len(text) != headerSize {
-		return h, damaged("%s has %d bytes instead of %d", fileHeader, len(text), headerSize)
+	// A power failure leaves zeros or old bytes, but no other version.
+	const laterVersions = 256
+	if version := littleEndian(text[:min(4, len(text))]); version > 1 && version < laterVersions || version == 1 && len(text) > headerSize {
+		return h, fmt.Errorf("%w: %s has version %d and %d bytes", ErrUnknown, fileHeader, version, len(text))
 	}
 	if _, err := binary.Decode(text, binary.LittleEndian, &h); err != nil {
-		return h, damaged("%s cannot be decoded: %v", fileHeader, err)
+		return h, damaged("%s has %d bytes instead of %d", fileHeader, len(text), headerSize)
 	}
-	if h.MaxLinks0 > maxLinks || h.Elements > maxElements || h.MaxLevel < 0 {
+	if h.Version != 1 || h.OffsetLevel0 != 0 || h.Elements > maxElements || h.MaxLinks > maxLinks/2 || h.MaxLinks0 != 2*h.MaxLinks ||
+		h.VectorOffset != 4+4*h.MaxLinks0 || h.LabelOffset < h.VectorOffset || h.ElementSize != h.LabelOffset+labelSize {
 		return h, damaged("%s has impossible values", fileHeader)
 	}
-	links := 4 + 4*h.MaxLinks0
-	vector := 4 * uint64(dimension) //nolint:gosec // A dimension is positive.
-	if h.Version != 1 || h.OffsetLevel0 != 0 || h.MaxLinks0 != 2*h.MaxLinks || h.VectorOffset != links ||
-		h.LabelOffset != links+vector || h.ElementSize != links+vector+labelSize ||
-		h.Elements > h.Capacity || h.Elements > 0 && uint64(h.EntryPoint) >= h.Elements {
-		return h, damaged("%s has impossible values", fileHeader)
+	if size := h.LabelOffset - h.VectorOffset; size != 4*uint64(dimension) { //nolint:gosec // A dimension is positive.
+		return h, fmt.Errorf("%w: a vector of %d dimensions has %d bytes", ErrUnknown, dimension, size)
 	}
 	return h, nil
+}
+
+// KnownHeader says whether the header of an index could be of a format that this package reads. It works while the server writes.
+func KnownHeader(folder string, dimension int) bool {
+	_, err := readHeader(folder, dimension)
+	return !errors.Is(err, ErrUnknown)
 }

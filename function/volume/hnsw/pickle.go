@@ -4,205 +4,133 @@ import (
 	"bufio"
 	"errors"
 	"io"
-	"os"
-	"path/filepath"
+	"slices"
 )
 
-// The part of pickle's protocol 3 that Chroma writes.
+// The operations of pickle that Chroma writes. Chroma 1.x uses protocol 3. Chroma 0.x uses Python's protocol 4 or 5, and wraps the same
+// dictionary in an object.
 const (
-	opProtocol  = 0x80
-	opEmptyDict = '}'
-	opMark      = '('
-	opSetItems  = 'u'
-	opNone      = 'N'
-	opString    = 'X'
-	opByte      = 'K'
-	opShort     = 'M'
-	opInt       = 'J'
-	opLong      = 0x8a
-	opStop      = '.'
+	opProtocol    = 0x80
+	opFrame       = 0x95
+	opEmptyDict   = '}'
+	opMark        = '('
+	opSetItem     = 's'
+	opSetItems    = 'u'
+	opNone        = 'N'
+	opString      = 'X'
+	opShortString = 0x8c
+	opByte        = 'K'
+	opShort       = 'M'
+	opInt         = 'J'
+	opLong        = 0x8a
+	opMemoize     = 0x94
+	opGet         = 'h'
+	opLongGet     = 'j'
+	opGlobal      = 0x93
+	opEmptyTuple  = ')'
+	opNewObject   = 0x81
+	opBuild       = 'b'
+	opStop        = '.'
 )
 
-// errPickle says that the file has something that Chroma does not write.
+// errPickle says that the file is no pickle, or not a whole one.
 var errPickle = errors.New("unexpected content")
 
-// readIDs reads index_metadata.pickle: the label of each record, and the number of elements that were ever added.
-func readIDs(folder string) (labels map[string]uint32, total uint64, err error) {
-	file, err := os.Open(filepath.Join(folder, fileIDs))
-	if err != nil {
-		return nil, 0, missing(fileIDs, err)
-	}
-	defer file.Close()
-	labels, total, err = parseIDs(file)
-	if errors.Is(err, errPickle) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return nil, 0, damaged("%s cannot be read: %v", fileIDs, err)
-	}
-	return labels, total, err
+// ids is the content of index_metadata.pickle.
+type ids struct {
+	// labels of the records. Nil: the pickle has no such item.
+	labels map[string]uint32
+	// total is the last label that was given away. Chroma 0.x counts some labels that it never uses.
+	total uint64
+	// position in the log that the index has reached at least.
+	position uint64
 }
 
-func parseIDs(from io.Reader) (labels map[string]uint32, total uint64, err error) {
-	p := pickle{bufio.NewReaderSize(from, 1<<16)}
-	if err := p.expect(opProtocol); err != nil {
-		return nil, 0, err
-	}
-	if _, err := p.ReadByte(); err != nil {
-		return nil, 0, err
-	}
-	labels = map[string]uint32{}
-	err = p.dictionary(func(key value) error {
-		switch string(key.text) {
-		case "id_to_label":
-			return p.dictionary(func(id value) error {
-				text := string(id.text)
-				label, err := p.number()
-				if id.text == nil || label >= maxElements {
-					return errors.Join(errPickle, err)
-				}
-				labels[text] = uint32(label)
-				return err
-			})
-		case "total_elements_added":
-			total, err = p.number()
-			return err
-		default:
-			return p.skip()
+// parseIDs returns ErrUnknown for a whole pickle with other operations or items than Chroma writes.
+func parseIDs(from io.Reader) (ids, error) {
+	p, m := pickle{bufio.NewReaderSize(from, 1<<16)}, machine{}
+	for first := true; ; first = false {
+		op, argument, err := p.operation()
+		switch {
+		case err != nil:
+			return ids{}, err
+		case first && op != opProtocol:
+			return ids{}, errPickle
+		case op == opStop:
+			return m.result(p)
+		case !m.unknown:
+			m.unknown = !m.run(op, argument)
 		}
-	})
-	if err != nil {
-		return nil, 0, err
 	}
-	return labels, total, p.expect(opStop)
 }
 
 type pickle struct{ *bufio.Reader }
 
-func (p pickle) expect(op byte) error {
-	got, err := p.ReadByte()
-	if err == nil && got != op {
-		return errPickle
-	}
-	return err
-}
-
-// next says whether the next operation is op, and then goes past it.
-func (p pickle) next(op byte) (bool, error) {
-	got, err := p.ReadByte()
-	if err != nil || got == op {
-		return err == nil, err
-	}
-	return false, p.UnreadByte()
-}
-
-// dictionary reads each key and has the caller read its value. Pickle writes the items in batches.
-func (p pickle) dictionary(readValue func(key value) error) error {
-	if err := p.expect(opEmptyDict); err != nil {
-		return err
-	}
-	for {
-		if batch, err := p.next(opMark); err != nil || !batch {
-			return err
-		}
-		for {
-			if end, err := p.next(opSetItems); err != nil {
-				return err
-			} else if end {
-				break
-			}
-			key, err := p.scalar()
-			if err != nil {
-				return err
-			}
-			if err := readValue(key); err != nil {
-				return err
-			}
-		}
-	}
-}
-
-// skip a value: a scalar, or a dictionary of scalars.
-func (p pickle) skip() error {
-	next, err := p.Peek(1)
-	if err != nil {
-		return err
-	}
-	if next[0] == opEmptyDict {
-		return p.dictionary(func(value) error { _, err := p.scalar(); return err })
-	}
-	_, err = p.scalar()
-	return err
-}
-
-func (p pickle) number() (uint64, error) {
-	v, err := p.scalar()
-	if err == nil && !v.isNumber {
-		err = errPickle
-	}
-	return v.number, err
-}
-
-// A value is a text, a number, or none.
-type value struct {
-	// text is valid until the next value.
-	text     []byte
-	number   uint64
-	isNumber bool
-}
-
-// scalar reads a value. Chroma writes no negative numbers.
-func (p pickle) scalar() (value, error) {
-	op, err := p.ReadByte()
-	if err != nil {
-		return value{}, err
+// operation reads the next operation of any binary protocol. Its argument is valid until the next one.
+func (p pickle) operation() (op byte, argument []byte, err error) {
+	if op, err = p.ReadByte(); err != nil {
+		return 0, nil, err
 	}
 	switch op {
-	case opNone:
-		return value{}, nil
-	case opString:
-		length, err := p.integer(4)
-		if err != nil {
-			return value{}, err
+	case opProtocol, opByte, opGet, 'q', 0x82:
+		argument, err = p.take(1)
+	case opShort, 0x83:
+		argument, err = p.take(2)
+	case opInt, opLongGet, 'r', 0x84:
+		argument, err = p.take(4)
+	case opFrame, 'G':
+		argument, err = p.take(8)
+	case opShortString, opLong, 'U', 'C':
+		argument, err = p.counted(1)
+	case opString, 'T', 'B', 0x8b:
+		argument, err = p.counted(4)
+	case 0x8d, 0x8e, 0x96:
+		argument, err = p.counted(8)
+	case 'c': // The names of a module and of a class.
+		if _, err = p.ReadString('\n'); err == nil {
+			_, err = p.ReadString('\n')
 		}
-		text, err := p.take(int(length.number)) //nolint:gosec // The length has four bytes.
-		return value{text: text}, err
-	case opByte:
-		return p.integer(1)
-	case opShort:
-		return p.integer(2)
-	case opInt:
-		return p.integer(4)
-	case opLong:
-		size, err := p.ReadByte()
-		if err != nil || size > 8 {
-			return value{}, errors.Join(errPickle, err)
-		}
-		return p.integer(int(size))
+	case opEmptyDict, opMark, opSetItem, opSetItems, opNone, opMemoize, opGlobal, opEmptyTuple, opNewObject, opBuild, opStop,
+		']', 'a', 'e', 't', 'R', 0x85, 0x86, 0x87, 0x88, 0x89, 0x8f, 0x90, 0x91, 0x92:
 	default:
-		return value{}, errPickle
+		err = errPickle
 	}
+	return op, argument, err
 }
 
-func (p pickle) integer(size int) (value, error) {
-	text, err := p.take(size)
-	v := value{isNumber: true}
-	for i := range text {
-		v.number |= uint64(text[i]) << (8 * i)
+// counted reads an argument that begins with its length.
+func (p pickle) counted(size uint64) ([]byte, error) {
+	length, err := p.take(size)
+	if err != nil {
+		return nil, err
 	}
-	return v, err
+	return p.take(littleEndian(length))
 }
 
 // take the next bytes. A damaged size does not allocate more than the file has.
-func (p pickle) take(size int) ([]byte, error) {
-	if size > p.Size() {
+func (p pickle) take(size uint64) ([]byte, error) {
+	const longest = 1 << 31
+	if size >= longest {
+		return nil, errPickle
+	}
+	if int(size) > p.Size() {
 		text, err := io.ReadAll(io.LimitReader(p, int64(size)))
-		if err == nil && len(text) < size {
+		if err == nil && len(text) < int(size) {
 			err = io.ErrUnexpectedEOF
 		}
 		return text, err
 	}
-	text, err := p.Peek(size)
+	text, err := p.Peek(int(size))
 	if err != nil {
 		return nil, err
 	}
-	_, err = p.Discard(size)
+	_, err = p.Discard(int(size))
 	return text, err
+}
+
+func littleEndian(text []byte) (number uint64) {
+	for _, b := range slices.Backward(text) {
+		number = number<<8 | uint64(b)
+	}
+	return number
 }

@@ -1,0 +1,64 @@
+package volume
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/server/client"
+)
+
+// TestServerMakesNoCheckpointDuringWrite: a checkpoint copies pages from the WAL into the database, so the database grows.
+func TestServerMakesNoCheckpointDuringWrite(t *testing.T) {
+	t.Parallel()
+	folder := t.TempDir()
+	_, err := Prepare(t.Context(), folder, options())
+	must(t, err)
+	chroma := client.New(server.Start(t, server.Require(t, testVersion), server.Options{Volume: folder}).URL)
+	collection, err := chroma.CreateCollection(t.Context(), client.Collection{Name: "documents"})
+	must(t, err)
+	grows := func(id string) bool {
+		before, err := os.Stat(filepath.Join(folder, Database))
+		must(t, err)
+		large := map[string]any{"text": string(make([]byte, 1<<20))} // More than the 1,000 pages after which a checkpoint is due.
+		must(t, chroma.Add(t.Context(), collection.ID, client.Records{IDs: []string{id}, Embeddings: [][]float32{{1}}, Metadatas: []map[string]any{large}}))
+		after, err := os.Stat(filepath.Join(folder, Database))
+		must(t, err)
+		return after.Size() > before.Size()
+	}
+	v, err := Open(t.Context(), folder)
+	must(t, err)
+	defer v.Close()
+	must(t, v.besideServer(t.Context(), func() error {
+		if grows("during") {
+			t.Error("the server made a checkpoint during the write")
+		}
+		return v.setPurge(t.Context(), false)
+	}))
+	if !grows("after") {
+		t.Error("the server makes no checkpoint after the write")
+	}
+}
+
+func TestKeepWaitsForCheckpoint(t *testing.T) {
+	t.Parallel()
+	folder := t.TempDir()
+	_, err := Prepare(t.Context(), folder, options())
+	must(t, err)
+	server.Start(t, server.Require(t, testVersion), server.Options{Volume: folder})
+	file, err := os.OpenFile(filepath.Join(folder, Database+"-shm"), os.O_RDWR, 0)
+	must(t, err)
+	must(t, unix.FcntlFlock(file.Fd(), unix.F_OFD_SETLKW, &unix.Flock_t{Type: unix.F_WRLCK, Start: checkpointByte, Len: 1}))
+	for _, checkpoint := range []bool{true, false} {
+		err := Keep(t.Context(), folder)
+		found, unreadable := Describe(t.Context(), folder)
+		if errors.Is(err, unix.EAGAIN) != checkpoint || found.LogKept == checkpoint || unreadable != nil {
+			t.Errorf("a checkpoint runs: %t. Want a write only without it, got the log kept %t: %v, %v", checkpoint, found.LogKept, err, unreadable)
+		}
+		_ = file.Close()
+	}
+}

@@ -1,0 +1,60 @@
+package volume
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+const tables = `CREATE TABLE collections (id TEXT); CREATE TABLE segments (id TEXT, collection TEXT)`
+
+// TestLostDatabaseKeepsIndexes: a user moves a damaged database away, a server creates another one, and the repaired database comes back.
+func TestLostDatabaseKeepsIndexes(t *testing.T) {
+	const id, vectors = "0a1b2c3d-0000-4000-8000-000000000001", "data_level0.bin"
+	folder := makeVolume(t, nil, tables, `INSERT INTO collections VALUES ('c'); INSERT INTO segments VALUES ('`+id+`', 'c')`)
+	other := makeVolume(t, nil, tables)
+	database, away := filepath.Join(folder, Database), filepath.Join(t.TempDir(), Database)
+	must(t, os.Mkdir(filepath.Join(folder, id), 0o700))
+	must(t, os.WriteFile(filepath.Join(folder, id, vectors), []byte("vectors"), 0o600))
+
+	must(t, os.Rename(database, away))
+	_, err := Prepare(t.Context(), folder, options())
+	must(t, err)
+	for _, next := range []string{filepath.Join(other, Database), away} {
+		must(t, os.Rename(next, database))
+		v, err := open(t.Context(), folder)
+		must(t, err)
+		must(t, v.clean(t.Context()))
+		must(t, v.Close())
+	}
+	if text, err := os.ReadFile(filepath.Join(folder, id, vectors)); string(text) != "vectors" {
+		t.Errorf("the index is lost: %v", err)
+	}
+}
+
+func TestOnlyIndexesOfDeletedCollectionsAreRemoved(t *testing.T) {
+	const living, deleted, inDeletedDatabase = "0a1b2c3d-0000-4000-8000-000000000001", "0a1b2c3d-0000-4000-8000-000000000002", "0a1b2c3d-0000-4000-8000-000000000003"
+	folder := makeVolume(t, nil, tables, `INSERT INTO collections VALUES ('c')`,
+		`INSERT INTO segments VALUES ('`+living+`', 'c'), ('`+inDeletedDatabase+`', 'gone')`)
+	want := []string{living, living + ".damaged", deleted + ".my-copy", Database, "lost-" + deleted, "lost-" + inDeletedDatabase}
+	for _, name := range append([]string{living + ".tmp", living + ".salvaged", deleted, deleted + ".damaged-2", inDeletedDatabase}, want...) {
+		if name != Database {
+			must(t, os.Mkdir(filepath.Join(folder, name), 0o700))
+		}
+	}
+	v, err := open(t.Context(), folder)
+	must(t, err)
+	must(t, errors.Join(v.clean(t.Context()), v.Close()))
+	entries, err := os.ReadDir(folder)
+	must(t, err)
+	var got []string
+	for _, entry := range entries {
+		got = append(got, entry.Name())
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}

@@ -1,0 +1,125 @@
+package hnsw
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"slices"
+)
+
+// A kind of value in a pickle.
+type kind uint8
+
+const (
+	kindOther kind = iota
+	kindText
+	kindNumber
+	kindDictionary
+	kindMark
+)
+
+// A value in a pickle. The text of a dictionary is its key in the outer dictionary.
+type value struct {
+	text   string
+	number uint64
+	kind   kind
+}
+
+// A machine runs the operations of a pickle. It keeps no dictionary but the labels, because an index can have millions of records.
+type machine struct {
+	stack, memo []value
+	found       ids
+	// unknown says that the pickle has something that Chroma does not write.
+	unknown bool
+}
+
+// run an operation, and say whether Chroma writes it in this place.
+func (m *machine) run(op byte, argument []byte) bool {
+	top := len(m.stack) - 1
+	switch op {
+	case opProtocol, opFrame:
+		return true
+	case opNone, opEmptyTuple:
+		return m.push(value{})
+	case opMark:
+		return m.push(value{kind: kindMark})
+	case opString, opShortString:
+		return m.push(value{kind: kindText, text: string(argument)})
+	case opByte, opShort, opInt, opLong: // The only negative number is the position of an empty index, which nothing reads.
+		return m.push(value{kind: kindNumber, number: littleEndian(argument)})
+	case opGet, opLongGet:
+		i := littleEndian(argument)
+		return i < uint64(len(m.memo)) && m.push(m.memo[i])
+	case opEmptyDict:
+		if top >= 0 && m.stack[top].kind == kindText {
+			return m.push(value{kind: kindDictionary, text: m.stack[top].text})
+		}
+		return m.push(value{kind: kindDictionary})
+	case opSetItem:
+		return top >= 2 && m.set(top-2, m.stack[top-1:])
+	case opSetItems:
+		mark := top
+		for mark >= 0 && m.stack[mark].kind != kindMark {
+			mark--
+		}
+		return mark >= 1 && m.set(mark-1, m.stack[mark+1:])
+	case opMemoize:
+		m.memo = append(m.memo, m.stack[max(0, top):]...)
+		return top >= 0
+	case opGlobal, opNewObject, opBuild: // Each makes one value of two. The server ignores the class too.
+		m.stack = m.stack[:max(0, top-1)]
+		return top >= 1 && m.push(value{})
+	}
+	return false
+}
+
+func (m *machine) push(v value) bool {
+	m.stack = append(m.stack, v)
+	return true
+}
+
+// set items, as keys and values in turn, in the dictionary at a place of the stack.
+func (m *machine) set(place int, items []value) bool {
+	dictionary := m.stack[place]
+	if dictionary.kind != kindDictionary || len(items)%2 != 0 {
+		return false
+	}
+	for item := range slices.Chunk(items, 2) {
+		if !m.found.set(dictionary.text, item[0], item[1]) {
+			return false
+		}
+	}
+	m.stack = m.stack[:place+1]
+	return true
+}
+
+// set an item of a dictionary, and say whether it has the types that Chroma writes.
+func (x *ids) set(dictionary string, key, v value) bool {
+	const labels = "id_to_label"
+	if x.labels == nil && (dictionary == labels || dictionary == "" && key.text == labels && v.kind == kindDictionary) {
+		x.labels = map[string]uint32{}
+	}
+	switch {
+	case dictionary == labels:
+		x.labels[key.text] = uint32(v.number) //nolint:gosec // The next line refuses larger numbers.
+		return key.kind == kindText && v.kind == kindNumber && v.number < maxElements
+	case dictionary == "id_to_seq_id":
+		x.position = max(x.position, v.number)
+	case dictionary == "" && key.text == "total_elements_added":
+		x.total = v.number
+		return v.kind == kindNumber
+	}
+	return true
+}
+
+// result at the end of a pickle.
+func (m *machine) result(rest io.ByteReader) (ids, error) {
+	// The server refuses a pickle with bytes after its end.
+	if _, err := rest.ReadByte(); !errors.Is(err, io.EOF) {
+		return ids{}, cmp.Or(err, errPickle)
+	}
+	if m.unknown || m.found.labels == nil || len(m.stack) != 1 {
+		return ids{}, ErrUnknown
+	}
+	return m.found, nil
+}

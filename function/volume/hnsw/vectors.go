@@ -1,0 +1,117 @@
+package hnsw
+
+import (
+	"bytes"
+	"encoding/binary"
+	"math"
+)
+
+// Vectors of the records in an index, as they were written. The zero value has none.
+type Vectors struct {
+	index *Index
+	// cosine indexes have normalized vectors, and their lengths in length.bin.
+	cosine bool
+}
+
+// Vectors can be read between Verify and Close.
+func (x *Index) Vectors(cosine bool) Vectors { return Vectors{index: x, cosine: cosine} }
+
+// stored returns the values of a record as the index has them, and their factor. The factor is 0 if length.bin lacks it.
+func (v Vectors) stored(id string) (values []byte, factor float32) {
+	if v.index == nil {
+		return nil, 0
+	}
+	x := v.index
+	label, named := x.Labels[id]
+	position, exists := x.positions[label]
+	if !named || !exists {
+		return nil, 0
+	}
+	values = x.elements[uint64(position)*x.header.ElementSize:][x.header.VectorOffset:x.header.LabelOffset]
+	switch {
+	case !v.cosine:
+		return values, 1
+	case 4*int(position)+4 > len(x.lengths):
+		return values, 0
+	}
+	return values, float(x.lengths, int(position))
+}
+
+// Searchable says whether a search can return the record, even if the length of its vector is lost.
+func (v Vectors) Searchable(id string) bool {
+	values, _ := v.stored(id)
+	return values != nil
+}
+
+// Has says whether the index has the vector of a record.
+func (v Vectors) Has(id string) bool {
+	values, factor := v.stored(id)
+	// The length 0 is right for a vector that is too short to be normalized.
+	return values != nil && (factor != 0 || math.Abs(squareOf(values)-1) > 1e-3)
+}
+
+// Read a vector that the index Has, in the encoding of the log.
+func (v Vectors) Read(id string) []byte {
+	values, factor := v.stored(id)
+	if !v.cosine {
+		return bytes.Clone(values)
+	}
+	vector := Decode(values)
+	for i := range vector {
+		vector[i] *= factor
+	}
+	return Encode(vector)
+}
+
+// Equal says whether the index has this vector, in the encoding of the log, for a record.
+func (v Vectors) Equal(id string, vector []byte) bool {
+	values, factor := v.stored(id)
+	if !v.cosine || len(values) != len(vector) {
+		return bytes.Equal(values, vector)
+	}
+	// Normalization rounds the values.
+	tolerance := 1e-5 * factor
+	for i := 0; i+4 <= len(values); i += 4 {
+		difference := float(values[i:], 0)*factor - float(vector[i:], 0)
+		if !(difference <= tolerance && -difference <= tolerance) || tolerance > math.MaxFloat32 {
+			return !normalizable(vector)
+		}
+	}
+	return true
+}
+
+// normalizable says whether the server can compute the length of a vector with 32 bits. Otherwise a healthy index has other values.
+func normalizable(vector []byte) bool {
+	square := squareOf(vector)
+	return square == 0 || square > 1e-30 && square < 1e38
+}
+
+func squareOf(vector []byte) (sum float64) {
+	for i := range len(vector) / 4 {
+		sum += float64(float(vector, i)) * float64(float(vector, i))
+	}
+	return sum
+}
+
+func float(text []byte, i int) float32 {
+	return math.Float32frombits(binary.LittleEndian.Uint32(text[4*i:]))
+}
+
+// Decode a vector of 32-bit floats.
+func Decode(text []byte) []float32 {
+	vector := make([]float32, len(text)/4)
+	for i := range vector {
+		vector[i] = float(text, i)
+	}
+	return vector
+}
+
+// Encode a vector as 32-bit floats.
+func Encode(vector []float32) []byte { return encode(make([]byte, 0, 4*len(vector)), vector) }
+
+func encode(text []byte, vector []float32) []byte {
+	for _, value := range vector {
+		text = binary.LittleEndian.AppendUint32(text, math.Float32bits(value))
+	}
+	return text
+}
