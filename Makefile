@@ -221,6 +221,10 @@ trials: ## Test every pair of versions that npm has. This takes 20 minutes and 3
 trial-power: ## Cut the power of Chroma servers on Linux as root: FAILURES=20 CHROMA=1.5.9 FILESYSTEM=xfs.
 	go run ./test/power $(if $(FAILURES),-failures $(FAILURES)) $(if $(CHROMA),-version $(CHROMA)) $(if $(FILESYSTEM),-filesystem $(FILESYSTEM))
 
+.PHONY: histories
+histories: ## Compare Chroma alone and after the agent on random data: HISTORIES=500 HISTORY_SEED=1.
+	HISTORIES=$(or $(HISTORIES),500) go test -count=1 -timeout 180m -run TestHistories ./test/history
+
 .PHONY: bench-index
 bench-index: ## Compare the build of a vector index with hnswlib. Needs g++ and libhnswlib-dev: RECORDS=100000.
 	RECORDS=$(RECORDS) GOGC=25 go test -run '^$$' -bench '^BenchmarkBuild$$' -benchtime 1x -timeout 0 ./function/volume/hnsw

@@ -1,5 +1,4 @@
-// Package client is a small client of Chroma's HTTP API, version 2, in the default tenant and database: what tests and
-// trials of a server need.
+// Package client is a small client of Chroma's HTTP API, version 2: what tests and trials of a server need.
 package client
 
 import (
@@ -17,6 +16,8 @@ import (
 // A Client speaks to one server.
 type Client struct {
 	base string
+	// collections is the path of the collections of a database.
+	collections string
 	http *http.Client
 }
 
@@ -25,7 +26,14 @@ const timeout = 30 * time.Second
 
 // New returns a client of the server at an address such as http://127.0.0.1:8000.
 func New(address string) *Client {
-	return &Client{base: strings.TrimSuffix(address, "/") + "/api/v2", http: &http.Client{Timeout: timeout}}
+	c := Client{base: strings.TrimSuffix(address, "/") + "/api/v2", http: &http.Client{Timeout: timeout}}
+	return c.In("default_tenant", "default_database")
+}
+
+// In returns a client for the collections of another database than the default one.
+func (c Client) In(tenant, database string) *Client {
+	c.collections = "/tenants/" + url.PathEscape(tenant) + "/databases/" + url.PathEscape(database) + "/collections"
+	return &c
 }
 
 // NewVia is New with an HTTP client of the caller's, for a server that is reached through something else.
@@ -51,38 +59,38 @@ func (e *Error) Error() string {
 
 // Heartbeat asks what the probes of a Pod ask.
 func (c *Client) Heartbeat(ctx context.Context) error {
-	return c.call(ctx, http.MethodGet, "/heartbeat", nil, nil)
+	return c.Call(ctx, http.MethodGet, "/heartbeat", nil, nil)
 }
 
 // Reset deletes all data. The configuration of the server must allow it.
 func (c *Client) Reset(ctx context.Context) error {
-	return c.call(ctx, http.MethodPost, "/reset", nil, nil)
+	return c.Call(ctx, http.MethodPost, "/reset", nil, nil)
 }
 
 // CreateCollection makes a collection.
 func (c *Client) CreateCollection(ctx context.Context, collection Collection) (Collection, error) {
 	created := Collection{}
-	err := c.call(ctx, http.MethodPost, collections, collection, &created)
+	err := c.Call(ctx, http.MethodPost, c.collections, collection, &created)
 	return created, err
 }
 
 // Collections lists all collections.
 func (c *Client) Collections(ctx context.Context) ([]Collection, error) {
 	list := []Collection{}
-	err := c.call(ctx, http.MethodGet, collections, nil, &list)
+	err := c.Call(ctx, http.MethodGet, c.collections, nil, &list)
 	return list, err
 }
 
 // Collection finds a collection by its name.
 func (c *Client) Collection(ctx context.Context, name string) (Collection, error) {
 	found := Collection{}
-	err := c.call(ctx, http.MethodGet, collections+"/"+url.PathEscape(name), nil, &found)
+	err := c.Call(ctx, http.MethodGet, c.collections+"/"+url.PathEscape(name), nil, &found)
 	return found, err
 }
 
 // DeleteCollection deletes a collection by its name.
 func (c *Client) DeleteCollection(ctx context.Context, name string) error {
-	return c.call(ctx, http.MethodDelete, collections+"/"+url.PathEscape(name), nil, nil)
+	return c.Call(ctx, http.MethodDelete, c.collections+"/"+url.PathEscape(name), nil, nil)
 }
 
 // Add adds records. Records with an existing ID are unchanged.
@@ -122,17 +130,16 @@ func (c *Client) Query(ctx context.Context, collection string, query Query) (Nei
 // Count returns the number of records.
 func (c *Client) Count(ctx context.Context, collection string) (int, error) {
 	count := 0
-	err := c.call(ctx, http.MethodGet, collections+"/"+collection+"/count", nil, &count)
+	err := c.Call(ctx, http.MethodGet, c.collections+"/"+collection+"/count", nil, &count)
 	return count, err
 }
 
-const collections = "/tenants/default_tenant/databases/default_database/collections"
-
 func (c *Client) records(ctx context.Context, collection, verb string, body, answer any) error {
-	return c.call(ctx, http.MethodPost, collections+"/"+collection+"/"+verb, body, answer)
+	return c.Call(ctx, http.MethodPost, c.collections+"/"+collection+"/"+verb, body, answer)
 }
 
-func (c *Client) call(ctx context.Context, method, path string, body, answer any) error {
+// Call any path below /api/v2, with a body and an answer in JSON. Both can be nil.
+func (c *Client) Call(ctx context.Context, method, path string, body, answer any) error {
 	content := io.Reader(http.NoBody)
 	if body != nil {
 		text, err := json.Marshal(body)

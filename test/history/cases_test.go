@@ -1,0 +1,165 @@
+package history
+
+import (
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/volume"
+	"github.com/function-chroma/function-chroma/function/volume/hnsw"
+	"github.com/function-chroma/function-chroma/test/sample"
+	"github.com/function-chroma/function-chroma/test/server/client"
+)
+
+const docs = place("default_tenant/default_database/docs")
+
+// send records with new vectors to the collection docs.
+func (h *history) send(s *served, verb string, first, count int) {
+	_, collection, err := docs.open(h.t, s.client())
+	must(h.t, err)
+	random, records := rand.New(rand.NewPCG(uint64(first), 1)), client.Records{}
+	for i := first; i < first+count; i++ {
+		id, vector := fmt.Sprint("r", i), make([]float32, 8)
+		for k := range vector {
+			vector[k] = random.Float32()
+		}
+		records.IDs, records.Embeddings = append(records.IDs, id), append(records.Embeddings, vector)
+		if _, exists := h.model[docs][id]; verb != "add" || !exists {
+			h.model[docs][id] = vector
+		}
+		if verb == "delete" {
+			records.Embeddings = nil
+			delete(h.model[docs], id)
+		}
+	}
+	must(h.t, s.client().Call(h.t.Context(), http.MethodPost, docs.path(collection.ID)+"/"+verb, records, nil))
+}
+
+// TestDataOfChroma0IsProtected before any release of 1.x has opened it: after its first server, a power failure loses nothing.
+func TestDataOfChroma0IsProtected(t *testing.T) {
+	files, err := filepath.Glob("testdata/*.tar.gz")
+	must(t, err)
+	archives := map[string]string{}
+	for _, file := range files {
+		archives[filepath.Base(file)] = file
+	}
+	for name, archive := range sample.Cases(archives) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := adopt(t, archive)
+			if status := h.prepare(h.folder); !promises(status) {
+				t.Fatalf("want protected data, got %+v", status)
+			}
+			s := h.serveWithAgent(h.folder)
+			(&writer{Rand: rand.New(rand.NewPCG(1, 1)), t: t, model: h.model, chroma: s.client()}).write()
+			s.stop()
+			for _, segment := range h.segments() {
+				must(t, os.RemoveAll(filepath.Join(h.folder, segment)))
+			}
+			h.protected, h.damaged = true, true
+			h.judge()
+		})
+	}
+}
+
+func TestIndexOfChroma0Stays(t *testing.T) {
+	for name, tc := range sample.Cases(map[string]struct {
+		archive string
+		added   int
+	}{
+		"PickleOfPython":    {"0.6.3-added", 1},
+		"GapsWrittenByRust": {"0.6.3-readd", 1100},
+	}) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := adopt(t, "testdata/"+tc.archive+".tar.gz")
+			s := h.serve(h.folder)
+			h.send(s, "add", 5000, tc.added)
+			s.stop()
+			if status := h.prepare(h.copyOf(h.folder)); status.State != v1alpha1.VolumeIntact {
+				t.Errorf("want intact data, got %+v", status)
+			}
+			h.judge()
+		})
+	}
+}
+
+// TestIndexThatWasSetAsideComesBack: the agent of 8ec12a0e took the index of Chroma 0.6 for damaged, and clients went on writing.
+func TestIndexThatWasSetAsideComesBack(t *testing.T) {
+	for name, tc := range sample.Cases(map[string]struct {
+		archive string
+		keepLog bool
+	}{
+		"PickleOfPython": {"0.6.3-added", true},
+		"Gaps":           {"0.6.3-readd", true},
+		// The updates are lost with the log, so the old vectors of these records must not come back.
+		"LogDeleted": {"0.6.3-added", false},
+	}) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := adopt(t, "testdata/"+tc.archive+".tar.gz")
+			s := h.serve(h.folder)
+			s.client()
+			s.stop()
+			index := filepath.Join(h.folder, h.segments()[docs])
+			v, err := volume.Open(t.Context(), h.folder)
+			must(t, err)
+			must(t, errors.Join(v.KeepLog(t.Context(), tc.keepLog), v.Close(), hnsw.SetAside(index)))
+			h.send(s, "update", 0, 20)
+			h.send(s, "upsert", 100, 20)
+			h.send(s, "delete", 200, 20)
+			if tc.keepLog {
+				h.send(s, "add", 210, 20)
+			}
+			h.send(s, "add", 5000, 1100)
+			s.stop()
+
+			status := h.prepare(h.folder)
+			s = h.serveWithAgent(h.folder)
+			got, lost := s.view(docs, h.model[docs]), 0
+			for id, want := range h.model[docs] {
+				if got.vectors[id] == nil {
+					lost++
+				} else if !same(want, got.vectors[id]) {
+					t.Fatalf("%s: want %v, got %v", id, want, got.vectors[id])
+				}
+			}
+			if want := map[bool]int{true: 0, false: 20}[tc.keepLog]; lost != want || promises(status) != tc.keepLog {
+				t.Errorf("want %d lost vectors, got %d, and the status %+v", want, lost, status)
+			}
+			if tc.keepLog && got.recall < 0.98 {
+				t.Errorf("the recall is only %.2f", got.recall)
+			}
+		})
+	}
+}
+
+func TestOddVectorsAreNoDamage(t *testing.T) {
+	t.Parallel()
+	h := &history{t: t, folder: t.TempDir(), version: "1.5.8", keepLog: true}
+	h.prepare(h.folder)
+	s := h.serveWithAgent(h.folder)
+	for _, space := range []string{"l2", "cosine", "ip"} {
+		collection, err := s.client().CreateCollection(t.Context(), client.Collection{
+			Name: "in-" + space, Configuration: fmt.Appendf(nil, `{"hnsw":{"space":%q,"sync_threshold":2}}`, space),
+		})
+		must(t, err)
+		var ids, vectors []string
+		for i, value := range []float64{1, math.NaN(), math.Inf(1), math.Inf(-1), 3e38, 1e-25, 1e-44, 0} {
+			ids = append(ids, fmt.Sprint(i))
+			vectors = append(vectors, base64.StdEncoding.EncodeToString(hnsw.Encode([]float32{float32(value), 0})))
+		}
+		must(t, s.client().Call(t.Context(), http.MethodPost, docs.path(collection.ID)+"/add", map[string]any{"ids": ids, "embeddings": vectors}, nil))
+	}
+	s.stop()
+	if status := h.prepare(h.folder); status.State != v1alpha1.VolumeIntact {
+		t.Errorf("want intact data, got %+v", status)
+	}
+}

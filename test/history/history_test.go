@@ -1,0 +1,173 @@
+package history
+
+import (
+	"cmp"
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/function/volume"
+	"github.com/function-chroma/function-chroma/function/volume/versions"
+	"github.com/function-chroma/function-chroma/test/server"
+)
+
+// TestHistories plays HISTORIES seeds, from HISTORY_SEED on.
+func TestHistories(t *testing.T) {
+	number := func(variable string, usual int) int {
+		n, err := strconv.Atoi(cmp.Or(os.Getenv(variable), strconv.Itoa(usual)))
+		must(t, err)
+		return n
+	}
+	usual := 30
+	if testing.Short() {
+		usual = 2
+	}
+	first := number("HISTORY_SEED", 1)
+	for seed := first; seed < first+number("HISTORIES", usual); seed++ {
+		t.Run(strconv.Itoa(seed), func(t *testing.T) {
+			t.Parallel()
+			play(t, uint64(seed)).judge()
+		})
+	}
+}
+
+// A history that has led to a folder.
+type history struct {
+	t       *testing.T
+	folder  string
+	model   model
+	version string
+	keepLog bool
+	// protected says that the agent has promised to lose nothing, before the last server started.
+	protected bool
+	damaged   bool
+	boots     int
+}
+
+func (h *history) prepare(folder string) v1alpha1.VolumeStatus {
+	h.t.Helper()
+	wanted, err := compatibility.ParseVersion(v1alpha1.ProductChroma, h.version)
+	must(h.t, err)
+	h.boots++
+	status, err := volume.Prepare(h.t.Context(), folder, volume.Options{
+		Request: versions.Request{Wanted: wanted}, KeepLog: h.keepLog, Host: volume.Host{Boot: strconv.Itoa(h.boots)},
+	})
+	must(h.t, err)
+	h.t.Logf("prepare for %s: %s", h.version, volume.Message(status))
+	if status.State == v1alpha1.VolumeNotChecked || status.State == v1alpha1.VolumeRefused {
+		h.t.Fatalf("the agent must understand all data of Chroma, got %+v", status)
+	}
+	return status
+}
+
+func (h *history) serve(folder string) *served {
+	return &served{t: h.t, program: server.Require(h.t, h.version), folder: folder}
+}
+
+// serveWithAgent starts a server, and does what the agent does beside it.
+func (h *history) serveWithAgent(folder string) *served {
+	s := h.serve(folder)
+	s.client()
+	if err := volume.Keep(h.t.Context(), folder); !errors.Is(err, volume.ErrEmpty) {
+		must(h.t, err)
+	}
+	return s
+}
+
+func (h *history) copyOf(folder string) string {
+	to := h.t.TempDir()
+	must(h.t, os.CopyFS(to, os.DirFS(folder)))
+	return to
+}
+
+// promises says whether a status tells users that no record is lost, and that none can be.
+func promises(status v1alpha1.VolumeStatus) bool {
+	return status.Message == "" && slices.Contains([]v1alpha1.VolumeState{v1alpha1.VolumeEmpty, v1alpha1.VolumeIntact, v1alpha1.VolumeIndexRebuilt}, status.State)
+}
+
+// adopt begins with a folder of Chroma 0.x.
+func adopt(t *testing.T, archive string) *history {
+	t.Helper()
+	h := &history{t: t, folder: t.TempDir(), version: "1.5.9", keepLog: true}
+	h.model = unpack(t, archive, h.folder)
+	if h.model != nil && !strings.Contains(archive, "edge") {
+		return h
+	}
+	// These folders have no list of vectors, or wrong vectors that their log cannot correct. So the server says what they have.
+	s := h.serve(h.copyOf(h.folder))
+	defer s.stop()
+	if h.model == nil {
+		h.model = model{docs: nil}
+	}
+	for p := range h.model {
+		h.model[p] = s.view(p, nil).vectors
+	}
+	return h
+}
+
+func play(t *testing.T, seed uint64) *history {
+	t.Helper()
+	random := rand.New(rand.NewPCG(seed, 0))
+	h, servers := &history{t: t, folder: t.TempDir(), model: model{}}, 1+random.IntN(3)
+	if random.IntN(4) == 0 {
+		archives, err := filepath.Glob("testdata/*.tar.gz")
+		must(t, err)
+		archive := pick(random, archives...)
+		t.Log(archive)
+		h, servers = adopt(t, archive), random.IntN(3)
+	}
+	releases, w, old := []string{"1.1.1", "1.4.1", "1.5.8", "1.5.9"}, &writer{Rand: random, t: t, model: h.model}, t.TempDir()
+	upgrade := func() {
+		releases = releases[random.IntN(len(releases)):]
+		h.version = releases[0]
+	}
+	h.keepLog = random.IntN(8) > 0
+	for range servers {
+		upgrade()
+		old, h.protected = h.copyOf(h.folder), false
+		s := h.serve(h.folder)
+		if random.IntN(2) == 0 {
+			h.protected = promises(h.prepare(h.folder))
+			s = h.serveWithAgent(h.folder)
+		}
+		t.Log("serve", h.version)
+		w.chroma = s.client()
+		w.write()
+		s.stop()
+	}
+	if h.damaged = random.IntN(3) > 0; h.damaged {
+		segments := h.segments()
+		for _, p := range w.places() {
+			if _, err := os.Stat(filepath.Join(h.folder, segments[p], "index_metadata.pickle")); err == nil {
+				damage(t, rand.New(rand.NewPCG(random.Uint64(), 0)), filepath.Join(h.folder, segments[p]), filepath.Join(old, segments[p]))
+			}
+		}
+	}
+	upgrade()
+	return h
+}
+
+// segments returns the name of the folder with the index of each collection.
+func (h *history) segments() map[place]string {
+	database, err := sql.Open("sqlite", filepath.Join(h.folder, volume.Database))
+	must(h.t, err)
+	defer database.Close()
+	name, query := `'default_tenant/default_database/' || c.name`, ` FROM collections c JOIN segments s ON s.collection = c.id AND scope = 'VECTOR'`
+	if _, err := database.ExecContext(h.t.Context(), `SELECT 1 FROM databases`); err == nil { // Chroma 0.4.8 has no such table.
+		name, query = `d.tenant_id || '/' || d.name || '/' || c.name`, query+` JOIN databases d ON d.id = c.database_id`
+	}
+	text := ""
+	must(h.t, database.QueryRowContext(h.t.Context(), `SELECT json_group_object(`+name+`, s.id)`+query).Scan(&text))
+	found := map[place]string{}
+	must(h.t, json.Unmarshal([]byte(text), &found))
+	return found
+}

@@ -1,0 +1,125 @@
+package history
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/volume"
+)
+
+// judge what the server returns after the agent, and after a backup and a restore, by what it returns alone.
+func (h *history) judge() {
+	t := h.t
+	s := h.serve(h.copyOf(h.folder))
+	alone := s.views(h.model)
+	s.stop()
+
+	before := h.graphs(h.folder)
+	status := h.prepare(h.folder)
+	if h.protected && !promises(status) {
+		t.Errorf("the agent has promised to lose nothing, got %+v", status)
+	}
+	if again := h.prepare(h.folder); again.State == v1alpha1.VolumeIndexRebuilt || promises(status) != promises(again) && status.Message == "" {
+		t.Errorf("want nothing new at the next start, got %+v after %+v", again, status)
+	}
+	built := h.graphs(h.folder)
+	s = h.serveWithAgent(h.folder)
+	after := s.views(h.model)
+	copied := &bytes.Buffer{}
+	must(t, volume.Export(t.Context(), h.folder, copied))
+	s.stop()
+	h.compare("after the agent", alone, after, status, func(p place) bool { return built[p] != before[p] })
+	if s.crashes > 0 {
+		t.Errorf("after the agent, the server crashed %d times", s.crashes)
+	}
+	if !h.keepLog {
+		return
+	}
+
+	restored := t.TempDir()
+	must(t, volume.Import(restored, copied))
+	contents, err := volume.Verify(t.Context(), restored)
+	if incomplete := status.State == v1alpha1.VolumeIndexDamaged; (err != nil) != incomplete || incomplete && !slices.Equal(contents.Incomplete, status.Collections) {
+		t.Errorf("want a backup of all but the damaged collections in %+v, got %+v: %v", status, contents, err)
+	}
+	status = h.prepare(restored)
+	built = h.graphs(restored)
+	s = h.serveWithAgent(restored)
+	for p, v := range after { // A backup has only the vectors that are whole.
+		if _, _, name := p.parts(); slices.Contains(contents.Incomplete, name) {
+			v.recall = 0
+		}
+		alone[p] = view{space: v.space, records: v.records, vectors: v.vectors, matches: v.matches, recall: min(v.recall, alone[p].recall)}
+	}
+	h.compare("after a restore", alone, s.views(h.model), status, func(p place) bool { return built[p] != "" })
+	s.stop()
+}
+
+// graphs returns the vectors and links of each index in a folder.
+func (h *history) graphs(folder string) map[place]string {
+	all := map[place]string{}
+	for p, segment := range h.segments() {
+		text, err := os.ReadFile(filepath.Join(folder, segment, "data_level0.bin"))
+		if !errors.Is(err, fs.ErrNotExist) {
+			must(h.t, err)
+		}
+		all[p] = string(text)
+	}
+	return all
+}
+
+// compare what two servers return. The second one may differ only by returning what the clients wrote. The recall counts where the agent
+// has changed the index: with the same files, it differs by chance, because the server replays its log in several threads.
+func (h *history) compare(when string, before, after map[place]view, status v1alpha1.VolumeStatus, changed func(place) bool) {
+	for p, written := range h.model {
+		want, got := before[p], after[p]
+		fail := func(format string, arguments ...any) {
+			h.t.Errorf("%s, %s (%s): %s", when, p, got.space, fmt.Sprintf(format, arguments...))
+		}
+		if len(got.records) != len(written) {
+			fail("want %d records, got %d", len(written), len(got.records))
+		}
+		if diff := cmp.Diff(want.records, got.records) + cmp.Diff(want.matches, got.matches); diff != "" && want.records != nil {
+			fail("records and full-text search: -want, +got:\n%s", diff)
+		}
+		if changed(p) && got.recall < want.recall-0.02 {
+			fail("the recall falls from %.3f to %.3f", want.recall, got.recall)
+		}
+		for id, vector := range written {
+			if problem := h.judgeVector(got.space, vector, want.vectors[id], got.vectors[id], status); problem != "" {
+				fail("the vector of %q %s: written %.8v, before %.8v, now %.8v", id, problem, head(vector), head(want.vectors[id]), head(got.vectors[id]))
+				break
+			}
+		}
+	}
+}
+
+func head(vector []float32) []float32 { return vector[:min(4, len(vector))] }
+
+func (h *history) judgeVector(space string, written, before, now []float32, status v1alpha1.VolumeStatus) string {
+	switch {
+	case same(written, now), space == "cosine" && !ordinary(written) && now != nil:
+		return ""
+	case same(written, before):
+		return "was right without the agent"
+	case now == nil && promises(status):
+		return "is missing, although the status promises all records"
+	case now == nil && before != nil && !h.damaged:
+		return "is missing, although the index was not damaged"
+	case now == nil:
+		return ""
+	case h.protected && h.damaged:
+		return "is wrong, although the agent has promised to lose nothing"
+	case !same(before, now) && promises(status):
+		return "is another wrong one, and the status does not say so"
+	}
+	return ""
+}
