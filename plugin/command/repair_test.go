@@ -35,7 +35,7 @@ func TestRepair(t *testing.T) {
 			},
 		},
 		"Unreadable": {
-			Reason: "A damaged database must not prevent its check.", State: "ready", Before: agent, Args: args("--yes"), Writes: 2, Want: "the downtime is unknown",
+			Reason: "A damaged database must not prevent its check.", State: "ready", Before: agent, Args: args("--yes"), Writes: 2, Want: "The agent cannot read the volume",
 			Fault: fixture.Once("/proxy/volume", 0, func(w http.ResponseWriter, _ *http.Request) bool {
 				http.Error(w, "database disk image is malformed", http.StatusInternalServerError)
 				return true
