@@ -34,7 +34,7 @@ type Parameters struct {
 // Memory that Build needs for this number of records, in bytes.
 func (p Parameters) Memory(records int) int64 {
 	const each = 150 // For the ID, the marks of the searches, and links above level 0.
-	return int64(records) * int64(p.Dimension+4*(1+2*p.M)+each)
+	return int64(records) * int64(rowWidth(p.Dimension)+4*(1+2*p.M)+each)
 }
 
 // ErrParameters says that this package cannot build an index with the parameters.
@@ -162,6 +162,7 @@ func (b *builder) link(ctx context.Context, old string) (err error) {
 		return err
 	}
 	s := b.graph.searcher()
+	s.bridge()
 	if err := s.connect(ctx); err != nil {
 		return err
 	}

@@ -17,33 +17,44 @@ func (s *searcher) link(from, to uint32, level int) {
 	}
 	slices.SortFunc(s.full, byDistance)
 	list[0] = 0
-	for _, element := range s.choose(s.full, len(list)-1) {
+	for _, element := range s.choose(from, s.full, level, len(list)-1) {
 		add(list, element)
 	}
 }
 
-// choose links to near elements in different directions: none that is nearer to a chosen element. The candidates are sorted by distance.
-// The result is valid until the next choice.
-func (s *searcher) choose(candidates []candidate, most int) []uint32 {
-	open, limits := s.elements[:0], s.limits[:0]
+// slack is the factor by which a candidate must be nearer to a chosen element to be dropped. On level 0, the additional links lead searches
+// out of tight groups. On the levels above, they would fill the short lists, and displace the links between groups.
+func slack(level int) float32 {
+	if level > 0 {
+		return 1
+	}
+	return 1.06
+}
+
+// choose links from an element to near ones in different directions: none that is clearly nearer to a chosen element. The candidates are
+// sorted by distance. The result is valid until the next choice.
+//
+// Directions come from gaps. By inner products, one long vector would be nearer to all candidates, and be the only link.
+func (s *searcher) choose(element uint32, candidates []candidate, level, most int) []uint32 {
+	s.elements, s.chosen = s.elements[:0], s.chosen[:0]
 	for _, c := range candidates {
-		open, limits = append(open, c.element), append(limits, c.distance)
+		s.elements = append(s.elements, c.element)
 	}
-	s.elements, s.limits, s.chosen = open, limits, s.chosen[:0]
 	if len(candidates) < most {
-		s.chosen = append(s.chosen, open...)
-		return s.chosen
+		return s.elements
 	}
+	open, limits, gaps, factor := s.elements, s.limits, s.distances, slack(level)
+	s.gapsTo(limits, s.products, element, open)
 	for len(open) > 0 {
-		next := open[0]
-		if s.chosen = append(s.chosen, next); len(s.chosen) == most {
+		if s.chosen = append(s.chosen, open[0]); len(s.chosen) == most {
 			break
 		}
+		s.gapsTo(gaps, s.products, open[0], open[1:])
 		kept := 0
-		for i, distance := range s.measure(next, open[1:]) {
+		for i, other := range open[1:] {
 			limit := limits[1+i]
-			open[kept], limits[kept] = open[1+i], limit
-			kept += oneIf(distance >= limit)
+			open[kept], limits[kept] = other, limit
+			kept += oneIf(factor*gaps[i] >= limit)
 		}
 		open = open[:kept]
 	}
@@ -61,14 +72,13 @@ func (g *graph) newLinks(level int) int {
 	if level > 0 {
 		return g.m
 	}
-	return max(g.m, min(2*g.m, 8))
+	return max(g.m, min(2*g.m, 16))
 }
 
-// leastLinks of an element, even if they lead in the same direction. With inner products, one long vector is nearer to all candidates, and
-// would be the only link.
+// leastLinks of an element, even if they lead in the same direction. From a short vector, all that have a large product lie in one.
 func (g *graph) leastLinks() int {
 	if g.space == "ip" {
-		return max(3*g.m/2, 4)
+		return max(g.m, 4)
 	}
 	return 4
 }

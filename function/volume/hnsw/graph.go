@@ -12,7 +12,7 @@ type graph struct {
 	*points
 	groups
 
-	// m links of a new element are chosen from the nearest ef elements.
+	// m sets the size of the lists. The links of a new element are chosen from the nearest ef elements.
 	m, ef int
 	// entry is the element on the highest level, where each search begins.
 	entry uint32

@@ -36,7 +36,8 @@ func BenchmarkBuild(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
-	after := usage(b, syscall.RUSAGE_SELF)
+	after, memory := usage(b, syscall.RUSAGE_SELF), runtime.MemStats{}
+	runtime.ReadMemStats(&memory) // The resident set would count the mapped file, whose pages the kernel can free.
 	seconds, cpu := b.Elapsed().Seconds()/float64(b.N), (cpuSeconds(after)-cpuSeconds(before))/float64(b.N)
 
 	theirs, start, before := filepath.Join(b.TempDir(), "index"), time.Now(), usage(b, syscall.RUSAGE_CHILDREN)
@@ -52,7 +53,7 @@ func BenchmarkBuild(b *testing.B) {
 		"ns/op": 0, "s": seconds, "s-hnswlib": peerSeconds, "s-ratio": seconds / peerSeconds,
 		"cpu-s": cpu, "cpu-s-hnswlib": peerCPU, "cpu-s-ratio": cpu / peerCPU,
 		"recall": recall(joinFiles(b, folder)), "recall-hnswlib": recall(theirs),
-		"MiB-peak": float64(after.Maxrss) / 1024, "MiB-expected": float64(p.Memory(count)) / (1 << 20),
+		"MiB-peak": float64(memory.Sys) / (1 << 20), "MiB-expected": float64(p.Memory(count)) / (1 << 20),
 	} {
 		b.ReportMetric(value, unit)
 	}

@@ -34,7 +34,7 @@ type size struct {
 }
 
 func newPoints(space string, count, dimension int, exact func(element uint32) []float32) *points {
-	width := (dimension + block - 1) / block * block
+	width := rowWidth(dimension)
 	p := &points{space: space, dimension: dimension, width: width, values: onHugePages[int8](count * width), sizes: make([]size, count), exact: exact}
 	center, scratch := p.center(), make([]float32, dimension)
 	for element := range p.count() {
@@ -108,7 +108,7 @@ func (p *points) of(element uint32) []int8 { return p.values[int(element)*p.widt
 
 // distance between two points. Only the order of distances matters. It is never NaN.
 func (p *points) distance(a, b uint32) float32 {
-	if distance, reliable := p.sizes[a].estimate(p.sizes[b], i8.DotProduct(p.of(a), p.of(b))); reliable {
+	if _, distance, reliable := p.sizes[a].estimate(p.sizes[b], i8.DotProduct(p.of(a), p.of(b))); reliable {
 		return distance
 	}
 	return p.exactDistance(a, b)
@@ -116,11 +116,10 @@ func (p *points) distance(a, b uint32) float32 {
 
 // distancesTo several points. The slice products is scratch space.
 func (p *points) distancesTo(distances []float32, products []int32, from uint32, others []uint32) {
-	prefetch(p.values, p.width, others)
 	multiply(products, p.of(from), p.values, others)
 	own, sizes := p.sizes[from], p.sizes
 	for i, other := range others {
-		distance, reliable := own.estimate(sizes[other], products[i])
+		_, distance, reliable := own.estimate(sizes[other], products[i])
 		if !reliable {
 			distance = p.exactDistance(from, other)
 		}
@@ -128,25 +127,44 @@ func (p *points) distancesTo(distances []float32, products []int32, from uint32,
 	}
 }
 
-// estimate the distance between two points from the product of their values.
-func (x size) estimate(y size, product int32) (distance float32, reliable bool) {
-	twice := 2 * x.factor * y.factor * float32(product)
-	return x.offset + y.offset - twice, x.square+y.square-twice > x.blur+y.blur
+// gapsTo several points. A gap is the square of the Euclidean distance. It differs from the distance only with inner products.
+func (p *points) gapsTo(gaps []float32, products []int32, from uint32, others []uint32) {
+	multiply(products, p.of(from), p.values, others)
+	own, sizes := p.sizes[from], p.sizes
+	for i, other := range others {
+		gap, _, reliable := own.estimate(sizes[other], products[i])
+		if !reliable {
+			gap = p.exactGap(from, other)
+		}
+		gaps[i] = gap
+	}
 }
 
-// exactDistance is the square of the Euclidean distance, which also gives the order of normalized vectors, or -2 times the inner product.
+// estimate the gap and the distance between two points from the product of their values.
+func (x size) estimate(y size, product int32) (gap, distance float32, reliable bool) {
+	twice := 2 * x.factor * y.factor * float32(product)
+	gap = x.square + y.square - twice
+	return gap, x.offset + y.offset - twice, gap > x.blur+y.blur
+}
+
+// exactDistance is -2 times the inner product, or the gap, which also gives the order of normalized vectors.
 func (p *points) exactDistance(a, b uint32) float32 {
-	x, y := p.exact(a), p.exact(b)
-	var distance float32
-	switch {
-	case p.space == "ip":
-		distance = -2 * f32.DotProduct(x, y)
-	case p.space == "cosine" && (isZero(x) || isZero(y)):
-		distance = 2 // For the server, the zero vector is at a right angle to all vectors.
-	default:
-		distance = f32.EuclideanDistance(x, y)
-		distance *= distance
+	if p.space == "ip" {
+		return farIfNaN(-2 * f32.DotProduct(p.exact(a), p.exact(b)))
 	}
+	return p.exactGap(a, b)
+}
+
+func (p *points) exactGap(a, b uint32) float32 {
+	x, y := p.exact(a), p.exact(b)
+	if p.space == "cosine" && (isZero(x) || isZero(y)) {
+		return 2 // For the server, the zero vector is at a right angle to all vectors.
+	}
+	length := f32.EuclideanDistance(x, y)
+	return farIfNaN(length * length)
+}
+
+func farIfNaN(distance float32) float32 {
 	if isNaN(distance) {
 		return float32(math.Inf(1))
 	}

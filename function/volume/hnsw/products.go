@@ -5,6 +5,8 @@ import "github.com/tphakala/simd/i8"
 // block is the number of values that the processor multiplies at once. Rows are padded to whole blocks.
 const block = 32
 
+func rowWidth(dimension int) int { return (dimension + block - 1) / block * block }
+
 // portableProducts multiplies a row with the rows of some elements.
 func portableProducts(products []int32, row, rows []int8, elements []uint32) {
 	var batch [16][]int8

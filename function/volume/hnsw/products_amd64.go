@@ -9,6 +9,7 @@ import (
 // multiply a row with the rows of some elements. The elements must exist, and no value is -128.
 func multiply(products []int32, row, rows []int8, elements []uint32) {
 	if cpu.X86.HasAVX2 {
+		prefetch(rows, len(row), elements)
 		productsAVX2(products[:len(elements)], row, rows, elements)
 	} else {
 		portableProducts(products, row, rows, elements)

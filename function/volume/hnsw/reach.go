@@ -57,6 +57,23 @@ func (s *searcher) connect(ctx context.Context) error {
 	return nil
 }
 
+// bridge the places where searches end in the wrong group of vectors. The elements of the upper levels are the sample of queries.
+func (s *searcher) bridge() {
+	const short = 10 // A short search finds the most dead ends.
+	for element := range s.count() {
+		if s.levels(element) == 0 || element == s.entry {
+			continue
+		}
+		found, own := s.nearest(element, s.descend(element, 0), 0, short), linksIn(s.list(element, 0))
+		if slices.ContainsFunc(found, func(c candidate) bool { return slices.Contains(own, c.element) }) {
+			continue
+		}
+		if free := slices.IndexFunc(found, func(c candidate) bool { return s.hasSpace(c.element) }); free >= 0 {
+			s.link(found[free].element, element, 0)
+		}
+	}
+}
+
 // splice links an element to one that nothing reaches yet. In a full list, that one takes the place of the last link, and links to what
 // was there.
 func (g *graph) splice(from, to uint32) {

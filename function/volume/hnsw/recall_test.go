@@ -127,8 +127,9 @@ func trials() map[string][]trial {
 		}
 		add("ordinary", space, 2, 100)
 		add("positive", space, 4, 1)
-		add("equal", space, 64, 10)
 	}
+	add("positive", "ip", 8, 200)
+	add("equal", "l2", 64, 10)
 	return all
 }
 

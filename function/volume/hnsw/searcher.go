@@ -30,7 +30,13 @@ type searcher struct {
 	products          []int32
 }
 
-func (g *graph) searcher() *searcher { return &searcher{graph: g, seen: make([]uint8, len(g.sizes))} }
+func (g *graph) searcher() *searcher {
+	most := min(g.ef, len(g.sizes)) + 2*g.m + 1 // Enough for the candidates of a search, or for a full list and one more.
+	return &searcher{
+		graph: g, seen: make([]uint8, len(g.sizes)),
+		distances: make([]float32, most), limits: make([]float32, most), products: make([]int32, most),
+	}
+}
 
 // insert an element. It has all its own links before other elements link to it.
 func (s *searcher) insert(element uint32) {
@@ -41,15 +47,12 @@ func (s *searcher) insert(element uint32) {
 	if element == s.entry || s.chained[element] || s.levels(element) < lowest {
 		return
 	}
-	near := candidate{element: s.entry, distance: s.distance(element, s.entry)}
-	for level := s.levels(s.entry); level > s.levels(element); level-- {
-		near = s.nearest(element, near, level, 1)[0]
-	}
+	near := s.descend(element, s.levels(element))
 	chosen := make([][]uint32, s.levels(element)+1)
 	for level := s.levels(element); level >= lowest; level-- {
 		found := s.nearest(element, near, level, s.ef)
 		near = found[0]
-		chosen[level] = slices.Clone(s.choose(found, s.newLinks(level)))
+		chosen[level] = slices.Clone(s.choose(element, found, level, s.newLinks(level)))
 		for _, to := range chosen[level] {
 			s.link(element, to, level)
 		}
@@ -59,6 +62,15 @@ func (s *searcher) insert(element uint32) {
 			s.link(to, element, level)
 		}
 	}
+}
+
+// descend from the entry towards an element as the server does, and return where the search on a level begins.
+func (s *searcher) descend(element uint32, to int) candidate {
+	near := candidate{element: s.entry, distance: s.distance(element, s.entry)}
+	for level := s.levels(s.entry); level > to; level-- {
+		near = s.nearest(element, near, level, 1)[0]
+	}
+	return near
 }
 
 // nearest elements to an element on a level, sorted by distance, at most ef. The result is valid until the next search.
@@ -128,10 +140,6 @@ func (s *searcher) follow(element uint32, level int) []uint32 {
 
 // measure the distances from an element to others. The result is valid until the next call.
 func (s *searcher) measure(element uint32, others []uint32) []float32 {
-	if len(others) > len(s.products) {
-		s.products, s.distances = make([]int32, len(others)), make([]float32, len(others))
-	}
-	distances := s.distances[:len(others)]
-	s.distancesTo(distances, s.products, element, others)
-	return distances
+	s.distancesTo(s.distances[:len(others)], s.products, element, others)
+	return s.distances[:len(others)]
 }
