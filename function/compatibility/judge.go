@@ -192,12 +192,13 @@ func crossing(from, to Version) Crossing {
 
 // unknown data refuses every version: there is nothing to compare it with.
 func unknown(data Data) Verdict {
-	placeholder := "<x.y.z>"
+	placeholder, facts := "<x.y.z>", finding.Facts{"incident": data.Incident}
 	if data.Last == v1alpha1.ProductVecturaDB {
 		placeholder = "<product>:<x.y.z>" // x.y.z alone would be ambiguous.
+		facts["other-product"] = Title(data.Last)
 	}
 	return Verdict{
-		Findings: []finding.Finding{finding.New(finding.DataVersionUnknown, finding.Facts{"incident": data.Incident})},
+		Findings: []finding.Finding{finding.New(finding.DataVersionUnknown, facts)},
 		Needed:   []Annotation{{Key: v1alpha1.AnnotationDeclaredDataVersion, Value: placeholder + "/" + data.Incident}},
 	}
 }

@@ -35,6 +35,7 @@ func Data() []Entry {
 			keep),
 		problem(UpgradeNotKnown, on(UpgradeBlocked), "Upgrade refused: <version> was never tested on data that <data> has opened.", allowed, first, keep),
 		problem(DataVersionUnknown, on(UpgradeBlocked), "It is unknown which version opened this data (incident <incident>). Until you declare the version, the function does not start or replace the server.",
+			do("The last known product is <other-product>. To find and declare a version of <other-product>", "kubectl chroma incident show <name> -n <namespace>"),
 			do("To find the version and declare it", "kubectl chroma incident show <name> -n <namespace>")).
 			because("An image without a known version may have run, or the PVC has no readable version record."),
 		problem(VersionRecordNewer, on(ServerReady, UpgradeBlocked), "A newer version of the function wrote the version record of this data. The installed version does not change this Chroma.",

@@ -31,11 +31,18 @@ func (r *Record) open(version compatibility.Version, ahead bool) {
 // takes the place of an image that was not ready yet.
 func (r Record) recovers(version compatibility.Version) bool {
 	recovery := r.recoveryVersion()
-	return !recovery.IsZero() && recovery.Reads(version) && (!r.NeedsReadyImage() || !recovery.OlderThan(version))
+	return !recovery.IsZero() && recovery.Reads(version) && (!r.needsReadyImage() || !recovery.OlderThan(version))
 }
 
-// NeedsReadyImage says whether the highest version was never ready, and the record has no recovery image of another version.
-func (r Record) NeedsReadyImage() bool {
+// RecoversBetterWith says whether an image that a user set, and that was ready, takes the place of the recovery image. It must read the
+// data. If the recovery image was ready too, only an upgrade to the highest version replaces it.
+func (r Record) RecoversBetterWith(ready compatibility.Version) bool {
+	upgrade := ready.Equal(r.Versions[r.Last]) && r.recoveryVersion().OlderThan(ready)
+	return ready.Reads(r.Versions[r.Last]) && (r.needsReadyImage() || upgrade)
+}
+
+// needsReadyImage says whether the highest version was never ready, and the record has no recovery image of another version.
+func (r Record) needsReadyImage() bool {
 	recovery := r.recoveryVersion()
 	return slices.Contains(r.Ahead, r.Last) && (recovery.IsZero() || recovery.Equal(r.Versions[r.Last]))
 }

@@ -171,6 +171,11 @@ func TestFromAnnotations(t *testing.T) {
 			annotations: annotations("data-version", "1.0.0-preview.3", "data-product", "VecturaDB", "data-versions", "VecturaDB=1.0.0-preview.3"),
 			want:        known(t, 0, "vecturadb 1.0.0-preview.3"),
 		},
+		"Blanks": {
+			reason:      "Blanks around a value or an entry of a list mean nothing.",
+			annotations: annotations("data-record", " "+uid+"/4 ", "data-version", " 1.5.8 ", "data-product", " chroma\n", "data-versions", "vecturadb=1.0.0-preview.3, chroma=1.5.8 "),
+			want:        known(t, 4, "vecturadb 1.0.0-preview.3", "chroma 1.5.8"),
+		},
 		"IncidentOfAnotherProduct": {
 			reason:      "An image of VecturaDB without a version ran last.",
 			annotations: annotations("data-record", uid+"/4", "data-product", "vecturadb", "data-versions", "chroma=1.5.8", "data-version-unknown", "abcd2345-4"),

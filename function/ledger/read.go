@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
@@ -17,16 +18,17 @@ import (
 // Without a record, a PVC that this function created is empty: the function writes the record before it creates a Pod. For any
 // other PVC without a record of its own, the version is unknown. It is also unknown if a part of the record cannot be read.
 func FromAnnotations(pvcUID string, annotations map[string]string) Record {
+	value := func(key string) string { return strings.TrimSpace(annotations[key]) } // Users edit these manually.
 	written := text{
-		number:        annotations[v1alpha1.AnnotationDataRecord],
-		schema:        annotations[v1alpha1.AnnotationDataSchema],
-		version:       annotations[v1alpha1.AnnotationDataVersion],
-		product:       strings.ToLower(annotations[v1alpha1.AnnotationDataProduct]),
-		versions:      strings.ToLower(annotations[v1alpha1.AnnotationDataVersions]),
-		ahead:         annotations[v1alpha1.AnnotationDataAhead],
-		incident:      annotations[v1alpha1.AnnotationDataVersionUnknown],
-		settled:       annotations[v1alpha1.AnnotationDataIncidentsSettled],
-		recoveryImage: annotations[v1alpha1.AnnotationRecoveryImage],
+		number:        value(v1alpha1.AnnotationDataRecord),
+		schema:        value(v1alpha1.AnnotationDataSchema),
+		version:       value(v1alpha1.AnnotationDataVersion),
+		product:       strings.ToLower(value(v1alpha1.AnnotationDataProduct)),
+		versions:      strings.ToLower(value(v1alpha1.AnnotationDataVersions)),
+		ahead:         value(v1alpha1.AnnotationDataAhead),
+		incident:      value(v1alpha1.AnnotationDataVersionUnknown),
+		settled:       value(v1alpha1.AnnotationDataIncidentsSettled),
+		recoveryImage: value(v1alpha1.AnnotationRecoveryImage),
 	}
 	return written.read(pvcUID, annotations[v1alpha1.AnnotationCreatedFor] != "")
 }
@@ -178,9 +180,9 @@ func parseSchema(schema string) (int64, bool) {
 	return n, err == nil && n >= 1
 }
 
-// split a list at its commas.
+// split a list at its commas and blanks.
 func split(list string) []string {
-	return strings.FieldsFunc(list, func(r rune) bool { return r == ',' })
+	return strings.FieldsFunc(list, func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
 }
 
 // writeProducts with commas between.

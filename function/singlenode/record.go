@@ -103,7 +103,7 @@ func (r record) seen(e edit) record {
 		r = r.with(r.Observe(*e.seen))
 		if e.allowed && !r.Unknown {
 			r = r.recoverWith(e.seen.Image, e.seen.Version)
-			if e.editedImageReady && r.NeedsReadyImage() && e.seen.Version.Reads(r.Versions[r.Last]) {
+			if e.editedImageReady && r.RecoversBetterWith(e.seen.Version) {
 				r = r.with(r.WithRecoveryImage(e.seen.Image))
 			}
 		}

@@ -11,7 +11,9 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/function/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
+	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // ready is a world with the Chroma "demo" running an image.
@@ -141,6 +143,7 @@ func TestVecturaDBWithoutVersion(t *testing.T) {
 	if of.DataProduct != chroma.ProductVecturaDB || of.DataVersion != "" {
 		t.Errorf("want VecturaDB in an unknown version, got %s %s", of.DataProduct, of.DataVersion)
 	}
+	w.says(finding.UpgradeBlocked, "declare a version of VecturaDB")
 	w.annotate("demo", chroma.AnnotationDeclaredDataVersion, "1.5.9/"+of.DataVersionUnknownIncident)
 	w.settle()
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.DataVersionUnknown)
@@ -161,6 +164,46 @@ func TestManualUpgradeIsRecorded(t *testing.T) {
 	if got := w.running("demo"); got != image159 {
 		t.Errorf("running: want %s, got %s", image159, got)
 	}
+}
+
+// TestManualUpgradeSurvivesLostPod if its image was ready. The spec still asks for the older one.
+func TestManualUpgradeSurvivesLostPod(t *testing.T) {
+	for name, tc := range sample.Cases(map[string]struct {
+		agent string
+		fault simulator.ImageFault
+		want  string
+	}{
+		"Ready":        {agent: "Enabled", want: image159},
+		"WithoutAgent": {agent: "Disabled", want: image159},
+		"Crashed":      {agent: "Disabled", fault: simulator.ImageFault{Exits: true, ExitCode: 1}, want: image158},
+	}) {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, nil)
+			w.setAgent(tc.agent)
+			w.SetImageFault(image159, tc.fault)
+			w.apply(chromaOf("demo", image158, nil))
+			w.settle()
+			w.edit(image159)
+			w.losePod()
+			w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.Downgrade)
+			if got := w.running("demo"); got != tc.want {
+				t.Errorf("running: want %s, got %q", tc.want, got)
+			}
+		})
+	}
+}
+
+// TestBlanksInVersionRecordAreNoIncident, after a user edited the annotations of a retained PVC.
+func TestBlanksInVersionRecordAreNoIncident(t *testing.T) {
+	w := ready(t, image159)
+	w.deleteChroma("demo", metav1.DeletePropagationBackground)
+	w.settle()
+	w.setAgent("Disabled") // The agent would read the versions from the volume.
+	w.must(w.Annotate(kindPVC, namespace, "demo-1", chroma.AnnotationDataProduct, " chroma "))
+	w.apply(chromaOf("demo", image159, nil))
+	w.settle()
+	w.want("demo", finding.UpgradeBlocked, metav1.ConditionFalse, finding.NotBlocked)
+	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
 }
 
 func TestManualDowngradeReplacesPod(t *testing.T) {
