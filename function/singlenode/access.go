@@ -65,10 +65,14 @@ func (w world) accessState() finding.Finding {
 	return finding.Finding{}
 }
 
-// endpoint for clients.
+// endpoint for clients. The Pod decides its scheme, because the function can hold back a change of the spec.
 func (w world) endpoint() string {
 	endpoint, access := chroma.Endpoint(w.chroma.GetName(), w.chroma.GetNamespace()), w.chroma.Spec.Access
-	if access != nil && access.TLSSecret != nil {
+	secure := access != nil && access.TLSSecret != nil
+	if w.pod != nil {
+		secure = slices.ContainsFunc(w.pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == objects.VolumeCertificate })
+	}
+	if secure {
 		return strings.Replace(endpoint, "http:", "https:", 1)
 	}
 	return endpoint

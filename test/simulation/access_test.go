@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -73,6 +74,39 @@ func TestAccessReplacesPodOnce(t *testing.T) {
 	w.settle()
 	if policy() != nil || protected(w.pod("demo")) {
 		t.Error("without spec.access, everyone can reach the server")
+	}
+}
+
+// TestEndpointFollowsServingPod while a refused downgrade holds the new Pod back.
+func TestEndpointFollowsServingPod(t *testing.T) {
+	const plain, secure = "http://demo-rw.default.svc:8000", "https://demo-rw.default.svc:8000"
+	withTLS := func(c *chroma.Chroma) {
+		withAccess(c)
+		c.Spec.Access.TLSSecret = &chroma.SecretReference{Name: "demo-tls"}
+	}
+	for name, tc := range sample.Cases(map[string]struct {
+		from, to func(*chroma.Chroma)
+		want     []string
+	}{
+		"TLSAdded":   {from: withAccess, to: withTLS, want: []string{plain, secure}},
+		"TLSRemoved": {from: withTLS, want: []string{secure, plain}},
+	}) {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, nil)
+			w.addSecret("demo-tokens")
+			w.addSecret("demo-tls")
+			w.apply(chromaOf("demo", image159, tc.from))
+			w.settle()
+			var got []string
+			for _, image := range []string{image158, image159} {
+				w.apply(chromaOf("demo", image, tc.to))
+				w.settle()
+				got = append(got, w.chroma("demo").Status.Endpoint)
+			}
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("status.endpoint with the old and the new Pod: -want, +got:\n%s", diff)
+			}
+		})
 	}
 }
 
