@@ -3,16 +3,19 @@ package volume
 import (
 	"archive/tar"
 	"context"
+	"database/sql"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
 // ErrJournal says that a copy would stop the writes of the server.
-var ErrJournal = errors.New("the database is not in SQLite's WAL mode, in which a copy does not stop the writes. The volume needs a local disk")
+var ErrJournal = errors.New("the database is not in SQLite's WAL mode, in which a copy does not stop the writes")
 
 // The bytes of SQLite's header that say how the file is read and written, and their value without a WAL.
 const (
@@ -47,7 +50,7 @@ func Export(ctx context.Context, folder string, out io.Writer) (err error) {
 		return err
 	}
 	if mode != journalWAL {
-		return ErrJournal
+		return whyNotWAL(folder, s)
 	}
 	archive := tar.NewWriter(out)
 	if err := addFile(archive, fileState, int64(len(record))); err != nil {
@@ -65,6 +68,27 @@ func Export(ctx context.Context, folder string, out io.Writer) (err error) {
 	return nil
 }
 
+// whyNotWAL returns ErrJournal with its cause. On a local disk, Prepare switches the mode of all data that it has checked.
+func whyNotWAL(folder string, s state) error {
+	disk, err := readDisk(folder)
+	if err != nil {
+		return errors.Join(ErrJournal, err)
+	}
+	return fmt.Errorf("%w. %s", ErrJournal, journalCause(disk, s.Prepared))
+}
+
+func journalCause(disk disk, prepared *v1alpha1.VolumeStatus) string {
+	switch {
+	case !disk.local:
+		return "The volume needs a local disk"
+	case prepared != nil && prepared.State == v1alpha1.VolumeDatabaseDamaged:
+		return "The agent did not switch the mode, because the database is damaged"
+	case prepared != nil && prepared.State == v1alpha1.VolumeNotChecked:
+		return "The agent did not switch the mode, because it could not check the data. Correct the cause, which the condition DataIntact shows, and restart the server"
+	}
+	return "The agent switches the mode before the server starts, so restart the server"
+}
+
 // exportPages of the database in one read transaction. Only the header changes: the copy has no WAL.
 func (v *Volume) exportPages(ctx context.Context, archive *tar.Writer) error {
 	// The driver begins the transaction with the first statement.
@@ -80,8 +104,8 @@ func (v *Volume) exportPages(ctx context.Context, archive *tar.Writer) error {
 	if err := addFile(archive, Database, size); err != nil {
 		return err
 	}
+	page := sql.RawBytes(nil) // A second copy of each page would double the work of the garbage collector.
 	return v.each(ctx, func(row scanner) error {
-		page := []byte(nil)
 		if err := row.Scan(&page); err != nil {
 			return err
 		}
@@ -118,17 +142,21 @@ func Import(folder string, in io.Reader) error {
 	return nil
 }
 
-// writeFile in steps that it syncs. Otherwise the kernel writes much at once, and the writes of a server on the same disk wait for it.
+// writeFile in steps that it syncs. Otherwise the kernel writes much at once, and the writes of a server on the same disk wait for it. The
+// disk syncs one step while the next one arrives.
 func writeFile(path string, content io.Reader) error {
 	file, err := os.Create(path)
 	if err != nil {
 		return fmt.Errorf("cannot write the copy of the database: %w", err)
 	}
+	synced := make(chan error, 1)
+	synced <- nil
 	for written := int64(1); written > 0 && err == nil; {
 		written, err = io.Copy(file, io.LimitReader(content, 8<<20))
-		err = errors.Join(err, file.Sync())
+		err = errors.Join(err, <-synced)
+		go func() { synced <- file.Sync() }()
 	}
-	if err := errors.Join(err, file.Close()); err != nil {
+	if err := errors.Join(err, <-synced, file.Close()); err != nil {
 		return fmt.Errorf("cannot write the copy of the database: %w", err)
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -138,8 +139,8 @@ func TestOnlyRestorableCopyIsGood(t *testing.T) {
 	t.Parallel()
 	folder, _ := documents(t, server.Require(t, testVersion), false)
 	copied := &bytes.Buffer{}
-	if err := Export(t.Context(), folder, copied); !errors.Is(err, ErrJournal) || copied.Len() > 0 {
-		t.Errorf("without WAL mode: want no copy, got %d bytes, %v", copied.Len(), err)
+	if err := Export(t.Context(), folder, copied); !errors.Is(err, ErrJournal) || strings.Contains(err.Error(), "local disk") || copied.Len() > 0 {
+		t.Errorf("without WAL mode on a local disk: want no copy, and the true cause, got %d bytes, %v", copied.Len(), err)
 	}
 	v, err := Open(t.Context(), folder)
 	must(t, err)
@@ -157,5 +158,25 @@ func TestOnlyRestorableCopyIsGood(t *testing.T) {
 	must(t, Import(restored, copied))
 	if _, err := Verify(t.Context(), restored); !errors.Is(err, ErrNotRestorable) {
 		t.Errorf("a log that Chroma has deleted: want an error, got %v", err)
+	}
+}
+
+func TestJournalCause(t *testing.T) {
+	cases := map[string]struct {
+		disk     disk
+		prepared *v1alpha1.VolumeStatus
+		want     string
+	}{
+		"NFS":         {prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact}, want: "needs a local disk"},
+		"NotChecked":  {disk: disk{local: true}, prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked}, want: "could not check the data"},
+		"Damaged":     {disk: disk{local: true}, prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeDatabaseDamaged}, want: "is damaged"},
+		"NotPrepared": {disk: disk{local: true}, want: "so restart the server"},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			if got := journalCause(tc.disk, tc.prepared); !strings.Contains(got, tc.want) {
+				t.Errorf("want %q, got %q", tc.want, got)
+			}
+		})
 	}
 }
