@@ -156,12 +156,6 @@ func (k known) result(pod podPlan) (reconcile.Result, error) {
 	}
 	status := k.status(record, server, plan.Retries)
 	status.Volume, status.Backup = volume, last
-	if server.Reason == finding.PodReady && k.Condition(finding.ServerReady).Status != metav1.ConditionTrue && k.chroma.Status.Pod != "" && !k.restores() {
-		// Crossplane writes the status before the conditions, and once more in the next reconciliation. The other fields wait for
-		// that write. After a restore, status.image does not wait: it can be the only proof that the volume has its data.
-		status = k.chroma.Status.DeepCopy()
-		status.Conditions = nil
-	}
 	if pod.policy == protocol.Apply && status.DataBefore != "" {
 		status.DataBefore = podSent + status.DataBefore
 	}

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -63,6 +64,37 @@ func TestChromaReadyWithServer(t *testing.T) {
 			}
 			if phase := w.chroma("demo").Status.Phase; (phase == chroma.PhaseReady) != (want == metav1.ConditionTrue) {
 				t.Errorf("\n%s\nphase: %s while Ready is %s", tc.reason, phase, want)
+			}
+		})
+	}
+}
+
+// TestReadyComesWithItsStatus: after kubectl wait --for=condition=Ready, kubectl get shows the phase and the image of the ready server.
+func TestReadyComesWithItsStatus(t *testing.T) {
+	for name, fresh := range sample.Cases(map[string]func(*testing.T) *world{
+		"Namespaced":  func(t *testing.T) *world { t.Helper(); return newWorld(t, nil) },
+		"ClaimBacked": newClaimBacked,
+	}) {
+		t.Run(name, func(t *testing.T) {
+			w := fresh(t)
+			for _, image := range []string{image158, image159} {
+				w.apply(chromaOf("demo", image, nil))
+				w.settle()
+			}
+			var got []string
+			was := ""
+			for _, change := range w.changes {
+				if change.Key.GVK != kindChroma || change.After == nil {
+					continue
+				}
+				ready, _, _ := simulator.Condition(change.After, "Ready")
+				if status := decode[chroma.Chroma](t, change.After).Status; ready == "True" && was != ready {
+					got = append(got, string(status.Phase)+" "+status.Image)
+				}
+				was = ready
+			}
+			if diff := cmp.Diff([]string{"Ready " + image158, "Ready " + image159}, got); diff != "" {
+				t.Errorf("the status when Ready became True: -want, +got:\n%s", diff)
 			}
 		})
 	}

@@ -118,8 +118,8 @@ func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
 			steps:  []step{refuseLarger, ask(image141), full(true), askLarger(image159), losePod, full(false)},
 			opened: []string{image141}, blocked: finding.PodRefused,
 		},
-		"CorrectedTagAboveQuota": {
-			steps:  []step{quota, ask(image158), ask(mistyped), askLarger(image158)},
+		"CorrectedTagAboveQuota": { // An earlier quota could still count the old Pod: see the exceptions in docs/upgrade.md.
+			steps:  []step{ask(image158), ask(mistyped), quota, askLarger(image158)},
 			opened: []string{image158}, blocked: finding.PodRefused,
 		},
 		"MistypedTagOfDeletedChroma": {

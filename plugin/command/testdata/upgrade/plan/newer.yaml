@@ -52,6 +52,8 @@ steps:
     role: version-record
     verb: changes
 - at: 0
+  quiet: 1
+- at: 0
   conditions:
   - message: Pod demo-1 is stopping. The function creates the next Pod after that,
       because two servers on one volume damage the index.
@@ -63,7 +65,7 @@ steps:
     status: "False"
     type: UpgradeBlocked
   object: Chroma default/demo
-  pass: 2
+  pass: 3
   status:
   - 'phase: Updating'
   writes:
@@ -76,38 +78,36 @@ steps:
   by: kubelet
   change: removed Pod default/demo-1
   object: Pod default/demo-1
-- at: 2
+- at: 1.9
   conditions:
   - message: Pod demo-1 is starting.
     reason: PodStarting
     status: "False"
     type: ServerReady
   object: Chroma default/demo
-  pass: 8
+  pass: 9
   status:
   - 'dataBefore: sent {"dataVersion":"1.5.9","dataProduct":"chroma","dataVersions":{"chroma":"1.5.9"},"dataRecord":"2…'
   writes:
   - object: Pod default/demo-1
     role: pod
     verb: creates
-- at: 2
+- at: 1.9
   object: Chroma default/demo
-  pass: 9
+  pass: 10
   status:
   - 'dataBefore: (none)'
 - at: 2
-  quiet: 1
-- at: 2.1
   by: kubelet
   change: 'Pod default/demo-1: Ready=False'
   object: Pod default/demo-1
-- at: 2.6
+- at: 2.5
   quiet: 2
-- at: 3.1
+- at: 3
   by: kubelet
   change: 'Pod default/demo-1: Ready=True'
   object: Pod default/demo-1
-- at: 3.1
+- at: 3
   conditions:
   - message: Pod demo-1 is ready.
     reason: PodReady
@@ -115,6 +115,12 @@ steps:
     type: ServerReady
   object: Chroma default/demo
   pass: 13
+  status:
+  - 'dataAhead: (none)'
+  - 'dataRecord: 2e2ac0ea-0000-4000-8000-00000000000a/6'
+  - 'image: docker.io/chromadb/chroma:1.5.10'
+  - 'lastReadySpec: {"image":"docker.io/chromadb/chroma:1.5.10","imagePullPolicy":"IfNotPresent"}'
+  - 'phase: Ready'
   writes:
   - changes:
     - provider-kubernetes reconciles it at once
@@ -125,20 +131,11 @@ steps:
     object: Object default/demo-version-record
     role: version-record
     verb: changes
-- at: 3.1
-  object: Chroma default/demo
-  pass: 14
-  status:
-  - 'dataAhead: (none)'
-  - 'dataRecord: 2e2ac0ea-0000-4000-8000-00000000000a/6'
-  - 'image: docker.io/chromadb/chroma:1.5.10'
-  - 'lastReadySpec: {"image":"docker.io/chromadb/chroma:1.5.10","imagePullPolicy":"IfNotPresent"}'
-  - 'phase: Ready'
-- at: 128.1
-  quiet: 8
+- at: 126.2
+  quiet: 9
 to: docker.io/chromadb/chroma:1.5.10
 trial: not tested
-up: 3.1
+up: 3
 wayBack: 'Nobody has tested this downgrade: the older server may not start, or may
   read the data wrongly. To allow it: kubectl chroma allow format-downgrade demo -n
   default --image docker.io/chromadb/chroma:1.5.9'
