@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/tls"
@@ -12,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -34,12 +36,12 @@ type Backup struct {
 	Name      string         `help:"Name of the Chroma."                                                            required:""`
 	Image     string         `help:"Image of the server."`
 	Product   string         `help:"Product of the image."`
-	Keep      map[string]int `help:"Snapshots of this Chroma to keep, like daily=7. Without it, all snapshots stay." mapsep:"none"`
+	Keep      map[string]int `help:"Complete snapshots of this Chroma to keep, like daily=7. Without it, all stay." mapsep:"none"`
 	// Patience is how long the server can be down, for example during an upgrade.
 	Patience time.Duration `default:"5m" help:"How long to wait for the agent."`
 }
 
-// Run writes what the snapshot has, or why there is none.
+// Run writes what the snapshot has, or why there is none. An incomplete snapshot is no error: another attempt of the Job would save the same.
 func (b Backup) Run(ctx context.Context, out io.Writer) error {
 	status, err := b.run(ctx)
 	return b.reportJSON(out, status, err)
@@ -59,32 +61,57 @@ func (b Backup) run(ctx context.Context) (*v1alpha1.BackupStatus, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, err := volume.Verify(ctx, copied)
+	status, err := b.save(ctx, backup.Restic{Program: b.Restic, Scratch: scratch}, copied)
 	if err != nil {
 		return nil, err
 	}
-	restic := backup.Restic{Program: b.Restic, Scratch: scratch}
-	source := backup.Source{UID: b.UID, Namespace: b.Namespace, Name: b.Name}
-	id, err := restic.Save(ctx, copied, source, backup.Contents{
-		Image: b.Image, Product: b.Product, Format: strings.Join(found.Formats, "/"), Collections: found.Collections, Records: found.Records,
-	})
-	if err != nil {
-		return nil, err
-	}
-	status := &v1alpha1.BackupStatus{
-		Snapshot: id, Time: metav1.NewTime(began.UTC().Truncate(time.Second)),
-		Size: found.Size, Image: b.Image, Collections: int64(found.Collections), Records: int64(found.Records),
+	status.Time = metav1.NewTime(began.UTC().Truncate(time.Second))
+	if len(status.Incomplete) > 0 {
+		return status, nil
 	}
 	// The backup has succeeded, even if the agent does not learn of it.
 	if response, err := b.request(ctx, http.MethodPost, report.PathBackup+"?began="+status.Time.Format(time.RFC3339)); err == nil {
 		_ = response.Body.Close()
 	}
-	if len(b.Keep) > 0 && found.Records > 0 { // If the data was lost, only the old backups have it.
-		if err := restic.Forget(ctx, source, b.Keep); err != nil {
-			status.Message = "Old backups were not deleted: " + err.Error()
-		}
-	}
 	return status, nil
+}
+
+// save a copy if it restores records, and delete the backups that it replaces.
+func (b Backup) save(ctx context.Context, restic backup.Restic, copied string) (*v1alpha1.BackupStatus, error) {
+	source := backup.Source{UID: b.UID, Namespace: b.Namespace, Name: b.Name}
+	// Preparing the repository mostly waits for the store, so the copy is verified meanwhile.
+	damaged, unprepared, preparing := false, error(nil), sync.WaitGroup{}
+	preparing.Go(func() { damaged, unprepared = restic.Prepare(ctx, source) })
+	found, err := volume.Verify(ctx, copied)
+	preparing.Wait()
+	if len(found.Incomplete) > 0 {
+		err = nil // The copy still restores the other collections.
+	}
+	if err := cmp.Or(err, unprepared); err != nil {
+		return nil, err
+	}
+	contents := backup.Contents{
+		Image: b.Image, Product: b.Product, Format: strings.Join(found.Formats, "/"), Collections: found.Collections, Records: found.Records,
+		Incomplete: backup.Abridged(found.Incomplete),
+	}
+	id, err := restic.Save(ctx, copied, source, contents)
+	if err != nil {
+		return nil, err
+	}
+	status := statusOf(id, found.Size, contents)
+	if err := restic.Forget(ctx, source, contents, b.Keep); err != nil {
+		status.Message = "Old backups were not deleted: " + err.Error()
+	}
+	if !damaged {
+		return &status, nil
+	}
+	// The new backup can have saved the lost data again, and the retention can have deleted the damaged backups.
+	if err := restic.Check(ctx); err != nil {
+		status.RepositoryDamage = err.Error()
+	} else {
+		status.Message = strings.TrimSpace("The repository failed restic check before this backup, and passes it now. " + status.Message)
+	}
+	return &status, nil
 }
 
 // fetch a copy of the database, and return when it was begun. Until the kubelet has mounted a new password, the agent refuses the request.

@@ -50,7 +50,7 @@ func TestBackupHasEveryAcknowledgedWrite(t *testing.T) {
 	// Without our software: restic restore latest --target=plain, and chroma run.
 	plain := filepath.Join(t.TempDir(), "plain")
 	f.environment(secret)
-	if err := (backup.Restic{Program: restic(t), Scratch: t.TempDir()}).Restore(t.Context(), backup.Latest, plain); err != nil {
+	if err := (backup.Restic{Program: restic(t), Scratch: t.TempDir()}).Restore(t.Context(), backup.Latest, plain, func(report.Progress) {}); err != nil {
 		t.Fatal(err)
 	}
 	f.wantRecords(t, plain, before)
@@ -74,8 +74,8 @@ func TestRetentionKeepsOtherChromas(t *testing.T) {
 		t.Fatalf("want the snapshot of the other Chroma and the last two of this one, got %+v", all)
 	}
 	want := backup.Contents{Image: "docker.io/chromadb/chroma:1.5.9", Product: "chroma", Format: "C", Collections: 1, Records: 100}
-	if got := all[2].Contents(); got != want {
-		t.Errorf("the snapshot says that it has %+v, want %+v", got, want)
+	if diff := cmp.Diff(want, all[2].Contents()); diff != "" {
+		t.Errorf("the contents of the snapshot: -want, +got:\n%s", diff)
 	}
 
 	message, _ := run(t, secret, "snapshots", "--of=apps/demo")
@@ -175,4 +175,17 @@ func TestDataOfStoppedServerIsRestored(t *testing.T) {
 		t.Errorf("the restored volume: got %+v", status)
 	}
 	f.wantRecords(t, restored, 2500)
+}
+
+func TestRestoreLogsProgress(t *testing.T) {
+	f := start(t, 0)
+	secret := f.store.secret("old", password)
+	plainRestic(t, secret, "init", "--repository-version=1") // It has no compression.
+	status := f.mustBackup(t, secret)
+	command := agent(t, "restore", "--folder="+t.TempDir(), "--of=demo", "--restic="+restic(t), "--termination-log="+os.DevNull)
+	command.Env = append(command.Env, secret...)
+	log, err := command.CombinedOutput()
+	if got := report.LastProgress(string(log)); err != nil || got == nil || got.Step != report.StepDownload || got.Total < status.Size {
+		t.Errorf("want the download of %d bytes, got %v:\n%s", status.Size, err, log)
+	}
 }

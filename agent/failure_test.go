@@ -110,7 +110,8 @@ func TestBackupWithoutStore(t *testing.T) {
 	}
 }
 
-// TestLostFilesAreSavedAgain after a lifecycle rule of the bucket has deleted data that a new backup shares with an old one.
+// TestLostFilesAreSavedAgain after a lifecycle rule of the bucket has deleted data that a new backup shares with an old one. The
+// backups report the damage for as long as the repository has it.
 func TestLostFilesAreSavedAgain(t *testing.T) {
 	f := start(t, 1000)
 	secret := f.store.secret("demo", password)
@@ -118,12 +119,18 @@ func TestLostFilesAreSavedAgain(t *testing.T) {
 	if err := os.RemoveAll(filepath.Join(f.store.folder, "buckets", "backups", "demo", "data")); err != nil {
 		t.Fatal(err)
 	}
-	f.mustBackup(t, secret)
+	if status := f.mustSave(t, secret); !strings.HasPrefix(status.RepositoryDamage, "restic check: ") {
+		t.Errorf("the first backup is lost: want a failed check, got %+v", status)
+	}
 	restored := t.TempDir()
 	if message, succeeded := run(t, secret, "restore", "--folder="+restored, "--of=demo"); !succeeded {
 		t.Fatal(message)
 	}
 	f.wantRecords(t, restored, 1000)
+	if status := f.mustSave(t, secret); status.RepositoryDamage != "" || !strings.Contains(status.Message, "passes it now") {
+		t.Errorf("the retention has deleted the lost backup: want only a message, got %+v", status)
+	}
+	f.mustBackup(t, secret)
 }
 
 func TestKilledRestoreStartsAgain(t *testing.T) {

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -98,10 +99,20 @@ func (f fixture) arguments(t testing.TB) []string {
 	}
 }
 
-func (f fixture) mustBackup(t testing.TB, secret []string, more ...string) (status v1alpha1.BackupStatus) {
+// mustBackup without any problem.
+func (f fixture) mustBackup(t testing.TB, secret []string, more ...string) v1alpha1.BackupStatus {
+	t.Helper()
+	status := f.mustSave(t, secret, more...)
+	if status.Warnings() != "" || len(status.Incomplete) > 0 {
+		t.Fatalf("want a backup without problems, got %+v", status)
+	}
+	return status
+}
+
+func (f fixture) mustSave(t testing.TB, secret []string, more ...string) (status v1alpha1.BackupStatus) {
 	t.Helper()
 	message, succeeded := f.backup(t, secret, more...)
-	if err := json.Unmarshal([]byte(message), &status); err != nil || !succeeded || status.Snapshot == "" || status.Message != "" {
+	if err := json.Unmarshal([]byte(message), &status); err != nil || !succeeded || status.Snapshot == "" {
 		t.Fatalf("want a backup, got %s", message)
 	}
 	return status
@@ -162,5 +173,15 @@ func (f fixture) environment(secret []string) {
 	for _, variable := range secret {
 		name, value, _ := strings.Cut(variable, "=")
 		f.Setenv(name, value)
+	}
+}
+
+// plainRestic runs a command of restic as a user does.
+func plainRestic(t testing.TB, secret []string, arguments ...string) {
+	t.Helper()
+	command := exec.CommandContext(t.Context(), restic(t), arguments...)
+	command.Env = append(command.Environ(), secret...)
+	if output, err := command.CombinedOutput(); err != nil {
+		t.Fatalf("restic %s: %v:\n%s", arguments[0], err, output)
 	}
 }

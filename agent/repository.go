@@ -49,14 +49,19 @@ func (s Snapshots) Run(ctx context.Context, out io.Writer) error {
 	all, err := backup.Restic{Program: s.Restic, Scratch: os.TempDir()}.Snapshots(ctx)
 	list := []v1alpha1.BackupStatus{}
 	for _, one := range all {
-		if one.Host != s.Of {
+		if one.Of() != s.Of {
 			continue
 		}
-		has := one.Contents()
-		list = append(list, v1alpha1.BackupStatus{
-			Snapshot: one.ID, Time: metav1.NewTime(one.Time), Size: one.Summary.Size,
-			Image: has.Image, Collections: int64(has.Collections), Records: int64(has.Records),
-		})
+		status := statusOf(one.ID, one.Summary.Size, one.Contents())
+		status.Time = metav1.NewTime(one.Time)
+		list = append(list, status)
 	}
 	return s.reportJSON(out, list, err)
+}
+
+// statusOf a snapshot, without its time.
+func statusOf(id string, size int64, has backup.Contents) v1alpha1.BackupStatus {
+	return v1alpha1.BackupStatus{
+		Snapshot: id, Size: size, Image: has.Image, Collections: int64(has.Collections), Records: int64(has.Records), Incomplete: has.Incomplete,
+	}
 }

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/function/volume"
+	"github.com/function-chroma/function-chroma/function/volume/report"
 )
 
 // Restore a backup into an empty volume.
@@ -21,7 +23,7 @@ type Restore struct {
 	Before   time.Time `help:"Restore the latest snapshot from before this time."`
 }
 
-// Run writes which snapshot was restored, or why there is none.
+// Run writes the progress of the download, and then which snapshot was restored, or why there is none.
 func (r Restore) Run(ctx context.Context, out io.Writer) error {
 	message := "The volume has data, so no backup is restored."
 	_, err := volume.Fill(ctx, r.Folder, func(folder string) error {
@@ -34,8 +36,11 @@ func (r Restore) Run(ctx context.Context, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		message = fmt.Sprintf("Restored the snapshot %s of %s from %s.", chosen.ID, chosen.Host, chosen.Time.UTC().Format(time.RFC3339))
-		return restic.Restore(ctx, chosen.ID, folder)
+		message = fmt.Sprintf("Restored the snapshot %s of %s from %s.", chosen.ID, chosen.Of(), chosen.Time.UTC().Format(time.RFC3339))
+		if incomplete := chosen.Contents().Incomplete; len(incomplete) > 0 {
+			message += fmt.Sprintf(" It is incomplete: it lacks vectors of %s.", strings.Join(incomplete, ", "))
+		}
+		return restic.Restore(ctx, chosen.ID, folder, report.Log(out))
 	})
 	return r.report(out, message, err)
 }

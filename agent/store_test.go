@@ -105,11 +105,7 @@ func (s *store) files(pattern string) int {
 // create a repository, as users can. A backup needs longer for it, because another backup can do the same.
 func (s *store) create(repository string) {
 	s.Helper()
-	command := exec.CommandContext(s.Context(), restic(s), "init")
-	command.Env = append(command.Environ(), s.secret(repository, password)...)
-	if output, err := command.CombinedOutput(); err != nil {
-		s.Fatalf("cannot create the repository: %v:\n%s", err, output)
-	}
+	plainRestic(s, s.secret(repository, password), "init")
 }
 
 // secret of a repository in the store, as environment variables.

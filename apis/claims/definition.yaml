@@ -5381,7 +5381,8 @@ spec:
                   that took effect. A value takes effect only once.
                 type: string
               backup:
-                description: Backup is the last successful backup.
+                description: Backup is the last successful backup. It restores all
+                  records.
                 properties:
                   collections:
                     description: Collections is the number of collections.
@@ -5390,6 +5391,14 @@ spec:
                   image:
                     description: Image of the server whose data is in the backup.
                     type: string
+                  incomplete:
+                    description: Incomplete collections lack vectors in this backup.
+                      Such a backup is restored only by its ID. A long list ends with
+                      "…".
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   message:
                     description: Message about a problem that did not stop the backup.
                     type: string
@@ -5397,6 +5406,10 @@ spec:
                     description: Records of all collections.
                     format: int64
                     type: integer
+                  repositoryDamage:
+                    description: RepositoryDamage is what restic check reported after
+                      this backup. Older backups may not restore.
+                    type: string
                   size:
                     description: Size of the database in bytes, before compression.
                     format: int64
@@ -5412,6 +5425,28 @@ spec:
                 - size
                 - snapshot
                 - time
+                type: object
+              backupFailure:
+                description: BackupFailure is the last attempt that saved no backup.
+                  It stays until a backup is saved.
+                properties:
+                  message:
+                    description: Message with the cause, if it is known.
+                    type: string
+                  time:
+                    description: Time when the attempt was scheduled, or when its
+                      Pod was created.
+                    format: date-time
+                    type: string
+                  type:
+                    description: Type is Failed or Overdue.
+                    enum:
+                    - Failed
+                    - Overdue
+                    type: string
+                required:
+                - time
+                - type
                 type: object
               bucket:
                 description: Bucket with the data, as <endpoint>/<bucket>. Distributed
@@ -5517,11 +5552,58 @@ spec:
                   the Chroma was created. It is used if spec.image is empty.
                 type: string
               endpoint:
-                description: Endpoint for clients.
+                description: Endpoint for clients. It begins with https if the Pod
+                  of the server uses TLS.
                 type: string
               image:
                 description: Image of the last ready Pod.
                 type: string
+              incompleteBackup:
+                description: IncompleteBackup is the last backup, if it lacks vectors
+                  of some collections.
+                properties:
+                  collections:
+                    description: Collections is the number of collections.
+                    format: int64
+                    type: integer
+                  image:
+                    description: Image of the server whose data is in the backup.
+                    type: string
+                  incomplete:
+                    description: Incomplete collections lack vectors in this backup.
+                      Such a backup is restored only by its ID. A long list ends with
+                      "…".
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  message:
+                    description: Message about a problem that did not stop the backup.
+                    type: string
+                  records:
+                    description: Records of all collections.
+                    format: int64
+                    type: integer
+                  repositoryDamage:
+                    description: RepositoryDamage is what restic check reported after
+                      this backup. Older backups may not restore.
+                    type: string
+                  size:
+                    description: Size of the database in bytes, before compression.
+                    format: int64
+                    type: integer
+                  snapshot:
+                    description: Snapshot is the ID of the backup in the repository.
+                    type: string
+                  time:
+                    description: Time of the backup, which has all earlier writes.
+                    format: date-time
+                    type: string
+                required:
+                - size
+                - snapshot
+                - time
+                type: object
               lastReadySpec:
                 description: |-
                   LastReadySpec has the fields of the last spec whose Pod was ready, as JSON. If the API server refuses a new Pod, the

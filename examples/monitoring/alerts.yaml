@@ -32,8 +32,11 @@ spec:
             summary: "The volume of Chroma {{ $labels.namespace }}/{{ $labels.chroma }} is {{ $value | humanizePercentage }} full"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromavolumealmostfull
         - alert: ChromaBackupOverdue
-          expr: kube_chroma_status_condition{type="BackupReady", status="False"} == 0
-          for: 15m
+          # False now and 15 minutes ago, and never True in between. With "for", each new reason would start the 15 minutes again.
+          expr: |
+            kube_chroma_status_condition{type="BackupReady", status="False"} == 0
+              and on (namespace, chroma) kube_chroma_status_condition{type="BackupReady", status="False"} offset 15m
+              and on (namespace, chroma) max by (namespace, chroma) (max_over_time(kube_chroma_status_condition{type="BackupReady"}[15m])) == 0
           labels: {severity: warning}
           annotations:
             summary: "Chroma {{ $labels.namespace }}/{{ $labels.chroma }} has no recent backup: {{ $labels.reason }}"

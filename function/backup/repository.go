@@ -15,24 +15,36 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/function/volume"
+	"github.com/function-chroma/function-chroma/function/volume/report"
 )
 
 // longestSearch for the snapshots. restic would look for a missing bucket for a quarter of an hour.
 const longestSearch = 2 * time.Minute
 
-// Save the copy in a folder as a snapshot, and return its ID. The first backup creates the repository.
-func (r Restic) Save(ctx context.Context, folder string, of Source, contents Contents) (id string, err error) {
+// Prepare the repository for a backup, and say whether its check failed. The first backup creates the repository.
+func (r Restic) Prepare(ctx context.Context, of Source) (damaged bool, err error) {
 	if err := r.create(ctx, of); err != nil {
-		return "", err
+		return false, err
+	}
+	if r.Check(ctx) == nil {
+		return false, nil
 	}
 	// restic never saves the same data twice. If the store has lost files, for example through a lifecycle rule, restic must know that first.
-	if _, err := r.run(ctx, r.Scratch, "check", "--no-lock"); err != nil {
-		if _, err := r.run(ctx, r.Scratch, "repair", "index", "--retry-lock=15m"); err != nil {
-			return "", err
-		}
-	}
-	arguments := []string{"backup", "--retry-lock=15m", "--host=" + of.Host()}
-	for _, tag := range append([]string{of.tag()}, contents.tags()...) {
+	_, err = r.run(ctx, r.Scratch, "repair", "index", "--retry-lock=15m")
+	return true, err
+}
+
+// Check that the repository has all files that its snapshots need. It does not read their data.
+func (r Restic) Check(ctx context.Context) error {
+	_, err := r.run(ctx, r.Scratch, "check", "--no-lock")
+	return err
+}
+
+// Save the copy in a folder as a snapshot in a prepared repository, and return its ID.
+func (r Restic) Save(ctx context.Context, folder string, of Source, contents Contents) (id string, err error) {
+	series := of.seriesFor(contents)
+	arguments := []string{"backup", "--retry-lock=15m", "--host=" + series.host}
+	for _, tag := range append([]string{series.tag}, contents.tags()...) {
 		arguments = append(arguments, "--tag="+tag)
 	}
 	output, err := r.run(ctx, folder, append(arguments, volume.Files()...)...)
@@ -86,10 +98,16 @@ func failed(err error, code int) bool {
 	return errors.As(err, &failure) && failure.Code == code
 }
 
-// Forget the old snapshots of this Chroma. Keep says how many to keep, like daily: 7. While the repository is locked, the snapshots stay
-// until the next backup.
-func (r Restic) Forget(ctx context.Context, of Source, keep map[string]int) error {
-	arguments := []string{"forget", "--prune", "--retry-lock=5m", "--group-by=", "--tag=" + of.tag()}
+// Forget the old snapshots of this Chroma that a new one replaces. Keep says how many complete ones to keep, like daily: 7. While the
+// repository is locked, the snapshots stay until the next backup.
+func (r Restic) Forget(ctx context.Context, of Source, saved Contents, keep map[string]int) error {
+	if len(saved.Incomplete) > 0 {
+		keep = map[string]int{"last": 3, "daily": 7}
+	}
+	if len(keep) == 0 || saved.Records == 0 { // If the data was lost, only the old backups have it.
+		return nil
+	}
+	arguments := []string{"forget", "--prune", "--retry-lock=5m", "--group-by=", "--tag=" + of.seriesFor(saved).tag}
 	for _, period := range slices.Sorted(maps.Keys(keep)) {
 		arguments = append(arguments, "--keep-"+period+"="+strconv.Itoa(keep[period]))
 	}
@@ -115,7 +133,7 @@ func (r Restic) Snapshots(ctx context.Context) ([]Snapshot, error) {
 }
 
 // Restore the files of a snapshot into a folder. It works while another program locks the repository.
-func (r Restic) Restore(ctx context.Context, id, folder string) error {
-	_, err := r.run(ctx, r.Scratch, "restore", id, "--no-lock", "--target="+folder)
-	return err
+func (r Restic) Restore(ctx context.Context, id, folder string, progress func(report.Progress)) error {
+	r.allCPUs = true
+	return r.stream(ctx, r.Scratch, &download{progress: progress}, "restore", id, "--no-lock", "--target="+folder)
 }

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -34,6 +35,8 @@ type Restic struct {
 
 	// password instead of the one in the environment.
 	password string
+	// allCPUs may be used, because no server runs.
+	allCPUs bool
 }
 
 // A Failure of restic.
@@ -49,11 +52,18 @@ func (f *Failure) Error() string { return fmt.Sprintf("restic %s: %s", f.Command
 
 // run restic in a folder, and return its output.
 func (r Restic) run(ctx context.Context, folder string, arguments ...string) ([]byte, error) {
+	output := &bytes.Buffer{}
+	err := r.stream(ctx, folder, output, arguments...)
+	return output.Bytes(), err
+}
+
+// stream the output of restic while it runs in a folder.
+func (r Restic) stream(ctx context.Context, folder string, output io.Writer, arguments ...string) error {
 	environment, err := r.environment()
 	if err != nil {
-		return nil, err
+		return err
 	}
-	output, problems := &bytes.Buffer{}, &bytes.Buffer{}
+	problems := &bytes.Buffer{}
 	command := exec.CommandContext(ctx, r.Program, append([]string{"--json"}, arguments...)...) //nolint:gosec // The caller names the program.
 	command.Dir, command.Env, command.Stdout, command.Stderr = folder, environment, output, problems
 	// An interrupted restic removes its lock from the repository.
@@ -61,12 +71,12 @@ func (r Restic) run(ctx context.Context, folder string, arguments ...string) ([]
 	command.WaitDelay = 20 * time.Second
 	err = command.Run()
 	if ended := (*exec.ExitError)(nil); errors.As(err, &ended) {
-		return nil, &Failure{Command: arguments[0], Code: ended.ExitCode(), Message: withoutCredentials(message(problems.Bytes()), os.Environ())}
+		return &Failure{Command: arguments[0], Code: ended.ExitCode(), Message: withoutCredentials(message(problems.Bytes()), os.Environ())}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("cannot run restic: %w", err)
+		return fmt.Errorf("cannot run restic: %w", err)
 	}
-	return output.Bytes(), nil
+	return nil
 }
 
 // secret is the password without the newline that a Secret can have. restic does the same with a password in a file.
@@ -75,8 +85,13 @@ func (r Restic) secret() string {
 }
 
 func (r Restic) environment() ([]string, error) {
-	// With two CPUs, restic is hardly faster, but on a small node a write of the server waits up to 0.8 s for it instead of 0.3 s.
-	environment := append([]string{"GOMAXPROCS=1"}, os.Environ()...)
+	// The Secret can override these. With vectors, the fastest compression saves 15 % of the time, and needs 3 % more space.
+	environment := []string{"RESTIC_COMPRESSION=fastest", "RESTIC_PROGRESS_FPS=1"}
+	if !r.allCPUs {
+		// With two CPUs, restic is hardly faster, but on a small node a write of the server waits up to 0.8 s for it instead of 0.3 s.
+		environment = append(environment, "GOMAXPROCS=1")
+	}
+	environment = append(environment, os.Environ()...)
 	environment = append(environment, "TMPDIR="+r.Scratch, "RESTIC_CACHE_DIR="+filepath.Join(r.Scratch, "cache"), PasswordVariable+"="+r.secret())
 	if os.Getenv("SSL_CERT_FILE") != "" {
 		return environment, nil

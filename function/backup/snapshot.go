@@ -3,6 +3,7 @@ package backup
 import (
 	"errors"
 	"fmt"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,10 +18,29 @@ type Source struct {
 	Namespace, Name string
 }
 
-// Host under which restic lists the snapshots of a Chroma.
-func (s Source) Host() string { return s.Namespace + "/" + s.Name }
+// A series of snapshots has its own host, which decides what is latest, and its own tag, which decides what a retention counts.
+type series struct{ host, tag string }
 
-func (s Source) tag() string { return tagUID + "=" + s.UID }
+// incompleteHost ends the host of incomplete snapshots. No name of a Chroma has a colon, so older agents never choose them either.
+const incompleteHost = ":incomplete"
+
+// complete snapshots restore all records.
+func (s Source) complete() series {
+	return series{host: s.Namespace + "/" + s.Name, tag: tagUID + "=" + s.UID}
+}
+
+// incomplete snapshots lack vectors of some collections.
+func (s Source) incomplete() series {
+	return series{host: s.complete().host + incompleteHost, tag: tagIncompleteUID + "=" + s.UID}
+}
+
+// seriesFor a snapshot with these contents.
+func (s Source) seriesFor(contents Contents) series {
+	if len(contents.Incomplete) > 0 {
+		return s.incomplete()
+	}
+	return s.complete()
+}
 
 // Tags of a snapshot, as restic shows them.
 const (
@@ -30,6 +50,10 @@ const (
 	tagFormat      = "format"
 	tagCollections = "collections"
 	tagRecords     = "records"
+	// tagIncompleteUID takes the place of tagUID.
+	tagIncompleteUID = "incomplete-uid"
+	// tagIncomplete appears once for each incomplete collection.
+	tagIncomplete = "incomplete"
 )
 
 // Contents of a snapshot.
@@ -42,13 +66,30 @@ type Contents struct {
 	Format string
 	// Collections and Records are their numbers.
 	Collections, Records int
+	// Incomplete collections have records whose vectors the snapshot does not restore.
+	Incomplete []string
+}
+
+// Abridged list of collections, which fits into the termination message of a Pod. A shortened list ends with "…".
+func Abridged(collections []string) []string {
+	room := 1000
+	for i, name := range collections {
+		if room -= len(name) + len(`"",`); room < 0 {
+			return append(collections[:i:i], "…")
+		}
+	}
+	return collections
 }
 
 func (c Contents) tags() []string {
-	return []string{
+	tags := []string{
 		tagImage + "=" + c.Image, tagProduct + "=" + c.Product, tagFormat + "=" + c.Format,
 		tagCollections + "=" + strconv.Itoa(c.Collections), tagRecords + "=" + strconv.Itoa(c.Records),
 	}
+	for _, name := range c.Incomplete {
+		tags = append(tags, tagIncomplete+"="+url.QueryEscape(name)) // restic splits a tag at a comma.
+	}
+	return tags
 }
 
 // A Snapshot as restic reports it.
@@ -63,6 +104,11 @@ type Snapshot struct {
 	} `json:"summary"`
 }
 
+// Of is the Chroma whose data is in the snapshot, as NAMESPACE/NAME.
+func (s Snapshot) Of() string { return strings.TrimSuffix(s.Host, incompleteHost) }
+
+func (s Snapshot) incomplete() bool { return s.Of() != s.Host }
+
 // uid tag of the snapshot. Empty: a user made it with restic.
 func (s Snapshot) uid() string {
 	i := slices.IndexFunc(s.Tags, func(tag string) bool { return strings.HasPrefix(tag, tagUID+"=") })
@@ -74,26 +120,31 @@ func (s Snapshot) uid() string {
 
 // Contents of the snapshot, from its tags.
 func (s Snapshot) Contents() Contents {
+	var incomplete []string
 	values := map[string]string{}
 	for _, tag := range s.Tags {
 		name, value, _ := strings.Cut(tag, "=")
 		values[name] = value
+		if collection, err := url.QueryUnescape(value); name == tagIncomplete && err == nil {
+			incomplete = append(incomplete, collection)
+		}
 	}
 	collections, _ := strconv.Atoi(values[tagCollections])
 	records, _ := strconv.Atoi(values[tagRecords])
 	return Contents{
 		Image: values[tagImage], Product: values[tagProduct], Format: values[tagFormat], Collections: collections, Records: records,
+		Incomplete: incomplete,
 	}
 }
 
-// Latest is the name of the newest snapshot.
+// Latest is the name of the newest complete snapshot.
 const Latest = "latest"
 
 // A Choice of one snapshot.
 type Choice struct {
 	// Of is the Chroma, as NAME or NAMESPACE/NAME.
 	Of string
-	// Snapshot is an ID or the beginning of one. Empty or Latest: the newest one.
+	// Snapshot is an ID or the beginning of one. Empty or Latest: the newest complete one.
 	Snapshot string
 	// Before selects snapshots from before this time. Zero: all.
 	Before time.Time
@@ -102,28 +153,45 @@ type Choice struct {
 // ErrNoChoice says that no snapshot matches a choice, or that several Chromas do.
 var ErrNoChoice = errors.New("cannot choose a snapshot")
 
-// Choose a snapshot.
+func (c Choice) byID() bool { return c.Snapshot != "" && c.Snapshot != Latest }
+
+func (c Choice) matches(s Snapshot) bool {
+	_, name, _ := strings.Cut(s.Of(), "/")
+	named := !c.byID() || strings.HasPrefix(s.ID, c.Snapshot)
+	return named && (c.Of == s.Of() || c.Of == name) && (c.Before.IsZero() || s.Time.Before(c.Before))
+}
+
+func byTime(a, b Snapshot) int { return a.Time.Compare(b.Time) }
+
+// Choose a snapshot. Only its ID chooses an incomplete one.
 func Choose(all []Snapshot, choice Choice) (Snapshot, error) {
-	var found []Snapshot
+	var found, incomplete []Snapshot
 	var hosts []string
 	for _, s := range all {
-		_, name, _ := strings.Cut(s.Host, "/")
-		named := choice.Snapshot == "" || choice.Snapshot == Latest || strings.HasPrefix(s.ID, choice.Snapshot)
-		if named && (choice.Of == s.Host || choice.Of == name) && (choice.Before.IsZero() || s.Time.Before(choice.Before)) {
-			found, hosts = append(found, s), append(hosts, s.Host)
+		if !choice.matches(s) {
+			continue
+		}
+		hosts = append(hosts, s.Of())
+		if s.incomplete() && !choice.byID() {
+			incomplete = append(incomplete, s)
+		} else {
+			found = append(found, s)
 		}
 	}
 	slices.Sort(hosts)
 	hosts = slices.Compact(hosts)
-	switch byID := choice.Snapshot != "" && choice.Snapshot != Latest; {
+	switch {
 	case len(hosts) == 0:
 		return Snapshot{}, fmt.Errorf("%w: the repository has none of %s that matches", ErrNoChoice, choice.Of)
-	case len(hosts) == 1 && byID && len(found) > 1:
+	case len(hosts) > 1:
+		return Snapshot{}, fmt.Errorf("%w: choose one of %s", ErrNoChoice, strings.Join(hosts, ", "))
+	case len(found) == 0:
+		return Snapshot{}, fmt.Errorf("%w: the repository has only incomplete ones of %s that match. To restore the last one, name its ID: %.8s",
+			ErrNoChoice, choice.Of, slices.MaxFunc(incomplete, byTime).ID)
+	case choice.byID() && len(found) > 1:
 		return Snapshot{}, fmt.Errorf("%w: several IDs begin with %s", ErrNoChoice, choice.Snapshot)
-	case len(hosts) == 1:
-		return latest(found)
 	}
-	return Snapshot{}, fmt.Errorf("%w: choose one of %s", ErrNoChoice, strings.Join(hosts, ", "))
+	return latest(found)
 }
 
 // latest of the snapshots of one name. After a volume was lost, the latest ones can be empty. A restored Chroma continues the snapshots of a lost
@@ -133,7 +201,7 @@ func latest(found []Snapshot) (Snapshot, error) {
 	if full := slices.DeleteFunc(slices.Clone(found), empty); len(full) > 0 {
 		found = full
 	}
-	slices.SortStableFunc(found, func(a, b Snapshot) int { return a.Time.Compare(b.Time) })
+	slices.SortStableFunc(found, byTime)
 	last := found[len(found)-1]
 	first := slices.IndexFunc(found, func(s Snapshot) bool { return s.uid() == last.uid() })
 	if slices.ContainsFunc(found[first:], func(s Snapshot) bool { return s.uid() != last.uid() }) {

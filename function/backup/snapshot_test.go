@@ -1,8 +1,11 @@
 package backup
 
 import (
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 func TestChoose(t *testing.T) {
@@ -15,6 +18,8 @@ func TestChoose(t *testing.T) {
 		{ID: "b003", Host: "apps/both", Time: day(3), Tags: []string{"uid=1"}},
 		{ID: "e001", Host: "apps/emptied", Time: day(1)}, {ID: "e002", Host: "apps/emptied", Time: day(2), Tags: []string{"records=0"}},
 		{ID: "e003", Host: "apps/new", Time: day(1), Tags: []string{"records=0"}},
+		{ID: "f001", Host: "apps/demo:incomplete", Time: day(2).Add(time.Hour)}, {ID: "f002", Host: "apps/demo:incomplete", Time: day(4)},
+		{ID: "f003", Host: "apps/partial:incomplete", Time: day(1)},
 		{ID: "dddd", Host: "apps/twin", Time: day(4)}, {ID: "eeee", Host: "tests/twin", Time: day(5)},
 	}
 	cases := map[string]struct {
@@ -32,6 +37,8 @@ func TestChoose(t *testing.T) {
 		"AfterDataWasLost": {Choice{Of: "emptied"}, "e001"},
 		"EmptyByID":        {Choice{Of: "emptied", Snapshot: "e002"}, "e002"},
 		"OnlyEmpty":        {Choice{Of: "new"}, "e003"},
+		"IncompleteByID":   {Choice{Of: "demo", Snapshot: "f002"}, "f002"},
+		"OnlyIncomplete":   {Choice{Of: "partial"}, ""},
 		"SeveralChromas":   {Choice{Of: "twin"}, ""},
 		"OneOfThemByID":    {Choice{Of: "twin", Snapshot: "eeee"}, "eeee"},
 		"IDOfAnother":      {Choice{Of: "demo", Snapshot: "dddd"}, ""},
@@ -64,5 +71,21 @@ signal terminated received, cleaning up
 `
 	if got, want := message([]byte(problems)), "Stat: The specified bucket does not exist."; got != want {
 		t.Errorf("want %q, got %q", want, got)
+	}
+}
+
+func TestAbridged(t *testing.T) {
+	long := strings.Repeat("a", 512) // Chroma's longest name.
+	cases := map[string]struct{ collections, want []string }{
+		"None":  {},
+		"Short": {[]string{"books", long}, []string{"books", long}},
+		"Long":  {[]string{long, long, "books"}, []string{long, "…"}},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			if diff := cmp.Diff(tc.want, Abridged(tc.collections)); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
+			}
+		})
 	}
 }

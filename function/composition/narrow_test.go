@@ -61,7 +61,7 @@ func TestNarrowedRequestGivesSameResponse(t *testing.T) {
 
 // TestTokensAreDiscarded before the function decodes a request.
 func TestTokensAreDiscarded(t *testing.T) {
-	for _, question := range []string{"tokens-secret", "tls-secret"} {
+	for _, question := range []string{"tokens-secret", "tls-secret", "repository-secret"} {
 		secret := &fnv1.Resource{Resource: requests.Struct(t, map[string]any{
 			"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"name": "demo"}, "data": map[string]any{"client": "VDBrZW4="},
 		})}

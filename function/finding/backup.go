@@ -6,10 +6,17 @@ package finding
 func Backup() []Entry {
 	now := do("To start a backup now", "kubectl chroma backup create <name> -n <namespace> --wait")
 	log := do("Correct the cause. To read the log", "kubectl logs -n <namespace> -l "+backupPods+" --prefix --tail=20")
+	completeLog := do("Correct the cause, which the condition DataIntact shows. Then restart the server", "kubectl chroma restart <name> -n <namespace>")
 	return []Entry{
 		good(BackupSucceeded, on(BackupReady), "The last backup is from <time>. It has <records> records in <collections> collections (<size>).", now),
 		waiting(BackupPending, on(BackupReady), "There is no backup yet. The first one follows the schedule.", now),
-		problem(BackupFailed, on(BackupReady), "The last backup failed.", log),
+		problem(BackupFailed, on(BackupReady), "The last backup failed.", log, now).
+			because("A failure counts until a backup succeeds."),
+		problem(BackupIncomplete, on(BackupReady), "The backup <snapshot> from <time> is incomplete: it lacks vectors of <incomplete>. The last complete backup: <last>.",
+			completeLog, now).
+			because("The backup restores all other collections. It is never the latest backup, so you restore it by its ID."),
+		problem(BackupRepositoryDamaged, on(BackupReady), "The backup from <time> succeeded, but the repository fails its check, so older backups may not restore.",
+			advise("Find out what deletes files in the store, like a lifecycle rule. Then run restic repair snapshots --forget."), now),
 		problem(BackupOverdue, on(BackupReady), "The backup scheduled for <scheduled> has not succeeded within an hour. The last successful backup: <last>.",
 			do("To see why", "kubectl get jobs,pods -n <namespace> -l "+backupPods)),
 		problem(BackupSuspended, on(BackupReady), "CronJob <cronjob> is suspended, so there are no scheduled backups.",
@@ -17,12 +24,14 @@ func Backup() []Entry {
 		problem(BackupRefused, on(BackupReady), "The API server refused the CronJob or its Service.",
 			do("To see why", "kubectl events -n <events> --for=<xr>"),
 			do("To correct spec.backup", "kubectl edit chroma <name> -n <namespace>")),
+		problem(BackupNeedsSecret, on(BackupReady), "Backups are not possible: Secret <repository-secret> in spec.backup.repositorySecret does not exist.",
+			do("Correct the name, or create the Secret from a file with restic's variables", "kubectl create secret generic <repository-secret> -n <namespace> --from-env-file=backup.env")),
 		problem(BackupNeedsAgent, on(BackupReady), "Backups are not possible: the server runs without the agent.",
 			advise("Set agent.mode to <agent-mode> in the Input of the Composition. Then restart the server."),
 			do("To restart the server", "kubectl chroma restart <name> -n <namespace>")).
 			because("A backup reads the data from the agent."),
-		problem(BackupNeedsLog, on(BackupReady), "Backups are not possible: Chroma's write-ahead log is incomplete, so a backup would lack vectors.",
-			do("Correct the cause, which the condition DataIntact shows. Then restart the server", "kubectl chroma restart <name> -n <namespace>")),
+		problem(BackupNeedsLog, on(BackupReady), "The next backup may lack vectors: Chroma's write-ahead log is incomplete.", completeLog).
+			because("A backup has its vectors in the log. One that lacks vectors is saved as an incomplete backup."),
 		problem(BackupNeedsDisk, on(BackupReady), "Backups are not possible: the volume is on a network file system, like NFS.",
 			advise("Copy the data into a new Chroma whose StorageClass has local or block volumes.")).
 			because("SQLite cannot copy a database there without stopping the writes."),

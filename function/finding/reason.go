@@ -78,6 +78,10 @@ const (
 	BackupNeedsLog   Reason = "BackupNeedsLog"
 	BackupNeedsDisk  Reason = "BackupNeedsDisk"
 	BackupDisabled   Reason = "BackupDisabled"
+
+	BackupNeedsSecret       Reason = "BackupNeedsSecret"
+	BackupIncomplete        Reason = "BackupIncomplete"
+	BackupRepositoryDamaged Reason = "BackupRepositoryDamaged"
 )
 
 // Reasons of ServerReady for a server that is stopped or waits for its data.

@@ -1,13 +1,11 @@
 package singlenode
 
 import (
-	"encoding/json"
-	"slices"
+	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
-	batchv1 "k8s.io/api/batch/v1"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -23,12 +21,8 @@ import (
 
 // A CronJob makes the backups. Its Pods report the result as their termination message.
 
-const (
-	// askBackups for the Pods of the backups.
-	askBackups = "backups"
-	// overdue is how long after its time a backup has not succeeded.
-	overdue = time.Hour
-)
+// askBackups for the Pods of the backups.
+const askBackups = "backups"
 
 // backupNames of the resources of backups. Without a backup in the spec there are none, and Crossplane deletes them.
 func backupNames(of *chroma.Chroma) []resourceName {
@@ -77,25 +71,8 @@ func (k known) backupResources() []protocol.Resource {
 	return []protocol.Resource{service, job}
 }
 
-// lastBackup that succeeded. Its Pod is deleted some time later, so the status keeps the result.
-func (w world) lastBackup() *chroma.BackupStatus {
-	last := w.chroma.Status.Backup
-	for _, pod := range w.backups {
-		found := &chroma.BackupStatus{}
-		ended := pod.Status.Phase == corev1.PodSucceeded && json.Unmarshal([]byte(terminationMessage(pod)), found) == nil
-		if ended && found.Snapshot != "" && (last == nil || last.Time.Before(&found.Time)) {
-			last = found
-		}
-	}
-	return last
-}
-
-func terminationMessage(pod corev1.Pod) string {
-	return protocol.TerminationMessage(pod, chroma.ComponentBackup)
-}
-
 // backupFinding says whether the last backup succeeded, and whether the next one is possible. None: there are no backups.
-func (k known) backupFinding(volume *chroma.VolumeStatus, last *chroma.BackupStatus) finding.Finding {
+func (k known) backupFinding(volume *chroma.VolumeStatus, last attempts) finding.Finding {
 	if k.chroma.Spec.Backup == nil {
 		if k.Condition(finding.BackupReady).Type == "" {
 			return finding.Finding{}
@@ -110,34 +87,53 @@ func (k known) backupFinding(volume *chroma.VolumeStatus, last *chroma.BackupSta
 			return about(finding.New(finding.NameConflict, nil), k.answers[role].Object())
 		}
 	}
-	job := ptr.Deref(k.backupJob, batchv1.CronJob{})
-	scheduled, succeeded := job.Status.LastScheduleTime, job.Status.LastSuccessfulTime
-	newest := slices.MaxFunc(append(k.backups, corev1.Pod{}), func(a, b corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
 	switch {
+	case k.answers[AskRepository].Absent():
+		return finding.New(finding.BackupNeedsSecret, finding.Facts{AskRepository: k.chroma.Spec.Backup.RepositorySecret.Name})
 	case k.settings.Agent.Disabled:
 		return finding.New(finding.BackupNeedsAgent, finding.Facts{"agent-mode": "Enabled"})
 	case k.pod != nil && !hasAgent(k.pod):
 		return finding.New(finding.BackupNeedsAgent, nil)
-	case volume != nil && (volume.State == chroma.VolumeLogIncomplete || volume.State == chroma.VolumeIndexDamaged):
-		return finding.New(finding.BackupNeedsLog, nil)
 	case volume != nil && volume.WithoutWAL:
 		return finding.New(finding.BackupNeedsDisk, nil)
-	case ptr.Deref(job.Spec.Suspend, false) && !k.chroma.Spec.Hibernate:
+	case k.backupJob != nil && ptr.Deref(k.backupJob.Spec.Suspend, false) && !k.chroma.Spec.Hibernate:
 		return finding.New(finding.BackupSuspended, nil)
-	case newest.Status.Phase == corev1.PodFailed:
-		return finding.Finding{Reason: finding.BackupFailed, Detail: terminationMessage(newest)}
-	case scheduled != nil && (succeeded == nil || succeeded.Before(scheduled)) && k.Now.Sub(scheduled.Time) > overdue:
-		facts := finding.Facts{"scheduled": scheduled.UTC().Format(time.RFC3339), "last": "none"}
-		if last != nil {
-			facts["last"] = last.Time.UTC().Format(time.RFC3339)
-		}
-		return finding.New(finding.BackupOverdue, facts)
-	case last == nil:
-		return finding.New(finding.BackupPending, nil)
 	}
-	return finding.Finding{Reason: finding.BackupSucceeded, Detail: last.Message, Facts: finding.Facts{
-		"time": last.Time.UTC().Format(time.RFC3339), "size": strconv.FormatInt(max(1, last.Size/1e6), 10) + " MB",
-		"records": strconv.FormatInt(last.Records, 10), "collections": strconv.FormatInt(last.Collections, 10),
+	found := last.finding()
+	lacksVectors := volume != nil && (volume.State == chroma.VolumeLogIncomplete || volume.State == chroma.VolumeIndexDamaged)
+	if lacksVectors && found.Level() != finding.Problem {
+		return finding.New(finding.BackupNeedsLog, nil)
+	}
+	return found
+}
+
+// finding about the last attempt.
+func (a attempts) finding() finding.Finding {
+	text := func(at metav1.Time) string { return at.UTC().Format(time.RFC3339) }
+	complete := "none"
+	if a.complete != nil {
+		complete = text(a.complete.Time)
+	}
+	switch {
+	case a.failure != nil && a.failure.Type == chroma.BackupOverdue:
+		return finding.New(finding.BackupOverdue, finding.Facts{"scheduled": text(a.failure.Time), "last": complete})
+	case a.failure != nil:
+		return finding.Finding{Reason: finding.BackupFailed, Detail: a.failure.Message}
+	case a.incomplete != nil:
+		found := finding.New(finding.BackupIncomplete, finding.Facts{
+			"snapshot": fmt.Sprintf("%.8s", a.incomplete.Snapshot), "time": text(a.incomplete.Time),
+			"incomplete": strings.Join(a.incomplete.Incomplete, ", "), "last": complete,
+		})
+		found.Detail = a.incomplete.Warnings()
+		return found
+	case a.complete == nil:
+		return finding.New(finding.BackupPending, nil)
+	case a.complete.RepositoryDamage != "":
+		return finding.Finding{Reason: finding.BackupRepositoryDamaged, Detail: a.complete.RepositoryDamage, Facts: finding.Facts{"time": complete}}
+	}
+	return finding.Finding{Reason: finding.BackupSucceeded, Detail: a.complete.Message, Facts: finding.Facts{
+		"time": complete, "size": strconv.FormatInt(max(1, a.complete.Size/1e6), 10) + " MB",
+		"records": strconv.FormatInt(a.complete.Records, 10), "collections": strconv.FormatInt(a.complete.Collections, 10),
 	}}
 }
 

@@ -27,9 +27,26 @@ func TestBackupReady(t *testing.T) {
 		return pod
 	}
 	const result = `{"snapshot":"abcd","time":"2026-12-18T03:00:05Z","size":120000000,"collections":3,"records":5000}`
+	const incomplete = `{"snapshot":"0123456789","time":"2026-12-18T04:00:05Z","size":1,"incomplete":["books","notes"]}`
+	const damaged = `{"snapshot":"abcd","time":"2026-12-18T03:00:05Z","size":1,"repositoryDamage":"restic check: repository contains errors"}`
 	scheduled := func(minutes int, succeeded *metav1.Time) batchv1.CronJobStatus {
 		return batchv1.CronJobStatus{LastScheduleTime: ago(minutes), LastSuccessfulTime: succeeded}
 	}
+	active := func(minutes int, succeeded *metav1.Time) batchv1.CronJobStatus {
+		job := scheduled(minutes, succeeded)
+		job.Active = []corev1.ObjectReference{{Name: "demo-backup-1"}}
+		return job
+	}
+	// after a reconciliation that saw other Pods and another state of the CronJob.
+	after := func(job batchv1.CronJobStatus, pods ...corev1.Pod) func(*known) {
+		return func(k *known) {
+			earlier := k.world
+			earlier.backups, earlier.backupJob = pods, &batchv1.CronJob{Status: job}
+			earlier.backupAttempts().writeStatus(&k.chroma.Status)
+		}
+	}
+	evicted := ended(5, corev1.PodFailed, "")
+	evicted.Status.Message = "The node was low on resource: ephemeral-storage."
 	cases := map[string]struct {
 		reason     string
 		backups    []corev1.Pod
@@ -52,16 +69,49 @@ func TestBackupReady(t *testing.T) {
 		},
 		"Repeated": {
 			reason: "A later one succeeded.", want: finding.BackupSucceeded,
-			backups: []corev1.Pod{ended(5, corev1.PodSucceeded, result), ended(350, corev1.PodFailed, "wrong password")},
+			backups: []corev1.Pod{ended(5, corev1.PodSucceeded, result), ended(400, corev1.PodFailed, "wrong password")},
 		},
-		"Running":    {reason: "A backup can take an hour.", job: scheduled(59, nil), want: finding.BackupPending},
-		"Overdue":    {reason: "Its Pod finds no node, for example.", job: scheduled(61, ago(1500)), want: finding.BackupOverdue, says: "2026-12-18T07:59:00Z"},
-		"OnTime":     {reason: "It succeeded after its time.", job: scheduled(61, ago(60)), backups: []corev1.Pod{ended(61, corev1.PodSucceeded, result)}, want: finding.BackupSucceeded},
-		"NoAgent":    {reason: "Without the agent, a backup cannot read the data.", change: func(k *known) { k.pod.Spec.InitContainers = nil }, want: finding.BackupNeedsAgent, says: "kubectl chroma restart demo"},
-		"Disabled":   {reason: "An administrator disabled the agent.", change: func(k *known) { k.settings.Agent.Disabled = true }, want: finding.BackupNeedsAgent, says: "agent.mode to Enabled"},
-		"Incomplete": {reason: "The copy would lack vectors.", volume: chroma.VolumeLogIncomplete, want: finding.BackupNeedsLog},
-		"NFS":        {reason: "SQLite cannot copy the database without stopping the writes.", withoutWAL: true, want: finding.BackupNeedsDisk},
-		"Suspended":  {reason: "A user suspended the CronJob.", change: func(k *known) { k.backupJob.Spec.Suspend = new(true) }, want: finding.BackupSuspended, says: `"suspend":false`},
+		"NextAttempt": {
+			reason: "A failure counts until a backup succeeds.", want: finding.BackupFailed, says: "wrong password", job: active(1, nil),
+			backups: []corev1.Pod{ended(1, corev1.PodRunning, ""), ended(5, corev1.PodFailed, "wrong password")},
+		},
+		"FailedPodDeleted": {
+			reason: "The status keeps the failure.", want: finding.BackupFailed, says: "wrong password", job: scheduled(5, nil),
+			change: after(active(5, nil), ended(5, corev1.PodFailed, "wrong password")),
+		},
+		"FailureEnded": {
+			reason: "A backup ends the failure in the status.", want: finding.BackupSucceeded, backups: []corev1.Pod{ended(360, corev1.PodSucceeded, result)},
+			change: after(active(400, nil), ended(400, corev1.PodFailed, "wrong password")),
+		},
+		"FailedWithoutPod": {reason: "Kubernetes deletes the Pods of a Job after its deadline.", job: scheduled(5, ago(1500)), want: finding.BackupFailed, says: "without a result"},
+		"Evicted":          {reason: "The agent could not report.", backups: []corev1.Pod{evicted}, want: finding.BackupFailed, says: "ephemeral-storage"},
+		"FailureOfPredecessor": {
+			reason: "The Pod of a deleted Chroma still exists.", backups: []corev1.Pod{evicted}, want: finding.BackupPending,
+			change: func(k *known) { k.chroma.CreationTimestamp = *ago(1) },
+		},
+		"StillOverdue": {reason: "The next Job hangs too.", job: active(1, nil), change: after(active(1440, nil)), want: finding.BackupOverdue, says: "2026-12-17T09:00:00Z"},
+		"Partial": {
+			reason: "Its Job succeeds.", job: scheduled(300, ago(299)), volume: chroma.VolumeLogIncomplete, want: finding.BackupIncomplete,
+			backups: []corev1.Pod{ended(300, corev1.PodSucceeded, incomplete), ended(360, corev1.PodSucceeded, result)},
+			says:    "01234567 from 2026-12-18T04:00:05Z is incomplete: it lacks vectors of books, notes. The last complete backup: 2026-12-18T03:00:05Z",
+		},
+		"PartialPodDeleted": {
+			reason: "The status keeps the result.", want: finding.BackupIncomplete, says: "The last complete backup: none",
+			change: after(scheduled(300, ago(299)), ended(300, corev1.PodSucceeded, incomplete)),
+		},
+		"CompleteAgain": {
+			reason: "A complete backup followed.", want: finding.BackupSucceeded, change: after(scheduled(300, ago(299)), ended(300, corev1.PodSucceeded, incomplete)),
+			backups: []corev1.Pod{ended(5, corev1.PodSucceeded, strings.Replace(result, "T03:00", "T08:55", 1))},
+		},
+		"Damaged":   {reason: "The store has lost files.", backups: []corev1.Pod{ended(360, corev1.PodSucceeded, damaged)}, want: finding.BackupRepositoryDamaged, says: "contains errors"},
+		"Running":   {reason: "A backup can take an hour.", job: active(59, nil), want: finding.BackupPending},
+		"Overdue":   {reason: "Its Pod finds no node, for example.", job: active(61, ago(1500)), want: finding.BackupOverdue, says: "2026-12-18T07:59:00Z"},
+		"OnTime":    {reason: "It succeeded after its time.", job: scheduled(61, ago(60)), backups: []corev1.Pod{ended(61, corev1.PodSucceeded, result)}, want: finding.BackupSucceeded},
+		"NoAgent":   {reason: "Without the agent, a backup cannot read the data.", change: func(k *known) { k.pod.Spec.InitContainers = nil }, want: finding.BackupNeedsAgent, says: "kubectl chroma restart demo"},
+		"Disabled":  {reason: "An administrator disabled the agent.", change: func(k *known) { k.settings.Agent.Disabled = true }, want: finding.BackupNeedsAgent, says: "agent.mode to Enabled"},
+		"NeedsLog":  {reason: "The copy would lack vectors.", volume: chroma.VolumeLogIncomplete, want: finding.BackupNeedsLog},
+		"NFS":       {reason: "SQLite cannot copy the database without stopping the writes.", withoutWAL: true, want: finding.BackupNeedsDisk},
+		"Suspended": {reason: "A user suspended the CronJob.", change: func(k *known) { k.backupJob.Spec.Suspend = new(true) }, want: finding.BackupSuspended, says: `"suspend":false`},
 		"Hibernated": {
 			reason: "The function suspended the CronJob.", want: finding.BackupPending,
 			change: func(k *known) { k.backupJob.Spec.Suspend, k.chroma.Spec.Hibernate = new(true), true },
@@ -78,7 +128,7 @@ func TestBackupReady(t *testing.T) {
 			if tc.change != nil {
 				tc.change(&k)
 			}
-			got := k.backupFinding(&chroma.VolumeStatus{State: tc.volume, WithoutWAL: tc.withoutWAL}, k.lastBackup())
+			got := k.backupFinding(&chroma.VolumeStatus{State: tc.volume, WithoutWAL: tc.withoutWAL}, k.backupAttempts())
 			if got.Reason != tc.want {
 				t.Fatalf("\n%s\nwant %s, got %s", tc.reason, tc.want, got.Reason)
 			}

@@ -5,7 +5,7 @@
 // image.go: which image can run? pod.go and start.go: keep, replace or create the Pod? refused.go: does the API server refuse it?
 // agent.go and larger.go: which agent does the Pod get? report.go: what has the agent found?
 // hibernate.go: should the server run? backup.go and restore.go: how are backups made and restored?
-// conditions.go and status.go report the result.
+// attempts.go: what became of the last backups? conditions.go and status.go report the result.
 package singlenode
 
 import (
@@ -140,8 +140,9 @@ func (k known) result(pod podPlan) (reconcile.Result, error) {
 	volume := k.volumeStatus()
 	server := k.serverFinding(pod, plan.Retries)
 	conditions := k.conditions(server, k.upgradeFinding(pod, size), k.dataFinding(volume, without))
-	last := k.lastBackup()
-	if backup := k.backupFinding(volume, last); !backup.None() {
+	attempts := k.backupAttempts()
+	backup := k.backupFinding(volume, attempts)
+	if !backup.None() {
 		conditions = append(conditions, k.backupCondition(backup))
 	}
 	for _, retry := range []chroma.Retry{size.retry, k.refused, without} {
@@ -154,8 +155,12 @@ func (k known) result(pod podPlan) (reconcile.Result, error) {
 	if differs && k.Obstacle(chroma.RolePVC) == protocol.None || k.Obstacle(chroma.RoleService) == protocol.Deleting { // Neither is watched.
 		ttl = min(ttl, ttlSoon)
 	}
+	if backup.Reason == finding.BackupNeedsSecret { // Secrets are not watched either.
+		ttl = min(ttl, ttlLater)
+	}
 	status := k.status(record, server, plan.Retries)
-	status.Volume, status.Backup = volume, last
+	status.Volume = volume
+	attempts.writeStatus(status)
 	if pod.policy == protocol.Apply && status.DataBefore != "" {
 		status.DataBefore = podSent + status.DataBefore
 	}

@@ -17,6 +17,9 @@ const (
 	askCertificate  = "tls-secret"
 )
 
+// AskRepository asks whether the Secret of the backups exists.
+const AskRepository = "repository-secret"
+
 // A resourceName is the role of a resource with its kind and name.
 type resourceName struct{ role, apiVersion, kind, name string }
 
@@ -42,8 +45,9 @@ func (w world) questions() map[string]reconcile.Requirement {
 	questions := map[string]reconcile.Requirement{
 		askPVC: {APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: namespace, Name: chroma.PVCName(w.chroma.GetName())},
 	}
-	if w.chroma.Spec.Backup != nil {
+	if backup := w.chroma.Spec.Backup; backup != nil {
 		questions[askBackups] = askForBackups(w.chroma)
+		questions[AskRepository] = reconcile.Requirement{APIVersion: "v1", Kind: "Secret", Namespace: namespace, Name: backup.RepositorySecret.Name}
 	}
 	for _, named := range append(resourceNames(w.chroma), backupNames(w.chroma)...) {
 		if w.Observed[named.role] == nil {
@@ -71,6 +75,7 @@ func ReadOfAnswers() map[string][]string {
 		askNeighbours:  {"apiVersion", "kind", "metadata.name", "metadata.namespace", "metadata.uid", "spec.volumes", "status.phase"},
 		askTokens:      {"apiVersion", "kind", "metadata.name"},
 		askCertificate: {"apiVersion", "kind", "metadata.name"},
+		AskRepository:  {"apiVersion", "kind", "metadata.name"},
 	}
 }
 

@@ -41,7 +41,7 @@ func newCreate(f factory.Factory) *cobra.Command {
 		}
 		action := change.Action{Write: func(ctx context.Context) error { return o.Create(ctx, job) }}
 		if wait {
-			action.Write = func(ctx context.Context) error { return run(ctx, o, job, timeout) }
+			action.Write = func(ctx context.Context) error { return run(ctx, o, v, job, timeout) }
 		} else {
 			action.Next = fmt.Sprintf("kubectl logs -n %s job/%s -f", job.GetNamespace(), job.GetName())
 		}
@@ -52,11 +52,11 @@ func newCreate(f factory.Factory) *cobra.Command {
 	return command
 }
 
-// Create a backup of a Chroma, and wait for it. The caller changes the Chroma only if the backup succeeds.
+// Create a backup of a Chroma, and wait for it. The caller changes the Chroma only if the backup is complete.
 func Create(ctx context.Context, o *change.Options, v *live.View) error {
 	job, err := jobOf(ctx, o, v)
 	if err != nil {
 		return err
 	}
-	return run(ctx, o, job, o.Timeout)
+	return run(ctx, o, v, job, o.Timeout)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -27,8 +28,7 @@ func jobOf(ctx context.Context, o *change.Options, v *live.View) (*unstructured.
 	switch {
 	case v.SingleNode() && v.Chroma.Spec.Hibernate:
 		return nil, exit.Errorf(exit.Refused, "the server of %s is stopped, and a backup reads the data from it. To start the server: kubectl chroma wake %s", change.Name(v.Object), change.Arguments(v.Object))
-	case ready.Reason == string(finding.BackupNeedsAgent), ready.Reason == string(finding.BackupNeedsLog),
-		ready.Reason == string(finding.BackupNeedsDisk):
+	case ready.Reason == string(finding.BackupNeedsAgent), ready.Reason == string(finding.BackupNeedsDisk):
 		return nil, exit.Errorf(exit.Refused, "%s To see how to fix this: kubectl chroma explain %s", ready.Message, change.Arguments(v.Object))
 	}
 	from, err := cronJobOf(ctx, o, v)
@@ -80,8 +80,8 @@ func newJob(o *change.Options, from *batchv1.CronJob, edit func(*batchv1.Job)) (
 	return &unstructured.Unstructured{Object: content}, nil
 }
 
-// run a backup to its end, and print its contents.
-func run(ctx context.Context, o *change.Options, job *unstructured.Unstructured, timeout time.Duration) error {
+// run a backup to its end, and print its contents. An incomplete backup is an error, although its Job succeeds.
+func run(ctx context.Context, o *change.Options, of *live.View, job *unstructured.Unstructured, timeout time.Duration) error {
 	if err := o.Create(ctx, job); err != nil || o.Dry() {
 		return err
 	}
@@ -92,6 +92,13 @@ func run(ctx context.Context, o *change.Options, job *unstructured.Unstructured,
 	backup := chroma.BackupStatus{}
 	if err := json.Unmarshal([]byte(result), &backup); err != nil {
 		return fmt.Errorf("cannot read the result of the backup: %w", err)
+	}
+	if warnings := backup.Warnings(); warnings != "" {
+		fmt.Fprintln(o.Streams.ErrOut, "Warning:", warnings)
+	}
+	if len(backup.Incomplete) > 0 {
+		return exit.Errorf(exit.Unhealthy, "the backup %.8s was saved, but it is incomplete: it lacks vectors of %s. To see how to fix this: kubectl chroma explain %s",
+			backup.Snapshot, strings.Join(backup.Incomplete, ", "), change.Arguments(of.Object))
 	}
 	_, err = fmt.Fprintf(o.Streams.Out, "The backup %.8s has %s.\n", backup.Snapshot, contents(backup))
 	return err

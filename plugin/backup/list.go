@@ -22,7 +22,8 @@ func newList(f factory.Factory) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "list [NAME]",
 		Short: "List the last backup of each Chroma, or all backups of one",
-		Long: `List the last successful backup of each Chroma that has scheduled backups.
+		Long: `List the last successful backup of each Chroma that has scheduled backups. If an incomplete backup followed it,
+a second row shows that backup.
 
 With a name, list all backups of this Chroma in the repository. A short Job reads them, because only the Pods of the backups
 get the password. Kubernetes deletes the Job after a minute.`,
@@ -56,14 +57,20 @@ func printLast(ctx context.Context, f factory.Factory, client *cluster.Client, n
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &of); err != nil {
 			return fmt.Errorf("cannot read Chroma %s: %w", object.GetName(), err)
 		}
-		if of.Spec.Backup == nil && of.Status.Backup == nil {
+		if of.Spec.Backup == nil && of.Status.Backup == nil && of.Status.IncompleteBackup == nil {
 			continue
 		}
 		schedule := "-"
 		if of.Spec.Backup != nil {
 			schedule = of.Spec.Backup.Schedule
 		}
-		rows = append(rows, terminal.Plain(append([]string{of.Namespace, of.Name, schedule}, columns(of.Status.Backup)...)...))
+		backups := []*chroma.BackupStatus{of.Status.Backup}
+		if of.Status.IncompleteBackup != nil {
+			backups = append(backups, of.Status.IncompleteBackup)
+		}
+		for _, backup := range backups {
+			rows = append(rows, terminal.Plain(append([]string{of.Namespace, of.Name, schedule}, columns(backup)...)...))
+		}
 	}
 	if len(rows) == 1 {
 		_, err := fmt.Fprintln(f.Streams.ErrOut, "No Chroma has spec.backup.")
@@ -80,7 +87,11 @@ func columns(of *chroma.BackupStatus) []string {
 		return []string{"-", "-", "-", "-"}
 	}
 	image := of.Image[strings.LastIndex(of.Image, "/")+1:]
-	return []string{fmt.Sprintf("%.8s", of.Snapshot), live.Timestamp(of.Time.Time), terminal.Dash(image), contents(*of)}
+	has := contents(*of)
+	if len(of.Incomplete) > 0 {
+		has = "incomplete, lacks vectors of " + strings.Join(of.Incomplete, ", ") + "; " + has
+	}
+	return []string{fmt.Sprintf("%.8s", of.Snapshot), live.Timestamp(of.Time.Time), terminal.Dash(image), has}
 }
 
 // contents of a backup, as users read them. A user who made it with restic did not say what it has.

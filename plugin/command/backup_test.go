@@ -42,20 +42,28 @@ func says(message string) func(*fixture.Server) {
 
 const result = `{"snapshot":"1a2b3c4d5e6f","time":"2026-01-01T01:00:05Z","size":120000000,"image":"docker.io/chromadb/chroma:1.5.9","collections":3,"records":5000}`
 
+const (
+	incompleteResult = `{"snapshot":"5e6f7a8b9c0d","time":"2026-01-01T02:00:05Z","size":120000000,"image":"docker.io/chromadb/chroma:1.5.9","collections":3,"records":5000,"incomplete":["books","notes"]}`
+	damagedResult    = `{"snapshot":"1a2b3c4d5e6f","time":"2026-01-01T01:00:05Z","size":120000000,"repositoryDamage":"restic check: repository contains errors"}`
+)
+
 func TestBackup(t *testing.T) {
 	create := func(more ...string) []string { return append([]string{"backup", "create", "demo"}, more...) }
 	upgrade := []string{"upgrade", "apply", "demo", "--image", "1.5.10", "--check-registry=false", "--backup", "--yes"}
 	cases := map[string]fixture.Change{
-		"Create":      {Reason: "The CronJob has all that a backup needs.", State: "backup", Args: create(), Writes: 1},
-		"Client":      {Reason: "A client-side dry run writes nothing.", State: "backup", Args: create("--wait", "--dry-run", "client"), Want: "would be created"},
-		"Server":      {Reason: "The API server checks a server-side dry run.", State: "backup", Args: create("--wait", "--dry-run", "server")},
-		"Waits":       {Reason: "The Pod reports the result.", State: "backup", Args: create("--wait"), Before: says(result), Fault: job("Complete"), Want: "The backup 1a2b3c4d has 5,000 records", Writes: 1},
-		"Fails":       {Reason: "The Pod says why.", State: "backup", Args: create("--wait"), Before: says("wrong password"), Fault: job("Failed"), Code: exit.Unhealthy, Want: "wrong password", Writes: 1},
-		"NoSpec":      {Reason: "Without spec.backup there is no repository.", State: "ready", Args: create(), Code: exit.Refused, Want: "spec.backup"},
-		"Hibernated":  {Reason: "The backup would wait for the server, and fail.", State: "hibernated", Args: create(), Code: exit.Refused, Want: "kubectl chroma wake"},
-		"Distributed": {Reason: "A distributed Chroma has its data elsewhere.", State: "distributed-ready", Args: create(), Code: exit.Usage, Want: "Postgres"},
-		"Upgrade":     {Reason: "The image changes after the backup.", State: "backup", Args: upgrade, Before: says(result), Fault: job("Complete"), Writes: 2},
-		"NoUpgrade":   {Reason: "Without a backup, the image stays.", State: "backup", Args: upgrade, Before: says("wrong password"), Fault: job("Failed"), Code: exit.Unhealthy, Want: "the image was not changed", Writes: 1},
+		"Create":                   {Reason: "The CronJob has all that a backup needs.", State: "backup", Args: create(), Writes: 1},
+		"Client":                   {Reason: "A client-side dry run writes nothing.", State: "backup", Args: create("--wait", "--dry-run", "client"), Want: "would be created"},
+		"Server":                   {Reason: "The API server checks a server-side dry run.", State: "backup", Args: create("--wait", "--dry-run", "server")},
+		"Waits":                    {Reason: "The Pod reports the result.", State: "backup", Args: create("--wait"), Before: says(result), Fault: job("Complete"), Want: "The backup 1a2b3c4d has 5,000 records", Writes: 1},
+		"Fails":                    {Reason: "The Pod says why.", State: "backup", Args: create("--wait"), Before: says("wrong password"), Fault: job("Failed"), Code: exit.Unhealthy, Want: "wrong password", Writes: 1},
+		"Incomplete":               {Reason: "The Job succeeds, but a script must notice.", State: "backup", Args: create("--wait"), Before: says(incompleteResult), Fault: job("Complete"), Code: exit.Unhealthy, Want: "lacks vectors of books, notes", Writes: 1},
+		"Damaged":                  {Reason: "The new backup is good.", State: "backup", Args: create("--wait"), Before: says(damagedResult), Fault: job("Complete"), Want: "Older backups may not restore", Writes: 1},
+		"NoUpgradeAfterIncomplete": {Reason: "Without a complete backup, the image stays.", State: "backup", Args: upgrade, Before: says(incompleteResult), Fault: job("Complete"), Code: exit.Unhealthy, Want: "the image was not changed", Writes: 1},
+		"NoSpec":                   {Reason: "Without spec.backup there is no repository.", State: "ready", Args: create(), Code: exit.Refused, Want: "spec.backup"},
+		"Hibernated":               {Reason: "The backup would wait for the server, and fail.", State: "hibernated", Args: create(), Code: exit.Refused, Want: "kubectl chroma wake"},
+		"Distributed":              {Reason: "A distributed Chroma has its data elsewhere.", State: "distributed-ready", Args: create(), Code: exit.Usage, Want: "Postgres"},
+		"Upgrade":                  {Reason: "The image changes after the backup.", State: "backup", Args: upgrade, Before: says(result), Fault: job("Complete"), Writes: 2},
+		"NoUpgrade":                {Reason: "Without a backup, the image stays.", State: "backup", Args: upgrade, Before: says("wrong password"), Fault: job("Failed"), Code: exit.Unhealthy, Want: "the image was not changed", Writes: 1},
 	}
 	for name, tc := range cases {
 		t.Run(name, tc.Test)
@@ -103,6 +111,13 @@ func TestBackupList(t *testing.T) {
 		}, "status", "backup")
 	})
 	fixture.Golden(t, "backup/list/succeeded.txt", fixture.Run(t, server, "", "backup", "list", "-A").String())
+	server.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
+		_ = unstructured.SetNestedMap(u.Object, map[string]any{
+			"snapshot": "5e6f7a8b9c0d", "time": "2026-01-01T00:45:00Z", "size": int64(120000000), "image": "docker.io/chromadb/chroma:1.5.9",
+			"collections": int64(3), "records": int64(5000), "incomplete": []any{"notes"},
+		}, "status", "incompleteBackup")
+	})
+	fixture.Golden(t, "backup/list/incomplete.txt", fixture.Run(t, server, "", "backup", "list", "-A").String())
 }
 
 // logged answers a request for a log, and the one for the Job as job does.
@@ -120,6 +135,7 @@ func TestSnapshots(t *testing.T) {
 	const docker = `{"snapshot":"9f8e7d6c5b4a","time":"2025-12-31T01:00:05Z","size":120000000}`
 	cases := map[string]fixture.Change{
 		"Several":     {Reason: "A user made the first one with restic.", State: "backup", Before: says("[]"), Fault: logged("[" + docker + "," + result + "]"), Want: "5,000 records", Writes: 1},
+		"Incomplete":  {Reason: "The list names the collections.", State: "backup", Before: says("[]"), Fault: logged("[" + incompleteResult + "]"), Want: "incomplete, lacks vectors of books, notes", Writes: 1},
 		"None":        {Reason: "The first backup follows.", State: "backup", Before: says("[]"), Fault: logged("[]"), Want: "no backups", Writes: 1},
 		"Fails":       {Reason: "The Pod says why.", State: "backup", Before: says("wrong password"), Fault: job("Failed"), Code: exit.Unhealthy, Want: "wrong password", Writes: 1},
 		"Distributed": {Reason: "A distributed Chroma has its data elsewhere.", State: "distributed-ready", Code: exit.Usage, Want: "Postgres"},

@@ -16,10 +16,12 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/function-chroma/function-chroma/function/composition"
+	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/observe"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/function/simulator/store"
+	"github.com/function-chroma/function-chroma/function/singlenode"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 )
@@ -113,6 +115,10 @@ func (v *View) required(ctx context.Context, client *cluster.Client, of map[stri
 	out := make(map[string]reconcile.Found, len(of))
 	for name, one := range of {
 		kind := schema.FromAPIVersionAndKind(one.APIVersion, one.Kind)
+		if name == singlenode.AskRepository {
+			out[name] = v.repositorySecret(one)
+			continue
+		}
 		objects, err := v.ask(ctx, client, kind, one.Namespace, one.Name, labels.Set(one.Labels).String())
 		if v.SingleNode() && kind == cluster.Secret() && apierrors.IsForbidden(err) {
 			v.SecretAssumed = true // The function reads only the name.
@@ -132,6 +138,15 @@ func (v *View) required(ctx context.Context, client *cluster.Client, of map[stri
 		out[name] = found
 	}
 	return out, nil
+}
+
+// repositorySecret as the function last saw it. The plugin does not read the credentials of the backups.
+func (v *View) repositorySecret(wanted reconcile.Requirement) reconcile.Found {
+	found := reconcile.Found{Answered: true}
+	if ConditionOf(v.XR, string(finding.BackupReady)).Reason != string(finding.BackupNeedsSecret) {
+		found.Objects = append(found.Objects, store.Key{GVK: cluster.Secret(), Namespace: wanted.Namespace, Name: wanted.Name}.Object(nil))
+	}
+	return found
 }
 
 // asSent copies an object as Crossplane sends it: all numbers are float64.

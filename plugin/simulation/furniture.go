@@ -22,7 +22,7 @@ func ProviderConfig(namespace string, of settings.ProviderConfig) *unstructured.
 	return key.Object(nil)
 }
 
-// Furniture is what must exist before a composite: its namespace, the classes of its PVC and of its Pod, and the Secrets in spec.access.
+// Furniture is what must exist before a composite: its namespace, the classes of its PVC and of its Pod, and the Secrets in spec.access and spec.backup.
 func Furniture(composite *unstructured.Unstructured) []*unstructured.Unstructured {
 	var out []*unstructured.Unstructured
 	for _, namespace := range []string{composite.GetNamespace(), store.Text(composite, "spec", "claimRef", "namespace")} {
@@ -41,8 +41,8 @@ func Furniture(composite *unstructured.Unstructured) []*unstructured.Unstructure
 	if class := store.Text(composite, "spec", "priorityClassName"); class != "" {
 		out = append(out, store.Key{GVK: cluster.PriorityClass(), Name: class}.Object(nil))
 	}
-	for _, field := range []string{"tokensSecret", "tlsSecret"} {
-		if secret := store.Text(composite, "spec", "access", field, "name"); secret != "" {
+	for _, field := range [][2]string{{"access", "tokensSecret"}, {"access", "tlsSecret"}, {"backup", "repositorySecret"}} {
+		if secret := store.Text(composite, "spec", field[0], field[1], "name"); secret != "" {
 			out = append(out, store.Key{GVK: cluster.Secret(), Namespace: cmp.Or(composite.GetNamespace(), store.Text(composite, "spec", "claimRef", "namespace")), Name: secret}.Object(nil))
 		}
 	}

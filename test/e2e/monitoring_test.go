@@ -151,7 +151,7 @@ func (s *scene) queries() (found []string) {
 	}
 	s.readExample("alerts.yaml", &rules)
 	s.readExample("dashboard.json", &dashboard)
-	healthy := strings.NewReplacer("> 0.8", "> 0", "== 0", ">= 0", `, status="False"`, "")
+	healthy := strings.NewReplacer("> 0.8", "> 0", "== 0", ">= 0", `, status="False"`, "", " offset 15m", "")
 	for _, rule := range rules.Spec.Groups[0].Rules {
 		found = append(found, healthy.Replace(rule.Expr))
 	}

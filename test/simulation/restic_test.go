@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,6 +16,8 @@ import (
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/simulator"
+	"github.com/function-chroma/function-chroma/function/simulator/store"
+	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/function/volume/versions"
 	"github.com/function-chroma/function-chroma/test/sample"
 )
@@ -44,6 +47,7 @@ func TestBackupPasswordReachesOnlyItsPods(t *testing.T) {
 	if knows() {
 		t.Error("without backups, the server's Pod gets a Secret")
 	}
+	w.addSecret("demo-backup")
 	w.apply(chromaOf("demo", image159, withBackup))
 	w.settle()
 	w.want("demo", finding.BackupReady, metav1.ConditionUnknown, finding.BackupPending)
@@ -67,6 +71,61 @@ func TestBackupPasswordReachesOnlyItsPods(t *testing.T) {
 		t.Errorf("without a backup in the spec: want no CronJob and no Secret, got %v", job)
 	}
 	w.want("demo", finding.BackupReady, metav1.ConditionUnknown, finding.BackupDisabled)
+}
+
+// TestMissingBackupSecretIsReported before the first Job. The server starts without it.
+func TestMissingBackupSecretIsReported(t *testing.T) {
+	w := newWorld(t, nil)
+	w.apply(chromaOf("demo", image159, withBackup))
+	w.settle()
+	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
+	w.want("demo", finding.BackupReady, metav1.ConditionFalse, finding.BackupNeedsSecret)
+	w.says(finding.BackupReady, "kubectl create secret generic demo-backup -n default")
+	w.addSecret("demo-backup")
+	w.Advance(12 * time.Second)
+	w.want("demo", finding.BackupReady, metav1.ConditionUnknown, finding.BackupPending)
+}
+
+// TestBackupResultsOutliveTheirPods, and only a complete backup becomes status.backup.
+func TestBackupResultsOutliveTheirPods(t *testing.T) {
+	w := newWorld(t, nil)
+	w.addSecret("demo-backup")
+	w.apply(chromaOf("demo", image159, withBackup))
+	w.settle()
+	for _, attempt := range []struct {
+		phase    corev1.PodPhase
+		message  string
+		want     string
+		complete bool
+	}{
+		{corev1.PodFailed, "wrong password", "False BackupFailed", false},
+		{corev1.PodSucceeded, `{"snapshot":"aaaa","time":"NOW","size":1,"incomplete":["notes"]}`, "False BackupIncomplete", false},
+		{corev1.PodSucceeded, `{"snapshot":"bbbb","time":"NOW","size":1}`, "True BackupSucceeded", true},
+	} {
+		w.endBackup(attempt.phase, strings.Replace(attempt.message, "NOW", w.Now().UTC().Format(time.RFC3339), 1))
+		w.settle()
+		w.must(w.Delete(kindPod, namespace, "backup", metav1.DeletePropagationBackground))
+		w.settle()
+		if got, saved := w.condition("demo", finding.BackupReady), w.chroma("demo").Status.Backup; got != attempt.want || (saved != nil) != attempt.complete {
+			t.Errorf("after %s: want %s, got %s and the backup %+v", attempt.message, attempt.want, got, saved)
+		}
+	}
+}
+
+// endBackup creates the Pod "backup" as it is after its end. The simulator runs no Jobs.
+func (w *world) endBackup(phase corev1.PodPhase, message string) {
+	w.t.Helper()
+	pod := store.Key{GVK: kindPod, Namespace: namespace, Name: "backup"}.Object(map[string]any{
+		"spec": map[string]any{"containers": []any{map[string]any{"name": chroma.ComponentBackup, "image": agentImage}}},
+	})
+	pod.SetLabels(objects.BackupLabels("demo"))
+	w.apply(pod)
+	pod = w.Get(kindPod, namespace, "backup")
+	pod.Object["status"] = map[string]any{"phase": string(phase), "containerStatuses": []any{map[string]any{
+		"name": chroma.ComponentBackup, "state": map[string]any{"terminated": map[string]any{"message": message}},
+	}}}
+	_, err := w.Store().Update(pod, store.Options{Manager: "kubelet", Subresource: "status"})
+	w.must(err)
 }
 
 // TestHibernationStopsBackups although the running Pod has no agent. They start again with the agent.

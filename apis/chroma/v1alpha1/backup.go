@@ -73,7 +73,7 @@ type BackupSource struct {
 	Before *metav1.Time `json:"before,omitempty"`
 }
 
-// BackupStatus describes a successful backup. The backup's Pod reports it as its termination message.
+// BackupStatus describes a backup in the repository. The backup's Pod reports it as its termination message.
 type BackupStatus struct {
 	// Snapshot is the ID of the backup in the repository.
 	Snapshot string `json:"snapshot"`
@@ -91,6 +91,44 @@ type BackupStatus struct {
 	// +optional
 	Records int64 `json:"records,omitempty"`
 	// Message about a problem that did not stop the backup.
+	// +optional
+	Message string `json:"message,omitempty"`
+	// Incomplete collections lack vectors in this backup. Such a backup is restored only by its ID. A long list ends with "…".
+	// +optional
+	// +listType=atomic
+	Incomplete []string `json:"incomplete,omitempty"`
+	// RepositoryDamage is what restic check reported after this backup. Older backups may not restore.
+	// +optional
+	RepositoryDamage string `json:"repositoryDamage,omitempty"`
+}
+
+// Warnings about the repository, as sentences. Empty: there are none.
+func (s *BackupStatus) Warnings() string {
+	if s.RepositoryDamage == "" {
+		return s.Message
+	}
+	return strings.TrimSpace(fmt.Sprintf("Older backups may not restore (%s). %s", s.RepositoryDamage, s.Message))
+}
+
+// A BackupFailureType says how an attempt to back up failed.
+// +kubebuilder:validation:Enum=Failed;Overdue
+type BackupFailureType string
+
+// The types.
+const (
+	// BackupFailed: the attempt ended without a backup.
+	BackupFailed BackupFailureType = "Failed"
+	// BackupOverdue: the attempt had not ended an hour after its scheduled time.
+	BackupOverdue BackupFailureType = "Overdue"
+)
+
+// BackupFailure is an attempt that saved no backup.
+type BackupFailure struct {
+	// Type is Failed or Overdue.
+	Type BackupFailureType `json:"type"`
+	// Time when the attempt was scheduled, or when its Pod was created.
+	Time metav1.Time `json:"time"`
+	// Message with the cause, if it is known.
 	// +optional
 	Message string `json:"message,omitempty"`
 }

@@ -66,7 +66,7 @@ type ChromaStatus struct {
 	// +optional
 	DefaultImage string `json:"defaultImage,omitempty"`
 
-	// Endpoint for clients.
+	// Endpoint for clients. It begins with https if the Pod of the server uses TLS.
 	// +optional
 	Endpoint string `json:"endpoint,omitempty"`
 	// Pod that runs the server.
@@ -92,9 +92,15 @@ type ChromaStatus struct {
 	// Volume is what the agent reported when it last prepared the volume for the server.
 	// +optional
 	Volume *VolumeStatus `json:"volume,omitempty"`
-	// Backup is the last successful backup.
+	// Backup is the last successful backup. It restores all records.
 	// +optional
 	Backup *BackupStatus `json:"backup,omitempty"`
+	// IncompleteBackup is the last backup, if it lacks vectors of some collections.
+	// +optional
+	IncompleteBackup *BackupStatus `json:"incompleteBackup,omitempty"`
+	// BackupFailure is the last attempt that saved no backup. It stays until a backup is saved.
+	// +optional
+	BackupFailure *BackupFailure `json:"backupFailure,omitempty"`
 	// PVCDeletionPolicy in effect. It follows the spec within seconds.
 	// +optional
 	PVCDeletionPolicy PVCDeletionPolicy `json:"pvcDeletionPolicy,omitempty"`

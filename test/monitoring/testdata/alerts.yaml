@@ -75,6 +75,26 @@ tests:
             exp_annotations:
               summary: "Chroma apps/demo has no recent backup: BackupOverdue"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromabackupoverdue
+  - name: ChromaBackupOverdue while the reason changes
+    interval: 1m
+    input_series:
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="demo", type="BackupReady", status="False", reason="BackupFailed"}'
+        values: 0x9 stale
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="demo", type="BackupReady", status="False", reason="BackupIncomplete"}'
+        values: _x10 0x10
+      # A backup of this Chroma succeeded between two failures.
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="other", type="BackupReady", status="False", reason="BackupFailed"}'
+        values: 0x4 stale _x4 0x10
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="other", type="BackupReady", status="True", reason="BackupSucceeded"}'
+        values: _x5 1x4 stale
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: ChromaBackupOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: apps, chroma: demo, type: BackupReady, status: "False", reason: BackupIncomplete}
+            exp_annotations:
+              summary: "Chroma apps/demo has no recent backup: BackupIncomplete"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromabackupoverdue
   - name: ChromaUpgradeBlocked
     interval: 1m
     input_series:
