@@ -229,6 +229,10 @@ histories: ## Compare Chroma alone and after the agent on random data: HISTORIES
 bench-index: ## Compare the build of a vector index with hnswlib. Needs g++ and libhnswlib-dev: RECORDS=100000.
 	RECORDS=$(RECORDS) GOGC=25 go test -run '^$$' -bench '^BenchmarkBuild$$' -benchtime 1x -timeout 0 ./function/volume/hnsw
 
+.PHONY: bench-backup
+bench-backup: ## Measure a backup of 1 GB and its restore on a new, real cluster.
+	E2E_BENCH=1 $(MAKE) e2e RUN='^TestMeasureBackup$$$$'
+
 .PHONY: clean
 clean: ## Remove all build results and cached tools.
 	rm -rf dist $(CACHE)

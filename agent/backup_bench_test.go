@@ -1,13 +1,11 @@
 package main
 
 import (
-	"database/sql"
 	"os"
-	"path/filepath"
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/function/volume"
+	"github.com/function-chroma/function-chroma/test/bulk"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
@@ -16,18 +14,8 @@ import (
 // seconds before the backup.
 func BenchmarkBackup(b *testing.B) {
 	f := start(b, 1000)
-	database, err := sql.Open("sqlite", filepath.Join(f.folder, volume.Database)+"?_pragma=busy_timeout(10000)")
+	_, err := bulk.Collection(b.Context(), f.chroma, f.folder, "bulk", bulk.Gigabyte)
 	if err != nil {
-		b.Fatal(err)
-	}
-	// Chroma ignores this table. A gigabyte of vectors would need minutes for their index.
-	for _, statement := range []string{`CREATE TABLE ballast (data BLOB)`, `WITH RECURSIVE row(id) AS (SELECT 1 UNION ALL SELECT id + 1 FROM row WHERE id < 1000)
-		INSERT INTO ballast SELECT randomblob(1000000) FROM row`} {
-		if _, err := database.ExecContext(b.Context(), statement); err != nil {
-			b.Fatal(err)
-		}
-	}
-	if err := database.Close(); err != nil {
 		b.Fatal(err)
 	}
 	f.store.stop()
