@@ -61,6 +61,7 @@ func BenchmarkBuild(b *testing.B) {
 
 // compilePeer returns a function that runs testdata/peer.cpp.
 func compilePeer(b *testing.B) func(arguments ...any) string {
+	b.Helper()
 	program := filepath.Join(b.TempDir(), "peer")
 	compiler := exec.CommandContext(b.Context(), "g++", "-std=c++17", "-O3", "-march=native", "-pthread", "-o", program, "testdata/peer.cpp")
 	if output, err := compiler.CombinedOutput(); err != nil {
@@ -80,6 +81,7 @@ func compilePeer(b *testing.B) func(arguments ...any) string {
 }
 
 func usage(b *testing.B, who int) (used syscall.Rusage) {
+	b.Helper()
 	if err := syscall.Getrusage(who, &used); err != nil {
 		b.Fatal(err)
 	}
@@ -92,6 +94,7 @@ func cpuSeconds(used syscall.Rusage) float64 {
 
 // writeEmbeddings returns the name of a new file. In memory, the vectors would hide the peak of the build.
 func writeEmbeddings(b *testing.B, count int, next func() []float32) string {
+	b.Helper()
 	file, err := os.Create(filepath.Join(b.TempDir(), "vectors"))
 	if err != nil {
 		b.Fatal(err)
@@ -128,6 +131,7 @@ func recordsIn(name string, dimension int) func(add func(string, []byte) error) 
 }
 
 func readEmbeddings(b *testing.B, name string, dimension int) (all [][]float32) {
+	b.Helper()
 	if err := recordsIn(name, dimension)(func(_ string, vector []byte) error {
 		all = append(all, Decode(vector))
 		return nil
@@ -139,6 +143,7 @@ func readEmbeddings(b *testing.B, name string, dimension int) (all [][]float32) 
 
 // joinFiles returns an index as the one file that hnswlib reads. Its header has no version.
 func joinFiles(b *testing.B, folder string) string {
+	b.Helper()
 	var parts [][]byte
 	for _, file := range []string{fileHeader, fileVectors, fileLinks} {
 		text, err := os.ReadFile(filepath.Join(folder, file))
@@ -156,6 +161,7 @@ func joinFiles(b *testing.B, folder string) string {
 
 // parseLabels returns the numbers of the records in each line.
 func parseLabels(b *testing.B, text string) (found [][]int) {
+	b.Helper()
 	for line := range strings.Lines(text) {
 		var row []int
 		for word := range strings.FieldsSeq(line) {

@@ -46,9 +46,10 @@ func newPoints(space string, count, dimension int, exact func(element uint32) []
 // onHugePages returns a slice for random access. With small pages, the processor would look up the address of nearly every row.
 func onHugePages[T int8 | uint32](length int) []T {
 	all := make([]T, length)
-	if bytes := length * int(unsafe.Sizeof(all[0])); bytes >= 2<<20 {
-		// It is only advice, and not every kernel takes it.
-		_ = unix.Madvise(unsafe.Slice((*byte)(unsafe.Pointer(&all[0])), bytes), unix.MADV_HUGEPAGE) //nolint:gosec // The same memory.
+	//nolint:gosec // It is the same memory.
+	bytes := unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(all))), length*int(unsafe.Sizeof(T(0))))
+	if len(bytes) >= 2<<20 {
+		_ = unix.Madvise(bytes, unix.MADV_HUGEPAGE) // It is only advice, and not every kernel takes it.
 	}
 	return all
 }
