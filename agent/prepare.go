@@ -46,8 +46,7 @@ func (p Prepare) Run(ctx context.Context, out io.Writer) error {
 }
 
 func (p Prepare) prepare(ctx context.Context, out io.Writer) (status v1alpha1.VolumeStatus, err error) {
-	// Building an index needs much memory. More garbage collection costs little then.
-	debug.SetGCPercent(25)
+	defer volume.SaveMemory()()
 	// SQLite can read beyond the memory of a damaged file.
 	debug.SetPanicOnFault(true)
 	defer func() {

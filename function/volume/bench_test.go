@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"runtime/debug"
 	"strconv"
 	"syscall"
 	"testing"
@@ -77,7 +76,7 @@ func BenchmarkPrepare(b *testing.B) {
 // afterReboots measures full checks, with the garbage collection of the agent.
 func afterReboots(b *testing.B, folder string) {
 	b.Helper()
-	defer debug.SetGCPercent(debug.SetGCPercent(25))
+	defer SaveMemory()()
 	cpu := func() time.Duration {
 		usage := syscall.Rusage{}
 		if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {

@@ -6,10 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"strconv"
-	"strings"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/function-chroma/function-chroma/function/volume/hnsw"
 	"github.com/function-chroma/function-chroma/function/volume/report"
@@ -65,11 +61,11 @@ func (v *Volume) available(ctx context.Context, c *Check) func(add func(id strin
 
 // indexedVectors adds the vectors of an intact index.
 func (c *Check) indexedVectors(add func(id string, vector []byte) error) error {
-	for id := range c.index.Labels {
-		if !c.vectors.Has(id) {
-			continue // The log has a later write.
+	for id, r := range c.records {
+		if !c.vectors.Has(r.element) {
+			continue
 		}
-		if err := add(id, c.vectors.Read(id)); err != nil {
+		if err := add(id, c.vectors.Read(r.element)); err != nil {
 			return err
 		}
 	}
@@ -117,19 +113,3 @@ func (v *Volume) attempt(ctx context.Context, c *Check, host Host) error {
 
 // attempted is the suffix of the file that remembers an attempt.
 const attempted = ".attempt"
-
-// memoryLimit of this container in bytes, at most the memory of the node.
-func memoryLimit() (int64, error) {
-	node := unix.Sysinfo_t{}
-	if err := unix.Sysinfo(&node); err != nil {
-		return 0, fmt.Errorf("cannot read the memory of the node: %w", err)
-	}
-	least := int64(node.Totalram) * int64(node.Unit) //nolint:gosec // No node has 2^63 bytes.
-	for _, file := range []string{"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"} {
-		text, err := os.ReadFile(file)
-		if limit, notNumber := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64); err == nil && notNumber == nil {
-			least = min(least, limit)
-		}
-	}
-	return least, nil
-}

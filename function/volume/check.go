@@ -47,8 +47,8 @@ type Check struct {
 	broken bool
 	// gains counts the records that a new index would correct, and losses those that only the present one can find.
 	gains, losses int
-	// lost counts the records whose vectors are nowhere.
-	lost int
+	// lost counts the records whose vectors are nowhere, and stale those whose vectors are older in the index than in the log.
+	lost, stale int
 }
 
 // Rebuildable says whether the index can be built again from the log.
@@ -112,7 +112,7 @@ func (v *Volume) Check(ctx context.Context, collection Collection) (*Check, erro
 
 // compare the index, with the writes since, and the tables. It returns the differences as a text.
 func (c *Check) compare() string {
-	lacking, deleted, old := 0, 0, 0
+	lacking, deleted := 0, 0
 	for id, r := range c.records {
 		available := r.logged() || c.sourceOf(id, r) != sourceNone
 		if !available {
@@ -124,13 +124,13 @@ func (c *Check) compare() string {
 		case r.stored != 0 && r.index.last == 0:
 			lacking++
 		case r.stale:
-			old++
+			c.stale++
 		default:
 			continue
 		}
 		if available {
 			c.gains++
-		} else if c.vectors.Searchable(id) {
+		} else if r.element != 0 {
 			c.losses++
 		}
 	}
@@ -139,8 +139,8 @@ func (c *Check) compare() string {
 		return "the index is missing"
 	case lacking+deleted > 0:
 		return fmt.Sprintf("the index lacks %d of %d records, and has %d deleted records", lacking, c.Records, deleted)
-	case old > 0:
-		return fmt.Sprintf("the index has old vectors for %d of %d records", old, c.Records)
+	case c.stale > 0:
+		return fmt.Sprintf("the index has old vectors for %d of %d records", c.stale, c.Records)
 	}
 	return ""
 }

@@ -7,6 +7,8 @@ import (
 	"encoding/binary"
 	"math"
 	"slices"
+
+	"github.com/function-chroma/function-chroma/function/volume/hnsw"
 )
 
 // Operations in the log.
@@ -48,6 +50,8 @@ type record struct {
 	index write
 	// updated is the last update with a vector that a replay ignores, because the log has not created the record.
 	updated int64
+	// element of the record in the index on disk.
+	element hnsw.Element
 	// exists says whether the tables have the record after the server has applied the whole log.
 	exists bool
 	// addedAgain says that the server has ignored an addition, because the record is older than the log.
@@ -82,9 +86,12 @@ func (v *Volume) readRecords(ctx context.Context, c *Check) error {
 	c.records = recordSet{}
 	if c.index != nil {
 		c.records = make(recordSet, len(c.index.Labels))
-		for id := range c.index.Labels {
-			if c.vectors.Has(id) {
-				c.records.of(id).index = write{last: 1, vector: 1}
+		unused := make([]record, len(c.index.Labels)) // One allocation instead of millions.
+		for id, label := range c.index.Labels {
+			r := &unused[0]
+			c.records[id], unused, r.element = r, unused[1:], c.vectors.OfLabel(label)
+			if c.vectors.Has(r.element) {
+				r.index = write{last: 1, vector: 1}
 			}
 		}
 	}
@@ -113,7 +120,7 @@ func (v *Volume) readTables(ctx context.Context, c *Check) error {
 		key    int64
 		record *record
 	}
-	var rows []row
+	rows := make([]row, 0, len(c.records))
 	key, id, number, created := int64(0), "", any(nil), int64(0)
 	err := v.each(ctx, func(columns scanner) error {
 		if err := columns.Scan(&key, &id, &number, &created); err != nil {
@@ -157,7 +164,7 @@ func (c *Check) replay(e *entry) {
 	case e.operation == opDelete:
 		r.stale = false
 	case e.number == r.log.vector, e.number == r.updated:
-		r.stale = c.vectors.Searchable(e.id) && !c.vectors.Equal(e.id, e.vector)
+		r.stale = r.element != 0 && !c.vectors.Equal(r.element, e.vector)
 	}
 }
 

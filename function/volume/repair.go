@@ -32,7 +32,7 @@ func (v *Volume) repairCollection(ctx context.Context, collection Collection, ho
 		if err != nil {
 			return err
 		}
-		if c.broken {
+		if c.broken || c.stale > 0 {
 			found.Salvaged += written
 		}
 		c.Close()

@@ -30,12 +30,12 @@ type asideIndex struct {
 
 // has says whether the index has the present vector of a record. Without the later writes, that is certain only for unchanged records.
 func (a asideIndex) has(id string, r *record) bool {
-	return (a.continued || r.stored <= a.index.Position) && a.vectors.Has(id)
+	return (a.continued || r.stored <= a.index.Position) && a.vectors.Has(a.vectors.Find(id))
 }
 
 // sourceOf the present vector of a record that the log alone does not restore.
 func (c *Check) sourceOf(id string, r *record) source {
-	inIndex := c.vectors.Has(id)
+	inIndex := c.vectors.Has(r.element)
 	switch {
 	case r.stored == 0:
 		return sourceNone
@@ -71,9 +71,10 @@ func (v *Volume) unlogged(ctx context.Context, c *Check, add func(id string, vec
 		case sourceNone:
 			continue
 		case sourceIndex:
-			vector = c.vectors.Read(id)
+			vector = c.vectors.Read(r.element)
 		case sourceAside:
-			vector = c.asideWith(id, r).vectors.Read(id)
+			old := c.asideWith(id, r).vectors
+			vector = old.Read(old.Find(id))
 		case sourceUpdate:
 			if err := v.each(ctx, func(row scanner) error { return row.Scan(&vector) }, `SELECT vector FROM embeddings_queue WHERE seq_id = ?`, r.updated); err != nil {
 				return err

@@ -97,8 +97,9 @@ func TestBuild(t *testing.T) {
 				t.Errorf("searches cannot find %d elements", lost)
 			}
 			defer index.Close()
+			vectors := index.Vectors(tc.parameters.Space == "cosine")
 			for i, want := range tc.vectors {
-				got := Decode(index.Vectors(tc.parameters.Space == "cosine").Read(fmt.Sprint("record ", i)))
+				got := Decode(vectors.Read(vectors.Find(fmt.Sprint("record ", i))))
 				if diff := cmp.Diff(want, got, cmpopts.EquateApprox(1e-5, 0)); diff != "" {
 					t.Fatalf("record %d: -want, +got:\n%s", i, diff)
 				}

@@ -111,8 +111,8 @@ func open(t *testing.T, head, elements, links []byte) error {
 	}
 	defer index.Close()
 	err = index.Verify()
-	if vectors := index.Vectors(true); vectors.Has("a") && len(vectors.Read("a")) != 8 {
-		t.Errorf("want a vector of 8 bytes, got %v", vectors.Read("a"))
+	if vectors := index.Vectors(true); vectors.Has(vectors.Find("a")) && len(vectors.Read(vectors.Find("a"))) != 8 {
+		t.Errorf("want a vector of 8 bytes, got %v", vectors.Read(vectors.Find("a")))
 	}
 	return err
 }

@@ -16,17 +16,31 @@ type Vectors struct {
 // Vectors can be read between Verify and Close.
 func (x *Index) Vectors(cosine bool) Vectors { return Vectors{index: x, cosine: cosine} }
 
-// stored returns the values of a record as the index has them, and their factor. The factor is 0 if length.bin lacks it.
-func (v Vectors) stored(id string) (values []byte, factor float32) {
+// An Element of an index has the vector of a record. The zero value is no element.
+type Element uint32
+
+// Find the element of a record, if it is whole and not deleted.
+func (v Vectors) Find(id string) Element {
 	if v.index == nil {
+		return 0
+	}
+	return v.OfLabel(v.index.Labels[id])
+}
+
+// OfLabel is Find for a known label.
+func (v Vectors) OfLabel(label uint32) Element {
+	if position, exists := v.index.positions[label]; exists {
+		return Element(position + 1)
+	}
+	return 0
+}
+
+// stored returns the values of an element as the index has them, and their factor. The factor is 0 if length.bin lacks it.
+func (v Vectors) stored(element Element) (values []byte, factor float32) {
+	if element == 0 {
 		return nil, 0
 	}
-	x := v.index
-	label, named := x.Labels[id]
-	position, exists := x.positions[label]
-	if !named || !exists {
-		return nil, 0
-	}
+	x, position := v.index, element-1
 	values = x.elements[uint64(position)*x.header.ElementSize:][x.header.VectorOffset:x.header.LabelOffset]
 	switch {
 	case !v.cosine:
@@ -37,22 +51,16 @@ func (v Vectors) stored(id string) (values []byte, factor float32) {
 	return values, float(x.lengths, int(position))
 }
 
-// Searchable says whether a search can return the record, even if the length of its vector is lost.
-func (v Vectors) Searchable(id string) bool {
-	values, _ := v.stored(id)
-	return values != nil
-}
-
-// Has says whether the index has the vector of a record.
-func (v Vectors) Has(id string) bool {
-	values, factor := v.stored(id)
+// Has says whether the index has the vector of an element. Without its length, searches still find the element.
+func (v Vectors) Has(element Element) bool {
+	values, factor := v.stored(element)
 	// The length 0 is right for a vector that is too short to be normalized.
 	return values != nil && (factor != 0 || math.Abs(squareOf(values)-1) > 1e-3)
 }
 
 // Read a vector that the index Has, in the encoding of the log.
-func (v Vectors) Read(id string) []byte {
-	values, factor := v.stored(id)
+func (v Vectors) Read(element Element) []byte {
+	values, factor := v.stored(element)
 	if !v.cosine {
 		return bytes.Clone(values)
 	}
@@ -63,9 +71,9 @@ func (v Vectors) Read(id string) []byte {
 	return Encode(vector)
 }
 
-// Equal says whether the index has this vector, in the encoding of the log, for a record.
-func (v Vectors) Equal(id string, vector []byte) bool {
-	values, factor := v.stored(id)
+// Equal says whether the index has this vector, in the encoding of the log, for an element.
+func (v Vectors) Equal(element Element, vector []byte) bool {
+	values, factor := v.stored(element)
 	if !v.cosine || len(values) != len(vector) {
 		return bytes.Equal(values, vector)
 	}
