@@ -31,8 +31,11 @@ SIM_ACTIONS ?= 300000
 # SIM_LEAST is how often each kind of event and result must appear.
 SIM_LEAST ?= 50
 
-# Packages whose goroutines share memory. Only these run with the race detector: it compiles every dependency a second time.
-CONCURRENT := $(shell grep -rlE '^\s+go [a-z]|sync\.WaitGroup|sync\.Mutex|atomic\.[A-Z]' --include='*.go' --exclude='*_test.go' function plugin | xargs -n1 dirname | sort -u)
+# Packages whose goroutines share memory. Only these run with the race detector: it compiles every dependency a second time. In
+# function/volume, it would mostly slow down SQLite.
+CONCURRENT := $(filter-out function/volume,$(shell grep -rlE '^\s+go [a-z]|sync\.WaitGroup|sync\.Mutex|atomic\.[A-Z]' --include='*.go' --exclude='*_test.go' function plugin | xargs -n1 dirname | sort -u))
+# The index builder also has tests that run only without it.
+ONLY_RACE := $(filter-out function/volume/hnsw,$(CONCURRENT))
 # The race detector needs a C compiler.
 HAS_CC := $(shell command -v $${CC:-gcc})
 RACE = $(if $(SHORT),,$(HAS_CC))
@@ -50,7 +53,7 @@ help: ## Show all commands.
 
 .PHONY: test
 test: ## Run the tests that need no cluster. SHORT= runs them in full, and concurrent code with the race detector.
-	go test $(SHORT:%=% -p 4) -timeout 30m $$(go list ./... $(if $(RACE),| grep -vxF "$$(go list $(CONCURRENT:%=./%))"))
+	go test $(SHORT:%=% -p 4) -timeout 30m $$(go list ./... $(if $(RACE),| grep -vxF "$$(go list $(ONLY_RACE:%=./%))"))
 	@$(if $(SHORT)$(HAS_CC),,echo 'Without the race detector: it needs a C compiler.')
 	$(if $(RACE),CGO_ENABLED=1 go test -race -timeout 30m $(CONCURRENT:%=./%))
 

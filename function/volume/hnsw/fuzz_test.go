@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -97,7 +98,7 @@ func valid(t testing.TB) (head, elements, links []byte) {
 	return head, elements, make([]byte, 8)
 }
 
-func open(t *testing.T, head, elements, links []byte) error {
+func folderWith(t *testing.T, head, elements, links []byte) string {
 	t.Helper()
 	folder := t.TempDir()
 	for name, text := range map[string][]byte{fileHeader: head, fileVectors: elements, fileLinks: links, fileLengths: make([]byte, 8), fileIDs: pickled()} {
@@ -105,7 +106,12 @@ func open(t *testing.T, head, elements, links []byte) error {
 			t.Fatal(err)
 		}
 	}
-	index, err := Open(folder, 2, true)
+	return folder
+}
+
+func open(t *testing.T, head, elements, links []byte) error {
+	t.Helper()
+	index, err := Open(folderWith(t, head, elements, links), 2, true)
 	if err != nil {
 		return err
 	}
@@ -121,6 +127,35 @@ func TestOpenValidIndex(t *testing.T) {
 	head, elements, links := valid(t)
 	if err := open(t, head, elements, links); err != nil {
 		t.Error(err)
+	}
+}
+
+// TestDamagedIndexKeepsWholeVectors: the server returns them too.
+func TestDamagedIndexKeepsWholeVectors(t *testing.T) {
+	head, elements, links := valid(t)
+	for name, tc := range map[string]struct {
+		head, elements, links []byte
+		want                  []string
+	}{
+		"EndOfHeader":   {head[:60], elements, links, []string{"a", "b"}},
+		"Links":         {head, elements, nil, []string{"a", "b"}},
+		"EndOfElements": {head, elements[:40], links, []string{"a"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			index, err := Open(folderWith(t, tc.head, tc.elements, tc.links), 2, true)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer index.Close()
+			var damage Damage
+			if err := index.Verify(); !errors.As(err, &damage) || index.Finished() {
+				t.Errorf("want damage in both checks, got %v", err)
+			}
+			got := slices.DeleteFunc([]string{"a", "b"}, func(id string) bool { return index.Vectors(false).Find(id) == 0 })
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
+			}
+		})
 	}
 }
 

@@ -47,33 +47,34 @@ const (
 	maxLinks = 1 << 16
 )
 
-// readHeader checks that the header describes elements with the dimension of the collection.
-func readHeader(folder string, dimension int) (header, error) {
-	h := header{}
+// readHeader checks that the header describes elements with the dimension of the collection. The server needs no more to return vectors. So if
+// only the rest is damaged, the header comes back with torn set.
+func readHeader(folder string, dimension int) (h header, torn bool, err error) {
 	text, err := os.ReadFile(filepath.Join(folder, fileHeader))
 	if err != nil {
-		return h, missing(folder, fileHeader, err)
+		return h, false, missing(folder, fileHeader, err)
 	}
 	// A power failure leaves zeros or old bytes, but no other version.
 	const laterVersions = 256
 	if version := littleEndian(text[:min(4, len(text))]); version > 1 && version < laterVersions || version == 1 && len(text) > headerSize {
-		return h, fmt.Errorf("%w: %s has version %d and %d bytes", ErrUnknown, fileHeader, version, len(text))
+		return h, false, fmt.Errorf("%w: %s has version %d and %d bytes", ErrUnknown, fileHeader, version, len(text))
 	}
-	if _, err := binary.Decode(text, binary.LittleEndian, &h); err != nil {
-		return h, damaged("%s has %d bytes instead of %d", fileHeader, len(text), headerSize)
+	_, _ = binary.Decode(append(text, make([]byte, headerSize)...), binary.LittleEndian, &h) // There are enough bytes.
+	links := h.VectorOffset/4 - 1
+	if h.Version != 1 || h.Elements > maxElements || h.VectorOffset%4 != 0 || links > maxLinks ||
+		h.LabelOffset < h.VectorOffset || h.ElementSize != h.LabelOffset+labelSize {
+		return h, false, damaged("%s has impossible values in its %d bytes", fileHeader, len(text))
 	}
-	if h.Version != 1 || h.OffsetLevel0 != 0 || h.Elements > maxElements || h.MaxLinks > maxLinks/2 || h.MaxLinks0 != 2*h.MaxLinks ||
-		h.VectorOffset != 4+4*h.MaxLinks0 || h.LabelOffset < h.VectorOffset || h.ElementSize != h.LabelOffset+labelSize {
-		return h, damaged("%s has impossible values", fileHeader)
-	}
+	torn = len(text) < headerSize || h.OffsetLevel0 != 0 || h.MaxLinks0 != links || h.MaxLinks0 != 2*h.MaxLinks
+	h.MaxLinks0, h.MaxLinks = links, links/2
 	if size := h.LabelOffset - h.VectorOffset; size != 4*uint64(dimension) { //nolint:gosec // A dimension is positive.
-		return h, fmt.Errorf("%w: a vector of %d dimensions has %d bytes", ErrUnknown, dimension, size)
+		return h, false, fmt.Errorf("%w: a vector of %d dimensions has %d bytes", ErrUnknown, dimension, size)
 	}
-	return h, nil
+	return h, torn, nil
 }
 
 // KnownHeader says whether the header of an index could be of a format that this package reads. It works while the server writes.
 func KnownHeader(folder string, dimension int) bool {
-	_, err := readHeader(folder, dimension)
+	_, _, err := readHeader(folder, dimension)
 	return !errors.Is(err, ErrUnknown)
 }

@@ -58,6 +58,8 @@ type Index struct {
 
 	folder string
 	header header
+	// tornHeader has only the sizes of the elements right.
+	tornHeader bool
 	// total is the last label that the server has given away.
 	total uint64
 	// whole says that the files have their full sizes, and that the server was not killed while it wrote them.
@@ -86,12 +88,13 @@ func Open(folder string, dimension int, written bool) (*Index, error) {
 	if len(found.labels) == 0 {
 		return nil, ErrNone
 	}
-	h, err := readHeader(folder, dimension)
+	h, torn, err := readHeader(folder, dimension)
 	if err != nil {
 		return nil, err
 	}
 	//nolint:gosec // Numbers of writes are far below 2^63.
-	x := &Index{Labels: found.labels, Position: int64(max(found.position, found.total)), folder: folder, header: h, total: found.total, whole: true}
+	x := &Index{Labels: found.labels, Position: int64(max(found.position, found.total)), folder: folder, total: found.total}
+	x.header, x.tornHeader, x.whole = h, torn, !torn
 	least := map[string]uint64{fileVectors: h.Elements * h.ElementSize, fileLengths: 4 * h.Elements, fileLinks: 4 * h.Elements}
 	for _, file := range slices.Backward(files()) {
 		info, err := os.Stat(filepath.Join(folder, file))

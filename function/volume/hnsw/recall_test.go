@@ -1,3 +1,7 @@
+// With the race detector, these tests would take minutes. Smaller ones run the same code with it.
+
+//go:build !race
+
 package hnsw
 
 import (

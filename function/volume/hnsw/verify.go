@@ -98,7 +98,7 @@ func (x *Index) verifyUpperLevels(text []byte) error {
 		text = text[4+total:]
 	}
 	levels := func(element uint32) int { return len(lists[element]) / int(size) } //nolint:gosec // readHeader limits the links.
-	if len(text) > 0 || h.Elements > h.Capacity || uint64(h.EntryPoint) >= h.Elements || levels(h.EntryPoint) != int(h.MaxLevel) {
+	if x.tornHeader || len(text) > 0 || h.Elements > h.Capacity || uint64(h.EntryPoint) >= h.Elements || levels(h.EntryPoint) != int(h.MaxLevel) {
 		return damaged("%s and %s do not fit together", fileHeader, fileLinks)
 	}
 	for element, all := range lists {
