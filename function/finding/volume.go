@@ -15,7 +15,7 @@ func Volume() []Entry {
 		problem(IndexDamaged, on(DataIntact), "The vector indexes of <collections> are damaged, and Chroma's write-ahead log cannot restore them. Chroma still serves the records, "+
 			"documents and metadata, but not all vectors.",
 			advise("Upsert the records of these collections again, with their vectors. An update does not repair the index.")),
-		problem(DatabaseDamaged, on(DataIntact), "The database is damaged, so requests can fail or lack records. The agent changed nothing. SQLite's check of chroma.sqlite3 failed.",
+		problem(DatabaseDamaged, on(DataIntact), "The database is damaged, so requests can fail or lack records. The agent changed nothing, and no longer protects the data. SQLite's check of chroma.sqlite3 failed.",
 			do("To find a backup from before the damage", "kubectl chroma backup list <name> -n <namespace>"),
 			restore,
 			advise("Without a backup, copy the records that the server still returns into a new Chroma.")).

@@ -24,8 +24,8 @@ func (v *Volume) BuildIndex(ctx context.Context, c *Check) error {
 		records = c.indexedVectors
 	}
 	into := folder
-	if c.lost > 0 {
-		into += salvaged
+	if c.withoutVector > 0 {
+		into += partial
 	}
 	err := hnsw.Build(ctx, into, c.parameters, records, func(done, total int) { v.advance(report.StepBuildIndex, c.Name, done, total) })
 	if err == nil && into != folder {
@@ -37,8 +37,8 @@ func (v *Volume) BuildIndex(ctx context.Context, c *Check) error {
 	return nil
 }
 
-// salvaged is the suffix of a new index that lacks vectors, until the old one is set aside.
-const salvaged = ".salvaged"
+// partial is the suffix of a new index that lacks vectors, until the old one is set aside.
+const partial = ".partial"
 
 // available returns a function that adds the vectors of the log, and those that only other sources have.
 func (v *Volume) available(ctx context.Context, c *Check) func(add func(id string, vector []byte) error) error {
@@ -74,18 +74,22 @@ func (c *Check) indexedVectors(add func(id string, vector []byte) error) error {
 
 // rebuild a damaged index, and say what became of it. If that fails, the server builds it at the next request to the collection. But if the
 // memory limit is too small for the agent, it is too small for the server, which would be killed again and again.
-func (v *Volume) rebuild(ctx context.Context, c *Check, host Host) (outcome, error) {
+func (v *Volume) rebuild(ctx context.Context, c *Check, host Host, found *Report) (outcome, error) {
 	folder, err := v.indexFolder(&c.Collection), v.attempt(ctx, c, host)
-	switch killed := errors.Is(err, errKilled); {
+	killed := errors.Is(err, errKilled)
+	if err != nil && !killed {
+		found.Failure = err.Error()
+	}
+	switch {
 	case err == nil || ctx.Err() != nil:
 		return outcomeBuilt, err
 	case c.Rebuildable() && !killed:
 		return outcomeLeftToServer, v.DeleteIndex(c)
-	case c.Rebuildable() && (c.broken || c.index == nil):
+	case c.Rebuildable() && c.unusable():
 		return outcomeNotBuilt, hnsw.Block(folder)
-	case c.broken:
+	case c.broken && c.unusable(): // A later start takes its vectors from there.
 		return outcomeUnchanged, hnsw.SetAside(folder)
-	case killed && c.lost == 0:
+	case killed && c.withoutVector == 0:
 		return outcomeNotBuilt, nil
 	}
 	return outcomeUnchanged, nil

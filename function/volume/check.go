@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/function-chroma/function-chroma/function/volume/hnsw"
 )
@@ -43,12 +44,16 @@ type Check struct {
 	vectors hnsw.Vectors
 	// aside are the indexes that were set aside. They are read only if the log and the index lack vectors.
 	aside []asideIndex
-	// broken says that the server cannot load the files of the index, or could crash on them.
+	// broken says that the files of the index do not fit together.
 	broken bool
-	// gains counts the records that a new index would correct, and losses those that only the present one can find.
-	gains, losses int
-	// lost counts the records whose vectors are nowhere, and stale those whose vectors are older in the index than in the log.
-	lost, stale int
+	// behind says that the files are older than the last write that they should have.
+	behind bool
+	// correctable counts the records that a new index would correct.
+	correctable int
+	// withoutVector counts the records whose vectors are nowhere. Searches in the present index still find onlySearchable of them.
+	withoutVector, onlySearchable int
+	// stale counts the records whose vectors are older in the index than in the log.
+	stale int
 }
 
 // Rebuildable says whether the index can be built again from the log.
@@ -56,7 +61,15 @@ func (c *Check) Rebuildable() bool { return c.Index != IndexUnknown && c.Missing
 
 // onlyInLog says whether the log has vectors that the index can lack.
 func (c *Check) onlyInLog() bool {
-	return c.Index == IndexDamaged && (c.gains > 0 || c.broken)
+	return c.Index == IndexDamaged && (c.correctable > 0 || c.broken)
+}
+
+// unusable says whether the server cannot load the index, or crashes on it.
+func (c *Check) unusable() bool { return c.index == nil || c.index.Torn() }
+
+// suspect says whether vectors that the log lacks come from a damaged index, and could be old or torn.
+func (c *Check) suspect() bool {
+	return c.index != nil && c.broken || c.stale > 0 || c.behind || slices.ContainsFunc(c.aside, func(old asideIndex) bool { return old.broken })
 }
 
 // Close the files of a check, and free its memory for the next collection.
@@ -116,7 +129,7 @@ func (c *Check) compare() string {
 	for id, r := range c.records {
 		available := r.logged() || c.sourceOf(id, r) != sourceNone
 		if !available {
-			c.lost++
+			c.withoutVector++
 		}
 		switch {
 		case r.stored == 0 && r.index.last != 0:
@@ -129,9 +142,9 @@ func (c *Check) compare() string {
 			continue
 		}
 		if available {
-			c.gains++
+			c.correctable++
 		} else if r.element != 0 {
-			c.losses++
+			c.onlySearchable++
 		}
 	}
 	switch {

@@ -28,6 +28,8 @@ type Collection struct {
 	indexed, applied int64
 	// parameters of the index.
 	parameters hnsw.Parameters
+	// wasCosine says that the index can have normalized vectors, even if Chroma has forgotten the space.
+	wasCosine bool
 }
 
 // localIndex is the type of the index that this package understands.
@@ -62,6 +64,7 @@ func (v *Volume) Collections(ctx context.Context) ([]Collection, error) {
 		err := row.Scan(&c.ID, &c.Name, &c.Database, &c.Tenant, &c.dimension, &c.segment, &c.vectorType, &c.metadata, &indexed, &applied,
 			&s.configuration, &s.schema, &s.space, &s.m, &s.ef)
 		c.indexed, c.applied, c.parameters = numberOf(indexed), numberOf(applied), s.parameters(c.dimension)
+		c.wasCosine = s.space.String == "cosine"
 		all = append(all, c)
 		return err
 	}, `SELECT c.id, c.name, d.name, d.tenant_id, coalesce(c.dimension, 0), v.id, v.type, m.id,

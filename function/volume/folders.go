@@ -9,6 +9,9 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"time"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/function-chroma/function-chroma/function/volume/hnsw"
 )
@@ -50,38 +53,63 @@ func keepIndexes(folder string) error {
 
 // clean removes what an interrupted repair has left, and the indexes of deleted collections. Chroma does not always delete them.
 func (v *Volume) clean(ctx context.Context) error {
-	segments := map[string]bool{}
+	// A damaged table could hide a collection.
+	if err := v.checkTables(ctx, []string{"collections", "segments"}, nil); err != nil {
+		return err
+	}
+	inUse := map[string]bool{}
 	// The segments of a deleted database stay in their table.
 	if err := v.each(ctx, func(row scanner) error {
-		id := ""
-		err := row.Scan(&id)
-		segments[id] = true
+		id, used := "", false
+		err := row.Scan(&id, &used)
+		inUse[id] = used
 		return err
-	}, `SELECT id FROM segments WHERE collection IN (SELECT id FROM collections)`); err != nil {
+	}, `SELECT id, coalesce(collection IN (SELECT id FROM collections), false) FROM segments`); err != nil {
 		return err
 	}
 	entries, err := os.ReadDir(v.folder)
-	own := regexp.MustCompile(`^(` + ofLostDatabase + `)?([-0-9a-f]{36})(|\.damaged(-\d+)?|\.attempt|\.salvaged|(\.salvaged)?(\.old)?\.tmp)$`)
+	own := regexp.MustCompile(`^(` + ofLostDatabase + `)?([-0-9a-f]{36})(|\.damaged(-\d+)?|\.attempt|\.partial|(\.partial)?(\.old)?\.tmp)$`)
 	for _, entry := range entries {
 		parts := own.FindStringSubmatch(entry.Name())
 		if parts == nil {
 			continue // A user has put it there.
 		}
 		path, lost, id, suffix := filepath.Join(v.folder, entry.Name()), parts[1] != "", parts[2], parts[3]
-		switch index := filepath.Join(v.folder, id); {
-		case lost && segments[id]: // The lost database is back.
+		index := filepath.Join(v.folder, id)
+		switch used, listed := inUse[id]; {
+		case lost && used: // The lost database is back.
 			if _, missing := os.Stat(index + suffix); errors.Is(missing, fs.ErrNotExist) {
 				err = errors.Join(err, os.Rename(path, index+suffix))
 			}
 		case lost:
-		case !segments[id], strings.HasPrefix(suffix, salvaged):
+		case strings.HasPrefix(suffix, partial), !used && suffix == attempted:
 			err = errors.Join(err, os.RemoveAll(path))
+		case !used:
+			err = errors.Join(err, v.removeUnused(path, listed))
 		case strings.HasSuffix(suffix, hnsw.Temporary):
 			err = errors.Join(err, hnsw.Clean(index))
 		}
 	}
 	if err != nil {
 		return fmt.Errorf("cannot remove an old index: %w", err)
+	}
+	return nil
+}
+
+// removeUnused removes an index that no collection has, and nothing else. If the index is older than the file of a database that does not list
+// it, the index can belong to a lost database: Chroma creates a new one without a warning.
+func (v *Volume) removeUnused(path string, listed bool) error {
+	written, isIndex := hnsw.LastWritten(path)
+	if !isIndex {
+		return nil
+	}
+	database := unix.Statx_t{} // If the file system does not know the time, it stays 0.
+	_ = unix.Statx(unix.AT_FDCWD, filepath.Join(v.folder, Database), 0, unix.STATX_BTIME, &database)
+	if listed || !written.Before(time.Unix(database.Btime.Sec, int64(database.Btime.Nsec))) {
+		return os.RemoveAll(path)
+	}
+	if err := os.Rename(path, filepath.Join(v.folder, ofLostDatabase+filepath.Base(path))); !errors.Is(err, fs.ErrExist) {
+		return err
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 )
@@ -36,15 +37,22 @@ func TestLostDatabaseKeepsIndexes(t *testing.T) {
 }
 
 func TestOnlyIndexesOfDeletedCollectionsAreRemoved(t *testing.T) {
-	const living, deleted, inDeletedDatabase = "0a1b2c3d-0000-4000-8000-000000000001", "0a1b2c3d-0000-4000-8000-000000000002", "0a1b2c3d-0000-4000-8000-000000000003"
+	id := func(last string) string { return "0a1b2c3d-0000-4000-8000-00000000000" + last }
+	living, deleted, inDeletedDatabase, older, ofUser := id("1"), id("2"), id("3"), id("4"), id("5")
 	folder := makeVolume(t, nil, tables, `INSERT INTO collections VALUES ('c')`,
 		`INSERT INTO segments VALUES ('`+living+`', 'c'), ('`+inDeletedDatabase+`', 'gone')`)
-	want := []string{living, living + ".damaged", deleted + ".my-copy", Database, "lost-" + deleted, "lost-" + inDeletedDatabase}
-	for _, name := range append([]string{living + ".tmp", living + ".salvaged", deleted, deleted + ".damaged-2", inDeletedDatabase}, want...) {
-		if name != Database {
-			must(t, os.Mkdir(filepath.Join(folder, name), 0o700))
+	want := []string{living, living + ".damaged", deleted + ".my-copy", ofUser, Database, "lost-" + deleted, "lost-" + inDeletedDatabase, "lost-" + older}
+	for _, name := range []string{
+		living, living + ".damaged", living + ".tmp", living + ".partial", deleted, deleted + ".damaged-2", deleted + ".my-copy", "lost-" + deleted,
+		inDeletedDatabase, "lost-" + inDeletedDatabase, older, ofUser,
+	} {
+		file := filepath.Join(folder, name, "header.bin")
+		must(t, errors.Join(os.Mkdir(filepath.Dir(file), 0o700), os.WriteFile(file, nil, 0o600)))
+		if name == older || name == inDeletedDatabase {
+			must(t, os.Chtimes(file, time.Time{}, time.Now().Add(-time.Hour)))
 		}
 	}
+	must(t, os.WriteFile(filepath.Join(folder, ofUser, "contract.pdf"), nil, 0o600))
 	v, err := open(t.Context(), folder)
 	must(t, err)
 	must(t, errors.Join(v.clean(t.Context()), v.Close()))

@@ -24,16 +24,34 @@ func (v *Volume) checkDatabase(ctx context.Context) error {
 		tables = append(tables, name)
 		return err
 	}, `SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage > 0`)
-	for i := 0; i < len(tables) && err == nil; i++ {
-		v.advance(report.StepCheckDatabase, "", i, len(tables))
+	if err != nil {
+		return asDamage(err)
+	}
+	return v.checkTables(ctx, tables, func(done int) { v.advance(report.StepCheckDatabase, "", done, len(tables)) })
+}
+
+// checkTables with their indexes. The function progress can be nil.
+func (v *Volume) checkTables(ctx context.Context, tables []string, progress func(done int)) error {
+	for i, table := range tables {
+		if progress != nil {
+			progress(i)
+		}
 		result := ""
 		// A pragma takes no parameters.
-		err = v.each(ctx, func(row scanner) error { return row.Scan(&result) }, `PRAGMA integrity_check("`+strings.ReplaceAll(tables[i], `"`, `""`)+`")`)
-		if err == nil && result != "ok" {
+		if err := v.each(ctx, func(row scanner) error { return row.Scan(&result) },
+			`PRAGMA integrity_check("`+strings.ReplaceAll(table, `"`, `""`)+`")`); err != nil {
+			return asDamage(err)
+		}
+		if result != "ok" {
 			first, _, _ := strings.Cut(strings.TrimPrefix(result, "*** in database main ***\n"), "\n")
-			return fmt.Errorf("%w, in the table %s: %s", errDatabaseDamaged, tables[i], first)
+			return fmt.Errorf("%w, in the table %s: %s", errDatabaseDamaged, table, first)
 		}
 	}
+	return nil
+}
+
+// asDamage marks an error with which SQLite gives up on a damaged file.
+func asDamage(err error) error {
 	const primary = 0xff
 	if failure := (*sqlite.Error)(nil); errors.As(err, &failure) && failure.Code()&primary == codes.SQLITE_CORRUPT {
 		return fmt.Errorf("%w: %w", errDatabaseDamaged, failure)

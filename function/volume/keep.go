@@ -67,7 +67,7 @@ func (v *Volume) doubt(ctx context.Context, s state, unknown error) string {
 		return s.Doubt
 	}
 	for i := range collections {
-		if c := &collections[i]; c.vectorType != localIndex || c.indexed != 0 && !hnsw.KnownHeader(v.indexFolder(c), c.dimension) {
+		if c := &collections[i]; c.vectorType != localIndex || c.indexed != 0 && !hnsw.KnownFormat(v.indexFolder(c), c.dimension) {
 			return "The server writes indexes in a format that the agent does not know."
 		}
 	}

@@ -160,11 +160,13 @@ func (c *Check) replay(e *entry) {
 		return
 	}
 	r.indexed = r.log
+	const clocks = 2 // Some file systems round the time to two seconds.
+	c.behind = c.index != nil && e.number == c.indexed && e.written > c.index.Written.Unix()+clocks
 	switch {
 	case e.operation == opDelete:
 		r.stale = false
 	case e.number == r.log.vector, e.number == r.updated:
-		r.stale = r.element != 0 && !c.vectors.Equal(r.element, e.vector)
+		r.stale = r.element != 0 && !c.vectors.Equal(r.element, e.vector) && !(c.wasCosine && c.index.Vectors(true).Equal(r.element, e.vector))
 	}
 }
 

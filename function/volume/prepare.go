@@ -109,7 +109,7 @@ func prepareEmpty(ctx context.Context, folder string, options Options, next stat
 // protect the data if its files are known, and note in the next state what the agent beside the server has to know.
 func (v *Volume) protect(ctx context.Context, options Options, before state, starts int, next *state) v1alpha1.VolumeStatus {
 	if err := v.known(ctx); err != nil || !options.chroma() {
-		next.OnlyInLog = before.OnlyInLog && before.KeepLog
+		next.OnlyInLog = before.onlyInLog()
 		if err != nil {
 			return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: err.Error()}
 		}
@@ -120,14 +120,13 @@ func (v *Volume) protect(ctx context.Context, options Options, before state, sta
 		// The next start checks the database again, until a user has replaced it.
 		next.OnlyInLog, next.CheckAll = true, before.CheckAll
 		if errors.Is(err, errDatabaseDamaged) {
+			next.KeepLog = false // The agent beside the server must not write to this database either.
 			return v1alpha1.VolumeStatus{State: v1alpha1.VolumeDatabaseDamaged, Message: err.Error()}
 		}
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: err.Error()}
 	}
 	next.LogComplete, next.OnlyInLog, next.Checked = found.logComplete(), found.OnlyInLog, time.Now()
-	status := found.status()
-	status.WithoutWAL = found.WithoutWAL
-	return status
+	return found.status()
 }
 
 // otherFile returns the name of a file that a new volume does not have. A user may have put the data into another folder.
@@ -144,7 +143,7 @@ func otherFile(folder string) string {
 
 // prepare data of a known format. If the page cache can be trusted, the sizes of the files are enough.
 func (v *Volume) prepare(ctx context.Context, options Options, before state, starts int) (*Report, error) {
-	if before.CheckAll { // Nothing may be removed or built because of what a damaged database says.
+	if before.CheckAll {
 		if err := v.checkDatabase(ctx); err != nil {
 			return nil, err
 		}
@@ -165,7 +164,7 @@ func (v *Volume) prepare(ctx context.Context, options Options, before state, sta
 			return nil, err
 		}
 	}
-	found := &Report{Kept: options.KeepLog && !disk.full(), Full: disk.full()}
+	found := &Report{Kept: options.KeepLog && !disk.full(), Full: disk.full(), SuspectVectors: before.SuspectVectors}
 	if found.WithoutWAL, err = v.setJournal(ctx, disk); err != nil {
 		return nil, err
 	}

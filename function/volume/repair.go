@@ -27,13 +27,15 @@ func (v *Volume) repairCollection(ctx context.Context, collection Collection, ho
 		return err
 	}
 	defer c.Close()
-	if found.Kept && c.Index != IndexUnknown && c.MissingInLog > c.lost && v.fits(c) {
-		written, err := v.CompleteLog(ctx, c)
-		if err != nil {
-			return err
+	if found.Kept && c.Index != IndexUnknown && c.MissingInLog > c.withoutVector && v.fits(c) {
+		if c.suspect() { // Afterwards the log looks complete, so an interruption must not lose the warning.
+			found.SuspectVectors = true
+			if err := remember(v.folder, func(s *state) { s.SuspectVectors = true }); err != nil {
+				return err
+			}
 		}
-		if c.broken || c.stale > 0 {
-			found.Salvaged += written
+		if _, err := v.CompleteLog(ctx, c); err != nil {
+			return err
 		}
 		c.Close()
 		if c, err = v.Check(ctx, collection); err != nil {
@@ -44,7 +46,7 @@ func (v *Volume) repairCollection(ctx context.Context, collection Collection, ho
 	result := outcomeUnchanged
 	switch c.remedy() {
 	case remedyRebuild:
-		result, err = v.rebuild(ctx, c, host)
+		result, err = v.rebuild(ctx, c, host, found)
 	case remedyConnect:
 		_ = v.attempt(ctx, c, host) // If it fails, the intact index stays.
 		err = ctx.Err()
@@ -80,7 +82,7 @@ func (v *Volume) CompleteLog(ctx context.Context, c *Check) (written int, err er
 		return 0, err //nolint:wrapcheck // The deferred function adds the context.
 	}
 	if err := v.unlogged(ctx, c, func(id string, vector []byte) error {
-		v.advance(report.StepCompleteLog, c.Name, written, c.MissingInLog-c.lost)
+		v.advance(report.StepCompleteLog, c.Name, written, c.MissingInLog-c.withoutVector)
 		return v.each(ctx, func(scanner) error { written++; return nil },
 			`INSERT INTO embeddings_queue (seq_id, operation, topic, id, vector, encoding, metadata) VALUES (?, ?, ?, ?, ?, 'FLOAT32', '{}')
 			ON CONFLICT (seq_id) DO UPDATE SET operation = excluded.operation, vector = excluded.vector, encoding = excluded.encoding

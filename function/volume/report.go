@@ -2,6 +2,7 @@ package volume
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
@@ -22,7 +23,10 @@ const (
 // remedy for the index. One that the server can use is replaced only by a better one.
 func (c *Check) remedy() remedy {
 	switch {
-	case c.Index == IndexDamaged && (c.broken || c.gains > 0 && c.losses == 0):
+	case c.Index == IndexDamaged && c.broken:
+		return remedyRebuild
+	// If the log has only some vectors, and shows that they are old, a new index would hide that the others are old too.
+	case c.Index == IndexDamaged && c.correctable > 0 && c.onlySearchable == 0 && (c.stale == 0 || c.MissingInLog == 0):
 		return remedyRebuild
 	case c.Index == IndexIntact && !c.index.Connected():
 		return remedyConnect
@@ -57,8 +61,10 @@ type Report struct {
 	// Unknown collections have an index that this package does not understand. WhyUnknown says why, for one of them.
 	Unknown    []string
 	WhyUnknown string
-	// Salvaged counts the vectors that only a damaged index had.
-	Salvaged int
+	// SuspectVectors says that the log lacked vectors, and that they were taken from a damaged index.
+	SuspectVectors bool
+	// Failure says why an index could not be built.
+	Failure string
 	// Kept says that the server keeps the log.
 	Kept bool
 	// OnlyInLog says that a damaged index was not built, and the log has vectors of it.
@@ -72,12 +78,13 @@ type Report struct {
 // add a collection after its remedy.
 func (r *Report) add(c *Check, result outcome) {
 	r.OnlyInLog = r.OnlyInLog || result != outcomeBuilt && c.onlyInLog()
+	r.SuspectVectors = r.SuspectVectors || result == outcomeBuilt && c.suspect() && c.MissingInLog > c.withoutVector
 	switch {
 	case c.Index == IndexUnknown:
 		r.Unknown, r.WhyUnknown = append(r.Unknown, c.Name), c.Damage
 	case result == outcomeNotBuilt:
 		r.NotBuilt = append(r.NotBuilt, c.Name)
-	case c.Index == IndexDamaged && (result == outcomeUnchanged || c.lost > 0):
+	case c.Index == IndexDamaged && (result == outcomeUnchanged || c.withoutVector > 0):
 		r.Damaged = append(r.Damaged, c.Name)
 	case c.MissingInLog > 0:
 		r.Unlogged = append(r.Unlogged, c.Name)
@@ -96,8 +103,24 @@ const (
 	messageNotKept = "Chroma does not keep the log."
 )
 
-// status of the volume for the function: the worst of what the report has.
+// status of the volume for the function.
 func (r *Report) status() v1alpha1.VolumeStatus {
+	status := r.worst()
+	if len(r.Rebuilt) > 0 && status.State != v1alpha1.VolumeIndexRebuilt {
+		status.Message += fmt.Sprintf(" The index of %q was damaged, and the log has all its vectors.", r.Rebuilt[0])
+	}
+	if r.SuspectVectors {
+		status.Message += " The agent took vectors from a damaged index, because the log lacked them. Some of them can be old or torn."
+	}
+	if r.Failure != "" {
+		status.Message += " The agent " + r.Failure + ". The server builds it if the log has all vectors."
+	}
+	status.Message, status.WithoutWAL = strings.TrimSpace(status.Message), r.WithoutWAL
+	return status
+}
+
+// worst of what the report has.
+func (r *Report) worst() v1alpha1.VolumeStatus {
 	switch {
 	case len(r.Damaged) > 0:
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeIndexDamaged, Collections: r.Damaged}
@@ -114,11 +137,6 @@ func (r *Report) status() v1alpha1.VolumeStatus {
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeLogIncomplete, Message: messageNotKept}
 	case len(r.Unlogged) > 0:
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeLogIncomplete, Collections: r.Unlogged}
-	case len(r.Rebuilt) > 0 && r.Salvaged > 0:
-		return v1alpha1.VolumeStatus{
-			State: v1alpha1.VolumeIndexRebuilt, Collections: r.Rebuilt,
-			Message: fmt.Sprintf("The log lacked %d vectors. The agent took them from damaged indexes, and cannot tell whether they are the latest ones.", r.Salvaged),
-		}
 	case len(r.Rebuilt) > 0:
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeIndexRebuilt, Collections: r.Rebuilt}
 	default:

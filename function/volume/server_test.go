@@ -422,7 +422,7 @@ func TestCompletedLogRestoresIndex(t *testing.T) {
 	}
 	report := &Report{Kept: true}
 	must(t, v.repair(t.Context(), []Collection{c.Collection}, Host{}, report))
-	if diff := cmp.Diff(&Report{Kept: true, Rebuilt: []string{"documents"}, Salvaged: c.MissingInLog}, report); diff != "" {
+	if diff := cmp.Diff(&Report{Kept: true, Rebuilt: []string{"documents"}, SuspectVectors: true}, report); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 	if c = check(t, v)["documents"]; c.Index != IndexIntact || c.MissingInLog > 0 {

@@ -26,6 +26,8 @@ type asideIndex struct {
 	vectors hnsw.Vectors
 	// continued says that the log has all writes since the server wrote this index.
 	continued bool
+	// broken says that its files do not fit together.
+	broken bool
 }
 
 // has says whether the index has the present vector of a record. Without the later writes, that is certain only for unchanged records.
@@ -41,7 +43,7 @@ func (c *Check) sourceOf(id string, r *record) source {
 		return sourceNone
 	case r.updated != 0:
 		return sourceUpdate
-	// A server without the old index has taken an addition that it had ignored before.
+	// The server ignores the addition of an existing record. But an index that lacks the record takes its vector.
 	case (!inIndex || r.addedAgain) && c.asideWith(id, r) != nil:
 		return sourceAside
 	case inIndex:
@@ -103,7 +105,9 @@ func (v *Volume) openAside(ctx context.Context, c *Check) error {
 		oldest := sql.NullInt64{}
 		err = v.each(ctx, func(row scanner) error { return row.Scan(&oldest) },
 			`SELECT unixepoch(min(created_at)) FROM embeddings_queue WHERE topic = ?`, c.topic())
-		c.aside = append(c.aside, asideIndex{index: index, vectors: index.Vectors(c.cosine()), continued: oldest.Int64 <= index.Written.Unix()})
+		c.aside = append(c.aside, asideIndex{
+			index: index, vectors: index.Vectors(c.cosine()), continued: oldest.Int64 <= index.Written.Unix(), broken: damage != "",
+		})
 		if err != nil {
 			return err
 		}

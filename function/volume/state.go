@@ -43,6 +43,8 @@ type state struct {
 	Prepared *v1alpha1.VolumeStatus `json:"prepared,omitempty"`
 	// Doubt says why the data may not be protected, although it was intact before the server started.
 	Doubt string `json:"doubt,omitempty"`
+	// SuspectVectors says that the log has got vectors of a damaged index, and that no status has said so yet.
+	SuspectVectors bool `json:"suspectVectors,omitempty"`
 	// Changed says that the status has changed since the server started.
 	Changed bool `json:"changed,omitempty"`
 	// Checked is when the data was last checked.
@@ -65,6 +67,12 @@ func (s state) status() *v1alpha1.VolumeStatus {
 func (s state) protected() bool {
 	good := []v1alpha1.VolumeState{v1alpha1.VolumeEmpty, v1alpha1.VolumeIntact, v1alpha1.VolumeIndexRebuilt}
 	return s.Prepared != nil && slices.Contains(good, s.Prepared.State)
+}
+
+// onlyInLog is OnlyInLog, unless an earlier release has set it only because it did not know the version of the server.
+func (s state) onlyInLog() bool {
+	unknownVersion := s.Prepared != nil && s.Prepared.State == v1alpha1.VolumeNotChecked && !s.KeepLog && s.Doubt == ""
+	return s.OnlyInLog && !unknownVersion
 }
 
 // trusted says whether the page cache still has all writes to intact indexes. The last server must have run on this host, and the agent must

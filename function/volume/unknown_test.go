@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"bytes"
 	"encoding/json"
 	"io"
 	"os"
@@ -177,6 +178,9 @@ func TestFilesDecideProtection(t *testing.T) {
 	want("before another release starts", v1alpha1.VolumeNotChecked, false, true)
 	compareContent(t, program, folder, content)
 	want("after it has started", v1alpha1.VolumeIntact, true, true)
+	changeFile(t, filepath.Join(index, "index_metadata.pickle"), bytes.ToUpper)
+	want("with another format of the IDs", v1alpha1.VolumeNotChecked, true, true)
+	must(t, os.Remove(filepath.Join(index, "index_metadata.pickle")))
 	laterHeader(t, index)
 	want("with another format of the index", v1alpha1.VolumeNotChecked, true, true)
 	execute(t, folder, `INSERT INTO migrations VALUES ('sysdb', 11, '', '', '')`)

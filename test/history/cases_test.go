@@ -2,6 +2,7 @@ package history
 
 import (
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -141,6 +142,22 @@ func TestIndexThatWasSetAsideComesBack(t *testing.T) {
 	}
 }
 
+// TestForgottenSpaceIsNoDamage: after a change of its settings, Chroma takes a cosine collection of 0.x for one with l2.
+func TestForgottenSpaceIsNoDamage(t *testing.T) {
+	t.Parallel()
+	const cosine = place("default_tenant/default_database/col_cosine")
+	h := adopt(t, "testdata/0.6.3-mixed.tar.gz")
+	h.prepare(h.folder)
+	s := h.serveWithAgent(h.folder)
+	_, collection, err := cosine.open(t, s.client())
+	must(t, err)
+	must(t, s.client().Call(t.Context(), http.MethodPut, cosine.path(collection.ID), json.RawMessage(`{"new_configuration":{"hnsw":{"ef_search":200}}}`), nil))
+	s.stop()
+	if status := h.prepare(h.folder); status.State != v1alpha1.VolumeIntact {
+		t.Errorf("want intact data, got %+v", status)
+	}
+}
+
 func TestOddVectorsAreNoDamage(t *testing.T) {
 	t.Parallel()
 	h := &history{t: t, folder: t.TempDir(), version: "1.5.8", keepLog: true}
@@ -152,7 +169,7 @@ func TestOddVectorsAreNoDamage(t *testing.T) {
 		})
 		must(t, err)
 		var ids, vectors []string
-		for i, value := range []float64{1, math.NaN(), math.Inf(1), math.Inf(-1), 3e38, 1e-25, 1e-44, 0} {
+		for i, value := range []float64{1e-30, 1, math.NaN(), math.Inf(1), math.Inf(-1), 3e38, 1e-25, 1e-44, 0} {
 			ids = append(ids, fmt.Sprint(i))
 			vectors = append(vectors, base64.StdEncoding.EncodeToString(hnsw.Encode([]float32{float32(value), 0})))
 		}

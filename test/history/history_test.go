@@ -136,6 +136,7 @@ func play(t *testing.T, seed uint64) *history {
 		old, h.protected = h.copyOf(h.folder), false
 		s := h.serve(h.folder)
 		if random.IntN(2) == 0 {
+			h.boots -= len(h.model) % 2 // On the same node, the check is quick.
 			h.protected = promises(h.prepare(h.folder))
 			s = h.serveWithAgent(h.folder)
 		}

@@ -40,22 +40,30 @@ func (h *history) judge() {
 	if s.crashes > 0 {
 		t.Errorf("after the agent, the server crashed %d times", s.crashes)
 	}
-	if !h.keepLog {
-		return
-	}
 
 	restored := t.TempDir()
 	must(t, volume.Import(restored, copied))
 	contents, err := volume.Verify(t.Context(), restored)
-	if incomplete := status.State == v1alpha1.VolumeIndexDamaged; (err != nil) != incomplete || incomplete && !slices.Equal(contents.Incomplete, status.Collections) {
+	incomplete := contents.Incomplete // Without the log, each collection can be.
+	if h.keepLog && status.State == v1alpha1.VolumeIndexDamaged {
+		incomplete = status.Collections
+	} else if h.keepLog {
+		incomplete = nil
+	}
+	if (err != nil) != (len(incomplete) > 0) || !slices.Equal(contents.Incomplete, incomplete) {
 		t.Errorf("want a backup of all but the damaged collections in %+v, got %+v: %v", status, contents, err)
 	}
+	keptLog := h.keepLog
+	h.keepLog = true
 	status = h.prepare(restored)
 	built = h.graphs(restored)
 	s = h.serveWithAgent(restored)
-	for p, v := range after { // A backup has only the vectors that are whole.
+	for p, v := range after { // An incomplete backup has only the vectors of the log.
 		if _, _, name := p.parts(); slices.Contains(contents.Incomplete, name) {
 			v.recall = 0
+			if !keptLog {
+				v.vectors = nil
+			}
 		}
 		alone[p] = view{space: v.space, records: v.records, vectors: v.vectors, matches: v.matches, recall: min(v.recall, alone[p].recall)}
 	}

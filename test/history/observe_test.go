@@ -53,10 +53,12 @@ func (s *served) stop() {
 
 // answered says whether a request succeeded.
 func (s *served) answered(err error) bool {
-	if refusal := (*client.Error)(nil); err != nil && !errors.As(err, &refusal) {
-		s.t.Log(err)
-		s.crashes++
+	if refusal := (*client.Error)(nil); err != nil && !errors.As(err, &refusal) && s.running != nil {
+		running := s.running
 		s.stop()
+		code, _ := running.Wait(s.t.Context())
+		s.t.Logf("%v: the server has ended with %d:\n%s", err, code, running.Output())
+		s.crashes++
 	}
 	return err == nil
 }
@@ -75,6 +77,9 @@ func (s *served) view(p place, written map[string][]float32) (v view) {
 	var configuration struct{ HNSW struct{ Space string } }
 	must(s.t, json.Unmarshal(collection.Stored, &configuration))
 	v.space = configuration.HNSW.Space
+	if space, inMetadata := collection.Metadata["hnsw:space"].(string); inMetadata { // For a collection of 0.x, the configuration has the defaults.
+		v.space = space
+	}
 	found, err := chroma.Get(s.t.Context(), collection.ID, client.Selection{Include: []string{"documents", "metadatas"}})
 	if !s.answered(err) {
 		return v

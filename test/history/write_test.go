@@ -161,7 +161,7 @@ func (w *writer) vectors(count, dimension int) [][]float32 {
 		odd[0] = pick[float32](w.Rand, 3e38, -3e38, 1e20, float32(math.Inf(1)))
 	case 4:
 		clear(odd)
-		odd[0] = pick[float32](w.Rand, 0, 1e-25, 1e-44)
+		odd[0] = pick[float32](w.Rand, 0, 1e-25, 1e-30, 1e-44)
 	}
 	return all
 }

@@ -7,30 +7,28 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 )
 
 // SetAside renames the folder of a damaged index. Without an index, the server still serves records and documents. A torn index can kill
 // the server at the first request.
 func SetAside(folder string) error {
-	if _, err := os.Stat(filepath.Join(folder, fileIDs)); errors.Is(err, fs.ErrNotExist) {
-		return nil // The server ignores an index without IDs.
-	}
 	// After another power failure, only the first one has the older vectors.
-	if err := os.Rename(folder, asideName(folder, len(Aside(folder)))); err != nil {
+	if err := os.Rename(folder, asideName(folder, len(Aside(folder)))); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("cannot set an index aside: %w", err)
 	}
 	return nil
 }
 
-// SuffixAside follows the name of an index that was set aside.
-const SuffixAside = ".damaged"
+// suffixAside follows the name of an index that was set aside.
+const suffixAside = ".damaged"
 
 // asideName of an index that follows some earlier ones.
 func asideName(folder string, earlier int) string {
 	if earlier == 0 {
-		return folder + SuffixAside
+		return folder + suffixAside
 	}
-	return fmt.Sprintf("%s%s-%d", folder, SuffixAside, earlier+1)
+	return fmt.Sprintf("%s%s-%d", folder, suffixAside, earlier+1)
 }
 
 // Aside returns the folders of the indexes that were set aside, the oldest first. It does not list the volume, which can have thousands of
@@ -79,4 +77,19 @@ func Block(folder string) error {
 		return fmt.Errorf("cannot block an index: %w", err)
 	}
 	return nil
+}
+
+// LastWritten returns when an index was written, and false for anything but a folder with only files of an index.
+func LastWritten(folder string) (last time.Time, isIndex bool) {
+	entries, err := os.ReadDir(folder)
+	for _, entry := range entries {
+		info, err := entry.Info()
+		if err != nil || !slices.Contains(files(), entry.Name()) {
+			return last, false
+		}
+		if info.ModTime().After(last) {
+			last = info.ModTime()
+		}
+	}
+	return last, err == nil && len(entries) > 0
 }

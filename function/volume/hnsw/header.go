@@ -1,9 +1,11 @@
 package hnsw
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 )
@@ -73,8 +75,20 @@ func readHeader(folder string, dimension int) (h header, torn bool, err error) {
 	return h, torn, nil
 }
 
-// KnownHeader says whether the header of an index could be of a format that this package reads. It works while the server writes.
-func KnownHeader(folder string, dimension int) bool {
-	_, _, err := readHeader(folder, dimension)
-	return !errors.Is(err, ErrUnknown)
+// KnownFormat says whether an index could be of a format that this package reads. It reads only the beginnings of files, and works while the
+// server writes them.
+func KnownFormat(folder string, dimension int) bool {
+	if _, _, err := readHeader(folder, dimension); errors.Is(err, ErrUnknown) {
+		return false
+	}
+	file, err := os.Open(filepath.Join(folder, fileIDs))
+	if err != nil {
+		return !errors.Is(missing(folder, fileIDs, err), ErrUnknown)
+	}
+	defer file.Close()
+	beginning := make([]byte, 256)
+	if _, err := io.ReadFull(file, beginning); err != nil || zeros(beginning) {
+		return true
+	}
+	return beginning[0] == opProtocol && bytes.Contains(beginning, []byte("id_to_label"))
 }

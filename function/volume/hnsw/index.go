@@ -65,6 +65,8 @@ type Index struct {
 	// whole says that the files have their full sizes, and that the server was not killed while it wrote them.
 	whole bool
 
+	// torn is what Verify has found.
+	torn bool
 	// elements and lengths are the files that Verify has mapped into memory.
 	elements, lengths []byte
 	// positions of the elements that are whole and not deleted, by their labels.

@@ -54,8 +54,13 @@ func (v Vectors) stored(element Element) (values []byte, factor float32) {
 // Has says whether the index has the vector of an element. Without its length, searches still find the element.
 func (v Vectors) Has(element Element) bool {
 	values, factor := v.stored(element)
-	// The length 0 is right for a vector that is too short to be normalized.
-	return values != nil && (factor != 0 || math.Abs(squareOf(values)-1) > 1e-3)
+	if values == nil || factor != 0 {
+		return values != nil
+	}
+	// The length 0 is right for a vector that is too short. A power failure leaves zeros until the end of a page.
+	start := min(4*int(element-1), len(v.index.lengths))
+	page := v.index.lengths[start:min(start/pageSize*pageSize+pageSize, len(v.index.lengths))]
+	return !zeros(page) || math.Abs(squareOf(values)-1) > 1e-3
 }
 
 // Read a vector that the index Has, in the encoding of the log.

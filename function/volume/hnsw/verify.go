@@ -23,8 +23,13 @@ func (x *Index) Verify() error {
 	if err := errors.Join(errs[:]...); err != nil {
 		return err
 	}
-	return cmp.Or(x.verifyElements(), x.verifyLabels(), x.verifyUpperLevels(upper))
+	graph := cmp.Or(x.verifyElements(), x.verifyUpperLevels(upper))
+	x.torn = graph != nil
+	return cmp.Or(graph, x.verifyLabels())
 }
+
+// Torn says that Verify has found parts of the graph missing, on which the server crashes. Wrong labels do not crash it.
+func (x *Index) Torn() bool { return x.torn }
 
 // verifyElements reads all of data_level0.bin, and returns the first damage.
 func (x *Index) verifyElements() (first error) {

@@ -18,7 +18,7 @@ type Client struct {
 	base string
 	// collections is the path of the collections of a database.
 	collections string
-	http *http.Client
+	http        *http.Client
 }
 
 // timeout of a request: a server in trouble may never answer one.
