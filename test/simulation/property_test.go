@@ -471,7 +471,9 @@ func (r *run) follow(c *choice) bool {
 	}
 	if of.Status.DataVersionUnknown {
 		declared := "chroma:1.5.9"
-		if of.Status.DataProduct == chroma.ProductVecturaDB {
+		// The agent can contradict an earlier declaration: the edited Pod may never have started.
+		_, _, message := simulator.Condition(r.Get(kindChroma, namespace, "demo"), string(finding.UpgradeBlocked))
+		if of.Status.DataProduct == chroma.ProductVecturaDB && !strings.Contains(message, "The agent found that Chroma") {
 			declared = "vecturadb:1.0.0-preview.3"
 		}
 		declared += "/" + of.Status.DataVersionUnknownIncident
