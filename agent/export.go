@@ -64,7 +64,7 @@ func (w Watch) backedUp(response http.ResponseWriter, request *http.Request) {
 // export the database to a backup.
 func (w Watch) export(response http.ResponseWriter, request *http.Request) {
 	// Each page is garbage at once. With the agent's small heap, the garbage collector would take more time than the copy.
-	ballast := make([]byte, 12<<20)
+	ballast := make([]byte, 8<<20)
 	defer runtime.KeepAlive(ballast)
 	out := &sender{to: response}
 	buffer := bufio.NewWriterSize(out, 1<<20)

@@ -16,7 +16,7 @@ func Backup() []Entry {
 			completeLog, now).
 			because("The backup restores all other collections. It is never the latest backup, so you restore it by its ID."),
 		problem(BackupRepositoryDamaged, on(BackupReady), "The backup from <time> succeeded, but the repository fails its check, so older backups may not restore.",
-			advise("Find out what deletes files in the store, like a lifecycle rule. Then run restic repair snapshots --forget."), now),
+			advise("Find out what deletes files in the store, like a lifecycle rule. Then delete the damaged backups, which restic repair snapshots --dry-run shows."), now),
 		problem(BackupOverdue, on(BackupReady), "The backup scheduled for <scheduled> has not succeeded within an hour. The last successful backup: <last>.",
 			do("To see why", "kubectl get jobs,pods -n <namespace> -l "+backupPods)),
 		problem(BackupSuspended, on(BackupReady), "CronJob <cronjob> is suspended, so there are no scheduled backups.",
