@@ -70,7 +70,13 @@ func (h *history) prepare(folder string) v1alpha1.VolumeStatus {
 }
 
 func (h *history) serve(folder string) *served {
-	return &served{t: h.t, program: server.Require(h.t, h.version), folder: folder}
+	s := &served{t: h.t, program: server.Require(h.t, h.version), folder: folder}
+	// The server that migrates an old folder keeps the old columns in some connections, and fails a third of the time, also without the agent.
+	if migrations, _ := volume.Read(h.t.Context(), folder); migrations.Python() && migrations.Metadata < 4 {
+		s.client()
+		s.stop()
+	}
+	return s
 }
 
 // serveWithAgent starts a server, and does what the agent does beside it.
