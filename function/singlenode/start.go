@@ -2,6 +2,7 @@ package singlenode
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -67,6 +68,9 @@ func (k known) pending(next candidate) finding.Finding {
 // create the Pod, once no other Pod mounts the PVC and the node of the last Pod is healthy or gone.
 func (k known) create(plan podPlan) podPlan {
 	plan.questions = k.askForAgent()
+	if k.refusalLosesProof() {
+		maps.Copy(plan.questions, k.askForRules())
+	}
 	plan.questions[askNeighbours] = reconcile.Requirement{APIVersion: "v1", Kind: "Pod", Namespace: k.chroma.GetNamespace()}
 	if node := k.chroma.Status.Node; node != "" {
 		plan.questions[askNode] = askForNode(node)
@@ -92,6 +96,9 @@ func (k known) create(plan podPlan) podPlan {
 	case without && k.asks:
 		plan.blocked = k.judge(plan.next.image, k.record).finding
 		plan.server, plan.ttl = plan.blocked, ttlSettled
+		return plan
+	case k.waitsForQuota(plan):
+		plan.server, plan.ttl = finding.Finding{Reason: finding.Observing, Detail: "A ResourceQuota may still count the old Pod."}, ttlStopped
 		return plan
 	}
 	plan.policy, plan.server = protocol.Apply, finding.New(finding.PodStarting, nil)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -152,6 +153,23 @@ func namesPod(xr *unstructured.Unstructured, name string) bool {
 			return reference["kind"] == "Pod" && reference["name"] == name
 		})
 	})
+}
+
+// refusalLosesProof says whether one refusal of the Pod that follows another would end the earlier record. Crossplane cannot report the
+// first refusal: its own write of the Pod's name makes the status conflict. The refused Pod then looks like a Pod that ran unseen.
+func (k known) refusalLosesProof() bool {
+	_, refused := k.Refusal(chroma.RolePod)
+	return k.before != nil && k.chroma.Status.Pod != "" && !refused
+}
+
+// recountTime is how long a ResourceQuota may still count the old Pod.
+const recountTime = 10 * time.Second
+
+// waitsForQuota avoids that refusal. The wait ends, because only real refusals start the last spec that was ready.
+func (k known) waitsForQuota(plan podPlan) bool {
+	server := k.Condition(finding.ServerReady)
+	waited := server.Reason == string(finding.Observing) && k.Now.Sub(server.LastTransitionTime.Time) > recountTime
+	return k.refusalLosesProof() && !waited && k.judgePod(plan).Kind == "ResourceQuota"
 }
 
 // corrected Pod with another image. The API server refuses the write if a container has started meanwhile.

@@ -86,6 +86,25 @@ func TestStoppedPodFreesItsQuota(t *testing.T) {
 	}
 }
 
+// TestNewPodWaitsForQuota that still counts the old Pod. A single refusal would keep a mistyped tag in the version record.
+func TestNewPodWaitsForQuota(t *testing.T) {
+	for _, agent := range []string{"Enabled", "Disabled"} {
+		t.Run("Agent"+agent, func(t *testing.T) {
+			w := newWorld(t, nil)
+			w.setAgent(agent)
+			w.apply(memoryQuota("1500Mi"), chromaOf("demo", image158, withMemory("1Gi")))
+			w.settle()
+			w.Refuse(&faults.Refusal{Actor: simulator.ActorQuotas, Code: 409})
+			w.apply(chromaOf("demo", image159, withMemory("1Gi")))
+			w.Advance(8 * time.Second)
+			w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.Observing)
+			w.says(finding.ServerReady, "may still count the old Pod")
+			w.Advance(10 * time.Second)
+			w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.PodRefused)
+		})
+	}
+}
+
 // TestRefusedPodFallsBack: a policy cannot be predicted, so the old Pod is gone when the API server refuses the
 // new one.
 func TestRefusedPodFallsBack(t *testing.T) {

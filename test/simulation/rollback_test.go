@@ -88,6 +88,16 @@ func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
 			return nil
 		})
 	}
+	refuseOnce := func(w *world) {
+		refused := false
+		w.Admit(func(r *store.Request) error {
+			if refused || r.Key.GVK != kindPod || r.Before != nil {
+				return nil
+			}
+			refused = true
+			return store.NewForbidden(r.Key, "denied request")
+		})
+	}
 	deleteChroma := func(w *world) { w.deleteChroma("demo", metav1.DeletePropagationBackground) }
 	full := func(full bool) step { return func(w *world) { w.SetUnschedulable(full) } }
 	losePod := (*world).losePod
@@ -118,9 +128,13 @@ func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
 			steps:  []step{refuseLarger, ask(image141), full(true), askLarger(image159), losePod, full(false)},
 			opened: []string{image141}, blocked: finding.PodRefused,
 		},
-		"CorrectedTagAboveQuota": { // An earlier quota could still count the old Pod: see the exceptions in docs/upgrade.md.
-			steps:  []step{ask(image158), ask(mistyped), quota, askLarger(image158)},
+		"CorrectedTagAboveQuota": {
+			steps:  []step{quota, ask(image158), ask(mistyped), askLarger(image158)},
 			opened: []string{image158}, blocked: finding.PodRefused,
+		},
+		"MistypedTagRefusedOnce": { // Crossplane does not report this refusal, so the Pod may have run unseen.
+			steps:  []step{ask(image158), refuseOnce, ask(mistyped), ask(image158), allowDowngrade},
+			opened: []string{image158}, blocked: finding.DowngradeAllowed,
 		},
 		"MistypedTagOfDeletedChroma": {
 			steps:  []step{ask(mistyped), deleteChroma, ask(image159)},
