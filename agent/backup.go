@@ -41,10 +41,16 @@ type Backup struct {
 	Patience time.Duration `default:"5m" help:"How long to wait for the agent."`
 }
 
-// Run writes what the snapshot has, or why there is none. An incomplete snapshot is no error: another attempt of the Job would save the same.
+// errIncomplete fails the Job, because scripts and older plugins take a finished Job for a backup that restores everything.
+var errIncomplete = errors.New("the backup was saved, but it lacks vectors")
+
+// Run writes what the snapshot has, or why there is none.
 func (b Backup) Run(ctx context.Context, out io.Writer) error {
 	status, err := b.run(ctx)
-	return b.reportJSON(out, status, err)
+	if err = b.reportJSON(out, status, err); err == nil && len(status.Incomplete) > 0 {
+		return errIncomplete
+	}
+	return err
 }
 
 func (b Backup) run(ctx context.Context) (*v1alpha1.BackupStatus, error) {

@@ -45,8 +45,8 @@ func TestIncompleteBackupReplacesNoCompleteOne(t *testing.T) {
 	for _, arguments := range [][]string{{"--keep=last=1"}, nil, nil, nil, nil} {
 		message, succeeded := run(t, secret, append(slices.DeleteFunc(f.arguments(t), func(a string) bool { return strings.HasPrefix(a, "--keep") }), arguments...)...)
 		status := v1alpha1.BackupStatus{}
-		if err := json.Unmarshal([]byte(message), &status); err != nil || !succeeded || !slices.Equal(status.Incomplete, []string{"notes"}) {
-			t.Fatalf("want an incomplete backup, which the Job does not repeat, got %s", message)
+		if err := json.Unmarshal([]byte(message), &status); err != nil || succeeded || !slices.Equal(status.Incomplete, []string{"notes"}) {
+			t.Fatalf("want an incomplete backup, and a Job that fails, got %s", message)
 		}
 		saved = append(saved, status.Snapshot+" [notes]")
 	}

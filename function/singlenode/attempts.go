@@ -57,7 +57,8 @@ func (a attempts) writeStatus(status *chroma.ChromaStatus) {
 // savedBy a Pod, which reports the backup as its termination message. Nil: it has saved none.
 func savedBy(pod corev1.Pod) *chroma.BackupStatus {
 	saved := &chroma.BackupStatus{}
-	if pod.Status.Phase != corev1.PodSucceeded || json.Unmarshal([]byte(protocol.TerminationMessage(pod, chroma.ComponentBackup)), saved) != nil || saved.Snapshot == "" {
+	if json.Unmarshal([]byte(protocol.TerminationMessage(pod, chroma.ComponentBackup)), saved) != nil || saved.Snapshot == "" ||
+		pod.Status.Phase != corev1.PodSucceeded && len(saved.Incomplete) == 0 { // The Pod of an incomplete backup fails.
 		return nil
 	}
 	return saved
@@ -75,7 +76,7 @@ func laterBackup(a, b *chroma.BackupStatus) *chroma.BackupStatus {
 func (w world) failureAfter(last *chroma.BackupStatus) *chroma.BackupFailure {
 	var failures []chroma.BackupFailure
 	for _, pod := range w.backups {
-		if pod.Status.Phase == corev1.PodFailed {
+		if pod.Status.Phase == corev1.PodFailed && savedBy(pod) == nil {
 			failures = append(failures, chroma.BackupFailure{Type: chroma.BackupFailed, Time: pod.CreationTimestamp, Message: causeOfFailure(pod)})
 		}
 	}

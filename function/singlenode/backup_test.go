@@ -92,15 +92,15 @@ func TestBackupReady(t *testing.T) {
 		"StillOverdue": {reason: "The next Job hangs too.", job: active(1, nil), change: after(active(1440, nil)), want: finding.BackupOverdue, says: "2026-12-17T09:00:00Z"},
 		"Partial": {
 			reason: "Its Job succeeds.", job: scheduled(300, ago(299)), volume: chroma.VolumeLogIncomplete, want: finding.BackupIncomplete,
-			backups: []corev1.Pod{ended(300, corev1.PodSucceeded, incomplete), ended(360, corev1.PodSucceeded, result)},
+			backups: []corev1.Pod{ended(300, corev1.PodFailed, incomplete), ended(360, corev1.PodSucceeded, result)},
 			says:    "01234567 from 2026-12-18T04:00:05Z is incomplete: it lacks vectors of books, notes. The last complete backup: 2026-12-18T03:00:05Z",
 		},
 		"PartialPodDeleted": {
 			reason: "The status keeps the result.", want: finding.BackupIncomplete, says: "The last complete backup: none",
-			change: after(scheduled(300, ago(299)), ended(300, corev1.PodSucceeded, incomplete)),
+			change: after(scheduled(300, nil), ended(300, corev1.PodFailed, incomplete)),
 		},
 		"CompleteAgain": {
-			reason: "A complete backup followed.", want: finding.BackupSucceeded, change: after(scheduled(300, ago(299)), ended(300, corev1.PodSucceeded, incomplete)),
+			reason: "A complete backup followed.", want: finding.BackupSucceeded, change: after(scheduled(300, nil), ended(300, corev1.PodFailed, incomplete)),
 			backups: []corev1.Pod{ended(5, corev1.PodSucceeded, strings.Replace(result, "T03:00", "T08:55", 1))},
 		},
 		"Damaged":   {reason: "The store has lost files.", backups: []corev1.Pod{ended(360, corev1.PodSucceeded, damaged)}, want: finding.BackupRepositoryDamaged, says: "contains errors"},

@@ -80,17 +80,18 @@ func newJob(o *change.Options, from *batchv1.CronJob, edit func(*batchv1.Job)) (
 	return &unstructured.Unstructured{Object: content}, nil
 }
 
-// run a backup to its end, and print its contents. An incomplete backup is an error, although its Job succeeds.
+// run a backup to its end, and print its contents. The Job of an incomplete backup fails, but has a result.
 func run(ctx context.Context, o *change.Options, of *live.View, job *unstructured.Unstructured, timeout time.Duration) error {
 	if err := o.Create(ctx, job); err != nil || o.Dry() {
 		return err
 	}
-	_, result, err := await(ctx, o, job, timeout, "the backup")
-	if err != nil {
-		return err
-	}
+	_, result, failure := await(ctx, o, job, timeout, "the backup")
 	backup := chroma.BackupStatus{}
-	if err := json.Unmarshal([]byte(result), &backup); err != nil {
+	err := json.Unmarshal([]byte(result), &backup)
+	if failure != nil && len(backup.Incomplete) == 0 {
+		return failure
+	}
+	if err != nil {
 		return fmt.Errorf("cannot read the result of the backup: %w", err)
 	}
 	if warnings := backup.Warnings(); warnings != "" {

@@ -99,7 +99,7 @@ func TestBackupResultsOutliveTheirPods(t *testing.T) {
 		complete bool
 	}{
 		{corev1.PodFailed, "wrong password", "False BackupFailed", false},
-		{corev1.PodSucceeded, `{"snapshot":"aaaa","time":"NOW","size":1,"incomplete":["notes"]}`, "False BackupIncomplete", false},
+		{corev1.PodFailed, `{"snapshot":"aaaa","time":"NOW","size":1,"incomplete":["notes"]}`, "False BackupIncomplete", false},
 		{corev1.PodSucceeded, `{"snapshot":"bbbb","time":"NOW","size":1}`, "True BackupSucceeded", true},
 	} {
 		w.endBackup(attempt.phase, strings.Replace(attempt.message, "NOW", w.Now().UTC().Format(time.RFC3339), 1))
