@@ -7,6 +7,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -51,6 +52,8 @@ type history struct {
 	protected bool
 	damaged   bool
 	boots     int
+	// falls of the recall in one trial.
+	falls map[string]float64
 }
 
 func (h *history) prepare(folder string) v1alpha1.VolumeStatus {
@@ -91,7 +94,10 @@ func (h *history) serveWithAgent(folder string) *served {
 
 func (h *history) copyOf(folder string) string {
 	to := h.t.TempDir()
-	must(h.t, os.CopyFS(to, os.DirFS(folder)))
+	// Unlike os.CopyFS, it keeps the times, from which the agent learns which files are old.
+	if output, err := exec.CommandContext(h.t.Context(), "cp", "-Rp", folder+"/.", to).CombinedOutput(); err != nil {
+		h.t.Fatalf("cannot copy the folder: %v: %s", err, output)
+	}
 	return to
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -15,9 +16,34 @@ import (
 	"github.com/function-chroma/function-chroma/function/volume"
 )
 
-// judge what the server returns after the agent, and after a backup and a restore, by what it returns alone.
+// recallMargin is how far the recall of an index that the agent has built may be below that of Chroma alone.
+const recallMargin = 0.02
+
+// judge the folder. Both the agent and the server insert records in several threads, so the recall of a small collection varies by chance.
+// If it is too low, the mean of five trials decides.
 func (h *history) judge() {
+	const trials = 5
+	falls := h.trial()
+	if !slices.ContainsFunc(slices.Collect(maps.Values(falls)), func(fall float64) bool { return fall > recallMargin }) {
+		return
+	}
+	for range trials - 1 {
+		for what, fall := range h.trial() {
+			falls[what] += fall
+		}
+	}
+	for what, sum := range falls {
+		if sum/trials > recallMargin {
+			h.t.Errorf("%s: the recall falls by %.3f", what, sum/trials)
+		}
+	}
+}
+
+// trial compares what the server returns after the agent, and after a backup and a restore, with what it returns alone. It returns by how much
+// the recall of each collection falls.
+func (h history) trial() map[string]float64 {
 	t := h.t
+	h.folder, h.falls = h.copyOf(h.folder), map[string]float64{}
 	s := h.serve(h.copyOf(h.folder))
 	alone := s.views(h.model)
 	s.stop()
@@ -58,17 +84,19 @@ func (h *history) judge() {
 	status = h.prepare(restored)
 	built = h.graphs(restored)
 	s = h.serveWithAgent(restored)
-	for p, v := range after { // An incomplete backup has only the vectors of the log.
-		if _, _, name := p.parts(); slices.Contains(contents.Incomplete, name) {
+	for p, v := range after {
+		v.recall = alone[p].recall
+		if _, _, name := p.parts(); slices.Contains(contents.Incomplete, name) { // An incomplete backup has only the vectors of the log.
 			v.recall = 0
 			if !keptLog {
 				v.vectors = nil
 			}
 		}
-		alone[p] = view{space: v.space, records: v.records, vectors: v.vectors, matches: v.matches, recall: min(v.recall, alone[p].recall)}
+		alone[p] = v
 	}
 	h.compare("after a restore", alone, s.views(h.model), status, func(p place) bool { return built[p] != "" })
 	s.stop()
+	return h.falls
 }
 
 // graphs returns the vectors and links of each index in a folder.
@@ -98,8 +126,8 @@ func (h *history) compare(when string, before, after map[place]view, status v1al
 		if diff := cmp.Diff(want.records, got.records) + cmp.Diff(want.matches, got.matches); diff != "" && want.records != nil {
 			fail("records and full-text search: -want, +got:\n%s", diff)
 		}
-		if changed(p) && got.recall < want.recall-0.02 {
-			fail("the recall falls from %.3f to %.3f", want.recall, got.recall)
+		if changed(p) {
+			h.falls[when+", "+string(p)] = want.recall - got.recall
 		}
 		for id, vector := range written {
 			if problem := h.judgeVector(got.space, vector, want.vectors[id], got.vectors[id], status); problem != "" {

@@ -93,7 +93,7 @@ func TestBuild(t *testing.T) {
 			if err := index.Verify(); err != nil {
 				t.Errorf("Verify(): %v", err)
 			}
-			if lost := index.unreachable(); lost != 0 {
+			if lost := len(index.unreached()); lost != 0 {
 				t.Errorf("searches cannot find %d elements", lost)
 			}
 			defer index.Close()

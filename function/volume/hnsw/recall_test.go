@@ -213,7 +213,7 @@ func unreachableIn(t *testing.T, folder string, dimension int) int {
 	if err := index.Verify(); err != nil {
 		t.Fatal(err)
 	}
-	return index.unreachable()
+	return len(index.unreached())
 }
 
 // TestCosineKeepsVectors: the server returns the original vector. If no float32 holds its length, the server returns what it did before.

@@ -136,17 +136,33 @@ func (x *Index) linksOf(list []byte, most uint64) (links []byte, valid bool) {
 }
 
 // Connected says whether searches can find the elements. A few of them lose all links when elements are deleted. Many do after a power
-// failure, but also among equal vectors and with inner products. Verify must have succeeded.
-func (x *Index) Connected() bool { return uint64(x.unreachable()) <= x.header.Elements/50 } //nolint:gosec // A count is positive.
+// failure, but also among equal vectors. With inner products, a healthy index loses the short vectors, which no search wants. Verify must have
+// succeeded.
+func (x *Index) Connected(products bool) bool {
+	lost, most := x.unreached(), int(x.header.Elements/50) //nolint:gosec // readHeader limits the elements.
+	if len(lost) <= most || !products {
+		return len(lost) <= most
+	}
+	square := func(position uint32) float64 {
+		values, _ := x.Vectors(false).stored(Element(position + 1))
+		return squareOf(values)
+	}
+	squares := make([]float64, 0, len(x.positions))
+	for _, position := range x.positions {
+		squares = append(squares, square(position))
+	}
+	slices.Sort(squares)
+	return len(slices.DeleteFunc(lost, func(position uint32) bool { return square(position) < squares[len(squares)*3/4] })) <= most
+}
 
-// unreachable counts the records that a search on level 0 cannot find from the entry point.
-func (x *Index) unreachable() (count int) {
+// unreached returns the positions of the records that a search on level 0 cannot find from the entry point.
+func (x *Index) unreached() (lost []uint32) {
 	reached := make([]bool, x.header.Elements)
 	reach(x.links, int(x.header.MaxLinks0)+1, x.header.EntryPoint, reached) //nolint:gosec // readHeader limits the links.
 	for _, position := range x.positions {
 		if !reached[position] {
-			count++
+			lost = append(lost, position)
 		}
 	}
-	return count
+	return lost
 }
