@@ -74,10 +74,16 @@ func (s *served) views(written model) map[place]view {
 func (s *served) view(p place, written map[string][]float32) (v view) {
 	chroma, collection, err := p.open(s.t, s.client())
 	must(s.t, err)
-	var configuration struct{ HNSW struct{ Space string } }
+	var configuration struct {
+		HNSW struct {
+			Space  string
+			Search int `json:"ef_search"`
+		}
+	}
 	must(s.t, json.Unmarshal(collection.Stored, &configuration))
 	v.space = configuration.HNSW.Space
-	if space, inMetadata := collection.Metadata["hnsw:space"].(string); inMetadata { // For a collection of 0.x, the configuration has the defaults.
+	// For a collection of 0.x, the server takes the space from the metadata, but only until a client changes a setting.
+	if space, inMetadata := collection.Metadata["hnsw:space"].(string); inMetadata && configuration.HNSW.Search != changedSearch {
 		v.space = space
 	}
 	found, err := chroma.Get(s.t.Context(), collection.ID, client.Selection{Include: []string{"documents", "metadatas"}})

@@ -79,6 +79,9 @@ func (w *writer) drop(p place) {
 	delete(w.model, p)
 }
 
+// changedSearch is the value of ef_search that clients change to.
+const changedSearch = 150
+
 // change the records or the settings of a collection.
 func (w *writer) change(p place) {
 	_, collection, err := p.open(w.t, w.chroma)
@@ -87,7 +90,9 @@ func (w *writer) change(p place) {
 	verb := pick(w.Rand, "add", "add", "add", "upsert", "upsert", "update", "update", "delete")
 	if w.oneIn(40) {
 		w.t.Log("modify", p)
-		must(w.t, w.chroma.Call(w.t.Context(), http.MethodPut, p.path(collection.ID), json.RawMessage(`{"new_configuration":{"hnsw":{"ef_search":150}}}`), nil))
+		must(w.t, w.chroma.Call(w.t.Context(), http.MethodPut, p.path(collection.ID), map[string]any{
+			"new_configuration": map[string]any{"hnsw": map[string]int{"ef_search": changedSearch}},
+		}, nil))
 	}
 	ids := w.ids(vectors, verb)
 	body, written := map[string]any{"ids": ids}, make([][]float32, len(ids))

@@ -50,6 +50,9 @@ func (s *searcher) choose(element uint32, candidates []candidate, level, most in
 			break
 		}
 		s.gapsTo(gaps, s.products, open[0], open[1:])
+		if len(s.chosen) >= s.m/2 { // The server cuts a full list down without slack, and elements can lose all links to them.
+			factor = 1
+		}
 		kept := 0
 		for i, other := range open[1:] {
 			limit := limits[1+i]
