@@ -14,13 +14,13 @@ import (
 // errKilled says that the last attempt to build an index was killed, and that the next one would be too.
 var errKilled = errors.New("the last attempt was killed")
 
-// BuildIndex of a collection, as it was when the server last wrote the index. The server applies the later writes itself. It could also
-// build the whole index, but needs several times as long and more memory, and all writes wait.
+// BuildIndex of a collection. The server could also build it, but needs several times as long and more memory, and all writes wait.
 //
-// If vectors are lost, the new index has all others, and the old one is set aside.
+// With a complete log, the index gets all writes: the server links the last records worse than this package. Otherwise the index is as it was
+// when the server last wrote it, and the server applies the later writes. If vectors are lost, the old index is set aside.
 func (v *Volume) BuildIndex(ctx context.Context, c *Check) error {
 	folder, records := v.indexFolder(&c.Collection), v.available(ctx, c)
-	if c.Index == IndexIntact {
+	if c.Index == IndexIntact && !c.Rebuildable() {
 		records = c.indexedVectors
 	}
 	into := folder
@@ -30,6 +30,11 @@ func (v *Volume) BuildIndex(ctx context.Context, c *Check) error {
 	err := hnsw.Build(ctx, into, c.parameters, records, func(done, total int) { v.advance(report.StepBuildIndex, c.Name, done, total) })
 	if err == nil && into != folder {
 		err = hnsw.Exchange(folder, into)
+	}
+	if err == nil && c.Rebuildable() && c.applied > c.indexed {
+		// If this fails, the server applies the last writes again, as it does after it was killed at the same point.
+		_, _ = v.database.ExecContext(context.WithoutCancel(ctx),
+			`INSERT OR REPLACE INTO max_seq_id (segment_id, seq_id) SELECT ?, seq_id FROM max_seq_id WHERE segment_id = ?`, c.segment, c.metadata)
 	}
 	if err != nil {
 		return fmt.Errorf("cannot build the index of %q: %w", c.Name, err)
@@ -48,11 +53,16 @@ func (v *Volume) available(ctx context.Context, c *Check) func(add func(id strin
 			if err := row.Scan(&number, &id, &vector); err != nil {
 				return err
 			}
-			if r := c.records[id]; r.indexed.vector != number || !r.logged() {
+			r := c.records[id]
+			last := r.indexed
+			if c.Rebuildable() {
+				last = r.log
+			}
+			if last.vector != number || !r.logged() {
 				return nil
 			}
 			return add(id, vector)
-		}, `SELECT seq_id, id, vector FROM embeddings_queue WHERE topic = ? AND seq_id <= ? AND vector IS NOT NULL ORDER BY seq_id`, c.topic(), c.indexed); err != nil {
+		}, `SELECT seq_id, id, vector FROM embeddings_queue WHERE topic = ? AND seq_id <= ? AND vector IS NOT NULL ORDER BY seq_id`, c.topic(), c.applied); err != nil {
 			return err
 		}
 		return v.unlogged(ctx, c, add)
