@@ -28,13 +28,7 @@ func (v *Volume) repairCollection(ctx context.Context, collection Collection, ho
 	}
 	defer c.Close()
 	if found.Kept && c.Index != IndexUnknown && c.MissingInLog > c.withoutVector && v.fits(c) {
-		if c.suspect() { // Afterwards the log looks complete, so an interruption must not lose the warning.
-			found.SuspectVectors = true
-			if err := remember(v.folder, func(s *state) { s.SuspectVectors = true }); err != nil {
-				return err
-			}
-		}
-		if _, err := v.CompleteLog(ctx, c); err != nil {
+		if err := v.rescue(ctx, c, found); err != nil {
 			return err
 		}
 		c.Close()
@@ -57,6 +51,18 @@ func (v *Volume) repairCollection(ctx context.Context, collection Collection, ho
 	if err == nil {
 		found.add(c, result)
 	}
+	return err
+}
+
+// rescue the vectors that the log lacks. Afterwards the log looks complete, so an interruption must not lose the warning about suspect ones.
+func (v *Volume) rescue(ctx context.Context, c *Check, found *Report) error {
+	if c.suspect() {
+		found.SuspectVectors = true
+		if err := remember(v.folder, func(s *state) { s.SuspectVectors = true }); err != nil {
+			return err
+		}
+	}
+	_, err := v.CompleteLog(ctx, c)
 	return err
 }
 

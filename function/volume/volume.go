@@ -153,7 +153,7 @@ func (v *Volume) each(ctx context.Context, scan func(scanner) error, query strin
 	statement := v.statements[query]
 	if statement == nil {
 		var err error
-		if statement, err = v.database.PrepareContext(ctx, query); err != nil { //nolint:sqlclosecheck // It ends with the database.
+		if statement, err = v.database.PrepareContext(ctx, query); err != nil {
 			return fmt.Errorf("cannot read %s: %w", Database, err)
 		}
 		v.statements[query] = statement

@@ -23,6 +23,7 @@ import (
 
 // TestHistories plays HISTORIES seeds, from HISTORY_SEED on.
 func TestHistories(t *testing.T) {
+	t.Parallel()
 	number := func(variable string, usual int) int {
 		n, err := strconv.Atoi(cmp.Or(os.Getenv(variable), strconv.Itoa(usual)))
 		must(t, err)

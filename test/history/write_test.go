@@ -130,7 +130,7 @@ func (w *writer) ids(vectors map[string][]float32, verb string) []string {
 		return existing
 	}
 	for range pick(w.Rand, 1, 10, 40, 120) {
-		id := fmt.Sprint(pick(w.Rand, "r", "r", "r", "ü 文/", "'\"%"), w.IntN(600))
+		id := fmt.Sprint(pick(w.Rand, "r", "r", "r", "ü \u6587/", "'\"%"), w.IntN(600))
 		switch {
 		case len(existing) > 0 && (verb != "add" || w.oneIn(5)) && !w.oneIn(3):
 			id = pick(w.Rand, existing...)

@@ -108,7 +108,7 @@ func (x *Index) verifyUpperLevels(text []byte) error {
 	}
 	for element, all := range lists {
 		for level := range levels(element) {
-			links, valid := x.linksOf(all[uint64(level)*size:], h.MaxLinks) //nolint:gosec // A level is positive.
+			links, valid := x.linksOf(all[uint64(level)*size:], h.MaxLinks)
 			for link := range slices.Chunk(links, 4) {
 				valid = valid && levels(binary.LittleEndian.Uint32(link)) > level
 			}
