@@ -25,13 +25,14 @@ const longestCheckpoint = 5 * time.Second
 // Chroma's SQLite has the WAL-reset bug: it can lose pages if one connection commits while another one begins a checkpoint. So the write holds
 // SQLite's lock for checkpoints. The server skips its checkpoints meanwhile, and so does this connection. Readers cannot cause the bug.
 func (v *Volume) besideServer(ctx context.Context, write func() error) error {
-	file, err := sharedMemory(v.folder)
+	file, err := os.OpenFile(filepath.Join(v.folder, Database+"-shm"), os.O_RDWR, 0)
 	if errors.Is(err, fs.ErrNotExist) {
 		return write() // The open connection would have created the file in WAL mode.
 	}
 	if err != nil {
 		return fmt.Errorf("cannot pause the checkpoints: %w", err)
 	}
+	connections.closeLater(v.file, file)
 	// Unlike SQLite's own locks, this kind also excludes the connections of this process.
 	lock := func(kind int16) error {
 		return unix.FcntlFlock(file.Fd(), unix.F_OFD_SETLK, &unix.Flock_t{Type: kind, Whence: io.SeekStart, Start: checkpointByte, Len: 1})
@@ -47,34 +48,38 @@ func (v *Volume) besideServer(ctx context.Context, write func() error) error {
 	}
 }
 
-// sharedFiles stay open until SQLite has deleted them. Closing a file releases all locks that the process has on it, also those of a backup.
-//
-//nolint:gochecknoglobals // Locks of files belong to the process.
-var sharedFiles struct {
-	sync.Mutex
+// connections of this process. Closing a file releases all locks that the process has on it, also those of a running backup. So the file with
+// SQLite's locks is closed only after the last connection to its database.
+var connections = &connectionSet{count: map[string]int{}, files: map[string][]*os.File{}} //nolint:gochecknoglobals // Locks belong to the process.
 
-	open map[string]*os.File
+// A connectionSet has, for the path of each database, the number of connections and the files that wait for their end.
+type connectionSet struct {
+	mutex sync.Mutex
+	count map[string]int
+	files map[string][]*os.File
 }
 
-// sharedMemory returns the open file with SQLite's locks.
-func sharedMemory(folder string) (*os.File, error) {
-	sharedFiles.Lock()
-	defer sharedFiles.Unlock()
-	path := filepath.Join(folder, Database+"-shm")
-	now, err := os.Stat(path)
-	if err != nil {
-		return nil, err
+func (s *connectionSet) add(database string) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.count[database]++
+}
+
+func (s *connectionSet) closeLater(database string, file *os.File) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.files[database] = append(s.files[database], file)
+}
+
+func (s *connectionSet) remove(database string) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if s.count[database]--; s.count[database] > 0 {
+		return
 	}
-	if file := sharedFiles.open[path]; file != nil {
-		if before, err := file.Stat(); err != nil || os.SameFile(before, now) {
-			return file, err
-		}
+	for _, file := range s.files[database] {
 		_ = file.Close() // Nothing was written to it.
 	}
-	file, err := os.OpenFile(path, os.O_RDWR, 0)
-	if sharedFiles.open == nil {
-		sharedFiles.open = map[string]*os.File{}
-	}
-	sharedFiles.open[path] = file
-	return file, err
+	delete(s.count, database)
+	delete(s.files, database)
 }

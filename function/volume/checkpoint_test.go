@@ -2,8 +2,11 @@ package volume
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"syscall"
 	"testing"
 
 	"golang.org/x/sys/unix"
@@ -41,6 +44,27 @@ func TestServerMakesNoCheckpointDuringWrite(t *testing.T) {
 	}))
 	if !grows("after") {
 		t.Error("the server makes no checkpoint after the write")
+	}
+}
+
+// TestWriteKeepsLocksOfBackup, which reads in the same process.
+func TestWriteKeepsLocksOfBackup(t *testing.T) {
+	t.Parallel()
+	folder := t.TempDir()
+	_, err := Prepare(t.Context(), folder, options())
+	must(t, err)
+	server.Start(t, server.Require(t, testVersion), server.Options{Volume: folder})
+	shared, err := os.Stat(filepath.Join(folder, Database+"-shm"))
+	must(t, err)
+	ours := regexp.MustCompile(fmt.Sprintf(`POSIX .* %d \S+:%d 12[3-7] `, os.Getpid(), shared.Sys().(*syscall.Stat_t).Ino))
+	backup, err := Open(t.Context(), folder)
+	must(t, err)
+	defer backup.Close()
+	_, err = backup.database.ExecContext(t.Context(), `BEGIN; SELECT count(*) FROM collections`)
+	must(t, err)
+	must(t, Keep(t.Context(), folder))
+	if locks, err := os.ReadFile("/proc/locks"); err != nil || !ours.Match(locks) {
+		t.Errorf("want the lock of a reader, got %v:\n%s", err, locks)
 	}
 }
 

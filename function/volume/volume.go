@@ -34,8 +34,9 @@ var (
 
 // A Volume that no server uses.
 type Volume struct {
-	folder   string
-	database *sql.DB
+	// folder has the file of the database.
+	folder, file string
+	database     *sql.DB
 	// statements are prepared once, because a volume can have thousands of collections.
 	statements map[string]*sql.Stmt
 	// progress of long work. It can be nil.
@@ -117,7 +118,8 @@ func connect(folder, mode string) (*Volume, error) {
 	}
 	// Settings of a connection, such as its temporary tables, hold for all statements.
 	database.SetMaxOpenConns(1)
-	return &Volume{folder: folder, database: database, statements: map[string]*sql.Stmt{}}, nil
+	connections.add(file)
+	return &Volume{folder: folder, file: file, database: database, statements: map[string]*sql.Stmt{}}, nil
 }
 
 // known returns an error if no known release of Chroma wrote the data.
@@ -137,6 +139,7 @@ func (v *Volume) has(ctx context.Context, table, column string) (exists bool, er
 
 // Close the database.
 func (v *Volume) Close() error {
+	defer connections.remove(v.file)
 	if err := v.database.Close(); err != nil {
 		return fmt.Errorf("cannot close %s: %w", Database, err)
 	}
