@@ -77,11 +77,18 @@ func Run(ctx context.Context, program Program, options Options) (*Server, error)
 	}
 }
 
+// starting servers by their ports. Until a server listens, its port looks free, and two tests could talk to the same server.
+var starting sync.Map //nolint:gochecknoglobals // All tests of a process share the ports.
+
 func run(ctx context.Context, program Program, options Options) (*Server, error) {
 	port, err := FreePort(ctx)
 	if err != nil {
 		return nil, err
 	}
+	if _, taken := starting.LoadOrStore(port, true); taken {
+		return run(ctx, program, options)
+	}
+	defer starting.Delete(port)
 	config, err := writeConfig(program, options, port)
 	if err != nil {
 		return nil, err
