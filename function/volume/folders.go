@@ -43,7 +43,9 @@ const (
 func keepIndexes(folder string) error {
 	found, err := filepath.Glob(filepath.Join(folder, uuid+"*"))
 	for _, index := range found {
-		err = errors.Join(err, os.Rename(index, filepath.Join(folder, ofLostDatabase+filepath.Base(index))))
+		if _, isIndex := hnsw.LastWritten(index); isIndex { // The files of users keep their names.
+			err = errors.Join(err, os.Rename(index, filepath.Join(folder, ofLostDatabase+filepath.Base(index))))
+		}
 	}
 	if err != nil {
 		return fmt.Errorf("cannot keep the indexes of a lost database: %w", err)

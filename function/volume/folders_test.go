@@ -20,10 +20,15 @@ func TestLostDatabaseKeepsIndexes(t *testing.T) {
 	database, away := filepath.Join(folder, Database), filepath.Join(t.TempDir(), Database)
 	must(t, os.Mkdir(filepath.Join(folder, id), 0o700))
 	must(t, os.WriteFile(filepath.Join(folder, id, vectors), []byte("vectors"), 0o600))
+	ofUser := filepath.Join(folder, id+".pdf")
+	must(t, os.WriteFile(ofUser, nil, 0o600))
 
 	must(t, os.Rename(database, away))
 	_, err := Prepare(t.Context(), folder, options())
 	must(t, err)
+	if _, err := os.Stat(ofUser); err != nil {
+		t.Errorf("the file of a user has lost its name: %v", err)
+	}
 	for _, next := range []string{filepath.Join(other, Database), away} {
 		must(t, os.Rename(next, database))
 		v, err := open(t.Context(), folder)

@@ -14,7 +14,7 @@ const (
 	remedyNone remedy = "None"
 	// remedyRebuild builds a damaged index again, from all vectors that are left.
 	remedyRebuild remedy = "Rebuild"
-	// remedyConnect builds an intact index again from its own vectors, because searches cannot find all of them.
+	// remedyConnect builds an intact index again, because searches cannot find all of them.
 	remedyConnect remedy = "Connect"
 	// remedyRemoveAside removes the indexes that were set aside, because the index and the log have all vectors again.
 	remedyRemoveAside remedy = "RemoveAside"

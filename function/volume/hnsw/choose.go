@@ -31,7 +31,7 @@ func slack(level int) float32 {
 	return 1.06
 }
 
-// choose links from an element to near ones in different directions: none that is clearly nearer to a chosen element. The candidates are
+// choose links from an element to near ones in different directions. It drops candidates that are clearly nearer to a chosen element. They are
 // sorted by distance. The result is valid until the next choice.
 //
 // Directions come from gaps. By inner products, one long vector would be nearer to all candidates, and be the only link.
