@@ -76,4 +76,12 @@ type Finding struct {
 	Reason string `json:"reason,omitempty"`
 	// What is wrong.
 	Message string `json:"message"`
+	// error or warning.
+	Level string `json:"level"`
 }
+
+// Levels of a Finding.
+const (
+	LevelError   = "error"
+	LevelWarning = "warning"
+)
