@@ -119,6 +119,41 @@ spec:
                 - Disabled
                 type: string
             type: object
+          claims:
+            description: |-
+              Claims is the old name of pvcs, and has the same effect. Set only one of them.
+
+              Deprecated: use PVCs.
+            properties:
+              accessMode:
+                default: ReadWriteOnce
+                description: |-
+                  AccessMode of new PVCs. Existing PVCs keep their access mode. With ReadWriteOncePod, Kubernetes lets only one Pod use the
+                  volume, if the CSI driver supports it.
+                enum:
+                - ReadWriteOnce
+                - ReadWriteOncePod
+                type: string
+              providerConfigRef:
+                description: ProviderConfigRef is the configuration that provider-kubernetes
+                  uses to write PVCs. It must point to this cluster.
+                properties:
+                  kind:
+                    default: ClusterProviderConfig
+                    description: 'Kind of the configuration: ProviderConfig, in the
+                      namespace of the Chroma, or ClusterProviderConfig.'
+                    enum:
+                    - ProviderConfig
+                    - ClusterProviderConfig
+                    type: string
+                  name:
+                    default: default
+                    description: Name of the configuration.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                type: object
+            type: object
           images:
             description: Images says which images may run.
             properties:
@@ -287,5 +322,9 @@ spec:
             - message: set defaultTemplate or defaultTemplateFrom, not both
               rule: '!(has(self.defaultTemplate) && has(self.defaultTemplateFrom))'
         type: object
+        x-kubernetes-validations:
+        - message: 'claims is the old name of pvcs: move its settings to pvcs, and
+            remove claims'
+          rule: '!(has(self.pvcs) && has(self.claims))'
     served: true
     storage: true

@@ -10,6 +10,7 @@ import (
 // +kubebuilder:object:root=true
 // +kubebuilder:storageversion
 // +kubebuilder:resource:categories=crossplane
+// +kubebuilder:validation:XValidation:rule="!(has(self.pvcs) && has(self.claims))",message="claims is the old name of pvcs: move its settings to pvcs, and remove claims"
 type Input struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -21,6 +22,12 @@ type Input struct {
 	// PVCs has the settings of the PVCs of single-node Chromas.
 	// +optional
 	PVCs *PVCs `json:"pvcs,omitempty"`
+
+	// Claims is the old name of pvcs, and has the same effect. Set only one of them.
+	//
+	// Deprecated: use PVCs.
+	// +optional
+	Claims *PVCs `json:"claims,omitempty"`
 
 	// Security of the single-node server's Pod.
 	// +optional
