@@ -5368,6 +5368,12 @@ spec:
           status:
             description: ChromaStatus is the observed state.
             properties:
+              acceptedClaim:
+                description: |-
+                  AcceptedClaim has the same value as acceptedPVC.
+
+                  Deprecated: use acceptedPVC.
+                type: string
               acceptedPVC:
                 description: AcceptedPVC is the last value of the annotation accept-pvc
                   that took effect. A value takes effect only once.
@@ -5444,10 +5450,17 @@ spec:
                 description: Bucket with the data, as <endpoint>/<bucket>. Distributed
                   only.
                 type: string
+              claimUID:
+                description: |-
+                  ClaimUID has the same value as pvcUID.
+
+                  Deprecated: use pvcUID.
+                type: string
               components:
                 description: |-
                   Components of a distributed Chroma. Each entry has the name of a Deployment or StatefulSet, the replicas that it should have,
-                  the ready replicas, and the members of its MemberList, if it has one.
+                  the ready replicas, and the members of its MemberList, if it has one. It is a list. The schema has no type, because the API
+                  server must also accept the map that the first release stored.
                 items:
                   description: ComponentStatus of a distributed Chroma.
                   properties:
@@ -5472,8 +5485,7 @@ spec:
                   - ready
                   - replicas
                   type: object
-                type: array
-                x-kubernetes-list-type: atomic
+                x-kubernetes-preserve-unknown-fields: true
               dataAhead:
                 description: DataAhead are the products whose recorded version has
                   not yet been ready.

@@ -74,7 +74,7 @@ func fieldsOfType(typ reflect.Type, path string) []string {
 	if typ.Kind() == reflect.Pointer {
 		return fieldsOfType(typ.Elem(), path)
 	}
-	if reflect.PointerTo(typ).Implements(reflect.TypeFor[json.Unmarshaler]()) {
+	if reflect.PointerTo(typ).Implements(reflect.TypeFor[json.Marshaler]()) {
 		return nil
 	}
 	paths := []string{}

@@ -91,6 +91,11 @@ func compositeSchema(version extv1.CustomResourceDefinitionVersion) (runtime.Raw
 	}
 	if status, ok := schema.Properties["status"]; ok {
 		delete(status.Properties, "conditions")
+		if components, ok := status.Properties["components"]; ok {
+			// The first release stored a map. The API server refuses each server-side apply to an object that contradicts its schema.
+			components.Type, components.XPreserveUnknownFields = "", new(true)
+			status.Properties["components"] = components
+		}
 		schema.Properties["status"] = status
 	}
 	raw, err := json.Marshal(schema)

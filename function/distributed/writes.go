@@ -19,7 +19,7 @@ func (s system) input() protocol.Input {
 		Conditions: s.chroma.Status.Conditions, Retries: s.chroma.Status.Retries, Now: s.Now,
 	}
 	for role, object := range s.Observed {
-		if s.composes(role, object) {
+		if s.composes(role) {
 			in.Observed[role] = object
 		}
 	}
@@ -37,8 +37,8 @@ func (s system) input() protocol.Input {
 
 // composes says whether an observed object is ours. Crossplane shows the objects of all steps of the pipeline. To send back
 // an object of another step would undo what that step changes. Our objects have a label, which a user may have removed.
-func (s system) composes(role string, object *unstructured.Unstructured) bool {
-	return object.GetLabels()[v1alpha1.LabelChroma] == s.Name || isMigration(role) || knownRoles()[role]
+func (s system) composes(role string) bool {
+	return s.Marked(role, v1alpha1.LabelChroma, s.Name) || isMigration(role) || knownRoles()[role]
 }
 
 // refusedWrite names the first object that the API server refuses. Writes that wait for another reason do not count.

@@ -35,6 +35,9 @@ func Request(req *fnv1.RunFunctionRequest, with settings.Settings, now time.Time
 			out.Observed[role] = composed
 		}
 	}
+	for role := range req.GetDesired().GetResources() {
+		out.OfEarlierSteps[role] = true
+	}
 	for name, resources := range req.GetRequiredResources() {
 		found := reconcile.Found{Answered: true}
 		for _, item := range resources.GetItems() {
@@ -54,7 +57,7 @@ func Request(req *fnv1.RunFunctionRequest, with settings.Settings, now time.Time
 func New(xr *unstructured.Unstructured, with settings.Settings, now time.Time) reconcile.Request {
 	out := reconcile.Request{
 		XR: xr, Name: xr.GetName(), Namespace: xr.GetNamespace(), Settings: with, Now: now,
-		Observed: map[string]*unstructured.Unstructured{}, Required: map[string]reconcile.Found{},
+		Observed: map[string]*unstructured.Unstructured{}, OfEarlierSteps: map[string]bool{}, Required: map[string]reconcile.Found{},
 	}
 	// kubectl fills in the namespace of a manifest that names none. Offline commands do not.
 	if out.Namespace == "" {

@@ -27,6 +27,9 @@ type Request struct {
 	// Observed are the composed objects by role (crossplane.io/composition-resource-name).
 	Observed map[string]*unstructured.Unstructured
 
+	// OfEarlierSteps are the roles that earlier steps of the pipeline compose.
+	OfEarlierSteps map[string]bool
+
 	// Required are the answers to the requirements of the previous answer, by the same names.
 	Required map[string]Found
 
@@ -38,6 +41,12 @@ type Request struct {
 
 	// Now is the time of the reconciliation.
 	Now time.Time
+}
+
+// Marked says whether an observed resource has the label by which each release of this function marks its resources. A decider
+// keeps such a resource if it does not know the role: a later release has added it. An earlier step may use the label too.
+func (r Request) Marked(role, label, value string) bool {
+	return !r.OfEarlierSteps[role] && r.Observed[role].GetLabels()[label] == value
 }
 
 // Found answers a Requirement. Crossplane calls the function twice in each reconciliation, first without answers.

@@ -105,7 +105,11 @@ func leaveOutOfMap(value, schema map[string]any, path string) []string {
 	var left []string
 	for key, item := range value {
 		declared, ok := properties[key].(map[string]any)
+		_, isList := item.([]any)
 		switch {
+		case ok && isList && declared["type"] == "object": // The first release declared status.components as a map.
+			delete(value, key)
+			left = append(left, path+"."+key)
 		case ok:
 			left = append(left, leaveOut(item, declared, path+"."+key)...)
 		case open:

@@ -5,7 +5,8 @@
 // image.go: which image can run? pod.go and start.go: keep, replace or create the Pod? refused.go: does the API server refuse it?
 // agent.go and larger.go: which agent does the Pod get? report.go: what has the agent found?
 // hibernate.go: should the server run? backup.go and restore.go: how are backups made and restored?
-// attempts.go: what became of the last backups? conditions.go and status.go report the result.
+// attempts.go: what became of the last backups? former.go: what becomes of the first release's Objects?
+// conditions.go and status.go report the result.
 package singlenode
 
 import (
@@ -127,8 +128,8 @@ func (k known) result(pod podPlan) (reconcile.Result, error) {
 		record = record.raised(*pod.next)
 	}
 	pvc, differs := k.pvcObject(size)
-	plan, err := k.Plan(append(append(k.backupResources(), k.networkPolicy()...),
-		pvc, k.recordObject(record), k.configMap(pod), k.serviceResource(), k.podResource(pod)))
+	plan, err := k.Plan(slices.Concat(k.backupResources(), k.networkPolicy(), k.formerObjects(),
+		[]protocol.Resource{pvc, k.recordObject(record), k.configMap(pod), k.serviceResource(), k.podResource(pod)}))
 	if err != nil {
 		return reconcile.Result{}, err
 	}
@@ -152,7 +153,7 @@ func (k known) result(pod podPlan) (reconcile.Result, error) {
 	}
 	slices.SortFunc(plan.Retries, func(a, b chroma.Retry) int { return cmp.Compare(a.Role, b.Role) })
 	ttl := min(pod.ttl, cmp.Or(plan.Again, pod.ttl))
-	if differs && k.Obstacle(chroma.RolePVC) == protocol.None || k.Obstacle(chroma.RoleService) == protocol.Deleting { // Neither is watched.
+	if (differs || k.hasFormerOwner()) && k.Obstacle(chroma.RolePVC) == protocol.None || k.Obstacle(chroma.RoleService) == protocol.Deleting { // Neither is watched.
 		ttl = min(ttl, ttlSoon)
 	}
 	if backup.Reason == finding.BackupNeedsSecret { // Secrets are not watched either.

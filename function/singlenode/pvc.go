@@ -1,6 +1,7 @@
 package singlenode
 
 import (
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -79,8 +80,10 @@ func (k known) differs(want objects.PVC) bool {
 // deletionPolicy in effect: Delete as long as the PVC or its manifest has this Chroma as an owner, and already when the
 // next reconciliation sets it.
 func (k known) deletionPolicy() chroma.PVCDeletionPolicy {
-	object := k.Observed[chroma.RolePVC]
-	if k.chroma.Spec.PVCDeletionPolicy == chroma.PVCDelete || k.pvc != nil && k.owns(k.pvc) || object != nil && k.owns(protocol.Manifest(object)) {
+	sent := slices.ContainsFunc([]string{chroma.RolePVC, chroma.FormerRolePVC}, func(role string) bool {
+		return k.Observed[role] != nil && k.owns(protocol.Manifest(k.Observed[role]))
+	})
+	if k.chroma.Spec.PVCDeletionPolicy == chroma.PVCDelete || k.pvc != nil && k.owns(k.pvc) || sent {
 		return chroma.PVCDelete
 	}
 	return chroma.PVCRetain

@@ -1,6 +1,8 @@
 package singlenode
 
 import (
+	"slices"
+
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
@@ -49,7 +51,7 @@ func (w world) questions() map[string]reconcile.Requirement {
 		questions[askBackups] = askForBackups(w.chroma)
 		questions[AskRepository] = reconcile.Requirement{APIVersion: "v1", Kind: "Secret", Namespace: namespace, Name: backup.RepositorySecret.Name}
 	}
-	for _, named := range append(resourceNames(w.chroma), backupNames(w.chroma)...) {
+	for _, named := range slices.Concat(resourceNames(w.chroma), backupNames(w.chroma), w.formerNames()) {
 		if w.Observed[named.role] == nil {
 			questions[named.role] = reconcile.Requirement{APIVersion: named.apiVersion, Kind: named.kind, Namespace: namespace, Name: named.name}
 		}

@@ -63,7 +63,7 @@ func (w world) readRecord(v volume) record {
 // sentRecord is what provider-kubernetes has to write to a PVC, nil without one. It can be newer than the PVC while the
 // provider is down, and newer than the status when a reconciliation ended early.
 func (w world) sentRecord(pvc types.UID) *ledger.Record {
-	object := w.Observed[chroma.RoleLedger]
+	object := w.objectOf(chroma.RoleLedger)
 	if found := w.answers[chroma.RoleLedger].Object(); object == nil && found != nil && w.Owner.ObstacleOf(found) != protocol.HeldByAnother {
 		object = found
 	}
@@ -164,7 +164,7 @@ func (r record) covers(next candidate) bool {
 func (k known) recordObject(r record) protocol.Resource {
 	out := protocol.Resource{Role: chroma.RoleLedger, Ready: true}
 	object := k.Observed[chroma.RoleLedger]
-	writable := k.volume.state == volumeUsable || k.volume.state == volumeDeleting && object != nil
+	writable := k.volume.state == volumeUsable || k.volume.state == volumeDeleting && k.objectOf(chroma.RoleLedger) != nil
 	// The record of a restored PVC names the lost one. It stays until the status names the restored one.
 	if r.Newer() || !writable || k.volume.renewed {
 		return out

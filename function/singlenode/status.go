@@ -16,6 +16,7 @@ func (k known) status(record record, server finding.Finding, retries []chroma.Re
 	status.DefaultImage = k.wanted.kept
 	status.Endpoint, status.PVC = k.endpoint(), chroma.PVCName(name)
 	status.PVCUID, status.AcceptedPVC = string(k.volume.pinned), k.volume.accepted
+	status.SetDeprecatedFields()
 	status.PVCDeletionPolicy = k.deletionPolicy()
 	status.ObservedGeneration = k.chroma.GetGeneration()
 	status.Retries = retries

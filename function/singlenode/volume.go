@@ -78,7 +78,7 @@ func (w world) pinned() types.UID {
 // writtenUID is the UID of the PVC in the manifests of our Objects, other than some.
 func (w world) writtenUID(others ...types.UID) types.UID {
 	for _, role := range []string{chroma.RolePVC, chroma.RoleLedger} {
-		object := w.Observed[role]
+		object := w.objectOf(role)
 		if object == nil {
 			continue
 		}
@@ -89,9 +89,19 @@ func (w world) writtenUID(others ...types.UID) types.UID {
 	return ""
 }
 
-// accept applies the annotation accept-pvc once. With this annotation, a user decides which PVC replaces a lost one.
+// accept applies the annotation accept-pvc once. With this annotation, a user decides which PVC replaces a lost one. A value
+// stays on the Chroma after it took effect, so it must not hide a new value under the annotation's other name.
 func (w world) accept(v volume) volume {
-	value := w.chroma.GetAnnotations()[chroma.AnnotationAcceptPVC]
+	for _, key := range []string{chroma.AnnotationAcceptPVC, chroma.AnnotationAcceptClaim} { //nolint:staticcheck // It keeps working.
+		if accepted := w.acceptValue(v, w.chroma.GetAnnotations()[key]); accepted.renewed {
+			return accepted
+		}
+	}
+	return v
+}
+
+// acceptValue returns the volume unchanged if the value does not apply.
+func (w world) acceptValue(v volume, value string) volume {
 	if value == "" || value == v.accepted || v.pinned == "" {
 		return v
 	}
@@ -140,7 +150,7 @@ func (w world) createdEmpty() bool {
 // creator can. Offline there are no managedFields to tell.
 func createdByOthers(pvc *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(previous.Owners(pvc, "spec", "accessModes"), func(owner previous.Owner) bool {
-		return !strings.HasPrefix(owner.Manager, "provider-kubernetes/")
+		return !strings.HasPrefix(owner.Manager, providerManager)
 	})
 }
 

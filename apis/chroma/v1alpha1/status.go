@@ -89,6 +89,16 @@ type ChromaStatus struct {
 	// AcceptedPVC is the last value of the annotation accept-pvc that took effect. A value takes effect only once.
 	// +optional
 	AcceptedPVC string `json:"acceptedPVC,omitempty"`
+	// ClaimUID has the same value as pvcUID.
+	//
+	// Deprecated: use pvcUID.
+	// +optional
+	ClaimUID string `json:"claimUID,omitempty"`
+	// AcceptedClaim has the same value as acceptedPVC.
+	//
+	// Deprecated: use acceptedPVC.
+	// +optional
+	AcceptedClaim string `json:"acceptedClaim,omitempty"`
 	// Volume is what the agent reported when it last prepared the volume for the server.
 	// +optional
 	Volume *VolumeStatus `json:"volume,omitempty"`
@@ -141,9 +151,9 @@ type ChromaStatus struct {
 	// +optional
 	RefusedDataChange string `json:"refusedDataChange,omitempty"`
 	// Components of a distributed Chroma. Each entry has the name of a Deployment or StatefulSet, the replicas that it should have,
-	// the ready replicas, and the members of its MemberList, if it has one.
+	// the ready replicas, and the members of its MemberList, if it has one. It is a list. The schema has no type, because the API
+	// server must also accept the map that the first release stored.
 	// +optional
-	// +listType=atomic
 	Components []ComponentStatus `json:"components,omitempty"`
 	// Repairs of a distributed Chroma, by component.
 	// +optional

@@ -32,6 +32,15 @@ type PVC struct {
 // PVCObject writes the PVC through provider-kubernetes. Crossplane would delete a PVC that it composes directly together
 // with the composite.
 func PVCObject(pvc PVC, config settings.ProviderConfig, reconcileRequest string) map[string]any {
+	return object(chroma.PVCObjectName(pvc.Chroma), pvc.Chroma, pvc.Namespace, pvc.manifest(), config, reconcileRequest)
+}
+
+// FormerPVCObject is PVCObject with the name, and so the field manager, that the first release used.
+func FormerPVCObject(pvc PVC, config settings.ProviderConfig, reconcileRequest string) map[string]any {
+	return object(chroma.FormerPVCObjectName(pvc.Chroma), pvc.Chroma, pvc.Namespace, pvc.manifest(), config, reconcileRequest)
+}
+
+func (pvc PVC) manifest() *applycorev1.PersistentVolumeClaimApplyConfiguration {
 	manifest := applycorev1.PersistentVolumeClaim(chroma.PVCName(pvc.Chroma), pvc.Namespace).
 		WithLabels(PVCLabels(pvc.Chroma)).
 		WithSpec(applycorev1.PersistentVolumeClaimSpec().
@@ -49,7 +58,7 @@ func PVCObject(pvc PVC, config settings.ProviderConfig, reconcileRequest string)
 		manifest.WithOwnerReferences(applymetav1.OwnerReference().
 			WithAPIVersion(owner.APIVersion).WithKind(owner.Kind).WithName(owner.Name).WithUID(owner.UID))
 	}
-	return object(chroma.PVCObjectName(pvc.Chroma), pvc.Chroma, pvc.Namespace, manifest, config, reconcileRequest)
+	return manifest
 }
 
 // RecordObject writes the version record to the PVC. It is an Object of its own: when the API server refuses a manifest,

@@ -66,7 +66,7 @@ func (w world) build() ([]wish, outcome) {
 			return nil, failed(err.Error(), ttlSettled)
 		}
 		delivery := w.delivery(release.Role, release.Type, release.Cluster)
-		wish := wish{release: release, delivery: delivery, role: roleOf(delivery)}
+		wish := wish{release: release, delivery: delivery, role: w.role(delivery)}
 		// Kubernetes refuses another size in the template of an existing StatefulSet, and Helm refuses the whole upgrade then.
 		if size := volumeOf(w.observed[wish.role]); size != "" && release.Size().Volume != "" && release.Size().Volume != size {
 			wish.newVolume = release.Size().Volume
@@ -121,7 +121,7 @@ func (w world) manifest(wish wish) (map[string]any, error) {
 		return nil, fmt.Errorf("cannot deliver to cluster %s: %q is not a valid name of a ProviderConfig: %s", release.Cluster.Name, name, strings.Join(invalid, ", "))
 	}
 	return protocol.Object{
-		Name: resourceName(w.vor.GetNamespace(), wish.delivery), Namespace: w.vor.GetNamespace(), Manifest: release.Manifest,
+		Name: w.name(wish), Namespace: w.vor.GetNamespace(), Manifest: release.Manifest,
 		Labels:           map[string]string{valdv1.LabelManagedResource: protocol.ObjectKind},
 		ReconcileRequest: w.reconcileRequest(w.observed[wish.role]),
 		// Users of the namespace write the ids. A ClusterProviderConfig would let each namespace write to all clusters.

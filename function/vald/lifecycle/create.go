@@ -19,7 +19,7 @@ func (w world) creation(state protocol.State, wishes []wish) outcome {
 	var taken, refused finding.Finding
 	var missing, undelivered, deleting, deleted []string
 	for _, wish := range wishes {
-		name, observed, last := resourceName(w.vor.GetNamespace(), wish.delivery), w.observed[wish.role], w.last[wish.delivery.Cluster]
+		name, observed, last := w.name(wish), w.observed[wish.role], w.last[wish.delivery.Cluster]
 		if observed == nil && last.Created && last.ProviderConfig == wish.delivery.ProviderConfig {
 			deleted = append(deleted, name)
 		}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"maps"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -44,7 +46,7 @@ func (w world) requirements() map[string]reconcile.Requirement {
 	for _, entry := range w.vor.Spec.Infrastructure {
 		for _, cluster := range entry.Clusters {
 			delivery := w.delivery(entry.Role, entry.Type, cluster)
-			if role := roleOf(delivery); entry.Active && w.observed[role] == nil {
+			if role := w.role(delivery); entry.Active && w.observed[role] == nil {
 				required[askName(role)] = reconcile.Requirement{
 					APIVersion: apiVersion, Kind: w.kind(), Namespace: namespace, Name: resourceName(namespace, delivery),
 				}
@@ -108,6 +110,29 @@ func roleOf(of valdv1.Delivery) string {
 		return fit(localPrefix+of.Cluster, validation.LabelValueMaxLength)
 	}
 	return fit(deliveryPrefix+of.Cluster+"."+of.ProviderConfig, validation.LabelValueMaxLength)
+}
+
+// role of a delivery's resource. An existing resource keeps the role and the name that an earlier release gave it: the name of an
+// Object is its field manager, and another manager could not remove the fields of the ValdRelease.
+func (w world) role(of valdv1.Delivery) string {
+	usual := roleOf(of)
+	if w.observed[usual] != nil {
+		return usual
+	}
+	for _, role := range slices.Sorted(maps.Keys(w.observed)) {
+		if deliveryOf(w.observed[role]) == of {
+			return role
+		}
+	}
+	return usual
+}
+
+// name of a wished resource.
+func (w world) name(of wish) string {
+	if observed := w.observed[of.role]; observed != nil {
+		return observed.GetName()
+	}
+	return resourceName(w.vor.GetNamespace(), of.delivery)
 }
 
 // fit a name into a length. A hash keeps long names apart.

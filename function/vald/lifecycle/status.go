@@ -51,7 +51,7 @@ func (w world) clusters(wishes []wish) []valdv1.ClusterStatus {
 				size = vald.SizeOf(entry, w.vor.Spec.VectorEngine.Vald.Agent.PersistentVolume, w.config)
 			}
 			delivery := w.delivery(entry.Role, entry.Type, cluster)
-			observed := w.observed[roleOf(delivery)]
+			observed := w.observed[w.role(delivery)]
 			status := valdv1.ClusterStatus{
 				Name: cluster.Name, ID: cluster.ID, Role: entry.Role, Active: entry.Active,
 				Release: vald.ReleaseName(w.vor.GetNamespace(), cluster.Name), ProviderConfig: delivery.ProviderConfig, Created: exists(observed),

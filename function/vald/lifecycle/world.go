@@ -67,8 +67,13 @@ func read(request reconcile.Request) (world, error) {
 // input of the protocol.
 func (w world) input(wishes []wish) protocol.Input {
 	in := protocol.Input{
-		Owner: w.owner(), Observed: w.observed, Names: map[string]reconcile.Found{}, Content: map[string]string{},
+		Owner: w.owner(), Observed: maps.Clone(w.observed), Names: map[string]reconcile.Found{}, Content: map[string]string{},
 		Conditions: w.vor.Status.Conditions, Retries: w.vor.Status.Retries, Now: w.Now,
+	}
+	for role, object := range w.Observed {
+		if w.Marked(role, valdv1.LabelManagedResource, object.GetKind()) {
+			in.Observed[role] = object
+		}
 	}
 	for _, wish := range wishes {
 		in.Names[wish.role] = w.Required[askName(wish.role)]

@@ -1,0 +1,79 @@
+package singlenode
+
+import (
+	"slices"
+	"strconv"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/previous"
+	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+)
+
+// The first release gave the two Objects other roles and names. They count until today's Objects exist, and are deleted then.
+//
+// The name of an Object is also its field manager, and only that manager's apply removes its fields. So a former Object that
+// gave the PVC its owner has to apply once more, without the owner. If it is gone already, the function creates it again.
+
+// providerManager begins the field managers of provider-kubernetes. The name of the Object follows.
+const providerManager = "provider-kubernetes/"
+
+// formerRoles by today's role.
+func formerRoles() map[string]string {
+	return map[string]string{chroma.RolePVC: chroma.FormerRolePVC, chroma.RoleLedger: chroma.FormerRoleLedger}
+}
+
+// objectOf today's role, or the former Object that it has not replaced yet. Nil: neither is observed.
+func (w world) objectOf(role string) *unstructured.Unstructured {
+	if object := w.Observed[role]; object != nil {
+		return object
+	}
+	return w.Observed[formerRoles()[role]]
+}
+
+// hasFormerOwner says whether the former Object's field manager keeps this Chroma as an owner of the PVC.
+func (w world) hasFormerOwner() bool {
+	pvc := w.answers[askPVC].Object()
+	if pvc == nil || !w.owns(pvc) {
+		return false
+	}
+	reference := `k:{"uid":` + strconv.Quote(string(w.Owner.UID)) + `}`
+	return slices.ContainsFunc(previous.Owners(pvc, "metadata", "ownerReferences", reference), func(owner previous.Owner) bool {
+		return owner.Manager == providerManager+chroma.FormerPVCObjectName(w.chroma.GetName())
+	})
+}
+
+// formerNames of the resources that the function needs again.
+func (w world) formerNames() []resourceName {
+	if !w.hasFormerOwner() {
+		return nil
+	}
+	return []resourceName{{chroma.FormerRolePVC, protocol.ObjectAPIVersion, protocol.ObjectKind, chroma.FormerPVCObjectName(w.chroma.GetName())}}
+}
+
+// formerObjects after this reconciliation. One that is not among them is kept.
+func (k known) formerObjects() []protocol.Resource {
+	var out []protocol.Resource
+	if k.record.Newer() {
+		return nil
+	}
+	if k.Observed[chroma.RoleLedger] != nil || k.volume.renewed {
+		out = append(out, protocol.Resource{Role: chroma.FormerRoleLedger, Policy: protocol.Delete})
+	}
+	switch {
+	case k.volume.state == volumeUsable && k.hasFormerOwner():
+		// Today's Object has a manager of its own, which sets the owner if the policy is still Delete.
+		pvc := k.knownPVC(*k.pvc.Spec.Resources.Requests.Storage())
+		pvc.Owner = nil
+		request := protocol.ReconcileRequest(k.Observed[chroma.FormerRolePVC], k.pvc, true)
+		return append(out, protocol.Resource{
+			Role: chroma.FormerRolePVC, Policy: protocol.Apply, Ready: true,
+			Manifest: objects.FormerPVCObject(pvc, k.settings.PVCs.ProviderConfig, request),
+		})
+	case k.Observed[chroma.RolePVC] != nil, k.volume.renewed, k.volume.state == volumeTaken:
+		return append(out, protocol.Resource{Role: chroma.FormerRolePVC, Policy: protocol.Delete})
+	}
+	return out
+}
