@@ -71,8 +71,9 @@ spec:
           name. For an XChroma the function checks the name of the claim.
         properties:
           spec:
-            description: ChromaSpec is the desired state. A distributed Chroma that
-              already has a field of a single-node Chroma may keep it.
+            description: |-
+              ChromaSpec is the desired state. In mode distributed, the API server refuses access, backup, hibernate, telemetry, storage.keepLog and
+              storage.source. The other fields of a single-node Chroma have no effect there, and the condition FieldsIgnored lists them.
             properties:
               access:
                 description: Access lets only clients with a token reach the server.
@@ -5290,64 +5291,6 @@ spec:
                 and objectStorage'
               reason: FieldValueRequired
               rule: self.mode != 'distributed' || has(self.distributed)
-            - fieldPath: .image
-              message: 'image is only for mode single-node: remove it, and set distributed.version,
-                and distributed.imageRegistry for a mirror'
-              optionalOldSelf: true
-              reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.image) || oldSelf.hasValue()
-                && has(oldSelf.value().image)
-            - fieldPath: .product
-              message: 'product is only for mode single-node: remove it'
-              optionalOldSelf: true
-              reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.product) || oldSelf.hasValue()
-                && has(oldSelf.value().product)
-            - fieldPath: .storage
-              message: 'storage is only for mode single-node: remove it'
-              optionalOldSelf: true
-              reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.storage) || oldSelf.hasValue()
-                && has(oldSelf.value().storage)
-            - fieldPath: .config
-              message: 'config is only for mode single-node: remove it'
-              optionalOldSelf: true
-              reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.config) || oldSelf.hasValue()
-                && has(oldSelf.value().config)
-            - fieldPath: .service
-              message: 'service is only for mode single-node: remove it'
-              optionalOldSelf: true
-              reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.service) || oldSelf.hasValue()
-                && has(oldSelf.value().service)
-            - fieldPath: .resources
-              message: 'resources is only for mode single-node: remove it, and set
-                the resources of each component, like distributed.queryService.resources'
-              optionalOldSelf: true
-              reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.resources) || oldSelf.hasValue()
-                && has(oldSelf.value().resources)
-            - fieldPath: .nodeSelector
-              message: 'nodeSelector is only for mode single-node: remove it, and
-                set the nodeSelector of each component, like distributed.queryService.nodeSelector'
-              optionalOldSelf: true
-              reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.nodeSelector) || oldSelf.hasValue()
-                && has(oldSelf.value().nodeSelector)
-            - fieldPath: .tolerations
-              message: 'tolerations is only for mode single-node: remove it, and set
-                the tolerations of each component, like distributed.queryService.tolerations'
-              optionalOldSelf: true
-              reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.tolerations) || oldSelf.hasValue()
-                && has(oldSelf.value().tolerations)
-            - fieldPath: .priorityClassName
-              message: 'priorityClassName is only for mode single-node: remove it'
-              optionalOldSelf: true
-              reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.priorityClassName) ||
-                oldSelf.hasValue() && has(oldSelf.value().priorityClassName)
             - fieldPath: .access
               message: 'access is only for mode single-node: remove it, and put a
                 proxy that checks tokens in front of the frontend'
@@ -5367,6 +5310,17 @@ spec:
                 a Service otel-collector in the namespace of this Chroma'
               reason: FieldValueForbidden
               rule: self.mode != 'distributed' || !has(self.telemetry)
+            - fieldPath: .storage.source
+              message: 'source is only for mode single-node: remove it, and restore
+                Postgres and the bucket'
+              reason: FieldValueForbidden
+              rule: self.mode != 'distributed' || !has(self.storage) || !has(self.storage.source)
+            - fieldPath: .storage.keepLog
+              message: 'keepLog is only for mode single-node: remove it'
+              optionalOldSelf: true
+              reason: FieldValueForbidden
+              rule: self.mode != 'distributed' || self.?storage.?keepLog.orValue(true)
+                || !oldSelf.?storage.?keepLog.orValue(true)
             - fieldPath: .backup
               message: 'a backup needs Chroma''s log to restore the vectors: remove
                 storage.keepLog: false, or remove backup'

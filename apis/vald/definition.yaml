@@ -126,17 +126,14 @@ spec:
                         type: object
                       description: |-
                         NodePools by type. The pool general is required, and hosts the gateway, the discoverer and the index manager. The pool agent
-                        is optional, and hosts the agents. Without it, the agents run in the general pool. Other keys have no effect.
+                        is optional, and hosts the agents. Without it, the agents run in the general pool. If it has no machines, the agents get their
+                        number and size from the general pool, and the condition FieldsIgnored warns you. Other keys have no effect.
                       maxProperties: 16
                       type: object
                       x-kubernetes-validations:
                       - message: 'a pool named general is required: it hosts the gateway,
                           the discoverer and the index manager'
                         rule: '''general'' in self'
-                      - message: 'the pool agent needs at least one machine: without
-                          machines for agents, remove the pool, and the agents run
-                          in the general pool'
-                        rule: '!(''agent'' in self) || self.agent.replicas > 0'
                     role:
                       description: Role is any word, like green, blue, hot or standby.
                         It becomes a label of the ValdReleases.
@@ -316,8 +313,8 @@ spec:
                         properties:
                           indexReplica:
                             description: IndexReplica is the number of agents that
-                              store each vector. At least this number of agents must
-                              run.
+                              store each vector. The condition FieldsIgnored warns
+                              you if there are fewer agents.
                             format: int64
                             minimum: 1
                             type: integer

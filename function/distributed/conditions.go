@@ -3,6 +3,7 @@ package distributed
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -39,6 +40,11 @@ func (s system) conditions(server, blocked, repaired finding.Finding) []reconcil
 	if s.version.Commit != "" {
 		compared := finding.New(finding.Compared, finding.Facts{"version": s.version.Commit, "chart": s.version.Chart})
 		add(finding.ChartVerified, metav1.ConditionTrue, compared)
+	}
+	if ignored := ignoredFields(s.chroma.Spec); len(ignored) > 0 {
+		add(finding.FieldsIgnored, metav1.ConditionTrue, finding.New(finding.SingleNodeFields, finding.Facts{"fields": strings.Join(ignored, ", ")}))
+	} else if s.writes.Condition(finding.FieldsIgnored).Type != "" { // Crossplane never removes a condition.
+		add(finding.FieldsIgnored, metav1.ConditionFalse, finding.New(finding.FieldsKnown, nil))
 	}
 	return out
 }

@@ -85,6 +85,9 @@ func Distributed() []Entry {
 		problem(ResetEnabled, on(ResetAllowed), "Every client can delete all data with one request.",
 			do("To prevent this", "kubectl patch chroma <name> -n <namespace> --type=merge -p", `{"spec":{"distributed":{"frontend":{"allowReset":false}}}}`)),
 		good(ResetDisabled, on(ResetAllowed), "The frontend refuses requests that delete all data."),
+		problem(SingleNodeFields, on(FieldsIgnored), "These fields are only for mode single-node, and have no effect: <fields>.",
+			do("To remove them", "kubectl edit chroma <name> -n <namespace>")).
+			because("Each component has its own settings, like spec.distributed.queryService.resources. spec.distributed.version and imageRegistry choose the images."),
 		good(Compared, on(ChartVerified), "The objects of version <version> match Chroma's chart <chart>.").
 			because("function/distributed/chart/differences.yaml lists the few intended differences with their reasons."),
 		good(NothingRepaired, on(Repaired), "No component needed a repair."),

@@ -236,14 +236,19 @@ const (
 	Failed      Reason = "Failed"
 )
 
-// FieldsIgnored says whether a ValdOperatorRelease has fields without effect. It appears with the first of them.
+// FieldsIgnored warns about fields of a ValdOperatorRelease or a distributed Chroma that do not have their full effect. The function
+// follows the rest of the spec. The condition appears with the first of these fields.
 const FieldsIgnored ConditionType = "FieldsIgnored"
 
 // Reasons of FieldsIgnored.
 const (
-	UnknownFields  Reason = "UnknownFields"
-	VolumeSizeKept Reason = "VolumeSizeKept"
-	FieldsKnown    Reason = "FieldsKnown"
+	UnknownFields    Reason = "UnknownFields"
+	VolumeSizeKept   Reason = "VolumeSizeKept"
+	TooFewAgents     Reason = "TooFewAgents"
+	AgentPoolEmpty   Reason = "AgentPoolEmpty"
+	NodesNotVisible  Reason = "NodesNotVisible"
+	SingleNodeFields Reason = "SingleNodeFields"
+	FieldsKnown      Reason = "FieldsKnown"
 )
 
 // SwitchPending says whether old Valds still run that new ones replace. It appears with the first of them.

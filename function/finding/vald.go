@@ -35,6 +35,15 @@ func Vald() []Entry {
 		problem(VolumeSizeKept, on(FieldsIgnored), "The volumes of the agents keep their size in these clusters: <clusters>.",
 			advise("If the current size is enough, set it in spec.agent.persistentVolume.size of the overlay. Only a Vald in a new cluster gets the new size.")).
 			because("Kubernetes cannot change the size of the volumes of an existing StatefulSet. All other changes take effect."),
+		problem(TooFewAgents, on(FieldsIgnored), "spec.vectorEngine.vald.gateway.indexReplica is above the number of agents in these clusters: <clusters>.",
+			do("To lower indexReplica, or to add machines for agents", "kubectl edit valdoperatorrelease <name> -n <namespace>")).
+			because("The gateway stores each replica of a vector in another agent. So a vector cannot have more replicas than there are agents."),
+		problem(AgentPoolEmpty, on(FieldsIgnored), "nodePools.agent has replicas: 0 for these roles: <roles>. The agents get their number and size from the pool general.",
+			do("To set the number of machines, or to remove the pool agent", "kubectl edit valdoperatorrelease <name> -n <namespace>")).
+			because("Without require_match, the agents still run only on Nodes of the pool agent. If you remove the pool, they run in the pool general."),
+		problem(NodesNotVisible, on(FieldsIgnored), "node_pool.require_match checks the Nodes of Crossplane's cluster, but delivery: Objects writes the ValdReleases to other clusters.",
+			advise("Ask an administrator to set vald.config.operator.node_pool.require_match to false in the Input of the Composition.")).
+			because("The function sees only the Nodes of its own cluster."),
 		good(FieldsKnown, on(FieldsIgnored), "All fields have an effect."),
 		good(ConfigWithoutMeaning, on(), "The function ignores the keys of the configuration that configure the Vald Operator's own process: <keys>."),
 	}

@@ -184,15 +184,10 @@ func decodeOverlay(raw *apiextensionsv1.JSON) (map[string]any, error) {
 	return overlay, nil
 }
 
-// CheckAgents refuses more index replicas than agents: the gateway stores each replica of a vector in another agent. Build accepts them,
-// like the Vald Operator's build.
-func (r Release) CheckAgents() error {
-	agents, _, _ := unstructured.NestedInt64(r.Manifest, "spec", "agent", "minReplicas")
+// IndexReplicas is the number of agents that should store each vector, after the overlay.
+func (r Release) IndexReplicas() int64 {
 	replicas, _, _ := unstructured.NestedInt64(r.Manifest, "spec", "gateway", "lb", "gateway_config", "index_replica")
-	if agents > 0 && replicas > agents {
-		return fmt.Errorf("spec.vectorEngine.vald.gateway.indexReplica: must be at most %d, the number of agents for role %s, not %d", agents, r.Role, replicas)
-	}
-	return nil
+	return replicas
 }
 
 // manifest of one cluster: its own root and metadata over the shared rest.

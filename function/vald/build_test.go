@@ -296,34 +296,6 @@ func TestWrongOverlayNamesPath(t *testing.T) {
 	}
 }
 
-func TestIndexReplicaNeedsAgents(t *testing.T) {
-	cases := map[string]struct {
-		reason   string
-		replicas int64
-		overlay  string
-		want     string
-	}{
-		"AsMany": {"Each of the 12 agents stores each vector.", 12, "{}", ""},
-		"Above":  {"One agent is missing.", 13, "{}", "spec.vectorEngine.vald.gateway.indexReplica: must be at most 12, the number of agents for role green, not 13"},
-		"Fewer":  {"The overlay changes the number of agents.", 3, "{spec: {agent: {minReplicas: 2}}}", "must be at most 2"},
-	}
-	for name, tc := range cases {
-		t.Run(name, func(t *testing.T) {
-			vor := example()
-			vor.Spec.VectorEngine.Vald.Gateway.IndexReplica = tc.replicas
-			vor.Spec.VectorEngine.Vald.Overlay = overlay(t, tc.overlay)
-			releases, err := Build(vor, config.New(), config.ShippedTemplate(), Capability{})
-			if err != nil {
-				t.Fatal(err)
-			}
-			err = releases[0].CheckAgents()
-			if (err == nil) != (tc.want == "") || err != nil && !strings.Contains(err.Error(), tc.want) {
-				t.Errorf("\n%s\nCheckAgents(): want error %q, got %v", tc.reason, tc.want, err)
-			}
-		})
-	}
-}
-
 func TestEmptyOverlayChangesNothing(t *testing.T) {
 	want, err := Build(example(), config.New(), config.ShippedTemplate(), Capability{})
 	if err != nil {

@@ -58,37 +58,6 @@ func TestDistributed(t *testing.T) {
 	})
 }
 
-// TestSingleNodeFields: a distributed Chroma would ignore them silently.
-func TestSingleNodeFields(t *testing.T) {
-	const nodeSelector = "nodeSelector: {pool: chroma}\n"
-	cases := map[string]ruleCase{
-		"Defaults": {reason: "The API server sets these fields itself.", spec: distributed("") + "imagePullPolicy: IfNotPresent\npvcDeletionPolicy: Retain"},
-		"Kept": {
-			reason: "An older release accepted the field, and any other change must stay possible.",
-			old:    distributed("") + nodeSelector, spec: distributed("frontend: {replicas: 2}") + nodeSelector,
-		},
-		"Added": {
-			reason: "An update is checked like a creation.",
-			old:    distributed(""), spec: distributed("") + nodeSelector, want: "spec.nodeSelector: Forbidden",
-		},
-		"AnotherAdded": {
-			reason: "Only the field that exists may stay.",
-			old:    distributed("") + nodeSelector, spec: distributed("") + nodeSelector + "storage: {size: 1Gi}", want: "spec.storage: Forbidden",
-		},
-	}
-	for field, value := range map[string]string{
-		"image": "docker.io/chromadb/chroma:1.5.9", "product": "chroma", "storage": "{size: 1Gi}", "config": "{maxPayloadSizeBytes: 1}",
-		"service": "{type: NodePort}", "resources": "{limits: {memory: 1Gi}}", "nodeSelector": "{pool: chroma}",
-		"tolerations": "[{operator: Exists}]", "priorityClassName": "high",
-	} {
-		cases[field] = ruleCase{
-			reason: "The field has no effect.", spec: distributed("") + field + ": " + value,
-			want: "spec." + field + ": Forbidden: " + field + " is only for mode single-node",
-		}
-	}
-	checkRules(t, cases)
-}
-
 func TestPostgres(t *testing.T) {
 	host := func(host string) string { return distributedWith("52ce844", host, "", "") }
 	with := func(field string) string { return distributedWith("52ce844", "postgres", field, "") }

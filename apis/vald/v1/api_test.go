@@ -150,7 +150,7 @@ func TestAPIRefusesInvalidValdRelease(t *testing.T) {
 		"DiscovererKind":       {"An enum of the ValdRelease API.", vald + "discoverer.kind", "StatefulSet", "Unsupported value: \"StatefulSet\""},
 		"NegativeReplicas":     {"minReplicas has a minimum in the ValdRelease API.", "spec.infrastructure.0.nodePools.agent.replicas", -1, "should be greater than or equal to 0"},
 		"NoGeneralPool":        {"The gateway, the discoverer and the index manager need one.", "spec.infrastructure.0.nodePools.general", nil, "a pool named general is required"},
-		"EmptyAgentPool":       {"The agents would select nodes that do not exist.", "spec.infrastructure.0.nodePools.agent.replicas", 0, "the pool agent needs at least one machine"},
+		"EmptyAgentPool":       {"The function warns about it.", "spec.infrastructure.0.nodePools.agent.replicas", 0, ""},
 		"CPUIsNoQuantity":      {"It would count as 0.", "spec.infrastructure.0.nodePools.agent.machineResource.cpu", "eight", "must be a quantity that is not negative"},
 		"MemoryIsNegative":     {"Agents would request less than nothing.", "spec.infrastructure.0.nodePools.agent.machineResource.memory", "-1Gi", "must be a quantity that is not negative"},
 		"RoleIsNoLabel":        {"The ValdRelease would be refused for its labels.", "spec.infrastructure.0.role", "hot and cold", "must be a valid label value"},

@@ -59,10 +59,10 @@ type Infrastructure struct {
 	Clusters []Cluster `json:"clusters"`
 
 	// NodePools by type. The pool general is required, and hosts the gateway, the discoverer and the index manager. The pool agent
-	// is optional, and hosts the agents. Without it, the agents run in the general pool. Other keys have no effect.
+	// is optional, and hosts the agents. Without it, the agents run in the general pool. If it has no machines, the agents get their
+	// number and size from the general pool, and the condition FieldsIgnored warns you. Other keys have no effect.
 	// +kubebuilder:validation:MaxProperties=16
 	// +kubebuilder:validation:XValidation:rule="'general' in self",message="a pool named general is required: it hosts the gateway, the discoverer and the index manager"
-	// +kubebuilder:validation:XValidation:rule="!('agent' in self) || self.agent.replicas > 0",message="the pool agent needs at least one machine: without machines for agents, remove the pool, and the agents run in the general pool"
 	NodePools map[string]NodePool `json:"nodePools"`
 }
 
@@ -279,7 +279,7 @@ type Gateway struct {
 	// +optional
 	LogLevel LogLevel `json:"logLevel,omitempty"`
 
-	// IndexReplica is the number of agents that store each vector. At least this number of agents must run.
+	// IndexReplica is the number of agents that store each vector. The condition FieldsIgnored warns you if there are fewer agents.
 	// +kubebuilder:validation:Minimum=1
 	IndexReplica int64 `json:"indexReplica"`
 

@@ -62,9 +62,6 @@ func (w world) build() ([]wish, outcome) {
 	}
 	wishes := make([]wish, 0, len(releases))
 	for _, release := range releases {
-		if err := release.CheckAgents(); err != nil {
-			return nil, failed(err.Error(), ttlSettled)
-		}
 		delivery := w.delivery(release.Role, release.Type, release.Cluster)
 		wish := wish{release: release, delivery: delivery, role: w.role(delivery)}
 		// Kubernetes refuses another size in the template of an existing StatefulSet, and Helm refuses the whole upgrade then.

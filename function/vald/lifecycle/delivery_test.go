@@ -123,19 +123,6 @@ func TestOrphanedResourcesAreAdopted(t *testing.T) {
 	}
 }
 
-// TestRequireMatchNeedsLocalDelivery: the Nodes of this cluster say nothing about another one.
-func TestRequireMatchNeedsLocalDelivery(t *testing.T) {
-	c := newCrossplane(object())
-	c.settings.DeliverObjects = true
-	c.settings.Config = map[string]any{"operator": map[string]any{"node_pool": map[string]any{"require_match": true}}}
-	c.put("{apiVersion: v1, kind: Node, metadata: {name: a, labels: {namespace: search-prod, type: general}}}")
-	answer := c.settle(t)
-	want := "failed: cannot use node_pool.require_match with delivery: Objects, because the function sees only the Nodes of its own cluster"
-	if got := answer.Conditions[1].Message; got != want || len(answer.Resources) != 0 {
-		t.Errorf("want %q and no Object, got %q, %v", want, got, answer.Resources)
-	}
-}
-
 func TestStatusListsClusters(t *testing.T) {
 	yes, no := true, false
 	conditions := func(pairs ...string) map[string]any {

@@ -11,7 +11,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/function/vald"
 )
 
 // A phase has a condition. Tools match on its messages, which are those of the Vald Operator.
@@ -93,26 +92,6 @@ func (w world) conditions(outcomes []outcome) []reconcile.Condition {
 		}
 	}
 	return conditions
-}
-
-// fieldsIgnored reports fields without effect. The Vald Operator has no such condition, so it appears only if needed.
-func (w world) fieldsIgnored(wishes []wish) []reconcile.Condition {
-	if fields := vald.UnknownFields(w.vor); len(fields) > 0 {
-		return w.optional(finding.FieldsIgnored, metav1.ConditionTrue, finding.New(finding.UnknownFields, finding.Facts{"fields": few(fields)}))
-	}
-	var kept []string
-	for _, wish := range wishes {
-		if wish.newVolume != "" {
-			kept = append(kept, fmt.Sprintf("%s (%s, not %s)", wish.delivery.Cluster, wish.release.Size().Volume, wish.newVolume))
-		}
-	}
-	if len(kept) > 0 {
-		return w.optional(finding.FieldsIgnored, metav1.ConditionTrue, finding.New(finding.VolumeSizeKept, finding.Facts{"clusters": few(kept)}))
-	}
-	if _, before := w.before[finding.FieldsIgnored]; !before {
-		return nil
-	}
-	return w.optional(finding.FieldsIgnored, metav1.ConditionFalse, finding.New(finding.FieldsKnown, nil))
 }
 
 // optional condition, which the Vald Operator does not have.

@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"maps"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -50,9 +49,6 @@ func read(request reconcile.Request) (world, error) {
 	delete(users, "crossplane")
 	w.specHash = hash(users)
 	w.config, w.configError = config.Parse(request.Settings.Vald.Config, request.Settings.Vald.Environment)
-	if w.configError == nil && w.config.NodePool.RequireMatch && request.Settings.Vald.DeliverObjects {
-		w.configError = errors.New("cannot use node_pool.require_match with delivery: Objects, because the function sees only the Nodes of its own cluster")
-	}
 	for _, condition := range w.vor.Status.Conditions {
 		w.before[finding.ConditionType(condition.Type)] = condition
 	}
