@@ -11,8 +11,10 @@ import (
 	"net"
 	"time"
 
+	function "github.com/crossplane/function-sdk-go"
 	"github.com/crossplane/function-sdk-go/logging"
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
+	"github.com/crossplane/function-sdk-go/proto/v1beta1"
 	grpcprometheus "github.com/grpc-ecosystem/go-grpc-middleware/providers/prometheus"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
@@ -23,7 +25,9 @@ import (
 
 // Options of a Server.
 type Options struct {
-	// Address to listen on for calls, over TCP. Port 0 takes a free one.
+	// Network of the address, like tcp6 or unix. Default: tcp.
+	Network string
+	// Address to listen on for calls. Port 0 takes a free one.
 	Address string
 	// MetricsAddress to listen on, over TCP, for scrapes of /metrics. Empty: nothing listens.
 	MetricsAddress string
@@ -52,7 +56,7 @@ type Server struct {
 
 // New returns a Server that listens, and answers once it runs. It fails when it cannot listen on one of its addresses.
 func New(ctx context.Context, fn fnv1.FunctionRunnerServiceServer, o Options, log logging.Logger) (*Server, error) {
-	calls, err := (&net.ListenConfig{}).Listen(ctx, "tcp", o.Address)
+	calls, err := (&net.ListenConfig{}).Listen(ctx, cmp.Or(o.Network, "tcp"), o.Address)
 	if err != nil {
 		return nil, fmt.Errorf("cannot listen for calls on address %q: %w", o.Address, err)
 	}
@@ -73,6 +77,7 @@ func New(ctx context.Context, fn fnv1.FunctionRunnerServiceServer, o Options, lo
 	}
 
 	fnv1.RegisterFunctionRunnerServiceServer(s.grpc, fn)
+	v1beta1.RegisterFunctionRunnerServiceServer(s.grpc, function.ServeBeta(fn)) // An earlier release served this version, too.
 	grpc_health_v1.RegisterHealthServer(s.grpc, s.health)
 	reflection.Register(s.grpc)
 	metrics.InitializeMetrics(s.grpc)
