@@ -58,10 +58,20 @@ type CLI struct {
 	DefaultVRSPath       string `env:"DEFAULT_VRS_PATH"       help:"File with the default template of ValdReleases. The Input overrides it."`
 	RequireNodePoolMatch string `env:"REQUIRE_NODEPOOL_MATCH" help:"Generate ValdReleases only if general Nodes exist. The Input overrides it."`
 	NodePoolLabelPrefix  string `env:"NODEPOOL_LABEL_PREFIX"  help:"Prefix of the labels of Nodes. The Input overrides it."`
+
+	// Flags that an earlier release offered. They keep their effect, and --help does not show them.
+	Network string `default:"tcp" help:"Network on which to listen for gRPC connections." hidden:""`
 }
 
 // Run the server until it is told to stop.
 func (c *CLI) Run() error {
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
+	defer stop()
+
+	return c.serve(ctx)
+}
+
+func (c *CLI) serve(ctx context.Context) error {
 	log, err := function.NewLogger(c.Debug)
 	if err != nil {
 		return fmt.Errorf("cannot make a logger: %w", err)
@@ -71,9 +81,6 @@ func (c *CLI) Run() error {
 	if err != nil {
 		return err
 	}
-
-	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
-	defer stop()
 
 	host, err := os.Hostname()
 	if err != nil {
@@ -89,7 +96,7 @@ func (c *CLI) Run() error {
 		return fmt.Errorf("cannot use the environment: %w", err)
 	}
 	if never := image.Never(defaults.Images.Default); !never.None() {
-		return fmt.Errorf("cannot use the default image: %s", never.Text())
+		log.Info("New Chromas without spec.image cannot start. Correct CHROMA_DEFAULT_IMAGE.", "cause", never.Text())
 	}
 
 	fn, err := composition.New(log, environment, time.Now)
@@ -101,6 +108,7 @@ func (c *CLI) Run() error {
 	fn.ReadWith(os.ReadFile)
 
 	s, err := server.New(ctx, fn, server.Options{
+		Network:            c.Network,
 		Address:            c.Address,
 		MetricsAddress:     c.MetricsAddress,
 		Credentials:        creds,

@@ -1,22 +1,50 @@
 package main
 
 import (
-	"strings"
+	"context"
+	"errors"
 	"testing"
+	"time"
+
+	"github.com/alecthomas/kong"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/health/grpc_health_v1"
 
 	"github.com/function-chroma/function-chroma/function/distributed/checks"
 )
 
-func TestInvalidDefaultImageStopsStart(t *testing.T) {
-	for image, want := range map[string]string{
-		"docker.io/chromadb/chroma:latest": "no exact version",
-		"docker.io/chromadb/chroma:0.6.3":  "not supported",
-		"mirror.example.org/chroma":        "no exact version",
-	} {
-		cli := CLI{DefaultImage: image, Insecure: true, Address: "no address"}
-		if err := cli.Run(); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: want an error with %q, got %v", image, want, err)
-		}
+// TestServesWithReleasedSettings: an earlier release started with these flags and variables.
+func TestServesWithReleasedSettings(t *testing.T) {
+	for _, image := range []string{"docker.io/chromadb/chroma:latest", "docker.io/chromadb/chroma:0.6.3", "mirror.example.org/chroma", "no image"} {
+		t.Run(image, func(t *testing.T) {
+			t.Setenv("CHROMA_DEFAULT_IMAGE", image)
+			t.Chdir(t.TempDir()) // The path of a socket must be short.
+			var cli CLI
+			if _, err := kong.Must(&cli).Parse([]string{"--insecure", "--network=unix", "--address=calls", "--metrics-address="}); err != nil {
+				t.Fatal(err)
+			}
+			ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+			ended := make(chan error, 1)
+			go func() {
+				ended <- cli.serve(ctx)
+				stop()
+			}()
+
+			retry := backoff.Config{BaseDelay: time.Millisecond, MaxDelay: 10 * time.Millisecond, Multiplier: 2}
+			connection, err := grpc.NewClient("unix:calls", grpc.WithTransportCredentials(insecure.NewCredentials()),
+				grpc.WithConnectParams(grpc.ConnectParams{Backoff: retry, MinConnectTimeout: time.Minute}))
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer connection.Close()
+			_, err = grpc_health_v1.NewHealthClient(connection).Check(ctx, &grpc_health_v1.HealthCheckRequest{}, grpc.WaitForReady(true))
+			stop()
+			if err := errors.Join(err, <-ended); err != nil {
+				t.Error(err)
+			}
+		})
 	}
 }
 

@@ -76,16 +76,13 @@ func Parse(content map[string]any, environment Environment) (Settings, error) {
 
 func parseImages(in *input.Input, environment Environment, out *Settings) field.ErrorList {
 	path := field.NewPath("images")
-	out.Images.Default = cmp.Or(environment.DefaultImage, DefaultImage)
+	out.Images.Default, out.Images.DefaultFrom = defaultImage(in.Images, environment)
 	allowed, from := image.DefaultRepositories(), path.Child("allowed")
 	if len(environment.AllowedImages) > 0 {
 		allowed, from = environment.AllowedImages, field.NewPath("CHROMA_ALLOWED_IMAGES")
 	}
-	if in.Images != nil {
-		out.Images.Default = cmp.Or(in.Images.Default, out.Images.Default)
-		if in.Images.Allowed != nil {
-			allowed, from = in.Images.Allowed, path.Child("allowed")
-		}
+	if in.Images != nil && in.Images.Allowed != nil {
+		allowed, from = in.Images.Allowed, path.Child("allowed")
 	}
 	var err error
 	if out.Images.Allowed, err = image.ParseAllowList(allowed); err != nil {
@@ -100,10 +97,18 @@ func parseImages(in *input.Input, environment Environment, out *Settings) field.
 			return field.ErrorList{field.Invalid(path.Child("products"), in.Images.Products, err.Error())}
 		}
 	}
-	if _, err := image.Parse(out.Images.Default); err != nil {
-		return field.ErrorList{field.Invalid(path.Child("default"), out.Images.Default, err.Error())}
-	}
 	return nil
+}
+
+// defaultImage and the setting that names it. It is not checked here: an unusable default must stop only the Chromas that need it.
+func defaultImage(in *input.Images, environment Environment) (text, from string) {
+	switch {
+	case in != nil && in.Default != "":
+		return in.Default, "images.default in the Input of the Composition"
+	case environment.DefaultImage != "":
+		return environment.DefaultImage, "the environment variable CHROMA_DEFAULT_IMAGE of the function"
+	}
+	return DefaultImage, ""
 }
 
 func parsePVCs(root *input.Input, out *PVCs) field.ErrorList {

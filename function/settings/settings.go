@@ -21,8 +21,10 @@ type Settings struct {
 
 // Images that may run.
 type Images struct {
-	// Default image of a Chroma without spec.image.
+	// Default image of a Chroma without spec.image. It may be unusable.
 	Default string
+	// DefaultFrom is the setting with the default image, as a part of a message. Empty: the default is built in.
+	DefaultFrom string
 	// Allowed repositories, and the products that they contain.
 	Allowed image.AllowList
 }

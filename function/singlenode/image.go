@@ -25,7 +25,12 @@ func (c candidate) allowed() bool { return c.verdict.Allowed }
 // changes no server. For an adopted PVC it is the PVC's recovery image.
 func (w world) wantedImage(v volume, r record) candidate {
 	kept := w.chroma.Status.DefaultImage
-	c := w.judge(cmp.Or(w.chroma.Spec.Image, kept, r.RecoveryImage, w.settings.Images.Default), r)
+	var c candidate
+	if own := cmp.Or(w.chroma.Spec.Image, kept, r.RecoveryImage); own != "" {
+		c = w.judge(own, r)
+	} else {
+		c = w.defaultImage(r)
+	}
 	if w.chroma.Spec.Image == "" && !c.allowed() && r.RecoveryImage != "" && w.restores() {
 		kept, c = "", w.judge(r.RecoveryImage, r) // The backup has newer data than the default image can open.
 	}
@@ -33,6 +38,16 @@ func (w world) wantedImage(v volume, r record) candidate {
 	// Before the PVC is known, its recovery image is not known either. An image that may not run is never kept.
 	if kept == "" && w.chroma.Spec.Image == "" && v.state == volumeUsable && c.allowed() {
 		c.kept = c.image
+	}
+	return c
+}
+
+// defaultImage of the settings. The user did not choose it, so a refusal of the image itself names the setting.
+func (w world) defaultImage(r record) candidate {
+	images := w.settings.Images
+	c := w.judge(images.Default, r)
+	if unusable := c.release.Product == ""; unusable && images.DefaultFrom != "" {
+		c.finding.Detail = "This Chroma uses the default image. Set spec.image, or ask an administrator to correct " + images.DefaultFrom + "."
 	}
 	return c
 }

@@ -49,7 +49,8 @@ type Input struct {
 // Images says which images may run.
 type Images struct {
 	// Default image for a new Chroma without spec.image: an exact version from an allowed repository. Empty: the environment
-	// variable CHROMA_DEFAULT_IMAGE of the function, or else docker.io/chromadb/chroma:1.5.9.
+	// variable CHROMA_DEFAULT_IMAGE of the function, or else docker.io/chromadb/chroma:1.5.9. If the function cannot use the
+	// default, only the Chromas that need it do not start.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=512
