@@ -164,6 +164,10 @@ release-test: ## Build a release for one platform, and check its files.
 	$(MAKE) release PLATFORMS=linux_amd64
 	DIST=$(CURDIR)/dist go test -count=1 -v -run TestReleaseIsComplete ./package/build
 
+.PHONY: record-release
+record-release: $(BIN)/restic ## Record what COMMIT offers and stores, for the tests in test/releases.
+	go run ./test/releases/record -commit '$(COMMIT)' -restic $(abspath $(BIN)/restic)
+
 .PHONY: sign
 sign: ## Sign the pushed packages and the checksums with cosign. It needs the identity of the GitHub workflow.
 	for package in function-chroma configuration-chroma configuration-chroma-claims; do \

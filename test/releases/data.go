@@ -1,0 +1,138 @@
+package releases
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/server/client"
+)
+
+const (
+	// chromaVersion of the server that writes a new recording.
+	chromaVersion = "1.5.9"
+	// rounds of writes, each with a new start of the server.
+	rounds = 4
+)
+
+// data is a folder with what a release has stored.
+type data string
+
+func (d data) volume() string     { return filepath.Join(string(d), "volume") }
+func (d data) repository() string { return filepath.Join(string(d), "repository") }
+func (d data) answers() string    { return filepath.Join(string(d), "answers.json") }
+
+// answers of the server and of the agent while the data was recorded.
+type answers struct {
+	// Version of Chroma.
+	Version string `json:"version"`
+	// Volume is what the server returned before it stopped for the last time.
+	Volume contents `json:"volume"`
+	// Backups in the repository, the oldest first.
+	Backups []recordedBackup `json:"backups"`
+	// Listed backups, by the name of their Chroma.
+	Listed map[string][]v1alpha1.BackupStatus `json:"listed"`
+}
+
+type recordedBackup struct {
+	// Name of the Chroma in the namespace apps.
+	Name     string                `json:"name"`
+	Status   v1alpha1.BackupStatus `json:"status"`
+	Contents contents              `json:"contents"`
+}
+
+// record a volume, and a repository that two Chromas share. The last writes are in no backup.
+func (d data) record(ctx context.Context, with agent) error {
+	if err := os.MkdirAll(d.volume(), 0o755); err != nil {
+		return err
+	}
+	// With a strong key, each command of restic takes half a second.
+	initialize := exec.CommandContext(ctx, with.restic, "init", "--insecure-kdf", "--no-cache")
+	initialize.Env = append(os.Environ(), secretOf(d.repository())...)
+	if _, err := output(initialize); err != nil {
+		return err
+	}
+	recorded := answers{Version: chromaVersion, Listed: map[string][]v1alpha1.BackupStatus{}}
+	for round, names := range [rounds][]string{{"demo", "other"}, {"demo"}, {"demo"}, nil} {
+		if err := d.serve(ctx, with, chromaVersion, func(chroma *client.Client, watching watcher) (err error) {
+			if round == 0 {
+				err = create(ctx, chroma)
+			}
+			if err := cmp.Or(err, write(ctx, chroma, round)); err != nil {
+				return err
+			}
+			if recorded.Volume, err = read(ctx, chroma); err != nil {
+				return err
+			}
+			for _, name := range names {
+				err = errors.Join(err, recorded.addBackup(ctx, with, d.repository(), watching, name))
+			}
+			return err
+		}); err != nil {
+			return err
+		}
+	}
+	return writeJSON(d.answers(), recorded)
+}
+
+// addBackup of the volume as it is now.
+func (a *answers) addBackup(ctx context.Context, with agent, repository string, watching watcher, name string) error {
+	status, err := with.backup(ctx, repository, watching, []string{
+		"backup", "--uid=" + name + "-uid", "--namespace=apps", "--name=" + name, "--product=chroma", "--image=" + imageOf(a.Version),
+	})
+	if err != nil {
+		return err
+	}
+	a.Backups = append(a.Backups, recordedBackup{Name: name, Status: status, Contents: a.Volume})
+	a.Listed[name], err = with.snapshots(ctx, repository, "apps/"+name)
+	return err
+}
+
+func imageOf(version string) string { return "docker.io/chromadb/chroma:" + version }
+
+// serve the volume as a Pod does, while a function uses the server and the agent.
+func (d data) serve(ctx context.Context, with agent, version string, use func(*client.Client, watcher) error) (err error) {
+	program, err := server.Install(ctx, version)
+	if err != nil {
+		return err
+	}
+	status, err := with.prepare(ctx, d.volume(), version)
+	if err != nil {
+		return err
+	}
+	if status.State != v1alpha1.VolumeEmpty && status.State != v1alpha1.VolumeIntact || status.Message != "" {
+		return fmt.Errorf("want an intact volume, got %+v", status)
+	}
+	running, err := server.Run(ctx, program, server.Options{Volume: d.volume()})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, running.Kill()) }()
+	watching, err := with.watch(ctx, d.volume(), running.URL)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, watching.stop()) }()
+	if err := use(client.New(running.URL), watching); err != nil {
+		return err
+	}
+	_, err = running.Stop(ctx)
+	return err
+}
+
+// pack the data into an archive. It keeps the exact times, from which the agent learns which files are old.
+func (d data) pack(ctx context.Context, archive string) error {
+	_, err := output(exec.CommandContext(ctx, "tar", "-c", "-z", "--format=posix", "--numeric-owner", "-f", archive, "-C", string(d), "."))
+	return err
+}
+
+func (d data) unpack(ctx context.Context, archive string) error {
+	_, err := output(exec.CommandContext(ctx, "tar", "-x", "-z", "--no-same-owner", "-f", archive, "-C", string(d)))
+	return err
+}

@@ -1,0 +1,79 @@
+package releases
+
+import (
+	"context"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+)
+
+// The files of a release in testdata.
+const (
+	// fileCommit has the time of the commit in UTC, which orders the releases, and its ID.
+	fileCommit     = "commit.txt"
+	fileSurface    = "surface.txt"
+	fileData       = "data.tar.gz"
+	folderExamples = "examples"
+)
+
+// Record a commit in its subfolder of testdata, and return this folder. Other files in the folder stay unchanged.
+func Record(ctx context.Context, commit, testdata, restic string) (folder string, err error) {
+	name, err := Name(ctx, commit)
+	if err != nil {
+		return "", err
+	}
+	scratch, err := os.MkdirTemp("", "release-")
+	if err != nil {
+		return "", err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
+	// The overlay of the build needs the real path.
+	if scratch, err = filepath.EvalSymlinks(scratch); err != nil {
+		return "", err
+	}
+	released := tree{source: filepath.Join(scratch, "source"), built: scratch}
+	if err := Unpack(ctx, name, released.source); err != nil {
+		return "", err
+	}
+	folder = filepath.Join(testdata, name)
+	if err := released.record(ctx, folder, restic); err != nil {
+		return "", err
+	}
+	log := exec.CommandContext(ctx, "git", "log", "-1", "--format=%cd %H", "--date=format-local:%Y-%m-%dT%H:%M:%SZ", name, "--")
+	log.Env = append(os.Environ(), "TZ=UTC")
+	line, err := output(log)
+	if err != nil {
+		return "", err
+	}
+	return folder, os.WriteFile(filepath.Join(folder, fileCommit), []byte(line), 0o644)
+}
+
+func (t tree) record(ctx context.Context, folder, restic string) error {
+	if err := t.build(ctx, t.programs()...); err != nil {
+		return err
+	}
+	examples := filepath.Join(folder, folderExamples)
+	if err := errors.Join(
+		os.RemoveAll(examples),
+		os.CopyFS(examples, os.DirFS(filepath.Join(t.source, folderExamples))),
+		os.RemoveAll(filepath.Join(examples, "monitoring")), // The surface has the metrics, and the kinds are of other projects.
+	); err != nil {
+		return err
+	}
+	stored := data(filepath.Join(t.built, "data"))
+	if t.has(programAgent) {
+		if err := stored.record(ctx, t.agent(restic)); err != nil {
+			return err
+		}
+		if err := stored.pack(ctx, filepath.Join(folder, fileData)); err != nil {
+			return err
+		}
+	}
+	offered, err := t.surface(ctx, stored.volume())
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(folder, fileSurface), []byte(strings.Join(offered.lines(), "\n")+"\n"), 0o644)
+}

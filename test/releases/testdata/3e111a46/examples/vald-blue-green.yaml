@@ -1,0 +1,72 @@
+# Blue and green, each an object of its own: change the idle one, try it, then move the clients. Each has its own host.
+apiVersion: vald.vdaas.org/v1
+kind: ValdOperatorRelease
+metadata:
+  name: blue
+  namespace: vald
+spec:
+  infrastructure:
+    - role: blue
+      type: eks
+      active: true
+      clusters:
+        - id: eks-blue
+          name: blue
+      nodePools:
+        general:
+          replicas: 3
+          machineResource:
+            cpu: "4"
+            memory: 16Gi
+        agent:
+          replicas: 6
+          machineResource:
+            cpu: "8"
+            memory: 32Gi
+  vectorEngine:
+    name: blue
+    vald:
+      agent:
+        ngt:
+          dimension: 768
+      gateway:
+        indexReplica: 3
+        ingress:
+          enabled: true
+          host: blue.vald.example.com
+---
+apiVersion: vald.vdaas.org/v1
+kind: ValdOperatorRelease
+metadata:
+  name: green
+  namespace: vald
+spec:
+  infrastructure:
+    - role: green
+      type: eks
+      active: true
+      clusters:
+        - id: eks-green
+          name: green
+      nodePools:
+        general:
+          replicas: 3
+          machineResource:
+            cpu: "4"
+            memory: 16Gi
+        agent:
+          replicas: 6
+          machineResource:
+            cpu: "8"
+            memory: 32Gi
+  vectorEngine:
+    name: green
+    vald:
+      agent:
+        ngt:
+          dimension: 768
+      gateway:
+        indexReplica: 3
+        ingress:
+          enabled: true
+          host: green.vald.example.com

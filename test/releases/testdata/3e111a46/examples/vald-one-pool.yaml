@@ -1,0 +1,28 @@
+# A small cluster with one pool, which hosts the agents too. What is not written has a default.
+apiVersion: vald.vdaas.org/v1
+kind: ValdOperatorRelease
+metadata:
+  name: small
+  namespace: vald
+spec:
+  infrastructure:
+    - role: only
+      type: kind
+      active: true
+      clusters:
+        - id: kind
+          name: kind
+      nodePools:
+        general:
+          replicas: 1
+          machineResource:
+            cpu: "2"
+            memory: 4Gi
+  vectorEngine:
+    name: small
+    vald:
+      agent:
+        ngt:
+          dimension: 128
+      gateway:
+        indexReplica: 1
