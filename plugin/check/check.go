@@ -22,10 +22,10 @@ import (
 
 // Results of a check.
 const (
-	passed  = "passed"
-	failed  = "failed"
-	warning = "warning"
-	skipped = "skipped"
+	passed  = v1.ResultPassed
+	failed  = v1.ResultFailed
+	warning = v1.ResultWarning
+	skipped = v1.ResultSkipped
 )
 
 // checker runs the checks and collects their results.
@@ -35,6 +35,7 @@ type checker struct {
 	// server is the client with a token for the server of the Chroma.
 	server  *cluster.Client
 	results []v1.Check
+	more    More
 
 	filenames []string
 	// namespace and account of Crossplane.
@@ -43,9 +44,15 @@ type checker struct {
 	output             string
 }
 
+// More checks of a composite, which may not exist yet. The input has the settings of the function.
+type More func(ctx context.Context, client *cluster.Client, xr *unstructured.Unstructured, input map[string]any) []v1.Check
+
 // New command.
-func New(f factory.Factory) *cobra.Command {
-	c := &checker{factory: f}
+func New(f factory.Factory) *cobra.Command { return NewWith(f, nil) }
+
+// NewWith more checks.
+func NewWith(f factory.Factory, more More) *cobra.Command {
+	c := &checker{factory: f, more: more}
 	command := &cobra.Command{
 		Use:   "check [NAME] [-f FILE]",
 		Short: "Check what a Chroma needs, and that its server can write",
@@ -94,6 +101,12 @@ func (c *checker) addf(name, result, format string, args ...any) {
 	c.results = append(c.results, v1.Check{Name: name, Result: result, Message: fmt.Sprintf(format, args...)})
 }
 
+func (c *checker) addMore(ctx context.Context, xr *unstructured.Unstructured, input map[string]any) {
+	if c.more != nil && xr != nil {
+		c.results = append(c.results, c.more(ctx, c.client, xr, input)...)
+	}
+}
+
 // running Chroma.
 func (c *checker) running(ctx context.Context, argument string) error {
 	client, v, err := live.Chroma(ctx, c.factory, argument)
@@ -112,6 +125,7 @@ func (c *checker) running(ctx context.Context, argument string) error {
 		c.conditions(v)
 	}
 	c.needs(ctx, v.Object)
+	c.addMore(ctx, v.XR, v.Input())
 	if c.server, err = live.Authorize(ctx, client, v.Pod); err != nil {
 		c.addf("Access", skipped, "the server was not checked: %v", err)
 		return nil
@@ -135,6 +149,7 @@ func (c *checker) planned(ctx context.Context) error {
 	objects, err := manifest.Chromas(c.factory.Streams.In, namespace, c.filenames...)
 	for _, object := range objects {
 		c.needs(ctx, object)
+		c.addMore(ctx, object, nil)
 	}
 	return err
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -21,6 +22,8 @@ type Log struct {
 	Container string
 	// Previous container instead of the current one.
 	Previous bool
+	// Follow the log until the container ends. It can then be silent for any time.
+	Follow bool
 	// Tail is the number of lines from the end. Negative: all.
 	Tail int64
 }
@@ -31,6 +34,9 @@ func (c *Client) Read(ctx context.Context, log Log) (io.ReadCloser, error) {
 	if log.Tail >= 0 {
 		query.Set("tailLines", strconv.FormatInt(log.Tail, 10))
 	}
+	if log.Follow {
+		query.Set("follow", "true")
+	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	out := &stream{ctx: ctx, cancel: cancel, patience: c.patience, alarm: time.AfterFunc(c.patience, func() { cancel(errSilent) })}
 	path := fmt.Sprintf("/api/v1/namespaces/%s/pods/%s/log?%s", log.Pod.GetNamespace(), log.Pod.GetName(), query.Encode())
@@ -40,6 +46,10 @@ func (c *Client) Read(ctx context.Context, log Log) (io.ReadCloser, error) {
 		return nil, out.explain(err)
 	}
 	out.ReadCloser = response.Body
+	if log.Follow {
+		out.alarm.Stop()
+		out.patience = math.MaxInt64
+	}
 	return out, nil
 }
 

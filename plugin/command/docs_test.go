@@ -26,11 +26,11 @@ func root() *cobra.Command {
 	return command.New(genericiooptions.NewTestIOStreamsDiscard(), func(string) string { return "" }, time.Now)
 }
 
-// all commands below one, itself included.
+// all commands below one that the help shows, itself included.
 func all(of *cobra.Command) []*cobra.Command {
 	out := []*cobra.Command{of}
 	for _, below := range of.Commands() {
-		if below.Name() != "help" {
+		if !below.Hidden {
 			out = append(out, all(below)...)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/function-chroma/function-chroma/plugin/deprecated"
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
@@ -23,7 +24,9 @@ func newHelp(root *cobra.Command) *cobra.Command {
 			var names []string
 			if of, left, _ := root.Find(args); len(left) == 0 {
 				for _, command := range of.Commands() {
-					names = append(names, cobra.CompletionWithDesc(command.Name(), command.Short))
+					if command.IsAvailableCommand() {
+						names = append(names, cobra.CompletionWithDesc(command.Name(), command.Short))
+					}
 				}
 			}
 			return names, cobra.ShellCompDirectiveNoFileComp
@@ -50,7 +53,7 @@ func newOptions(root *cobra.Command) *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			flags := root.PersistentFlags()
-			flags.VisitAll(func(flag *pflag.Flag) { flag.Hidden = false })
+			flags.VisitAll(func(flag *pflag.Flag) { flag.Hidden = deprecated.Is(flag) })
 			_, err := fmt.Fprintf(c.OutOrStdout(), "All commands take these flags:\n\n%s\n%s\n", flags.FlagUsagesWrapped(screen), exit.Help)
 			return err
 		},

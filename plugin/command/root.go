@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/check"
 	"github.com/function-chroma/function-chroma/plugin/completion"
 	"github.com/function-chroma/function-chroma/plugin/deletion"
+	"github.com/function-chroma/function-chroma/plugin/deprecated"
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/plugin/explain"
 	"github.com/function-chroma/function-chroma/plugin/incident"
@@ -57,6 +58,7 @@ func New(streams genericiooptions.IOStreams, getenv func(string) string, now fun
 	group("Set up", install.New(f), version.New(f), completion.New(streams, plugin), newOptions(plugin))
 	plugin.SetHelpCommand(newHelp(plugin))
 	plugin.SetHelpFunc(func(of *cobra.Command, _ []string) { _, _ = fmt.Fprint(streams.Out, help(of, false)) })
+	deprecated.Attach(plugin, f)
 	complete(plugin, f)
 	return plugin
 }

@@ -22,6 +22,11 @@ import (
 
 // New command.
 func New(f factory.Factory) *cobra.Command {
+	return NewWith(f, func(name string) string { return name })
+}
+
+// NewWith a function that gives the current name of a reason.
+func NewWith(f factory.Factory, current func(string) string) *cobra.Command {
 	return &cobra.Command{
 		Use:   "explain REASON | CONDITION | NAME | vor/NAME",
 		Short: "Explain a reason, and how to fix it",
@@ -37,7 +42,7 @@ you name an object, it explains all conditions of the object. Only the name of a
   kubectl chroma explain demo`,
 		Args: factory.Arguments(1, 1, "a reason or a name"),
 		RunE: func(command *cobra.Command, args []string) error {
-			found, err := find(command.Context(), f, args[0])
+			found, err := find(command.Context(), f, current(args[0]), current)
 			if err != nil {
 				return err
 			}
@@ -80,7 +85,7 @@ func names(match func(string) bool) []string {
 
 // find the explanations for an argument. Reasons begin with a capital letter, names of objects never do. In lower case, a reason is
 // found if no object has the name.
-func find(ctx context.Context, f factory.Factory, argument string) ([]explanation, error) {
+func find(ctx context.Context, f factory.Factory, argument string, current func(string) string) ([]explanation, error) {
 	if argument == "" {
 		return nil, exit.Errorf(exit.Usage, "name a reason or a Chroma")
 	}
@@ -100,7 +105,7 @@ func find(ctx context.Context, f factory.Factory, argument string) ([]explanatio
 	case err != nil:
 		return nil, err
 	}
-	return conditionsOf(view)
+	return conditionsOf(view, current)
 }
 
 // read the object that an argument names.
@@ -139,9 +144,10 @@ func explainName(name string) []explanation {
 }
 
 // conditionsOf an object, explained, with the fixes for this object. A condition that is good needs no fix.
-func conditionsOf(view *live.View) ([]explanation, error) {
+func conditionsOf(view *live.View, current func(string) string) ([]explanation, error) {
 	var out []explanation
 	for _, condition := range live.Conditions(view.Object) {
+		condition.Reason = current(condition.Reason)
 		// Two conditions with the same message have the same finding, and only the function's own answer has it as data.
 		if answer := view.Answer.Condition(condition.Type); answer.Reason == condition.Reason && answer.Message == condition.Message {
 			condition = answer

@@ -44,6 +44,15 @@ func NewConnection(flags *pflag.FlagSet) Connection {
 	return Connection{config: clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, overrides), flags: overrides}
 }
 
+// ImpersonateExtra adds a value to the extra attributes of the impersonated user.
+func (c Connection) ImpersonateExtra(key, value string) {
+	user := &c.flags.AuthInfo
+	if user.ImpersonateUserExtra == nil {
+		user.ImpersonateUserExtra = map[string][]string{}
+	}
+	user.ImpersonateUserExtra[key] = append(user.ImpersonateUserExtra[key], value)
+}
+
 // Palette for standard output.
 func (f Factory) Palette() terminal.Palette {
 	return terminal.NewPalette(*f.Color, f.Streams.Out, f.Getenv)

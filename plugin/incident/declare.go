@@ -17,10 +17,12 @@ import (
 type declareOptions struct {
 	change.Options
 	version string
+	force   *bool
 }
 
-func newDeclare(f factory.Factory) *cobra.Command {
-	o := &declareOptions{Options: change.Options{Factory: f}}
+// NewDeclare command. With force, it also writes a declaration that the function ignores.
+func NewDeclare(f factory.Factory, force *bool) *cobra.Command {
+	o := &declareOptions{Options: change.Options{Factory: f}, force: force}
 	command := o.Command(&cobra.Command{
 		Use:   "declare NAME --version VERSION",
 		Short: "Declare the highest version that has run on the data",
@@ -49,10 +51,15 @@ func (o *declareOptions) decide(_ context.Context, v *live.View) (change.Action,
 		return change.Action{}, exit.Errorf(exit.Refused, "%s has no open incident: the version of its data is known", name)
 	}
 	value := o.version + "/" + record.Incident
+	var notes []string
 	if _, err := record.Declare(value); err != nil {
-		return change.Action{}, exit.With(exit.Refused, err)
+		if !*o.force {
+			return change.Action{}, exit.With(exit.Refused, err)
+		}
+		notes = append(notes, "the function will ignore the annotation: "+err.Error())
 	}
 	return change.Action{
+		Notes:       notes,
 		Explanation: "If this version is too low, an older server can open data that a newer server has written.",
 		Question:    fmt.Sprintf("Declare %s as the highest version that has run on the data of %s (incident %s)?", o.version, name, record.Incident),
 		Chroma:      v.Object,

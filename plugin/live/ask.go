@@ -24,6 +24,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
+	"github.com/function-chroma/function-chroma/plugin/pipeline"
 )
 
 // rounds of questions after which Crossplane gives up.
@@ -50,7 +51,7 @@ func (a *Answer) Condition(kind string) v1.Condition {
 // Ask the function what it decides about the object as it is or, with a change, as it would be. Nothing is written, and the
 // function's own network checks are off.
 func (v *View) Ask(ctx context.Context, client *cluster.Client, change func(xr *unstructured.Unstructured) error) (*Answer, error) {
-	environment := settings.Environment{ChecksDisabled: true}
+	environment := settings.Environment{ChecksDisabled: v.checker == nil}
 	switch {
 	case v.xrError != nil:
 		return nil, fmt.Errorf("cannot ask the function: %w", v.xrError)
@@ -63,6 +64,7 @@ func (v *View) Ask(ctx context.Context, client *cluster.Client, change func(xr *
 		if err != nil {
 			return nil, fmt.Errorf("cannot ask the function: %w", err)
 		}
+		function.CheckWith(v.checker)
 		v.function = function
 	}
 	request, err := v.request(change, environment)
@@ -85,6 +87,14 @@ func (v *View) Ask(ctx context.Context, client *cluster.Client, change func(xr *
 		request.Required = required
 	}
 	return nil, fmt.Errorf("the function cannot decide: it asked for more in each of %d rounds", rounds)
+}
+
+// AskWith a checker of Postgres and the bucket what the function decides about a new composite.
+func AskWith(ctx context.Context, client *cluster.Client, checker composition.Checker, xr *unstructured.Unstructured, input map[string]any, now time.Time) (*Answer, error) {
+	v := newView(xr.DeepCopy(), now)
+	unstructured.RemoveNestedField(v.XR.Object, "status")
+	v.Machinery.Step, v.checker = &pipeline.Step{Input: input}, checker
+	return v.Ask(ctx, client, nil)
 }
 
 func (v *View) request(change func(*unstructured.Unstructured) error, environment settings.Environment) (reconcile.Request, error) {

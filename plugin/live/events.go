@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -23,10 +24,23 @@ import (
 // envelope is what Crossplane writes before the messages of a function, but only in the events of a composite.
 var envelope = regexp.MustCompile(`^Pipeline step "[^"]*": `)
 
+// Events of an object and its parts, in a view that has not read the parts.
+func Events(ctx context.Context, client *cluster.Client, kind schema.GroupVersionKind, namespace, name string, now time.Time) (*View, error) {
+	object, err := client.Get(ctx, kind, namespace, name)
+	if err != nil {
+		return nil, err
+	}
+	v := newView(object, now)
+	if err := v.readComposite(ctx, client); err != nil {
+		return nil, err
+	}
+	return v, v.readEvents(ctx, client)
+}
+
 // readEvents about the object and its parts, oldest first. Events about a cluster-scoped composite are in namespace default.
-func (v *View) readEvents(ctx context.Context, client *cluster.Client) {
-	list, err := client.List(ctx, cluster.Event(), v.Namespace(), "")
-	v.note(err)
+// The error is about the object's own namespace.
+func (v *View) readEvents(ctx context.Context, client *cluster.Client) error {
+	list, unread := client.List(ctx, cluster.Event(), v.Namespace(), "")
 	if v.XR != nil && v.XR != v.Object && v.Namespace() != corev1.NamespaceDefault {
 		of := fields.Set{"involvedObject.kind": v.XR.GetKind(), "involvedObject.name": v.XR.GetName()}
 		more, err := client.ListWhere(ctx, cluster.Event(), corev1.NamespaceDefault, of.String())
@@ -59,6 +73,7 @@ func (v *View) readEvents(ctx context.Context, client *cluster.Client) {
 			return other.Object == nameOf(v.Object) && other.Reason == e.Reason && other.Message == e.Message
 		})
 	})
+	return unread
 }
 
 func nameOf(object *unstructured.Unstructured) string {

@@ -68,6 +68,8 @@ type View struct {
 	// xrError says why the composite of the claim cannot be read.
 	xrError  error
 	function *composition.Function
+	// checker of Postgres and the bucket. Nil: the function connects to nothing.
+	checker composition.Checker
 
 	// answers of the API server, by what was asked.
 	answers map[string]func() ([]*unstructured.Unstructured, error)
@@ -207,13 +209,18 @@ func (v *View) decode() error {
 	return nil
 }
 
-// read the composite of a claim, and then what belongs to the object, all at once.
-func (v *View) read(ctx context.Context, client *cluster.Client) error {
+// readComposite of a claim, and decode the object.
+func (v *View) readComposite(ctx context.Context, client *cluster.Client) error {
 	if v.IsClaim() {
 		v.XR, v.xrError = client.Find(ctx, cluster.XChroma(), "", v.compositeName())
 		v.note(v.xrError)
 	}
-	if err := v.decode(); err != nil {
+	return v.decode()
+}
+
+// read the composite of a claim, and then what belongs to the object, all at once.
+func (v *View) read(ctx context.Context, client *cluster.Client) error {
+	if err := v.readComposite(ctx, client); err != nil {
 		return err
 	}
 	var group sync.WaitGroup
@@ -240,7 +247,7 @@ func (v *View) read(ctx context.Context, client *cluster.Client) error {
 		})
 	}
 	if !v.eventless {
-		group.Go(func() { v.readEvents(ctx, client) })
+		group.Go(func() { v.note(v.readEvents(ctx, client)) })
 	}
 	group.Wait()
 	v.Pod = v.Observed[chroma.RolePod]

@@ -23,8 +23,16 @@ type options struct {
 	downtime string
 }
 
+// Instead is another action than the restart of a single-node server. Nil: there is none.
+type Instead func(context.Context, *change.Options, *live.View) (*change.Action, error)
+
 // New command.
 func New(f factory.Factory) *cobra.Command {
+	return NewWith(f, func(context.Context, *change.Options, *live.View) (*change.Action, error) { return nil, nil })
+}
+
+// NewWith another action that comes first.
+func NewWith(f factory.Factory, instead Instead) *cobra.Command {
 	o := &options{Options: change.Options{Factory: f}}
 	command := o.Command(&cobra.Command{
 		Use:   "restart NAME",
@@ -34,7 +42,15 @@ until then. If the function would not create the Pod again, for example during a
 
 To restart a component of a distributed Chroma, use kubectl rollout restart.`,
 		Example: `  kubectl chroma restart demo --wait`,
-	}, o.server)
+	}, func(ctx context.Context, v *live.View) (change.Action, error) {
+		switch other, err := instead(ctx, &o.Options, v); {
+		case err != nil:
+			return change.Action{}, err
+		case other != nil:
+			return *other, nil
+		}
+		return o.server(ctx, v)
+	})
 	o.AddFollowFlags(command.Flags())
 	return command
 }

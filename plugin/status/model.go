@@ -36,6 +36,7 @@ func modelOf(v *live.View) v1.Status {
 	}
 	out.Resources = resourcesOf(v)
 	judge(v, &out, conditions)
+	addDeprecated(v, &out)
 	return out
 }
 

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -12,9 +13,20 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
+	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
+
+// ReadTable of the objects that match a selector: the document, and the rows with their header.
+func ReadTable(ctx context.Context, f factory.Factory, selector string, all, verbose bool) (v1.StatusList, [][]terminal.Cell, error) {
+	o := &Options{factory: f, selector: selector, all: all, verbose: verbose}
+	if err := cmp.Or(o.Complete(nil), o.Validate()); err != nil {
+		return v1.StatusList{}, nil, err
+	}
+	list, err := o.list(ctx)
+	return list, o.rows(list), err
+}
 
 // table of all that match.
 func (o *Options) table(ctx context.Context) error {

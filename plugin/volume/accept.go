@@ -16,10 +16,13 @@ import (
 type acceptOptions struct {
 	change.Options
 	empty bool
+	// keys of the annotations to write.
+	keys []string
 }
 
-func newAccept(f factory.Factory) *cobra.Command {
-	o := &acceptOptions{Options: change.Options{Factory: f}}
+// NewAccept command. It writes the choice into more annotations too, if there are any.
+func NewAccept(f factory.Factory, more ...string) *cobra.Command {
+	o := &acceptOptions{Options: change.Options{Factory: f}, keys: append(more, chroma.AnnotationAcceptPVC)}
 	command := o.Command(&cobra.Command{
 		Use:   "accept NAME",
 		Short: "Choose the PVC for a Chroma whose PVC was lost",
@@ -65,7 +68,7 @@ func (o *acceptOptions) decide(_ context.Context, v *live.View) (change.Action, 
 	action.Explanation = fmt.Sprintf("Lost:  PVC %s, UID %s, version %s", pvc, lost, openedBy(string(status.DataProduct), status.DataVersion, status.DataVersionUnknown))
 	action.Question = fmt.Sprintf("Start %s with an empty PVC?", name)
 	if !o.empty {
-		found, err := describe(v.PVC)
+		found, err := Describe(v.PVC)
 		if err != nil {
 			return change.Action{}, err
 		}
@@ -74,7 +77,11 @@ func (o *acceptOptions) decide(_ context.Context, v *live.View) (change.Action, 
 		action.Question = fmt.Sprintf("Use this PVC for %s?", name)
 	}
 	action.Write = func(ctx context.Context) error {
-		return o.Annotate(ctx, v.Object, map[string]any{chroma.AnnotationAcceptPVC: value})
+		annotations := map[string]any{}
+		for _, key := range o.keys {
+			annotations[key] = value
+		}
+		return o.Annotate(ctx, v.Object, annotations)
 	}
 	return action, nil
 }

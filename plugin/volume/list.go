@@ -33,19 +33,9 @@ A PVC that nothing uses was kept when its Chroma was deleted. To use it again, c
   kubectl chroma volume list --unused`,
 		Args: factory.Arguments(0, 0, "no arguments"),
 		RunE: func(command *cobra.Command, _ []string) error {
-			client, namespace, err := f.Scope(all)
+			list, err := List(command.Context(), f, all, unused)
 			if err != nil {
 				return err
-			}
-			list, notes, err := find(command.Context(), client, namespace)
-			if err != nil {
-				return err
-			}
-			for _, note := range notes {
-				_, _ = fmt.Fprintln(f.Streams.ErrOut, "note: "+note)
-			}
-			if unused {
-				list = slices.DeleteFunc(list, func(c v1.RetainedPVC) bool { return c.InUse })
 			}
 			return print(f, output, list)
 		},
@@ -54,6 +44,19 @@ A PVC that nothing uses was kept when its Chroma was deleted. To use it again, c
 	command.Flags().BoolVar(&unused, "unused", false, "list only PVCs that nothing uses")
 	factory.OutputFlag(command.Flags(), &output)
 	return command
+}
+
+// List the PVCs of the namespace or of all namespaces, or only the unused ones. Notes are printed.
+func List(ctx context.Context, f factory.Factory, all, unused bool) ([]v1.RetainedPVC, error) {
+	client, namespace, err := f.Scope(all)
+	if err != nil {
+		return nil, err
+	}
+	list, notes, err := find(ctx, client, namespace)
+	for _, note := range notes {
+		_, _ = fmt.Fprintln(f.Streams.ErrOut, "note: "+note)
+	}
+	return slices.DeleteFunc(list, func(c v1.RetainedPVC) bool { return unused && c.InUse }), err
 }
 
 // find the PVCs, and what uses them.
@@ -68,7 +71,7 @@ func find(ctx context.Context, client *cluster.Client, namespace string) ([]v1.R
 	}
 	out := make([]v1.RetainedPVC, 0, len(found))
 	for _, object := range found {
-		pvc, err := describe(object)
+		pvc, err := Describe(object)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -79,8 +82,8 @@ func find(ctx context.Context, client *cluster.Client, namespace string) ([]v1.R
 	return out, notes, nil
 }
 
-// describe a PVC and its version record.
-func describe(object *unstructured.Unstructured) (v1.RetainedPVC, error) {
+// Describe a PVC and its version record.
+func Describe(object *unstructured.Unstructured) (v1.RetainedPVC, error) {
 	pvc := &corev1.PersistentVolumeClaim{}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, pvc); err != nil {
 		return v1.RetainedPVC{}, fmt.Errorf("cannot read PVC %s: %w", object.GetName(), err)

@@ -16,5 +16,5 @@ func New(f factory.Factory) *cobra.Command {
 		Example: `  kubectl chroma volume list -A
   kubectl chroma volume adopt demo-1
   kubectl chroma volume accept demo --new`,
-	}, newList(f), newAccept(f), newAdopt(f))
+	}, newList(f), NewAccept(f), newAdopt(f))
 }

@@ -57,6 +57,14 @@ type Check struct {
 	Message string `json:"message,omitempty"`
 }
 
+// Results of a Check.
+const (
+	ResultPassed  = "passed"
+	ResultFailed  = "failed"
+	ResultWarning = "warning"
+	ResultSkipped = "skipped"
+)
+
 // LintResult is the output of lint.
 type LintResult struct {
 	Header

@@ -48,6 +48,10 @@ type Status struct {
 	Data *Data `json:"data,omitempty"`
 	// The PVC of a single-node Chroma.
 	PVC *PVC `json:"pvc,omitempty"`
+	// The same as pvc.
+	//
+	// Deprecated: Use PVC.
+	Claim *Claim `json:"claim,omitempty"`
 	// What the volume of a single-node Chroma has. Missing if the agent does not answer.
 	Volume *Volume `json:"volume,omitempty"`
 	// The Pod of a single-node Chroma.
@@ -58,6 +62,10 @@ type Status struct {
 	Clusters []Cluster `json:"clusters,omitempty"`
 	// The composed resources. For a distributed Chroma only with --verbose.
 	Resources []Resource `json:"resources,omitempty"`
+	// A summary of the conditions: Server, Record and Spec, or Postgres, Bucket and Chart for a distributed Chroma.
+	//
+	// Deprecated: Use Conditions and Decision.
+	Checks []Check `json:"checks,omitempty"`
 
 	// The conditions in the status of the object.
 	Conditions []Condition `json:"conditions,omitempty"`

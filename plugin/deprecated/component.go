@@ -1,0 +1,42 @@
+package deprecated
+
+import (
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/function-chroma/function-chroma/function/distributed"
+	"github.com/function-chroma/function-chroma/function/distributed/chart"
+	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/exit"
+)
+
+// components of all versions of distributed Chroma, each once.
+func components() []chart.Component {
+	var out []chart.Component
+	for _, version := range distributed.Versions() {
+		for _, one := range version.Components {
+			if !slices.ContainsFunc(out, func(other chart.Component) bool { return other.Workload == one.Workload }) {
+				out = append(out, one)
+			}
+		}
+	}
+	return out
+}
+
+// findComponent by its name in the spec, or by the name of its workload: queryService or query-service.
+func findComponent(among []chart.Component, name string) (chart.Component, error) {
+	names := make([]string, 0, len(among))
+	for _, one := range among {
+		if name == one.Name || name == one.Workload || name == strings.TrimPrefix(one.Workload, "rust-") {
+			return one, nil
+		}
+		names = append(names, one.Name)
+	}
+	return chart.Component{}, exit.Errorf(exit.Usage, "unknown component %q. The components are: %s", name, strings.Join(names, ", "))
+}
+
+func withoutComponents(object *unstructured.Unstructured) error {
+	return exit.Errorf(exit.Usage, "%s has one server and no components: omit --component", change.Name(object))
+}
