@@ -14,9 +14,9 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/volume"
 )
 
-// newAcceptClaim is volume accept. It also writes the old annotation, which scripts may read.
+// newAcceptClaim is volume accept. It writes the old annotation, which scripts may read.
 func newAcceptClaim(f factory.Factory) *cobra.Command {
-	command := volume.NewAccept(f, chroma.Group+"/accept-claim")
+	command := volume.NewAccept(f, chroma.AnnotationAcceptClaim) //nolint:staticcheck // It keeps working.
 	command.Use = "accept-claim NAME"
 	return command
 }

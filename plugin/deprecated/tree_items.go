@@ -29,7 +29,7 @@ func treeOf(v *live.View) v1.Tree {
 	for _, role := range slices.Sorted(maps.Keys(v.Observed)) {
 		object := v.Observed[role]
 		out.Items = append(out.Items, itemOf(object, root, role))
-		if role == chroma.RolePVC {
+		if role == chroma.RolePVC || role == chroma.FormerRolePVC && v.Observed[chroma.RolePVC] == nil {
 			out.Items = append(out.Items, pvcBelow(v, nameOf(object))...)
 		}
 		for _, below := range v.Below(object) {

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/composition"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/observe"
@@ -115,6 +116,13 @@ func (v *View) request(change func(*unstructured.Unstructured) error, environmen
 	for role, object := range v.Observed {
 		if request.Observed[role], err = asSent(object); err != nil {
 			return reconcile.Request{}, err
+		}
+	}
+	// The function in the cluster can be the first release. It has its Objects under other roles, and waits for no new ones.
+	for role, former := range map[string]string{chroma.RolePVC: chroma.FormerRolePVC, chroma.RoleLedger: chroma.FormerRoleLedger} {
+		if object := request.Observed[former]; v.SingleNode() && object != nil && request.Observed[role] == nil {
+			request.Observed[role] = object
+			delete(request.Observed, former)
 		}
 	}
 	return request, nil

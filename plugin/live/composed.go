@@ -99,6 +99,7 @@ func (v *View) roleOf(object *unstructured.Unstructured) string {
 		return map[string]string{
 			chroma.PodName(name): chroma.RolePod, chroma.ConfigName(name): chroma.RoleConfig, chroma.ServiceName(name): chroma.RoleService,
 			chroma.PVCObjectName(name): chroma.RolePVC, chroma.LedgerObjectName(name): chroma.RoleLedger,
+			chroma.FormerPVCObjectName(name): chroma.FormerRolePVC, chroma.FormerLedgerObjectName(name): chroma.FormerRoleLedger,
 		}[object.GetName()]
 	}
 	return ""

@@ -90,7 +90,8 @@ func componentsOf(of *chroma.Chroma, version chart.Version) []v1.Component {
 	out := make([]v1.Component, 0, len(components))
 	for _, component := range components {
 		for _, status := range of.Status.Components {
-			if status.Name == component.Workload {
+			// The first release stored the names of the spec.
+			if status.Name == component.Workload || status.Name == component.Name {
 				out = append(out, v1.Component{
 					Name: component.Name, Tier: tierName(component.Tier), Wanted: status.Replicas, Ready: status.Ready, Members: status.Members,
 				})
@@ -122,32 +123,33 @@ func clustersOf(v *live.View) []v1.Cluster {
 	var out []v1.Cluster
 	for _, entry := range release.Spec.Infrastructure {
 		for _, cluster := range entry.Clusters {
-			status := known[cluster.Name]
+			status, reported := known[cluster.Name]
 			delivery := valdv1.Delivery{Cluster: cluster.Name, ProviderConfig: status.ProviderConfig}
 			at := slices.Index(old, delivery)
 			if at >= 0 {
 				old = slices.Delete(old, at, at+1)
 			}
 			out = append(out, v1.Cluster{
-				Role: entry.Role, Name: cluster.Name, ID: cluster.ID, Active: entry.Active, Old: at >= 0, Release: releaseOf(v, delivery),
+				Role: entry.Role, Name: cluster.Name, ID: cluster.ID, Active: entry.Active, Old: at >= 0, Release: releaseOf(v, delivery, reported),
 				Deployed: status.Deployed, Reason: status.Reason, Agents: status.Agents, CPU: status.CPU, Memory: status.Memory, Volume: status.Volume,
 			})
 		}
 	}
 	for _, delivery := range old {
-		out = append(out, v1.Cluster{Name: delivery.Cluster, ID: cmp.Or(delivery.ProviderConfig, "-"), Old: true, Release: releaseOf(v, delivery)})
+		out = append(out, v1.Cluster{Name: delivery.Cluster, ID: cmp.Or(delivery.ProviderConfig, "-"), Old: true, Release: releaseOf(v, delivery, true)})
 	}
 	return out
 }
 
-// releaseOf a delivery: its ValdRelease, or the Object that creates the ValdRelease in another cluster.
-func releaseOf(v *live.View, of valdv1.Delivery) string {
+// releaseOf a delivery: its ValdRelease, or the Object that creates the ValdRelease in another cluster. The ProviderConfig
+// counts only if the status reports it, which the status of the first release does not.
+func releaseOf(v *live.View, of valdv1.Delivery, reported bool) string {
 	for _, object := range v.Observed {
 		name := live.Text(object, "spec", "forProvider", "manifest", "metadata", "name")
 		if object.GetKind() == valdv1.KindValdRelease {
 			name = object.GetName()
 		}
-		if name == vald.ReleaseName(v.Namespace(), of.Cluster) && live.Text(object, "spec", "providerConfigRef", "name") == of.ProviderConfig {
+		if name == vald.ReleaseName(v.Namespace(), of.Cluster) && (!reported || live.Text(object, "spec", "providerConfigRef", "name") == of.ProviderConfig) {
 			return object.GetKind() + " " + object.GetName()
 		}
 	}

@@ -16,13 +16,13 @@ import (
 type acceptOptions struct {
 	change.Options
 	empty bool
-	// keys of the annotations to write.
-	keys []string
+	// key of the annotation, if the function reads both.
+	key string
 }
 
-// NewAccept command. It writes the choice into more annotations too, if there are any.
-func NewAccept(f factory.Factory, more ...string) *cobra.Command {
-	o := &acceptOptions{Options: change.Options{Factory: f}, keys: append(more, chroma.AnnotationAcceptPVC)}
+// NewAccept command. It prefers the annotation with this key.
+func NewAccept(f factory.Factory, key string) *cobra.Command {
+	o := &acceptOptions{Options: change.Options{Factory: f}, key: key}
 	command := o.Command(&cobra.Command{
 		Use:   "accept NAME",
 		Short: "Choose the PVC for a Chroma whose PVC was lost",
@@ -77,11 +77,18 @@ func (o *acceptOptions) decide(_ context.Context, v *live.View) (change.Action, 
 		action.Question = fmt.Sprintf("Use this PVC for %s?", name)
 	}
 	action.Write = func(ctx context.Context) error {
-		annotations := map[string]any{}
-		for _, key := range o.keys {
-			annotations[key] = value
-		}
-		return o.Annotate(ctx, v.Object, annotations)
+		return o.Annotate(ctx, v.Object, map[string]any{o.keyFor(v): value})
 	}
 	return action, nil
+}
+
+// keyFor the function that wrote the status. Earlier releases know only one name of the PVC's UID, and one annotation.
+func (o *acceptOptions) keyFor(v *live.View) string {
+	switch {
+	case live.Text(v.XR, "status", "pvcUID") == "":
+		return chroma.AnnotationAcceptClaim //nolint:staticcheck // The function of the first release reads no other.
+	case live.Text(v.XR, "status", "claimUID") == "":
+		return chroma.AnnotationAcceptPVC
+	}
+	return o.key
 }
