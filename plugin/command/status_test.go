@@ -79,7 +79,7 @@ func TestStatusWithoutServerSideTable(t *testing.T) {
 		"Format":         {reason: "An unknown format is a usage error.", args: []string{"status", "demo", "-o", "toml"}, code: exit.Usage, want: "must be json or yaml"},
 		"NoReleases":     {reason: "That Vald cannot be read is a note under the table.", fault: fixture.Forbid("/valdoperatorreleases"), args: []string{"status"}, code: exit.Fine, want: `Note: cannot list ValdOperatorRelease`},
 		"NoFunctions":    {reason: "So is what works on the objects.", fault: fixture.Forbid("/functions"), args: []string{"status"}, code: exit.Fine, want: `cannot get resource "functions"`},
-		"Watch":          {reason: "Only one object is waited for.", args: []string{"status", "-w"}, code: exit.Usage, want: "kubectl get chromas -w"},
+		"Watch":          {reason: "Only one object is waited for.", args: []string{"status", "-w", "--timeout", "1m"}, code: exit.Usage, want: "--timeout is for --watch with a name"},
 		"Kind":           {reason: "Another kind is a usage error.", args: []string{"status", "pod/x"}, code: exit.Usage, want: "vor/NAME"},
 		"Release":        {reason: "A ValdOperatorRelease is found by its short name.", args: []string{"status", "vor/nobody"}, code: exit.Error, want: "ValdOperatorRelease nobody"},
 	}

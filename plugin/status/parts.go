@@ -120,36 +120,37 @@ func clustersOf(v *live.View) []v1.Cluster {
 		known[cluster.Name] = cluster
 	}
 	old := release.Status.OldDeliveries
+	switching := len(old) > 0
 	var out []v1.Cluster
 	for _, entry := range release.Spec.Infrastructure {
 		for _, cluster := range entry.Clusters {
-			status, reported := known[cluster.Name]
+			status := known[cluster.Name]
 			delivery := valdv1.Delivery{Cluster: cluster.Name, ProviderConfig: status.ProviderConfig}
 			at := slices.Index(old, delivery)
 			if at >= 0 {
 				old = slices.Delete(old, at, at+1)
 			}
 			out = append(out, v1.Cluster{
-				Role: entry.Role, Name: cluster.Name, ID: cluster.ID, Active: entry.Active, Old: at >= 0, Release: releaseOf(v, delivery, reported),
+				Role: entry.Role, Name: cluster.Name, ID: cluster.ID, Active: entry.Active, Old: at >= 0, Release: releaseOf(v, delivery, switching),
 				Deployed: status.Deployed, Reason: status.Reason, Agents: status.Agents, CPU: status.CPU, Memory: status.Memory, Volume: status.Volume,
 			})
 		}
 	}
 	for _, delivery := range old {
-		out = append(out, v1.Cluster{Name: delivery.Cluster, ID: cmp.Or(delivery.ProviderConfig, "-"), Old: true, Release: releaseOf(v, delivery, true)})
+		out = append(out, v1.Cluster{Name: delivery.Cluster, ID: cmp.Or(delivery.ProviderConfig, "-"), Old: true, Release: releaseOf(v, delivery, switching)})
 	}
 	return out
 }
 
-// releaseOf a delivery: its ValdRelease, or the Object that creates the ValdRelease in another cluster. The ProviderConfig
-// counts only if the status reports it, which the status of the first release does not.
-func releaseOf(v *live.View, of valdv1.Delivery, reported bool) string {
+// releaseOf a delivery: its ValdRelease, or the Object that creates the ValdRelease in another cluster. The status of the
+// first release names no ProviderConfig, and only a switch needs it to tell two Objects apart.
+func releaseOf(v *live.View, of valdv1.Delivery, switching bool) string {
 	for _, object := range v.Observed {
 		name := live.Text(object, "spec", "forProvider", "manifest", "metadata", "name")
 		if object.GetKind() == valdv1.KindValdRelease {
 			name = object.GetName()
 		}
-		if name == vald.ReleaseName(v.Namespace(), of.Cluster) && (!reported || live.Text(object, "spec", "providerConfigRef", "name") == of.ProviderConfig) {
+		if name == vald.ReleaseName(v.Namespace(), of.Cluster) && (!switching && of.ProviderConfig == "" || live.Text(object, "spec", "providerConfigRef", "name") == of.ProviderConfig) {
 			return object.GetKind() + " " + object.GetName()
 		}
 	}
