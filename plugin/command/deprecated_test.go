@@ -299,15 +299,17 @@ func TestOldProbeFlag(t *testing.T) {
 func TestOldCheckConnectsFromHere(t *testing.T) {
 	const listing, refusal = `<ListBucketResult><Name>chroma-storage</Name><KeyCount>0</KeyCount></ListBucketResult>`, `<Error><Code>InvalidAccessKeyId</Code></Error>`
 	cases := map[string]struct {
-		flags, answer string
-		code          exit.Code
-		want          map[string]string
+		args, answer string
+		code         exit.Code
+		want         map[string]string
 	}{
-		"NoFlag":      {"", listing, exit.Fine, map[string]string{}},
-		"Neither":     {"--postgres=false --bucket=false", listing, exit.Fine, map[string]string{}},
-		"Both":        {"--bucket", listing, exit.Fine, map[string]string{"Postgres": v1.ResultWarning, "Bucket": v1.ResultPassed}},
-		"Postgres":    {"--bucket=false", listing, exit.Fine, map[string]string{"Postgres": v1.ResultWarning}},
-		"Credentials": {"--postgres=false", refusal, exit.Unhealthy, map[string]string{"Bucket": v1.ResultFailed}},
+		// A file has no Composition, and the default settings do not allow this machine's own addresses.
+		"File":        {"-f - --bucket", listing, exit.Unhealthy, map[string]string{"Postgres": v1.ResultFailed, "Bucket": v1.ResultFailed}},
+		"NoFlag":      {"demo", listing, exit.Fine, map[string]string{}},
+		"Neither":     {"demo --postgres=false --bucket=false", listing, exit.Fine, map[string]string{}},
+		"Both":        {"demo --bucket", listing, exit.Fine, map[string]string{"Postgres": v1.ResultWarning, "Bucket": v1.ResultPassed}},
+		"Postgres":    {"demo --bucket=false", listing, exit.Fine, map[string]string{"Postgres": v1.ResultWarning}},
+		"Credentials": {"demo --postgres=false", refusal, exit.Unhealthy, map[string]string{"Bucket": v1.ResultFailed}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -326,6 +328,7 @@ func TestOldCheckConnectsFromHere(t *testing.T) {
 			postgres.Start()
 			defer postgres.Close()
 
+			var file []byte
 			objects := fixture.Load(t, "distributed-ready")
 			for _, object := range objects {
 				switch object.GetKind() {
@@ -333,6 +336,7 @@ func TestOldCheckConnectsFromHere(t *testing.T) {
 					_ = unstructured.SetNestedField(object.Object, bucket.URL, "spec", "distributed", "objectStorage", "s3", "endpoint")
 					_ = unstructured.SetNestedField(object.Object, "127.0.0.1", "spec", "distributed", "postgres", "host")
 					_ = unstructured.SetNestedField(object.Object, int64(postgres.Listener.Addr().(*net.TCPAddr).Port), "spec", "distributed", "postgres", "port")
+					file, _ = object.MarshalJSON()
 				case "CompositionRevision":
 					steps, _, _ := unstructured.NestedFieldNoCopy(object.Object, "spec", "pipeline")
 					steps.([]any)[0].(map[string]any)["input"] = map[string]any{
@@ -342,14 +346,14 @@ func TestOldCheckConnectsFromHere(t *testing.T) {
 			}
 			server := fixture.Serve(t, objects...)
 			server.Fault, server.RealTime = (&world{}).fault, true
-			got := fixture.Run(t, server, "", strings.Fields("check demo -o json "+tc.flags)...)
+			got := fixture.Run(t, server, string(file), strings.Fields("check -o json "+tc.args)...)
 			results := map[string]string{}
 			for _, one := range decoded[v1.CheckList](t, got).Items {
 				if name, found := strings.CutSuffix(one.Name, " from here"); found {
 					results[name] = one.Result
 				}
 			}
-			if diff := cmp.Diff(tc.want, results); diff != "" || got.Code != tc.code || asked.Load() != (tc.want["Bucket"] != "") {
+			if diff := cmp.Diff(tc.want, results); diff != "" || got.Code != tc.code || asked.Load() != (tc.want["Bucket"] != "" && name != "File") {
 				t.Errorf("-want, +got:\n%s\nThe bucket was asked: %t\n%s", diff, asked.Load(), got)
 			}
 		})
