@@ -14,6 +14,27 @@ shift
 
 export CGO_ENABLED=0
 
+# Kubernetes and Helm take a quarter of an hour to build. conda-forge has them, in older versions than the pins.
+packaged=(kubernetes-server=1.34.3 kubernetes-node=1.34.3 kubernetes-client=1.34.3 kubernetes-helm=3.15.1)
+
+# take_packaged TOOL copies the tool from conda-forge if PACKAGED is set. It fails if the tool has to be built.
+take_packaged() {
+  case $1 in kube-apiserver | kube-controller-manager | kube-proxy | kube-scheduler | kubectl | kubelet | helm) ;; *) return 1 ;; esac
+  [ -n "${PACKAGED:-}" ] && command -v micromamba >/dev/null || return 1
+  local prefix=$folder/.conda-forge
+  if [ "$(cat "$prefix.key" 2>/dev/null)" != "${packaged[*]}" ]; then
+    say "installing ${packaged[*]}"
+    rm -rf "$prefix"
+    if ! micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge "${packaged[@]}" >&2; then
+      PACKAGED=''
+      return 1
+    fi
+    printf '%s\n' "${packaged[*]}" >"$prefix.key"
+  fi
+  rm -f "$folder/$1.key"
+  [ "$prefix/bin/$1" -ef "$folder/$1" ] || ln -f "$prefix/bin/$1" "$folder/$1"
+}
+
 for tool in "$@"; do
   module=$here package='' flags='-s -w' variables='' tags=''
   case $tool in
@@ -97,6 +118,9 @@ for tool in "$@"; do
   [ "$module" = "$here" ] || mapfile -t sources < <(find "$module" -name '*.go' | LC_ALL=C sort)
   key=$({ go version; printf '%s\n' "$package" "$flags $variables${tags:+ $tags}"; cat "$module/go.mod" "$module/go.sum" "${sources[@]}"; } | sha256sum | cut -d' ' -f1)
   if [ -x "$folder/$tool" ] && [ "$(cat "$folder/$tool.key" 2>/dev/null)" = "$key" ]; then
+    continue
+  fi
+  if take_packaged "$tool"; then
     continue
   fi
   say "building $tool (takes minutes when the Go cache is empty)"
