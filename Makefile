@@ -165,8 +165,9 @@ release-test: ## Build a release for one platform, and check its files.
 	DIST=$(CURDIR)/dist go test -count=1 -v -run TestReleaseIsComplete ./package/build
 
 .PHONY: record-release
-record-release: $(BIN)/restic ## Record what COMMIT offers and stores, for the tests in test/releases.
+record-release: $(BIN)/restic ## Record what COMMIT offers and stores, for the tests in test/releases. It needs Linux and root.
 	go run ./test/releases/record -commit '$(COMMIT)' -restic $(abspath $(BIN)/restic)
+	E2E_RECORD='$(COMMIT)' $(MAKE) e2e RUN=TestUpgradeFromRelease
 
 .PHONY: sign
 sign: ## Sign the pushed packages and the checksums with cosign. It needs the identity of the GitHub workflow.

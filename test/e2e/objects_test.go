@@ -38,6 +38,8 @@ var (
 	kindStatefulSet   = kindOf("apps", "v1", "statefulsets", "StatefulSet")
 	kindJob           = kindOf("batch", "v1", "jobs", "Job")
 	kindComposition   = kindOf("apiextensions.crossplane.io", "v1", "compositions", "Composition")
+	kindDefinition    = kindOf("apiextensions.crossplane.io", "v2", "compositeresourcedefinitions", "CompositeResourceDefinition")
+	kindCRD           = kindOf("apiextensions.k8s.io", "v1", "customresourcedefinitions", "CustomResourceDefinition")
 	kindObject        = kindOf("kubernetes.m.crossplane.io", "v1alpha1", "objects", "Object")
 	kindConfiguration = kindOf("pkg.crossplane.io", "v1", "configurations", "Configuration")
 	kindProvider      = kindOf("pkg.crossplane.io", "v1", "providers", "Provider")

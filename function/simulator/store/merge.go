@@ -138,14 +138,20 @@ func (asIs) New(kind schema.GroupVersionKind) (runtime.Object, error) {
 	return object, nil
 }
 
-// customSchema is what the server knows of custom kinds here. The lists that every kind has are merged by key. All other
-// fields are merged as server-side apply merges fields without a schema: maps by key, lists as a whole.
+// customSchema is what the server knows of custom kinds here. The lists that every kind has are merged by key, also in the
+// manifest of an Object. All other fields are merged as without a schema: maps by key, lists as a whole.
 const customSchema = `types:
 - name: object
   map:
     fields:
     - {name: metadata, type: {namedType: metadata}}
+    - {name: spec, type: {namedType: spec}}
     - {name: status, type: {namedType: status}}
+    elementType: {namedType: __untyped_deduced_}
+- name: spec
+  map:
+    fields:
+    - {name: forProvider, type: {map: {fields: [{name: manifest, type: {namedType: object}}], elementType: {namedType: __untyped_deduced_}}}}
     elementType: {namedType: __untyped_deduced_}
 - name: metadata
   map:

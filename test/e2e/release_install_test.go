@@ -1,0 +1,118 @@
+//go:build e2e && linux
+
+package e2e
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/function-chroma/function-chroma/test/e2e/cluster"
+	"github.com/function-chroma/function-chroma/test/releases"
+)
+
+// A build has the packages of one state of the source in the registry of the node, and its plugin.
+type build struct{ source, version, plugin string }
+
+// has says whether a file of the source contains a text.
+func (b build) has(file, text string) bool {
+	content, err := os.ReadFile(filepath.Join(b.source, file))
+	return err == nil && strings.Contains(string(content), text)
+}
+
+// currentBuild is the release under test.
+func (s *scene) currentBuild() build {
+	s.Helper()
+	plugin, err := s.pluginProgram(s.Context())
+	if err != nil {
+		s.Fatal(err)
+	}
+	return build{source: s.root, version: release, plugin: plugin}
+}
+
+// buildCommit with its own build program, and push its packages. Their version is lower than that of the release under test.
+func (s *scene) buildCommit(name string) build {
+	s.Helper()
+	number, err := strconv.ParseUint(name, 16, 32)
+	if err != nil {
+		s.Fatal(err)
+	}
+	folder := s.TempDir()
+	out := build{source: filepath.Join(folder, "source"), version: fmt.Sprintf("v0.0.%d", number), plugin: filepath.Join(folder, "kubectl-chroma")}
+	if err := releases.Unpack(s.Context(), name, out.source); err != nil {
+		s.Fatal(err)
+	}
+	builder := filepath.Join(folder, "build")
+	arguments := []string{
+		"-root", out.source, "-crossplane", filepath.Join(s.binaries, "crossplane"), "-output", filepath.Join(folder, "dist"),
+		"-version", out.version, "-registry", cluster.Registry, "-native",
+	}
+	for _, command := range [][]string{
+		{"go", "build", "-trimpath", "-o", out.plugin, "./plugin"},
+		{"go", "build", "-trimpath", "-o", builder, "./package/build"},
+		append([]string{builder}, arguments...),
+	} {
+		cmd := exec.CommandContext(s.Context(), command[0], command[1:]...)
+		cmd.Dir, cmd.Env = out.source, append(os.Environ(), "CGO_ENABLED=0")
+		if output, err := cmd.CombinedOutput(); err != nil {
+			s.Fatalf("cannot build %s: %v: %s", name, err, output)
+		}
+	}
+	if _, err := s.run(s.Context(), nil, builder, append(arguments, "-push")...); err != nil {
+		s.Fatal(err)
+	}
+	return out
+}
+
+// installBuild applies what its plugin prints, as a GitOps tool does, and waits until only this build serves Chromas.
+func (s *scene) installBuild(b build) {
+	s.Helper()
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.Context()), 5*time.Minute)
+	defer cancel()
+	text, err := exec.CommandContext(ctx, b.plugin, "install", "--registry", cluster.Registry, "--version", b.version).Output()
+	if err != nil {
+		s.Fatalf("cannot print the installation of %s: %v", b.version, err)
+	}
+	// The node pulls the provider from its own registry.
+	manifests := strings.ReplaceAll(string(text), "xpkg.crossplane.io/"+providerRepository, cluster.Registry+"/"+providerRepository)
+	if err := s.applyText(ctx, []byte(manifests)); err != nil {
+		s.Fatal(err)
+	}
+	s.setFunction(b.version)
+	err = s.until(ctx, "Configuration "+b.version, 3*time.Minute, func(ctx context.Context) (string, bool) {
+		output, err := s.run(ctx, nil, "kubectl", "get", "configurationrevisions", "-o",
+			`jsonpath={range .items[?(@.spec.desiredState=="Active")]}{.spec.image} {.status.conditions[?(@.type=="RevisionHealthy")].status}{end}`)
+		return output, err == nil && strings.HasSuffix(output, ":"+b.version+" True")
+	})
+	if err == nil {
+		err = s.until(ctx, "definition of "+b.version, time.Minute, s.servesDefinition)
+	}
+	if err != nil {
+		s.Fatal(err)
+	}
+}
+
+// servesDefinition says whether the API server knows exactly the fields of the status that the installed definition declares.
+func (s *scene) servesDefinition(ctx context.Context) (string, bool) {
+	var fields [2][]string
+	for i, of := range []kind{kindDefinition, kindCRD} {
+		object, err := s.get(ctx, of, "", "chromas.chroma.chromadotnet.org")
+		if err != nil || object == nil {
+			return fmt.Sprint(err), false
+		}
+		versions, _, _ := unstructured.NestedSlice(object.Object, "spec", "versions")
+		status, _, _ := unstructured.NestedMap(versions[0].(map[string]any), "schema", "openAPIV3Schema", "properties", "status", "properties")
+		delete(status, "conditions")
+		fields[i] = slices.Sorted(maps.Keys(status))
+	}
+	return fmt.Sprint(fields[1]), slices.Equal(fields[0], fields[1])
+}

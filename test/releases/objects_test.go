@@ -1,0 +1,259 @@
+package releases_test
+
+import (
+	"slices"
+	"testing"
+
+	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
+	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/types/known/structpb"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/apis/definition"
+	"github.com/function-chroma/function-chroma/apis/definition/validation"
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/function/simulator"
+	"github.com/function-chroma/function-chroma/function/simulator/store"
+)
+
+// The API server refuses each server-side apply to a stored object that contradicts its schema, and drops unknown fields.
+func TestDefinitionsAcceptStoredObjects(t *testing.T) {
+	validators := map[string]*validation.Validator{}
+	for name, kind := range map[string]definition.Kind{chroma.Kind: definition.KindChroma, valdv1.Kind: definition.KindValdOperatorRelease} {
+		var err error
+		if validators[name], err = validation.New(kind); err != nil {
+			t.Fatal(err)
+		}
+	}
+	forEachStored(t, func(t *testing.T, objects stored) {
+		for _, object := range objects.without(func(o *unstructured.Unstructured) bool { return !isComposite(o) }) {
+			validator := validators[object.GetKind()]
+			if unknown, err := validator.UnknownFields(object.DeepCopy().Object); err != nil || len(unknown) > 0 {
+				t.Errorf("%s has the unknown fields %v: %v", object.GetName(), unknown, err)
+			}
+			if problems := validator.Validate(object.DeepCopy().Object, nil); len(problems) > 0 {
+				t.Errorf("%s is refused: %v", object.GetName(), problems)
+			}
+		}
+	})
+}
+
+func TestUpgradeDisturbsNothing(t *testing.T) {
+	cases := map[string]struct {
+		// field of the status that shows today's form.
+		field []string
+		ready string
+	}{
+		"single":    {[]string{"pvcUID"}, "True Available"},
+		"lost":      {[]string{"pvcUID"}, "False Creating"},
+		"demo":      {[]string{"migratedVersion"}, "True Available"},
+		"search":    {[]string{"specHash"}, "True Available"},
+		"delivered": {[]string{"specHash"}, "True Available"},
+	}
+	forEachStored(t, func(t *testing.T, objects stored) {
+		for name, tc := range cases {
+			t.Run(name, func(t *testing.T) {
+				r := objects.restore(t, name)
+				r.settle()
+				if diff := cmp.Diff([]string(nil), r.disturbances()); diff != "" {
+					t.Errorf("writes: -want, +got:\n%s", diff)
+				}
+				if diff := cmp.Diff([]string{"True ReconcileSuccess", tc.ready}, []string{r.condition("Synced"), r.condition("Ready")}); diff != "" {
+					t.Errorf("Synced and Ready: -want, +got:\n%s", diff)
+				}
+				if store.Text(r.xr(), append([]string{"status"}, tc.field...)...) == "" {
+					t.Errorf("the status lacks %v", tc.field)
+				}
+				for field, before := range store.At[map[string]any](objects.composite(name), "status") {
+					if store.At[any](r.xr(), "status", field) == nil {
+						t.Errorf("status.%s is gone. It was %v", field, before)
+					}
+				}
+			})
+		}
+	})
+}
+
+func isObjectWithRole(roles ...string) func(*unstructured.Unstructured) bool {
+	return func(o *unstructured.Unstructured) bool {
+		return o.GetKind() == "Object" && slices.Contains(roles, o.GetAnnotations()["crossplane.io/composition-resource-name"])
+	}
+}
+
+// objectRoles of all releases.
+func objectRoles() []string {
+	return []string{chroma.RolePVC, chroma.RoleLedger, chroma.FormerRolePVC, chroma.FormerRoleLedger}
+}
+
+func TestRetainTakesEffectAfterUpgrade(t *testing.T) {
+	cases := map[string]struct {
+		reason       string
+		deletedRoles []string
+		settlesFirst bool
+	}{
+		"AfterTheUpgrade": {reason: "The field manager of the earlier Object has set the owner.", settlesFirst: true},
+		"WithTheUpgrade":  {reason: "One commit can change the packages and the Chroma."},
+		"ObjectsDeleted":  {reason: "8ec12a0e deletes the Objects of 3e111a46. Their field managers stay.", deletedRoles: objectRoles(), settlesFirst: true},
+	}
+	forEachStored(t, func(t *testing.T, objects stored) {
+		for name, tc := range cases {
+			t.Run(name, func(t *testing.T) {
+				r := objects.without(isObjectWithRole(tc.deletedRoles...)).restore(t, "single")
+				owners := func() int { return len(r.get("v1", "PersistentVolumeClaim", "single-1").GetOwnerReferences()) }
+				if tc.settlesFirst {
+					r.settle()
+				}
+				if got := owners(); got != 1 {
+					t.Errorf("with the policy Delete, the PVC has %d owners", got)
+				}
+				r.edit(func(xr *unstructured.Unstructured) { store.At[map[string]any](xr, "spec")["pvcDeletionPolicy"] = "Retain" })
+				var composed []string
+				for _, object := range r.Store().List(store.Kind("kubernetes.m.crossplane.io/v1alpha1", "Object"), "") {
+					composed = append(composed, object.GetName())
+				}
+				want := []any{0, "Retain", []string{"single-pvc", "single-version-record"}, []string(nil)}
+				if diff := cmp.Diff(want, []any{owners(), store.Text(r.xr(), "status", "pvcDeletionPolicy"), composed, r.disturbances()}); diff != "" {
+					t.Errorf("\n%s\nowners, policy, Objects and other writes: -want, +got:\n%s", tc.reason, diff)
+				}
+			})
+		}
+	})
+}
+
+func TestLostPVCStaysLostAfterUpgrade(t *testing.T) {
+	cases := map[string]struct {
+		withoutStatus bool
+		deletedRoles  []string
+		annotations   func(lost string) map[string]string
+	}{
+		"AcceptPVC": {annotations: func(lost string) map[string]string { return map[string]string{"accept-pvc": "new/" + lost} }},
+		"AcceptClaimAndOnlyTheStatusKnows": {
+			deletedRoles: objectRoles(),
+			annotations:  func(lost string) map[string]string { return map[string]string{"accept-claim": "new/" + lost} },
+		},
+		"BothAnnotationsAndOnlyTheObjectsKnow": {
+			withoutStatus: true,
+			annotations: func(lost string) map[string]string {
+				return map[string]string{"accept-pvc": "new/an-earlier-loss", "accept-claim": "new/" + lost}
+			},
+		},
+	}
+	forEachStored(t, func(t *testing.T, objects stored) {
+		status := store.At[map[string]any](objects.composite("lost"), "status")
+		lost, _ := status["pvcUID"].(string)
+		if lost == "" {
+			lost, _ = status["claimUID"].(string)
+		}
+		for name, tc := range cases {
+			t.Run(name, func(t *testing.T) {
+				xr := objects.composite("lost").DeepCopy()
+				if tc.withoutStatus {
+					delete(xr.Object, "status")
+				}
+				others := objects.without(isObjectWithRole(tc.deletedRoles...)).without(func(o *unstructured.Unstructured) bool { return o.GetUID() == xr.GetUID() })
+				r := append(others, xr).restore(t, "lost")
+				r.settle()
+				if diff := cmp.Diff([]any{"False PVCLost", []string(nil)}, []any{r.condition("ServerReady"), r.disturbances()}); diff != "" {
+					t.Fatalf("ServerReady and writes: -want, +got:\n%s", diff)
+				}
+
+				for key, value := range tc.annotations(lost) {
+					if err := r.Annotate(r.key.GVK, r.key.Namespace, r.key.Name, chroma.Group+"/"+key, value); err != nil {
+						t.Fatal(err)
+					}
+				}
+				r.settle()
+				pvc := r.get("v1", "PersistentVolumeClaim", "lost-1")
+				if pvc == nil || r.get("v1", "Pod", "lost-1") == nil {
+					t.Fatalf("want a new PVC and a Pod, got ServerReady %s", r.condition("ServerReady"))
+				}
+				want := map[string]string{"pvcUID": string(pvc.GetUID()), "claimUID": string(pvc.GetUID()), "acceptedPVC": "new/" + lost, "acceptedClaim": "new/" + lost}
+				for field, value := range want {
+					if got := store.Text(r.xr(), "status", field); got != value {
+						t.Errorf("status.%s: want %q, got %q", field, value, got)
+					}
+				}
+			})
+		}
+	})
+}
+
+func TestLostPodReturnsAfterUpgrade(t *testing.T) {
+	forEachStored(t, func(t *testing.T, objects stored) {
+		r := objects.without(func(o *unstructured.Unstructured) bool { return o.GetKind() == "Pod" && o.GetName() == "single-1" }).restore(t, "single")
+		r.settle()
+		if !slices.Contains(r.disturbances(), "created Pod "+r.key.Namespace+"/single-1") {
+			t.Errorf("want a new Pod, got %v and ServerReady %s", r.disturbances(), r.condition("ServerReady"))
+		}
+	})
+}
+
+// A new Object would be a new field manager, which cannot remove what the earlier one has set.
+func TestDeliveredValdLosesFieldAfterUpgrade(t *testing.T) {
+	forEachStored(t, func(t *testing.T, objects stored) {
+		r := objects.restore(t, "delivered")
+		r.settle()
+		timeZone := func() string {
+			return store.Text(r.get("vald.vdaas.org/v1", "ValdRelease", r.key.Namespace+"-seoul"), "spec", "defaults", "time_zone")
+		}
+		if got := timeZone(); got != "Asia/Seoul" {
+			t.Fatalf("want the time zone of the overlay, got %q", got)
+		}
+		r.edit(func(xr *unstructured.Unstructured) {
+			store.At[map[string]any](xr, "spec", "vectorEngine", "vald", "overlay", "spec", "defaults")["time_zone"] = nil
+		})
+		if got := timeZone(); got != "" {
+			t.Errorf("the overlay removes the time zone, but the ValdRelease has %q", got)
+		}
+	})
+}
+
+// Today's function is the older one here: a later release has added a resource, and the user goes back.
+func TestRollbackKeepsResourcesOfLaterRelease(t *testing.T) {
+	cases := map[string]map[string]any{
+		"single": {chroma.LabelChroma: "single"},
+		"demo":   {chroma.LabelChroma: "demo"},
+		"search": {valdv1.LabelManagedResource: "PodDisruptionBudget"},
+	}
+	forEachStored(t, func(t *testing.T, objects stored) {
+		for name, labels := range cases {
+			t.Run(name, func(t *testing.T) {
+				r := objects.restore(t, name)
+				budget := func(least int) *fnv1.Resource {
+					manifest, err := structpb.NewStruct(map[string]any{
+						"apiVersion": "policy/v1", "kind": "PodDisruptionBudget",
+						"metadata": map[string]any{"name": "later", "labels": labels}, "spec": map[string]any{"minAvailable": least},
+					})
+					if err != nil {
+						t.Fatal(err)
+					}
+					return &fnv1.Resource{Resource: manifest, Ready: fnv1.Ready_READY_TRUE}
+				}
+				least := func() int64 {
+					r.ReconcileAll(simulator.ActorCrossplane)
+					r.settle()
+					return store.At[int64](r.get("policy/v1", "PodDisruptionBudget", "later"), "spec", "minAvailable")
+				}
+				r.around = func(_ *fnv1.RunFunctionRequest, call func() *fnv1.RunFunctionResponse) *fnv1.RunFunctionResponse {
+					response := call()
+					response.Desired.Resources["budget"] = budget(1)
+					return response
+				}
+				got := []int64{least()}
+				r.around = nil
+				got = append(got, least())
+				// An earlier step of the pipeline with the same labels still decides about its resource.
+				r.around = func(request *fnv1.RunFunctionRequest, call func() *fnv1.RunFunctionResponse) *fnv1.RunFunctionResponse {
+					before := request.GetDesired()
+					defer func() { request.Desired = before }()
+					request.Desired = &fnv1.State{Resources: map[string]*fnv1.Resource{"budget": budget(2)}}
+					return call()
+				}
+				if diff := cmp.Diff([]int64{1, 1, 2}, append(got, least())); diff != "" {
+					t.Errorf("minAvailable with the later release, after the rollback, and with an earlier step: -want, +got:\n%s", diff)
+				}
+			})
+		}
+	})
+}
