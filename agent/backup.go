@@ -47,7 +47,7 @@ var errIncomplete = errors.New("the backup was saved, but it lacks vectors")
 // Run writes what the snapshot has, or why there is none.
 func (b Backup) Run(ctx context.Context, out io.Writer) error {
 	status, err := b.run(ctx)
-	if err = b.reportJSON(out, status, err); err == nil && len(status.Incomplete) > 0 {
+	if err = b.reportJSON(out, status, err); err == nil && len(status.IncompleteCollections()) > 0 {
 		return errIncomplete
 	}
 	return err
@@ -72,7 +72,7 @@ func (b Backup) run(ctx context.Context) (*v1alpha1.BackupStatus, error) {
 		return nil, err
 	}
 	status.Time = metav1.NewTime(began.UTC().Truncate(time.Second))
-	if len(status.Incomplete) > 0 {
+	if len(status.IncompleteCollections()) > 0 {
 		return status, nil
 	}
 	// The backup has succeeded, even if the agent does not learn of it.

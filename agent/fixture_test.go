@@ -103,7 +103,7 @@ func (f fixture) arguments(t testing.TB) []string {
 func (f fixture) mustBackup(t testing.TB, secret []string, more ...string) v1alpha1.BackupStatus {
 	t.Helper()
 	status := f.mustSave(t, secret, more...)
-	if status.Warnings() != "" || len(status.Incomplete) > 0 {
+	if status.Warnings() != "" || len(status.IncompleteCollections()) > 0 {
 		t.Fatalf("want a backup without problems, got %+v", status)
 	}
 	return status

@@ -45,7 +45,7 @@ func TestIncompleteBackupReplacesNoCompleteOne(t *testing.T) {
 	for _, arguments := range [][]string{{"--keep=last=1"}, nil, nil, nil, nil} {
 		message, succeeded := run(t, secret, append(slices.DeleteFunc(f.arguments(t), func(a string) bool { return strings.HasPrefix(a, "--keep") }), arguments...)...)
 		status := v1alpha1.BackupStatus{}
-		if err := json.Unmarshal([]byte(message), &status); err != nil || succeeded || !slices.Equal(status.Incomplete, []string{"notes"}) {
+		if err := json.Unmarshal([]byte(message), &status); err != nil || succeeded || !slices.Equal(status.IncompleteCollections(), []string{"notes"}) {
 			t.Fatalf("want an incomplete backup, and a Job that fails, got %s", message)
 		}
 		saved = append(saved, status.Snapshot+" [notes]")
@@ -62,7 +62,7 @@ func TestIncompleteBackupReplacesNoCompleteOne(t *testing.T) {
 	}
 	var listed []string
 	for _, status := range statuses {
-		listed = append(listed, fmt.Sprint(status.Snapshot, " ", status.Incomplete))
+		listed = append(listed, fmt.Sprint(status.Snapshot, " ", status.IncompleteCollections()))
 	}
 	// While there are fewer days than it keeps, restic also keeps the oldest snapshot.
 	if diff := cmp.Diff(append([]string{complete.Snapshot + " []", saved[0]}, saved[2:]...), listed); diff != "" {

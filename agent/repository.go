@@ -61,7 +61,9 @@ func (s Snapshots) Run(ctx context.Context, out io.Writer) error {
 
 // statusOf a snapshot, without its time.
 func statusOf(id string, size int64, has backup.Contents) v1alpha1.BackupStatus {
-	return v1alpha1.BackupStatus{
-		Snapshot: id, Size: size, Image: has.Image, Collections: int64(has.Collections), Records: int64(has.Records), Incomplete: has.Incomplete,
+	status := v1alpha1.BackupStatus{Snapshot: id, Size: size, Image: has.Image, Collections: int64(has.Collections), Records: int64(has.Records)}
+	if len(has.Incomplete) > 0 {
+		status.Incomplete = &has.Incomplete
 	}
+	return status
 }

@@ -35,7 +35,7 @@ func (w world) backupAttempts() attempts {
 	for _, pod := range w.backups {
 		switch saved := savedBy(pod); {
 		case saved == nil:
-		case len(saved.Incomplete) > 0:
+		case len(saved.IncompleteCollections()) > 0:
 			a.incomplete = laterBackup(a.incomplete, saved)
 		default:
 			a.complete = laterBackup(a.complete, saved)
@@ -58,7 +58,7 @@ func (a attempts) writeStatus(status *chroma.ChromaStatus) {
 func savedBy(pod corev1.Pod) *chroma.BackupStatus {
 	saved := &chroma.BackupStatus{}
 	if json.Unmarshal([]byte(protocol.TerminationMessage(pod, chroma.ComponentBackup)), saved) != nil || saved.Snapshot == "" ||
-		pod.Status.Phase != corev1.PodSucceeded && len(saved.Incomplete) == 0 { // The Pod of an incomplete backup fails.
+		pod.Status.Phase != corev1.PodSucceeded && len(saved.IncompleteCollections()) == 0 { // The Pod of an incomplete backup fails.
 		return nil
 	}
 	return saved

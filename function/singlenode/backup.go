@@ -122,7 +122,7 @@ func (a attempts) finding() finding.Finding {
 	case a.incomplete != nil:
 		found := finding.New(finding.BackupIncomplete, finding.Facts{
 			"snapshot": fmt.Sprintf("%.8s", a.incomplete.Snapshot), "time": text(a.incomplete.Time),
-			"incomplete": strings.Join(a.incomplete.Incomplete, ", "), "last": complete,
+			"incomplete": strings.Join(a.incomplete.IncompleteCollections(), ", "), "last": complete,
 		})
 		found.Detail = a.incomplete.Warnings()
 		return found

@@ -88,7 +88,7 @@ func run(ctx context.Context, o *change.Options, of *live.View, job *unstructure
 	_, result, failure := await(ctx, o, job, timeout, "the backup")
 	backup := chroma.BackupStatus{}
 	err := json.Unmarshal([]byte(result), &backup)
-	if failure != nil && len(backup.Incomplete) == 0 {
+	if failure != nil && len(backup.IncompleteCollections()) == 0 {
 		return failure
 	}
 	if err != nil {
@@ -97,9 +97,9 @@ func run(ctx context.Context, o *change.Options, of *live.View, job *unstructure
 	if warnings := backup.Warnings(); warnings != "" {
 		fmt.Fprintln(o.Streams.ErrOut, "Warning:", warnings)
 	}
-	if len(backup.Incomplete) > 0 {
+	if len(backup.IncompleteCollections()) > 0 {
 		return exit.Errorf(exit.Unhealthy, "the backup %.8s was saved, but it is incomplete: it lacks vectors of %s. To see how to fix this: kubectl chroma explain %s",
-			backup.Snapshot, strings.Join(backup.Incomplete, ", "), change.Arguments(of.Object))
+			backup.Snapshot, strings.Join(backup.IncompleteCollections(), ", "), change.Arguments(of.Object))
 	}
 	_, err = fmt.Fprintf(o.Streams.Out, "The backup %.8s has %s.\n", backup.Snapshot, contents(backup))
 	return err

@@ -88,8 +88,8 @@ func columns(of *chroma.BackupStatus) []string {
 	}
 	image := of.Image[strings.LastIndex(of.Image, "/")+1:]
 	has := contents(*of)
-	if len(of.Incomplete) > 0 {
-		has = "incomplete, lacks vectors of " + strings.Join(of.Incomplete, ", ") + "; " + has
+	if len(of.IncompleteCollections()) > 0 {
+		has = "incomplete, lacks vectors of " + strings.Join(of.IncompleteCollections(), ", ") + "; " + has
 	}
 	return []string{fmt.Sprintf("%.8s", of.Snapshot), live.Timestamp(of.Time.Time), terminal.Dash(image), has}
 }

@@ -96,10 +96,18 @@ type BackupStatus struct {
 	// Incomplete collections lack vectors in this backup. Such a backup is restored only by its ID. A long list ends with "…".
 	// +optional
 	// +listType=atomic
-	Incomplete []string `json:"incomplete,omitempty"`
+	Incomplete *[]string `json:"incomplete,omitempty"` // A pointer, so that programs can compare statuses with ==.
 	// RepositoryDamage is what restic check reported after this backup. Older backups may not restore.
 	// +optional
 	RepositoryDamage string `json:"repositoryDamage,omitempty"`
+}
+
+// IncompleteCollections of the backup. None: it restores all records.
+func (s *BackupStatus) IncompleteCollections() []string {
+	if s.Incomplete == nil {
+		return nil
+	}
+	return *s.Incomplete
 }
 
 // Warnings about the repository, as sentences. Empty: there are none.

@@ -117,8 +117,12 @@ func (in *BackupStatus) DeepCopyInto(out *BackupStatus) {
 	in.Time.DeepCopyInto(&out.Time)
 	if in.Incomplete != nil {
 		in, out := &in.Incomplete, &out.Incomplete
-		*out = make([]string, len(*in))
-		copy(*out, *in)
+		*out = new([]string)
+		if **in != nil {
+			in, out := *in, *out
+			*out = make([]string, len(*in))
+			copy(*out, *in)
+		}
 	}
 }
 
