@@ -37,7 +37,6 @@ type Function struct {
 }
 
 // Checker of the Postgres and the bucket of a distributed Chroma. It never blocks a call for long: a check can be pending.
-// The plugin has none, and so does not link the clients.
 type Checker func(ctx context.Context, request reconcile.Request, targets distributed.Targets) distributed.Checks
 
 // New function.

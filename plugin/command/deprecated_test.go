@@ -172,7 +172,7 @@ func TestOldNamesAreHidden(t *testing.T) {
 }
 
 func TestOldNamesAreDocumented(t *testing.T) {
-	page, err := os.ReadFile(docs + "/promises.md")
+	page, err := os.ReadFile(docs + "/old-names.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -186,6 +186,9 @@ func TestOldNamesAreDocumented(t *testing.T) {
 				containing(t, string(page), "`"+path+"--"+flag.Name+"`")
 			}
 		})
+	}
+	if page, err = os.ReadFile(docs + "/install.md"); err != nil {
+		t.Fatal(err)
 	}
 	listed := map[string]finding.Reason{}
 	for _, row := range regexp.MustCompile("(?m)^\\| `([A-Z]\\w+)` \\| `(\\w+)` \\|$").FindAllStringSubmatch(string(page), -1) {

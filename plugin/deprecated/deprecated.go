@@ -37,6 +37,7 @@ func Attach(root *cobra.Command, f factory.Factory) {
 	}
 	replace(root, newCheck(f))
 	replace(root, newExplain(f))
+	replace(root, newReport(f))
 	replace(root, newRestart(f))
 	replace(child(root, "incident"), newDeclare(f))
 	extendInstall(f, child(root, "install"))
