@@ -42,6 +42,8 @@ type Config struct {
 	Changed func(store.Change)
 	// Reconciled is called after every reconciliation of a composite resource.
 	Reconciled func(*Reconciliation)
+	// Quick leaves out work that does not change which objects result. See Hurry.
+	Quick bool
 }
 
 // Namespace that exists from the start.
@@ -68,6 +70,9 @@ type Cluster struct {
 	breakers   map[store.Key]*breaker
 	failures   map[Task]int
 	containers []*container
+
+	// required in the last reconciliation of each composite resource, if the cluster is quick.
+	required map[store.Key]*fnv1.Requirements
 
 	current *Reconciliation
 	// asked is the first call of the last reconciliation of each composite resource.
@@ -97,7 +102,7 @@ func New(config Config) (*Cluster, error) {
 	random := rand.New(rand.NewPCG(config.Seed, 0))
 	c := &Cluster{
 		config: config, random: random, queue: newQueue(config.Start), volumes: map[string]*Volume{}, backups: map[string]*Volume{}, breakers: map[store.Key]*breaker{}, failures: map[Task]int{},
-		lastReconciled: map[store.Key]time.Time{}, asked: map[store.Key]Call{},
+		lastReconciled: map[store.Key]time.Time{}, asked: map[store.Key]Call{}, required: map[store.Key]*fnv1.Requirements{},
 	}
 	var composites, claims []schema.GroupVersionKind
 	for _, composite := range config.Composites {
@@ -119,6 +124,7 @@ func New(config Config) (*Cluster, error) {
 	var err error
 	c.store, err = store.New(store.Config{
 		Now: c.Now, Changed: c.changed, Admission: c.admit, Requested: func(actor string) func() { return c.Faults.Requested(actor) },
+		FewManagers: config.Quick,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("cannot make the store: %w", err)

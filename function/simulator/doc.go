@@ -5,7 +5,7 @@
 // Read it in this order:
 //
 //   - store: the API server
-//   - cluster.go, watches.go, run.go: a Cluster and how it moves
+//   - cluster.go, watches.go, run.go, hurry.go: a Cluster and how it moves
 //   - composite.go, function.go, compose.go, claim.go: Crossplane
 //   - provider.go: provider-kubernetes
 //   - garbagecollector.go, scheduler.go, kubelet.go, workloads.go: Kubernetes

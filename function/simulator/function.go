@@ -92,12 +92,16 @@ func (r *reconciliation) request(observed composed) (*fnv1.RunFunctionRequest, e
 	}, nil
 }
 
-// call the function until its requirements are stable. The first call has no required resources.
+// call the function until its requirements are stable. The first call has no required resources, except in a quick cluster.
 func (r *reconciliation) call(request *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-	var requirements *fnv1.Requirements
+	requirements := r.cluster.required[r.key]
+	var err error
+	if request.RequiredResources, err = r.cluster.requireAll(requirements); err != nil {
+		return nil, err
+	}
 	for n := range maxIterations + 1 {
 		call := r.cluster.asked[r.key]
-		if n > 0 || !call.asksSame(request) {
+		if n > 0 || r.cluster.config.Quick || !call.asksSame(request) {
 			call = Call{Request: request}
 			call.Response, call.Err = r.kind.Function.RunFunction(context.Background(), request)
 		}
@@ -110,15 +114,14 @@ func (r *reconciliation) call(request *fnv1.RunFunctionRequest) (*fnv1.RunFuncti
 			return nil, err
 		}
 		fatal := slices.ContainsFunc(response.GetResults(), func(result *fnv1.Result) bool { return result.GetSeverity() == fnv1.Severity_SEVERITY_FATAL })
-		if fatal || proto.Equal(response.GetRequirements(), requirements) {
+		if fatal || proto.Equal(response.GetRequirements(), requirements) || r.cluster.config.Quick && within(response.GetRequirements(), requirements) {
+			r.remember(response.GetRequirements())
 			return response, nil
 		}
 		requirements = response.GetRequirements()
-		required := map[string]*fnv1.Resources{}
-		for name, selector := range requirements.GetResources() {
-			if required[name], err = r.cluster.require(selector); err != nil {
-				return nil, fmt.Errorf("fetching resources for %s: %w", name, err)
-			}
+		required, err := r.cluster.requireAll(requirements)
+		if err != nil {
+			return nil, err
 		}
 		// No call sees what another one wrote into the desired state.
 		request = &fnv1.RunFunctionRequest{
@@ -138,6 +141,21 @@ func (c Call) asksSame(first *fnv1.RunFunctionRequest) bool {
 	same := func(a, b *fnv1.Resource) bool { return a.GetResource() == b.GetResource() }
 	before, now := c.Request.GetObserved(), first.GetObserved()
 	return same(before.GetComposite(), now.GetComposite()) && maps.EqualFunc(before.GetResources(), now.GetResources(), same)
+}
+
+// requireAll resources that a function has asked for. Nil: it has not asked.
+func (c *Cluster) requireAll(requirements *fnv1.Requirements) (map[string]*fnv1.Resources, error) {
+	if requirements == nil {
+		return nil, nil
+	}
+	required := map[string]*fnv1.Resources{}
+	for name, selector := range requirements.GetResources() {
+		var err error
+		if required[name], err = c.require(selector); err != nil {
+			return nil, fmt.Errorf("fetching resources for %s: %w", name, err)
+		}
+	}
+	return required, nil
 }
 
 // require resources, by name or by labels, from the informers. Without a namespace nothing namespaced is found by name.

@@ -20,8 +20,14 @@ func (c *Cluster) collect(store.Key) {
 	objects := c.store.All()
 	c.random.Shuffle(len(objects), func(i, j int) { objects[i], objects[j] = objects[j], objects[i] })
 	refused := false
+	byUID := make(map[string]*unstructured.Unstructured, len(objects))
 	for _, o := range objects {
-		write := c.collectOwned
+		byUID[uidOf(o)] = o
+	}
+	for _, o := range objects {
+		write := func(o *unstructured.Unstructured, all []*unstructured.Unstructured) (bool, error) {
+			return c.collectOwned(o, all, byUID)
+		}
 		switch {
 		case deleting(o):
 			write = c.finishDeletion
@@ -46,12 +52,12 @@ func (c *Cluster) deleteInBackground(o *unstructured.Unstructured, _ []*unstruct
 
 // collectOwned deletes an object whose owners are gone, or wait for it in the foreground. An object that has other owners
 // loses its references to these.
-func (c *Cluster) collectOwned(o *unstructured.Unstructured, all []*unstructured.Unstructured) (wrote bool, err error) {
+func (c *Cluster) collectOwned(o *unstructured.Unstructured, all []*unstructured.Unstructured, byUID map[string]*unstructured.Unstructured) (wrote bool, err error) {
 	owners := o.GetOwnerReferences()
 	options := store.DeleteOptions{Actor: ActorCollector, UID: o.GetUID()}
 	var dangling []types.UID
 	for _, reference := range owners {
-		owner := c.store.ByUID(reference.UID)
+		owner := byUID[string(reference.UID)]
 		waiting := deleting(owner) && slices.Contains(owner.GetFinalizers(), metav1.FinalizerDeleteDependents)
 		if owner == nil || waiting {
 			dangling = append(dangling, reference.UID)

@@ -162,6 +162,10 @@ type due struct {
 	timer    bool
 }
 
+func (d due) before(other due) bool {
+	return d.at.Before(other.at) || (d.at.Equal(other.at) && d.sequence < other.sequence)
+}
+
 // queue has the tasks of all controllers, and the clock.
 type queue struct {
 	now      time.Time
@@ -191,7 +195,7 @@ func (q *queue) add(task Task, after time.Duration, timer bool) {
 // first task to run, and when.
 func (q *queue) first() (first Task, when due, found bool) {
 	for task, d := range q.tasks {
-		if !found || d.at.Before(when.at) || (d.at.Equal(when.at) && d.sequence < when.sequence) {
+		if !found || d.before(when) {
 			first, when, found = task, d, true
 		}
 	}

@@ -24,23 +24,32 @@ type merger struct {
 	fields  map[schema.GroupVersionKind]map[string]*managedfields.FieldManager
 }
 
-func newMerger() (*merger, error) {
-	custom, err := newCustomTypes()
-	if err != nil {
-		return nil, err
+func newMerger() *merger {
+	return &merger{builtin: applyconfigurations.NewTypeConverter(scheme.Scheme), fields: map[schema.GroupVersionKind]map[string]*managedfields.FieldManager{}}
+}
+
+// typesOf a kind. The schema of custom kinds is parsed when it is needed first.
+func (m *merger) typesOf(kind schema.GroupVersionKind) (managedfields.TypeConverter, error) {
+	if scheme.Scheme.Recognizes(kind) {
+		return m.builtin, nil
 	}
-	return &merger{
-		builtin: applyconfigurations.NewTypeConverter(scheme.Scheme), custom: custom, fields: map[schema.GroupVersionKind]map[string]*managedfields.FieldManager{},
-	}, nil
+	if m.custom == nil {
+		custom, err := newCustomTypes()
+		if err != nil {
+			return nil, err
+		}
+		m.custom = custom
+	}
+	return m.custom, nil
 }
 
 func (m *merger) of(kind schema.GroupVersionKind, subresource string) (*managedfields.FieldManager, error) {
 	if known := m.fields[kind][subresource]; known != nil {
 		return known, nil
 	}
-	types := m.custom
-	if scheme.Scheme.Recognizes(kind) {
-		types = m.builtin
+	types, err := m.typesOf(kind)
+	if err != nil {
+		return nil, err
 	}
 	made, err := managedfields.NewDefaultCRDFieldManager(types, asIs{}, asIs{}, asIs{}, kind, kind.GroupVersion(), subresource, nil)
 	if err != nil {
@@ -57,6 +66,9 @@ func (m *merger) of(kind schema.GroupVersionKind, subresource string) (*managedf
 func (s *Store) merge(r Request) (*unstructured.Unstructured, error) {
 	if r.Verb == VerbUpdate && Same(r.Before.Object, r.Object.Object) {
 		return r.Object, nil // Its manager comes to own nothing.
+	}
+	if s.config.FewManagers && (r.Verb != VerbApply || !scheme.Scheme.Recognizes(r.Key.GVK)) {
+		return s.mergeWithoutManager(r), nil
 	}
 	fields, err := s.merger.of(r.Key.GVK, r.Subresource)
 	if err != nil {

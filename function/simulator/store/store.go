@@ -22,6 +22,9 @@ type Config struct {
 	Admission func(*Request) error
 	// Changed is called after each write that changed something.
 	Changed func(Change)
+	// FewManagers records managed fields only where a function reads them: for server-side applies to built-in kinds. Field
+	// managers take most of the time of a write.
+	FewManagers bool
 }
 
 // Store has the objects of one simulated cluster. It is not safe for concurrent use.
@@ -44,10 +47,6 @@ type record struct {
 
 // New store without objects.
 func New(config Config) (*Store, error) {
-	m, err := newMerger()
-	if err != nil {
-		return nil, err
-	}
 	if config.Requested == nil {
 		config.Requested = func(string) func() { return func() {} }
 	}
@@ -57,7 +56,7 @@ func New(config Config) (*Store, error) {
 	if config.Changed == nil {
 		config.Changed = func(Change) {}
 	}
-	return &Store{config: config, merger: m, records: map[Key]*record{}}, nil
+	return &Store{config: config, merger: newMerger(), records: map[Key]*record{}}, nil
 }
 
 // Peek at an object. It is nil when there is none.
@@ -157,6 +156,9 @@ func (s *Store) Version() string { return strconv.FormatUint(s.versions, 10) }
 
 func (s *Store) nextVersion() string {
 	s.versions++
+	if s.versions == 999 { // The function recognizes crossplane composition render by this version.
+		s.versions++
+	}
 	return s.Version()
 }
 

@@ -4,11 +4,30 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/applyconfigurations"
+	"k8s.io/client-go/kubernetes/scheme"
+	"sigs.k8s.io/structured-merge-diff/v6/typed"
 )
+
+// Check says why the API server would refuse to create an object of a built-in kind, as far as the store knows its rules. Other
+// kinds pass.
+func Check(object *unstructured.Unstructured) error {
+	key := KeyOf(object)
+	if !scheme.Scheme.Recognizes(key.GVK) {
+		return nil
+	}
+	created := withStatus(object, nil).DeepCopy()
+	if _, err := applyconfigurations.NewTypeConverter(scheme.Scheme).ObjectToTyped(created, typed.AllowDuplicates); err != nil {
+		return err
+	}
+	setDefaults(nil, created)
+	return validate(key, nil, created)
+}
 
 // validate has the rules of the API server that this project meets. before is nil for what is created.
 func validate(key Key, before, after *unstructured.Unstructured) error {
@@ -94,6 +113,9 @@ func fixedPodSpec(pod *unstructured.Unstructured) map[string]any {
 
 func validatePVC(key Key, before, after *unstructured.Unstructured) error {
 	size := Text(after, "spec", "resources", "requests", "storage")
+	if bytes := At[int64](after, "spec", "resources", "requests", "storage"); bytes != 0 {
+		size = strconv.FormatInt(bytes, 10)
+	}
 	quantity, err := resource.ParseQuantity(size)
 	switch {
 	case err != nil:

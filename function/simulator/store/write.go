@@ -83,17 +83,21 @@ func (s *Store) Apply(intent *unstructured.Unstructured, o Options) (*unstructur
 	case intent.GetUID() != "":
 		return nil, apierrors.NewConflict(key.Resource(), key.Name, fmt.Errorf("uid mismatch: the provided object specified uid %s, and no existing object was found", intent.GetUID()))
 	}
-	part := withStatus(intent, nil)
-	if o.Subresource == subresourceStatus {
-		part = withStatus(key.Object(nil), intent)
-	}
-	part = part.DeepCopy()
+	part := partOf(intent, o.Subresource).DeepCopy()
 	unstructured.RemoveNestedField(part.Object, "metadata", "resourceVersion")
 	stored, err := s.write(Request{Options: o, Verb: VerbApply, Key: key, Object: part, Before: live})
-	if r := s.records[key]; err == nil && live != nil && r != nil && r.object == stored {
+	if r := s.records[key]; err == nil && (live != nil || s.config.FewManagers) && r != nil && r.object == stored {
 		r.applied[id] = applied{intent: intent.DeepCopy(), result: r.object}
 	}
 	return stored, err
+}
+
+// partOf an intent that a write to a subresource can change.
+func partOf(intent *unstructured.Unstructured, subresource string) *unstructured.Unstructured {
+	if subresource == subresourceStatus {
+		return withStatus(KeyOf(intent).Object(nil), intent)
+	}
+	return withStatus(intent, nil)
 }
 
 // Create an object.
