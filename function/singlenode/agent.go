@@ -27,9 +27,15 @@ import (
 // The agent runs in the Pod of the server. It must not keep the server from starting: if the agent does not start, the function
 // replaces the Pod with one without the agent, and remembers the image.
 
+// ReleaseImage is the image of the function and of the agent in this release. A preview shows it, because only a cluster knows its own.
+const ReleaseImage = "ghcr.io/function-chroma/function-chroma:v0.1.0"
+
 const (
 	// askAgent for the image of the function, which has the agent too.
 	askAgent = "function-revision"
+	// renderedVersion is the resourceVersion that crossplane composition render gives each composite. There, the function has no
+	// FunctionRevision, and would show a Pod without the agent and without access control.
+	renderedVersion = "999"
 	// roleAgent marks the retry that says why a Pod has no agent.
 	roleAgent = "agent"
 	// flagUnkeptLog tells prepare that the server deletes its log.
@@ -66,6 +72,9 @@ func (w world) agent() agentPlan {
 	agent := agentPlan{Agent: w.settings.Agent}
 	if revision := w.answers[askAgent].Object(); agent.Image == "" && revision != nil {
 		agent.Image, _, _ = unstructured.NestedString(revision.Object, "status", "resolvedImage")
+	}
+	if agent.Image == "" && w.chroma.GetResourceVersion() == renderedVersion {
+		agent.Image = ReleaseImage
 	}
 	if w.chroma.Spec.Access != nil {
 		agent.Resources = agent.ProxyResources

@@ -1,6 +1,8 @@
 package singlenode
 
 import (
+	"os"
+	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -132,5 +134,18 @@ func TestResourcesOfAgent(t *testing.T) {
 				t.Errorf("\n%s\nagent(): want the limits %s, got %s", tc.reason, tc.want, got)
 			}
 		})
+	}
+}
+
+func TestReleaseImageIsThatOfMakefile(t *testing.T) {
+	makefile, err := os.ReadFile("../../Makefile")
+	if err != nil {
+		t.Fatal(err)
+	}
+	value := func(name string) []byte {
+		return regexp.MustCompile(`(?m)^` + name + ` \?= (\S+)$`).FindSubmatch(makefile)[1]
+	}
+	if want := string(value("REGISTRY")) + "/function-chroma:" + string(value("VERSION")); ReleaseImage != want {
+		t.Errorf("set ReleaseImage in agent.go to %s", want)
 	}
 }

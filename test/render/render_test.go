@@ -15,6 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/yaml"
+
+	"github.com/function-chroma/function-chroma/function/singlenode"
 )
 
 // updateVariable makes the tests write the golden files. `make render-test UPDATE=1` sets it.
@@ -92,6 +94,57 @@ func TestRenderReconciliations(t *testing.T) {
 			compare(t, filepath.Join("golden", filepath.Base(given)+".yaml"), got)
 		})
 	}
+}
+
+// TestRenderShowsAgent: outside a cluster, the function has no FunctionRevision with its image.
+func TestRenderShowsAgent(t *testing.T) {
+	const given = "reconciliations/version-record-seen"
+
+	read := func(name string) []byte {
+		content, err := os.ReadFile(filepath.Join(given, name))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		return content
+	}
+	write := func(content ...[]byte) string {
+		path := filepath.Join(t.TempDir(), "objects.yaml")
+		if err := os.WriteFile(path, bytes.Join(content, []byte("\n---\n")), 0o600); err != nil {
+			t.Fatal(err)
+		}
+
+		return path
+	}
+	composite := write(bytes.Replace(read("xr.yaml"), []byte("\nspec:\n"),
+		[]byte("\nspec:\n  access: {tokensSecret: {name: tokens}}\n  backup: {schedule: '0 3 * * *', repositorySecret: {name: backups}}\n"), 1))
+	p := start(t)
+	render := func(observed ...[]byte) []byte {
+		return p.render(t, composite, filepath.Join(apis, "chroma", "composition.yaml"),
+			"--observed-resources="+write(observed...), "--required-resources="+filepath.Join(given, "required.yaml"))
+	}
+	find := func(rendered []byte, kind string, wants ...string) []byte {
+		for document := range bytes.SplitSeq(rendered, []byte("---\n")) {
+			if !bytes.Contains(document, []byte("\nkind: "+kind+"\n")) {
+				continue
+			}
+
+			for _, want := range wants {
+				if !bytes.Contains(document, []byte(want)) {
+					t.Errorf("the %s lacks %q:\n%s", kind, want, document)
+				}
+			}
+
+			return document
+		}
+
+		t.Fatalf("there is no %s in:\n%s", kind, rendered)
+
+		return nil
+	}
+
+	pod := find(render(read("observed.yaml")), "Pod", singlenode.ReleaseImage, "--tokens=", "secretName: tokens")
+	find(render(read("observed.yaml"), pod), "CronJob", singlenode.ReleaseImage)
 }
 
 // folderOf the definition and the Composition of the kind of a composite resource.

@@ -23,6 +23,7 @@ spec:
       kind: Service
       name: demo-rw
 status:
+  claimUID: c2b5f9e0-7a3e-4f7c-bb0d-5e2b1f6d9c03
   conditions:
   - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: WatchCircuitClosed
@@ -172,7 +173,65 @@ spec:
       subPath: config.yaml
     - mountPath: /tmp
       name: tmp
+  - args:
+    - watch
+    - --folder=/data
+    command:
+    - /agent
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    name: watch
+    ports:
+    - containerPort: 8001
+      name: agent
+      protocol: TCP
+    resources:
+      limits:
+        cpu: 100m
+        memory: 64Mi
+      requests:
+        cpu: 100m
+        memory: 64Mi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /data
+      name: data
+    - mountPath: /tmp
+      name: tmp
   enableServiceLinks: false
+  initContainers:
+  - args:
+    - prepare
+    - --folder=/data
+    - --pvc=c2b5f9e0-7a3e-4f7c-bb0d-5e2b1f6d9c03
+    - --version=chroma=1.5.9
+    - --known=chroma=1.5.9
+    - --last=chroma=1.5.9
+    command:
+    - /agent
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    name: prepare
+    resources:
+      limits:
+        memory: 4Gi
+      requests:
+        cpu: 500m
+        memory: 2Gi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /data
+      name: data
+    - mountPath: /tmp
+      name: tmp
   restartPolicy: Always
   securityContext:
     fsGroup: 1000
