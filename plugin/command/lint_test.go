@@ -34,7 +34,7 @@ func TestLint(t *testing.T) {
 		"Unknown":      {reason: "An unknown field is an error.", file: head + "spec: {storag: {size: 1Gi}}\n", code: exit.Refused, want: []string{"spec.storag: unknown field. To see the fields: kubectl explain chroma.spec"}},
 		"Function":     {reason: "What only the function knows is an error with its reason.", file: head + "spec: {image: 'example.org/chroma:1.5.9', storage: {size: 1Gi}}\n", code: exit.Refused, want: []string{"ImageNotAllowed"}},
 		"Overlay":      {reason: "A field without effect is an error.", file: release + "gateway: {indexReplica: 2}, overlay: {agent: {minReplicas: 3}}}\n", code: exit.Refused, want: []string{"UnknownFields", "spec.vectorEngine.vald.overlay.agent"}},
-		"IndexReplica": {reason: "Too few agents are an error.", file: release + "gateway: {indexReplica: 3}}\n", code: exit.Refused, want: []string{"TooFewAgents"}},
+		"IndexReplica": {reason: "Too few agents are a warning.", file: release + "gateway: {indexReplica: 3}}\n", want: []string{"warning: ", "TooFewAgents"}},
 		"Nodes":        {reason: "The Nodes of the cluster are not needed.", file: release + "gateway: {indexReplica: 2}}\n", args: []string{"--composition", "testdata/lint/require-match.yaml"}, want: []string{"No problems found"}},
 		"JSON":         {reason: "Programs get a versioned document.", file: head + "spec: {storage: {size: 0}}\n", args: []string{"-o", "json"}, code: exit.Refused, want: []string{`"kind": "LintResult"`}},
 		"NoFile":       {reason: "A file is needed.", args: []string{}, code: exit.Usage, want: []string{"filename"}},

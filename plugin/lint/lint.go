@@ -23,21 +23,22 @@ func New(f factory.Factory) *cobra.Command {
 		Use:   "lint -f FILE",
 		Short: "Check files with Chromas and ValdOperatorReleases, without a cluster",
 		Long: `Check files against the schema and rules of the API, and the rules of the function. Use it in pull requests and editors.
+Warnings do not change the exit code.
 
 To check an image against existing data, use kubectl chroma upgrade check -f FILE.`,
 		Example: `  kubectl chroma lint -f chroma.yaml
   kubectl chroma lint -R -f deploy/ --composition composition.yaml -o json`,
 		Args: factory.Arguments(0, 0, "files only with -f"),
-		RunE: func(*cobra.Command, []string) error {
+		RunE: func(command *cobra.Command, _ []string) error {
 			files.Stdin, files.Namespace = f.Streams.In, f.NamespaceFlag()
-			findings, err := render.Lint(files)
+			findings, err := render.Lint(command.Context(), files)
 			if err != nil {
 				return err
 			}
 			if err := print(f, output, findings); err != nil {
 				return err
 			}
-			if len(findings) > 0 {
+			if slices.ContainsFunc(findings, func(finding v1.Finding) bool { return finding.Level == v1.LevelError }) {
 				return exit.Silent(exit.Refused)
 			}
 			return nil
@@ -53,14 +54,17 @@ func print(f factory.Factory, output string, findings []v1.Finding) error {
 		return terminal.Document(f.Streams.Out, output, v1.LintResult{Header: v1.HeaderOf(v1.KindLintResult), Items: findings})
 	}
 	palette := f.Palette()
-	text := ""
+	var text strings.Builder
 	for _, finding := range findings {
-		parts := []string{finding.Source, finding.Object, finding.Field, finding.Reason, finding.Message}
-		text += palette.Bad("error") + ": " + strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ": ") + "\n"
+		paint := palette.Bad
+		if finding.Level == v1.LevelWarning {
+			paint = palette.Warn
+		}
+		text.WriteString(paint(finding.Level) + ": " + render.Text(finding) + "\n")
 	}
 	if len(findings) == 0 {
-		text = palette.Good("No problems found.") + "\n"
+		text.WriteString(palette.Good("No problems found.") + "\n")
 	}
-	_, err := fmt.Fprint(f.Streams.Out, text)
+	_, err := fmt.Fprint(f.Streams.Out, text.String())
 	return err
 }

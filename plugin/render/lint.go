@@ -1,144 +1,131 @@
 package render
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/validation/field"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/apis/definition"
-	"github.com/function-chroma/function-chroma/apis/definition/validation"
+	vald "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/finding"
-	"github.com/function-chroma/function-chroma/function/simulator"
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/settings"
+	"github.com/function-chroma/function-chroma/function/simulator/store"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/simulation"
 )
 
+const conditionSynced finding.ConditionType = "Synced"
+
 // Lint files: find what the API server would refuse, and then what the function would refuse.
-func Lint(files Files) ([]v1.Finding, error) {
-	all, err := files.scene()
+func Lint(ctx context.Context, files Files) ([]v1.Finding, error) {
+	s, err := files.scene()
 	if err != nil {
 		return nil, err
 	}
-	findings := []v1.Finding{}
-	for _, object := range all.composites {
-		one := *all
-		one.composites, one.anyNodes = []manifest.Object{object}, true
-		problems, err := one.problems()
-		if err == nil && len(problems) == 0 {
-			problems, err = one.refusal()
-		}
+	s.allowAnyNodes()
+	predictor, err := simulation.NewPredictor()
+	if err != nil {
+		return nil, err
+	}
+	findings := append([]v1.Finding{}, s.warnings...)
+	for _, object := range s.objects {
+		problems, err := s.problems(object)
 		if err != nil {
 			return nil, err
 		}
 		findings = append(findings, problems...)
+		if !object.Composite() || hasErrors(problems) {
+			continue
+		}
+		conditions, err := s.conditions(ctx, predictor, object)
+		if ctx.Err() != nil {
+			return nil, errInterrupted
+		}
+		if err != nil {
+			conditions = []reconcile.Condition{{Type: conditionSynced, Status: metav1.ConditionFalse, Reason: "ReconcileError", Message: err.Error()}}
+		}
+		findings = append(findings, objections(object, conditions)...)
 	}
 	return findings, nil
 }
 
-// refusal of the function for the only object, in an empty cluster.
-func (s *scene) refusal() ([]v1.Finding, error) {
-	run, err := s.simulate()
+// Text of a finding, without its level.
+func Text(of v1.Finding) string {
+	parts := []string{of.Source, of.Object, of.Field, of.Reason, of.Message}
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ": ")
+}
+
+// allowAnyNodes changes settings that require Nodes with certain labels: files do not have the Nodes.
+func (s *scene) allowAnyNodes() {
+	for _, input := range s.inputs {
+		if with, err := settings.Parse(input, simulation.Offline()); err == nil && !with.Vald.DeliverObjects {
+			unstructured.RemoveNestedField(input, "vald", "config", "operator", "node_pool", "require_match")
+		}
+	}
+}
+
+// conditions that the function gives a composite that is alone with the other objects of the files.
+func (s *scene) conditions(ctx context.Context, predictor simulation.Predictor, object manifest.Object) ([]reconcile.Condition, error) {
+	if object.GetKind() == vald.Kind || s.hasState(object) {
+		return s.simulatedConditions(object)
+	}
+	with, err := s.settings(object)
 	if err != nil {
 		return nil, err
 	}
-	object := s.composites[0]
-	live := run.Get(object.GroupVersionKind(), object.GetNamespace(), object.GetName())
-	for _, kind := range []finding.ConditionType{finding.UpgradeBlocked, "Synced", finding.ServerReady, finding.WaitingClusterCreate, finding.WaitingCreateVrs, finding.FieldsIgnored} {
-		status, because, message := simulator.Condition(live, string(kind))
-		refused := status == "False"
-		switch kind {
-		case finding.UpgradeBlocked, finding.FieldsIgnored:
-			refused = status == "True"
-		case "Synced":
-		default:
-			// A server can also wait for something that an empty cluster does not have.
-			refused = refused && (because == string(finding.InvalidSpec) || because == string(finding.Failed) || because == string(finding.ClaimRequired))
-		}
-		if refused {
-			return []v1.Finding{{Source: object.Source, Object: name(object), Reason: because, Message: message}}, nil
-		}
-	}
-	return nil, nil
+	return predictor.Conditions(ctx, asNew(object.Unstructured), s.isClaim(object), with, s.others)
 }
 
-func name(object manifest.Object) string {
-	return fmt.Sprintf("%s %s/%s", object.GetKind(), object.GetNamespace(), object.GetName())
+func (s *scene) simulatedConditions(object manifest.Object) ([]reconcile.Condition, error) {
+	run, err := s.prepare([]manifest.Object{object}, false)
+	if err == nil {
+		err = run.Run()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot simulate the object: %w", err)
+	}
+	return conditionsOf(run.Store().Peek(store.KeyOf(object.Unstructured))), nil
 }
 
-// problems that the API server would have with the composites, by its own code.
-func (s *scene) problems() ([]v1.Finding, error) {
-	validators := map[definition.Kind]*validation.Validator{}
-	var out []v1.Finding
-	for _, object := range s.composites {
-		add := func(field, message string) {
-			out = append(out, v1.Finding{Source: object.Source, Object: name(object), Field: field, Message: message})
-		}
-		if of := object.GroupVersionKind(); of.Version != chroma.Version && of.Group == chroma.Group {
-			add("apiVersion", fmt.Sprintf("%s is not served: use %s", object.GetAPIVersion(), chroma.GroupVersion()))
-			continue
-		}
-		kind := s.definition(object)
-		if validators[kind] == nil {
-			validator, err := validation.New(kind)
-			if err != nil {
-				return nil, err
-			}
-			validators[kind] = validator
-		}
-		unknown, err := validators[kind].UnknownFields(object.Object)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", object, err)
-		}
-		for _, field := range unknown {
-			parent, _, _ := strings.Cut(field[:max(0, strings.LastIndex(field, "."))], "[")
-			add(field, "unknown field. To see the fields: kubectl explain "+strings.Trim(strings.ToLower(object.GetKind())+"."+parent, "."))
-		}
-		for _, problem := range causes(validators[kind].Validate(object.Object, nil)) {
-			add(problem.Field, messageOf(problem))
-		}
-	}
-	return out, nil
-}
-
-// causes of a refusal. The API server also reports what follows from a cause: several errors about the type of one field, and
-// errors without a field. A regular expression is left out if another error explains the field.
-func causes(all field.ErrorList) field.ErrorList {
-	var out field.ErrorList
-	for _, problem := range all {
-		if isPattern(problem) && slices.ContainsFunc(all, func(other *field.Error) bool { return other.Field == problem.Field && !isPattern(other) }) {
-			continue
-		}
-		if named(problem) && !slices.ContainsFunc(out, func(known *field.Error) bool {
-			return known.Field == problem.Field && known.Type == problem.Type && known.Type == field.ErrorTypeTypeInvalid
-		}) {
-			out = append(out, problem)
-		}
-	}
-	if len(out) == 0 {
-		return all
+func conditionsOf(composite *unstructured.Unstructured) []reconcile.Condition {
+	var out []reconcile.Condition
+	for condition := range store.Items(composite, "status", "conditions") {
+		text := func(field string) string { value, _ := condition[field].(string); return value }
+		out = append(out, reconcile.Condition{
+			Type: finding.ConditionType(text("type")), Status: metav1.ConditionStatus(text("status")), Reason: finding.Reason(text("reason")), Message: text("message"),
+		})
 	}
 	return out
 }
 
-// isPattern tells whether an error only shows a regular expression.
-func isPattern(problem *field.Error) bool {
-	return strings.Contains(problem.Detail, " should match '") || strings.Contains(problem.Detail, "regex used for validation")
+// objections in the conditions of a composite: the first refusal, or else a warning.
+func objections(object manifest.Object, conditions []reconcile.Condition) []v1.Finding {
+	for _, kind := range []finding.ConditionType{finding.UpgradeBlocked, conditionSynced, finding.ServerReady, finding.WaitingClusterCreate, finding.WaitingCreateVrs, finding.FieldsIgnored} {
+		for _, c := range conditions {
+			if level := levelOf(c); c.Type == kind && level != "" {
+				return []v1.Finding{{Source: object.Source, Object: object.Title(), Reason: string(c.Reason), Message: c.Message, Level: level}}
+			}
+		}
+	}
+	return nil
 }
 
-// messageOf a problem in the API server's words. It repeats the field and the value in errors about types.
-func messageOf(problem *field.Error) string {
-	if problem.Type != field.ErrorTypeTypeInvalid {
-		return problem.ErrorBody()
+// levelOf a condition. Empty: it objects to nothing in the files.
+func levelOf(c reconcile.Condition) string {
+	is, isNot := c.Status == metav1.ConditionTrue, c.Status == metav1.ConditionFalse
+	switch {
+	case c.Type == finding.UpgradeBlocked && is, c.Type == conditionSynced && isNot, c.Reason == finding.UnknownFields:
+		return v1.LevelError
+	case c.Type == finding.FieldsIgnored && is:
+		return v1.LevelWarning
+	// A server can also wait for something that an empty cluster does not have.
+	case isNot && (c.Reason == finding.InvalidSpec || c.Reason == finding.Failed || c.Reason == finding.ClaimRequired):
+		return v1.LevelError
 	}
-	text := strings.TrimPrefix(problem.Detail, problem.Field+" in body ")
-	if strings.Contains(text, "string: ") {
-		text += ". Put the value in quotes."
-	}
-	return text
+	return ""
 }
-
-// named problem: one with a field. A nil path prints as <nil>.
-func named(problem *field.Error) bool { return problem.Field != (*field.Path)(nil).String() }

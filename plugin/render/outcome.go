@@ -6,32 +6,61 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/simulator"
 	"github.com/function-chroma/function-chroma/function/simulator/store"
+	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/exit"
+	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/simulation"
+	"github.com/function-chroma/function-chroma/plugin/trace"
 )
 
-// objects that the function composed, and then those that provider-kubernetes created from them, as in a file.
-func (o *outcome) objects() []*unstructured.Unstructured {
-	var composed, created []*unstructured.Unstructured
+// outcome of a simulation. It does not keep the simulated cluster, which needs much more memory.
+type outcome struct {
+	composites []manifest.Object
+	// composed by the function, and created from these by provider-kubernetes, as in a file.
+	composed, created []*unstructured.Unstructured
+	steps             []v1.PlanStep
+	// refused and unhealthy composites.
+	refused, unhealthy []error
+}
+
+func outcomeOf(run *simulation.Simulation, composites []manifest.Object, start time.Time) *outcome {
+	o := &outcome{composites: composites, steps: trace.Of(run.Steps, start)}
 	held := map[store.Key]bool{}
-	all := o.Objects()
+	all := run.Objects()
 	for _, object := range all {
-		if object.GetAnnotations()[annotationRole] != "" {
-			composed = append(composed, plain(object))
-			if manifest, found, _ := unstructured.NestedMap(object.Object, "spec", "forProvider", "manifest"); found {
+		if store.Text(object, "metadata", "annotations", annotationRole) != "" {
+			o.composed = append(o.composed, plain(object))
+			if manifest := store.At[map[string]any](object, "spec", "forProvider", "manifest"); manifest != nil {
 				held[store.KeyOf(&unstructured.Unstructured{Object: manifest})] = true
 			}
 		}
 	}
 	for _, object := range all {
 		if held[store.KeyOf(object)] {
-			created = append(created, plain(object))
+			o.created = append(o.created, plain(object))
 		}
+	}
+	for _, composite := range composites {
+		o.judge(run.Store().Peek(store.KeyOf(composite.Unstructured)))
+	}
+	return o
+}
+
+// objectsOf all simulations: the composed objects, and then the created ones, each in order of kind, namespace and name.
+func objectsOf(outcomes []*outcome) []*unstructured.Unstructured {
+	var composed, created []*unstructured.Unstructured
+	for _, o := range outcomes {
+		composed, created = append(composed, o.composed...), append(created, o.created...)
+	}
+	for _, objects := range [][]*unstructured.Unstructured{composed, created} {
+		slices.SortStableFunc(objects, func(a, b *unstructured.Unstructured) int { return store.KeyOf(a).Compare(store.KeyOf(b)) })
 	}
 	return append(composed, created...)
 }
@@ -53,26 +82,33 @@ func plain(object *unstructured.Unstructured) *unstructured.Unstructured {
 	return out
 }
 
-// verdict is an error if the function refuses a composite, or if its server does not become ready.
-func (o *outcome) verdict() error {
+// judge whether the function refuses a composite, or its server does not become ready.
+func (o *outcome) judge(live *unstructured.Unstructured) {
+	if live == nil {
+		return // The file has a composite that is being deleted.
+	}
+	name := live.GetKind() + " " + live.GetName()
+	if status, because, message := simulator.Condition(live, string(finding.UpgradeBlocked)); status == "True" {
+		o.refused = append(o.refused, fmt.Errorf("%s is refused: %s: %s", name, because, message))
+		return
+	}
+	if status, _, message := simulator.Condition(live, "Synced"); status != "True" {
+		o.unhealthy = append(o.unhealthy, fmt.Errorf("%s is not synced: %s", name, message))
+		return
+	}
+	if status, because, message := simulator.Condition(live, "Ready"); status != "True" {
+		if server, why, words := simulator.Condition(live, string(finding.ServerReady)); server == "False" {
+			because, message = why, words
+		}
+		o.unhealthy = append(o.unhealthy, fmt.Errorf("%s does not become ready: %s: %s", name, because, message))
+	}
+}
+
+// verdictOf all simulations, with the exit code.
+func verdictOf(outcomes []*outcome) error {
 	var refused, unhealthy []error
-	for _, composite := range o.composites {
-		live := o.Get(composite.GroupVersionKind(), composite.GetNamespace(), composite.GetName())
-		name := composite.GetKind() + " " + composite.GetName()
-		if status, because, message := simulator.Condition(live, string(finding.UpgradeBlocked)); status == "True" {
-			refused = append(refused, fmt.Errorf("%s is refused: %s: %s", name, because, message))
-			continue
-		}
-		if status, _, message := simulator.Condition(live, "Synced"); status != "True" {
-			unhealthy = append(unhealthy, fmt.Errorf("%s is not synced: %s", name, message))
-			continue
-		}
-		if status, because, message := simulator.Condition(live, "Ready"); status != "True" {
-			if server, why, words := simulator.Condition(live, string(finding.ServerReady)); server == "False" {
-				because, message = why, words
-			}
-			unhealthy = append(unhealthy, fmt.Errorf("%s does not become ready: %s: %s", name, because, message))
-		}
+	for _, o := range outcomes {
+		refused, unhealthy = append(refused, o.refused...), append(unhealthy, o.unhealthy...)
 	}
 	if len(refused) > 0 {
 		return exit.With(exit.Refused, errors.Join(slices.Concat(refused, unhealthy)...))

@@ -1,92 +1,209 @@
 package render
 
 import (
+	"context"
+	"errors"
 	"fmt"
-	"time"
+	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/function-chroma/function-chroma/apis/definition"
-	"github.com/function-chroma/function-chroma/function/settings"
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/simulator/store"
+	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
-	"github.com/function-chroma/function-chroma/plugin/pipeline"
 	"github.com/function-chroma/function-chroma/plugin/simulation"
 )
 
-// outcome is the simulated cluster after everything has settled.
-type outcome struct {
-	*simulation.Simulation
-	composites []manifest.Object
-	start      time.Time
+var errInterrupted = errors.New("interrupted")
+
+// render each composite in a cluster of its own, so that the time grows linearly. Composites that affect each other share a cluster.
+func (s *scene) render(ctx context.Context, withSteps bool) ([]*outcome, error) {
+	outcomes, err := s.simulateEach(ctx, groupsOf(s.composites, func(o manifest.Object) bool { return s.shared(namespaceOf(o.Unstructured)) }), withSteps)
+	if err != nil {
+		return nil, err
+	}
+	// Only the simulations show which composites want the same names.
+	var rivals []manifest.Object
+	users := map[store.Key]int{}
+	for _, o := range outcomes {
+		for _, key := range o.names() {
+			users[key]++
+		}
+	}
+	outcomes = slices.DeleteFunc(outcomes, func(o *outcome) bool {
+		contested := slices.ContainsFunc(o.names(), func(key store.Key) bool { return users[key] > 1 })
+		if contested {
+			rivals = append(rivals, o.composites...)
+		}
+		return contested
+	})
+	together, err := s.simulateEach(ctx, groupsOf(rivals, func(manifest.Object) bool { return true }), withSteps)
+	return append(outcomes, together...), err
 }
 
-// simulate the scene.
-func (s *scene) simulate() (*outcome, error) {
-	inputs, err := s.inputs()
-	if err != nil {
-		return nil, err
+// names of the composites and of what they compose.
+func (o *outcome) names() []store.Key {
+	var keys []store.Key
+	for _, object := range o.composites {
+		keys = append(keys, store.KeyOf(object.Unstructured))
 	}
-	run, err := simulation.New(simulation.Setting{Claims: s.claims, Inputs: inputs, Environment: settings.Environment{ChecksDisabled: true}})
-	if err != nil {
-		return nil, err
+	for _, object := range o.composed {
+		keys = append(keys, store.KeyOf(object))
 	}
-	for _, object := range s.composites {
-		with, err := settings.Parse(inputs[s.composite(object)], settings.Environment{})
+	slices.SortFunc(keys, store.Key.Compare)
+	return slices.Compact(keys)
+}
+
+// groupsOf composites in their order. Each is alone, unless it joins the others of its namespace.
+func groupsOf(composites []manifest.Object, joins func(manifest.Object) bool) [][]manifest.Object {
+	var groups [][]manifest.Object
+	ofNamespace := map[string]int{}
+	for _, o := range composites {
+		if joins(o) {
+			namespace := namespaceOf(o.Unstructured)
+			if at, found := ofNamespace[namespace]; found {
+				groups[at] = append(groups[at], o)
+				continue
+			}
+			ofNamespace[namespace] = len(groups)
+		}
+		groups = append(groups, []manifest.Object{o})
+	}
+	return groups
+}
+
+func (s *scene) simulateEach(ctx context.Context, groups [][]manifest.Object, withSteps bool) ([]*outcome, error) {
+	var out []*outcome
+	for _, group := range groups {
+		if ctx.Err() != nil {
+			return nil, errInterrupted
+		}
+		run, err := s.prepare(group, withSteps)
 		if err != nil {
 			return nil, err
 		}
-		if err := run.Place(append(simulation.Furniture(object.Unstructured), simulation.ProviderConfig(namespaceOf(object.Unstructured), with.PVCs.ProviderConfig))...); err != nil {
+		start := run.Now()
+		if err := run.Run(); err != nil {
 			return nil, err
 		}
-	}
-	if err := place(run, s.required); err != nil {
-		return nil, err
-	}
-	defaults, err := definition.NewDefaults()
-	if err != nil {
-		return nil, err
-	}
-	for _, object := range s.composites {
-		defaults.Default(object.Object)
-	}
-	if err := place(run, s.composites); err != nil {
-		return nil, err
-	}
-	run.Steps = nil
-	return &outcome{Simulation: run, composites: s.composites, start: run.Now()}, run.Run()
-}
-
-// inputs of the composition step by kind of composite.
-func (s *scene) inputs() (map[schema.GroupVersionKind]map[string]any, error) {
-	out := map[schema.GroupVersionKind]map[string]any{}
-	for _, o := range s.compositions {
-		if o.GetKind() != kindComposition {
-			continue
-		}
-		step, err := pipeline.Find(o.Unstructured)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", o.Source, err)
-		}
-		with, err := settings.Parse(step.Input, settings.Environment{})
-		if err != nil {
-			return nil, fmt.Errorf("%s: Composition %s, step %s: %w", o.Source, o.GetName(), step.Name, err)
-		}
-		if s.anyNodes && !with.Vald.DeliverObjects {
-			unstructured.RemoveNestedField(step.Input, "vald", "config", "operator", "node_pool", "require_match")
-		}
-		out[pipeline.For(o.Unstructured)] = step.Input
+		out = append(out, outcomeOf(run, group, start))
 	}
 	return out, nil
 }
 
-func place(run *simulation.Simulation, objects []manifest.Object) error {
-	for _, object := range objects {
-		if err := run.Place(object.Unstructured); err != nil {
-			return fmt.Errorf("%s: %w", object, err)
+// shared says whether the composites of a namespace depend on each other: they use one quota, or the files have what they composed.
+func (s *scene) shared(namespace string) bool {
+	return s.running[namespace] || len(s.others.Find(reconcile.Requirement{APIVersion: "v1", Kind: "ResourceQuota", Namespace: namespace})) > 0
+}
+
+// pvcOf a composite, if the files have it.
+func (s *scene) pvcOf(object manifest.Object) []*unstructured.Unstructured {
+	name := store.Text(object.Unstructured, "spec", "claimRef", "name")
+	if name == "" {
+		name = object.GetName()
+	}
+	return s.others.Find(reconcile.Requirement{APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: namespaceOf(object.Unstructured), Name: chroma.PVCName(name)})
+}
+
+// hasState says whether the files have the objects that the status of a composite refers to. Without them, the function would
+// report a Chroma from kubectl get as one that has lost its PVC.
+func (s *scene) hasState(object manifest.Object) bool {
+	hasPVC := store.Text(object.Unstructured, "status", "pvc") != ""
+	return len(s.observed) > 0 || len(s.pvcOf(object)) > 0 || !hasPVC && s.running[namespaceOf(object.Unstructured)]
+}
+
+// asNew is an object without the fields that only a cluster sets. The API server ignores them when it creates the object.
+func asNew(object *unstructured.Unstructured) *unstructured.Unstructured {
+	out := object.DeepCopy()
+	for _, path := range []string{
+		"status", "metadata.uid", "metadata.resourceVersion", "metadata.generation", "metadata.creationTimestamp", "metadata.deletionTimestamp",
+		"metadata.deletionGracePeriodSeconds", "metadata.managedFields",
+	} {
+		unstructured.RemoveNestedField(out.Object, strings.Split(path, ".")...)
+	}
+	return out
+}
+
+// prepare a cluster with composites of one namespace.
+func (s *scene) prepare(composites []manifest.Object, withSteps bool) (*simulation.Simulation, error) {
+	namespace := namespaceOf(composites[0].Unstructured)
+	// The function reads the managed fields of objects from a real cluster, and a quick simulation does not keep them.
+	quick := !withSteps && len(s.observed) == 0 && !s.running[namespace]
+	run, err := simulation.New(simulation.Setting{Claims: s.claims, Inputs: s.inputs, Environment: simulation.Offline(), Others: s.others, Quick: quick})
+	if err != nil {
+		return nil, err
+	}
+	existing := []*unstructured.Unstructured{simulation.Release()}
+	for _, object := range composites {
+		with, err := s.settings(object)
+		if err != nil {
+			return nil, err
+		}
+		existing = append(append(existing, simulation.Furniture(object.Unstructured)...), simulation.ProviderConfig(namespace, with.PVCs.ProviderConfig))
+	}
+	existing = append(existing, s.surroundings(namespace)...)
+	for _, object := range composites {
+		existing = append(existing, s.pvcOf(object)...)
+	}
+	if err := run.Place(existing...); err != nil {
+		return nil, err
+	}
+	for _, object := range composites {
+		if err := s.place(run, object); err != nil {
+			return nil, fmt.Errorf("%s: %w", object, err)
 		}
 	}
-	return nil
+	run.Steps = nil
+	return run, nil
+}
+
+// surroundings are the objects of the files that matter in a namespace although the function may not ask for them.
+func (s *scene) surroundings(namespace string) []*unstructured.Unstructured {
+	var out []*unstructured.Unstructured
+	for _, kind := range []reconcile.Requirement{
+		{APIVersion: "v1", Kind: "Node"}, {APIVersion: "storage.k8s.io/v1", Kind: "StorageClass"}, {APIVersion: "scheduling.k8s.io/v1", Kind: "PriorityClass"},
+		{APIVersion: "v1", Kind: "LimitRange", Namespace: namespace}, {APIVersion: "v1", Kind: "ResourceQuota", Namespace: namespace},
+	} {
+		out = append(out, s.others.Find(kind)...)
+	}
+	for _, object := range s.byNamespace[""] {
+		if object.GetKind() == "ClusterProviderConfig" {
+			out = append(out, object.Unstructured)
+		}
+	}
+	for _, object := range s.byNamespace[namespace] {
+		if object.GetKind() == "ProviderConfig" || s.running[namespace] {
+			out = append(out, object.Unstructured)
+		}
+	}
+	return out
+}
+
+// place a composite with its defaults.
+func (s *scene) place(run *simulation.Simulation, object manifest.Object) error {
+	composite := object.DeepCopy()
+	if !s.hasState(object) {
+		composite = asNew(composite)
+	}
+	composite.SetOwnerReferences(nil) // The garbage collector would miss the owners.
+	s.defaults.Default(composite.Object)
+	switch {
+	case len(s.observed) == 0:
+		return run.Place(composite)
+	case len(s.composites) > 1:
+		return exit.Errorf(exit.Usage, "--observed is for one composite, and the files have %d", len(s.composites))
+	case s.isClaim(object):
+		return exit.Errorf(exit.Usage, "a claim composes nothing. For --observed, give its %s to -f", chroma.KindXChroma)
+	}
+	var composed []*unstructured.Unstructured
+	for _, o := range s.observed {
+		o.Complete(namespaceOf(composite))
+		composed = append(composed, o.Unstructured)
+	}
+	return run.PlaceComposed(composite, composed...)
 }
 
 // namespaceOf the objects that a composite composes.
@@ -94,6 +211,5 @@ func namespaceOf(composite *unstructured.Unstructured) string {
 	if composite.GetNamespace() != "" {
 		return composite.GetNamespace()
 	}
-	namespace, _, _ := unstructured.NestedString(composite.Object, "spec", "claimRef", "namespace")
-	return namespace
+	return store.Text(composite, "spec", "claimRef", "namespace")
 }

@@ -10,6 +10,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/function/simulator/store"
+	"github.com/function-chroma/function-chroma/function/singlenode"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 )
 
@@ -20,6 +21,11 @@ func ProviderConfig(namespace string, of settings.ProviderConfig) *unstructured.
 		key.Namespace = namespace
 	}
 	return key.Object(nil)
+}
+
+// Release is the FunctionRevision with the image of this release, which has the agent.
+func Release() *unstructured.Unstructured {
+	return store.Key{GVK: cluster.FunctionRevision(), Name: revision}.Object(map[string]any{"status": map[string]any{"resolvedImage": singlenode.ReleaseImage}})
 }
 
 // Furniture is what must exist before a composite: its namespace, the classes of its PVC and of its Pod, and the Secrets in spec.access and spec.backup.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"google.golang.org/protobuf/types/known/structpb"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -22,6 +23,8 @@ const (
 	waits = 3 * time.Minute
 	// steps are many more than a few composites need.
 	steps = 20000
+	// revision is the name of the simulated FunctionRevision.
+	revision = "function-chroma"
 )
 
 // A Setting of the simulated cluster.
@@ -34,6 +37,15 @@ type Setting struct {
 	Start time.Time
 	// Environment of the function's process.
 	Environment settings.Environment
+	// Others are objects that exist. They enter the cluster when the function asks for them.
+	Others Pool
+	// Quick gives the same objects in a fraction of the time, but no Steps, and not the times of a real cluster.
+	Quick bool
+}
+
+// Offline is the environment of a function that connects to nothing, and finds the image of its agent in Release.
+func Offline() settings.Environment {
+	return settings.Environment{ChecksDisabled: true, FunctionRevision: revision}
 }
 
 // A Simulation of a cluster with the function in it.
@@ -41,6 +53,11 @@ type Simulation struct {
 	*simulator.Cluster
 	// Steps are the reconciliations, and the changes by others between them.
 	Steps []Step
+
+	quick  bool
+	placed map[*unstructured.Unstructured]bool
+	// unsupplied says which of the other objects the cluster has refused.
+	unsupplied error
 }
 
 // A Step is a reconciliation, or a change by others.
@@ -53,7 +70,7 @@ type Step struct {
 
 // New simulation.
 func New(with Setting) (*Simulation, error) {
-	s := &Simulation{}
+	s := &Simulation{quick: with.Quick, placed: map[*unstructured.Unstructured]bool{}}
 	function, err := composition.New(logging.NewNopLogger(), with.Environment, func() time.Time { return s.Now() })
 	if err != nil {
 		return nil, err
@@ -63,16 +80,18 @@ func New(with Setting) (*Simulation, error) {
 		kinds[0] = simulator.Composite{Kind: chroma.GroupVersion().WithKind(chroma.KindXChroma), Claim: chroma.GroupVersionKind()}
 	}
 	for i := range kinds {
-		kinds[i].Function = function
+		kinds[i].Function = supplied{Function: function, from: with.Others, to: s}
 		if input := with.Inputs[kinds[i].Kind]; input != nil {
 			if kinds[i].Input, err = structpb.NewStruct(input); err != nil {
 				return nil, fmt.Errorf("cannot encode the Input for %s: %w", kinds[i].Kind.Kind, err)
 			}
 		}
 	}
-	s.Cluster, err = simulator.New(simulator.Config{
-		Composites: kinds, Start: with.Start, Reconciled: s.passed, Changed: s.changed,
-	})
+	config := simulator.Config{Composites: kinds, Start: with.Start, Quick: with.Quick}
+	if !with.Quick {
+		config.Reconciled, config.Changed = s.passed, s.changed
+	}
+	s.Cluster, err = simulator.New(config)
 	return s, err
 }
 
@@ -90,9 +109,12 @@ func (s *Simulation) changed(change store.Change) {
 
 // Run until nothing changes any more.
 func (s *Simulation) Run() error {
+	if s.quick && s.Hurry(steps) {
+		return s.unsupplied
+	}
 	s.Advance(waits)
 	if err := s.Settle(steps); err != nil {
 		return fmt.Errorf("the simulated cluster does not settle: %w", err)
 	}
-	return nil
+	return s.unsupplied
 }

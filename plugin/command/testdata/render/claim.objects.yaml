@@ -43,7 +43,7 @@ spec:
       kind: PersistentVolumeClaim
       metadata:
         annotations:
-          chroma.chromadotnet.org/created-for: f1bbcd88-0000-4000-8000-000000000008/2026-01-01T00:00:00Z
+          chroma.chromadotnet.org/created-for: 8ff34739-0000-4000-8000-000000000009/2026-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server
           app.kubernetes.io/instance: demo
@@ -52,7 +52,7 @@ spec:
           chroma.chromadotnet.org/chroma: demo
         name: demo-1
         namespace: team-a
-        uid: 6a99b44c-0000-4000-8000-00000000000c
+        uid: 08d12dfd-0000-4000-8000-00000000000d
       spec:
         accessModes:
         - ReadWriteOnce
@@ -72,7 +72,7 @@ apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
   annotations:
-    chroma.chromadotnet.org/reconcile-request: "55"
+    chroma.chromadotnet.org/reconcile-request: "51"
     crossplane.io/composition-resource-name: version-record
   labels:
     app.kubernetes.io/component: server
@@ -95,7 +95,7 @@ spec:
           chroma.chromadotnet.org/data-ahead: ""
           chroma.chromadotnet.org/data-incidents-settled: ""
           chroma.chromadotnet.org/data-product: chroma
-          chroma.chromadotnet.org/data-record: 6a99b44c-0000-4000-8000-00000000000c/3
+          chroma.chromadotnet.org/data-record: 08d12dfd-0000-4000-8000-00000000000d/3
           chroma.chromadotnet.org/data-schema: "1"
           chroma.chromadotnet.org/data-version: 1.5.9
           chroma.chromadotnet.org/data-version-unknown: ""
@@ -103,7 +103,7 @@ spec:
           chroma.chromadotnet.org/recovery-image: docker.io/chromadb/chroma:1.5.9
         name: demo-1
         namespace: team-a
-        uid: 6a99b44c-0000-4000-8000-00000000000c
+        uid: 08d12dfd-0000-4000-8000-00000000000d
   managementPolicies:
   - Observe
   - Create
@@ -120,7 +120,7 @@ metadata:
       persist_path: /data
       port: 8000
       stdout_tracing: true
-    chroma.chromadotnet.org/data-before: '{"dataRecord":"6a99b44c-0000-4000-8000-00000000000c/0","dataSchema":1}'
+    chroma.chromadotnet.org/data-before: '{"dataRecord":"08d12dfd-0000-4000-8000-00000000000d/0","dataSchema":1}'
     chroma.chromadotnet.org/user-hash: 5e2577c98c4aa079
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
@@ -187,8 +187,61 @@ spec:
       subPath: config.yaml
     - mountPath: /tmp
       name: tmp
+  - args:
+    - watch
+    - --folder=/data
+    command:
+    - /agent
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    imagePullPolicy: IfNotPresent
+    name: watch
+    ports:
+    - containerPort: 8001
+      name: agent
+      protocol: TCP
+    resources:
+      limits:
+        cpu: 100m
+        memory: 64Mi
+      requests:
+        cpu: 100m
+        memory: 64Mi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    terminationMessagePath: /dev/termination-log
+    terminationMessagePolicy: File
+    volumeMounts:
+    - mountPath: /data
+      name: data
+    - mountPath: /tmp
+      name: tmp
   dnsPolicy: ClusterFirst
   enableServiceLinks: false
+  initContainers:
+  - args:
+    - prepare
+    - --folder=/data
+    - --pvc=08d12dfd-0000-4000-8000-00000000000d
+    - --version=chroma=1.5.9
+    command:
+    - /agent
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    name: prepare
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /data
+      name: data
+    - mountPath: /tmp
+      name: tmp
   restartPolicy: Always
   schedulerName: default-scheduler
   securityContext:
@@ -253,11 +306,11 @@ apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   annotations:
-    chroma.chromadotnet.org/created-for: f1bbcd88-0000-4000-8000-000000000008/2026-01-01T00:00:00Z
+    chroma.chromadotnet.org/created-for: 8ff34739-0000-4000-8000-000000000009/2026-01-01T00:00:00Z
     chroma.chromadotnet.org/data-ahead: ""
     chroma.chromadotnet.org/data-incidents-settled: ""
     chroma.chromadotnet.org/data-product: chroma
-    chroma.chromadotnet.org/data-record: 6a99b44c-0000-4000-8000-00000000000c/3
+    chroma.chromadotnet.org/data-record: 08d12dfd-0000-4000-8000-00000000000d/3
     chroma.chromadotnet.org/data-schema: "1"
     chroma.chromadotnet.org/data-version: 1.5.9
     chroma.chromadotnet.org/data-version-unknown: ""

@@ -74,7 +74,7 @@ spec:
       kind: PersistentVolumeClaim
       metadata:
         annotations:
-          chroma.chromadotnet.org/created-for: 538453d7-0000-4000-8000-000000000007/2026-01-01T00:00:00Z
+          chroma.chromadotnet.org/created-for: f1bbcd88-0000-4000-8000-000000000008/2026-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server
           app.kubernetes.io/instance: protected
@@ -83,7 +83,7 @@ spec:
           chroma.chromadotnet.org/chroma: protected
         name: protected-1
         namespace: default
-        uid: 6a99b44c-0000-4000-8000-00000000000c
+        uid: 08d12dfd-0000-4000-8000-00000000000d
       spec:
         accessModes:
         - ReadWriteOnce
@@ -103,7 +103,7 @@ apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
   annotations:
-    chroma.chromadotnet.org/reconcile-request: "45"
+    chroma.chromadotnet.org/reconcile-request: "44"
     crossplane.io/composition-resource-name: version-record
   labels:
     app.kubernetes.io/component: server
@@ -124,7 +124,7 @@ spec:
           chroma.chromadotnet.org/data-ahead: ""
           chroma.chromadotnet.org/data-incidents-settled: ""
           chroma.chromadotnet.org/data-product: chroma
-          chroma.chromadotnet.org/data-record: 6a99b44c-0000-4000-8000-00000000000c/3
+          chroma.chromadotnet.org/data-record: 08d12dfd-0000-4000-8000-00000000000d/3
           chroma.chromadotnet.org/data-schema: "1"
           chroma.chromadotnet.org/data-version: 1.5.9
           chroma.chromadotnet.org/data-version-unknown: ""
@@ -132,7 +132,7 @@ spec:
           chroma.chromadotnet.org/recovery-image: docker.io/chromadb/chroma:1.5.9
         name: protected-1
         namespace: default
-        uid: 6a99b44c-0000-4000-8000-00000000000c
+        uid: 08d12dfd-0000-4000-8000-00000000000d
   managementPolicies:
   - Observe
   - Create
@@ -149,7 +149,7 @@ metadata:
       persist_path: /data
       port: 8000
       stdout_tracing: true
-    chroma.chromadotnet.org/data-before: '{"dataRecord":"6a99b44c-0000-4000-8000-00000000000c/0","dataSchema":1}'
+    chroma.chromadotnet.org/data-before: '{"dataRecord":"08d12dfd-0000-4000-8000-00000000000d/0","dataSchema":1}'
     chroma.chromadotnet.org/user-hash: 71750ea5cdfd4153
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
@@ -219,8 +219,98 @@ spec:
       subPath: config.yaml
     - mountPath: /tmp
       name: tmp
+  - args:
+    - watch
+    - --folder=/data
+    - --server=http://127.0.0.1:8002
+    - --tokens=/tokens
+    command:
+    - /agent
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    imagePullPolicy: IfNotPresent
+    name: watch
+    ports:
+    - containerPort: 8001
+      name: agent
+      protocol: TCP
+    resources:
+      limits:
+        cpu: "1"
+        memory: 256Mi
+      requests:
+        cpu: 100m
+        memory: 64Mi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    terminationMessagePath: /dev/termination-log
+    terminationMessagePolicy: File
+    volumeMounts:
+    - mountPath: /data
+      name: data
+    - mountPath: /tmp
+      name: tmp
+    - mountPath: /tokens
+      name: tokens
+      readOnly: true
+  - args:
+    - watch
+    - --report=/data
+    - --folder=/none
+    - --address=127.0.0.1:0
+    - --backups=127.0.0.1:0
+    command:
+    - /agent
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    imagePullPolicy: IfNotPresent
+    name: report
+    resources:
+      limits:
+        cpu: 50m
+        memory: 32Mi
+      requests:
+        cpu: 50m
+        memory: 32Mi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    terminationMessagePath: /dev/termination-log
+    terminationMessagePolicy: File
+    volumeMounts:
+    - mountPath: /data
+      name: data
+      readOnly: true
+    - mountPath: /tmp
+      name: tmp
   dnsPolicy: ClusterFirst
   enableServiceLinks: false
+  initContainers:
+  - args:
+    - prepare
+    - --folder=/data
+    - --pvc=08d12dfd-0000-4000-8000-00000000000d
+    - --version=chroma=1.5.9
+    command:
+    - /agent
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    name: prepare
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /data
+      name: data
+    - mountPath: /tmp
+      name: tmp
   restartPolicy: Always
   schedulerName: default-scheduler
   securityContext:
@@ -250,6 +340,9 @@ spec:
     name: config
   - emptyDir: {}
     name: tmp
+  - name: tokens
+    secret:
+      secretName: demo-tokens
 ---
 apiVersion: v1
 kind: Service
@@ -283,11 +376,11 @@ apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   annotations:
-    chroma.chromadotnet.org/created-for: 538453d7-0000-4000-8000-000000000007/2026-01-01T00:00:00Z
+    chroma.chromadotnet.org/created-for: f1bbcd88-0000-4000-8000-000000000008/2026-01-01T00:00:00Z
     chroma.chromadotnet.org/data-ahead: ""
     chroma.chromadotnet.org/data-incidents-settled: ""
     chroma.chromadotnet.org/data-product: chroma
-    chroma.chromadotnet.org/data-record: 6a99b44c-0000-4000-8000-00000000000c/3
+    chroma.chromadotnet.org/data-record: 08d12dfd-0000-4000-8000-00000000000d/3
     chroma.chromadotnet.org/data-schema: "1"
     chroma.chromadotnet.org/data-version: 1.5.9
     chroma.chromadotnet.org/data-version-unknown: ""

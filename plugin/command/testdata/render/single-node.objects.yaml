@@ -39,7 +39,7 @@ spec:
       kind: PersistentVolumeClaim
       metadata:
         annotations:
-          chroma.chromadotnet.org/created-for: b54cda26-0000-4000-8000-000000000006/2026-01-01T00:00:00Z
+          chroma.chromadotnet.org/created-for: 538453d7-0000-4000-8000-000000000007/2026-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server
           app.kubernetes.io/instance: demo
@@ -48,7 +48,7 @@ spec:
           chroma.chromadotnet.org/chroma: demo
         name: demo-1
         namespace: default
-        uid: 2e2ac0ea-0000-4000-8000-00000000000a
+        uid: cc623a9b-0000-4000-8000-00000000000b
       spec:
         accessModes:
         - ReadWriteOnce
@@ -68,7 +68,7 @@ apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
   annotations:
-    chroma.chromadotnet.org/reconcile-request: "43"
+    chroma.chromadotnet.org/reconcile-request: "42"
     crossplane.io/composition-resource-name: version-record
   labels:
     app.kubernetes.io/component: server
@@ -89,7 +89,7 @@ spec:
           chroma.chromadotnet.org/data-ahead: ""
           chroma.chromadotnet.org/data-incidents-settled: ""
           chroma.chromadotnet.org/data-product: chroma
-          chroma.chromadotnet.org/data-record: 2e2ac0ea-0000-4000-8000-00000000000a/3
+          chroma.chromadotnet.org/data-record: cc623a9b-0000-4000-8000-00000000000b/3
           chroma.chromadotnet.org/data-schema: "1"
           chroma.chromadotnet.org/data-version: 1.5.9
           chroma.chromadotnet.org/data-version-unknown: ""
@@ -97,7 +97,7 @@ spec:
           chroma.chromadotnet.org/recovery-image: docker.io/chromadb/chroma:1.5.9
         name: demo-1
         namespace: default
-        uid: 2e2ac0ea-0000-4000-8000-00000000000a
+        uid: cc623a9b-0000-4000-8000-00000000000b
   managementPolicies:
   - Observe
   - Create
@@ -114,7 +114,7 @@ metadata:
       persist_path: /data
       port: 8000
       stdout_tracing: true
-    chroma.chromadotnet.org/data-before: '{"dataRecord":"2e2ac0ea-0000-4000-8000-00000000000a/0","dataSchema":1}'
+    chroma.chromadotnet.org/data-before: '{"dataRecord":"cc623a9b-0000-4000-8000-00000000000b/0","dataSchema":1}'
     chroma.chromadotnet.org/user-hash: 9710cf9f3ef55dba
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
@@ -185,8 +185,67 @@ spec:
       subPath: config.yaml
     - mountPath: /tmp
       name: tmp
+  - args:
+    - watch
+    - --folder=/data
+    command:
+    - /agent
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    imagePullPolicy: IfNotPresent
+    name: watch
+    ports:
+    - containerPort: 8001
+      name: agent
+      protocol: TCP
+    resources:
+      limits:
+        cpu: 100m
+        memory: 64Mi
+      requests:
+        cpu: 100m
+        memory: 64Mi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    terminationMessagePath: /dev/termination-log
+    terminationMessagePolicy: File
+    volumeMounts:
+    - mountPath: /data
+      name: data
+    - mountPath: /tmp
+      name: tmp
   dnsPolicy: ClusterFirst
   enableServiceLinks: false
+  initContainers:
+  - args:
+    - prepare
+    - --folder=/data
+    - --pvc=cc623a9b-0000-4000-8000-00000000000b
+    - --version=chroma=1.5.9
+    command:
+    - /agent
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    name: prepare
+    resources:
+      limits:
+        memory: 4Gi
+      requests:
+        cpu: 500m
+        memory: 2Gi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /data
+      name: data
+    - mountPath: /tmp
+      name: tmp
   restartPolicy: Always
   schedulerName: default-scheduler
   securityContext:
@@ -249,11 +308,11 @@ apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   annotations:
-    chroma.chromadotnet.org/created-for: b54cda26-0000-4000-8000-000000000006/2026-01-01T00:00:00Z
+    chroma.chromadotnet.org/created-for: 538453d7-0000-4000-8000-000000000007/2026-01-01T00:00:00Z
     chroma.chromadotnet.org/data-ahead: ""
     chroma.chromadotnet.org/data-incidents-settled: ""
     chroma.chromadotnet.org/data-product: chroma
-    chroma.chromadotnet.org/data-record: 2e2ac0ea-0000-4000-8000-00000000000a/3
+    chroma.chromadotnet.org/data-record: cc623a9b-0000-4000-8000-00000000000b/3
     chroma.chromadotnet.org/data-schema: "1"
     chroma.chromadotnet.org/data-version: 1.5.9
     chroma.chromadotnet.org/data-version-unknown: ""

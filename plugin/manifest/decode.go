@@ -1,0 +1,111 @@
+package manifest
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/apimachinery/pkg/util/yaml"
+)
+
+// decode the YAML documents or JSON objects of a file, and the items of Lists. These are the steps of kubectl, with its
+// libraries. Its package resource, which combines them, would add kustomize to the plugin, and names no field in its errors.
+func decode(source string, from io.Reader) (Content, error) {
+	text, err := textOf(from)
+	if err != nil {
+		return Content{}, err
+	}
+	outline, err := outlineOf(source, text)
+	if err != nil {
+		return Content{}, err
+	}
+	out := Content{Repeated: outline.repeated}
+	documents := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(text), 4096)
+	for number := 1; ; number++ {
+		var document runtime.RawExtension
+		switch err := documents.Decode(&document); {
+		case errors.Is(err, io.EOF):
+			return out, nil
+		case err != nil:
+			return Content{}, outline.explain(text, err)
+		case len(document.Raw) == 0 || string(document.Raw) == "null":
+			continue
+		}
+		objects, err := objectsOf(document.Raw)
+		if err != nil {
+			return Content{}, fmt.Errorf("document %d: %w", number, err)
+		}
+		for _, object := range objects {
+			out.Objects = append(out.Objects, Object{Unstructured: object, Source: source})
+		}
+	}
+}
+
+// textOf a file in UTF-8. A byte order mark says that the file has UTF-16.
+func textOf(from io.Reader) ([]byte, error) {
+	raw, err := io.ReadAll(io.LimitReader(from, maxBytes+1))
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the file: %w", err)
+	}
+	if len(raw) > maxBytes {
+		return nil, errTooLarge
+	}
+	text, _, err := transform.Bytes(unicode.BOMOverride(unicode.UTF8.NewDecoder()), raw)
+	if err != nil || bytes.IndexByte(text, 0) >= 0 {
+		return nil, errors.New("the file is not text in UTF-8, or in UTF-16 with a byte order mark: save it as UTF-8")
+	}
+	return text, nil
+}
+
+// objectsOf a document in JSON. Errors do not quote the document: it can be a Secret.
+func objectsOf(document []byte) ([]*unstructured.Unstructured, error) {
+	var content any
+	if err := utiljson.Unmarshal(document, &content); err != nil {
+		return nil, err
+	}
+	if deeperThan(content, maxLevels) {
+		return nil, errTooDeep
+	}
+	return flatten(content, &unstructured.Unstructured{})
+}
+
+// flatten an object or a List. The items of a list of one kind need not repeat the kind.
+func flatten(content any, ofList *unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
+	fields, ok := content.(map[string]any)
+	if !ok {
+		return nil, errors.New("this is not an object with apiVersion and kind: put a line with --- between objects, or use a List")
+	}
+	object := &unstructured.Unstructured{Object: fields}
+	if fields["kind"] == nil && fields["apiVersion"] == nil {
+		object.SetAPIVersion(ofList.GetAPIVersion())
+		object.SetKind(strings.TrimSuffix(ofList.GetKind(), "List"))
+	}
+	if object.GetKind() == "" || object.GetAPIVersion() == "" {
+		return nil, fmt.Errorf("%s needs apiVersion and kind: set both, or remove the file if it is not for Kubernetes", cmp.Or(object.GetKind(), "the object"))
+	}
+	items, isList := fields["items"]
+	if !isList {
+		return []*unstructured.Unstructured{object}, nil
+	}
+	list, ok := items.([]any)
+	if !ok && items != nil {
+		return nil, fmt.Errorf("items of %s must be a list", object.GetKind())
+	}
+	var out []*unstructured.Unstructured
+	for i, item := range list {
+		objects, err := flatten(item, object)
+		if err != nil {
+			return nil, fmt.Errorf("items[%d]: %w", i, err)
+		}
+		out = append(out, objects...)
+	}
+	return out, nil
+}

@@ -1,0 +1,148 @@
+package render
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/apis/definition/validation"
+	"github.com/function-chroma/function-chroma/function/simulator/store"
+	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/manifest"
+)
+
+// maxObjectBytes is the largest request that etcd accepts by default.
+const maxObjectBytes = 3 << 19
+
+// problems that kubectl or the API server would have with an object.
+func (s *scene) problems(object manifest.Object) ([]v1.Finding, error) {
+	problems := object.Problems()
+	switch {
+	case slices.ContainsFunc(problems, func(p manifest.Problem) bool { return !p.Warning && !p.Unknown }):
+		// The other checks cannot read the object.
+	case object.Composite():
+		more, err := s.problemsOfComposite(object)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", object, err)
+		}
+		problems = append(problems, more...)
+	case len(problems) == 0:
+		problems = problemsOfOther(object)
+	}
+	return findingsOf(object, problems), nil
+}
+
+func findingsOf(object manifest.Object, problems []manifest.Problem) []v1.Finding {
+	var out []v1.Finding
+	for _, problem := range problems {
+		level := v1.LevelError
+		if problem.Warning {
+			level = v1.LevelWarning
+		}
+		out = append(out, v1.Finding{Source: object.Source, Object: object.Title(), Field: problem.Field, Message: problem.Message, Level: level})
+	}
+	return out
+}
+
+func hasErrors(findings []v1.Finding) bool {
+	return slices.ContainsFunc(findings, func(f v1.Finding) bool { return f.Level == v1.LevelError })
+}
+
+// wrongValue is the end of an error about a type. It has the value, which can be a secret.
+var wrongValue = regexp.MustCompile(`(?m), got .*$`)
+
+// problemsOfOther objects: those of Kubernetes' own kinds are checked against their schemas.
+func problemsOfOther(object manifest.Object) []manifest.Problem {
+	err := store.Check(object.Unstructured)
+	if err == nil {
+		return nil
+	}
+	text := strings.Join(strings.Fields(wrongValue.ReplaceAllString(err.Error(), "")), " ")
+	if strings.HasSuffix(text, "expected string") {
+		text += ". Put the value in quotes."
+	}
+	return []manifest.Problem{{Message: text}}
+}
+
+// problemsOfComposite by the API server's own code.
+func (s *scene) problemsOfComposite(object manifest.Object) ([]manifest.Problem, error) {
+	if of := object.GroupVersionKind(); of.Version != chroma.Version && of.Group == chroma.Group {
+		return []manifest.Problem{{Field: "apiVersion", Message: fmt.Sprintf("%s is not served: use %s", object.GetAPIVersion(), chroma.GroupVersion())}}, nil
+	}
+	text, err := object.MarshalJSON()
+	if err != nil {
+		return nil, err
+	}
+	if len(text) > maxObjectBytes {
+		return []manifest.Problem{{Message: "the object is larger than 1.5 MiB, which etcd does not store: remove the largest values"}}, nil
+	}
+	kind := s.definition(object)
+	if s.validators[kind] == nil {
+		if s.validators[kind], err = validation.New(kind); err != nil {
+			return nil, err
+		}
+	}
+	unknown, err := s.validators[kind].UnknownFields(object.Object)
+	if err != nil {
+		return nil, err
+	}
+	var out []manifest.Problem
+	for _, field := range unknown {
+		out = append(out, object.UnknownField(field))
+	}
+	sent := asNew(object.Unstructured)
+	if object.GetKind() == chroma.KindXChroma {
+		sent.SetNamespace("") // kubectl removes it from a cluster-scoped object.
+	}
+	for _, problem := range causes(s.validators[kind].Validate(sent.Object, nil)) {
+		if !named(problem) {
+			problem.Field = ""
+		}
+		out = append(out, manifest.Problem{Field: problem.Field, Message: messageOf(problem)})
+	}
+	return out, nil
+}
+
+// causes of a refusal. The API server also reports what follows from a cause: several errors about the type of one field, and
+// errors without a field. A regular expression is left out if another error explains the field.
+func causes(all field.ErrorList) field.ErrorList {
+	var out field.ErrorList
+	for _, problem := range all {
+		if isPattern(problem) && slices.ContainsFunc(all, func(other *field.Error) bool { return other.Field == problem.Field && !isPattern(other) }) {
+			continue
+		}
+		if named(problem) && !slices.ContainsFunc(out, func(known *field.Error) bool {
+			return known.Field == problem.Field && known.Type == problem.Type && known.Type == field.ErrorTypeTypeInvalid
+		}) {
+			out = append(out, problem)
+		}
+	}
+	if len(out) == 0 {
+		return all
+	}
+	return out
+}
+
+// isPattern tells whether an error only shows a regular expression.
+func isPattern(problem *field.Error) bool {
+	return strings.Contains(problem.Detail, " should match '") || strings.Contains(problem.Detail, "regex used for validation")
+}
+
+// messageOf a problem in the API server's words. It repeats the field and the value in errors about types.
+func messageOf(problem *field.Error) string {
+	if problem.Type != field.ErrorTypeTypeInvalid {
+		return problem.ErrorBody()
+	}
+	text := strings.TrimPrefix(problem.Detail, problem.Field+" in body ")
+	if strings.Contains(text, "string: ") {
+		text += ". Put the value in quotes."
+	}
+	return text
+}
+
+// named problem: one with a field. A nil path prints as <nil>.
+func named(problem *field.Error) bool { return problem.Field != (*field.Path)(nil).String() }
