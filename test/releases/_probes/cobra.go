@@ -30,8 +30,8 @@ func printCommand(path string, of *cobra.Command) {
 		if of.HasParent() && flag == of.Root().PersistentFlags().Lookup(flag.Name) {
 			return
 		}
-		// A flag with a function takes a string too.
-		fmt.Println(path, "--"+flag.Name, strings.Replace(flag.Value.Type(), "func", "string", 1))
+		// These types also take one string each time that the flag is given.
+		fmt.Println(path, "--"+flag.Name, strings.NewReplacer("func", "string", "stringArray", "string").Replace(flag.Value.Type()))
 		if flag.Shorthand != "" {
 			fmt.Println(path, "--"+flag.Name, "is", "-"+flag.Shorthand)
 		}
