@@ -146,6 +146,9 @@ func describeName(to surface, name string, object types.Object) {
 	case *types.Func:
 		to.add(name, typeText(object.Type()))
 	case *types.TypeName:
+		if types.Comparable(object.Type()) {
+			to.add(name, "is comparable")
+		}
 		if fields, is := object.Type().Underlying().(*types.Struct); is {
 			to.add(name, "type struct")
 			for field := range fields.Fields() {

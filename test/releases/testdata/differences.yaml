@@ -1,5 +1,5 @@
 # Where two releases contradict each other, the current code has the form of the newer one. The lines are from the older surface.txt, and a * stands
-# for any text. Also list each difference that users can notice in docs/promises.md.
+# for any text. Also list each difference that users can notice in docs/install.md.
 - why: A condition has one reason, and 8ec12a0e reports these cases under other names. kubectl chroma explain knows the old names.
   lines:
   - reason ClaimInUse*
@@ -21,6 +21,9 @@
 - why: The field has the type *Frontend in 8ec12a0e. Its JSON has all earlier fields.
   lines:
   - go apis/chroma/v1alpha1.Distributed.Frontend field *apis/chroma/v1alpha1.Component
+- why: In 8ec12a0e, the type has fields that Go cannot compare.
+  lines:
+  - go plugin/api/v1.Condition is comparable
 - why: Crossplane adds its own column AGE, so 3e111a46 showed the column twice.
   lines:
   - kind *Chroma/v1alpha1 has the column AGE
