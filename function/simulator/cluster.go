@@ -70,6 +70,7 @@ type Cluster struct {
 	breakers   map[store.Key]*breaker
 	failures   map[Task]int
 	containers []*container
+	pods       map[store.Key]typedPod
 
 	// required in the last reconciliation of each composite resource, if the cluster is quick.
 	required map[store.Key]*fnv1.Requirements
@@ -101,7 +102,7 @@ func New(config Config) (*Cluster, error) {
 	}
 	random := rand.New(rand.NewPCG(config.Seed, 0))
 	c := &Cluster{
-		config: config, random: random, queue: newQueue(config.Start), volumes: map[string]*Volume{}, backups: map[string]*Volume{}, breakers: map[store.Key]*breaker{}, failures: map[Task]int{},
+		config: config, random: random, queue: newQueue(config.Start), volumes: map[string]*Volume{}, backups: map[string]*Volume{}, breakers: map[store.Key]*breaker{}, failures: map[Task]int{}, pods: map[store.Key]typedPod{},
 		lastReconciled: map[store.Key]time.Time{}, asked: map[store.Key]Call{}, required: map[store.Key]*fnv1.Requirements{},
 	}
 	var composites, claims []schema.GroupVersionKind
@@ -121,10 +122,14 @@ func New(config Config) (*Cluster, error) {
 		ActorHelm:       {c.deployVald, []schema.GroupVersionKind{kindValdRelease()}},
 		ActorQuotas:     {c.countQuota, []schema.GroupVersionKind{kindQuota()}},
 	}
+	var managed func(store.Request) bool
+	if config.Quick {
+		managed = readByFunction
+	}
 	var err error
 	c.store, err = store.New(store.Config{
 		Now: c.Now, Changed: c.changed, Admission: c.admit, Requested: func(actor string) func() { return c.Faults.Requested(actor) },
-		FewManagers: config.Quick,
+		Managed: managed,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("cannot make the store: %w", err)

@@ -163,6 +163,12 @@ func (c *Cluster) require(selector *fnv1.ResourceSelector) (*fnv1.Resources, err
 	kind := store.Kind(selector.GetApiVersion(), selector.GetKind())
 	informer := c.Faults.Informer(kind)
 	found := informer.List(kind, selector.GetNamespace())
+	if c.config.Quick && kind == kindPod() {
+		// The function lists Pods to find others that mount its PVC. The server of another composite has its own PVC.
+		found = slices.DeleteFunc(found, func(o *unstructured.Unstructured) bool {
+			return store.Text(o, "metadata", "annotations", annotationRole) != ""
+		})
+	}
 	if name := selector.GetMatchName(); name != "" {
 		found = []*unstructured.Unstructured{informer.Peek(store.Key{GVK: kind, Namespace: selector.GetNamespace(), Name: name})}
 	}

@@ -6,6 +6,7 @@ import (
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/simulator/store"
 )
 
@@ -48,6 +49,12 @@ func (c *Cluster) reconcileNow(key store.Key) (done bool) {
 	delete(c.queue.tasks, task)
 	c.Run(task)
 	return done
+}
+
+// readByFunction says whether the function reads the managed fields of a write: what it has applied itself to a built-in kind, and
+// who else has created a PVC.
+func readByFunction(r store.Request) bool {
+	return r.Verb == store.VerbApply && (r.Actor == ActorCrossplane && previous.Reads(r.Key.GVK) || r.Actor == ActorUser && r.Key.GVK == kindPVC())
 }
 
 // remember the requirements of a reconciliation. In a quick cluster, the next one begins with their answers.

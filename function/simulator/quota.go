@@ -61,12 +61,31 @@ func (c *Cluster) countQuota(key store.Key) {
 		return
 	}
 	quota := as[corev1.ResourceQuota](live)
-	status := corev1.ResourceQuotaStatus{Hard: quota.Spec.Hard, Used: admission.Used(quota, typed[corev1.Pod](c, kindPod(), key.Namespace))}
+	status := corev1.ResourceQuotaStatus{Hard: quota.Spec.Hard, Used: admission.Used(quota, c.typedPods(key.Namespace))}
 	counted := c.draftOf(live, ActorQuotas, managerControllers)
 	var err error
 	if counted.object.Object["status"], err = runtime.DefaultUnstructuredConverter.ToUnstructured(&status); err == nil {
 		_ = counted.updateStatus() // A change of a Pod counts again.
 	}
+}
+
+// typedPod is one version of a Pod in both forms.
+type typedPod struct {
+	object *unstructured.Unstructured
+	pod    corev1.Pod
+}
+
+// typedPods of a namespace. Each change of a Pod counts them all again, so each version is converted only once.
+func (c *Cluster) typedPods(namespace string) []corev1.Pod {
+	var out []corev1.Pod
+	for _, object := range c.store.List(kindPod(), namespace) {
+		key := store.KeyOf(object)
+		if c.pods[key].object != object {
+			c.pods[key] = typedPod{object, as[corev1.Pod](object)}
+		}
+		out = append(out, c.pods[key].pod)
+	}
+	return out
 }
 
 // typed objects of a namespace.

@@ -71,7 +71,10 @@ func (c *Cluster) changed(change store.Change) {
 	if slices.Contains(workloads(), key.GVK) {
 		c.Wake(ActorWorkloads, key)
 	}
-	if change.Outcome == store.OutcomeRemoved || change.Outcome == store.OutcomeMarked || len(store.At[[]any](change.After, "metadata", "ownerReferences")) > 0 {
+	// Only users name owners that do not exist, and a quick cluster relies on that.
+	mayDangle := len(store.At[[]any](change.After, "metadata", "ownerReferences")) > 0 &&
+		(!c.config.Quick || change.Actor == ActorUser || change.Actor == store.ActorRestore)
+	if change.Outcome == store.OutcomeRemoved || change.Outcome == store.OutcomeMarked || mayDangle {
 		c.Wake(ActorCollector, store.Key{})
 	}
 	c.config.Changed(change)

@@ -21,6 +21,9 @@ func setDefaults(before, after *unstructured.Unstructured) {
 	if after.GroupVersionKind().Group != "" {
 		return
 	}
+	if after.Object["spec"] == nil {
+		delete(after.Object, "spec") // A file can have the field without a value.
+	}
 	switch after.GetKind() {
 	case kindPod:
 		fill(after.Object, map[string]any{"spec": map[string]any{

@@ -67,7 +67,7 @@ func (s *Store) merge(r Request) (*unstructured.Unstructured, error) {
 	if r.Verb == VerbUpdate && Same(r.Before.Object, r.Object.Object) {
 		return r.Object, nil // Its manager comes to own nothing.
 	}
-	if s.config.FewManagers && (r.Verb != VerbApply || !scheme.Scheme.Recognizes(r.Key.GVK)) {
+	if s.config.Managed != nil && !s.config.Managed(r) {
 		return s.mergeWithoutManager(r), nil
 	}
 	fields, err := s.merger.of(r.Key.GVK, r.Subresource)

@@ -22,9 +22,9 @@ type Config struct {
 	Admission func(*Request) error
 	// Changed is called after each write that changed something.
 	Changed func(Change)
-	// FewManagers records managed fields only where a function reads them: for server-side applies to built-in kinds. Field
-	// managers take most of the time of a write.
-	FewManagers bool
+	// Managed selects the writes whose fields are recorded in managedFields, which takes most of the time of a write. Nil: all.
+	// A store with a selection must have no webhooks.
+	Managed func(Request) bool
 }
 
 // Store has the objects of one simulated cluster. It is not safe for concurrent use.

@@ -75,7 +75,7 @@ func (s *Store) Apply(intent *unstructured.Unstructured, o Options) (*unstructur
 		if err := expected(key, live, intent); err != nil {
 			return nil, err
 		}
-		if s.records[key].applied[id].stands(live, intent, id) {
+		if s.records[key].applied[id].stands(live, intent, id, s.config.Managed == nil) {
 			return live, nil
 		}
 	case o.Subresource != "":
@@ -86,7 +86,7 @@ func (s *Store) Apply(intent *unstructured.Unstructured, o Options) (*unstructur
 	part := partOf(intent, o.Subresource).DeepCopy()
 	unstructured.RemoveNestedField(part.Object, "metadata", "resourceVersion")
 	stored, err := s.write(Request{Options: o, Verb: VerbApply, Key: key, Object: part, Before: live})
-	if r := s.records[key]; err == nil && (live != nil || s.config.FewManagers) && r != nil && r.object == stored {
+	if r := s.records[key]; err == nil && (live != nil || s.config.Managed != nil) && r != nil && r.object == stored {
 		r.applied[id] = applied{intent: intent.DeepCopy(), result: r.object}
 	}
 	return stored, err
@@ -173,7 +173,7 @@ func (s *Store) write(r Request) (*unstructured.Unstructured, error) {
 		return before, nil
 	}
 	s.stampManager(r)
-	if before != nil && specChanged(before, after) {
+	if before != nil && hasGeneration(after) && specChanged(before, after) {
 		after.SetGeneration(before.GetGeneration() + 1)
 	}
 	if r.DryRun {
@@ -223,14 +223,6 @@ func (s *Store) keepServerFields(before, after *unstructured.Unstructured) {
 	}
 }
 
-func specChanged(before, after *unstructured.Unstructured) bool {
-	if !hasGeneration(after) || sameExcept(before.Object, after.Object, "metadata", subresourceStatus) {
-		return false
-	}
-	// The generation of a Pod stays the same when the scheduler binds it.
-	return after.GetKind() != kindPod || !sameExcept(At[map[string]any](before, "spec"), At[map[string]any](after, "spec"), "nodeName")
-}
-
 // hasGeneration is false for the core kinds that have none.
 func hasGeneration(object *unstructured.Unstructured) bool {
 	return object.GroupVersionKind().Group != "" || object.GetKind() == kindPod
@@ -248,20 +240,28 @@ type applied struct {
 
 // stands says that the same intent, applied once more, would change nothing. A changed Pod is merged in any case, since a
 // webhook may rewrite its image at each update.
-func (a applied) stands(live, intent *unstructured.Unstructured, by applier) bool {
+func (a applied) stands(live, intent *unstructured.Unstructured, by applier, webhooks bool) bool {
 	if a.result == nil || !sameExcept(a.intent.Object, intent.Object, "metadata") || !sameExcept(metadataOf(a.intent), metadataOf(intent), "resourceVersion") {
 		return false
 	}
 	switch {
 	case live == a.result:
 		return true
-	case live.GetKind() == kindPod, !Same(ownedFields(live, by), ownedFields(a.result, by)):
+	case webhooks && live.GetKind() == kindPod, !Same(ownedFields(live, by), ownedFields(a.result, by)):
 		return false
 	case by.subresource == subresourceStatus:
 		return Same(live.Object[subresourceStatus], a.result.Object[subresourceStatus])
 	}
-	return sameExcept(live.Object, a.result.Object, "metadata", subresourceStatus) &&
+	return !specChanged(a.result, live) &&
 		sameExcept(metadataOf(live), metadataOf(a.result), "resourceVersion", "generation", "managedFields")
+}
+
+// specChanged since an earlier version of an object. The node of a Pod does not count: the scheduler sets it.
+func specChanged(before, after *unstructured.Unstructured) bool {
+	if after.GetKind() == kindPod {
+		return !sameExcept(At[map[string]any](before, "spec"), At[map[string]any](after, "spec"), "nodeName")
+	}
+	return !sameExcept(before.Object, after.Object, "metadata", subresourceStatus)
 }
 
 // ownedFields are the fields that a manager has applied and still owns.
