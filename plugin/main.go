@@ -35,22 +35,16 @@ func main() {
 	if slices.Contains(os.Args, "lint") || slices.Contains(os.Args, "render") {
 		unused = make([]byte, ballast)
 	}
-	signals := make(chan os.Signal, 2)
-	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
-	ctx, cancel := context.WithCancel(context.Background())
-	streams := genericiooptions.IOStreams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr}
-	go func() {
-		<-signals
-		cancel()
-		select {
-		case <-signals:
-		case <-time.After(patience(os.Args[1:])):
-		}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	context.AfterFunc(ctx, func() {
+		stop() // A second signal ends the process.
+		time.Sleep(patience(os.Args[1:]))
 		// The write blocks if nobody reads standard error.
 		time.AfterFunc(lastWords, func() { os.Exit(int(exit.Error)) })
 		_, _ = fmt.Fprintln(os.Stderr, "error: interrupted")
 		os.Exit(int(exit.Error))
-	}()
+	})
+	streams := genericiooptions.IOStreams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr}
 	code := command.Execute(ctx, streams, os.Getenv, os.Args[1:])
 	runtime.KeepAlive(unused)
 	if code != exit.Fine {

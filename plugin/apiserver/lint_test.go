@@ -12,7 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/fixture"
 )
 
-// TestLintRefusesWhatKubectlRefuses, and nothing else but what the function refuses.
+// TestLintRefusesWhatKubectlRefuses, and nothing else but what the function or a limit refuses.
 func TestLintRefusesWhatKubectlRefuses(t *testing.T) {
 	s := start(t)
 	program, cache := filepath.Join(cmp.Or(os.Getenv("E2E_BIN"), binaries), "kubectl"), t.TempDir()
@@ -35,6 +35,7 @@ func TestLintRefusesWhatKubectlRefuses(t *testing.T) {
 	files := map[string]string{
 		"byte-order-mark":       "\ufeff" + json,
 		"crlf":                  strings.ReplaceAll(plain+"---\n"+plain, "\n", "\r\n"),
+		"only-cr":               strings.ReplaceAll(plain+"---\n"+plain, "\n", "\r"),
 		"latin1":                "# M\xfcller\n" + plain,
 		"json-stream":           json + json,
 		"json-stream-bad":       json + strings.Replace(json, "1Gi", "1GB", 1),
@@ -78,7 +79,9 @@ func TestLintRefusesWhatKubectlRefuses(t *testing.T) {
 		"function-selector":     named + "spec: {nodeSelector: {a b: c}, storage: {size: 1Gi}}\n",
 	}
 	// The API server accepts these files, and lint gives this reason.
-	onlyLint := map[string]string{"function-image": "ImageNotAllowed", "function-selector": "InvalidSpec", "nested-flow-9000.yaml": "more than 100 levels"}
+	onlyLint := map[string]string{
+		"function-image": "ImageNotAllowed", "function-selector": "InvalidSpec", "nested-flow-9000.yaml": "more than 100 levels", "only-cr": "would read only",
+	}
 	paths, err := filepath.Glob("../command/testdata/files/*")
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no files: %v", err)
@@ -98,7 +101,7 @@ func TestLintRefusesWhatKubectlRefuses(t *testing.T) {
 				t.Errorf("want a refusal with %q, got:\n%s", reason, got)
 			}
 			if strings.HasPrefix(name, "nested") {
-				return // The API server needs gigabytes for this file.
+				return // The limit of nesting protects against this file, and the test does not send it.
 			}
 			verb := "apply"
 			if strings.Contains(name, "generatename") {

@@ -2,6 +2,7 @@ package command_test
 
 import (
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -26,6 +27,8 @@ func TestFilesOfUsers(t *testing.T) {
 	}
 	const plain = head + "spec: {storage: {size: 1Gi}}\n"
 	distributed := read("distributed-with-resources.yaml")
+	// kubectl get prints a Chroma and its objects without managed fields.
+	exported := regexp.MustCompile(`(?m)^  managedFields:\n(  [- ] .*\n)+`).ReplaceAllString(read("../3e111a46/ready.yaml"), "")
 	cases := []struct {
 		command, stdin string
 		code           exit.Code
@@ -50,6 +53,9 @@ func TestFilesOfUsers(t *testing.T) {
 		{command: "lint -f -", stdin: plain + "---\napiVersion: v1\nkind: Secret\nmetadata: {name: a, namespace: b}\nstringData: {pin: 4711}\n", code: exit.Refused, want: []string{"Secret b/a: .stringData.pin: expected string" + quotes}},
 		{command: "lint -f - -f ../render/inputs/composition-other.yaml", stdin: plain, want: []string{fine}},
 		{command: "lint -f - -f ../render/inputs/pvc.yaml", stdin: head + "spec: {image: 'docker.io/chromadb/chroma:1.5.8', storage: {size: 10Gi}}\n", code: exit.Refused, want: []string{"Downgrade"}},
+		{command: "lint -f ../3e111a46/ready.yaml", want: []string{fine}},
+		{command: "lint -f -", stdin: exported, want: []string{fine}},
+		{command: "lint -f -", stdin: plain + "---\napiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n---\napiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: demo-1}\nspec:\n", code: exit.Refused, want: []string{"spec.resources.requests.storage"}},
 		{command: "render -f namespace-number.yaml", code: exit.Refused, want: []string{"metadata.namespace: must be a string"}},
 		{command: "render -f get-with-status.yaml -o name", want: []string{"pod/demo-1"}},
 		{command: "render -f access.yaml", want: []string{"image: " + singlenode.ReleaseImage, "--tokens=", "secretName: demo-tokens", "secretName: demo-tls"}},

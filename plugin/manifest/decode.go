@@ -29,9 +29,11 @@ func decode(source string, from io.Reader) (Content, error) {
 	}
 	out := Content{Repeated: outline.repeated}
 	documents := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(text), 4096)
-	for number := 1; ; number++ {
+	for number := 0; ; {
 		var document runtime.RawExtension
 		switch err := documents.Decode(&document); {
+		case errors.Is(err, io.EOF) && number < outline.documents:
+			return Content{}, fmt.Errorf("kubectl would read only %d of %d documents: end each line with LF or CR LF", number, outline.documents)
 		case errors.Is(err, io.EOF):
 			return out, nil
 		case err != nil:
@@ -39,6 +41,7 @@ func decode(source string, from io.Reader) (Content, error) {
 		case len(document.Raw) == 0 || string(document.Raw) == "null":
 			continue
 		}
+		number++
 		objects, err := objectsOf(document.Raw)
 		if err != nil {
 			return Content{}, fmt.Errorf("document %d: %w", number, err)

@@ -38,6 +38,8 @@ type RepeatedKey struct {
 type outline struct {
 	source   string
 	repeated []RepeatedKey
+	// documents that are not empty.
+	documents int
 	// broken says why the rest of the file has no tree. kubectl's decoder can still accept it, for example a stream of JSON.
 	broken error
 	// anchors have the extents of the values that aliases can repeat.
@@ -68,6 +70,9 @@ func outlineOf(source string, text []byte) (*outline, error) {
 		case err != nil:
 			o.broken = err
 			return o, nil
+		}
+		if len(document.Content) > 0 && document.Content[0].ShortTag() != "!!null" {
+			o.documents++
 		}
 		of := o.measure(&document)
 		file.bytes, file.values = file.bytes+of.bytes, file.values+of.values
@@ -125,6 +130,8 @@ func (o *outline) noteRepeated(mapping *yaml.Node) {
 var (
 	tabs     = regexp.MustCompile(`(?m)^ *\t`)
 	template = regexp.MustCompile(`\{\{.*\}\}`)
+	fence    = regexp.MustCompile("(?m)^```")
+	space    = regexp.MustCompile(`[\x{a0}\x{202f}\x{3000}]`)
 	conflict = regexp.MustCompile(`(?m)^<<<<<<< `)
 )
 
@@ -139,6 +146,8 @@ func (o *outline) explain(text []byte, refusal error) error {
 	}{
 		{conflict, "has a marker of a merge conflict: resolve the conflict"},
 		{template, "has {{ }}: if the file is a template, check the output of the template"},
+		{fence, "is a fence of Markdown: remove it"},
+		{space, "has a no-break or wide space: use a plain space"},
 		{tabs, "is indented with a tab: use spaces"},
 	} {
 		if at := cause.mark.FindIndex(text); at != nil {

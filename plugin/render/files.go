@@ -18,6 +18,7 @@ import (
 	vald "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/function/simulator"
+	"github.com/function-chroma/function-chroma/function/simulator/store"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 	"github.com/function-chroma/function-chroma/plugin/exit"
@@ -107,8 +108,12 @@ func (f *Files) scene() (*scene, error) {
 		if err := s.addSettings(o); err != nil && !errors.Is(err, pipeline.ErrNoStep) {
 			return nil, err
 		}
+		composed := o.GetAnnotations()[annotationRole] != ""
+		if composed && o.GetUID() != "" && store.At[any](o.Unstructured, "metadata", "managedFields") == nil {
+			continue // kubectl get has left out which fields the function applied. The simulation composes the object again.
+		}
 		s.others.Add(o.Unstructured)
-		s.running[o.GetNamespace()] = s.running[o.GetNamespace()] || o.GetAnnotations()[annotationRole] != ""
+		s.running[o.GetNamespace()] = s.running[o.GetNamespace()] || composed
 		s.byNamespace[o.GetNamespace()] = append(s.byNamespace[o.GetNamespace()], o)
 	}
 	// An object with a problem can be a mistyped Chroma.

@@ -87,7 +87,7 @@ func (s *scene) simulatedConditions(object manifest.Object) ([]reconcile.Conditi
 		err = run.Run()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("cannot simulate the object: %w", err)
+		return nil, fmt.Errorf("cannot simulate the object: %s", wrongValue.ReplaceAllString(err.Error(), ""))
 	}
 	return conditionsOf(run.Store().Peek(store.KeyOf(object.Unstructured))), nil
 }

@@ -1,12 +1,15 @@
 package render
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 
+	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -16,6 +19,9 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/simulation"
 )
+
+// maxSimulations at the same time. Each needs up to 20 MB.
+const maxSimulations = 4
 
 var errInterrupted = errors.New("interrupted")
 
@@ -75,23 +81,36 @@ func groupsOf(composites []manifest.Object, joins func(manifest.Object) bool) []
 	return groups
 }
 
+// simulateEach group. The simulations only read the scene, so they run at the same time.
 func (s *scene) simulateEach(ctx context.Context, groups [][]manifest.Object, withSteps bool) ([]*outcome, error) {
-	var out []*outcome
-	for _, group := range groups {
-		if ctx.Err() != nil {
-			return nil, errInterrupted
-		}
-		run, err := s.prepare(group, withSteps)
-		if err != nil {
-			return nil, err
-		}
-		start := run.Now()
-		if err := run.Run(); err != nil {
-			return nil, err
-		}
-		out = append(out, outcomeOf(run, group, start))
+	outcomes, errs := make([]*outcome, len(groups)), make([]error, len(groups))
+	var running errgroup.Group
+	running.SetLimit(min(runtime.GOMAXPROCS(0), maxSimulations))
+	for i, group := range groups {
+		running.Go(func() error {
+			if ctx.Err() == nil {
+				outcomes[i], errs[i] = s.simulate(group, withSteps)
+			}
+			return nil
+		})
 	}
-	return out, nil
+	_ = running.Wait() // The first error in the order of the files counts.
+	if ctx.Err() != nil {
+		return nil, errInterrupted
+	}
+	return outcomes, cmp.Or(errs...)
+}
+
+func (s *scene) simulate(group []manifest.Object, withSteps bool) (*outcome, error) {
+	run, err := s.prepare(group, withSteps)
+	if err != nil {
+		return nil, err
+	}
+	start := run.Now()
+	if err := run.Run(); err != nil {
+		return nil, err
+	}
+	return outcomeOf(run, group, start), nil
 }
 
 // shared says whether the composites of a namespace depend on each other: they use one quota, or the files have what they composed.

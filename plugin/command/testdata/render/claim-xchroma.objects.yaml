@@ -72,7 +72,7 @@ apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
   annotations:
-    chroma.chromadotnet.org/reconcile-request: "42"
+    chroma.chromadotnet.org/reconcile-request: "41"
     crossplane.io/composition-resource-name: version-record
   labels:
     app.kubernetes.io/component: server

@@ -103,7 +103,7 @@ apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
   annotations:
-    chroma.chromadotnet.org/reconcile-request: "44"
+    chroma.chromadotnet.org/reconcile-request: "43"
     crossplane.io/composition-resource-name: version-record
   labels:
     app.kubernetes.io/component: server
