@@ -29,20 +29,6 @@ var knownRoles = sync.OnceValue(func() map[string]bool {
 	return roles
 })
 
-// knownKinds of the composed resources of all versions.
-//
-//nolint:gochecknoglobals // It is a constant that Go cannot write as one.
-var knownKinds = sync.OnceValue(func() map[string]bool {
-	kinds := map[string]bool{}
-	for _, version := range Versions() {
-		for _, object := range version.Objects(chart.Values{}) {
-			kind, _ := requiredKind(object)
-			kinds[kind] = true
-		}
-	}
-	return kinds
-})
-
 // commitPattern is the hash of a commit, or its first characters.
 var commitPattern = regexp.MustCompile(`^[0-9a-f]{7,40}$`)
 

@@ -44,7 +44,10 @@ func has(observed, wanted any) bool {
 			}
 		}
 	case []any:
-		o, _ := observed.([]any)
+		o, isList := observed.([]any)
+		if !isList && len(w) > 0 {
+			return false // The first release stored status.components as a map.
+		}
 		for i, value := range w {
 			if i < len(o) && !has(o[i], value) {
 				return false

@@ -203,3 +203,24 @@ func TestOtherSchemaChangesNothing(t *testing.T) {
 		})
 	}
 }
+
+// The function can run before its definitions are installed. The first release's definition has a map of components.
+func TestListIsLeftOutOfMap(t *testing.T) {
+	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	xr := &unstructured.Unstructured{Object: map[string]any{"status": map[string]any{"phase": "Migrating", "components": map[string]any{}}}}
+	xr.SetCreationTimestamp(metav1.NewTime(now.Add(-time.Hour)))
+	older := object(map[string]any{"status": object(map[string]any{"phase": map[string]any{"type": "string"}, "components": map[string]any{"type": "object"}})})
+	status := map[string]any{"phase": "Ready", "components": []any{map[string]any{"name": "sysdb"}}}
+	got, err := Fit(reconcile.Request{XR: xr, Schema: older, Now: now}, reconcile.Result{Status: status})
+	if err != nil {
+		t.Fatal(err)
+	}
+	lacks := finding.New(finding.DefinitionOlder, finding.Facts{"fields": "status.components"})
+	want := reconcile.Result{
+		Status: map[string]any{"phase": "Ready"}, AskSchema: true,
+		Conditions: []reconcile.Condition{protocol.Condition(finding.DefinitionCurrent, metav1.ConditionFalse, lacks)},
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}

@@ -64,7 +64,8 @@ func (k known) formerObjects() []protocol.Resource {
 	}
 	switch {
 	case k.volume.state == volumeUsable && k.hasFormerOwner():
-		// Today's Object has a manager of its own, which sets the owner if the policy is still Delete.
+		// Today's Object has a manager of its own, which sets the owner if the policy is still Delete. The two apply in any order,
+		// so the PVC can lack its owner for a moment. That only keeps a PVC which was to be deleted.
 		pvc := k.knownPVC(*k.pvc.Spec.Resources.Requests.Storage())
 		pvc.Owner = nil
 		request := protocol.ReconcileRequest(k.Observed[chroma.FormerRolePVC], k.pvc, true)

@@ -44,7 +44,7 @@ func newCheck(f factory.Factory) *cobra.Command {
 		if o.probe {
 			return nil
 		}
-		return o.flags.Set("write", "false") //nolint:wrapcheck // The value is valid.
+		return o.flags.Set("write", "false")
 	}
 	return command
 }

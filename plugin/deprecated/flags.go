@@ -48,7 +48,7 @@ func extendInstall(f factory.Factory, command *cobra.Command) {
 			return nil
 		}
 		warn(f, "--namespace of install", "Use: --"+current+" "+f.NamespaceFlag())
-		return flags.Set(current, f.NamespaceFlag()) //nolint:wrapcheck // The flag takes any text.
+		return flags.Set(current, f.NamespaceFlag())
 	}
 }
 

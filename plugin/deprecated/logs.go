@@ -88,7 +88,7 @@ func (o *logsOptions) run(ctx context.Context, argument string) error {
 	}
 	for i := range buffers {
 		_, err := buffers[i].WriteTo(o.factory.Streams.Out)
-		errs = append(errs, err)
+		errs[i] = errors.Join(errs[i], err)
 	}
 	return errors.Join(errs...)
 }

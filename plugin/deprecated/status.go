@@ -99,7 +99,7 @@ func printName(ctx context.Context, f factory.Factory, flags *pflag.FlagSet, arg
 	}
 	silent := f
 	silent.Streams.Out = io.Discard
-	command := status.New(silent)
+	command := status.New(silent) //nolint:contextcheck // The command gets the context in the next line.
 	command.SetContext(ctx)
 	for _, name := range []string{"all-namespaces", "selector", "timeout"} {
 		_ = command.Flags().Set(name, flags.Lookup(name).Value.String())

@@ -16,6 +16,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 	"github.com/function-chroma/function-chroma/test/releases"
 )
@@ -74,11 +75,11 @@ func (s *scene) buildCommit(name string) build {
 }
 
 // installBuild applies what its plugin prints, as a GitOps tool does, and waits until only this build serves Chromas.
-func (s *scene) installBuild(b build) {
+func (s *scene) installBuild(b build, flags ...string) {
 	s.Helper()
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.Context()), 5*time.Minute)
 	defer cancel()
-	text, err := exec.CommandContext(ctx, b.plugin, "install", "--registry", cluster.Registry, "--version", b.version).Output()
+	text, err := exec.CommandContext(ctx, b.plugin, append([]string{"install", "--registry", cluster.Registry, "--version", b.version}, flags...)...).Output()
 	if err != nil {
 		s.Fatalf("cannot print the installation of %s: %v", b.version, err)
 	}
@@ -103,15 +104,21 @@ func (s *scene) installBuild(b build) {
 
 // servesDefinition says whether the API server knows exactly the fields of the status that the installed definition declares.
 func (s *scene) servesDefinition(ctx context.Context) (string, bool) {
+	name := "chromas." + chroma.Group
+	if claims, _ := s.get(ctx, kindDefinition, "", "x"+name); claims != nil {
+		name = claims.GetName()
+	}
 	var fields [2][]string
 	for i, of := range []kind{kindDefinition, kindCRD} {
-		object, err := s.get(ctx, of, "", "chromas.chroma.chromadotnet.org")
+		object, err := s.get(ctx, of, "", name)
 		if err != nil || object == nil {
 			return fmt.Sprint(err), false
 		}
 		versions, _, _ := unstructured.NestedSlice(object.Object, "spec", "versions")
 		status, _, _ := unstructured.NestedMap(versions[0].(map[string]any), "schema", "openAPIV3Schema", "properties", "status", "properties")
-		delete(status, "conditions")
+		for _, ofCrossplane := range []string{"conditions", "claimConditionTypes", "connectionDetails"} {
+			delete(status, ofCrossplane)
+		}
 		fields[i] = slices.Sorted(maps.Keys(status))
 	}
 	return fmt.Sprint(fields[1]), slices.Equal(fields[0], fields[1])

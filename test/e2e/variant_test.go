@@ -49,6 +49,36 @@ func TestPromptClaimVariant(t *testing.T) {
 	s.changeFiveTimes(kindXChroma)
 }
 
+// TestUpgradeClaimVariant from the first release, whose Object gave the PVC the XChroma as its owner.
+func TestUpgradeClaimVariant(t *testing.T) {
+	s := newScene(t, 1)
+	if s.node == nil {
+		t.Skip("the test pushes earlier packages to the registry of its own node")
+	}
+	first, current := s.buildCommit("3e111a46"), s.currentBuild()
+	s.useClaims()
+	t.Cleanup(func() { s.installBuild(current, "--claims") })
+	s.installBuild(first, "--claims")
+	s.apply(manifest("demo", "1.5.9", policy(chroma.PVCDelete)))
+	s.waitReady("demo", "1.5.9")
+	s.write("demo")
+	s.wait("PVC with an owner", patience, func() (string, bool) { return "no owner", len(s.pvc("demo").OwnerReferences) == 1 })
+	pod, pvc := s.pod("demo").UID, s.pvc("demo").UID
+
+	s.installBuild(current, "--claims")
+	s.apply(manifest("demo", "1.5.9", policy(chroma.PVCRetain)))
+	s.waitEffective("demo", chroma.PVCRetain)
+	if s.pod("demo").UID != pod {
+		t.Error("the upgrade replaced the Pod")
+	}
+	s.verify("demo")
+	s.kubectl("delete", "chroma", "demo", "--wait=false")
+	s.waitGone("demo")
+	if now := s.pvc("demo"); now == nil || now.UID != pvc || now.DeletionTimestamp != nil {
+		t.Error("the PVC is lost")
+	}
+}
+
 // useClaims installs the Configuration with claims until the test ends. Both Configurations define the same kind, so no Chroma may exist
 // then: the tests with claims are the last ones.
 func (s *scene) useClaims() {

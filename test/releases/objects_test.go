@@ -107,7 +107,9 @@ func TestRetainTakesEffectAfterUpgrade(t *testing.T) {
 				if got := owners(); got != 1 {
 					t.Errorf("with the policy Delete, the PVC has %d owners", got)
 				}
-				r.edit(func(xr *unstructured.Unstructured) { store.At[map[string]any](xr, "spec")["pvcDeletionPolicy"] = "Retain" })
+				r.edit(func(xr *unstructured.Unstructured) {
+					store.At[map[string]any](xr, "spec")["pvcDeletionPolicy"] = "Retain"
+				})
 				var composed []string
 				for _, object := range r.Store().List(store.Kind("kubernetes.m.crossplane.io/v1alpha1", "Object"), "") {
 					composed = append(composed, object.GetName())
@@ -214,44 +216,44 @@ func TestRollbackKeepsResourcesOfLaterRelease(t *testing.T) {
 	cases := map[string]map[string]any{
 		"single": {chroma.LabelChroma: "single"},
 		"demo":   {chroma.LabelChroma: "demo"},
-		"search": {valdv1.LabelManagedResource: "PodDisruptionBudget"},
+		"search": {valdv1.LabelManagedResource: "ConfigMap"},
 	}
 	forEachStored(t, func(t *testing.T, objects stored) {
 		for name, labels := range cases {
 			t.Run(name, func(t *testing.T) {
 				r := objects.restore(t, name)
-				budget := func(least int) *fnv1.Resource {
+				config := func(by string) *fnv1.Resource {
 					manifest, err := structpb.NewStruct(map[string]any{
-						"apiVersion": "policy/v1", "kind": "PodDisruptionBudget",
-						"metadata": map[string]any{"name": "later", "labels": labels}, "spec": map[string]any{"minAvailable": least},
+						"apiVersion": "v1", "kind": "ConfigMap",
+						"metadata": map[string]any{"name": "later", "labels": labels}, "data": map[string]any{"by": by},
 					})
 					if err != nil {
 						t.Fatal(err)
 					}
 					return &fnv1.Resource{Resource: manifest, Ready: fnv1.Ready_READY_TRUE}
 				}
-				least := func() int64 {
+				author := func() string {
 					r.ReconcileAll(simulator.ActorCrossplane)
 					r.settle()
-					return store.At[int64](r.get("policy/v1", "PodDisruptionBudget", "later"), "spec", "minAvailable")
+					return store.Text(r.get("v1", "ConfigMap", "later"), "data", "by")
 				}
 				r.around = func(_ *fnv1.RunFunctionRequest, call func() *fnv1.RunFunctionResponse) *fnv1.RunFunctionResponse {
 					response := call()
-					response.Desired.Resources["budget"] = budget(1)
+					response.Desired.Resources["later"] = config("release")
 					return response
 				}
-				got := []int64{least()}
+				got := []string{author()}
 				r.around = nil
-				got = append(got, least())
+				got = append(got, author())
 				// An earlier step of the pipeline with the same labels still decides about its resource.
 				r.around = func(request *fnv1.RunFunctionRequest, call func() *fnv1.RunFunctionResponse) *fnv1.RunFunctionResponse {
 					before := request.GetDesired()
 					defer func() { request.Desired = before }()
-					request.Desired = &fnv1.State{Resources: map[string]*fnv1.Resource{"budget": budget(2)}}
+					request.Desired = &fnv1.State{Resources: map[string]*fnv1.Resource{"later": config("step")}}
 					return call()
 				}
-				if diff := cmp.Diff([]int64{1, 1, 2}, append(got, least())); diff != "" {
-					t.Errorf("minAvailable with the later release, after the rollback, and with an earlier step: -want, +got:\n%s", diff)
+				if diff := cmp.Diff([]string{"release", "release", "step"}, append(got, author())); diff != "" {
+					t.Errorf("the ConfigMap with the later release, after the rollback, and with an earlier step: -want, +got:\n%s", diff)
 				}
 			})
 		}

@@ -76,7 +76,7 @@ func componentsOf(text []byte) ([]ComponentStatus, error) {
 	var list []ComponentStatus
 	if !bytes.HasPrefix(text, []byte("{")) {
 		err := json.Unmarshal(text, &list)
-		return list, err //nolint:wrapcheck // The caller names the field.
+		return list, err
 	}
 	var byName map[string]ComponentStatus
 	err := json.Unmarshal(text, &byName)
@@ -85,7 +85,7 @@ func componentsOf(text []byte) ([]ComponentStatus, error) {
 		component.Name = name
 		list = append(list, component)
 	}
-	return list, err //nolint:wrapcheck // The caller names the field.
+	return list, err
 }
 
 // SetDeprecatedFields gives claimUID and acceptedClaim the values of the fields that replace them.
