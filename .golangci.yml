@@ -118,17 +118,17 @@ linters:
     - path: ^test/
       linters: [gosec, wrapcheck]
     # The agent reads and writes the files of its own volume.
-    - path: ^agent/|^function/volume/
+    - path: ^agent/
       text: G304|G703
     # These packages imitate the API server's messages. The simulator needs a seeded random generator.
-    - path: ^function/simulator/|^test/(apiserver|fixture)/
+    - path: ^plugin/simulator/|^test/(fakeapi|fixture)/
       text: error strings should not
-    - path: ^function/simulator/
+    - path: ^plugin/simulator/
       linters: [gosec, wrapcheck]
-    - path: ^function/simulator/
+    - path: ^plugin/simulator/
       text: G404
     # The fixture serves data that it read from JSON, and finds golden files by test name.
-    - path: ^test/(apiserver|demo|fixture)/
+    - path: ^test/(fakeapi|demo|fixture)/
       linters: [errchkjson, forcetypeassert]
     - path: ^test/fixture/
       text: G304
@@ -136,10 +136,10 @@ linters:
     - linters: [modernize]
       text: stringsbuilder
     # All tests of the package run in parallel with each other's cases only.
-    - path: ^test/simulation/distributed/
+    - path: ^test/scenarios/distributed/
       linters: [tparallel]
     # Errors of the reader of a pickle get their context in readIDs. The folder of an index is the volume's own.
-    - path: ^function/volume/hnsw/
+    - path: ^agent/volume/hnsw/
       text: error returned from external package|G304
     # Cobra passes the context to the commands.
     - path: ^(plugin/command|test/demo)/

@@ -32,10 +32,10 @@ SIM_ACTIONS ?= 300000
 SIM_LEAST ?= 50
 
 # Packages whose goroutines share memory. Only these run with the race detector: it compiles every dependency a second time. In
-# function/volume, it would mostly slow down SQLite.
-CONCURRENT := $(filter-out function/volume,$(shell grep -rlE '^\s+go [a-z]|sync\.WaitGroup|sync\.Mutex|atomic\.[A-Z]' --include='*.go' --exclude='*_test.go' function plugin | xargs -n1 dirname | sort -u))
+# agent/volume, it would mostly slow down SQLite.
+CONCURRENT := $(filter-out agent/volume,$(shell grep -rlE '^\s+go [a-z]|sync\.WaitGroup|sync\.Mutex|atomic\.[A-Z]' --include='*.go' --exclude='*_test.go' function plugin | xargs -n1 dirname | sort -u))
 # The index builder also has tests that run only without it.
-ONLY_RACE := $(filter-out function/volume/hnsw,$(CONCURRENT))
+ONLY_RACE := $(filter-out agent/volume/hnsw,$(CONCURRENT))
 # The race detector needs a C compiler.
 HAS_CC := $(shell command -v $${CC:-gcc})
 RACE = $(if $(SHORT),,$(HAS_CC))
@@ -186,7 +186,7 @@ chart-parity: $(BIN)/chart-render ## Compare distributed Chroma with its Helm ch
 
 .PHONY: sim
 sim: ## Test the function with SIM_ACTIONS (300000) random events in a simulated cluster.
-	SIM_ACTIONS=$(SIM_ACTIONS) SIM_LEAST=$(SIM_LEAST) go test -count=1 -v -timeout 120m -run TestSimulation ./test/simulation
+	SIM_ACTIONS=$(SIM_ACTIONS) SIM_LEAST=$(SIM_LEAST) go test -count=1 -v -timeout 120m -run TestSimulation ./test/scenarios
 
 # What a node runs, and what installs the packages on it.
 E2E_TOOLS := etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl coredns helm crossplane crossplane-core helm-operator provider-kubernetes kube-state-metrics versitygw restic
@@ -235,7 +235,7 @@ histories: ## Compare Chroma alone and after the agent on random data: HISTORIES
 
 .PHONY: bench-index
 bench-index: ## Compare the build of a vector index with hnswlib. Needs g++ and libhnswlib-dev: RECORDS=100000.
-	RECORDS=$(RECORDS) GOGC=25 go test -run '^$$' -bench '^BenchmarkBuild$$' -benchtime 1x -timeout 0 ./function/volume/hnsw
+	RECORDS=$(RECORDS) GOGC=25 go test -run '^$$' -bench '^BenchmarkBuild$$' -benchtime 1x -timeout 0 ./agent/volume/hnsw
 
 .PHONY: bench-backup
 bench-backup: ## Measure a backup of 1 GB and its restore on a new, real cluster.

@@ -13,9 +13,9 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/function-chroma/function-chroma/function/backup"
-	"github.com/function-chroma/function-chroma/function/volume"
-	"github.com/function-chroma/function-chroma/function/volume/report"
+	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/report"
 )
 
 // headerAgent has the token of the agent in a response to a backup.

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/function-chroma/function-chroma/function/volume"
+	"github.com/function-chroma/function-chroma/agent/volume"
 )
 
 func TestFailedBackupLeavesServerAlone(t *testing.T) {

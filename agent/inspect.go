@@ -10,8 +10,8 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/function/compatibility"
-	"github.com/function-chroma/function-chroma/function/volume"
 )
 
 // Inspect a volume.

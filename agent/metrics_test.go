@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/function/volume/report"
+	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )

@@ -9,11 +9,11 @@ import (
 	"runtime/debug"
 	"strings"
 
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
-	"github.com/function-chroma/function-chroma/function/volume"
-	"github.com/function-chroma/function-chroma/function/volume/report"
-	"github.com/function-chroma/function-chroma/function/volume/versions"
 )
 
 // Prepare a volume for the next server.

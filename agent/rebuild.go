@@ -9,7 +9,7 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/function-chroma/function-chroma/function/volume"
+	"github.com/function-chroma/function-chroma/agent/volume"
 )
 
 // rebuild the indexes that prepare deleted. The server builds an index at the first request to its collection. To save memory, the agent

@@ -7,7 +7,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/function-chroma/function-chroma/function/volume"
+	"github.com/function-chroma/function-chroma/agent/volume"
 )
 
 // untilReported is how often the container that only reports looks for a changed status.

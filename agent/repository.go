@@ -10,8 +10,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/function-chroma/function-chroma/agent/backup"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/backup"
 )
 
 // A Repository of restic. Its address and credentials are in restic's own environment variables.

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/function-chroma/function-chroma/function/backup"
-	"github.com/function-chroma/function-chroma/function/volume"
-	"github.com/function-chroma/function-chroma/function/volume/report"
+	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/report"
 )
 
 // Restore a backup into an empty volume.

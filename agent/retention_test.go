@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"github.com/function-chroma/function-chroma/function/backup"
+	"github.com/function-chroma/function-chroma/agent/backup"
 )
 
 // TestEmptyChromaKeepsBackups: a user can notice only after many backups that the data was lost.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/function/backup"
+	"github.com/function-chroma/function-chroma/agent/backup"
 	"github.com/function-chroma/function-chroma/test/server"
 )
 

@@ -18,8 +18,8 @@ import (
 	"golang.org/x/net/netutil"
 
 	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/function/volume"
-	"github.com/function-chroma/function-chroma/function/volume/report"
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/report"
 )
 
 const (

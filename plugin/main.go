@@ -1,63 +1,6 @@
-// kubectl-chroma is a kubectl plugin for Chroma and Vald on Crossplane.
+// The plugin kubectl chroma, for go build ./plugin. For go install, see the folder kubectl-chroma.
 package main
 
-import (
-	"context"
-	"fmt"
-	"os"
-	"os/signal"
-	"runtime"
-	"slices"
-	"strings"
-	"syscall"
-	"time"
+import "github.com/function-chroma/function-chroma/plugin/command"
 
-	"k8s.io/cli-runtime/pkg/genericiooptions"
-
-	"github.com/function-chroma/function-chroma/plugin/command"
-	"github.com/function-chroma/function-chroma/plugin/exit"
-)
-
-// How long a command can take to end by itself after Ctrl-C or SIGTERM. A command that reads or computes does not notice them.
-const (
-	// lastWords is enough to close connections and to say what was interrupted.
-	lastWords = 300 * time.Millisecond
-	// cleanUp is for check, which tries for 5 seconds to delete its test collection.
-	cleanUp = 6 * time.Second
-)
-
-// ballast is never written, so it takes no memory. The garbage collector counts it, and runs less often while the heap is small: a
-// simulation creates much garbage and keeps little. A larger GOGC would instead multiply the memory for large files.
-const ballast = 64 << 20
-
-func main() {
-	var unused []byte
-	if slices.Contains(os.Args, "lint") || slices.Contains(os.Args, "render") {
-		unused = make([]byte, ballast)
-	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	context.AfterFunc(ctx, func() {
-		stop() // A second signal ends the process.
-		time.Sleep(patience(os.Args[1:]))
-		// The write blocks if nobody reads standard error.
-		time.AfterFunc(lastWords, func() { os.Exit(int(exit.Error)) })
-		_, _ = fmt.Fprintln(os.Stderr, "error: interrupted")
-		os.Exit(int(exit.Error))
-	})
-	streams := genericiooptions.IOStreams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr}
-	code := command.Execute(ctx, streams, os.Getenv, os.Args[1:])
-	runtime.KeepAlive(unused)
-	if code != exit.Fine {
-		os.Exit(int(code))
-	}
-}
-
-// patience with the command that the arguments name. With files, check writes nothing.
-func patience(args []string) time.Duration {
-	found, rest, err := command.New(genericiooptions.NewTestIOStreamsDiscard(), os.Getenv, time.Now).Find(args)
-	hasFiles := slices.ContainsFunc(rest, func(arg string) bool { return strings.HasPrefix(arg, "-f") || strings.HasPrefix(arg, "--filename") })
-	if err == nil && found.Name() == "check" && !found.Parent().HasParent() && !hasFiles {
-		return cleanUp
-	}
-	return lastWords
-}
+func main() { command.Main() }

@@ -117,16 +117,6 @@ func TestSignalsEndCommandsAtOnce(t *testing.T) {
 	}
 }
 
-func TestOnlyCheckOfServerGetsTimeToCleanUp(t *testing.T) {
-	for args, want := range map[string]time.Duration{
-		"check demo --deep": cleanUp, "-n team check demo": cleanUp, "check -f -": lastWords, "upgrade check demo": lastWords, "status check": lastWords, "": lastWords,
-	} {
-		if got := patience(strings.Fields(args)); got != want {
-			t.Errorf("%q: want %s, got %s", args, want, got)
-		}
-	}
-}
-
 func BenchmarkLint(b *testing.B) {
 	b.Run("1000InOneFile", func(b *testing.B) { measure(b, "lint", strings.Join(repository(1000), "")) })
 	b.Run("1000Files", func(b *testing.B) { measure(b, "lint", repository(1000)...) })

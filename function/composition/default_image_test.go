@@ -16,7 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/composition"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/settings"
-	"github.com/function-chroma/function-chroma/function/simulator"
+	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/requests"
 )
 

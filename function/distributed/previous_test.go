@@ -11,7 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/previous"
-	"github.com/function-chroma/function-chroma/function/simulator/store"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 const manager = previous.ManagerPrefix + "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"

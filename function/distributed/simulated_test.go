@@ -16,8 +16,8 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/composition"
 	"github.com/function-chroma/function-chroma/function/settings"
-	"github.com/function-chroma/function-chroma/function/simulator"
-	"github.com/function-chroma/function-chroma/function/simulator/store"
+	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // simulated is a cluster with Crossplane, provider-kubernetes and the whole function in it, and real server-side apply.

@@ -11,9 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/function/finding"
-	"github.com/function-chroma/function-chroma/function/simulator/store"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/exit"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/fixture"
 )
 

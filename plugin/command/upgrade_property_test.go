@@ -13,11 +13,11 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/apis/definition"
 	"github.com/function-chroma/function-chroma/function/finding"
-	"github.com/function-chroma/function-chroma/function/simulator"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 	"github.com/function-chroma/function-chroma/plugin/live"
-	"github.com/function-chroma/function-chroma/plugin/simulation"
+	"github.com/function-chroma/function-chroma/plugin/preview"
+	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
 	"github.com/function-chroma/function-chroma/test/fixture"
 	"github.com/function-chroma/function-chroma/test/sample"
@@ -35,13 +35,13 @@ func images() []string {
 
 // A demoCluster is a simulated cluster with the Chroma "demo" in it, as a composite or as a claim of one.
 type demoCluster struct {
-	*simulation.Simulation
+	*preview.Simulation
 	composite schema.GroupVersionKind
 }
 
 func newDemoCluster(t rapid.TB, claims bool) demoCluster {
 	t.Helper()
-	s, err := simulation.New(simulation.Setting{Claims: claims})
+	s, err := preview.New(preview.Setting{Claims: claims})
 	if err != nil {
 		t.Fatal(err)
 	}

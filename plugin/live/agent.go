@@ -10,8 +10,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
-	"github.com/function-chroma/function-chroma/function/volume/report"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 )
 

@@ -17,14 +17,14 @@ import (
 	"github.com/function-chroma/function-chroma/apis/definition/validation"
 	vald "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/settings"
-	"github.com/function-chroma/function-chroma/function/simulator"
-	"github.com/function-chroma/function-chroma/function/simulator/store"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/pipeline"
-	"github.com/function-chroma/function-chroma/plugin/simulation"
+	"github.com/function-chroma/function-chroma/plugin/preview"
+	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 const (
@@ -61,7 +61,7 @@ type scene struct {
 	// observed are the composed objects of the only composite.
 	observed []manifest.Object
 	// others are the objects beside the composites, and byNamespace the same for a simulation that needs them all.
-	others      simulation.Pool
+	others      preview.Pool
 	byNamespace map[string][]manifest.Object
 	// running are the namespaces in which the files have composed objects.
 	running map[string]bool
@@ -78,7 +78,7 @@ type scene struct {
 // scene of the files. Objects beside the composites are part of the cluster.
 func (f *Files) scene() (*scene, error) {
 	s := &scene{
-		claims: f.claims, others: simulation.Pool{}, byNamespace: map[string][]manifest.Object{}, running: map[string]bool{},
+		claims: f.claims, others: preview.Pool{}, byNamespace: map[string][]manifest.Object{}, running: map[string]bool{},
 		inputs: map[schema.GroupVersionKind]map[string]any{}, validators: map[definition.Kind]*validation.Validator{},
 	}
 	var given, compositions, required []manifest.Object
@@ -144,7 +144,7 @@ func (s *scene) addSettings(o manifest.Object) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", o.Source, err)
 	}
-	if _, err := settings.Parse(step.Input, simulation.Offline()); err != nil {
+	if _, err := settings.Parse(step.Input, preview.Offline()); err != nil {
 		return fmt.Errorf("%s: Composition %s, step %s: %w", o.Source, o.GetName(), step.Name, err)
 	}
 	if step.Input["claims"] != nil {
@@ -194,5 +194,5 @@ func (s *scene) settings(object manifest.Object) (settings.Settings, error) {
 	if s.isClaim(object) {
 		kind = cluster.XChroma()
 	}
-	return settings.Parse(s.inputs[kind], simulation.Offline())
+	return settings.Parse(s.inputs[kind], preview.Offline())
 }

@@ -13,10 +13,10 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/settings"
-	"github.com/function-chroma/function-chroma/function/simulator/store"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
-	"github.com/function-chroma/function-chroma/plugin/simulation"
+	"github.com/function-chroma/function-chroma/plugin/preview"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 const conditionSynced finding.ConditionType = "Synced"
@@ -28,7 +28,7 @@ func Lint(ctx context.Context, files Files) ([]v1.Finding, error) {
 		return nil, err
 	}
 	s.allowAnyNodes()
-	predictor, err := simulation.NewPredictor()
+	predictor, err := preview.NewPredictor()
 	if err != nil {
 		return nil, err
 	}
@@ -63,14 +63,14 @@ func Text(of v1.Finding) string {
 // allowAnyNodes changes settings that require Nodes with certain labels: files do not have the Nodes.
 func (s *scene) allowAnyNodes() {
 	for _, input := range s.inputs {
-		if with, err := settings.Parse(input, simulation.Offline()); err == nil && !with.Vald.DeliverObjects {
+		if with, err := settings.Parse(input, preview.Offline()); err == nil && !with.Vald.DeliverObjects {
 			unstructured.RemoveNestedField(input, "vald", "config", "operator", "node_pool", "require_match")
 		}
 	}
 }
 
 // conditions that the function gives a composite that is alone with the other objects of the files.
-func (s *scene) conditions(ctx context.Context, predictor simulation.Predictor, object manifest.Object) ([]reconcile.Condition, error) {
+func (s *scene) conditions(ctx context.Context, predictor preview.Predictor, object manifest.Object) ([]reconcile.Condition, error) {
 	if object.GetKind() == vald.Kind || s.hasState(object) {
 		return s.simulatedConditions(object)
 	}

@@ -11,12 +11,12 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/function/finding"
-	"github.com/function-chroma/function-chroma/function/simulator"
-	"github.com/function-chroma/function-chroma/function/simulator/store"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
-	"github.com/function-chroma/function-chroma/plugin/simulation"
+	"github.com/function-chroma/function-chroma/plugin/preview"
+	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/plugin/trace"
 )
 
@@ -30,7 +30,7 @@ type outcome struct {
 	refused, unhealthy []error
 }
 
-func outcomeOf(run *simulation.Simulation, composites []manifest.Object, start time.Time) *outcome {
+func outcomeOf(run *preview.Simulation, composites []manifest.Object, start time.Time) *outcome {
 	o := &outcome{composites: composites, steps: trace.Of(run.Steps, start)}
 	held := map[store.Key]bool{}
 	all := run.Objects()

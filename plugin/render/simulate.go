@@ -14,10 +14,10 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/function/simulator/store"
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
-	"github.com/function-chroma/function-chroma/plugin/simulation"
+	"github.com/function-chroma/function-chroma/plugin/preview"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // maxSimulations at the same time. Each needs up to 20 MB.
@@ -147,21 +147,21 @@ func asNew(object *unstructured.Unstructured) *unstructured.Unstructured {
 }
 
 // prepare a cluster with composites of one namespace.
-func (s *scene) prepare(composites []manifest.Object, withSteps bool) (*simulation.Simulation, error) {
+func (s *scene) prepare(composites []manifest.Object, withSteps bool) (*preview.Simulation, error) {
 	namespace := namespaceOf(composites[0].Unstructured)
 	// The function reads the managed fields of objects from a real cluster, and a quick simulation does not keep them.
 	quick := !withSteps && len(s.observed) == 0 && !s.running[namespace]
-	run, err := simulation.New(simulation.Setting{Claims: s.claims, Inputs: s.inputs, Environment: simulation.Offline(), Others: s.others, Quick: quick})
+	run, err := preview.New(preview.Setting{Claims: s.claims, Inputs: s.inputs, Environment: preview.Offline(), Others: s.others, Quick: quick})
 	if err != nil {
 		return nil, err
 	}
-	existing := []*unstructured.Unstructured{simulation.Release()}
+	existing := []*unstructured.Unstructured{preview.Release()}
 	for _, object := range composites {
 		with, err := s.settings(object)
 		if err != nil {
 			return nil, err
 		}
-		existing = append(append(existing, simulation.Furniture(object.Unstructured)...), simulation.ProviderConfig(namespace, with.PVCs.ProviderConfig))
+		existing = append(append(existing, preview.Furniture(object.Unstructured)...), preview.ProviderConfig(namespace, with.PVCs.ProviderConfig))
 	}
 	existing = append(existing, s.surroundings(namespace)...)
 	for _, object := range composites {
@@ -202,7 +202,7 @@ func (s *scene) surroundings(namespace string) []*unstructured.Unstructured {
 }
 
 // place a composite with its defaults.
-func (s *scene) place(run *simulation.Simulation, object manifest.Object) error {
+func (s *scene) place(run *preview.Simulation, object manifest.Object) error {
 	composite := object.DeepCopy()
 	if !s.hasState(object) {
 		composite = asNew(composite)

@@ -10,8 +10,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/function/simulator/store"
-	"github.com/function-chroma/function-chroma/plugin/simulation"
+	"github.com/function-chroma/function-chroma/plugin/preview"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 const distributed = "mode: distributed, distributed: {version: %s, postgres: {host: pg, credentialsSecret: {name: pg}}, " +
@@ -35,7 +35,7 @@ func sceneOf(t *testing.T, file string) *scene {
 
 // TestLintObjectsAsSimulationDoes: lint asks the function directly. The full simulation says what a cluster would report.
 func TestLintObjectsAsSimulationDoes(t *testing.T) {
-	predictor, err := simulation.NewPredictor()
+	predictor, err := preview.NewPredictor()
 	if err != nil {
 		t.Fatal(err)
 	}

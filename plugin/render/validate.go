@@ -10,9 +10,9 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/apis/definition/validation"
-	"github.com/function-chroma/function-chroma/function/simulator/store"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // maxObjectBytes is the largest request that etcd accepts by default.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"github.com/function-chroma/function-chroma/function/volume/report"
+	"github.com/function-chroma/function-chroma/agent/volume/report"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 )
 

@@ -8,8 +8,8 @@ import (
 	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
 
+	"github.com/function-chroma/function-chroma/agent/volume/report"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/volume/report"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 )
 

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/function/protocol"
-	"github.com/function-chroma/function-chroma/function/simulator"
-	"github.com/function-chroma/function-chroma/function/simulator/store"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
-	"github.com/function-chroma/function-chroma/plugin/simulation"
+	"github.com/function-chroma/function-chroma/plugin/preview"
+	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // Verbs of writes.
@@ -23,7 +23,7 @@ const (
 )
 
 // Of the steps of a simulation, those that matter to users. Reconciliations without a change are only counted.
-func Of(steps []simulation.Step, start time.Time) []v1.PlanStep {
+func Of(steps []preview.Step, start time.Time) []v1.PlanStep {
 	out := []v1.PlanStep{}
 	passes := 0
 	shown := map[store.Key]map[string]string{}

@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/function-chroma/function-chroma/function/simulator"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/plugin/simulator"
 )
 
 // broken is an image that does not become ready in the real cluster. The simulated kubelet would start it, and the function

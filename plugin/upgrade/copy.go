@@ -10,23 +10,23 @@ import (
 	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 	"github.com/function-chroma/function-chroma/plugin/live"
-	"github.com/function-chroma/function-chroma/plugin/simulation"
+	"github.com/function-chroma/function-chroma/plugin/preview"
 )
 
 // copied objects of a Chroma in a simulated cluster, after everything has settled.
-func copied(ctx context.Context, client *cluster.Client, v *live.View, now time.Time) (*simulation.Simulation, error) {
+func copied(ctx context.Context, client *cluster.Client, v *live.View, now time.Time) (*preview.Simulation, error) {
 	with, err := settings.Parse(v.Input(), settings.Environment{})
 	if err != nil {
 		return nil, err
 	}
-	run, err := simulation.New(simulation.Setting{
+	run, err := preview.New(preview.Setting{
 		Claims: v.XR != v.Object, Inputs: map[schema.GroupVersionKind]map[string]any{v.XR.GroupVersionKind(): v.Input()}, Start: now.UTC(),
 	})
 	if err != nil {
 		return nil, err
 	}
-	objects := []*unstructured.Unstructured{simulation.ProviderConfig(v.Namespace(), with.PVCs.ProviderConfig)}
-	for _, object := range simulation.Furniture(v.Object) {
+	objects := []*unstructured.Unstructured{preview.ProviderConfig(v.Namespace(), with.PVCs.ProviderConfig)}
+	for _, object := range preview.Furniture(v.Object) {
 		// Classes and Secrets come from the real cluster. One that is missing there is missing here too.
 		if kind := object.GroupVersionKind(); kind.Kind != "Namespace" {
 			found, err := client.Find(ctx, kind, object.GetNamespace(), object.GetName())
@@ -40,7 +40,7 @@ func copied(ctx context.Context, client *cluster.Client, v *live.View, now time.
 		objects = append(objects, object)
 	}
 	if node := live.Text(v.Pod, "spec", "nodeName"); node != "" {
-		objects = append(objects, simulation.Node(node))
+		objects = append(objects, preview.Node(node))
 	}
 	if run.Faults, err = faultsOf(run.Faults, v.Pod); err != nil {
 		return nil, err

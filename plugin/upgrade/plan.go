@@ -20,7 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
-	"github.com/function-chroma/function-chroma/plugin/simulation"
+	"github.com/function-chroma/function-chroma/plugin/preview"
 	"github.com/function-chroma/function-chroma/plugin/trace"
 )
 
@@ -115,7 +115,7 @@ func (o *planOptions) simulate(ctx context.Context, client *cluster.Client, view
 }
 
 // withResult adds what happened in the simulated cluster to a plan.
-func withResult(plan v1.UpgradePlan, view *live.View, run *simulation.Simulation, start time.Time) (v1.UpgradePlan, error) {
+func withResult(plan v1.UpgradePlan, view *live.View, run *preview.Simulation, start time.Time) (v1.UpgradePlan, error) {
 	plan.Steps = trace.Of(run.Steps, start)
 	plan.Down, plan.Up = outage(run.Steps, start)
 	plan.Replaced = plan.Down != nil
@@ -174,7 +174,7 @@ func compare(view *live.View, upgraded chroma.ChromaStatus, plan *v1.UpgradePlan
 }
 
 // outage from the deletion of the Pod until the next one is ready, in seconds since the start.
-func outage(steps []simulation.Step, start time.Time) (down, up *float64) {
+func outage(steps []preview.Step, start time.Time) (down, up *float64) {
 	for _, step := range steps {
 		at := trace.Seconds(step.At, start)
 		if step.Pass != nil {

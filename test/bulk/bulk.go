@@ -16,7 +16,7 @@ import (
 
 	_ "modernc.org/sqlite" // The driver with the name sqlite.
 
-	"github.com/function-chroma/function-chroma/function/volume"
+	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
 

@@ -16,16 +16,16 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/apis/definition"
 	"github.com/function-chroma/function-chroma/function/settings"
-	"github.com/function-chroma/function-chroma/function/simulator"
-	"github.com/function-chroma/function-chroma/function/simulator/store"
-	"github.com/function-chroma/function-chroma/plugin/simulation"
-	"github.com/function-chroma/function-chroma/test/apiserver"
+	"github.com/function-chroma/function-chroma/plugin/preview"
+	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/fakeapi"
 )
 
 // A cluster is simulated, with the real function in it. The plugin reaches it as it reaches a real one. Its clock runs with the real clock.
 type cluster struct {
-	*simulation.Simulation
-	*apiserver.Server
+	*preview.Simulation
+	*fakeapi.Server
 
 	lock sync.Mutex
 	// proxies to real servers, by the part of the path that names them.
@@ -41,13 +41,13 @@ func input() map[string]any {
 
 func newCluster() (*cluster, error) {
 	kind := chroma.GroupVersionKind()
-	simulated, err := simulation.New(simulation.Setting{
+	simulated, err := preview.New(preview.Setting{
 		Inputs: map[schema.GroupVersionKind]map[string]any{kind: input()}, Start: time.Now(), Environment: settings.Environment{ChecksDisabled: true},
 	})
 	if err != nil {
 		return nil, fmt.Errorf("cannot simulate a cluster: %w", err)
 	}
-	c := &cluster{Simulation: simulated, Server: apiserver.New(), proxies: map[string]http.Handler{}}
+	c := &cluster{Simulation: simulated, Server: fakeapi.New(), proxies: map[string]http.Handler{}}
 	c.Fault = c.serve
 	return c, nil
 }
@@ -106,7 +106,7 @@ func (c *cluster) serve(w http.ResponseWriter, r *http.Request) bool {
 		_ = json.NewEncoder(w).Encode(reply.Object)
 		return true
 	}
-	objects, err := apiserver.Objects(c.Simulation, chroma.GroupVersionKind(), input())
+	objects, err := fakeapi.Objects(c.Simulation, chroma.GroupVersionKind(), input())
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return true

@@ -18,9 +18,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/function-chroma/function-chroma/agent/volume"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
-	"github.com/function-chroma/function-chroma/function/volume"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"github.com/function-chroma/function-chroma/function/simulator"
-	"github.com/function-chroma/function-chroma/function/simulator/store"
+	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // Refusal of writes by the API server.

@@ -12,9 +12,9 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/volume"
-	"github.com/function-chroma/function-chroma/function/volume/hnsw"
 	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )

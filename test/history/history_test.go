@@ -14,10 +14,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
-	"github.com/function-chroma/function-chroma/function/volume"
-	"github.com/function-chroma/function-chroma/function/volume/versions"
 	"github.com/function-chroma/function-chroma/test/server"
 )
 

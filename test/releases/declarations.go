@@ -32,7 +32,11 @@ func (t tree) load(ctx context.Context, mode packages.LoadMode, patterns ...stri
 
 // declarations adds what the Go types tell: the library, the JSON documents, the exit codes, the annotations and the labels.
 func (t tree) declarations(ctx context.Context, to surface) error {
-	loaded, err := t.load(ctx, 0, "./apis/...", "./plugin/api/...", "./plugin/exit", "./function/...")
+	patterns := []string{"./apis/...", "./plugin/api/...", "./plugin/exit", "./function/..."}
+	if answers := "agent/volume/report"; t.has(answers) { // 8ec12a0e has it below function.
+		patterns = append(patterns, "./"+answers)
+	}
+	loaded, err := t.load(ctx, 0, patterns...)
 	if err != nil {
 		return err
 	}
@@ -91,7 +95,7 @@ func describeMeaning(to surface, path string, object types.Object) {
 	case *types.TypeName:
 		if header, _, _ := types.LookupFieldOrMethod(object.Type(), false, nil, "Header"); header != nil && ofPlugin {
 			describeJSON(to, "json "+name+" ", object.Type(), nil)
-		} else if path+"."+name == "function/volume/report.Volume" {
+		} else if strings.HasSuffix(path+"."+name, "/volume/report.Volume") {
 			describeJSON(to, "agent answer Volume ", object.Type(), nil)
 		}
 	}

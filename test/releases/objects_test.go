@@ -13,8 +13,8 @@ import (
 	"github.com/function-chroma/function-chroma/apis/definition"
 	"github.com/function-chroma/function-chroma/apis/definition/validation"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
-	"github.com/function-chroma/function-chroma/function/simulator"
-	"github.com/function-chroma/function-chroma/function/simulator/store"
+	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // The API server refuses each server-side apply to a stored object that contradicts its schema, and drops unknown fields.

@@ -17,8 +17,8 @@ import (
 	"github.com/function-chroma/function-chroma/function/composition"
 	"github.com/function-chroma/function-chroma/function/observe"
 	"github.com/function-chroma/function-chroma/function/settings"
-	"github.com/function-chroma/function-chroma/function/simulator"
 	"github.com/function-chroma/function-chroma/function/singlenode"
+	"github.com/function-chroma/function-chroma/plugin/simulator"
 )
 
 // recorder keeps the requests of the simulated cluster.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/function/compatibility"
-	"github.com/function-chroma/function-chroma/function/volume"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )

@@ -7,9 +7,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
-	"github.com/function-chroma/function-chroma/function/volume"
 )
 
 func version(t *testing.T, product v1alpha1.Product, text string) compatibility.Version {

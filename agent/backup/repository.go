@@ -1,0 +1,139 @@
+package backup
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/report"
+)
+
+// longestSearch for the snapshots. restic would look for a missing bucket for a quarter of an hour.
+const longestSearch = 2 * time.Minute
+
+// Prepare the repository for a backup, and say whether its check failed. The first backup creates the repository.
+func (r Restic) Prepare(ctx context.Context, of Source) (damaged bool, err error) {
+	if err := r.create(ctx, of); err != nil {
+		return false, err
+	}
+	if r.Check(ctx) == nil {
+		return false, nil
+	}
+	// restic never saves the same data twice. If the store has lost files, for example through a lifecycle rule, restic must know that first.
+	_, err = r.run(ctx, r.Scratch, "repair", "index", "--retry-lock=15m")
+	return true, err
+}
+
+// Check that the repository has all files that its snapshots need. It does not read their data.
+func (r Restic) Check(ctx context.Context) error {
+	_, err := r.run(ctx, r.Scratch, "check", "--no-lock")
+	return err
+}
+
+// Save the copy in a folder as a snapshot in a prepared repository, and return its ID.
+func (r Restic) Save(ctx context.Context, folder string, of Source, contents Contents) (id string, err error) {
+	series := of.seriesFor(contents)
+	arguments := []string{"backup", "--retry-lock=15m", "--host=" + series.host}
+	for _, tag := range append([]string{series.tag}, contents.tags()...) {
+		arguments = append(arguments, "--tag="+tag)
+	}
+	output, err := r.run(ctx, folder, append(arguments, volume.Files()...)...)
+	if err != nil {
+		return "", err
+	}
+	summary := struct {
+		ID string `json:"snapshot_id"`
+	}{}
+	lines := bytes.Split(bytes.TrimSpace(output), []byte("\n"))
+	if err := json.Unmarshal(lines[len(lines)-1], &summary); err != nil {
+		return "", fmt.Errorf("cannot read the summary of restic: %w", err)
+	}
+	return summary.ID, nil
+}
+
+// create the repository if it does not exist. restic also creates the bucket. If several Chromas create it at the same time, only the key of the
+// last one works. So each key has a password of its own first. The one that works gets the real password, and then all can begin.
+func (r Restic) create(ctx context.Context, of Source) error {
+	own, began, wait := r, time.Now(), time.Duration(0)
+	own.password = derive(r.secret(), of.UID)
+	_, err := own.run(ctx, r.Scratch, "init")
+	if err == nil {
+		wait = 2 * time.Since(began) // The others need about as long.
+	} else if !strings.Contains(err.Error(), " already ") { // It has a master key, or a configuration.
+		return err
+	}
+	file := filepath.Join(r.Scratch, "password")
+	if err := os.WriteFile(file, []byte(r.secret()), 0o600); err != nil {
+		return fmt.Errorf("cannot create the repository: %w", err)
+	}
+	for range 4 {
+		time.Sleep(wait)
+		// A lost node leaves its locks in the repository. restic removes them after half an hour: the last of the Job's three attempts succeeds.
+		if _, err = r.run(ctx, r.Scratch, "unlock"); !failed(err, exitPassword) {
+			return err
+		}
+		// An attempt that was killed leaves its lock. Nobody else can have one yet.
+		if _, err = own.run(ctx, r.Scratch, "unlock", "--remove-all"); err == nil {
+			_, err = own.run(ctx, r.Scratch, "key", "passwd", "--new-password-file="+file)
+		}
+		if err == nil || failed(err, exitPassword) {
+			return err
+		}
+	}
+	return err
+}
+
+func failed(err error, code int) bool {
+	failure := (*Failure)(nil)
+	return errors.As(err, &failure) && failure.Code == code
+}
+
+// Forget the old snapshots of this Chroma that a new one replaces. Keep says how many complete ones to keep, like daily: 7. While the
+// repository is locked, the snapshots stay until the next backup.
+func (r Restic) Forget(ctx context.Context, of Source, saved Contents, keep map[string]int) error {
+	if len(saved.Incomplete) > 0 {
+		keep = map[string]int{"last": 3, "daily": 7}
+	}
+	if len(keep) == 0 || saved.Records == 0 { // If the data was lost, only the old backups have it.
+		return nil
+	}
+	arguments := []string{"forget", "--prune", "--retry-lock=5m", "--group-by=", "--tag=" + of.seriesFor(saved).tag}
+	for _, period := range slices.Sorted(maps.Keys(keep)) {
+		arguments = append(arguments, "--keep-"+period+"="+strconv.Itoa(keep[period]))
+	}
+	if _, err := r.run(ctx, r.Scratch, arguments...); !failed(err, exitLocked) {
+		return err
+	}
+	return nil
+}
+
+// Snapshots of all Chromas in the repository.
+func (r Restic) Snapshots(ctx context.Context) ([]Snapshot, error) {
+	ctx, cancel := context.WithTimeout(ctx, longestSearch)
+	defer cancel()
+	output, err := r.run(ctx, r.Scratch, "snapshots", "--no-lock")
+	if err != nil {
+		return nil, err
+	}
+	var all []Snapshot
+	if err := json.Unmarshal(output, &all); err != nil {
+		return nil, fmt.Errorf("cannot read the snapshots: %w", err)
+	}
+	return all, nil
+}
+
+// Restore the files of a snapshot into a folder. It works while another program locks the repository.
+func (r Restic) Restore(ctx context.Context, id, folder string, progress func(report.Progress)) error {
+	r.allCPUs = true
+	return r.stream(ctx, r.Scratch, &download{progress: progress}, "restore", id, "--no-lock", "--target="+folder)
+}

@@ -1,0 +1,117 @@
+package volume
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+)
+
+// ErrIncompleteLog says that the index cannot be built again from the log.
+var ErrIncompleteLog = errors.New("the log does not have all records")
+
+// DeleteIndex of a collection. The server builds it again from the log at the next request to the collection.
+func (v *Volume) DeleteIndex(c *Check) error {
+	if !c.Rebuildable() {
+		return fmt.Errorf("cannot delete the index of %q: %w", c.Name, ErrIncompleteLog)
+	}
+	folder := v.indexFolder(&c.Collection)
+	// A server must not find half of the files, so the folder gets another name first.
+	if err := os.Rename(folder, folder+hnsw.Temporary); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("cannot delete the index of %q: %w", c.Name, err)
+	}
+	return os.RemoveAll(folder + hnsw.Temporary)
+}
+
+const (
+	// uuid is the pattern of the folders of indexes.
+	uuid = "????????-????-????-????-????????????"
+	// ofLostDatabase precedes the name of an index whose database was lost.
+	ofLostDatabase = "lost-"
+)
+
+// keepIndexes of a lost database, because only they have its vectors. Under their own names, clean would remove them.
+func keepIndexes(folder string) error {
+	found, err := filepath.Glob(filepath.Join(folder, uuid+"*"))
+	for _, index := range found {
+		if _, isIndex := hnsw.LastWritten(index); isIndex { // The files of users keep their names.
+			err = errors.Join(err, os.Rename(index, filepath.Join(folder, ofLostDatabase+filepath.Base(index))))
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("cannot keep the indexes of a lost database: %w", err)
+	}
+	return nil
+}
+
+// clean removes what an interrupted repair has left, and the indexes of deleted collections. Chroma does not always delete them.
+func (v *Volume) clean(ctx context.Context) error {
+	// A damaged table could hide a collection.
+	if err := v.checkTables(ctx, []string{"collections", "segments"}, nil); err != nil {
+		return err
+	}
+	inUse := map[string]bool{}
+	// The segments of a deleted database stay in their table.
+	if err := v.each(ctx, func(row scanner) error {
+		id, used := "", false
+		err := row.Scan(&id, &used)
+		inUse[id] = used
+		return err
+	}, `SELECT id, coalesce(collection IN (SELECT id FROM collections), false) FROM segments`); err != nil {
+		return err
+	}
+	entries, err := os.ReadDir(v.folder)
+	own := regexp.MustCompile(`^(` + ofLostDatabase + `)?([-0-9a-f]{36})(|\.damaged(-\d+)?|\.attempt|\.partial|(\.partial)?(\.old)?\.tmp)$`)
+	for _, entry := range entries {
+		parts := own.FindStringSubmatch(entry.Name())
+		if parts == nil {
+			continue // A user has put it there.
+		}
+		path, lost, id, suffix := filepath.Join(v.folder, entry.Name()), parts[1] != "", parts[2], parts[3]
+		index := filepath.Join(v.folder, id)
+		switch used, listed := inUse[id]; {
+		case lost && used: // The lost database is back.
+			if _, missing := os.Stat(index + suffix); errors.Is(missing, fs.ErrNotExist) {
+				err = errors.Join(err, os.Rename(path, index+suffix))
+			}
+		case lost:
+		case strings.HasPrefix(suffix, partial), !used && suffix == attempted:
+			err = errors.Join(err, os.RemoveAll(path))
+		case !used:
+			err = errors.Join(err, v.removeUnused(path, listed))
+		case strings.HasSuffix(suffix, hnsw.Temporary):
+			err = errors.Join(err, hnsw.Clean(index))
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("cannot remove an old index: %w", err)
+	}
+	return nil
+}
+
+// removeUnused removes an index that no collection has, and nothing else. If the index is older than the file of a database that does not list
+// it, the index can belong to a lost database: Chroma creates a new one without a warning.
+func (v *Volume) removeUnused(path string, listed bool) error {
+	written, isIndex := hnsw.LastWritten(path)
+	if !isIndex {
+		return nil
+	}
+	database := unix.Statx_t{} // If the file system does not know the time, it stays 0.
+	_ = unix.Statx(unix.AT_FDCWD, filepath.Join(v.folder, Database), 0, unix.STATX_BTIME, &database)
+	if listed || !written.Before(time.Unix(database.Btime.Sec, int64(database.Btime.Nsec))) {
+		return os.RemoveAll(path)
+	}
+	if err := os.Rename(path, filepath.Join(v.folder, ofLostDatabase+filepath.Base(path))); !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	return nil
+}

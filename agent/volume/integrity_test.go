@@ -1,0 +1,90 @@
+package volume
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/sample"
+	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/server/client"
+)
+
+func TestNULCharacterIsNoDamage(t *testing.T) {
+	t.Parallel()
+	folder := t.TempDir()
+	running := server.Start(t, server.Require(t, testVersion), server.Options{Volume: folder})
+	chroma := client.New(running.URL)
+	collection, err := chroma.CreateCollection(t.Context(), client.Collection{Name: "documents"})
+	must(t, err)
+	must(t, chroma.Add(t.Context(), collection.ID, client.Records{
+		IDs: []string{"a"}, Embeddings: [][]float32{{1}}, Documents: []*string{new("text from\x00a PDF file")},
+	}))
+	server.StopClean(t, running)
+	if contents, err := Verify(t.Context(), folder); err != nil || contents.Records != 1 {
+		t.Errorf("want a copy with one record, got %+v: %v", contents, err)
+	}
+}
+
+// TestDamagedDatabaseIsLeftAlone: a user asks for a check, and a page of a table is lost.
+func TestDamagedDatabaseIsLeftAlone(t *testing.T) {
+	t.Parallel()
+	program := server.Require(t, testVersion)
+	for table := range sample.Cases(map[string]bool{"segments": true, "embedding_metadata": true, "embedding_fulltext_search_data": true}) {
+		t.Run(table, func(t *testing.T) {
+			folder, _ := documents(t, program, true)
+			v, err := Open(t.Context(), folder)
+			must(t, err)
+			page := 0
+			must(t, v.each(t.Context(), func(row scanner) error { return row.Scan(&page) }, `SELECT rootpage FROM sqlite_schema WHERE name = ?`, table))
+			must(t, v.Close())
+			database, damaged := filepath.Join(folder, Database), []byte(nil)
+			changeFile(t, database, func(text []byte) []byte {
+				clear(text[(page-1)*4096:][:4096])
+				damaged = text
+				return text
+			})
+			if _, err := Verify(t.Context(), folder); !errors.Is(err, ErrNotRestorable) {
+				t.Errorf("Verify(...): want %v, got %v", ErrNotRestorable, err)
+			}
+			must(t, CheckAll(folder))
+			for start := range 2 {
+				if status, err := Prepare(t.Context(), folder, options()); err != nil || status.State != v1alpha1.VolumeDatabaseDamaged {
+					t.Errorf("start %d: want a damaged database, got %+v: %v", start+1, status, err)
+				}
+			}
+			if text, err := os.ReadFile(database); err != nil || !bytes.Equal(text, damaged) || len(listing(t, indexOf(t, folder))) != 5 {
+				t.Errorf("the data has changed: %v", err)
+			}
+		})
+	}
+}
+
+func TestEachStepShowsItsProgress(t *testing.T) {
+	t.Parallel()
+	folder, _ := documents(t, server.Require(t, testVersion), false)
+	must(t, os.Truncate(filepath.Join(indexOf(t, folder), "link_lists.bin"), 10))
+	must(t, CheckAll(folder))
+	var steps []string
+	options := options()
+	options.Progress = func(p report.Progress) {
+		if step := string(p.Step) + " " + p.Collection; len(steps) == 0 || steps[len(steps)-1] != step {
+			steps = append(steps, step)
+		}
+		if p.Done > p.Total || p.Total == 0 {
+			t.Errorf("want a part of a total, got %+v", p)
+		}
+	}
+	if status, err := Prepare(t.Context(), folder, options); err != nil || status.State != v1alpha1.VolumeIndexRebuilt {
+		t.Errorf("want a new index from the vectors of the torn one, got %+v: %v", status, err)
+	}
+	if diff := cmp.Diff([]string{"CheckDatabase ", "CheckIndexes ", "CompleteLog documents", "BuildIndex documents"}, steps); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}

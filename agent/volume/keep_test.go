@@ -1,0 +1,174 @@
+package volume
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/function-chroma/function-chroma/agent/volume/versions"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/test/sample"
+	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/server/client"
+)
+
+func options() Options {
+	wanted, err := compatibility.ParseVersion(v1alpha1.ProductChroma, testVersion)
+	if err != nil {
+		panic(err)
+	}
+	return Options{Request: versions.Request{Wanted: wanted}, KeepLog: true, Host: Host{Boot: "a", PVC: "1"}}
+}
+
+// smallVolume has 32 MB. The returned function fills most of it.
+func smallVolume(t *testing.T) (folder string, occupy func()) {
+	t.Helper()
+	if os.Getuid() != 0 {
+		t.Skip("needs root to mount a small file system")
+	}
+	folder = t.TempDir()
+	must(t, unix.Mount("tmpfs", folder, "tmpfs", 0, "size=32m"))
+	t.Cleanup(func() { must(t, unix.Unmount(folder, unix.MNT_DETACH)) })
+	return folder, func() {
+		t.Helper()
+		disk, err := readDisk(folder)
+		must(t, err)
+		must(t, os.WriteFile(filepath.Join(folder, filler), make([]byte, int(disk.free-disk.size/10)), 0o600))
+	}
+}
+
+const filler = "filler"
+
+// TestKeep changes the volume of a running server as users and time do.
+func TestKeep(t *testing.T) {
+	folder, occupy := smallVolume(t)
+	_, err := Prepare(t.Context(), folder, options())
+	must(t, err)
+	running := server.Start(t, server.Require(t, testVersion), server.Options{Volume: folder, Overlay: "allow_reset: true\n"})
+	chroma := client.New(running.URL)
+	purge := func(on bool) func() {
+		return func() {
+			v, err := Open(t.Context(), folder)
+			must(t, err)
+			must(t, v.setPurge(t.Context(), on))
+			must(t, v.Close())
+		}
+	}
+	write := func(name string) func() {
+		return func() {
+			_, err := chroma.CreateCollection(t.Context(), client.Collection{Name: name})
+			must(t, err)
+			fill(t, chroma, name, 0)
+		}
+	}
+	steps := []struct {
+		name           string
+		change         func()
+		kept, complete bool
+	}{
+		{"a new volume", func() {}, true, true},
+		{"after chroma vacuum, before the first index write", purge(true), true, true},
+		{"after index writes", write("first"), true, true},
+		{"after chroma vacuum", purge(true), true, false},
+		{"almost full", occupy, false, false},
+		{"with free space again", func() { must(t, os.Remove(filepath.Join(folder, filler))) }, true, false},
+		{"after a reset", func() { must(t, chroma.Reset(t.Context())) }, true, true},
+	}
+	for _, step := range steps {
+		step.change()
+		must(t, Keep(t.Context(), folder))
+		v, err := Open(t.Context(), folder)
+		must(t, err)
+		kept, err := v.keepsLog(t.Context())
+		must(t, err)
+		must(t, v.Close())
+		s, err := readState(folder)
+		must(t, err)
+		if kept != step.kept || s.LogComplete != step.complete {
+			t.Errorf("%s: want kept %t, complete %t, got %t, %t", step.name, step.kept, step.complete, kept, s.LogComplete)
+		}
+		if !step.complete && s.Prepared.State != v1alpha1.VolumeLogIncomplete {
+			t.Errorf("%s: want an incomplete log reported, got %+v", step.name, s.Prepared)
+		}
+	}
+	server.StopClean(t, running)
+}
+
+func TestFullVolumeGetsNoLog(t *testing.T) {
+	sample.Test(t)
+	program := server.Require(t, testVersion)
+	folder, occupy := smallVolume(t)
+	data, want := documents(t, program, false)
+	must(t, os.CopyFS(folder, os.DirFS(data)))
+	size := func() int64 {
+		t.Helper()
+		info, err := os.Stat(filepath.Join(folder, Database))
+		must(t, err)
+		return info.Size()
+	}
+	before := size()
+	occupy()
+	status, err := Prepare(t.Context(), folder, options())
+	if err != nil || status.State != v1alpha1.VolumeLogIncomplete || size() > before+1<<16 {
+		t.Errorf("with 10 %% free: want an incomplete log, and no vectors in it, got %+v, %d bytes instead of %d: %v", status, size(), before, err)
+	}
+	must(t, os.Remove(filepath.Join(folder, filler)))
+	status, err = Prepare(t.Context(), folder, options())
+	if err != nil || status.State != v1alpha1.VolumeIntact || size() < before+1<<16 {
+		t.Errorf("with free space: want all vectors in the log, got %+v, %d bytes instead of %d: %v", status, size(), before, err)
+	}
+	compareContent(t, program, folder, want)
+}
+
+// TestInterruptionDistrustsLog: the server has deleted entries, and the agent is killed right after it has switched that off.
+func TestInterruptionDistrustsLog(t *testing.T) {
+	sample.Test(t)
+	data, _ := documents(t, server.Require(t, testVersion), false)
+	interrupted := map[string]func(v *Volume, before state) error{
+		"Watch": func(v *Volume, _ state) error { return Keep(t.Context(), v.folder) },
+		"Prepare": func(v *Volume, before state) error {
+			_, err := v.prepare(t.Context(), options(), before, before.Record.Starts)
+			return err
+		},
+	}
+	for name, interrupt := range interrupted {
+		t.Run(name, func(t *testing.T) {
+			folder := t.TempDir()
+			must(t, os.CopyFS(folder, os.DirFS(data)))
+			ids, err := filepath.Glob(filepath.Join(folder, "*", "index_metadata.pickle"))
+			must(t, err)
+			must(t, os.Chtimes(ids[0], time.Time{}, time.Now().Add(time.Minute))) // The server writes this file last.
+			v, err := Open(t.Context(), folder)
+			must(t, err)
+			defer v.Close()
+			starts, err := v.starts(t.Context())
+			must(t, err)
+			before := state{
+				Host: options().Host, KeepLog: true, LogComplete: true, Record: versions.Record{Starts: starts},
+				Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact},
+			}
+			must(t, writeState(folder, before))
+			run := func(statement string) {
+				_, err := v.database.ExecContext(t.Context(), statement)
+				must(t, err)
+			}
+			run(`CREATE TABLE embeddings_queue_topic (a)`) // The SQL index cannot be created.
+			if interrupt(v, before) == nil {
+				t.Fatal("want an interruption")
+			}
+			run(`DROP TABLE embeddings_queue_topic`)
+			if status, err := Prepare(t.Context(), folder, options()); err != nil || status.State != v1alpha1.VolumeIntact {
+				t.Errorf("want intact data, got %+v, %v", status, err)
+			}
+			found, err := v.Inspect(t.Context())
+			must(t, err)
+			if missing := found.Collections[0].MissingInLog; missing != 0 {
+				t.Errorf("the log lacks %d records", missing)
+			}
+		})
+	}
+}

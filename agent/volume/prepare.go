@@ -1,0 +1,205 @@
+package volume
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/agent/volume/versions"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/compatibility"
+)
+
+// Options of Prepare.
+type Options struct {
+	versions.Request
+
+	// KeepLog, so that a damaged index can be built again.
+	KeepLog bool
+	// Host of the next server.
+	Host Host
+	// Progress is called often, and by one goroutine at a time. It can be nil.
+	Progress func(report.Progress)
+}
+
+// chroma says whether the wanted server is Chroma. VecturaDB has formats of its own.
+func (o Options) chroma() bool { return o.Wanted.Product == v1alpha1.ProductChroma }
+
+// doubt says why the data may not be protected from the next start on, whatever its files are now. Empty: there is no doubt.
+func (o Options) doubt(last compatibility.Version) string {
+	switch {
+	case !o.chroma():
+		return fmt.Sprintf("The agent does not know the data format of %s.", o.Wanted.Title())
+	case untested(o.Wanted) && (last.IsZero() || !last.Equal(o.Wanted)):
+		return fmt.Sprintf("The agent does not know %s. It protects the data if the server keeps a known data format.", o.Wanted.Title())
+	}
+	return ""
+}
+
+// untested says whether only the files can show the data format of a version.
+func untested(version compatibility.Version) bool {
+	return compatibility.FormatOf(version) == compatibility.FormatUnknown
+}
+
+// Prepare the data in a folder for the next server: judge its version, keep the log, complete it, and build damaged indexes again. The
+// server may start unless the state is Refused.
+func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.VolumeStatus, error) {
+	before, err := readState(folder)
+	if err != nil {
+		return v1alpha1.VolumeStatus{}, err
+	}
+	next := state{Host: options.Host, KeepLog: options.KeepLog && options.chroma(), Checked: before.Checked}
+	if next.Host.PVC == before.Host.PVC { // A clone has no backup yet.
+		next.BackedUp = before.BackedUp
+	}
+	v, err := open(ctx, folder)
+	if errors.Is(err, ErrEmpty) {
+		return prepareEmpty(ctx, folder, options, next)
+	}
+	if err != nil {
+		return v1alpha1.VolumeStatus{}, err
+	}
+	defer v.Close()
+	v.progress = options.Progress
+	starts, err := v.starts(ctx)
+	if err != nil {
+		return v1alpha1.VolumeStatus{}, err
+	}
+	migrations, _ := read(ctx, v.database) // An unknown format is reported below.
+	request := options.Request
+	first := migrations.Python() && options.chroma() && request.Unknown // Every release of 1.x can be the first one to open this data.
+	request.Unknown = request.Unknown && !first
+	opened := before.Record.After(starts).Written(migrations.Formats(), request)
+	if verdict := opened.Judge(request); !verdict.Allowed {
+		return opened.Refused(verdict), nil
+	}
+	next.Record, next.Doubt = opened.Allow(options.Wanted), options.doubt(opened.Last)
+	status := v.protect(ctx, options, before, starts, &next)
+	if first { // The function starts no server without a version.
+		opened = opened.With(versions.Request{Known: []compatibility.Version{options.Wanted}})
+	}
+	status = opened.Report(status)
+	next.Prepared = &status
+	return *next.status(), writeState(folder, next)
+}
+
+// prepareEmpty prepares a volume that no server has opened.
+func prepareEmpty(ctx context.Context, folder string, options Options, next state) (v1alpha1.VolumeStatus, error) {
+	if other := otherFile(folder); options.Unknown && other != "" {
+		return v1alpha1.VolumeStatus{
+			State: v1alpha1.VolumeRefused, Message: fmt.Sprintf("The volume has no %s in its top folder, but other files, such as %q.", Database, other),
+		}, nil
+	}
+	next.Record, next.Doubt = versions.Record{}.Allow(options.Wanted), options.doubt(compatibility.Version{})
+	next.Prepared = &v1alpha1.VolumeStatus{State: v1alpha1.VolumeEmpty}
+	if !options.KeepLog && options.chroma() {
+		next.Prepared = &v1alpha1.VolumeStatus{State: v1alpha1.VolumeLogIncomplete, Message: messageNotKept, WasEmpty: true}
+	}
+	err := keepIndexes(folder)
+	withoutWAL, failed := create(ctx, folder, options)
+	next.Prepared.WithoutWAL = withoutWAL
+	return *next.status(), errors.Join(err, failed, writeState(folder, next))
+}
+
+// protect the data if its files are known, and note in the next state what the agent beside the server has to know.
+func (v *Volume) protect(ctx context.Context, options Options, before state, starts int, next *state) v1alpha1.VolumeStatus {
+	if err := v.known(ctx); err != nil || !options.chroma() {
+		next.OnlyInLog = before.onlyInLog()
+		if err != nil {
+			return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: err.Error()}
+		}
+		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: next.Doubt}
+	}
+	found, err := v.prepare(ctx, options, before, starts)
+	if err != nil {
+		// The next start checks the database again, until a user has replaced it.
+		next.OnlyInLog, next.CheckAll = true, before.CheckAll
+		if errors.Is(err, errDatabaseDamaged) {
+			next.KeepLog = false // The agent beside the server must not write to this database either.
+			return v1alpha1.VolumeStatus{State: v1alpha1.VolumeDatabaseDamaged, Message: err.Error()}
+		}
+		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: err.Error()}
+	}
+	next.LogComplete, next.OnlyInLog, next.Checked = found.logComplete(), found.OnlyInLog, time.Now()
+	return found.status()
+}
+
+// otherFile returns the name of a file that a new volume does not have. A user may have put the data into another folder.
+func otherFile(folder string) string {
+	entries, _ := os.ReadDir(folder) // An unreadable folder is reported when the database is created.
+	for _, entry := range entries {
+		name := entry.Name()
+		if name != lostFound && !strings.HasPrefix(name, ".") && !strings.HasPrefix(name, Database) && !strings.HasPrefix(name, fileState) {
+			return name
+		}
+	}
+	return ""
+}
+
+// prepare data of a known format. If the page cache can be trusted, the sizes of the files are enough.
+func (v *Volume) prepare(ctx context.Context, options Options, before state, starts int) (*Report, error) {
+	if before.CheckAll {
+		if err := v.checkDatabase(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if err := v.clean(ctx); err != nil {
+		return nil, err
+	}
+	kept, err := v.keepsLog(ctx)
+	if err != nil && !errors.Is(err, ErrEmpty) {
+		return nil, err
+	}
+	disk, err := readDisk(v.folder)
+	if err != nil {
+		return nil, err
+	}
+	if !kept {
+		if err := before.distrustLog(v.folder); err != nil {
+			return nil, err
+		}
+	}
+	found := &Report{Kept: options.KeepLog && !disk.full(), Full: disk.full(), SuspectVectors: before.SuspectVectors}
+	if found.WithoutWAL, err = v.setJournal(ctx, disk); err != nil {
+		return nil, err
+	}
+	if found.Kept {
+		err = v.KeepLog(ctx, true)
+	} else if !found.Full {
+		err = v.indexLog(ctx) // Otherwise the check reads the whole log for each collection.
+	}
+	if err != nil {
+		return nil, err
+	}
+	collections, err := v.Collections(ctx)
+	if err != nil {
+		return nil, err
+	}
+	logged := before.LogComplete || !found.Kept
+	if !logged || !before.trusted(options.Host, starts) || !v.sizesFit(collections) {
+		if err := v.repair(ctx, collections, options.Host, found); err != nil {
+			return nil, err
+		}
+	}
+	if !found.Kept {
+		err = v.setPurge(ctx, !found.OnlyInLog)
+	}
+	return found, err
+}
+
+// sizesFit is the quick check: the server has written all files of each index, and they have the sizes that their header says.
+func (v *Volume) sizesFit(collections []Collection) bool {
+	for i := range collections {
+		c := &collections[i]
+		index, err := hnsw.Open(v.indexFolder(c), c.dimension, c.indexed != 0)
+		if c.vectorType != localIndex || !errors.Is(err, hnsw.ErrNone) && (err != nil || !index.Finished()) {
+			return false
+		}
+	}
+	return true
+}

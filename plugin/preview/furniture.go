@@ -1,0 +1,64 @@
+package preview
+
+import (
+	"cmp"
+
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/settings"
+	"github.com/function-chroma/function-chroma/function/singlenode"
+	"github.com/function-chroma/function-chroma/plugin/cluster"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+)
+
+// ProviderConfig of provider-kubernetes that the settings name.
+func ProviderConfig(namespace string, of settings.ProviderConfig) *unstructured.Unstructured {
+	key := store.Key{GVK: cluster.Object().GroupVersion().WithKind(of.Kind), Name: of.Name}
+	if of.Kind == "ProviderConfig" {
+		key.Namespace = namespace
+	}
+	return key.Object(nil)
+}
+
+// Release is the FunctionRevision with the image of this release, which has the agent.
+func Release() *unstructured.Unstructured {
+	return store.Key{GVK: cluster.FunctionRevision(), Name: revision}.Object(map[string]any{"status": map[string]any{"resolvedImage": singlenode.ReleaseImage}})
+}
+
+// Furniture is what must exist before a composite: its namespace, the classes of its PVC and of its Pod, and the Secrets in spec.access and spec.backup.
+func Furniture(composite *unstructured.Unstructured) []*unstructured.Unstructured {
+	var out []*unstructured.Unstructured
+	for _, namespace := range []string{composite.GetNamespace(), store.Text(composite, "spec", "claimRef", "namespace")} {
+		if namespace != "" {
+			out = append(out, store.Key{GVK: corev1.SchemeGroupVersion.WithKind("Namespace"), Name: namespace}.Object(nil))
+		}
+	}
+	if composite.GroupVersionKind().Group != chroma.Group {
+		return out
+	}
+	if class := store.Text(composite, "spec", "storage", "storageClass"); class != "" {
+		out = append(out, store.Key{GVK: cluster.StorageClass(), Name: class}.Object(map[string]any{
+			"provisioner": "csi.example.org", "allowVolumeExpansion": true, "volumeBindingMode": string(storagev1.VolumeBindingWaitForFirstConsumer),
+		}))
+	}
+	if class := store.Text(composite, "spec", "priorityClassName"); class != "" {
+		out = append(out, store.Key{GVK: cluster.PriorityClass(), Name: class}.Object(nil))
+	}
+	for _, field := range [][2]string{{"access", "tokensSecret"}, {"access", "tlsSecret"}, {"backup", "repositorySecret"}} {
+		if secret := store.Text(composite, "spec", field[0], field[1], "name"); secret != "" {
+			out = append(out, store.Key{GVK: cluster.Secret(), Namespace: cmp.Or(composite.GetNamespace(), store.Text(composite, "spec", "claimRef", "namespace")), Name: secret}.Object(nil))
+		}
+	}
+	return out
+}
+
+// Node that is ready.
+func Node(name string) *unstructured.Unstructured {
+	return store.Key{GVK: cluster.Node(), Name: name}.Object(map[string]any{
+		"spec":   map[string]any{},
+		"status": map[string]any{"conditions": []any{map[string]any{"type": "Ready", "status": "True", "reason": "KubeletReady"}}},
+	})
+}

@@ -1,0 +1,87 @@
+package preview
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+)
+
+// A Pool has objects by kind and namespace, and then by name. A simulation takes only those that the function asks for, so its
+// time does not depend on the size of a repository.
+type Pool map[store.Key]map[string]*unstructured.Unstructured
+
+// Add objects. A later one replaces an earlier one of the same name.
+func (p Pool) Add(objects ...*unstructured.Unstructured) {
+	for _, object := range objects {
+		shelf := store.Key{GVK: object.GroupVersionKind(), Namespace: object.GetNamespace()}
+		if p[shelf] == nil {
+			p[shelf] = map[string]*unstructured.Unstructured{}
+		}
+		p[shelf][object.GetName()] = object
+	}
+}
+
+// Find the objects that a requirement asks for, in order of names.
+func (p Pool) Find(wanted reconcile.Requirement) []*unstructured.Unstructured {
+	shelf := p[store.Key{GVK: store.Kind(wanted.APIVersion, wanted.Kind), Namespace: wanted.Namespace}]
+	if wanted.Name != "" {
+		if object := shelf[wanted.Name]; object != nil {
+			return []*unstructured.Unstructured{object}
+		}
+		return nil
+	}
+	var out []*unstructured.Unstructured
+	selector := labels.SelectorFromSet(wanted.Labels)
+	for _, name := range slices.Sorted(maps.Keys(shelf)) {
+		if selector.Matches(labels.Set(shelf[name].GetLabels())) {
+			out = append(out, shelf[name])
+		}
+	}
+	return out
+}
+
+// supplied is a function whose requirements are placed in the cluster before Crossplane reads them.
+type supplied struct {
+	simulator.Function
+
+	from Pool
+	to   *Simulation
+}
+
+// RunFunction answers one call.
+func (s supplied) RunFunction(ctx context.Context, request *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	response, err := s.Function.RunFunction(ctx, request)
+	selectors := response.GetRequirements().GetResources()
+	for _, name := range slices.Sorted(maps.Keys(selectors)) {
+		of := selectors[name]
+		for _, object := range s.from.Find(reconcile.Requirement{
+			APIVersion: of.GetApiVersion(), Kind: of.GetKind(), Namespace: of.GetNamespace(), Name: of.GetMatchName(), Labels: of.GetMatchLabels().GetLabels(),
+		}) {
+			s.to.supply(object)
+		}
+	}
+	return response, err
+}
+
+// supply an object once. This is no step: the object counts as existing from the start.
+func (s *Simulation) supply(object *unstructured.Unstructured) {
+	if s.placed[object] {
+		return
+	}
+	s.placed[object] = true
+	steps := s.Steps
+	if err := s.Apply(object); err != nil {
+		s.unsupplied = errors.Join(s.unsupplied, fmt.Errorf("cannot simulate an object of the files: %w", err))
+	}
+	s.Steps = steps
+}

@@ -1,0 +1,119 @@
+package simulator
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/function-chroma/function-chroma/agent/volume/versions"
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/compatibility"
+)
+
+// runAgent plays the commands restore and prepare of the agent: it returns the exit code and the termination message. It judges with the
+// agent's own rules. Other init containers do nothing.
+func (c *Cluster) runAgent(pvcs, arguments []string) (code int32, message string) {
+	if c.Agent != nil && len(pvcs) > 0 {
+		return c.Agent(types.UID(pvcs[0]), arguments)
+	}
+	for _, argument := range arguments {
+		if name, restores := strings.CutPrefix(argument, "--of="); restores && len(pvcs) > 0 {
+			c.restore(pvcs[0], name)
+		}
+	}
+	if len(pvcs) == 0 || !slices.Contains(arguments, "prepare") {
+		return 0, ""
+	}
+	request, keepLog := requestOf(arguments)
+	volume := c.volume(pvcs[0])
+	status := volume.prepare(request, keepLog)
+	volume.Answers = append(volume.Answers, status.State)
+	if status.State == chroma.VolumeRefused {
+		code = 1
+	}
+	text, err := json.Marshal(status)
+	if err != nil {
+		return 2, err.Error()
+	}
+	return code, string(text)
+}
+
+func requestOf(arguments []string) (request versions.Request, keepLog bool) {
+	annotations := map[string]string{}
+	keepLog = true
+	for _, argument := range arguments {
+		flag, value, _ := strings.Cut(argument, "=")
+		version := compatibility.Version{}
+		_ = version.UnmarshalText([]byte(value)) // It is zero for flags without a version.
+		switch flag {
+		case "--version":
+			request.Wanted = version
+		case "--known":
+			request.Known = append(request.Known, version)
+		case "--last":
+			request.Last = version
+		case "--unknown":
+			request.Unknown = true
+		case "--annotation":
+			key, text, _ := strings.Cut(value, "=")
+			annotations[key] = text
+		case "--keep-log":
+			keepLog = value != "false"
+		}
+	}
+	request.Overrides = annotations
+	return request, keepLog
+}
+
+// prepare the volume for the next server. If the agent knows the data format no more, it still records the versions. The real agent checks a
+// version outside the table again when its server answers. Here, such a version stays NotChecked.
+func (v *Volume) prepare(request versions.Request, keepLog bool) chroma.VolumeStatus {
+	if v.Unreadable && request.Unknown { // Only the volume could decide.
+		return chroma.VolumeStatus{State: chroma.VolumeRefused}
+	}
+	if v.empty() {
+		v.Record, v.LogKept = versions.Record{}.Allow(request.Wanted), keepLog
+		status := chroma.VolumeStatus{State: chroma.VolumeEmpty}
+		if !keepLog {
+			status = chroma.VolumeStatus{State: chroma.VolumeLogIncomplete, Message: messageUnkept}
+		}
+		status = unlessUnknown(status, request.Wanted)
+		status.WasEmpty = status.State != chroma.VolumeEmpty
+		return status
+	}
+	record := v.Record.After(len(v.Openings)).With(request)
+	if verdict := record.Judge(request); !verdict.Allowed {
+		return record.Refused(verdict)
+	}
+	v.Record = record.Allow(request.Wanted)
+	if v.Unreadable {
+		return record.Report(chroma.VolumeStatus{State: chroma.VolumeNotChecked})
+	}
+	status := chroma.VolumeStatus{State: chroma.VolumeIntact}
+	switch {
+	case v.Damaged && v.LogKept && v.TooLarge:
+		status.State = chroma.VolumeIndexNotBuilt
+	case v.Damaged && v.LogKept:
+		status.State, v.Damaged = chroma.VolumeIndexRebuilt, false
+	case v.Damaged:
+		status.State = chroma.VolumeIndexDamaged
+	case !keepLog:
+		status.State, status.Message = chroma.VolumeLogIncomplete, messageUnkept
+	}
+	if !v.Damaged { // Otherwise, only the log can have the vectors.
+		v.LogKept, status = keepLog, unlessUnknown(status, request.Wanted)
+	}
+	return record.Report(status)
+}
+
+const messageUnkept = "Chroma does not keep the log."
+
+// unlessUnknown returns the status for a version of the table. Nothing can be promised for another version.
+func unlessUnknown(status chroma.VolumeStatus, version compatibility.Version) chroma.VolumeStatus {
+	if compatibility.FormatOf(version) != compatibility.FormatUnknown {
+		return status
+	}
+	return chroma.VolumeStatus{State: chroma.VolumeNotChecked, Message: "The data format of " + version.Title() + " is unknown."}
+}

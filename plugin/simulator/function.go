@@ -1,0 +1,187 @@
+package simulator
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/structpb"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+)
+
+const (
+	annotationRole = "crossplane.io/composition-resource-name"
+	// maxIterations of a function whose requirements do not get stable.
+	maxIterations = 5
+)
+
+// composed resources by role.
+type composed map[string]*unstructured.Unstructured
+
+// decide observes the composed resources and calls the function.
+func (r *reconciliation) decide() (composed, *fnv1.RunFunctionResponse, error) {
+	observed, err := r.observe()
+	if err != nil {
+		return nil, nil, err
+	}
+	request, err := r.request(observed)
+	if err != nil {
+		return nil, nil, fmt.Errorf("cannot build observed state: %w", err)
+	}
+	response, err := r.call(request)
+	if err != nil {
+		return nil, nil, fmt.Errorf("cannot run Composition pipeline step %q: cannot run Function %q: %w", stepName, "function", err)
+	}
+	r.record.TTL = response.GetMeta().GetTtl().AsDuration()
+	return observed, response, nil
+}
+
+// observe what the composite resource refers to: in the informer, and what is absent there once more in the API server.
+func (r *reconciliation) observe() (composed, error) {
+	observed := composed{}
+	for _, key := range r.kind.references(r.object) {
+		o := r.cluster.Faults.Informer(key.GVK).Peek(key)
+		if o == nil {
+			o = r.cluster.store.Peek(key)
+		}
+		if o == nil || (metav1.GetControllerOfNoCopy(o) != nil && !metav1.IsControlledBy(o, r.object)) {
+			continue
+		}
+		role := store.Text(o, "metadata", "annotations", annotationRole)
+		if role == "" {
+			return nil, fmt.Errorf("cannot get existing composed resources: encountered composed resource without required %q annotation", annotationRole)
+		}
+		observed[role] = o
+	}
+	return observed, nil
+}
+
+func (r *reconciliation) request(observed composed) (*fnv1.RunFunctionRequest, error) {
+	// The function sees the conditions of this reconciliation too, such as Responsive.
+	seen := r.object
+	if store.Same(r.object.Object, r.observed.Object) {
+		seen = r.observed
+	}
+	xr, err := r.cluster.store.Message(seen)
+	if err != nil {
+		return nil, err
+	}
+	resources := make(map[string]*fnv1.Resource, len(observed))
+	for role, o := range observed {
+		message, err := r.cluster.store.Message(o)
+		if err != nil {
+			return nil, err
+		}
+		resources[role] = &fnv1.Resource{Resource: message}
+	}
+	return &fnv1.RunFunctionRequest{
+		Meta: &fnv1.RequestMeta{Tag: "simulator", Capabilities: []fnv1.Capability{
+			fnv1.Capability_CAPABILITY_CAPABILITIES, fnv1.Capability_CAPABILITY_REQUIRED_RESOURCES, fnv1.Capability_CAPABILITY_CONDITIONS,
+		}},
+		Observed: &fnv1.State{Composite: &fnv1.Resource{Resource: xr}, Resources: resources},
+		Desired:  &fnv1.State{},
+		Context:  &structpb.Struct{Fields: map[string]*structpb.Value{}},
+		Input:    r.kind.Input,
+	}, nil
+}
+
+// call the function until its requirements are stable. The first call has no required resources, except in a quick cluster.
+func (r *reconciliation) call(request *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	requirements := r.cluster.required[r.key]
+	var err error
+	if request.RequiredResources, err = r.cluster.requireAll(requirements); err != nil {
+		return nil, err
+	}
+	for n := range maxIterations + 1 {
+		call := r.cluster.asked[r.key]
+		if n > 0 || r.cluster.config.Quick || !call.asksSame(request) {
+			call = Call{Request: request}
+			call.Response, call.Err = r.kind.Function.RunFunction(context.Background(), request)
+		}
+		if n == 0 {
+			r.cluster.asked[r.key] = call
+		}
+		r.record.Calls = append(r.record.Calls, call)
+		response, err := call.Response, call.Err
+		if err != nil {
+			return nil, err
+		}
+		fatal := slices.ContainsFunc(response.GetResults(), func(result *fnv1.Result) bool { return result.GetSeverity() == fnv1.Severity_SEVERITY_FATAL })
+		if fatal || proto.Equal(response.GetRequirements(), requirements) || r.cluster.config.Quick && within(response.GetRequirements(), requirements) {
+			r.remember(response.GetRequirements())
+			return response, nil
+		}
+		requirements = response.GetRequirements()
+		required, err := r.cluster.requireAll(requirements)
+		if err != nil {
+			return nil, err
+		}
+		// No call sees what another one wrote into the desired state.
+		request = &fnv1.RunFunctionRequest{
+			Meta: request.GetMeta(), Observed: request.GetObserved(), Desired: &fnv1.State{}, Input: request.GetInput(),
+			Context: proto.CloneOf(response.GetContext()), RequiredResources: required,
+		}
+	}
+	return nil, fmt.Errorf("requirements didn't stabilize after the maximum number of iterations (%d)", maxIterations)
+}
+
+// asksSame says whether this call would return the same requirements as an earlier first call. Crossplane uses only the
+// requirements of a first call. So the simulator can omit the call, which saves half of the time in a settled cluster.
+func (c Call) asksSame(first *fnv1.RunFunctionRequest) bool {
+	if c.Response.GetRequirements() == nil || c.Request.GetInput() != first.GetInput() {
+		return false
+	}
+	same := func(a, b *fnv1.Resource) bool { return a.GetResource() == b.GetResource() }
+	before, now := c.Request.GetObserved(), first.GetObserved()
+	return same(before.GetComposite(), now.GetComposite()) && maps.EqualFunc(before.GetResources(), now.GetResources(), same)
+}
+
+// requireAll resources that a function has asked for. Nil: it has not asked.
+func (c *Cluster) requireAll(requirements *fnv1.Requirements) (map[string]*fnv1.Resources, error) {
+	if requirements == nil {
+		return nil, nil
+	}
+	required := map[string]*fnv1.Resources{}
+	for name, selector := range requirements.GetResources() {
+		var err error
+		if required[name], err = c.require(selector); err != nil {
+			return nil, fmt.Errorf("fetching resources for %s: %w", name, err)
+		}
+	}
+	return required, nil
+}
+
+// require resources, by name or by labels, from the informers. Without a namespace nothing namespaced is found by name.
+func (c *Cluster) require(selector *fnv1.ResourceSelector) (*fnv1.Resources, error) {
+	kind := store.Kind(selector.GetApiVersion(), selector.GetKind())
+	informer := c.Faults.Informer(kind)
+	found := informer.List(kind, selector.GetNamespace())
+	if c.config.Quick && kind == kindPod() {
+		// The function lists Pods to find others that mount its PVC. The server of another composite has its own PVC.
+		found = slices.DeleteFunc(found, func(o *unstructured.Unstructured) bool {
+			return store.Text(o, "metadata", "annotations", annotationRole) != ""
+		})
+	}
+	if name := selector.GetMatchName(); name != "" {
+		found = []*unstructured.Unstructured{informer.Peek(store.Key{GVK: kind, Namespace: selector.GetNamespace(), Name: name})}
+	}
+	wanted, out := labels.SelectorFromSet(selector.GetMatchLabels().GetLabels()), &fnv1.Resources{}
+	for _, o := range found {
+		if o == nil || !wanted.Matches(labels.Set(o.GetLabels())) {
+			continue
+		}
+		message, err := c.store.Message(o)
+		if err != nil {
+			return nil, err
+		}
+		out.Items = append(out.Items, &fnv1.Resource{Resource: message})
+	}
+	return out, nil
+}

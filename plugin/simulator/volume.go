@@ -1,0 +1,117 @@
+package simulator
+
+import (
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/function-chroma/function-chroma/agent/volume/versions"
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+)
+
+// Volume is the data behind a PVC. It remembers every server that opened it.
+type Volume struct {
+	Openings []Opening
+	// Record that the agent keeps on the volume.
+	Record versions.Record
+	// Filled before its first server here: a user restored or cloned the PVC.
+	Filled bool
+	// Restored from a backup by the agent.
+	Restored bool
+	// Damaged indexes after a power failure.
+	Damaged bool
+	// TooLarge indexes need more memory than the limit to be built again.
+	TooLarge bool
+	// LogKept says that the log can restore the indexes.
+	LogKept bool
+	// Unreadable by the agent.
+	Unreadable bool
+	// Answers of the agent, one for each time that it prepared the volume.
+	Answers []chroma.VolumeState
+}
+
+// Opening of a volume by a container.
+type Opening struct {
+	Pod     types.UID
+	PodName string
+	Node    string
+	Image   string
+	At      time.Time
+	// Closed is when the container ended, zero while it runs.
+	Closed time.Time
+	// Forced: a user removed the Pod by force while the container was running.
+	Forced bool
+}
+
+// Running servers on the volume.
+func (v *Volume) Running() []Opening {
+	var out []Opening
+	if v == nil {
+		return nil
+	}
+	for _, o := range v.Openings {
+		if o.Closed.IsZero() {
+			out = append(out, o)
+		}
+	}
+	return out
+}
+
+// Volumes that were ever opened, by the UID of their PVCs. The data outlives the PVC here.
+func (c *Cluster) Volumes() map[string]*Volume { return c.volumes }
+
+// Volume of a PVC, nil while no server has opened it.
+func (c *Cluster) Volume(pvc types.UID) *Volume { return c.volumes[string(pvc)] }
+
+// volume of a PVC. If a user created the PVC, the volume has data already.
+func (c *Cluster) volume(pvc string) *Volume {
+	if c.volumes[pvc] == nil {
+		live := c.store.ByUID(types.UID(pvc))
+		c.volumes[pvc] = &Volume{Filled: live != nil && slices.ContainsFunc(live.GetManagedFields(), func(entry metav1.ManagedFieldsEntry) bool {
+			return entry.Manager == ManagerApply
+		})}
+	}
+	return c.volumes[pvc]
+}
+
+// CloneVolume of a PVC for another one, with the agent's record.
+func (c *Cluster) CloneVolume(from, to types.UID) {
+	c.volumes[string(to)] = c.volume(string(from)).copied()
+}
+
+// BackUp the data of a PVC. The agent restores it for Chromas whose source has this name.
+func (c *Cluster) BackUp(pvc types.UID, name string) {
+	c.backups[name] = c.volume(string(pvc)).copied()
+}
+
+// restore a backup into an empty volume.
+func (c *Cluster) restore(pvc, name string) {
+	if backup := c.backups[name]; backup != nil && c.volume(pvc).empty() {
+		c.volumes[pvc] = backup.copied()
+		c.volumes[pvc].Restored = true
+	}
+}
+
+func (v *Volume) empty() bool { return len(v.Openings) == 0 && !v.Filled }
+
+func (v *Volume) copied() *Volume {
+	record := v.Record.After(len(v.Openings))
+	record.Starts = 0
+	return &Volume{Filled: !v.empty(), Record: record, LogKept: v.LogKept}
+}
+
+func (c *Cluster) open(pvc string, k *container, pod *unstructured.Unstructured) {
+	v := c.volume(pvc)
+	v.Openings = append(v.Openings, Opening{Pod: pod.GetUID(), PodName: k.key.Name, Node: k.node, Image: k.Image, At: c.Now()})
+}
+
+func (v *Volume) close(pod string, now time.Time) {
+	for i := range v.Openings {
+		if o := &v.Openings[i]; string(o.Pod) == pod && o.Closed.IsZero() {
+			o.Closed = now
+		}
+	}
+}

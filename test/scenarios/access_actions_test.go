@@ -1,0 +1,62 @@
+package scenarios
+
+import (
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+)
+
+var kindSecret = corev1.SchemeGroupVersion.WithKind("Secret")
+
+func (r *run) switchAccess(*choice) bool {
+	of := &chroma.Chroma{}
+	if r.spec.Spec.Access == nil {
+		withAccess(of)
+	}
+	r.spec.Spec.Access = of.Spec.Access
+	return r.applySpec()
+}
+
+// switchSecret deletes the tokens of the clients, or creates them again.
+func (r *run) switchSecret(*choice) bool {
+	if r.Get(kindSecret, namespace, tokensSecret) != nil {
+		return r.Delete(kindSecret, namespace, tokensSecret, metav1.DeletePropagationBackground) == nil
+	}
+	return r.createSecret()
+}
+
+func (r *run) createSecret() bool {
+	return r.Apply(&unstructured.Unstructured{Object: map[string]any{
+		"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"name": tokensSecret, "namespace": namespace},
+	}}) == nil
+}
+
+func (r *run) lacksSecret() bool {
+	return r.spec.Spec.Access != nil && r.Get(kindSecret, namespace, tokensSecret) == nil
+}
+
+// controlAccess of a server, or open it. The agent works again.
+func (r *run) controlAccess(c *choice) bool {
+	r.SetImageFault(agentImage, simulator.ImageFault{})
+	r.setAgent("Enabled")
+	return r.switchAccess(c)
+}
+
+// needsRestart tells whether Crossplane has lost the Pod, or the server has no agent, and only a restart tries the agent again.
+func (r *run) needsRestart() bool {
+	return r.because(finding.ServerReady) == finding.PVCInUse || r.because(finding.UpgradeBlocked) == finding.AccessNeedsAgent && strings.Contains(r.message(finding.UpgradeBlocked), "The next restart")
+}
+
+// opens is invariant 13: with spec.access, no new server is open to everyone.
+func (o *oracle) opens(c store.Change) {
+	if pass := o.seen.read(); pass.chroma.Spec.Access != nil && pass.pod.pod == "" && !protected(decode[corev1.Pod](o.w.t, c.After)) {
+		o.violatef(13, "Pod %s is open to everyone", c.After.GetUID())
+	}
+}

@@ -1,0 +1,50 @@
+package scenarios
+
+import (
+	"time"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+)
+
+func (r *run) switchHibernation(*choice) bool {
+	r.spec.Spec.Hibernate = !r.spec.Spec.Hibernate
+	return r.applySpec()
+}
+
+func (r *run) switchBackup(*choice) bool {
+	of := &chroma.Chroma{}
+	if r.spec.Spec.Backup == nil {
+		withBackup(of)
+	}
+	r.spec.Spec.Backup = of.Spec.Backup
+	return r.applySpec()
+}
+
+// hibernate is invariant 11: the server stops, and its data and its Service stay. The next server starts on the same PVC.
+func (r *run) hibernate(c *choice) bool {
+	pvc := r.pvc("demo").GetUID()
+	if !r.switchHibernation(c) {
+		return false
+	}
+	stopped := r.until(500, func() bool { return r.because(finding.ServerReady) == finding.Hibernated })
+	if !stopped && r.because(finding.UpgradeBlocked) == finding.PVCLost {
+		return r.switchHibernation(c) // The server runs on: nothing could start it again before the user accepts its PVC.
+	}
+	if !stopped {
+		r.oracle.violatef(11, "the server does not stop: %s", r.condition("demo", finding.ServerReady))
+	}
+	r.Advance(5 * time.Minute)
+	if r.pod("demo") != nil || r.pvc("demo") == nil || r.pvc("demo").GetUID() != pvc || r.Get(kindNamed("Service"), namespace, "demo-rw") == nil {
+		r.oracle.violatef(11, "a hibernated Chroma has a Pod, or lost its PVC or its Service")
+	}
+	return r.switchHibernation(c)
+}
+
+// wakes is called when Crossplane creates a Pod. A Pod that the function kept, and that was deleted before the write, is created again.
+func (o *oracle) wakes(c store.Change) {
+	if pass := o.seen.read(); pass.chroma.Spec.Hibernate && pass.pod.pod == "" && !o.stale {
+		o.violatef(11, "Pod %s was created for a hibernated Chroma", c.After.GetUID())
+	}
+}

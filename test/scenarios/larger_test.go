@@ -1,0 +1,117 @@
+package scenarios
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+)
+
+// agentLimits of the containers beside the server.
+func (w *world) agentLimits() (limits []string) {
+	for _, container := range w.pod("demo").Spec.Containers[1:] {
+		limits = append(limits, fmt.Sprintf("%s %s %s", container.Name, container.Resources.Limits.Cpu(), container.Resources.Limits.Memory()))
+	}
+	return limits
+}
+
+// refuseContainers of new Pods, as a policy does that the function cannot read.
+func (w *world) refuseContainers(refused func(name, cpu string) bool) {
+	w.Admit(func(request *store.Request) error {
+		if request.Key.GVK != kindPod || request.Before != nil || request.Object == nil {
+			return nil
+		}
+		for content := range store.Items(request.Object, "spec", "containers") {
+			container := &unstructured.Unstructured{Object: content}
+			if refused(store.Text(container, "name"), store.Text(container, "resources", "limits", "cpu")) {
+				return store.NewForbidden(request.Key, "ValidatingAdmissionPolicy 'containers' with binding 'containers' denied request")
+			}
+		}
+		return nil
+	})
+}
+
+// TestAgentGetsWhatNamespaceAffords beside a server with 1 CPU. The Pod of a backup has the same limits as the server.
+func TestAgentGetsWhatNamespaceAffords(t *testing.T) {
+	rule := func(object *unstructured.Unstructured, spec map[string]any) func(*world) {
+		object.Object["spec"] = spec
+		return func(w *world) { w.apply(object) }
+	}
+	quota := func(cpu string) func(*world) {
+		return rule(memoryQuota(""), map[string]any{"hard": map[string]any{"limits.cpu": cpu}})
+	}
+	limitRange := func(field, name, value string) func(*world) {
+		return rule(memoryRange(""), map[string]any{"limits": []any{map[string]any{"type": "Container", field: map[string]any{name: value}}}})
+	}
+	policy := func(refused func(name, cpu string) bool) func(*world) {
+		return func(w *world) { w.refuseContainers(refused) }
+	}
+	const small, proxy = "watch 100m 64Mi", "watch 1 256Mi"
+	cases := map[string]struct {
+		reason string
+		spec   func(*chroma.Chroma)
+		rules  func(*world)
+		want   []string
+	}{
+		"NoBackups":   {reason: "The agent does little.", spec: func(*chroma.Chroma) {}, want: []string{small}},
+		"Backups":     {reason: "A low limit throttles backups.", spec: withBackup, want: []string{"watch 1 64Mi"}},
+		"LargeQuota":  {reason: "The quota has much room.", spec: withBackup, rules: quota("10"), want: []string{"watch 1 64Mi"}},
+		"MediumQuota": {reason: "The agent leaves room for other Pods.", spec: withBackup, rules: quota("4"), want: []string{"watch 500m 64Mi"}},
+		"FullQuota":   {reason: "The rest is for the Pod of a backup.", spec: withBackup, rules: quota("2100m"), want: []string{small}},
+		"Ratio":       {reason: "The limit can be twice the request.", spec: withBackup, rules: limitRange("maxLimitRequestRatio", "cpu", "2"), want: []string{"watch 200m 64Mi"}},
+		"Policy": {
+			reason: "A policy refuses only the higher limit.", spec: withBackup, want: []string{small},
+			rules: policy(func(name, cpu string) bool { return name == objects.Watch && cpu != "100m" }),
+		},
+		"Access":          {reason: "The proxy cannot end to report a change.", spec: withAccess, want: []string{proxy, "report 50m 32Mi"}},
+		"AccessMinimum":   {reason: "The LimitRange refuses small containers.", spec: withAccess, rules: limitRange("min", "memory", "64Mi"), want: []string{proxy, "report 1 256Mi"}},
+		"AccessFullQuota": {reason: "The server and its proxy matter more.", spec: withAccess, rules: quota("2"), want: []string{proxy}},
+		"AccessPolicy": {
+			reason: "A policy refuses only the third container.", spec: withAccess, want: []string{proxy},
+			rules: policy(func(name, _ string) bool { return name == objects.Report }),
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, nil)
+			w.addSecret(tokensSecret)
+			w.addSecret("demo-backup")
+			if tc.rules != nil {
+				tc.rules(w)
+			}
+			w.apply(chromaOf("demo", image159, func(c *chroma.Chroma) {
+				tc.spec(c)
+				c.Spec.Resources = memoryOf("1Gi")
+				c.Spec.Resources.Limits[corev1.ResourceCPU] = resource.MustParse("1")
+			}))
+			w.settle()
+			w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
+			if diff := cmp.Diff(tc.want, w.agentLimits()); diff != "" {
+				t.Errorf("\n%s\n-want, +got:\n%s", tc.reason, diff)
+			}
+		})
+	}
+}
+
+// TestUpgradeWithBackupsOutlastsRefusedAgent: the try with the larger agent does not count as a refusal of the new image.
+func TestUpgradeWithBackupsOutlastsRefusedAgent(t *testing.T) {
+	w := newWorld(t, nil)
+	w.addSecret("demo-backup")
+	w.apply(chromaOf("demo", image158, withBackup))
+	w.settle()
+	w.refuseContainers(func(name, _ string) bool { return name == objects.Watch })
+	w.apply(chromaOf("demo", image159, withBackup))
+	w.settle()
+	if got := w.running("demo"); got != image159 || w.hasAgent() {
+		t.Errorf("want %s without the agent, got %q: %s", image159, got, w.message(finding.UpgradeBlocked))
+	}
+}
