@@ -70,9 +70,9 @@ func (f testFile) missing(name string) string {
 	return ""
 }
 
-// TestGuaranteesNameExistingTests reads guarantees.md.
+// TestGuaranteesNameExistingTests reads development/tests.md.
 func TestGuaranteesNameExistingTests(t *testing.T) {
-	page, err := os.ReadFile("guarantees.md")
+	page, err := os.ReadFile("development/tests.md")
 	if err != nil {
 		t.Fatal(err)
 	}

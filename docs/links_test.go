@@ -20,7 +20,7 @@ func TestLinksLeadToHeadings(t *testing.T) {
 		return code.ReplaceAllString(string(content), "")
 	}
 	checked := 0
-	for _, pattern := range []string{"../*.md", "*.md", "commands/*.md"} {
+	for _, pattern := range []string{"../*.md", "*.md", "*/*.md"} {
 		pages, err := filepath.Glob(pattern)
 		if err != nil {
 			t.Fatal(err)
