@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
 
+	"github.com/function-chroma/function-chroma/agent/arguments"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/protocol"
@@ -38,8 +38,6 @@ const (
 	renderedVersion = "999"
 	// roleAgent marks the retry that says why a Pod has no agent.
 	roleAgent = "agent"
-	// flagUnkeptLog tells prepare that the server deletes its log.
-	flagUnkeptLog = "--keep-log=false"
 	// retryAgent is when a new Pod tries the same image again.
 	retryAgent = time.Hour
 	// pullTime is how long the server waits for the image of the agent, and crashTime how long after the agent exited.
@@ -132,38 +130,29 @@ func (k known) openedBefore() ledger.Record { return *cmp.Or(k.before, &k.record
 
 // prepareArguments tell the agent which server follows, and what the function knows about the data. Until a server may open the restored data,
 // only the backup says which versions have opened it: a user may have declared the image of a Pod that never started.
-func (k known) prepareArguments(next candidate) []string {
+func (k known) prepareArguments(next candidate) arguments.Prepare {
 	data, volume := k.openedBefore(), k.volumeStatus()
 	restores := k.restores() && (volume == nil || len(volume.Versions) == 0 || volume.State == chroma.VolumeRefused)
-	text := func(version compatibility.Version) string { return string(version.Product) + "=" + version.String() }
-	arguments := []string{"--pvc=" + string(k.volume.pinned), "--version=" + text(next.release.Version)}
-	if !ptr.Deref(k.chroma.Spec.Storage.KeepLog, true) {
-		arguments = append(arguments, flagUnkeptLog)
+	prepare := arguments.Prepare{
+		Folder: objects.DataPath, PVC: string(k.volume.pinned), Version: next.release.Version, KeepLog: ptr.Deref(k.chroma.Spec.Storage.KeepLog, true),
+		Unknown: k.record.Unknown, Annotation: k.chroma.GetAnnotations(),
 	}
 	for _, product := range slices.Sorted(maps.Keys(data.Versions)) {
 		if restores || product != data.Last && slices.Contains(data.Ahead, product) && len(data.Settled) == 0 {
 			continue // It was never ready. Only the volume, or a user, can say whether it has opened the data last.
 		}
-		arguments = append(arguments, "--known="+text(data.Versions[product]))
+		prepare.Known = append(prepare.Known, data.Versions[product])
 	}
-	if last, ran := data.Versions[data.Last]; ran && !restores {
-		arguments = append(arguments, "--last="+text(last))
+	if !restores {
+		prepare.Last = data.Versions[data.Last]
 	}
-	if k.record.Unknown {
-		arguments = append(arguments, "--unknown")
-	}
-	for _, allowance := range compatibility.Allowances() {
-		if value := k.chroma.GetAnnotations()[allowance]; value != "" {
-			arguments = append(arguments, "--annotation="+allowance+"="+value)
-		}
-	}
-	return arguments
+	return prepare
 }
 
 // told says whether the agent in the Pod has the same arguments as the next one would have.
 func (k known) told(next candidate) bool {
-	arguments := objects.AgentArguments(objects.Prepare, k.prepareArguments(next))
-	return slices.ContainsFunc(k.pod.Spec.InitContainers, func(c corev1.Container) bool { return slices.Equal(c.Args, arguments) })
+	wanted := arguments.Write(new(k.prepareArguments(next)))
+	return slices.ContainsFunc(k.pod.Spec.InitContainers, func(c corev1.Container) bool { return slices.Equal(c.Args, wanted) })
 }
 
 // asksVolume says whether the agent finds out which versions have opened the data, because the record was lost.

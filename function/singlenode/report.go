@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
+	"github.com/function-chroma/function-chroma/agent/arguments"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/function/finding"
@@ -91,7 +92,8 @@ func (w world) lastReport() *chroma.VolumeStatus {
 	}
 	last, since := reportIn(w.pod.Status.InitContainerStatuses, objects.Prepare)
 	if prepare := objects.AgentOf(w.pod); last != nil && prepare != nil {
-		last = unlessUnprotected(last, w.toldVersion(), !slices.Contains(prepare.Args, flagUnkeptLog))
+		told, _ := arguments.Parse[arguments.Prepare](prepare.Args) // The agent reports a wrong value itself.
+		last = unlessUnprotected(last, w.toldVersion(), told.KeepLog)
 	}
 	for _, container := range []string{objects.Watch, objects.Report} {
 		if changed, at := reportIn(w.pod.Status.ContainerStatuses, container); changed != nil && !at.Before(&since) {

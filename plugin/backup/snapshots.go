@@ -7,6 +7,7 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 
+	"github.com/function-chroma/function-chroma/agent/arguments"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
@@ -37,7 +38,7 @@ func printSnapshots(ctx context.Context, f factory.Factory, argument string) err
 		job.Spec.ActiveDeadlineSeconds, job.Spec.TTLSecondsAfterFinished = new(int64(deadline)), new(int32(lifetime))
 		job.Spec.BackoffLimit = new(int32(0))
 		job.Spec.Template.Labels = nil
-		job.Spec.Template.Spec.Containers[0].Args = []string{"snapshots", "--of=" + v.Namespace() + "/" + v.Name()}
+		job.Spec.Template.Spec.Containers[0].Args = arguments.Write(&arguments.Snapshots{Of: v.Namespace() + "/" + v.Name()})
 	})
 	if err != nil {
 		return err

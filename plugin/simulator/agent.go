@@ -3,10 +3,10 @@ package simulator
 import (
 	"encoding/json"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/function-chroma/function-chroma/agent/arguments"
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
@@ -14,21 +14,25 @@ import (
 
 // runAgent plays the commands restore and prepare of the agent: it returns the exit code and the termination message. It judges with the
 // agent's own rules. Other init containers do nothing.
-func (c *Cluster) runAgent(pvcs, arguments []string) (code int32, message string) {
-	if c.Agent != nil && len(pvcs) > 0 {
-		return c.Agent(types.UID(pvcs[0]), arguments)
-	}
-	for _, argument := range arguments {
-		if name, restores := strings.CutPrefix(argument, "--of="); restores && len(pvcs) > 0 {
-			c.restore(pvcs[0], name)
+func (c *Cluster) runAgent(pvcs, written []string) (code int32, message string) {
+	switch {
+	case len(pvcs) == 0:
+		return 0, ""
+	case c.Agent != nil:
+		return c.Agent(types.UID(pvcs[0]), written)
+	case slices.Contains(written, arguments.CommandRestore):
+		restore, err := arguments.Parse[arguments.Restore](written)
+		if err != nil {
+			return 2, err.Error()
 		}
-	}
-	if len(pvcs) == 0 || !slices.Contains(arguments, "prepare") {
+		c.restore(pvcs[0], restore.Of)
+		return 0, ""
+	case !slices.Contains(written, arguments.CommandPrepare):
 		return 0, ""
 	}
-	request, keepLog := requestOf(arguments)
+	told, _ := arguments.Parse[arguments.Prepare](written)
 	volume := c.volume(pvcs[0])
-	status := volume.prepare(request, keepLog)
+	status := volume.prepare(told.Request(), told.KeepLog)
 	volume.Answers = append(volume.Answers, status.State)
 	if status.State == chroma.VolumeRefused {
 		code = 1
@@ -38,33 +42,6 @@ func (c *Cluster) runAgent(pvcs, arguments []string) (code int32, message string
 		return 2, err.Error()
 	}
 	return code, string(text)
-}
-
-func requestOf(arguments []string) (request versions.Request, keepLog bool) {
-	annotations := map[string]string{}
-	keepLog = true
-	for _, argument := range arguments {
-		flag, value, _ := strings.Cut(argument, "=")
-		version := compatibility.Version{}
-		_ = version.UnmarshalText([]byte(value)) // It is zero for flags without a version.
-		switch flag {
-		case "--version":
-			request.Wanted = version
-		case "--known":
-			request.Known = append(request.Known, version)
-		case "--last":
-			request.Last = version
-		case "--unknown":
-			request.Unknown = true
-		case "--annotation":
-			key, text, _ := strings.Cut(value, "=")
-			annotations[key] = text
-		case "--keep-log":
-			keepLog = value != "false"
-		}
-	}
-	request.Overrides = annotations
-	return request, keepLog
 }
 
 // prepare the volume for the next server. If the agent knows the data format no more, it still records the versions. The real agent checks a

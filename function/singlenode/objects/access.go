@@ -10,6 +10,7 @@ import (
 	applymetav1 "k8s.io/client-go/applyconfigurations/meta/v1"
 	applynetworkingv1 "k8s.io/client-go/applyconfigurations/networking/v1"
 
+	"github.com/function-chroma/function-chroma/agent/arguments"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
@@ -38,11 +39,11 @@ func hide(server *applycorev1.ContainerApplyConfiguration) {
 
 // WithAccess makes the agent in a Pod the proxy in front of the server. It has the server's usual port, so the Service and the probes reach it.
 func WithAccess(pod *applycorev1.PodApplyConfiguration, access chroma.Access) *applycorev1.PodApplyConfiguration {
-	arguments := []string{"--server=http://127.0.0.1:" + hiddenPort, "--tokens=" + tokensPath}
+	proxy := arguments.Watch{Folder: DataPath, Server: "http://127.0.0.1:" + hiddenPort, Tokens: tokensPath}
 	pod.Spec.WithVolumes(secretVolume(VolumeTokens, access.TokensSecret))
 	mounts := []*applycorev1.VolumeMountApplyConfiguration{applycorev1.VolumeMount().WithName(VolumeTokens).WithMountPath(tokensPath).WithReadOnly(true)}
 	if access.TLSSecret != nil {
-		arguments = append(arguments, "--certificate="+certificatePath)
+		proxy.Certificate = certificatePath
 		pod.Spec.WithVolumes(secretVolume(VolumeCertificate, *access.TLSSecret))
 		mounts = append(mounts, applycorev1.VolumeMount().WithName(VolumeCertificate).WithMountPath(certificatePath).WithReadOnly(true))
 		server := &pod.Spec.Containers[0]
@@ -52,7 +53,8 @@ func WithAccess(pod *applycorev1.PodApplyConfiguration, access chroma.Access) *a
 	}
 	for i := range pod.Spec.Containers {
 		if container := &pod.Spec.Containers[i]; *container.Name == Watch {
-			container.WithArgs(arguments...).WithVolumeMounts(mounts...)
+			container.Args = arguments.Write(&proxy)
+			container.WithVolumeMounts(mounts...)
 		}
 	}
 	return pod

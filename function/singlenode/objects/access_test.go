@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
+	"github.com/function-chroma/function-chroma/agent/arguments"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/settings"
 )
@@ -18,7 +19,7 @@ func TestWithAccess(t *testing.T) {
 	access := chroma.Access{TokensSecret: chroma.SecretReference{Name: "tokens"}, TLSSecret: &chroma.SecretReference{Name: "tls"}}
 	of := testChroma(func(s *chroma.ChromaSpec) { s.Access = &access })
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(
-		WithAccess(WithAgent(Pod(of, testImage, chroma.ProductChroma, testSecurity()), settings.Agent{Image: agentImage}, nil), access))
+		WithAccess(WithAgent(Pod(of, testImage, chroma.ProductChroma, testSecurity()), settings.Agent{Image: agentImage}, arguments.Prepare{}), access))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
+	"github.com/function-chroma/function-chroma/agent/arguments"
 	"github.com/function-chroma/function-chroma/function/settings"
 )
 
@@ -24,23 +25,23 @@ const (
 )
 
 // WithAgent adds the agent to a Pod. The arguments tell prepare what the function knows about the data.
-func WithAgent(pod *applycorev1.PodApplyConfiguration, agent settings.Agent, arguments []string) *applycorev1.PodApplyConfiguration {
+func WithAgent(pod *applycorev1.PodApplyConfiguration, agent settings.Agent, told arguments.Prepare) *applycorev1.PodApplyConfiguration {
 	server := pod.Spec.Containers[0]
-	container := func(name string, arguments []string) *applycorev1.ContainerApplyConfiguration {
+	container := func(name string, command arguments.Command) *applycorev1.ContainerApplyConfiguration {
 		return applycorev1.Container().
 			WithName(name).
 			WithImage(agent.Image).
 			WithCommand(agentProgram).
-			WithArgs(AgentArguments(name, arguments)...).
+			WithArgs(arguments.Write(command)...).
 			WithSecurityContext(server.SecurityContext).
 			WithVolumeMounts(
 				applycorev1.VolumeMount().WithName(volumeData).WithMountPath(DataPath),
 				applycorev1.VolumeMount().WithName(volumeTmp).WithMountPath("/tmp"),
 			)
 	}
-	prepare := container(Prepare, arguments)
+	prepare := container(Prepare, &told)
 	prepare.Resources = server.Resources // It ends before the server starts, so the Pod needs no more than without it.
-	watch := container(Watch, nil).
+	watch := container(Watch, &arguments.Watch{Folder: DataPath}).
 		WithPorts(applycorev1.ContainerPort().WithName(agentPortName).WithProtocol(corev1.ProtocolTCP).WithContainerPort(agentPort)).
 		WithResources(resources(agent.Resources.Requests, agent.Resources.Limits))
 	pod.Spec.WithInitContainers(prepare).WithContainers(watch)
@@ -58,7 +59,7 @@ func WithReport(pod *applycorev1.PodApplyConfiguration, needs corev1.ResourceReq
 		WithName(Report).
 		WithImage(*prepare.Image).
 		WithCommand(agentProgram).
-		WithArgs(Watch, "--report="+DataPath, "--folder=/none", "--address=127.0.0.1:0", "--backups=127.0.0.1:0").
+		WithArgs(arguments.Write(&arguments.Watch{Report: DataPath, Folder: "/none", Address: "127.0.0.1:0", Backups: "127.0.0.1:0"})...).
 		WithSecurityContext(prepare.SecurityContext).
 		WithResources(resources(needs.Requests, needs.Limits)).
 		WithVolumeMounts(
@@ -66,11 +67,6 @@ func WithReport(pod *applycorev1.PodApplyConfiguration, needs corev1.ResourceReq
 			applycorev1.VolumeMount().WithName(volumeTmp).WithMountPath("/tmp"),
 		))
 	return pod
-}
-
-// AgentArguments of one of the agent's containers.
-func AgentArguments(container string, arguments []string) []string {
-	return append([]string{container, "--folder=" + DataPath}, arguments...)
 }
 
 // AgentOf a Pod is its container prepare, nil without the agent. Webhooks can put other init containers before it.

@@ -1,8 +1,6 @@
 package objects
 
 import (
-	"maps"
-	"slices"
 	"strconv"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -11,6 +9,7 @@ import (
 	applybatchv1 "k8s.io/client-go/applyconfigurations/batch/v1"
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
+	"github.com/function-chroma/function-chroma/agent/arguments"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
@@ -118,28 +117,23 @@ func (b Backups) CronJob() *applybatchv1.CronJobApplyConfiguration {
 
 func (b Backups) container() *applycorev1.ContainerApplyConfiguration {
 	name, namespace := b.Of.GetName(), b.Of.GetNamespace()
-	arguments := []string{
-		"backup", "--agent=https://" + chroma.BackupName(name) + "." + namespace + ".svc:" + strconv.Itoa(report.PortBackups), "--folder=/tmp",
-		"--uid=" + b.UID, "--namespace=" + namespace, "--name=" + name, "--product=" + string(b.Product),
+	command := arguments.Backup{
+		Agent: "https://" + chroma.BackupName(name) + "." + namespace + ".svc:" + strconv.Itoa(report.PortBackups), Folder: "/tmp",
+		UID: b.UID, Namespace: namespace, Name: name, Product: string(b.Product),
 	}
 	for i := range b.Server.Spec.Containers {
 		if b.Server.Spec.Containers[i].Name == Container {
-			arguments = append(arguments, "--image="+b.Server.Spec.Containers[i].Image)
+			command.Image = b.Server.Spec.Containers[i].Image
 		}
 	}
 	if keep := b.Of.Spec.Backup.Keep; keep != nil {
-		periods := map[string]int32{"last": keep.Last, "daily": keep.Daily, "weekly": keep.Weekly, "monthly": keep.Monthly}
-		for _, period := range slices.Sorted(maps.Keys(periods)) {
-			if periods[period] > 0 {
-				arguments = append(arguments, "--keep="+period+"="+strconv.Itoa(int(periods[period])))
-			}
-		}
+		command.Keep = map[string]int{"last": int(keep.Last), "daily": int(keep.Daily), "weekly": int(keep.Weekly), "monthly": int(keep.Monthly)}
 	}
 	return withRepository(applycorev1.Container().
 		WithName(chroma.ComponentBackup).
 		WithImage(AgentOf(b.Server).Image).
 		WithCommand(agentProgram).
-		WithArgs(arguments...).
+		WithArgs(arguments.Write(&command)...).
 		WithSecurityContext(containerSecurity()).
 		WithResources(backupResources(b.Of.Spec.Resources)).
 		WithVolumeMounts(applycorev1.VolumeMount().WithName(volumeTmp).WithMountPath("/tmp")), b.Of.Spec.Backup.RepositorySecret.Name)

@@ -12,6 +12,7 @@ import (
 	"k8s.io/pod-security-admission/policy"
 	"sigs.k8s.io/yaml"
 
+	"github.com/function-chroma/function-chroma/agent/arguments"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/settings"
 )
@@ -53,7 +54,11 @@ func asPod(t *testing.T, of *chroma.Chroma, security settings.Security) *corev1.
 	if err != nil {
 		t.Fatal(err)
 	}
-	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(WithAgent(Pod(of, testImage, chroma.ProductChroma, security), with.Agent, []string{"--version=chroma=1.5.9"}))
+	prepare := arguments.Prepare{Folder: DataPath, KeepLog: true}
+	if err := prepare.Version.UnmarshalText([]byte("chroma=1.5.9")); err != nil {
+		t.Fatal(err)
+	}
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(WithAgent(Pod(of, testImage, chroma.ProductChroma, security), with.Agent, prepare))
 	if err != nil {
 		t.Fatalf("cannot encode the Pod: %v", err)
 	}

@@ -2,10 +2,10 @@ package objects
 
 import (
 	"slices"
-	"time"
 
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
+	"github.com/function-chroma/function-chroma/agent/arguments"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
@@ -15,18 +15,15 @@ const Restore = "restore"
 // WithRestore fills the volume of a Pod with the agent before anything else.
 func WithRestore(pod *applycorev1.PodApplyConfiguration, source chroma.BackupSource) *applycorev1.PodApplyConfiguration {
 	prepare := pod.Spec.InitContainers[0]
-	arguments := []string{Restore, "--folder=" + DataPath, "--of=" + source.Of}
-	if source.Snapshot != "" {
-		arguments = append(arguments, "--snapshot="+source.Snapshot)
-	}
+	command := arguments.Restore{Folder: DataPath, Of: source.Of, Snapshot: source.Snapshot}
 	if source.Before != nil {
-		arguments = append(arguments, "--before="+source.Before.UTC().Format(time.RFC3339))
+		command.Before = &source.Before.Time
 	}
 	restore := applycorev1.Container().
 		WithName(Restore).
 		WithImage(*prepare.Image).
 		WithCommand(prepare.Command...).
-		WithArgs(arguments...).
+		WithArgs(arguments.Write(&command)...).
 		WithSecurityContext(prepare.SecurityContext)
 	restore.Resources, restore.VolumeMounts = prepare.Resources, slices.Clone(prepare.VolumeMounts)
 	pod.Spec.InitContainers = slices.Insert(pod.Spec.InitContainers, 0, *withRepository(restore, source.RepositorySecret.Name))
