@@ -277,7 +277,7 @@ func (o *oracle) podChanged(c store.Change) {
 			o.violatef(1, "a Pod was composed before Pod %s had ended", o.seen.ending)
 		}
 		// One that was kept, and has gone before the write, is created again: a resourceVersion does not stop that, and a UID
-		// would make Crossplane write forever (PROTOCOL-VERIFIED 4 and 5).
+		// would make Crossplane write forever.
 		if o.seen.doomed != "" && !o.stale && o.seen.read().pod.pod == "" {
 			o.violatef(4, "a Pod was composed on PVC %s, which is on its way out", o.seen.doomed)
 		}
