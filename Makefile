@@ -23,9 +23,11 @@ ACTIONLINT := github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 # FUZZTIME of each fuzz target, BENCHTIME of each benchmark.
 FUZZTIME ?= 10s
 BENCHTIME ?= 1s
-# SHORT runs a tenth of the expensive tests and of their cases at random, without the race detector. CI runs all. Many tests
+# SHORT runs a tenth of the expensive tests and of their cases, chosen by name, without the race detector. CI runs all. Many tests
 # mostly wait for programs, so four packages run at the same time.
 SHORT ?= -short
+# RAPID_SEED makes the property tests draw the same inputs in each run. With 0, they draw new ones.
+export RAPID_SEED ?= 1
 # SIM_ACTIONS is the smallest number of events in the simulation.
 SIM_ACTIONS ?= 300000
 # SIM_LEAST is how often each kind of event and result must appear.
