@@ -47,6 +47,12 @@ func generate(root string) (map[string][]byte, error) {
 	if err := addDefaults(files); err != nil {
 		return nil, err
 	}
+	if files["docs/fields.md"], err = fieldReference(root); err != nil {
+		return nil, err
+	}
+	if files["docs/annotations.md"], err = annotationReference(runtime.Roots); err != nil {
+		return nil, err
+	}
 	return files, addInput(files, definitions)
 }
 

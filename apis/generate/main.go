@@ -1,5 +1,5 @@
 // Command generate writes everything that follows from the Go types of the API: the deep copies, the XRDs and
-// Compositions, and the schema of the composition step's Input.
+// Compositions, the schema of the composition step's Input, and the reference in docs/fields.md and docs/annotations.md.
 //
 //	go generate ./apis/...
 package main

@@ -1,6 +1,6 @@
 package v1alpha1
 
-// Annotations that users set on a Chroma to allow what the function refuses by default.
+// Annotations that users set on a Chroma. They allow what the function refuses by default.
 const (
 	// AnnotationAllowDowngrade "true" allows an older image within one data format.
 	AnnotationAllowDowngrade = Group + "/allow-downgrade"
@@ -10,7 +10,8 @@ const (
 	AnnotationAllowProductChange = Group + "/allow-product-change"
 	// AnnotationAllowDataChange "<old> -> <new>" allows another database or bucket of a distributed Chroma.
 	AnnotationAllowDataChange = Group + "/allow-data-change"
-	// AnnotationDeclaredDataVersion "<x.y.z>/<code>" ends one incident.
+	// AnnotationDeclaredDataVersion "<x.y.z>/<code>" or "<product>:<version>/<code>" declares the version of the data, and
+	// ends the incident with this code.
 	AnnotationDeclaredDataVersion = Group + "/declared-data-version"
 	// AnnotationAcceptPVC "<uid>" uses the existing PVC with this UID. "new/<lost uid>" starts with an empty PVC.
 	AnnotationAcceptPVC = Group + "/accept-pvc"
@@ -23,16 +24,23 @@ const (
 // DataChange is the value of AnnotationAllowDataChange.
 func DataChange(from, to string) string { return from + " -> " + to }
 
-// Annotations of the PVC: the version record. Only the ledger Object writes them.
+// Annotations of the PVC. They are the version record, which the function writes through provider-kubernetes.
 const (
-	AnnotationDataVersion        = Group + "/data-version"
-	AnnotationDataProduct        = Group + "/data-product"
+	// AnnotationDataVersion is the highest version of the current product that has opened the data.
+	AnnotationDataVersion = Group + "/data-version"
+	// AnnotationDataProduct is the product that opened the data last: chroma or vecturadb.
+	AnnotationDataProduct = Group + "/data-product"
+	// AnnotationDataVersionUnknown is the code of the incident, if an unknown version may have opened the data.
 	AnnotationDataVersionUnknown = Group + "/data-version-unknown"
-	AnnotationDataRecord         = Group + "/data-record"
-	AnnotationDataVersions       = Group + "/data-versions"
-	AnnotationDataSchema         = Group + "/data-schema"
+	// AnnotationDataRecord "<UID of the PVC>/<serial number>" shows which record is newer: that in the status, or that on the PVC.
+	AnnotationDataRecord = Group + "/data-record"
+	// AnnotationDataVersions has the highest version of each product that has opened the data.
+	AnnotationDataVersions = Group + "/data-versions"
+	// AnnotationDataSchema is the format of the record. A function that does not know it starts no server.
+	AnnotationDataSchema = Group + "/data-schema"
 	// AnnotationDataAhead has the products whose recorded version has not been ready yet.
-	AnnotationDataAhead     = Group + "/data-ahead"
+	AnnotationDataAhead = Group + "/data-ahead"
+	// AnnotationRecoveryImage is the last image that was ready on the data. It restarts the server while the wanted image is refused.
 	AnnotationRecoveryImage = Group + "/recovery-image"
 	// AnnotationDataIncidentsSettled has the incidents that declarations have ended.
 	AnnotationDataIncidentsSettled = Group + "/data-incidents-settled"

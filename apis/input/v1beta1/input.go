@@ -224,7 +224,7 @@ type Checks struct {
 	Hosts *CheckHosts `json:"hosts,omitempty"`
 }
 
-// CheckHosts limits the hosts that the checks connect to, so that users cannot scan a network with the function.
+// CheckHosts limits the hosts that the checks connect to. A user who creates a Chroma sees whether any other host answers.
 type CheckHosts struct {
 	// Allowed hosts, "*.<domain>" or networks like 10.0.0.0/8. List a loopback, link-local or metadata address to allow it: the
 	// function refuses them by default.

@@ -1,0 +1,3 @@
+# Settings of crd-ref-docs.
+processor:
+  ignoreFields: [TypeMeta$, metadata$]
