@@ -204,7 +204,7 @@ E2E_CI := TestLeavesNothing TestExample TestImageSize TestDataStays TestDeletion
   TestMonitoring TestValdDelivery
 
 .PHONY: e2e-tools
-e2e-tools: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Build the tools for the cluster tests. The first time takes 10 to 20 minutes.
+e2e-tools: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Build the tools for the cluster tests. The first time is slow: see docs/figures.md.
 
 .PHONY: e2e-ci
 e2e-ci: ## Run the cluster tests that CI runs.

@@ -47,7 +47,7 @@ up_kind() {
 
 up_node() {
   [ "$(uname -s)" = Linux ] && [ "$(id -u)" = 0 ] || fail 'start Docker, or run this command on Linux as root'
-  say 'there is no Docker, so Kubernetes starts as plain processes. Building it the first time takes 10 to 20 minutes'
+  say 'there is no Docker, so Kubernetes starts as plain processes. The first build is slow: see docs/figures.md'
   make --no-print-directory e2e-tools
   mkdir -p "$cluster"
   say 'building the packages, and starting the cluster'
