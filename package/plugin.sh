@@ -13,7 +13,7 @@ for platform in $PLATFORMS; do
   if [ "$system" = windows ]; then binary=kubectl-chroma.exe; fi
   archive=kubectl-chroma_$platform.tar.gz
   CGO_ENABLED=0 GOOS=$system GOARCH=$machine go build -buildvcs=true -o $folder/$binary ./plugin
-  tar --format=ustar --mtime=@0 --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX -c LICENSE -C $folder $binary | gzip -n > $folder/$archive
+  tar --format=ustar --mtime=@0 --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX -c LICENSE NOTICE -C $folder $binary | gzip -n > $folder/$archive
   rm $folder/$binary
   sum=$(sha256sum < $folder/$archive | cut -d' ' -f1)
   echo "$sum  $archive" >> $folder/checksums.txt

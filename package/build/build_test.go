@@ -7,6 +7,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"testing"
 
@@ -41,7 +42,9 @@ func TestImage(t *testing.T) {
 		}
 	}
 
-	img, err := image(folder, "arm64")
+	r := Release{Root: root}
+
+	img, err := r.image(folder, "arm64")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -85,11 +88,15 @@ func TestImage(t *testing.T) {
 		files[header.FileInfo().Mode().String()+" "+header.Name] = string(content)
 	}
 
-	if diff := cmp.Diff(map[string]string{"-rwxr-xr-x function": "function", "-rwxr-xr-x agent": "agent", "-rwxr-xr-x restic": "restic"}, files); diff != "" {
+	wantFiles := map[string]string{
+		"-rwxr-xr-x function": "function", "-rwxr-xr-x agent": "agent", "-rwxr-xr-x restic": "restic",
+		"-rw-r--r-- LICENSE": readRoot(t, "LICENSE"), "-rw-r--r-- NOTICE": readRoot(t, "NOTICE"),
+	}
+	if diff := cmp.Diff(wantFiles, files); diff != "" {
 		t.Errorf("image(...): -want files, +got files:\n%s", diff)
 	}
 
-	again, err := image(folder, "arm64")
+	again, err := r.image(folder, "arm64")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -97,6 +104,31 @@ func TestImage(t *testing.T) {
 	if got, want := digest(t, again), digest(t, img); got != want {
 		t.Errorf("image(...): the same programs made %s, then %s", want, got)
 	}
+}
+
+// TestNoticeNamesExistingFiles: after a move, NOTICE must still say where the values of other projects are.
+func TestNoticeNamesExistingFiles(t *testing.T) {
+	patterns := regexp.MustCompile(`\s((?:apis|function|package)/\S+)`).FindAllStringSubmatch(readRoot(t, "NOTICE"), -1)
+	if len(patterns) == 0 {
+		t.Fatal("NOTICE names no files")
+	}
+
+	for _, pattern := range patterns {
+		if paths, err := filepath.Glob(filepath.Join(root, pattern[1])); err != nil || len(paths) == 0 {
+			t.Errorf("NOTICE names %s, which does not exist: %v", pattern[1], err)
+		}
+	}
+}
+
+func readRoot(t *testing.T, file string) string {
+	t.Helper()
+
+	text, err := os.ReadFile(filepath.Join(root, file))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	return string(text)
 }
 
 func digest(t *testing.T, img v1.Image) string {

@@ -47,22 +47,38 @@ func (r Release) compile(ctx context.Context, architecture, folder string) error
 	return nil
 }
 
-// image with nothing in it but the programs in a folder. It has no times, so that it stays the same.
-func image(folder, architecture string) (v1.Image, error) {
+// addFile to an archive under its base name.
+func addFile(archive *tar.Writer, path string, mode int64) error {
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return fmt.Errorf("cannot read a file of the image: %w", err)
+	}
+	header := &tar.Header{Name: filepath.Base(path), Typeflag: tar.TypeReg, Mode: mode, Size: int64(len(content)), Format: tar.FormatUSTAR}
+	if err := archive.WriteHeader(header); err != nil {
+		return fmt.Errorf("cannot archive %s: %w", path, err)
+	}
+	if _, err := archive.Write(content); err != nil {
+		return fmt.Errorf("cannot archive %s: %w", path, err)
+	}
+
+	return nil
+}
+
+// image with only the programs in a folder, and the module's LICENSE and NOTICE. It has no times, so that it stays the same.
+func (r Release) image(folder, architecture string) (v1.Image, error) {
 	files := &bytes.Buffer{}
 	archive := tar.NewWriter(files)
 
 	for _, program := range programs() {
-		binary, err := os.ReadFile(filepath.Join(folder, program))
-		if err != nil {
-			return nil, fmt.Errorf("cannot read a program: %w", err)
-		}
 		// Any user can run the programs.
-		if err := archive.WriteHeader(&tar.Header{Name: program, Typeflag: tar.TypeReg, Mode: 0o755, Size: int64(len(binary)), Format: tar.FormatUSTAR}); err != nil {
-			return nil, fmt.Errorf("cannot archive %s: %w", program, err)
+		if err := addFile(archive, filepath.Join(folder, program), 0o755); err != nil {
+			return nil, err
 		}
-		if _, err := archive.Write(binary); err != nil {
-			return nil, fmt.Errorf("cannot archive %s: %w", program, err)
+	}
+
+	for _, text := range []string{"LICENSE", "NOTICE"} {
+		if err := addFile(archive, filepath.Join(r.Root, text), 0o644); err != nil {
+			return nil, err
 		}
 	}
 
@@ -108,7 +124,7 @@ func (r Release) runtimeImage(ctx context.Context, architecture, folder string) 
 		return "", err
 	}
 
-	img, err := image(folder, architecture)
+	img, err := r.image(folder, architecture)
 	if err != nil {
 		return "", err
 	}
