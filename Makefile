@@ -186,6 +186,10 @@ vulnerabilities: ## Look for known vulnerabilities in the code that the programs
 chart-parity: $(BIN)/chart-render ## Compare distributed Chroma with its Helm chart: CHART=<checkout of Chroma> VERSION=93652ec.
 	go run ./test/chartparity -checkout '$(CHART)' -version '$(VERSION)' -render $(BIN)/chart-render
 
+.PHONY: vald-parity
+vald-parity: ## Compare the schema and the default template of ValdRelease with Vald: CHECKOUT=<checkout of Vald v1.8.0>.
+	VALD_CHECKOUT='$(abspath $(or $(CHECKOUT),$(error Set CHECKOUT to a checkout of Vald)))' go test -count=1 -run EqualsCheckout ./function/vald/release ./function/vald/config
+
 .PHONY: sim
 sim: ## Test the function with SIM_ACTIONS (300000) random events in a simulated cluster.
 	SIM_ACTIONS=$(SIM_ACTIONS) SIM_LEAST=$(SIM_LEAST) go test -count=1 -v -timeout 120m -run TestSimulation ./test/scenarios

@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"encoding/base64"
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
@@ -18,7 +19,7 @@ import (
 // installValdRelease and its Helm operator in the cluster with this address. The operator runs until the test ends.
 func (s *scene) installValdRelease(address string) {
 	s.Helper()
-	definition, err := valdrelease.Definition()
+	definition, err := json.Marshal(valdrelease.Definition())
 	if err != nil {
 		s.Fatal(err)
 	}

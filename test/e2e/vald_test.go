@@ -22,7 +22,7 @@ var (
 	kindValdRelease         = kindOf(valdv1.Group, "v1", "valdreleases", valdv1.KindValdRelease)
 )
 
-// TestVald generates a ValdRelease for each cluster, with Vald's own definition. The function restores deleted and edited ValdReleases,
+// TestVald generates a ValdRelease for each cluster, with the schema of Vald's definition. The function restores deleted and edited ValdReleases,
 // deletes those of removed clusters, and never changes those of other owners.
 func TestVald(t *testing.T) {
 	s := newScene(t, 0)

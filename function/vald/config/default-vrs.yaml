@@ -1,5 +1,4 @@
-# The template that the Vald Operator of Vald v1.8.0 ships (charts/operator/vald, its default ValdRelease), unchanged.
-# Copyright (C) 2019-2026 vdaas.org vald team <vald@vdaas.org>, licensed under the Apache License, Version 2.0.
+# The default values of the Vald Operator v1.8.0, so that the same input gives the same ValdRelease. NOTICE names the source.
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
 metadata:

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// shipped is the template in the chart of the Vald Operator.
+// shipped has the values of the Vald Operator's default template.
 //
 //go:embed default-vrs.yaml
 var shipped []byte

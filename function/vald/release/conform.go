@@ -19,7 +19,7 @@ import (
 func Conform(document map[string]any, path *field.Path) (map[string]any, error) {
 	out := make(map[string]any, 2)
 	if spec, ok := document["spec"]; ok {
-		nodes := schema()
+		nodes := Schema()
 		conformed, err := nodes[len(nodes)-1].conform(spec, path.Child("spec"))
 		if err != nil {
 			return nil, err
@@ -38,7 +38,7 @@ func Conform(document map[string]any, path *field.Path) (map[string]any, error) 
 
 // Unknown are the paths of a document that a ValdRelease does not have, sorted.
 func Unknown(document map[string]any, path *field.Path) []string {
-	root := Node{Type: "object", Properties: map[string]int{"spec": len(schema()) - 1}}
+	root := Node{Type: "object", Properties: map[string]int{"spec": len(Schema()) - 1}}
 	document = maps.Clone(document)
 	for _, key := range []string{"apiVersion", "kind", "metadata"} {
 		delete(document, key)
@@ -52,7 +52,7 @@ func (n *Node) unknown(value any, path *field.Path) []string {
 	case map[string]any:
 		for _, key := range slices.Sorted(maps.Keys(v)) {
 			if index, known := n.Properties[key]; known {
-				paths = append(paths, schema()[index].unknown(v[key], path.Child(key))...)
+				paths = append(paths, Schema()[index].unknown(v[key], path.Child(key))...)
 			} else if n.Type == "object" && !n.Free {
 				paths = append(paths, path.Child(key).String())
 			}
@@ -60,7 +60,7 @@ func (n *Node) unknown(value any, path *field.Path) []string {
 	case []any:
 		for i, item := range v {
 			if n.Items != nil {
-				paths = append(paths, schema()[*n.Items].unknown(item, path.Index(i))...)
+				paths = append(paths, Schema()[*n.Items].unknown(item, path.Index(i))...)
 			}
 		}
 	}
@@ -159,7 +159,7 @@ func (n *Node) conformObject(value any, path *field.Path) (any, error) {
 		var err error
 		switch {
 		case known:
-			conformed, err = schema()[index].conform(object[key], path.Child(key))
+			conformed, err = Schema()[index].conform(object[key], path.Child(key))
 		case n.Free:
 			conformed, err = conformFree(object[key], path.Child(key))
 		default:
@@ -183,7 +183,7 @@ func (n *Node) conformArray(value any, path *field.Path) (any, error) {
 	}
 	conform := conformFree
 	if n.Items != nil {
-		conform = schema()[*n.Items].conform
+		conform = Schema()[*n.Items].conform
 	}
 	out := make([]any, 0, len(array))
 	for i, item := range array {

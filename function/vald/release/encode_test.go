@@ -2,11 +2,13 @@ package release_test
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -17,9 +19,13 @@ import (
 	"github.com/function-chroma/function-chroma/test/valdrelease"
 )
 
-// TestEmbeddedSchemaIsCurrent compares schema.json with the CustomResourceDefinition. UPDATE=1 writes it.
-func TestEmbeddedSchemaIsCurrent(t *testing.T) {
-	crd, err := valdrelease.Definition()
+// TestSchemaEqualsCheckout compares schema.json with the definition in a checkout of Vald. UPDATE=1 writes the file.
+func TestSchemaEqualsCheckout(t *testing.T) {
+	checkout := os.Getenv("VALD_CHECKOUT")
+	if checkout == "" {
+		t.Skip("VALD_CHECKOUT is not set to a checkout of Vald: run make vald-parity")
+	}
+	crd, err := os.ReadFile(filepath.Join(checkout, "charts", "operator", "helm", "crds", "valdrelease.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,13 +38,40 @@ func TestEmbeddedSchemaIsCurrent(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	got, err := os.ReadFile("schema.json")
+	if diff := cmp.Diff(string(want), string(schemaFile(t))); diff != "" {
+		t.Errorf("schema.json is out of date, UPDATE=1 writes it: -Vald, +ours:\n%s", diff)
+	}
+}
+
+// TestSchemaIsUnchanged notices a manual edit without a checkout. The other tests cannot: their definition comes from the same file.
+func TestSchemaIsUnchanged(t *testing.T) {
+	const want = "ee94d22c6e03171987226556d08f2163191f26410051e4722c08833570bd37c2" // Vald v1.8.0
+	if got := fmt.Sprintf("%x", sha256.Sum256(schemaFile(t))); got != want {
+		t.Errorf("schema.json has the SHA-256 %s, want %s. If make vald-parity passes, put the new value into this test.", got, want)
+	}
+}
+
+func TestDefinitionHasWholeSchema(t *testing.T) {
+	crd, err := json.Marshal(valdrelease.Definition())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(string(want), string(got)); diff != "" {
-		t.Errorf("schema.json is out of date, UPDATE=1 writes it: -want, +got:\n%s", diff)
+	got, err := encode(crd)
+	if err != nil {
+		t.Fatal(err)
 	}
+	if diff := cmp.Diff(string(schemaFile(t)), string(got)); diff != "" {
+		t.Errorf("-schema.json, +Definition():\n%s", diff)
+	}
+}
+
+func schemaFile(t *testing.T) []byte {
+	t.Helper()
+	text, err := os.ReadFile("schema.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return text
 }
 
 func TestEncodeWritesEqualNodesOnce(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"sync"
 )
 
-// schemaJSON is the schema of a ValdRelease's spec: names, types and limits. A test takes them from the
-// CustomResourceDefinition of Vald v1.8.0 (charts/vald-helm-operator/crds/valdrelease.yaml, Apache-2.0).
+// schemaJSON is the schema of a ValdRelease's spec in Vald v1.8.0: only names, types and limits. NOTICE names the source.
+// make vald-parity compares the file with a checkout of Vald.
 //
 //go:embed schema.json
 var schemaJSON []byte
@@ -28,10 +28,10 @@ type Node struct {
 	Pattern *regexp.Regexp `json:"pattern,omitempty"`
 }
 
-// schema of spec. The root is the last node.
+// Schema of spec. The root is the last node. Do not change what is returned.
 //
 //nolint:gochecknoglobals // It is a constant that Go cannot write as one.
-var schema = sync.OnceValue(func() []Node {
+var Schema = sync.OnceValue(func() []Node {
 	var nodes []Node
 	if err := json.Unmarshal(schemaJSON, &nodes); err != nil {
 		panic(fmt.Sprintf("the embedded schema is invalid: %v", err)) // A test decodes it.

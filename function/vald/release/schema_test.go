@@ -3,7 +3,7 @@ package release
 import "testing"
 
 func TestEmbeddedSchemaDecodes(t *testing.T) {
-	nodes := schema()
+	nodes := Schema()
 	for _, member := range []string{"agent", "defaults", "discoverer", "gateway", "manager"} {
 		if _, declared := nodes[len(nodes)-1].Properties[member]; !declared {
 			t.Errorf("the schema of spec has no %s", member)
