@@ -1,20 +1,22 @@
 package chart_test
 
 import (
-	"bytes"
+	"crypto/sha256"
+	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/distributed/chart/v52ce844"
 )
 
-// TestGolden compares all objects of the cases in testdata with the golden files. UPDATE=1 writes them.
+// TestGolden compares the SHA-256 of each object with the golden file, because one changed byte can restart Pods after an upgrade.
+// UPDATE=1 writes the file. To see what changed, compare the output of kubectl chroma render -f examples/distributed.yaml.
 func TestGolden(t *testing.T) {
 	for _, version := range known() {
 		if version.Commit == v52ce844.Previous().Commit {
@@ -27,22 +29,15 @@ func TestGolden(t *testing.T) {
 				Postgres: chart.CredentialsChecksum("uid", "chroma", "s3cret"),
 				S3:       chart.CredentialsChecksum("uid", "AKIA", "key"),
 			}
-			var objects bytes.Buffer
+			var hashes strings.Builder
 			for _, object := range version.Objects(values) {
-				if configMap, ok := object.Manifest.(*applycorev1.ConfigMapApplyConfiguration); ok {
-					if file := map[string]string{chart.Frontend: "frontend.yaml", chart.QueryService: "worker.yaml"}[object.Component]; file != "" {
-						golden(t, filepath.Join(folder, file), configMap.Data["config.yaml"])
-					}
-					continue
-				}
 				text, err := yaml.Marshal(object.Manifest)
 				if err != nil {
 					t.Fatal(err)
 				}
-				objects.WriteString("--- # " + object.Role + "\n")
-				objects.Write(text)
+				fmt.Fprintf(&hashes, "%x %s\n", sha256.Sum256(text), object.Role)
 			}
-			golden(t, filepath.Join(folder, "objects.yaml"), objects.String())
+			golden(t, filepath.Join(folder, "hashes.txt"), hashes.String())
 		})
 	}
 }

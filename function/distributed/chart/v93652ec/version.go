@@ -21,6 +21,8 @@ var objects string
 //   - host and port are repeated in compaction_service.work_queue, fn_consumer_service.fn_consumer.work_queue and
 //     query_service.mcmr_sysdb, where the services read them. Upstream they are one level deeper, below grpc, and the
 //     services use their defaults in a namespace called chroma.
+//
+// The files have no comments: each byte is in the ConfigMaps and in the hashes of the Pods. NOTICE names the licence.
 var (
 	//go:embed frontend.yaml
 	frontend string
