@@ -1,4 +1,4 @@
-# One cluster with a node pool for the agents, volumes and an Ingress. This is the example in the documentation of the Vald Operator.
+# A product search in one cluster. The agents have their own node pool and keep their indexes on volumes. Clients use an Ingress.
 # Before you apply it, install the Vald Helm Operator, which creates the namespace, and label the Nodes: see docs/vald.md.
 apiVersion: vald.vdaas.org/v1
 kind: ValdOperatorRelease
@@ -6,55 +6,34 @@ metadata:
   name: my-vor
   namespace: vald
 spec:
-  infrastructure:
-    - role: green
-      type: kind
-      active: true
-      clusters:
-        - id: abc-123
-          name: cluster-a
-      nodePools:
-        general:
-          name: general-pool
-          replicas: 3
-          machineResource:
-            cpu: "4"
-            memory: 16Gi
-            storage: 100Gi
-        agent:
-          name: agent-pool
-          replicas: 6
-          machineResource:
-            cpu: "8"
-            memory: 32Gi
   vectorEngine:
-    name: my-vald
+    name: products
     vald:
-      defaults:
-        logLevel: warn
       agent:
         ngt:
-          dimension: 768
-          distanceType: l2
-          objectType: float
-          creationEdgeSize: 20
-          searchEdgeSize: 10
+          dimension: 384 # The length of your vectors.
+          distanceType: cos
         persistentVolume:
-          enabled: true
-          storageClass: standard
-          accessMode: ReadWriteOnce
-      indexer:
-        indexSchedule: "@every 1m"
-        concurrency: 2
-        manager: true
-        indexDuration: 1h
-        saveDuration: 1h
+          enabled: true # The function computes the size from the memory of an agent.
+          storageClass: standard # A StorageClass of your cluster.
       gateway:
-        indexReplica: 3
-        serviceType: LoadBalancer
-        ingress:
-          enabled: true
-          host: vald.example.com
-      discoverer:
-        kind: DaemonSet
-      overlay: {}
+        indexReplica: 2 # Two agents store each vector.
+        serviceType: ClusterIP
+        ingress: {enabled: true, host: products.example.org}
+      indexer: {indexDuration: 10m, saveDuration: 30m}
+      discoverer: {kind: Deployment}
+      defaults: {logLevel: info}
+  infrastructure:
+    - clusters:
+        - {name: shop, id: shop-1} # The ValdRelease is called vald-shop: the namespace and this name.
+      active: true
+      role: production # The role and the type become labels of the ValdRelease.
+      type: on-premises
+      nodePools:
+        # For each pool: the number of Nodes, and the size of one Node.
+        agent:
+          replicas: 4
+          machineResource: {cpu: "16", memory: 64Gi}
+        general:
+          replicas: 2
+          machineResource: {cpu: "4", memory: 8Gi}

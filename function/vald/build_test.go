@@ -1,8 +1,8 @@
 package vald
 
 import (
-	"os"
-	"path/filepath"
+	"crypto/sha256"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -14,28 +14,20 @@ import (
 	"github.com/function-chroma/function-chroma/function/vald/config"
 )
 
-// TestBuildOfDocumentedExample is the whole of a ValdRelease, for people to read.
-func TestBuildOfDocumentedExample(t *testing.T) {
+// TestWholeReleaseIsUnchanged: a changed value can restart Vald's Pods after an upgrade. The golden files of
+// kubectl chroma render in plugin/command show the difference.
+func TestWholeReleaseIsUnchanged(t *testing.T) {
+	const want = "7a6a9b890d558e972bac0d212c35aa5447797c879b0005677e3d9754639038d7"
 	releases, err := Build(example(), config.New(), config.ShippedTemplate(), Capability{})
 	if err != nil || len(releases) != 1 {
 		t.Fatalf("Build(...): %d releases, %v", len(releases), err)
 	}
-	got, err := yaml.Marshal(releases[0].Manifest)
+	text, err := yaml.Marshal(releases[0].Manifest)
 	if err != nil {
 		t.Fatal(err)
 	}
-	golden := filepath.Join("testdata", "documentation.yaml")
-	if os.Getenv("UPDATE") != "" {
-		if err := os.WriteFile(golden, got, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(golden)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(string(want), string(got)); diff != "" {
-		t.Errorf("Build(...): -want, +got:\n%s", diff)
+	if got := fmt.Sprintf("%x", sha256.Sum256(text)); got != want {
+		t.Errorf("Build(...): the ValdRelease has the SHA-256 %s, want %s:\n%s", got, want, text)
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 )
 
-// example is the example of the Vald Operator's documentation, with the defaults of the API.
+// example has one cluster, a pool for the agents, volumes and an Ingress, with the defaults of the API.
 func example() *valdv1.ValdOperatorRelease {
 	return &valdv1.ValdOperatorRelease{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "vald.vdaas.org/v1", Kind: "ValdOperatorRelease"},

@@ -24,7 +24,7 @@ func TestExamplesGiveTheirReleases(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := map[string][]string{
-		"vald-single.yaml":     {"vald-cluster-a"},
+		"vald-single.yaml":     {"vald-shop"},
 		"vald-one-pool.yaml":   {"vald-kind"},
 		"vald-clusters.yaml":   {"vald-tokyo", "vald-osaka", "vald-taiwan"},
 		"vald-blue-green.yaml": {"vald-blue", "vald-green"},

@@ -41,6 +41,12 @@ func Record(ctx context.Context, commit, testdata, restic string) (folder string
 	if err := released.record(ctx, folder, restic); err != nil {
 		return "", err
 	}
+	// In these releases the example is a copy from Vald's documentation. The surface has its fields.
+	if name == "3e111a46" || name == "8ec12a0e" {
+		if err := os.Remove(filepath.Join(folder, folderExamples, "vald-single.yaml")); err != nil {
+			return "", err
+		}
+	}
 	log := exec.CommandContext(ctx, "git", "log", "-1", "--format=%cd %H", "--date=format-local:%Y-%m-%dT%H:%M:%SZ", name, "--")
 	log.Env = append(os.Environ(), "TZ=UTC")
 	line, err := output(log)

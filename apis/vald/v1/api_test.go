@@ -18,10 +18,6 @@ import (
 	"github.com/function-chroma/function-chroma/apis/definition/validation"
 )
 
-// documentation is the example of the Vald Operator's documentation. It has no machineResource.name, no saveSchedule and
-// no suspend flags, which that operator's own API requires.
-const documentation = "vald-single.yaml"
-
 // examples of the project by file name and position.
 func examples(t *testing.T) map[string]map[string]any {
 	t.Helper()
@@ -129,7 +125,7 @@ func TestAPIRefusesInvalidValdRelease(t *testing.T) {
 	const vald = "spec.vectorEngine.vald."
 	cases := map[string]struct {
 		reason string
-		// change to the documentation's example.
+		// change to the example with one cluster.
 		path  string
 		value any
 		// want is part of what the API server says. Empty: it accepts.
@@ -164,13 +160,15 @@ func TestAPIRefusesInvalidValdRelease(t *testing.T) {
 		"OverlayIsAnArray":     {"Its root is a ValdRelease.", vald + "overlay", []any{}, "must be of type object: \"array\""},
 		"OverlayIsAString":     {"Its root is a ValdRelease.", vald + "overlay", "spec: {}", "must be of type object: \"string\""},
 		"OverlayWithAnything":  {"The build says what is wrong with it.", vald + "overlay", map[string]any{"spec": map[string]any{"x": []any{1, "a"}}}, ""},
+		"EmptyOverlay":         {"It changes nothing.", vald + "overlay", map[string]any{}, ""},
+		"ScheduleAsInterval":   {"A CronJob accepts it.", vald + "indexer.indexSchedule", "@every 5m", ""},
 		"NothingAboutIndexer":  {"All of it has defaults.", vald + "indexer", nil, ""},
 		"NothingAboutDefaults": {"All of it has defaults.", vald + "defaults", nil, ""},
 	}
 	v := validator(t)
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			object := examples(t)[documentation+"/0"]
+			object := examples(t)["vald-single.yaml/0"]
 			change(t, object, strings.Split(tc.path, "."), tc.value)
 			got := ""
 			if errs := v.Validate(object, nil); len(errs) > 0 {

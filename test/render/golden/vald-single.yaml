@@ -9,19 +9,19 @@ spec:
     resourceRefs:
     - apiVersion: vald.vdaas.org/v1
       kind: ValdRelease
-      name: vald-cluster-a
+      name: vald-shop
 status:
   clusters:
   - active: true
-    agents: 12
-    cpu: 2400m
+    agents: 8
+    cpu: 4800m
     created: false
-    id: abc-123
-    memory: 10308M
-    name: cluster-a
-    release: vald-cluster-a
-    role: green
-    volume: 15Gi
+    id: shop-1
+    memory: 20616M
+    name: shop
+    release: vald-shop
+    role: production
+    volume: 29Gi
   conditions:
   - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: WatchCircuitClosed
@@ -49,21 +49,21 @@ status:
   progress:
     completed: 1
     total: 3
-  specHash: 8b958f77df1bdd10b889648d76b1506d
+  specHash: 5795ba99f1a62c35a670778ed2119f07
 ---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
 metadata:
   annotations:
-    crossplane.io/composition-resource-name: valdrelease-cluster-a
+    crossplane.io/composition-resource-name: valdrelease-shop
   labels:
     app.kubernetes.io/managed-by: vald.vdaas.org
     crossplane.io/composite: my-vor
     managed-generation: "0"
-    role: green
-    type: kind
+    role: production
+    type: on-premises
     vald.vdaas.org/managed-resource: ValdRelease
-  name: vald-cluster-a
+  name: vald-shop
   namespace: vald
   ownerReferences:
   - apiVersion: vald.vdaas.org/v1
@@ -81,18 +81,18 @@ spec:
     kind: StatefulSet
     logging:
       format: raw
-      level: warn
+      level: info
       logger: glg
-    maxReplicas: 12
-    minReplicas: 12
+    maxReplicas: 8
+    minReplicas: 8
     ngt:
       auto_index_check_duration: -1h
       auto_index_duration_limit: -1h
       auto_save_index_duration: -1h
       bulk_insert_chunk_size: 10
       creation_edge_size: 20
-      dimension: 768
-      distance_type: l2
+      dimension: 384
+      distance_type: cos
       enable_copy_on_write: true
       enable_in_memory_mode: false
       index_path: /var/ngt/index
@@ -104,15 +104,15 @@ spec:
     persistentVolume:
       accessMode: ReadWriteOnce
       enabled: true
-      size: 15Gi
+      size: 29Gi
       storageClass: standard
     podManagementPolicy: Parallel
     resources:
       limits:
-        cpu: 4800m
+        cpu: 9600m
       requests:
-        cpu: 2400m
-        memory: 10308M
+        cpu: 4800m
+        memory: 20616M
     rollingUpdate:
       maxSurge: "1"
       maxUnavailable: "1"
@@ -137,7 +137,7 @@ spec:
       tag: nightly
     logging:
       format: raw
-      level: warn
+      level: info
       logger: glg
     observability:
       enabled: true
@@ -161,13 +161,12 @@ spec:
       name: vald
     discoverer:
       discovery_duration: 200ms
-    externalTrafficPolicy: Local
     image:
       pullPolicy: IfNotPresent
-    kind: DaemonSet
+    kind: Deployment
     logging:
       format: raw
-      level: warn
+      level: info
       logger: glg
     nodeSelector:
       namespace: vald
@@ -179,10 +178,7 @@ spec:
       requests:
         cpu: 200m
         memory: 65Mi
-    rollingUpdate:
-      maxSurge: 30%
-      maxUnavailable: 0%
-    serviceType: NodePort
+    serviceType: ClusterIP
     tolerations:
     - effect: NoSchedule
       key: namespace
@@ -202,7 +198,7 @@ spec:
     lb:
       enabled: true
       gateway_config:
-        index_replica: 3
+        index_replica: 2
       hpa:
         targetCPUUtilizationPercentage: 80
       image:
@@ -211,15 +207,15 @@ spec:
         defaultBackend:
           enabled: false
         enabled: true
-        host: vald.example.com
+        host: products.example.org
         pathType: Prefix
         servicePort: grpc
       logging:
         format: raw
-        level: warn
+        level: info
         logger: glg
-      maxReplicas: 24
-      minReplicas: 6
+      maxReplicas: 16
+      minReplicas: 4
       nodeSelector:
         namespace: vald
         type: general
@@ -233,7 +229,7 @@ spec:
       rollingUpdate:
         maxSurge: 25%
         maxUnavailable: 10%
-      serviceType: LoadBalancer
+      serviceType: ClusterIP
       tolerations:
       - effect: NoSchedule
         key: namespace
@@ -258,14 +254,14 @@ spec:
       image:
         pullPolicy: IfNotPresent
       indexer:
-        auto_index_check_duration: 1h
+        auto_index_check_duration: 10m
         auto_index_duration_limit: 1h
         auto_save_index_duration_limit: -1h
-        auto_save_index_wait_duration: 1h
-        concurrency: 2
+        auto_save_index_wait_duration: 30m
+        concurrency: 1
       logging:
         format: raw
-        level: warn
+        level: info
         logger: glg
       nodeSelector:
         namespace: vald
@@ -304,6 +300,6 @@ severity: Normal
 ---
 apiVersion: render.crossplane.io/v1beta1
 kind: Result
-message: Composed resource "valdrelease-cluster-a" is not yet ready
+message: Composed resource "valdrelease-shop" is not yet ready
 reason: ComposeResources
 severity: Normal

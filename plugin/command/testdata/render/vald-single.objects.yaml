@@ -2,15 +2,15 @@ apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
 metadata:
   annotations:
-    crossplane.io/composition-resource-name: valdrelease-cluster-a
+    crossplane.io/composition-resource-name: valdrelease-shop
   labels:
     app.kubernetes.io/managed-by: vald.vdaas.org
     crossplane.io/composite: my-vor
     managed-generation: "3"
-    role: green
-    type: kind
+    role: production
+    type: on-premises
     vald.vdaas.org/managed-resource: ValdRelease
-  name: vald-cluster-a
+  name: vald-shop
   namespace: vald
 spec:
   agent:
@@ -21,18 +21,18 @@ spec:
     kind: StatefulSet
     logging:
       format: raw
-      level: warn
+      level: info
       logger: glg
-    maxReplicas: 12
-    minReplicas: 12
+    maxReplicas: 8
+    minReplicas: 8
     ngt:
       auto_index_check_duration: -1h
       auto_index_duration_limit: -1h
       auto_save_index_duration: -1h
       bulk_insert_chunk_size: 10
       creation_edge_size: 20
-      dimension: 768
-      distance_type: l2
+      dimension: 384
+      distance_type: cos
       enable_copy_on_write: true
       enable_in_memory_mode: false
       index_path: /var/ngt/index
@@ -44,15 +44,15 @@ spec:
     persistentVolume:
       accessMode: ReadWriteOnce
       enabled: true
-      size: 15Gi
+      size: 29Gi
       storageClass: standard
     podManagementPolicy: Parallel
     resources:
       limits:
-        cpu: 4800m
+        cpu: 9600m
       requests:
-        cpu: 2400m
-        memory: 10308M
+        cpu: 4800m
+        memory: 20616M
     rollingUpdate:
       maxSurge: "1"
       maxUnavailable: "1"
@@ -77,7 +77,7 @@ spec:
       tag: nightly
     logging:
       format: raw
-      level: warn
+      level: info
       logger: glg
     observability:
       enabled: true
@@ -101,13 +101,12 @@ spec:
       name: vald
     discoverer:
       discovery_duration: 200ms
-    externalTrafficPolicy: Local
     image:
       pullPolicy: IfNotPresent
-    kind: DaemonSet
+    kind: Deployment
     logging:
       format: raw
-      level: warn
+      level: info
       logger: glg
     nodeSelector:
       namespace: vald
@@ -119,10 +118,7 @@ spec:
       requests:
         cpu: 200m
         memory: 65Mi
-    rollingUpdate:
-      maxSurge: 30%
-      maxUnavailable: 0%
-    serviceType: NodePort
+    serviceType: ClusterIP
     tolerations:
     - effect: NoSchedule
       key: namespace
@@ -142,7 +138,7 @@ spec:
     lb:
       enabled: true
       gateway_config:
-        index_replica: 3
+        index_replica: 2
       hpa:
         targetCPUUtilizationPercentage: 80
       image:
@@ -151,15 +147,15 @@ spec:
         defaultBackend:
           enabled: false
         enabled: true
-        host: vald.example.com
+        host: products.example.org
         pathType: Prefix
         servicePort: grpc
       logging:
         format: raw
-        level: warn
+        level: info
         logger: glg
-      maxReplicas: 24
-      minReplicas: 6
+      maxReplicas: 16
+      minReplicas: 4
       nodeSelector:
         namespace: vald
         type: general
@@ -173,7 +169,7 @@ spec:
       rollingUpdate:
         maxSurge: 25%
         maxUnavailable: 10%
-      serviceType: LoadBalancer
+      serviceType: ClusterIP
       tolerations:
       - effect: NoSchedule
         key: namespace
@@ -198,14 +194,14 @@ spec:
       image:
         pullPolicy: IfNotPresent
       indexer:
-        auto_index_check_duration: 1h
+        auto_index_check_duration: 10m
         auto_index_duration_limit: 1h
         auto_save_index_duration_limit: -1h
-        auto_save_index_wait_duration: 1h
-        concurrency: 2
+        auto_save_index_wait_duration: 30m
+        concurrency: 1
       logging:
         format: raw
-        level: warn
+        level: info
         logger: glg
       nodeSelector:
         namespace: vald
