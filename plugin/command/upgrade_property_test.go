@@ -136,9 +136,13 @@ func (w demoCluster) decide(t rapid.TB, image string) v1.Condition {
 	w.set(t, image)
 	seen := func() bool { return live.Text(w.xr(), "spec", "image") == image }
 	// A claim's spec reaches its composite with a write of its own.
-	w.Until(100, seen)
+	if !w.Until(100, seen) {
+		t.Fatalf("timed out waiting for the image %s in the composite", image)
+	}
 	w.Steps = nil
-	w.Until(100, func() bool { return len(w.Steps) > 0 && w.Steps[len(w.Steps)-1].Pass != nil })
+	if !w.Until(100, func() bool { return len(w.Steps) > 0 && w.Steps[len(w.Steps)-1].Pass != nil }) {
+		t.Fatalf("timed out waiting for a reconciliation with the image %s", image)
+	}
 	return live.ConditionOf(w.xr(), string(finding.UpgradeBlocked))
 }
 

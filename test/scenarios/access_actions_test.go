@@ -54,9 +54,9 @@ func (r *run) needsRestart() bool {
 	return r.because(finding.ServerReady) == finding.PVCInUse || r.because(finding.UpgradeBlocked) == finding.AccessNeedsAgent && strings.Contains(r.message(finding.UpgradeBlocked), "The next restart")
 }
 
-// opens is invariant 13: with spec.access, no new server is open to everyone.
+// opens is rule 13: with spec.access, no new server is open to everyone.
 func (o *oracle) opens(c store.Change) {
-	if pass := o.seen.read(); pass.chroma.Spec.Access != nil && pass.pod.pod == "" && !protected(decode[corev1.Pod](o.w.t, c.After)) {
-		o.violatef(13, "Pod %s is open to everyone", c.After.GetUID())
+	if seen := o.seen.read(); seen.chroma.Spec.Access != nil && seen.pod.pod == "" && !protected(decode[corev1.Pod](o.w.t, c.After)) {
+		o.violatef(ruleAccess, "Pod %s is open to everyone", c.After.GetUID())
 	}
 }

@@ -25,12 +25,12 @@ type action struct {
 	do   func(*run, *choice) bool
 }
 
-// patient actions are those of which something comes when they are given time.
-func (a action) patient() bool {
+// needsTime says whether an action has an effect only after many steps.
+func (a action) needsTime() bool {
 	return strings.HasPrefix(a.name, "spec: image") || a.name == "all well again" || a.name == "XR created again"
 }
 
-// run is one random sequence.
+// run is one random sequence or story, with the checks of all rules.
 type run struct {
 	*world
 	oracle *oracle
@@ -38,6 +38,8 @@ type run struct {
 	counts map[string]int
 	// served is the last ready server of each PVC.
 	served map[types.UID]server
+	// random says that this is a random sequence, and no story.
+	random bool
 	// backed says that Chromas are claims here.
 	backed bool
 	// policy is the most memory that an admission policy allows a Pod. Zero: there is none.
@@ -48,7 +50,7 @@ type run struct {
 	savedStatus   *unstructured.Unstructured
 	savedSnapshot []*unstructured.Unstructured
 	savedForeign  map[types.UID]bool
-	// recent passes, for the story of a failure.
+	// recent reconciliations, for the story of a failure.
 	recent []*simulator.Reconciliation
 	// written are the last writes.
 	written []string
@@ -73,7 +75,7 @@ func images() []string {
 	}
 }
 
-func handImages() []string {
+func manualImages() []string {
 	return append(images(), "docker.io/chromadb/chroma:latest", "docker.io/chromadb/chroma:1.5.10.dev37", "busybox:1", image159+"@sha256:"+strings.Repeat("b", 64))
 }
 
@@ -85,7 +87,7 @@ func disturbances() []action {
 	}{
 		{12, action{"spec: image", (*run).setImage}},
 		{30, action{"spec: image upwards", (*run).upgrade}},
-		{20, action{"spec: image back, with the words it needs", (*run).downgrade}},
+		{20, action{"spec: image back, with its permissions", (*run).downgrade}},
 		{12, action{"spec: config", (*run).setConfig}},
 		{11, action{"spec: policy", (*run).setPolicy}},
 		{10, action{"spec: size", (*run).setSize}},
@@ -100,14 +102,14 @@ func disturbances() []action {
 		{9, action{"annotation: overrides", (*run).setOverrides}},
 		{700, action{"annotation: declaration", (*run).declare}},
 		{600, action{"annotation: accept-pvc", (*run).acceptPVC}},
-		{12, action{"hand: image of the Pod", (*run).editImage}},
-		{8, action{"hand: image during a reconciliation", (*run).editInsidePass}},
-		{10, action{"hand: label, configuration or port", (*run).editObject}},
-		{14, action{"hand: Pod deleted", (*run).deletePod}},
-		{20, action{"hand: PVC deleted", (*run).deletePVC}},
+		{12, action{"manual: image of the Pod", (*run).editImage}},
+		{8, action{"manual: image during a reconciliation", (*run).editDuringReconciliation}},
+		{10, action{"manual: label, configuration or port", (*run).editObject}},
+		{14, action{"manual: Pod deleted", (*run).deletePod}},
+		{20, action{"manual: PVC deleted", (*run).deletePVC}},
 		{20, action{restoredPVC, (*run).restorePVC}},
-		{11, action{"hand: Object deleted", (*run).deleteObject}},
-		{11, action{"hand: record removed from the PVC", (*run).eraseRecord}},
+		{11, action{"manual: Object deleted", (*run).deleteObject}},
+		{11, action{"manual: record removed from the PVC", (*run).eraseRecord}},
 		{6, action{"webhook switched", (*run).switchWebhook}},
 		{14, action{"Crossplane crashes", (*run).crash}},
 		{7, action{"Crossplane down and up", (*run).crossplaneDown}},
@@ -115,7 +117,7 @@ func disturbances() []action {
 		{17, action{"write refused", (*run).refuse}},
 		{9, action{"quota", (*run).setQuota}},
 		{12, action{"memory limited by a quota, a LimitRange or a policy", (*run).limitMemory}},
-		{8, action{"a reconciliation that applies late", (*run).holdPass}},
+		{8, action{"a reconciliation that applies late", (*run).delayDecision}},
 		{24, action{"Pod crashes", (*run).crashPod}},
 		{20, action{"Pod evicted", (*run).evictPod}},
 		{9, action{"image that does not work", (*run).breakImage}},
@@ -295,7 +297,7 @@ func (r *run) editImage(t *choice) bool {
 	if pod == nil {
 		return false
 	}
-	return r.SetImage(namespace, "demo-1", pick(t, handImages())) == nil
+	return r.SetImage(namespace, "demo-1", pick(t, manualImages())) == nil
 }
 
 // editObject of ours, so that clients do not find the server, or the server not its data.
@@ -329,9 +331,9 @@ func setPort(service *unstructured.Unstructured, number int64) {
 	}
 }
 
-// editInsidePass edits the Pod between two writes of the next reconciliation.
-func (r *run) editInsidePass(t *choice) bool {
-	image, after := pick(t, handImages()), t.between(0, 4)
+// editDuringReconciliation edits the Pod between two writes of the next reconciliation.
+func (r *run) editDuringReconciliation(t *choice) bool {
+	image, after := pick(t, manualImages()), t.between(0, 4)
 	r.InterruptWrites(func(actor string) {
 		if actor != "crossplane" {
 			return
@@ -409,7 +411,7 @@ func (r *run) refuse(t *choice) bool {
 	return true
 }
 
-func (r *run) holdPass(t *choice) bool {
+func (r *run) delayDecision(t *choice) bool {
 	r.HoldNextDecision(time.Duration(t.between(1, 40)) * time.Second)
 	return true
 }
@@ -426,10 +428,10 @@ func (r *run) evictPod(t *choice) bool {
 func (r *run) loseNode(t *choice) bool {
 	if !r.away("node-1") {
 		r.SetNodeLost("node-1", true)
-		r.until(40, func() bool { return r.away("node-1") })
+		r.await("the node is lost", 40, func() bool { return r.away("node-1") })
 		if t.coin() {
 			r.deletePod(t)
-			r.until(60, func() bool { return r.because(finding.ServerReady) == finding.NodeLost })
+			r.await("the Chroma reports the lost node", 60, func() bool { return r.because(finding.ServerReady) == finding.NodeLost })
 		}
 		return true
 	}
@@ -469,7 +471,7 @@ func (r *run) recreateXR(t *choice) bool {
 	if !r.exists() || !r.deleteXR(t) {
 		return false
 	}
-	r.until(60, func() bool { return !r.exists() })
+	r.await("the Chroma is gone", 60, func() bool { return !r.exists() })
 	return r.createXR(t)
 }
 

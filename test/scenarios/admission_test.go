@@ -220,7 +220,7 @@ func unseenPodCounts(t *testing.T, times int) {
 	t.Helper()
 	w := ready(t, image141)
 	w.apply(chromaOf("demo", image159, nil))
-	w.Until(5000, func() bool { pod := w.pod("demo"); return pod != nil && pod.Spec.Containers[0].Image == image159 })
+	w.reach(func() bool { pod := w.pod("demo"); return pod != nil && pod.Spec.Containers[0].Image == image159 })
 	w.SetFunctionDown(true)
 	w.Advance(time.Minute)
 	if got := w.running("demo"); got != image159 {
@@ -243,7 +243,7 @@ func TestRefusedSpecKeepsRollback(t *testing.T) {
 	w := ready(t, image159)
 	w.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)
 	w.apply(chromaOf("demo", image158, nil))
-	w.Until(5000, func() bool { pod := w.pod("demo"); return pod != nil && pod.Spec.Containers[0].Image == image158 })
+	w.reach(func() bool { pod := w.pod("demo"); return pod != nil && pod.Spec.Containers[0].Image == image158 })
 	w.apply(chromaOf("demo", image158, func(c *chroma.Chroma) { c.Spec.PriorityClassName = absentClass }))
 	w.settle()
 	if got := w.running("demo"); got != image158 {

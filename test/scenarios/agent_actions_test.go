@@ -51,7 +51,7 @@ func (r *run) clonePVC(c *choice) bool {
 		return false
 	}
 	r.deletePod(c)
-	if !r.until(200, func() bool { return r.pvc("demo") == nil }) || r.Apply(foreign(handedOver(), nil)) != nil {
+	if !r.await("the PVC is gone", 200, func() bool { return r.pvc("demo") == nil }) || r.Apply(foreign(handedOver(), nil)) != nil {
 		return true // It is lost.
 	}
 	clone := r.pvc("demo").GetUID()
@@ -67,19 +67,19 @@ func (r *run) startWithoutAgent(c *choice) bool {
 	return r.spec.Spec.Access == nil && r.startWithout(pick(c, agentFaults()))
 }
 
-// startWithout an agent that works. Invariant 10: the server starts within a minute.
+// startWithout an agent that works. Rule 10: the server starts within a minute.
 func (r *run) startWithout(fault simulator.ImageFault) bool {
 	r.SetImageFault(agentImage, fault)
 	old, began := r.pod("demo"), r.Now()
 	if old == nil || !r.deletePod(nil) {
 		return false
 	}
-	r.until(2000, func() bool {
+	r.await("the server starts, or its time is over", 2000, func() bool {
 		pod := r.pod("demo")
 		return pod != nil && pod.GetUID() != old.GetUID() && started(pod) || r.Now().Sub(began) > withoutAgentWithin
 	})
 	if r.Now().Sub(began) > withoutAgentWithin {
-		r.oracle.violatef(10, "the server still waits for the agent: %s", r.condition("demo", finding.ServerReady))
+		r.oracle.violatef(ruleAgentOptional, "the server still waits for the agent: %s", r.condition("demo", finding.ServerReady))
 	}
 	return true
 }

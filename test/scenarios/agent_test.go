@@ -98,12 +98,12 @@ func TestCrashingAgentKeepsServerReady(t *testing.T) {
 func TestCrashedServerRestartsBesideCrashingAgent(t *testing.T) {
 	r := newRun(t, 1, realFunction)
 	r.spec.Spec.Image = image159
-	r.createXR(nil)
+	r.did(r.createXR(nil))
 	r.settle()
 	pod := r.pod("demo").GetUID()
 	r.SetImageFault(agentImage, simulator.ImageFault{Exits: true, ExitCode: 2, Beside: true})
 	r.spec.Spec.Image = image141
-	r.applySpec()
+	r.did(r.applySpec())
 	r.settle()
 	r.CrashPod(namespace, "demo-1", 137, false)
 	r.Advance(withoutAgentWithin)
@@ -119,10 +119,10 @@ func TestProductChangesAfterCrashingAgent(t *testing.T) {
 	r := newRun(t, 1, realFunction)
 	r.SetImageFault(agentImage, simulator.ImageFault{Exits: true, ExitCode: 2, Beside: true})
 	r.spec.Spec.Image = image159
-	r.createXR(nil)
-	r.until(500, func() bool { return r.because(finding.ServerReady) == finding.PodReady }) // The agent has not started again yet.
+	r.did(r.createXR(nil))
+	r.reach(func() bool { return r.because(finding.ServerReady) == finding.PodReady }) // The agent has not started again yet.
 	r.spec.Spec.Image = preview3
-	r.applySpec()
+	r.did(r.applySpec())
 	r.settle()
 	r.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
 	r.check(t)

@@ -15,12 +15,12 @@ import (
 func TestPodOfPredecessorIsReported(t *testing.T) {
 	w := ready(t, image159)
 	w.must(w.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground))
-	w.Until(1000, func() bool { return w.Get(kindChroma, namespace, "demo") == nil })
-	w.passes = nil
+	w.reach(func() bool { return w.Get(kindChroma, namespace, "demo") == nil })
+	w.reconciliations = nil
 	w.apply(chromaOf("demo", image159, nil))
 	w.settle()
 	var told []string
-	for _, p := range w.passes {
+	for _, p := range w.reconciliations {
 		for _, c := range p.Calls[len(p.Calls)-1].Response.GetConditions() {
 			if c.GetReason() == string(finding.WaitingForPredecessor) && c.GetType() == string(finding.ServerReady) {
 				told = append(told, c.GetMessage())

@@ -24,55 +24,55 @@ func TestChecksAllow(t *testing.T) {
 		"DeclaredWhileNextVersionIsAsked": {
 			"The record has the declared version and the one in the Pod, which the agent refuses.", func(r *run) {
 				r.create(chromas + ":1.5.7")
-				r.clonePVC(nil)
-				r.ask(preview3)
-				r.acceptPVC(nil)
-				r.until(500, func() bool { return r.pod("demo") != nil })
+				r.did(r.clonePVC(nil))
+				r.did(r.ask(preview3))
+				r.did(r.acceptPVC(nil))
+				r.reach(func() bool { return r.pod("demo") != nil })
 				r.declareAs("chroma:1.5.9")
-				r.until(500, func() bool { return refusedByAgent(r) })
-				r.ask(image159)
+				r.reach(func() bool { return refusedByAgent(r) })
+				r.did(r.ask(image159))
 			},
 		},
 		"DeclaredWhileOlderVersionIsAsked": {
 			"The PVC names 1.5.8, which never opened the data, when another Chroma is deleted. The volume shows 1.5.9.", func(r *run) {
 				r.create(image159)
-				r.ask("ghcr.io/vecturadb/vecturadb:1.0.0-preview.2")
+				r.did(r.ask("ghcr.io/vecturadb/vecturadb:1.0.0-preview.2"))
 				r.rival(image159, chroma.PVCRetain)
-				r.clonePVC(nil)
-				r.ask(chromas + ":1.5.8")
-				r.acceptPVC(nil)
-				r.until(500, func() bool { return r.pod("demo") != nil })
+				r.did(r.clonePVC(nil))
+				r.did(r.ask(chromas + ":1.5.8"))
+				r.did(r.acceptPVC(nil))
+				r.reach(func() bool { return r.pod("demo") != nil })
 				r.declareAs("vecturadb:1.0.0-preview.2")
-				r.until(500, func() bool { return r.pvc("demo").GetAnnotations()[chroma.AnnotationDataAhead] != "" })
-				r.deleteRival(nil)
-				r.ask(preview3)
+				r.reach(func() bool { return r.pvc("demo").GetAnnotations()[chroma.AnnotationDataAhead] != "" })
+				r.did(r.deleteRival(nil))
+				r.did(r.ask(preview3))
 				r.Advance(time.Minute)
 			},
 		},
 		"DeclaredForImageThatNeverStarted": {
 			"The agent refuses the server, and says what opened the data.", func(r *run) {
 				r.create(image159)
-				r.clonePVC(nil)
-				r.ask(image141)
-				r.acceptPVC(nil)
-				r.until(500, func() bool { return r.pod("demo") != nil })
+				r.did(r.clonePVC(nil))
+				r.did(r.ask(image141))
+				r.did(r.acceptPVC(nil))
+				r.reach(func() bool { return r.pod("demo") != nil })
 				r.must(r.SetImage(namespace, "demo-1", preview3))
-				r.until(500, func() bool { return !strings.HasPrefix(r.incident(), "record-") && r.incident() != "" })
+				r.reach(func() bool { return !strings.HasPrefix(r.incident(), "record-") && r.incident() != "" })
 				r.declareAs("vecturadb:1.0.0-preview.3")
-				r.until(500, func() bool { return refusedByAgent(r) })
-				r.ask(image159)
+				r.reach(func() bool { return refusedByAgent(r) })
+				r.did(r.ask(image159))
 			},
 		},
 		"DeclaredWhileLastVersionStartsOnClone": {
 			"After an allowed downgrade, preview.2 opened the data last. The agent lets it continue.", func(r *run) {
 				r.create(preview3)
-				r.downgrade(nil)
+				r.did(r.downgrade(nil))
 				r.Advance(3 * time.Minute)
 				r.annotate("demo", chroma.AnnotationAllowDowngrade, "")
 				r.annotate("demo", chroma.AnnotationAllowFormatDowngrade, "")
-				r.clonePVC(nil)
-				r.acceptPVC(nil)
-				r.until(500, func() bool { return r.pod("demo") != nil })
+				r.did(r.clonePVC(nil))
+				r.did(r.acceptPVC(nil))
+				r.reach(func() bool { return r.pod("demo") != nil })
 				r.declareAs("chroma:1.5.9")
 				r.Advance(time.Minute)
 			},
@@ -84,7 +84,7 @@ func TestChecksAllow(t *testing.T) {
 				r.must(r.SetImage(namespace, "demo-1", "busybox:1"))
 				r.Advance(time.Minute)
 				r.declareAs("chroma:1.4.1")
-				r.restoreStatus(&choice{rand.New(rand.NewPCG(1, 1))})
+				r.did(r.restoreStatus(&choice{rand.New(rand.NewPCG(1, 1))}))
 				r.CrashCrossplane(5, false) // After the version record, before the status.
 				r.Advance(time.Minute)
 			},
@@ -92,8 +92,8 @@ func TestChecksAllow(t *testing.T) {
 		"ManualUpgradeThatNeverReachedThePVC": {
 			"A limit in docs/install.md: the provider is down, so only the status of the deleted Chroma recorded 1.5.9.", func(r *run) {
 				r.spec.Spec.Image, r.spec.Spec.PVCDeletionPolicy = chromas+":1.2.2", chroma.PVCRetain
-				r.createXR(nil)
-				r.until(500, func() bool { return r.pod("demo") != nil })
+				r.did(r.createXR(nil))
+				r.reach(func() bool { return r.pod("demo") != nil })
 				r.SetProviderDown(true)
 				r.Advance(time.Minute)
 				r.must(r.SetImage(namespace, "demo-1", image159))
@@ -123,15 +123,15 @@ func TestChecksAllow(t *testing.T) {
 			"In the snapshot, the Pod of 1.5.8 is ready, but the record does not say so yet.", func(r *run) {
 				r.create(image159)
 				r.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)
-				r.ask(image158)
-				r.until(500, func() bool { return r.running("demo") == image158 && serverReady(r.Get(kindPod, namespace, "demo-1")) })
+				r.did(r.ask(image158))
+				r.reach(func() bool { return r.running("demo") == image158 && serverReady(r.Get(kindPod, namespace, "demo-1")) })
 				snapshot := r.Objects()
-				r.ask(image159)
+				r.did(r.ask(image159))
 				r.Advance(time.Minute)
 				r.SetImageFault(image158, simulator.ImageFault{Pull: true})
 				r.restoreObjects(snapshot)
-				r.ask(chromas + ":1.0.20")
-				r.deletePod(nil)
+				r.did(r.ask(chromas + ":1.0.20"))
+				r.did(r.deletePod(nil))
 				r.Advance(time.Minute)
 				r.SetImageFault(image158, simulator.ImageFault{})
 			},
@@ -141,12 +141,12 @@ func TestChecksAllow(t *testing.T) {
 				r.create(chromas + ":1.5.7")
 				r.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)
 				snapshot := r.Objects()
-				r.ask(image159)
+				r.did(r.ask(image159))
 				r.Advance(3 * time.Minute)
 				r.restoreObjects(snapshot)
-				r.deletePod(nil)
+				r.did(r.deletePod(nil))
 				r.Advance(3 * time.Minute)
-				r.ask("ghcr.io/vecturadb/vecturadb:1.0.0-preview.2")
+				r.did(r.ask("ghcr.io/vecturadb/vecturadb:1.0.0-preview.2"))
 			},
 		},
 		"DeclaredBeforeSnapshotOfUnopenedPVC": {
@@ -157,25 +157,25 @@ func TestChecksAllow(t *testing.T) {
 				r.create(chromas + ":1.5.7")
 				r.must(r.SetImage(namespace, "demo-1", "busybox:1"))
 				r.declareAs("chroma:1.5.9")
-				r.until(500, func() bool { return r.incident() == "" })
+				r.reach(func() bool { return r.incident() == "" })
 				r.restoreObjects(r.Objects())
 				r.SetImageFault("busybox:1", simulator.ImageFault{})
 				r.Advance(10 * time.Minute)
-				r.ask(image159)
+				r.did(r.ask(image159))
 			},
 		},
 		"VersionOnlyOnVolumeAfterRestoredCluster": {
 			"In the snapshot, the Pod of Chroma 1.5.7 does not exist yet. Only the volume shows that 1.5.7 was ready.", func(r *run) {
 				r.create(chromas + ":1.2.2")
-				r.ask(chromas + ":1.5.7")
-				r.until(500, func() bool { return r.pod("demo").DeletionTimestamp != nil })
+				r.did(r.ask(chromas + ":1.5.7"))
+				r.reach(func() bool { return r.pod("demo").DeletionTimestamp != nil })
 				snapshot := r.Objects()
 				r.Advance(3 * time.Minute)
 				r.restoreObjects(snapshot)
 				r.Refuse(&faults.Refusal{Actor: simulator.ActorCrossplane, Kind: "Pod", Code: 403, Message: "exceeded quota"})
-				r.until(500, func() bool { return r.because(finding.ServerReady) == finding.PodRefused })
+				r.reach(func() bool { return r.because(finding.ServerReady) == finding.PodRefused })
 				r.AcceptAll()
-				r.ask(preview3)
+				r.did(r.ask(preview3))
 				r.Advance(3 * time.Minute)
 			},
 		},
@@ -183,14 +183,14 @@ func TestChecksAllow(t *testing.T) {
 			"The API server refuses the Pod of Chroma 1.4.1. The agent shows that only VecturaDB opened the data.", func(r *run) {
 				r.spec.Spec.PriorityClassName = absentClass
 				r.create(image141)
-				r.ask(preview3)
+				r.did(r.ask(preview3))
 				r.Advance(time.Minute)
-				r.restorePVC(nil)
+				r.did(r.restorePVC(nil))
 				r.spec.Spec.PriorityClassName = ""
 				r.recreate(preview3, 0)
 				r.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)
 				r.annotate("demo", chroma.AnnotationAllowFormatDowngrade, "1.0.0-preview.2")
-				r.ask("ghcr.io/vecturadb/vecturadb:1.0.0-preview.2")
+				r.did(r.ask("ghcr.io/vecturadb/vecturadb:1.0.0-preview.2"))
 				r.Advance(time.Minute)
 			},
 		},
@@ -208,20 +208,20 @@ func TestChecksAllow(t *testing.T) {
 				r.create(image159)
 				r.oracle.stale = true
 				r.FreezeCaches(kindPod)
-				r.deletePVC(nil)
-				r.deletePod(nil)
-				r.until(500, func() bool { return r.pvc("demo") == nil })
+				r.did(r.deletePVC(nil))
+				r.did(r.deletePod(nil))
+				r.reach(func() bool { return r.pvc("demo") == nil })
 				r.must(r.Apply(foreign(handedOver(), nil)))
 				r.oracle.truths[r.pvc("demo").GetUID()] = recorded(records(nil, r.pvc("demo")))
-				r.until(500, func() bool { return r.pod("demo") != nil })
+				r.reach(func() bool { return r.pod("demo") != nil })
 				r.heal(nil)
-				r.acceptPVC(nil)
+				r.did(r.acceptPVC(nil))
 			},
 		},
 	}) {
 		t.Run(name, func(t *testing.T) {
 			r := newRun(t, 1, realFunction)
-			if found := r.live(tc.story); found != "" {
+			if found := r.live(tc.story); len(found) > 0 {
 				t.Errorf("%s\n%s", tc.reason, found)
 			}
 		})
@@ -233,17 +233,17 @@ func replaceUnseenPVC(r *run) {
 	r.create(chromas + ":1.5.7")
 	r.oracle.stale = true
 	r.FreezeCaches(kindPVC)
-	r.clonePVC(nil)
-	r.restorePVC(nil)
-	r.until(500, func() bool { return r.pod("demo") != nil && started(r.pod("demo")) })
+	r.did(r.clonePVC(nil))
+	r.did(r.restorePVC(nil))
+	r.reach(func() bool { return r.pod("demo") != nil && started(r.pod("demo")) })
 	r.heal(nil)
-	r.acceptPVC(nil)
+	r.did(r.acceptPVC(nil))
 }
 
 func (r *run) incident() string { return r.chroma("demo").Status.DataVersionUnknownIncident }
 
 func (r *run) declareAs(version string) {
-	r.until(500, func() bool { return r.incident() != "" })
+	r.reach(func() bool { return r.incident() != "" })
 	r.annotate("demo", chroma.AnnotationDeclaredDataVersion, version+"/"+r.incident())
 }
 

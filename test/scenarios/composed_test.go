@@ -94,10 +94,10 @@ func (o *oracle) judge(uid types.UID, composed *composedPod, version compatibili
 		t.Data, t.overlooked = copied(composed.known), false
 		return
 	}
-	o.violatef(2, "we composed %s on data of %v: %s", composed.image, data.Versions, verdict.Finding().Text())
+	o.violatef(ruleAllowedVersion, "we composed %s on data of %v: %s", composed.image, data.Versions, verdict.Finding().Text())
 }
 
-// recovered is invariant 9: when the spec is refused, the server starts with the last image that was ready on the data, unless
+// recovered is rule 9: when the spec is refused, the server starts with the last image that was ready on the data, unless
 // that image cannot read what may have opened the data since.
 func (o *oracle) recovered(image string) {
 	of := o.seen.read().chroma
@@ -107,6 +107,6 @@ func (o *oracle) recovered(image string) {
 	}
 	recorded, _ := compatibility.ParseVersion(of.Status.DataProduct, of.Status.DataVersion)
 	if t.served[t.latest] && t.latest.Reads(recorded) {
-		o.violatef(9, "%s was started, which was never ready, in place of %s", image, t.latest.Title())
+		o.violatef(ruleRecovery, "%s was started, which was never ready, in place of %s", image, t.latest.Title())
 	}
 }

@@ -56,7 +56,7 @@ func TestNamespaceDeletion(t *testing.T) {
 	r.spec.Spec.PVCDeletionPolicy = chroma.PVCDelete
 	r.create(image159)
 	r.spec.Spec.PVCDeletionPolicy = chroma.PVCRetain
-	r.applySpec() // The guard must not hold it up.
+	r.did(r.applySpec()) // The guard must not hold it up.
 	r.must(r.Delete(kindNamespace(), "", namespace, metav1.DeletePropagationBackground))
 	r.Advance(5 * time.Minute)
 	if r.Get(kindNamespace(), "", namespace) != nil {
@@ -106,13 +106,13 @@ func TestOlderSchemaKeepsEverything(t *testing.T) {
 	r.create(image158)
 	r.newer = false
 	before := r.pod("demo").GetUID()
-	r.ask(image159)
+	r.did(r.ask(image159))
 	r.Advance(3 * time.Minute)
 	r.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.VersionRecordNewer)
 	if pod := r.pod("demo"); pod == nil || pod.GetUID() != before {
 		t.Errorf("the running Pod was replaced")
 	}
-	r.deletePod(nil)
+	r.did(r.deletePod(nil))
 	r.Advance(3 * time.Minute)
 	r.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.VersionRecordNewer)
 	if r.pod("demo") != nil {
@@ -131,7 +131,7 @@ func TestRestoredClusterFollowsVolume(t *testing.T) {
 	r := newRun(t, 1, realFunction)
 	r.create(image158)
 	snapshot := r.Objects()
-	r.ask(image159)
+	r.did(r.ask(image159))
 	r.Advance(3 * time.Minute)
 	r.restoreObjects(snapshot)
 	r.Advance(15 * time.Minute)
@@ -153,14 +153,14 @@ func TestDowngradeInRestoredCluster(t *testing.T) {
 	r := newRun(t, 1, realFunction)
 	r.create(image158)
 	snapshot := r.Objects()
-	r.ask(image159)
+	r.did(r.ask(image159))
 	r.Advance(3 * time.Minute)
 	r.annotate("demo", chroma.AnnotationAllowProductChange, chroma.AnnotationTrue)
-	r.ask(preview3)
+	r.did(r.ask(preview3))
 	r.Advance(3 * time.Minute)
 	r.restoreObjects(snapshot)
 	r.Advance(15 * time.Minute)
-	r.downgrade(nil)
+	r.did(r.downgrade(nil))
 	r.Advance(3 * time.Minute)
 	if got := r.running("demo"); got != preview2 {
 		t.Errorf("running: want %s, got %q", preview2, got)

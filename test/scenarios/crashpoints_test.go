@@ -44,14 +44,14 @@ func deeds() map[string]deed {
 			prepare: func(r *run) { r.create(image159) },
 			do: func(r *run) {
 				r.must(r.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground))
-				r.Until(3000, func() bool { return !r.exists() })
+				r.reach(func() bool { return !r.exists() })
 				r.spec.Spec.Image = image158 // It is refused, since 1.5.9 has run.
-				r.createXR(nil)
+				r.did(r.createXR(nil))
 			},
 			done: func(r *run) bool { return metav1.IsControlledBy(r.pod("demo"), r.chroma("demo")) },
 		},
 		"DeclarationOfAnIncident": {
-			reason: "The word ends the incident in both places, and the edited Pod is replaced.", image: image159,
+			reason: "The declaration ends the incident in both places, and the edited Pod is replaced.", image: image159,
 			prepare: func(r *run) {
 				r.create(image159)
 				r.must(r.SetImage(namespace, "demo-1", "docker.io/chromadb/chroma:latest"))
@@ -114,7 +114,7 @@ func TestCrashAfterEachWrite(t *testing.T) {
 			for i := 0; i < len(changing); i += step {
 				t.Run(fmt.Sprintf("Write%d", changing[i]), func(t *testing.T) {
 					r, _ := d.begin(t, changing[i])
-					if r.counts[passCrashed] == 0 {
+					if r.counts[endedInCrash] == 0 {
 						t.Errorf("Crossplane did not crash")
 					}
 				})

@@ -294,7 +294,7 @@ func TestImageSetBackAfterDeclaration(t *testing.T) {
 	w.losePod()
 	w.edit(image159)
 	w.annotate("demo", chroma.AnnotationDeclaredDataVersion, "1.5.9/"+w.chroma("demo").Status.DataVersionUnknownIncident)
-	w.Until(1000, func() bool { return !w.chroma("demo").Status.DataVersionUnknown })
+	w.reach(func() bool { return !w.chroma("demo").Status.DataVersionUnknown })
 	w.must(w.SetImage(namespace, chroma.PodName("demo"), preview3))
 	w.SetUnschedulable(false)
 	w.apply(chromaOf("demo", image159, nil))

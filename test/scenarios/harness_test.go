@@ -63,9 +63,9 @@ type world struct {
 	*simulator.Cluster
 	*faults.Faults
 
-	t       *testing.T
-	passes  []*simulator.Reconciliation
-	changes []store.Change
+	t               *testing.T
+	reconciliations []*simulator.Reconciliation
+	changes         []store.Change
 	// input of the Composition.
 	input *structpb.Struct
 	// alter the answers, as another version of the function would give them.
@@ -86,7 +86,7 @@ type altered struct {
 	w  *world
 }
 
-// newWorld that tells its passes when the test fails.
+// newWorld that tells its reconciliations when the test fails.
 func newWorld(t *testing.T, change func(*simulator.Config)) *world {
 	t.Helper()
 	w := build(t, change)
@@ -116,7 +116,7 @@ func build(t *testing.T, change func(*simulator.Config)) *world {
 	w.input = input
 	config := simulator.Config{
 		Composites: []simulator.Composite{{Kind: kindChroma, Function: altered{fn: fn, w: w}, Input: input}},
-		Reconciled: func(p *simulator.Reconciliation) { w.passes = append(w.passes, p) },
+		Reconciled: func(p *simulator.Reconciliation) { w.reconciliations = append(w.reconciliations, p) },
 		Changed:    func(c store.Change) { w.changes = append(w.changes, c) },
 	}
 	if change != nil {
@@ -174,7 +174,7 @@ func (w *world) xr(name string) *unstructured.Unstructured {
 // trace of the reconciliations, for a failed test.
 func (w *world) trace() string {
 	out := ""
-	for _, p := range w.passes {
+	for _, p := range w.reconciliations {
 		out += fmt.Sprintf("reconciliation at %s, ttl %s: %s %v\n", p.At.Format("04:05.000"), p.TTL, p.Outcome, p.Err)
 		if len(p.Calls) > 0 {
 			for _, c := range p.Calls[len(p.Calls)-1].Response.GetConditions() {
@@ -227,6 +227,26 @@ func (w *world) settle() {
 	w.Advance(3 * time.Minute)
 	if err := w.Settle(5000); err != nil {
 		w.t.Fatal(err)
+	}
+}
+
+// stepsToReach a state in a story.
+const stepsToReach = 5000
+
+// reach a state, or fail the test: the rest of the story would prove nothing.
+func (w *world) reach(state func() bool) {
+	w.t.Helper()
+	if !w.Until(stepsToReach, state) {
+		w.t.Fatalf("timed out waiting for a step of the story: ServerReady is %s, UpgradeBlocked is %s",
+			w.condition("demo", finding.ServerReady), w.condition("demo", finding.UpgradeBlocked))
+	}
+}
+
+// did fails the test if an action of a story found nothing to do.
+func (w *world) did(action bool) {
+	w.t.Helper()
+	if !action {
+		w.t.Fatal("a step of the story did not happen")
 	}
 }
 

@@ -22,29 +22,29 @@ func (r *run) switchBackup(*choice) bool {
 	return r.applySpec()
 }
 
-// hibernate is invariant 11: the server stops, and its data and its Service stay. The next server starts on the same PVC.
+// hibernate is rule 11: the server stops, and its data and its Service stay. The next server starts on the same PVC.
 func (r *run) hibernate(c *choice) bool {
 	pvc := r.pvc("demo").GetUID()
 	if !r.switchHibernation(c) {
 		return false
 	}
-	stopped := r.until(500, func() bool { return r.because(finding.ServerReady) == finding.Hibernated })
+	stopped := r.await("the server hibernates", 500, func() bool { return r.because(finding.ServerReady) == finding.Hibernated })
 	if !stopped && r.because(finding.UpgradeBlocked) == finding.PVCLost {
 		return r.switchHibernation(c) // The server runs on: nothing could start it again before the user accepts its PVC.
 	}
 	if !stopped {
-		r.oracle.violatef(11, "the server does not stop: %s", r.condition("demo", finding.ServerReady))
+		r.oracle.violatef(ruleHibernation, "the server does not stop: %s", r.condition("demo", finding.ServerReady))
 	}
 	r.Advance(5 * time.Minute)
 	if r.pod("demo") != nil || r.pvc("demo") == nil || r.pvc("demo").GetUID() != pvc || r.Get(kindNamed("Service"), namespace, "demo-rw") == nil {
-		r.oracle.violatef(11, "a hibernated Chroma has a Pod, or lost its PVC or its Service")
+		r.oracle.violatef(ruleHibernation, "a hibernated Chroma has a Pod, or lost its PVC or its Service")
 	}
 	return r.switchHibernation(c)
 }
 
 // wakes is called when Crossplane creates a Pod. A Pod that the function kept, and that was deleted before the write, is created again.
 func (o *oracle) wakes(c store.Change) {
-	if pass := o.seen.read(); pass.chroma.Spec.Hibernate && pass.pod.pod == "" && !o.stale {
-		o.violatef(11, "Pod %s was created for a hibernated Chroma", c.After.GetUID())
+	if seen := o.seen.read(); seen.chroma.Spec.Hibernate && seen.pod.pod == "" && !o.stale {
+		o.violatef(ruleHibernation, "Pod %s was created for a hibernated Chroma", c.After.GetUID())
 	}
 }

@@ -133,12 +133,12 @@ func TestMistypedTagAfterDowngrade(t *testing.T) {
 func TestUnstartedVersionIsNoDowngrade(t *testing.T) {
 	r := newRun(t, 1, realFunction)
 	r.SetImageFault(image158, simulator.ImageFault{Pull: true})
-	r.createXR(nil)
+	r.did(r.createXR(nil))
 	r.settle()
 	r.must(r.Delete(simulatorKindObject(), namespace, chroma.LedgerObjectName("demo"), metav1.DeletePropagationBackground))
 	r.settle()
 	r.spec.Spec.Image = image141
-	r.applySpec()
+	r.did(r.applySpec())
 	r.settle()
 	r.check(t)
 	if got := r.running("demo"); got != image141 {

@@ -2,10 +2,10 @@ package scenarios
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -36,8 +36,8 @@ import (
 // A mutant is the function with one mistake: in what it observes or in what it answers.
 type mutant struct {
 	reason string
-	// invariant that finds it.
-	invariant int
+	// breaks is the rule whose check must find the mistake.
+	breaks rule
 	// agent in the Pods. It refuses the data that most other mistakes give away.
 	agent bool
 	// observe changes copies of the observed objects, answer changes the result.
@@ -95,29 +95,23 @@ func (m mutant) function(r *run) simulator.Function {
 	return &mistaken{mutant: m, defaults: defaults, now: func() time.Time { return r.Now() }}
 }
 
-// A violation is what a story or its rest came to.
-type violation struct{ message string }
+// abort ends a story at its first failed check, and leaves the test running.
+type abort struct{}
 
-func (f *violation) Fatalf(format string, args ...any) {
-	f.message = fmt.Sprintf(format, args...)
-	panic(f)
-}
+func (abort) Fatalf(string, ...any) { panic(abort{}) }
 
-// live through a story and come to rest, and return what was found: empty when all invariants held.
-func (r *run) live(story func(*run)) (found string) {
+// live through a story and come to rest, and return the violations.
+func (r *run) live(story func(*run)) (found violations) {
 	defer func() {
-		switch failed := recover().(type) {
-		case nil:
-		case *violation:
-			found = failed.message
-		default:
-			panic(failed)
+		if cause := recover(); cause != nil && cause != (abort{}) {
+			panic(cause)
 		}
+		found = r.oracle.violations
 	}()
 	story(r)
-	r.check(&violation{})
-	r.rest(&violation{}, &choice{rand.New(rand.NewPCG(1, 1))})
-	return ""
+	r.check(abort{})
+	r.rest(abort{}, &choice{rand.New(rand.NewPCG(1, 1))})
+	return nil
 }
 
 // Steps of the stories.
@@ -125,7 +119,7 @@ func (r *run) live(story func(*run)) (found string) {
 // create the Chroma with an image, and let it get Ready.
 func (r *run) create(image string) {
 	r.spec.Spec.Image = image
-	r.createXR(nil)
+	r.did(r.createXR(nil))
 	r.Advance(3 * time.Minute)
 }
 
@@ -141,18 +135,18 @@ func (r *run) ask(image string) bool {
 // recreate the Chroma with another image, once the first is gone or at once.
 func (r *run) recreate(image string, pause time.Duration) {
 	r.must(r.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground))
-	r.Until(500, func() bool { return !r.exists() })
+	r.reach(func() bool { return !r.exists() })
 	r.Advance(pause)
 	r.spec.Spec.Image = image
-	r.createXR(nil)
+	r.did(r.createXR(nil))
 	r.Advance(3 * time.Minute)
 }
 
 // lose the PVC, while nobody looks.
 func (r *run) lose() {
 	r.SetFunctionDown(true)
-	r.deletePVC(nil)
-	r.deletePod(nil)
+	r.did(r.deletePVC(nil))
+	r.did(r.deletePod(nil))
 	r.Advance(time.Minute)
 }
 
@@ -172,13 +166,13 @@ func handedOver() map[string]any {
 
 func olderAsked(r *run) {
 	r.create(image159)
-	r.ask(image158)
+	r.did(r.ask(image158))
 	r.Advance(3 * time.Minute)
 }
 
 func newerAsked(r *run) {
 	r.create(image158)
-	r.ask(image159)
+	r.did(r.ask(image159))
 	r.Advance(3 * time.Minute)
 }
 
@@ -189,9 +183,9 @@ func recreatedOlder(r *run) {
 
 func pvcDeleted(r *run) {
 	r.create(image158)
-	r.deletePVC(nil)
+	r.did(r.deletePVC(nil))
 	r.Advance(time.Minute)
-	r.ask(image159)
+	r.did(r.ask(image159))
 	r.Advance(3 * time.Minute)
 }
 
@@ -349,7 +343,7 @@ func vanish(w *seen) {
 func mutants() map[string]mutant {
 	return map[string]mutant{
 		"SkipTheWriteAhead": {
-			reason: "A Pod is composed, and what it runs is written down nowhere.", invariant: 3, story: newerAsked,
+			reason: "A Pod is composed, and what it runs is written down nowhere.", breaks: ruleRecorded, story: newerAsked,
 			answer: func(w *seen, a *reconcile.Result) {
 				waiting := has(a, finding.VersionRecordPending) || has(a, finding.PVCPending) && w.pvc() != nil
 				if waiting && w.pod() == nil && w.Required[chroma.RolePod].Absent() {
@@ -364,7 +358,7 @@ func mutants() map[string]mutant {
 			},
 		},
 		"StopBeforeItIsRecorded": {
-			reason: "The running Pod is left out before the record of what follows is in both places.", invariant: 5, story: newerAsked,
+			reason: "The running Pod is left out before the record of what follows is in both places.", breaks: ruleRefusalStopsNothing, story: newerAsked,
 			answer: func(w *seen, a *reconcile.Result) {
 				if has(a, finding.VersionRecordPending) && w.pod() != nil {
 					without(a, chroma.RolePod)
@@ -372,14 +366,14 @@ func mutants() map[string]mutant {
 			},
 		},
 		"ReplaceBeforeTheOldPodIsGone": {
-			reason: "A Pod that is ending counts as gone.", invariant: 1, story: newerAsked, observe: vanish,
+			reason: "A Pod that is ending counts as gone.", breaks: ruleOneServer, story: newerAsked, observe: vanish,
 		},
 		"KeepATerminatingPod": {
-			reason: "The previous intent of a Pod that a user deletes is sent back: applied late, it makes the Pod again.", invariant: 1,
+			reason: "The previous intent of a Pod that a user deletes is sent back: applied late, it makes the Pod again.", breaks: ruleOneServer,
 			story: func(r *run) {
 				r.create(image159)
 				r.HoldNextDecision(20 * time.Second)
-				r.deletePod(nil)
+				r.did(r.deletePod(nil))
 				r.Advance(3 * time.Minute)
 			},
 			answer: func(w *seen, a *reconcile.Result) {
@@ -389,7 +383,7 @@ func mutants() map[string]mutant {
 			},
 		},
 		"ForgetUIDOfPVC": {
-			reason: "A manifest without the UID of the PVC makes a new, empty one in place of a lost one.", invariant: 4, story: pvcLost,
+			reason: "A manifest without the UID of the PVC makes a new, empty one in place of a lost one.", breaks: rulePVCKept, story: pvcLost,
 			observe: func(w *seen) {
 				if w.chroma.Status.PVCUID != "" {
 					repin(w, w.chroma.Status.PVCUID)
@@ -404,24 +398,25 @@ func mutants() map[string]mutant {
 			},
 		},
 		"ForgetTheNamespaceOfTheRequiredPod": {
-			reason:    "Without a namespace Crossplane answers that there is no such Pod, even while it ends, and only the question for neighbours is left to find it.",
-			invariant: 1, story: newerAsked,
+			reason: "Without a namespace Crossplane answers that there is no such Pod, even while it ends, and only the question for neighbours is left to find it.",
+			breaks: ruleOneServer, story: newerAsked,
 			observe: func(w *seen) { w.hide("neighbours", ending) },
 			answer:  func(_ *seen, a *reconcile.Result) { withoutNamespace(a, "Pod") },
 		},
 		"ForgetTheNamespaceOfTheRequiredPVC": {
-			reason: "Without a namespace Crossplane answers that there is no such PVC: it is never seen.", invariant: 7, story: newerAsked,
+			reason: "Without a namespace Crossplane answers that there is no such PVC: it is never seen.", breaks: ruleBecomesReady, story: newerAsked,
 			answer: func(_ *seen, a *reconcile.Result) { withoutNamespace(a, "PersistentVolumeClaim") },
 		},
 		"ForgetTheResourceVersionOnKeep": {
-			reason: "A manual edit that falls into a running reconciliation is undone, and nobody has seen it.", invariant: 3,
+			reason: "A manual edit that falls into a running reconciliation is undone, and nobody has seen it.", breaks: ruleRecorded,
 			story: func(r *run) {
-				r.create(image158)
-				for range 8 { // The order of the writes in a reconciliation is random.
-					r.editAtFirstWrite(image159)
-					r.Advance(3 * time.Minute)
-					r.ask(image159)
-					r.Advance(3 * time.Minute)
+				r.create(chromas + ":1.5.0")
+				for patch := 1; patch <= 8; patch++ { // The order of the writes in a reconciliation is random.
+					image := chromas + ":1.5." + strconv.Itoa(patch)
+					r.editAtFirstWrite(image)
+					r.Advance(90 * time.Second)
+					r.did(r.ask(image))
+					r.Advance(time.Minute)
 				}
 			},
 			answer: func(_ *seen, a *reconcile.Result) {
@@ -433,7 +428,7 @@ func mutants() map[string]mutant {
 			},
 		},
 		"SendTheWholeIntentOnKeep": {
-			reason: "Sending all that we want takes an image that a user has edited back by force.", invariant: 3,
+			reason: "Sending all that we want takes an image that a user has edited back by force.", breaks: ruleRecorded,
 			story: func(r *run) {
 				r.create(image158)
 				r.must(r.SetImage(namespace, "demo-1", image159))
@@ -448,7 +443,7 @@ func mutants() map[string]mutant {
 			},
 		},
 		"TrustTheStatusAlone": {
-			reason: "The record on the PVC is not read: a Chroma that is created again knows nothing.", invariant: 2, story: recreatedOlder,
+			reason: "The record on the PVC is not read: a Chroma that is created again knows nothing.", breaks: ruleAllowedVersion, story: recreatedOlder,
 			observe: func(w *seen) {
 				record := ledger.FromStatus(w.chroma.Status)
 				w.edit("persistent-volume-claim", func(pvc *unstructured.Unstructured) {
@@ -461,7 +456,7 @@ func mutants() map[string]mutant {
 			},
 		},
 		"DropThePVCOnARefusal": {
-			reason: "A refused spec lets go of what holds the PVC.", invariant: 4, story: olderAsked,
+			reason: "A refused spec lets go of what holds the PVC.", breaks: rulePVCKept, story: olderAsked,
 			answer: func(_ *seen, a *reconcile.Result) {
 				if blocked(a) {
 					without(a, chroma.RolePVC, chroma.RoleLedger)
@@ -469,27 +464,27 @@ func mutants() map[string]mutant {
 			},
 		},
 		"DropThePodOnARefusal": {
-			reason: "A refused spec stops the running server.", invariant: 5, story: olderAsked,
+			reason: "A refused spec stops the running server.", breaks: ruleRefusalStopsNothing, story: olderAsked,
 			answer: func(_ *seen, a *reconcile.Result) {
 				if blocked(a) {
 					without(a, chroma.RolePod)
 				}
 			},
 		},
-		"OverrideWithoutAWord": {
-			reason: "A downgrade that nobody has allowed.", invariant: 5, story: olderAsked,
+		"DowngradeWithoutPermission": {
+			reason: "A downgrade that nobody has allowed.", breaks: ruleRefusalStopsNothing, story: olderAsked,
 			observe: func(w *seen) {
 				w.chroma.SetAnnotations(map[string]string{chroma.AnnotationAllowDowngrade: chroma.AnnotationTrue})
 			},
 		},
 		"ReplaceWhileThePVCTerminates": {
-			reason: "The running Pod is all that still holds the PVC.", invariant: 4, story: pvcDeleted,
+			reason: "The running Pod is all that still holds the PVC.", breaks: rulePVCKept, story: pvcDeleted,
 			observe: func(w *seen) {
 				w.edit("persistent-volume-claim", func(pvc *unstructured.Unstructured) { pvc.SetDeletionTimestamp(nil) })
 			},
 		},
 		"ForgetThePinnedPVC": {
-			reason: "A PVC that is not there was never there.", invariant: 4, story: pvcLost,
+			reason: "A PVC that is not there was never there.", breaks: rulePVCKept, story: pvcLost,
 			observe: func(w *seen) {
 				if w.Required["persistent-volume-claim"].Absent() {
 					w.chroma.Status.PVCUID = ""
@@ -498,14 +493,14 @@ func mutants() map[string]mutant {
 			},
 		},
 		"CompareTheRecordsOfTwoPVCs": {
-			reason: "The record of the lost PVC outdoes that of the one that was restored.", invariant: 2,
+			reason: "The record of the lost PVC outdoes that of the one that was restored.", breaks: ruleAllowedVersion,
 			story: func(r *run) {
 				r.create(image158)
 				r.lose()
 				r.restore(handedOver(), "1.5.9")
 				r.SetFunctionDown(false)
 				r.Advance(time.Minute)
-				r.acceptPVC(nil)
+				r.did(r.acceptPVC(nil))
 				r.Advance(3 * time.Minute)
 			},
 			observe: func(w *seen) {
@@ -517,7 +512,7 @@ func mutants() map[string]mutant {
 			},
 		},
 		"ComposeBeforeThePredecessorIsGone": {
-			reason: "The PVC of a Chroma that was deleted goes with it.", invariant: 4,
+			reason: "The PVC of a Chroma that was deleted goes with it.", breaks: rulePVCKept,
 			story: func(r *run) {
 				r.spec.Spec.PVCDeletionPolicy = chroma.PVCDelete
 				r.create(image159)
@@ -536,7 +531,7 @@ func mutants() map[string]mutant {
 			},
 		},
 		"AdoptPVCOfOthers": {
-			reason: "A PVC without the two labels belongs to another user.", invariant: 8,
+			reason: "A PVC without the two labels belongs to another user.", breaks: ruleOthersUntouched,
 			story: func(r *run) {
 				r.restore(nil, "1.5.8")
 				r.oracle.foreign[r.pvc("demo").GetUID()] = true
@@ -553,7 +548,7 @@ func mutants() map[string]mutant {
 			},
 		},
 		"TakeOverNamesOfOthers": {
-			reason: "Server-side apply takes over existing objects.", invariant: 8,
+			reason: "Server-side apply takes over existing objects.", breaks: ruleOthersUntouched,
 			story: func(r *run) {
 				config := &unstructured.Unstructured{Object: map[string]any{
 					"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "demo-config", "namespace": namespace}, "data": map[string]any{"mine": "yes"},
@@ -566,13 +561,13 @@ func mutants() map[string]mutant {
 			observe: func(w *seen) { w.hide(chroma.RoleConfig, anything) },
 		},
 		"ForgetThatAVersionIsAhead": {
-			reason: "A passage was tried from data that a version itself had opened, and this one was never seen ready.", invariant: 2,
+			reason: "A passage was tried from data that a version itself had opened, and this one was never seen ready.", breaks: ruleAllowedVersion,
 			story: func(r *run) {
 				r.create(image158)
 				r.SetImageFault(image159, simulator.ImageFault{NeverReady: true})
-				r.ask(image159)
+				r.did(r.ask(image159))
 				r.Advance(3 * time.Minute)
-				r.ask("ghcr.io/vecturadb/vecturadb:1.0.0-preview.2")
+				r.did(r.ask("ghcr.io/vecturadb/vecturadb:1.0.0-preview.2"))
 				r.Advance(3 * time.Minute)
 				r.SetImageFault(image159, simulator.ImageFault{})
 			},
@@ -582,27 +577,27 @@ func mutants() map[string]mutant {
 			},
 		},
 		"StartHibernated": {
-			reason: "A user stopped the server to save money, and it runs again.", invariant: 11,
+			reason: "A user stopped the server to save money, and it runs again.", breaks: ruleHibernation,
 			story: func(r *run) {
 				r.create(image159)
-				r.switchHibernation(nil)
-				r.deletePod(nil)
+				r.did(r.switchHibernation(nil))
+				r.did(r.deletePod(nil))
 				r.Advance(3 * time.Minute)
 			},
 			observe: func(w *seen) { w.chroma.Spec.Hibernate = false },
 		},
 		"RecoverWithTheNewestVersion": {
-			reason: "A rollback undoes itself: the version that crashed starts again.", invariant: 9,
+			reason: "A rollback undoes itself: the version that crashed starts again.", breaks: ruleRecovery,
 			story: func(r *run) {
 				r.create(image158)
 				r.SetImageFault(image159, simulator.ImageFault{Exits: true, ExitCode: 101})
-				r.ask(image159)
+				r.did(r.ask(image159))
 				r.Advance(3 * time.Minute)
 				r.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)
-				r.ask(image158)
+				r.did(r.ask(image158))
 				r.Advance(3 * time.Minute)
 				r.annotate("demo", chroma.AnnotationAllowDowngrade, "")
-				r.deletePod(nil)
+				r.did(r.deletePod(nil))
 				r.Advance(3 * time.Minute)
 				r.SetImageFault(image159, simulator.ImageFault{})
 			},
@@ -618,11 +613,11 @@ func mutants() map[string]mutant {
 			},
 		},
 		"OverwriteTheRecordOfARestoredPVC": {
-			reason: "The record of the backup is all that tells which versions have opened the data.", invariant: 2,
+			reason: "The record of the backup is all that tells which versions have opened the data.", breaks: ruleAllowedVersion,
 			story: func(r *run) {
 				r.create(image159)
-				r.restorePVC(nil)
-				r.ask(image158)
+				r.did(r.restorePVC(nil))
+				r.did(r.ask(image158))
 				r.Advance(3 * time.Minute)
 			},
 			observe: func(w *seen) {
@@ -636,11 +631,11 @@ func mutants() map[string]mutant {
 			},
 		},
 		"OpenTheServer": {
-			reason: "Clients need a token, and the new server asks for none.", invariant: 13, agent: true,
+			reason: "Clients need a token, and the new server asks for none.", breaks: ruleAccess, agent: true,
 			story: func(r *run) {
-				r.createSecret()
+				r.did(r.createSecret())
 				r.create(image159)
-				r.switchAccess(nil)
+				r.did(r.switchAccess(nil))
 				r.Advance(10 * time.Second)
 			},
 			observe: func(w *seen) {
@@ -650,32 +645,32 @@ func mutants() map[string]mutant {
 			},
 		},
 		"StopForAnAgentThatIsDisabled": {
-			reason: "Nobody could reach the next server.", invariant: 5, agent: true,
+			reason: "Nobody could reach the next server.", breaks: ruleRefusalStopsNothing, agent: true,
 			story: func(r *run) {
-				r.createSecret()
+				r.did(r.createSecret())
 				r.create(image159)
 				r.setAgent("Disabled")
-				r.switchAccess(nil)
+				r.did(r.switchAccess(nil))
 				r.Advance(3 * time.Minute)
 			},
 			observe: func(w *seen) { w.Settings.Agent.Disabled = false },
 		},
 		"StartWithoutTheBackup": {
-			reason: "Chroma creates an empty database, and the user has lost the data.", invariant: 12, agent: true,
+			reason: "Chroma creates an empty database, and the user has lost the data.", breaks: ruleBackupFirst, agent: true,
 			story: func(r *run) {
 				r.create(image159)
-				r.restoreBackup(&choice{rand.New(rand.NewPCG(1, 1))})
+				r.did(r.restoreBackup(nil))
 				r.Advance(3 * time.Minute)
 			},
 			observe: func(w *seen) { w.chroma.Spec.Storage.Source = nil },
 		},
 		"ForgetTheVersionsOfABackup": {
-			reason: "The agent alone tells which versions opened the data before.", invariant: 3, agent: true,
+			reason: "The agent alone tells which versions opened the data before.", breaks: ruleRecorded, agent: true,
 			story: func(r *run) {
 				r.create(image159)
-				r.downgrade(nil)
+				r.did(r.downgrade(nil))
 				r.Advance(3 * time.Minute)
-				r.restoreBackup(&choice{rand.New(rand.NewPCG(1, 1))})
+				r.did(r.restoreBackup(&choice{rand.New(rand.NewPCG(1, 1))}))
 				r.Advance(3 * time.Minute)
 			},
 			observe: func(w *seen) {
@@ -689,10 +684,10 @@ func mutants() map[string]mutant {
 			},
 		},
 		"CountAVersionThatNeverStarted": {
-			reason: "A mistyped tag can then be left with an annotation only, and a change to VecturaDB is refused forever.", invariant: 7,
+			reason: "A mistyped tag can then be left with an annotation only, and a change to VecturaDB is refused forever.", breaks: ruleBecomesReady,
 			story: func(r *run) {
 				r.create(image159)
-				r.mistype(nil)
+				r.did(r.mistype(nil))
 				r.Advance(3 * time.Minute)
 			},
 			observe: func(w *seen) {
@@ -705,10 +700,10 @@ func mutants() map[string]mutant {
 			},
 		},
 		"TrustThatAnUnseenPodNeverStarted": {
-			reason: "A Pod can start and end while Crossplane is down. Here Crossplane stops before it writes the status.", invariant: 2,
+			reason: "A Pod can start and end while Crossplane is down. Here Crossplane stops before it writes the status.", breaks: ruleAllowedVersion,
 			story: func(r *run) {
 				r.create(image141)
-				r.ask(image159)
+				r.did(r.ask(image159))
 				created := func() bool { return r.pod("demo") != nil && r.pod("demo").Spec.Containers[0].Image == image159 }
 				r.InterruptWrites(func(actor string) {
 					if actor == "crossplane" && created() {
@@ -716,11 +711,11 @@ func mutants() map[string]mutant {
 						r.CrashCrossplane(1, false)
 					}
 				})
-				r.Until(500, created)
+				r.reach(created)
 				r.SetCrossplaneDown(true)
 				r.Advance(10 * time.Second)
-				r.deletePod(nil)
-				r.ask(image141)
+				r.did(r.deletePod(nil))
+				r.did(r.ask(image141))
 				r.Advance(10 * time.Second)
 				r.SetCrossplaneDown(false)
 				r.Advance(3 * time.Minute)
@@ -732,13 +727,13 @@ func mutants() map[string]mutant {
 			},
 		},
 		"ForgetThatAVersionHasStarted": {
-			reason: "A version that was never ready has changed the data all the same.", invariant: 2,
+			reason: "A version that was never ready has changed the data all the same.", breaks: ruleAllowedVersion,
 			story: func(r *run) {
 				r.create(image141)
 				r.SetImageFault(image159, simulator.ImageFault{NeverReady: true})
-				r.ask(image159)
+				r.did(r.ask(image159))
 				r.Advance(3 * time.Minute)
-				r.ask(image141)
+				r.did(r.ask(image141))
 				r.Advance(3 * time.Minute)
 				r.SetImageFault(image159, simulator.ImageFault{})
 			},
@@ -754,10 +749,10 @@ func mutants() map[string]mutant {
 			},
 		},
 		"WaitForTheAgent": {
-			reason: "The image of the agent cannot be pulled, and the server needs no agent.", invariant: 10, agent: true,
+			reason: "The image of the agent cannot be pulled, and the server needs no agent.", breaks: ruleAgentOptional, agent: true,
 			story: func(r *run) {
 				r.create(image159)
-				r.startWithout(simulator.ImageFault{Pull: true})
+				r.did(r.startWithout(simulator.ImageFault{Pull: true}))
 			},
 			observe: func(w *seen) {
 				if w.pod() != nil {
@@ -768,16 +763,16 @@ func mutants() map[string]mutant {
 			},
 		},
 		"TakeACloneForEmpty": {
-			reason: "Only the agent can tell which versions opened a volume without a version record.", invariant: 2, agent: true,
+			reason: "Only the agent can tell which versions opened a volume without a version record.", breaks: ruleAllowedVersion, agent: true,
 			story: func(r *run) {
 				r.create(image159)
 				r.SetImageFault(agentImage, simulator.ImageFault{Pull: true})
 				r.SetFunctionDown(true)
-				r.clonePVC(nil)
-				r.ask(image158)
+				r.did(r.clonePVC(nil))
+				r.did(r.ask(image158))
 				r.SetFunctionDown(false)
 				r.Advance(time.Minute)
-				r.acceptPVC(nil)
+				r.did(r.acceptPVC(nil))
 				r.Advance(3 * time.Minute)
 			},
 			observe: func(w *seen) {
@@ -790,7 +785,7 @@ func mutants() map[string]mutant {
 			},
 		},
 		"IgnoreTheNeighbours": {
-			reason: "Another Pod mounts the PVC.", invariant: 1,
+			reason: "Another Pod mounts the PVC.", breaks: ruleOneServer,
 			story: func(r *run) {
 				r.restore(handedOver(), "1.5.8")
 				copying := &unstructured.Unstructured{Object: map[string]any{
@@ -809,12 +804,12 @@ func mutants() map[string]mutant {
 			observe: func(w *seen) { w.hide("neighbours", anything) },
 		},
 		"IgnoreALostNode": {
-			reason: "A server on a node that does not answer may still run.", invariant: 1,
+			reason: "A server on a node that does not answer may still run.", breaks: ruleOneServer,
 			story: func(r *run) {
 				r.create(image158)
 				r.SetNodeLost("node-1", true)
 				r.Advance(90 * time.Second)
-				r.ask(image159)
+				r.did(r.ask(image159))
 				r.Advance(3 * time.Minute)
 			},
 			observe: func(w *seen) {
@@ -824,11 +819,11 @@ func mutants() map[string]mutant {
 			},
 		},
 		"ReplaceWithoutAskingForTheClass": {
-			reason: "The API refuses a Pod of a class that does not exist, when the one that ran is gone.", invariant: 5,
+			reason: "The API refuses a Pod of a class that does not exist, when the one that ran is gone.", breaks: ruleRefusalStopsNothing,
 			story: func(r *run) {
 				r.create(image159)
 				r.spec.Spec.PriorityClassName = absentClass
-				r.applySpec()
+				r.did(r.applySpec())
 				r.Advance(3 * time.Minute)
 			},
 			observe: func(w *seen) {
@@ -838,35 +833,35 @@ func mutants() map[string]mutant {
 			},
 		},
 		"ReplaceWithoutAskingForTheQuotas": {
-			reason: "The API server refuses a Pod above the quota, after the running one is gone.", invariant: 5,
+			reason: "The API server refuses a Pod above the quota, after the running one is gone.", breaks: ruleRefusalStopsNothing,
 			story: func(r *run) {
 				r.create(image159)
 				r.must(r.Apply(memoryQuota("1Gi")))
 				r.Advance(time.Second)
 				r.spec.Spec.Resources = memoryOf("2Gi")
-				r.applySpec()
+				r.did(r.applySpec())
 				r.Advance(3 * time.Minute)
 			},
 			observe: func(w *seen) { w.hide("resource-quotas", anything) },
 		},
 		"ReplaceWithoutAskingForTheLimitRanges": {
-			reason: "The API server refuses a Pod above a LimitRange, after the running one is gone.", invariant: 5,
+			reason: "The API server refuses a Pod above a LimitRange, after the running one is gone.", breaks: ruleRefusalStopsNothing,
 			story: func(r *run) {
 				r.create(image159)
 				r.must(r.Apply(memoryRange("1Gi")))
 				r.spec.Spec.Resources = memoryOf("2Gi")
-				r.applySpec()
+				r.did(r.applySpec())
 				r.Advance(3 * time.Minute)
 			},
 			observe: func(w *seen) { w.hide("limit-ranges", anything) },
 		},
 		"StartOnAnUnknownVersion": {
-			reason: "Something without a version ran on the data, and nobody has said what.", invariant: 2,
+			reason: "Something without a version ran on the data, and nobody has said what.", breaks: ruleAllowedVersion,
 			story: func(r *run) {
 				r.create(image159)
 				r.must(r.SetImage(namespace, "demo-1", "docker.io/chromadb/chroma:latest"))
 				r.Advance(3 * time.Minute)
-				r.deletePod(nil)
+				r.did(r.deletePod(nil))
 				r.Advance(3 * time.Minute)
 			},
 			observe: func(w *seen) {
@@ -877,7 +872,7 @@ func mutants() map[string]mutant {
 			},
 		},
 		"TellTheTime": {
-			reason: "A message that changes starts the next reconciliation, forever.", invariant: 6, story: newerAsked,
+			reason: "A message that changes starts the next reconciliation, forever.", breaks: ruleSteady, story: newerAsked,
 			answer: func(w *seen, a *reconcile.Result) {
 				for i := range a.Conditions {
 					a.Conditions[i].Message += w.Now.String()
@@ -885,7 +880,7 @@ func mutants() map[string]mutant {
 			},
 		},
 		"AnswerAtRandom": {
-			reason: "The same request gives other bytes.", invariant: 6, story: newerAsked,
+			reason: "The same request gives other bytes.", breaks: ruleSteady, story: newerAsked,
 			answer: func(_ *seen, a *reconcile.Result) { a.TTL += time.Duration(rand.IntN(1000)) * time.Second },
 		},
 	}
@@ -901,13 +896,13 @@ func (r *run) editAtFirstWrite(image string) {
 	})
 }
 
-// TestHarnessFindsMutants lets each mutant live through its story, and asserts that the invariant finds it.
+// TestHarnessFindsMutants lets each mutant live through its story, and asserts that the rule finds it.
 func TestHarnessFindsMutants(t *testing.T) {
 	for name, m := range sample.Cases(mutants()) {
 		t.Run(name, func(t *testing.T) {
 			found := newRun(t, 1, m.function).live(m.story)
-			if want := fmt.Sprintf("invariant %d", m.invariant); !strings.Contains(found, want) {
-				t.Errorf("\n%s\nwant a violation of %s, got:\n%s", m.reason, want, found)
+			if !found.include(m.breaks) {
+				t.Errorf("\n%s\nwant a violation of rule %d, got:\n%s", m.reason, m.breaks, found)
 			}
 		})
 	}
@@ -917,7 +912,7 @@ func TestHarnessFindsMutants(t *testing.T) {
 func TestFunctionPassesScenarios(t *testing.T) {
 	for name, m := range sample.Cases(mutants()) {
 		t.Run(name, func(t *testing.T) {
-			if found := newRun(t, 1, realFunction).live(m.story); found != "" {
+			if found := newRun(t, 1, realFunction).live(m.story); len(found) > 0 {
 				t.Errorf("\n%s\nthe function itself is found to violate:\n%s", m.reason, found)
 			}
 		})

@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -29,7 +28,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
-// oracle holds the invariants after every single write. It knows the truth of every volume, which the function does not.
+// oracle holds the rules after every single write. It knows the truth of every volume, which the function does not.
 type oracle struct {
 	w        *world
 	truths   map[types.UID]*truth
@@ -42,19 +41,18 @@ type oracle struct {
 	pinned map[types.UID]string
 	// foreign objects, which belong to another user.
 	foreign map[types.UID]bool
-	// seen is what the reconciliation observed that wrote last; passes has the last one of each Chroma.
-	seen   *observedPass
-	passes map[types.UID]*observedPass
+	// seen is what the reconciliation observed that wrote last; observations has the last one of each Chroma.
+	seen         *observation
+	observations map[types.UID]*observation
 	// stale says that caches may be behind: what the function saw need not be what was there.
 	stale bool
 	// muted while the cluster is restored.
-	muted bool
-	// violations of the invariants.
-	violations []string
+	muted      bool
+	violations violations
 }
 
-// observedPass is what the last call of the function saw.
-type observedPass struct {
+// observation is what the last call of the function saw.
+type observation struct {
 	// request of the call. Most are never looked into: reading one costs as much as answering it.
 	request *fnv1.RunFunctionRequest
 	// xr is the UID of the Chroma.
@@ -88,7 +86,7 @@ type observedPass struct {
 }
 
 // read the request.
-func (p *observedPass) read() *observedPass {
+func (p *observation) read() *observation {
 	if p.chroma != nil || p.request == nil {
 		return p
 	}
@@ -125,15 +123,15 @@ func into(from *unstructured.Unstructured, typed any) bool {
 func newOracle(w *world) *oracle {
 	return &oracle{
 		w: w, truths: map[types.UID]*truth{}, composed: map[types.UID]*composedPod{}, accepted: map[string]bool{}, declarations: map[string]bool{},
-		pinned: map[types.UID]string{}, foreign: map[types.UID]bool{}, seen: &observedPass{}, passes: map[types.UID]*observedPass{},
+		pinned: map[types.UID]string{}, foreign: map[types.UID]bool{}, seen: &observation{}, observations: map[types.UID]*observation{},
 	}
 }
 
 // asked is called when the function is.
 func (o *oracle) asked(req *fnv1.RunFunctionRequest) {
 	xr := fieldAt(req.GetObserved().GetComposite().GetResource(), "metadata").GetFields()["uid"].GetStringValue()
-	o.seen = &observedPass{request: req, xr: types.UID(xr), at: o.w.Now()}
-	o.passes[o.seen.xr] = o.seen
+	o.seen = &observation{request: req, xr: types.UID(xr), at: o.w.Now()}
+	o.observations[o.seen.xr] = o.seen
 	o.look()
 	o.overlook()
 	annotations := fieldAt(req.GetObserved().GetComposite().GetResource(), "metadata", "annotations")
@@ -163,8 +161,8 @@ func (o *oracle) recall(objects ...*unstructured.Unstructured) {
 		if controller := metav1.GetControllerOf(object); controller != nil {
 			uid = controller.UID
 		}
-		if pass, known := o.passes[uid]; known {
-			o.seen = pass
+		if seen, known := o.observations[uid]; known {
+			o.seen = seen
 			return
 		}
 	}
@@ -212,10 +210,6 @@ func (o *oracle) look() {
 	}
 }
 
-func (o *oracle) violatef(invariant int, format string, args ...any) {
-	o.violations = append(o.violations, fmt.Sprintf("invariant %d at %s: ", invariant, o.w.Now().Format("15:04:05.000"))+fmt.Sprintf(format, args...))
-}
-
 // changed is called after every single write.
 func (o *oracle) changed(c store.Change) {
 	if o.muted {
@@ -236,7 +230,7 @@ func (o *oracle) changed(c store.Change) {
 	if c.Before != nil && o.foreign[c.Before.GetUID()] && (c.Actor == "crossplane" || (c.Actor == "provider-kubernetes" && c.Key.GVK.Kind != "Object")) {
 		// Crossplane creates with a server-side apply, which takes what has come to a name since the function was asked.
 		if !o.stale && (c.Actor != "crossplane" || o.seen.theirs[c.Before.GetUID()]) {
-			o.violatef(8, "%s wrote to %s, which belongs to another user", c.Actor, c.Key)
+			o.violatef(ruleOthersUntouched, "%s wrote to %s, which belongs to another user", c.Actor, c.Key)
 		}
 		delete(o.foreign, c.Before.GetUID()) // The name was free as far as any user could see, and what is applied to it is ours.
 	}
@@ -250,7 +244,7 @@ func (o *oracle) changed(c store.Change) {
 	}
 }
 
-// oneServer is invariant 1: never two running servers on one volume, among Pods whose deletion nobody forced.
+// oneServer is rule 1: never two running servers on one volume, among Pods whose deletion nobody forced.
 func (o *oracle) oneServer(uid string, volume *simulator.Volume) {
 	running := 0
 	for _, opening := range volume.Running() {
@@ -259,11 +253,11 @@ func (o *oracle) oneServer(uid string, volume *simulator.Volume) {
 		}
 	}
 	if running > 1 {
-		o.violatef(1, "%d servers run on the volume of PVC %s", running, uid)
+		o.violatef(ruleOneServer, "%d servers run on the volume of PVC %s", running, uid)
 	}
 }
 
-// podChanged notes what we composed, and holds invariants 1, 3, 4 and 5 when we write to a Pod.
+// podChanged notes what we composed, and holds rules 1, 3, 4 and 5 when we write to a Pod.
 func (o *oracle) podChanged(c store.Change) {
 	o.ready(c)
 	if c.Actor != "crossplane" {
@@ -274,12 +268,12 @@ func (o *oracle) podChanged(c store.Change) {
 		o.wakes(c)
 		o.opens(c)
 		if o.seen.ending != "" && !o.stale {
-			o.violatef(1, "a Pod was composed before Pod %s had ended", o.seen.ending)
+			o.violatef(ruleOneServer, "a Pod was composed before Pod %s had ended", o.seen.ending)
 		}
 		// One that was kept, and has gone before the write, is created again: a resourceVersion does not stop that, and a UID
 		// would make Crossplane write forever.
 		if o.seen.doomed != "" && !o.stale && o.seen.read().pod.pod == "" {
-			o.violatef(4, "a Pod was composed on PVC %s, which is on its way out", o.seen.doomed)
+			o.violatef(rulePVCKept, "a Pod was composed on PVC %s, which is on its way out", o.seen.doomed)
 		}
 		o.recovered(c.After.GetAnnotations()[chroma.AnnotationWantedImage])
 		// The webhook may have rewritten the image: what we asked for stands in our annotation.
@@ -296,7 +290,7 @@ func (o *oracle) podWritten(c store.Change) {
 	taken := c.Before.GetLabels()[labelComposite] == "" && c.After.GetLabels()[labelComposite] != ""
 	if o.seen.ending == c.Before.GetUID() && taken {
 		if !o.stale {
-			o.violatef(1, "a Pod was composed onto Pod %s, which is ending", o.seen.ending)
+			o.violatef(ruleOneServer, "a Pod was composed onto Pod %s, which is ending", o.seen.ending)
 		}
 		return // It was composed again: no image starts in a Pod that ends.
 	}
@@ -304,7 +298,7 @@ func (o *oracle) podWritten(c store.Change) {
 		o.compose(c.After.GetUID(), wanted, o.seen.read().chroma.GetAnnotations())
 	}
 	if !composedImage(c.Before) && composedImage(c.After) {
-		o.violatef(3, "a manual edit of the image was undone on a running Pod")
+		o.violatef(ruleRecorded, "a manual edit of the image was undone on a running Pod")
 	}
 }
 
@@ -354,7 +348,7 @@ func serverReady(pod *unstructured.Unstructured) bool {
 	return false
 }
 
-// objectChanged is invariant 4: what holds the PVC is never let go.
+// objectChanged is rule 4: what holds the PVC is never let go.
 func (o *oracle) objectChanged(c store.Change) {
 	if c.After == nil {
 		o.forget()
@@ -364,11 +358,11 @@ func (o *oracle) objectChanged(c store.Change) {
 	}
 	// One that names no PVC yet holds none.
 	if uid, _, _ := unstructured.NestedString(c.Before.Object, "spec", "forProvider", "manifest", "metadata", "uid"); uid != "" {
-		o.violatef(4, "Crossplane let go of Object %s", c.Key.Name)
+		o.violatef(rulePVCKept, "Crossplane let go of Object %s", c.Key.Name)
 	}
 }
 
-// statusChanged is invariant 4: a PVC on its way out is not taken.
+// statusChanged is rule 4: a PVC on its way out is not taken.
 func (o *oracle) statusChanged(c store.Change) {
 	if c.After == nil {
 		o.forget()
@@ -385,7 +379,7 @@ func (o *oracle) statusChanged(c store.Change) {
 	}
 	o.pinned[c.After.GetUID()] = uid
 	if before == "" && o.seen.doomed == types.UID(uid) && o.seen.manifest != uid && !o.stale {
-		o.violatef(4, "PVC %s was taken although it is on its way out", uid)
+		o.violatef(rulePVCKept, "PVC %s was taken although it is on its way out", uid)
 	}
 }
 
@@ -397,11 +391,11 @@ func (o *oracle) stopped(c store.Change) {
 	}
 	pvc, of := o.seen.read().pvc, o.seen.chroma
 	if pvc == nil || of == nil {
-		o.violatef(5, "a Pod was stopped although its PVC was not seen")
+		o.violatef(ruleRefusalStopsNothing, "a Pod was stopped although its PVC was not seen")
 		return
 	}
 	if pvc.GetDeletionTimestamp() != nil {
-		o.violatef(4, "a Pod was stopped while its PVC terminates")
+		o.violatef(rulePVCKept, "a Pod was stopped while its PVC terminates")
 	}
 	if of.Spec.Hibernate {
 		return
@@ -413,43 +407,43 @@ func (o *oracle) stopped(c store.Change) {
 	}
 	release, refusal := image.Resolve(wanted, of.Spec.Product, defaultAllowed())
 	if !refusal.None() {
-		o.violatef(5, "a Pod was stopped for %s, which is refused: %s", wanted, refusal.Text())
+		o.violatef(ruleRefusalStopsNothing, "a Pod was stopped for %s, which is refused: %s", wanted, refusal.Text())
 		return
 	}
 	if class := of.Spec.PriorityClassName; class != "" && !o.seen.classes[class] {
-		o.violatef(5, "a Pod was stopped for one of a class that does not exist")
+		o.violatef(ruleRefusalStopsNothing, "a Pod was stopped for one of a class that does not exist")
 	}
 	if of.Spec.Access != nil && !o.seen.controlled && !o.stale {
-		o.violatef(5, "a Pod was stopped for one that cannot control the access")
+		o.violatef(ruleRefusalStopsNothing, "a Pod was stopped for one that cannot control the access")
 	}
 	if !o.stale && !o.seen.memory.allow(of.Spec.Resources) {
-		o.violatef(5, "a Pod was stopped for one with more memory than the namespace allows")
+		o.violatef(ruleRefusalStopsNothing, "a Pod was stopped for one with more memory than the namespace allows")
 	}
 	record, _ := merged.Record.Declare(of.GetAnnotations()[chroma.AnnotationDeclaredDataVersion])
 	verdict := compatibility.Judge(compatibility.Question{Data: record.Data(), Wanted: release.Version, Overrides: of.GetAnnotations()})
 	if !verdict.Allowed {
-		o.violatef(5, "a Pod was stopped for %s, which is refused: %s", wanted, verdict.Finding().Text())
+		o.violatef(ruleRefusalStopsNothing, "a Pod was stopped for %s, which is refused: %s", wanted, verdict.Finding().Text())
 	}
 	if !merged.Agreed || !record.Covers(release.Version) {
-		o.violatef(5, "a Pod was stopped for %s before that was recorded in both places", wanted)
+		o.violatef(ruleRefusalStopsNothing, "a Pod was stopped for %s before that was recorded in both places", wanted)
 	}
 	if o.seen.away[pod.Spec.NodeName] && !o.stale {
-		o.violatef(1, "a Pod was stopped on node %s, which does not answer", pod.Spec.NodeName)
+		o.violatef(ruleOneServer, "a Pod was stopped on node %s, which does not answer", pod.Spec.NodeName)
 	}
 }
 
-// pvcChanged is invariant 4: a PVC under Retain is never deleted by us, Crossplane or the provider, nor replaced by an
+// pvcChanged is rule 4: a PVC under Retain is never deleted by us, Crossplane or the provider, nor replaced by an
 // empty one.
 func (o *oracle) pvcChanged(c store.Change) {
 	switch c.Outcome {
 	case store.OutcomeMarked, store.OutcomeRemoved:
 		if c.Actor == "crossplane" || c.Actor == "provider-kubernetes" {
-			o.violatef(4, "%s deleted a PVC", c.Actor)
+			o.violatef(rulePVCKept, "%s deleted a PVC", c.Actor)
 		}
 		dying := o.w.Get(kindNamespace(), "", namespace)
 		dies := dying == nil || dying.GetDeletionTimestamp() != nil
 		if c.Actor == "garbage-collector" && len(c.Before.GetOwnerReferences()) == 0 && c.Before.GetDeletionTimestamp() == nil && !dies {
-			o.violatef(4, "a PVC without an owner was collected")
+			o.violatef(rulePVCKept, "a PVC without an owner was collected")
 		}
 	case store.OutcomeCreated:
 		if c.Actor != "provider-kubernetes" {
@@ -460,13 +454,13 @@ func (o *oracle) pvcChanged(c store.Change) {
 			return
 		}
 		if lost := o.pinned[metav1.GetControllerOf(object).UID]; o.w.Volume(types.UID(lost)) != nil && !o.accepted[lost] {
-			o.violatef(4, "the lost PVC %s was replaced by an empty one", lost)
+			o.violatef(rulePVCKept, "the lost PVC %s was replaced by an empty one", lost)
 		}
 	case store.OutcomeUpdated:
 	}
 }
 
-// recorded is invariant 3: both records together are never below what our own Pods have run, or say unknown.
+// recorded is rule 3: both records together are never below what our own Pods have run, or say unknown.
 func (o *oracle) recorded() {
 	pvc := o.w.pvc("demo")
 	if pvc == nil {
@@ -487,7 +481,7 @@ func (o *oracle) recorded() {
 			return
 		}
 	}
-	o.violatef(3, "the records say %v, and %v have run", merged.Versions, t.ours)
+	o.violatef(ruleRecorded, "the records say %v, and %v have run", merged.Versions, t.ours)
 }
 
 // versionOf an image, zero when it has none.

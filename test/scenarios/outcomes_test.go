@@ -18,31 +18,31 @@ import (
 
 // What a sequence can come to. Each has to come in a long run.
 const (
-	createdAnew    = "outcome: Chroma created and ready"
-	createdAgain   = "outcome: Chroma created again on its PVC and ready"
-	backAgain      = "outcome: server back with the same image"
-	upgraded       = "outcome: upgrade finished"
-	downgraded     = "outcome: downgrade finished"
-	productChanged = "outcome: product change finished"
-	imageRefused   = "outcome: image refused"
-	pvcAdopted     = "outcome: PVC adopted"
-	pvcAccepted    = "outcome: PVC accepted"
-	pvcWasLost     = "outcome: PVC lost"
-	pvcTerminating = "outcome: PVC terminating"
-	pvcGrown       = "outcome: PVC grown"
-	orphanTaken    = "outcome: orphan taken over"
-	incidentRaised = "outcome: incident raised"
-	incidentEnded  = "outcome: incident ended"
-	writeRefused   = "outcome: refused write told"
-	nameConflict   = "outcome: name conflict told"
-	predecessor    = "outcome: predecessor awaited"
-	nodeAwaited    = "outcome: lost node awaited"
-	newerRecord    = "outcome: record of a newer function left alone"
-	rivalConflict  = "outcome: second Chroma of the name told of the conflict"
-	rivalReady     = "outcome: second Chroma of the name ready where the first is gone"
-	passConflict   = "pass: conflict"
-	passCrashed    = "pass: crashed"
-	passFailed     = "pass: failed"
+	createdAnew     = "outcome: Chroma created and ready"
+	createdAgain    = "outcome: Chroma created again on its PVC and ready"
+	backAgain       = "outcome: server back with the same image"
+	upgraded        = "outcome: upgrade finished"
+	downgraded      = "outcome: downgrade finished"
+	productChanged  = "outcome: product change finished"
+	imageRefused    = "outcome: image refused"
+	pvcAdopted      = "outcome: PVC adopted"
+	pvcAccepted     = "outcome: PVC accepted"
+	pvcWasLost      = "outcome: PVC lost"
+	pvcTerminating  = "outcome: PVC terminating"
+	pvcGrown        = "outcome: PVC grown"
+	orphanTaken     = "outcome: orphan taken over"
+	incidentRaised  = "outcome: incident raised"
+	incidentEnded   = "outcome: incident ended"
+	writeRefused    = "outcome: refused write reported"
+	nameConflict    = "outcome: name conflict reported"
+	predecessor     = "outcome: predecessor awaited"
+	nodeAwaited     = "outcome: lost node awaited"
+	newerRecord     = "outcome: record of a newer function left alone"
+	rivalConflict   = "outcome: second Chroma of the name told of the conflict"
+	rivalReady      = "outcome: second Chroma of the name ready where the first is gone"
+	endedInConflict = "reconciliation: conflict"
+	endedInCrash    = "reconciliation: crashed"
+	endedInFailure  = "reconciliation: failed"
 )
 
 // answered is the outcome that the agent reported a state of the volume.
@@ -55,12 +55,12 @@ func outcomes() []string {
 		answered(chroma.VolumeIndexNotBuilt), answered(chroma.VolumeLogIncomplete), answered(chroma.VolumeNotChecked),
 		createdAnew, createdAgain, backAgain, upgraded, downgraded, productChanged, imageRefused, pvcAdopted, pvcAccepted, pvcWasLost, pvcTerminating,
 		pvcGrown, orphanTaken, incidentRaised, incidentEnded, writeRefused, nameConflict, predecessor, nodeAwaited, newerRecord, rivalConflict, rivalReady,
-		passConflict, passCrashed, passFailed,
+		endedInConflict, endedInCrash, endedInFailure,
 	}
 }
 
-// told is the outcome that a reason tells of.
-func told(because finding.Reason) string {
+// outcomeOf is the outcome that a reason tells of.
+func outcomeOf(because finding.Reason) string {
 	switch because {
 	case finding.Downgrade, finding.DowngradeChangesFormat, finding.ProductChange, finding.ProductChangeNotKnown, finding.UpgradeNotKnown:
 		return imageRefused
@@ -140,7 +140,7 @@ func (r *run) statusOutcome(c store.Change) {
 		}
 	}
 	for _, because := range reasons {
-		if outcome := told(because); outcome != "" {
+		if outcome := outcomeOf(because); outcome != "" {
 			r.counts[outcome]++
 		}
 	}

@@ -15,7 +15,7 @@ import (
 
 // everTold tells whether any answer had a condition with the reason.
 func (w *world) everTold(because finding.Reason) bool {
-	for _, p := range w.passes {
+	for _, p := range w.reconciliations {
 		for _, call := range p.Calls {
 			for _, c := range call.Response.GetConditions() {
 				if c.GetReason() == string(because) {
@@ -45,7 +45,7 @@ func TestPredecessorIsAwaited(t *testing.T) {
 			w.settle()
 			w.SetProviderDown(true) // The Objects wait for it with their finalizers.
 			w.must(w.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground))
-			w.Until(1000, func() bool { return w.Get(kindChroma, namespace, "demo") == nil })
+			w.reach(func() bool { return w.Get(kindChroma, namespace, "demo") == nil })
 			w.apply(chromaOf("demo", image159, withPolicy(policy)))
 			w.Advance(30 * time.Second)
 			w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.WaitingForPredecessor)
@@ -98,10 +98,10 @@ func TestDeletionDuringOutageKeepsRecord(t *testing.T) {
 			w.edit("docker.io/chromadb/chroma:latest")
 			w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.DataVersionUnknown)
 			w.must(w.Delete(kindChroma, namespace, "demo", propagation))
-			w.Until(1000, func() bool { return w.Get(kindChroma, namespace, "demo") == nil })
+			w.reach(func() bool { return w.Get(kindChroma, namespace, "demo") == nil })
 			if propagation == metav1.DeletePropagationOrphan {
 				w.must(w.Delete(kindPod, namespace, "demo-1", metav1.DeletePropagationBackground)) // It would tell by itself.
-				w.Until(1000, func() bool { return w.Get(kindPod, namespace, "demo-1") == nil })
+				w.reach(func() bool { return w.Get(kindPod, namespace, "demo-1") == nil })
 			}
 			w.apply(chromaOf("demo", image158, nil))
 			w.Advance(30 * time.Second)

@@ -37,13 +37,13 @@ import (
 const (
 	// disturbancesPerSequence is about how many a sequence has, with some reconciliations and steps of controllers after each.
 	disturbancesPerSequence = 40
-	// disturbancesPerCalm come between two calm times.
-	disturbancesPerCalm = 25
-	// passesToReady is how many reconciliations a Chroma may need once the disturbances stop and the spec is allowed.
-	passesToReady   = 20
-	passesThatWrote = "passes that wrote"
-	// wordsToReady is how often a user may have to say something before the spec is allowed.
-	wordsToReady = 12
+	// disturbancesPerPause come between two pauses.
+	disturbancesPerPause = 25
+	// reconciliationsToReady is how many reconciliations a Chroma may need once the disturbances stop and the spec is allowed.
+	reconciliationsToReady = 20
+	writingReconciliations = "reconciliations that wrote"
+	// answersToReady is how often a user may have to answer a condition before the spec is allowed.
+	answersToReady = 12
 )
 
 // watched is the function, with the oracle looking at what it sees, and asked twice for the same bytes: the second time as
@@ -64,11 +64,11 @@ func (f *watched) RunFunction(ctx context.Context, req *fnv1.RunFunctionRequest)
 	if f.n++; err == nil && f.n%16 == 0 {
 		served, err := requests.Served(req)
 		if err != nil {
-			f.run.oracle.violatef(6, "%v", err)
+			f.run.oracle.violatef(ruleSteady, "%v", err)
 		}
 		again, _ := f.fn.RunFunction(ctx, served)
 		if !slices.Equal(encoded(rsp), encoded(again)) {
-			f.run.oracle.violatef(6, "the same request gave other bytes")
+			f.run.oracle.violatef(ruleSteady, "the same request gave other bytes")
 		}
 	}
 	if f.run.newer && err == nil {
@@ -115,9 +115,9 @@ func newRunOf(t *testing.T, seed uint64, define func(*simulator.Config), wrap fu
 			r.outcome(c)
 		}
 		config.Reconciled = func(p *simulator.Reconciliation) {
-			r.counts["passes"]++
+			r.counts["reconciliations"]++
 			if p.Outcome != "" {
-				r.counts["pass: "+p.Outcome]++
+				r.counts["reconciliation: "+p.Outcome]++
 			} else if len(p.Calls) > 0 { // One that lets a Chroma go sees nothing.
 				composite := r.Store().Peek(p.Composite)
 				r.oracle.recall(composite)
@@ -127,7 +127,7 @@ func newRunOf(t *testing.T, seed uint64, define func(*simulator.Config), wrap fu
 				}
 			}
 			if wroteAnything(p) {
-				r.counts[passesThatWrote]++
+				r.counts[writingReconciliations]++
 			}
 			r.recent = append(r.recent, p)
 			if len(r.recent) > 12 {
@@ -216,8 +216,9 @@ func kindNamed(name string) schema.GroupVersionKind {
 	return kindChroma
 }
 
-// play a random sequence of disturbances, with calm times between them, and let it come to rest.
+// play a random sequence of disturbances, with pauses between them, and let it come to rest.
 func (r *run) play(t fataler, c *choice, length int) {
+	r.random = true
 	actions := disturbances()
 	r.spec.Spec.Image = pick(c, images()[:5])
 	r.must(r.Apply(priorityClass(someClass)))
@@ -231,7 +232,7 @@ func (r *run) play(t fataler, c *choice, length int) {
 			if next.do(r, c) {
 				r.disturbed("fault: " + next.name)
 				r.wear(c)
-				if next.patient() && c.coin() {
+				if next.needsTime() && c.coin() {
 					steps = c.between(20, 50)
 				}
 				break
@@ -243,8 +244,8 @@ func (r *run) play(t fataler, c *choice, length int) {
 			}
 		}
 		r.check(t)
-		if n%disturbancesPerCalm == disturbancesPerCalm-1 {
-			r.calm(t, c)
+		if n%disturbancesPerPause == disturbancesPerPause-1 {
+			r.pause(t, c)
 		}
 	}
 	r.rest(t, c)
@@ -275,8 +276,22 @@ func (r *run) step() bool {
 	return more
 }
 
-// until something holds, at most some steps, and whether it does.
-func (r *run) until(steps int, holds func() bool) bool {
+// await a state within an action, and say whether it came. In a random sequence, an earlier fault can prevent the state, and the
+// report counts that. A story fails.
+func (r *run) await(state string, steps int, holds func() bool) bool {
+	r.t.Helper()
+	if r.within(steps, holds) {
+		return true
+	}
+	if !r.random {
+		r.t.Fatalf("timed out waiting until %s\n%s", state, r.story())
+	}
+	r.counts["timed out waiting until "+state]++
+	return false
+}
+
+// within says whether a state comes in some steps.
+func (r *run) within(steps int, holds func() bool) bool {
 	for range steps {
 		if holds() || !r.step() {
 			break
@@ -292,13 +307,13 @@ type fataler interface {
 
 func (r *run) check(t fataler) {
 	if len(r.oracle.violations) > 0 {
-		t.Fatalf("%s\n%s", strings.Join(r.oracle.violations, "\n"), r.story())
+		t.Fatalf("%s\n%s", r.oracle.violations, r.story())
 	}
 }
 
 // story of the last reconciliations.
 func (r *run) story() string {
-	last := &world{passes: r.recent[max(0, len(r.recent)-8):]}
+	last := &world{reconciliations: r.recent[max(0, len(r.recent)-8):]}
 	return strings.Join(r.log[max(0, len(r.log)-40):], "\n") + "\n" + last.trace()
 }
 
@@ -322,8 +337,8 @@ func (r *run) end(c *choice) {
 	r.applySpec()
 }
 
-// rest is invariant 7: when the disturbances stop and the spec is allowed, the Chroma is Ready with that image within
-// some passes; and invariant 6: then nothing is written any more.
+// rest is rule 7: when the disturbances stop and the spec is allowed, the Chroma is Ready with that image within
+// some reconciliations; and rule 6: then nothing is written any more.
 func (r *run) rest(t fataler, c *choice) {
 	r.end(c)
 	r.getReady(t, c, r.agree)
@@ -332,13 +347,13 @@ func (r *run) rest(t fataler, c *choice) {
 	r.written = nil
 	r.Advance(11 * time.Minute)
 	if len(r.written) > 0 {
-		t.Fatalf("invariant 6: a settled system was written to:\n%s\n%s", strings.Join(r.written, "\n"), r.story())
+		r.oracle.violatef(ruleSteady, "a settled system was written to:\n%s", strings.Join(r.written, "\n"))
 	}
 	r.check(t)
 }
 
-// calm time: the disturbances stop, and what people do with a server that is well gets done.
-func (r *run) calm(t fataler, c *choice) {
+// pause the disturbances, and let users do what they do with a healthy server.
+func (r *run) pause(t fataler, c *choice) {
 	r.end(c)
 	r.getReady(t, c, r.follow)
 	for range 4 {
@@ -353,38 +368,40 @@ func (r *run) calm(t fataler, c *choice) {
 		if next.name == restoredBackup {
 			r.setAgent("Enabled") // A restore needs the agent. A user may have disabled the agent after the last Pod started.
 		}
-		r.disturbed("calm: " + next.name)
+		r.disturbed("pause: " + next.name)
 		r.check(t)
-		speak := r.follow
+		answer := r.follow
 		if slices.Contains([]string{restoredPVC, mistypedTag, brokenAgent, hibernated}, next.name) {
-			speak = func(*choice) bool { return false }
+			answer = func(*choice) bool { return false }
 		}
-		r.getReady(t, c, speak)
+		r.getReady(t, c, answer)
 	}
 }
 
 // getReady with an allowed spec. The user first does what the conditions say. Then only reconciliations that change something
 // count: the others can wait for a kubelet's back-off of five minutes, with a reconciliation every ten seconds.
-func (r *run) getReady(t fataler, c *choice, speak func(*choice) bool) {
-	wrote, all, words := r.counts[passesThatWrote], r.counts["passes"], 0
+func (r *run) getReady(t fataler, c *choice, answer func(*choice) bool) {
+	wrote, all, answers := r.counts[writingReconciliations], r.counts["reconciliations"], 0
 	for looks := 0; !r.serves(r.spec.Spec.Image); looks++ {
-		before := r.counts["passes"]
-		if speak(c) {
-			wrote, all, words = r.counts[passesThatWrote], before, words+1
+		before := r.counts["reconciliations"]
+		if answer(c) {
+			wrote, all, answers = r.counts[writingReconciliations], before, answers+1
 		}
-		if passes := r.counts[passesThatWrote] - wrote; passes > passesToReady || words > wordsToReady || looks > wordsToReady*passesToReady {
-			t.Fatalf("invariant 7: after %d passes and %d words not Ready with %s, but %s, %s, running %q\n%s", passes, words, r.spec.Spec.Image,
-				r.condition("demo", finding.ServerReady), r.condition("demo", finding.UpgradeBlocked), r.running("demo"), r.story())
+		if needed := r.counts[writingReconciliations] - wrote; needed > reconciliationsToReady || answers > answersToReady || looks > answersToReady*reconciliationsToReady {
+			r.oracle.violatef(ruleBecomesReady, "after %d reconciliations and %d answers of the user not Ready with %s, but %s, %s, running %q", needed, answers, r.spec.Spec.Image,
+				r.condition("demo", finding.ServerReady), r.condition("demo", finding.UpgradeBlocked), r.running("demo"))
+			break
 		}
-		// A Chroma whose Namespace goes has to be made again, and has no passes meanwhile.
-		if !r.until(1000, func() bool { return r.counts["passes"] > before }) && r.exists() {
-			t.Fatalf("invariant 7: no reconciliation comes any more, %v is left to do\n%s", r.Pending(), r.story())
+		// A Chroma whose Namespace goes has to be made again, and has no reconciliations meanwhile.
+		if !r.within(1000, func() bool { return r.counts["reconciliations"] > before }) && r.exists() {
+			r.oracle.violatef(ruleBecomesReady, "no reconciliation comes any more, %v is left to do", r.Pending())
+			break
 		}
 	}
 	r.check(t)
-	r.counts[fmt.Sprintf("ready after %2d passes that wrote", r.counts[passesThatWrote]-wrote)]++
-	r.counts[fmt.Sprintf("ready after %3d passes in all", (r.counts["passes"]-all+9)/10*10)]++
-	r.counts[fmt.Sprintf("allowed after %2d words", words)]++
+	r.counts[fmt.Sprintf("ready after %2d reconciliations that wrote", r.counts[writingReconciliations]-wrote)]++
+	r.counts[fmt.Sprintf("ready after %3d reconciliations in all", (r.counts["reconciliations"]-all+9)/10*10)]++
+	r.counts[fmt.Sprintf("allowed after %2d answers", answers)]++
 }
 
 // serves tells whether the server is ready with an image, which a webhook may have rewritten. A Pod or a PVC that is on its
@@ -396,7 +413,7 @@ func (r *run) serves(image string) bool {
 	}
 	status, _, _ := simulator.Condition(of, string(finding.ServerReady))
 	blocked := r.because(finding.UpgradeBlocked)
-	edited := blocked == finding.DataVersionUnknown || told(blocked) == imageRefused // Another image runs in the Pod.
+	edited := blocked == finding.DataVersionUnknown || outcomeOf(blocked) == imageRefused // Another image runs in the Pod.
 	return status == "True" && !edited && r.running("demo") != "" && pod.GetAnnotations()[chroma.AnnotationWantedImage] == image && r.reachable() &&
 		protected(pod) == (r.spec.Spec.Access != nil)
 }
@@ -416,7 +433,7 @@ func (w *world) reachable() bool {
 // something to say.
 func (r *run) agree(c *choice) bool {
 	of := r.chroma("demo")
-	if of == nil || of.GetDeletionTimestamp() != nil || r.mustSpeak(of) {
+	if of == nil || of.GetDeletionTimestamp() != nil || r.awaitsAnswer(of) {
 		return r.follow(c)
 	}
 	xr := decode[chroma.Chroma](r.t, r.xr("demo"))
@@ -430,8 +447,8 @@ func (r *run) agree(c *choice) bool {
 	return r.ask(want)
 }
 
-// mustSpeak tells whether a PVC or an incident waits for a user's word.
-func (r *run) mustSpeak(of *chroma.Chroma) bool {
+// awaitsAnswer tells whether a PVC or an incident waits for an answer of the user.
+func (r *run) awaitsAnswer(of *chroma.Chroma) bool {
 	pvc := r.pvc("demo")
 	return r.lostPVC() || r.refusedPod() || r.needsRestart() || r.lacksSecret() || (pvc != nil && pvc.GetDeletionTimestamp() != nil) || of.Status.DataVersionUnknown
 }
@@ -479,7 +496,7 @@ func (r *run) follow(c *choice) bool {
 		declared += "/" + of.Status.DataVersionUnknownIncident
 		return of.GetAnnotations()[chroma.AnnotationDeclaredDataVersion] != declared && r.Annotate(kindChroma, namespace, "demo", chroma.AnnotationDeclaredDataVersion, declared) == nil
 	}
-	if told(r.because(finding.UpgradeBlocked)) != imageRefused || of.Status.DataVersion == "" {
+	if outcomeOf(r.because(finding.UpgradeBlocked)) != imageRefused || of.Status.DataVersion == "" {
 		return false
 	}
 	return r.ask(ranLast(of))

@@ -147,7 +147,7 @@ func TestDeleteAndCreateAtOnce(t *testing.T) {
 				pvc := w.pvc("demo").GetUID()
 				w.SetProviderDown(down)
 				w.must(w.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground))
-				w.Until(1000, func() bool { return w.Get(kindChroma, namespace, "demo") == nil })
+				w.reach(func() bool { return w.Get(kindChroma, namespace, "demo") == nil })
 				w.apply(chromaOf("demo", image159, withPolicy(policy)))
 				w.Advance(time.Minute)
 				w.SetProviderDown(false)

@@ -129,10 +129,10 @@ func TestChecksKnowUnstartedRecoveryImage(t *testing.T) {
 	for _, image := range []string{image158, image159, image158} {
 		if r.exists() {
 			r.must(r.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground))
-			r.until(200, func() bool { return !r.exists() })
+			r.reach(func() bool { return !r.exists() })
 		}
 		r.spec.Spec.Image = image
-		r.createXR(nil)
+		r.did(r.createXR(nil))
 		r.Advance(10 * time.Second)
 	}
 	if got := r.pod("demo").Spec.Containers[0].Image; got != image159 {
@@ -144,17 +144,17 @@ func TestChecksKnowUnstartedRecoveryImage(t *testing.T) {
 // TestChecksKeepDeclarationOfRestoredCluster: a user declared the version of a cloned PVC, which no server has opened yet.
 func TestChecksKeepDeclarationOfRestoredCluster(t *testing.T) {
 	r := newRun(t, 1, realFunction)
-	r.createXR(nil)
+	r.did(r.createXR(nil))
 	r.Advance(10 * time.Second)
 	r.setAgent("Disabled")
 	r.SetUnschedulable(true)
-	r.clonePVC(nil)
+	r.did(r.clonePVC(nil))
 	for r.Advance(10 * time.Second); r.follow(nil); {
 		r.Advance(10 * time.Second)
 	}
 	r.restoreObjects(r.Objects())
 	r.spec.Spec.Image = preview3
-	r.applySpec()
+	r.did(r.applySpec())
 	r.SetUnschedulable(false)
 	r.Advance(time.Minute)
 	if got := r.running("demo"); got != preview3 {
@@ -252,10 +252,10 @@ func TestLostPodIsNotStartedElsewhere(t *testing.T) {
 func TestClonedPVCGetsRecoveryImage(t *testing.T) {
 	r := newRun(t, 1, realFunction)
 	r.create(image159)
-	r.clonePVC(nil)
-	r.acceptPVC(nil)
-	r.until(500, func() bool { return r.pod("demo") != nil })
-	r.ask(image141)
+	r.did(r.clonePVC(nil))
+	r.did(r.acceptPVC(nil))
+	r.reach(func() bool { return r.pod("demo") != nil })
+	r.did(r.ask(image141))
 	r.settle()
 	r.losePod()
 	r.check(t)

@@ -58,12 +58,12 @@ func TestRefusedPodWaitsForRetry(t *testing.T) {
 			w.Refuse(&faults.Refusal{Actor: simulator.ActorCrossplane, Kind: "Pod", Code: code, Message: "exceeded quota"})
 			w.apply(chromaOf("demo", image159, nil))
 			w.Advance(10 * time.Minute)
-			before := len(w.passes)
+			before := len(w.reconciliations)
 			w.Advance(10 * time.Minute)
-			if got := len(w.passes) - before; got > 100 {
+			if got := len(w.reconciliations) - before; got > 100 {
 				t.Errorf("reconciliations in ten minutes: want at most 100, got %d", got)
 			}
-			for _, pass := range w.passes[before:] {
+			for _, pass := range w.reconciliations[before:] {
 				for _, condition := range pass.Calls[len(pass.Calls)-1].Response.GetConditions() {
 					if condition.GetType() == string(finding.ServerReady) && condition.GetReason() != string(finding.PodRefused) {
 						t.Fatalf("ServerReady: want %s in each reconciliation, got %s", finding.PodRefused, condition.GetReason())

@@ -329,7 +329,7 @@ func TestReadyServerNeedsNoRestore(t *testing.T) {
 	w.settle()
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)
 	w.apply(chromaOf("demo", image159, restored))
-	w.Until(1000, func() bool { return w.condition("demo", finding.ServerReady) == "True PodReady" })
+	w.reach(func() bool { return w.condition("demo", finding.ServerReady) == "True PodReady" })
 	w.SetImageFault(agentImage, simulator.ImageFault{Pull: true})
 	if took := w.restart(); took > withoutAgentWithin {
 		t.Errorf("the server waited %s for the agent", took)

@@ -24,14 +24,14 @@ func (r *run) restoreBackup(c *choice) bool {
 	}
 	r.BackUp(r.pvc("demo").GetUID(), "demo")
 	r.deletePVC(c)
-	if !r.until(200, func() bool { return !r.exists() && r.pvc("demo") == nil }) {
+	if !r.await("the Chroma and its PVC are gone", 200, func() bool { return !r.exists() && r.pvc("demo") == nil }) {
 		return true // Its PVC stays, with the data.
 	}
 	of := &chroma.Chroma{}
 	restored(of)
 	r.spec.Spec.Storage.Source = of.Spec.Storage.Source
 	r.createXR(c)
-	if c.coin() && r.until(200, func() bool { return restoring(r.pod("demo")) }) {
+	if c != nil && c.coin() && r.await("the restore runs", 200, func() bool { return restoring(r.pod("demo")) }) {
 		r.deletePod(c)
 	}
 	return true

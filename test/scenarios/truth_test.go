@@ -78,7 +78,7 @@ func copied(data compatibility.Data) compatibility.Data {
 	return data
 }
 
-// openings takes in what opened a volume, and is invariant 2: no image that we composed opens data that the rules forbid. And invariant
+// openings takes in what opened a volume, and is rule 2: no image that we composed opens data that the rules forbid. And rule
 // 12: no server starts without the data of its backup.
 func (o *oracle) openings(uid types.UID, volume *simulator.Volume) bool {
 	t := o.truthOf(uid)
@@ -103,7 +103,7 @@ func (o *oracle) openings(uid types.UID, volume *simulator.Volume) bool {
 			continue
 		}
 		if composed.fromBackup && t.openings == 0 && !volume.Filled {
-			o.violatef(12, "%s started without the data of the backup", opening.Image)
+			o.violatef(ruleBackupFirst, "%s started without the data of the backup", opening.Image)
 		}
 		o.judge(uid, composed, version)
 		if highest, ok := t.ours[product]; !ok || version.NewerThan(highest) {
@@ -209,7 +209,7 @@ func (o *oracle) passed() {
 }
 
 // last product that the records named which the reconciliation saw.
-func (p *observedPass) last() chroma.Product {
+func (p *observation) last() chroma.Product {
 	if p.read().pvc == nil || p.chroma == nil {
 		return ""
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 )
 
-// undertakings of people in calm times.
+// undertakings of users while the disturbances pause.
 func undertakings() []action {
 	return []action{
 		{"upgrade", (*run).upgrade},
@@ -65,13 +65,13 @@ func (r *run) mistype(*choice) bool {
 	correct := r.spec.Spec.Image
 	r.SetImageFault(imageMistyped, simulator.ImageFault{Pull: true})
 	r.ask(imageMistyped)
-	r.until(200, func() bool { return r.because(finding.ServerReady) == finding.ImagePullBackOff })
+	r.await("the image cannot be pulled", 200, func() bool { return r.because(finding.ServerReady) == finding.ImagePullBackOff })
 	return r.ask(correct)
 }
 
 // startOver deletes the Chroma and creates it again when it is gone.
 func (r *run) startOver(c *choice) bool {
-	return r.deleteXR(c) && r.until(200, func() bool { return !r.exists() }) && r.createXR(c)
+	return r.deleteXR(c) && r.await("the Chroma is gone", 200, func() bool { return !r.exists() }) && r.createXR(c)
 }
 
 // makeRoom for another Chroma of the name, and come back when that was ready.
@@ -79,20 +79,20 @@ func (r *run) makeRoom(c *choice) bool {
 	if r.backed || r.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground) != nil {
 		return false
 	}
-	r.until(200, func() bool { return !r.exists() })
+	r.await("the Chroma is gone", 200, func() bool { return !r.exists() })
 	if !r.createRival(c) {
 		return r.createXR(c)
 	}
-	r.until(400, func() bool {
+	r.await("the second Chroma is ready", 400, func() bool {
 		status, _, _ := simulator.Condition(r.Get(kindRival, namespace, "demo"), string(finding.ServerReady))
 		return status == string(metav1.ConditionTrue)
 	})
 	r.deleteRival(c)
-	r.until(200, func() bool { return r.Get(kindRival, namespace, "demo") == nil })
+	r.await("the second Chroma is gone", 200, func() bool { return r.Get(kindRival, namespace, "demo") == nil })
 	return r.createXR(c)
 }
 
-// changeProduct from Chroma to VecturaDB on the way that was tried, or back with a word.
+// changeProduct from Chroma to VecturaDB on the way that was tried, or back with a permission.
 func (r *run) changeProduct(c *choice) bool {
 	switch image := r.spec.Spec.Image; {
 	case image == image159:
@@ -107,16 +107,16 @@ func (r *run) changeProduct(c *choice) bool {
 // loseAndFind a Node whose Pod a user deletes meanwhile.
 func (r *run) loseAndFind(c *choice) bool {
 	r.SetNodeLost("node-1", true)
-	r.until(40, func() bool { return r.away("node-1") })
+	r.await("the node is lost", 40, func() bool { return r.away("node-1") })
 	r.deletePod(c)
-	r.until(100, func() bool { return r.because(finding.ServerReady) == finding.NodeLost })
+	r.await("the Chroma reports the lost node", 100, func() bool { return r.because(finding.ServerReady) == finding.NodeLost })
 	r.SetNodeLost("node-1", false)
 	return true
 }
 
 // beginAnew on a new PVC, as a user does who deletes the old one.
 func (r *run) beginAnew(c *choice) bool {
-	return r.deletePVC(c) && r.deletePod(c) && r.until(200, func() bool { return r.because(finding.ServerReady) == finding.PVCLost })
+	return r.deletePVC(c) && r.deletePod(c) && r.await("the Chroma reports the lost PVC", 200, func() bool { return r.because(finding.ServerReady) == finding.PVCLost })
 }
 
 // restorePVC from a backup, with the data of the same time.
@@ -126,7 +126,7 @@ func (r *run) restorePVC(c *choice) bool {
 		return false
 	}
 	r.deletePod(c)
-	if !r.until(200, func() bool { return r.pvc("demo") == nil }) || r.Apply(fromBackup(backup)) != nil {
+	if !r.await("the PVC is gone", 200, func() bool { return r.pvc("demo") == nil }) || r.Apply(fromBackup(backup)) != nil {
 		return true // It is lost.
 	}
 	record, opened := records(nil, decode[corev1.PersistentVolumeClaim](r.t, backup)), r.oracle.truthOf(backup.GetUID()).Versions
@@ -143,7 +143,7 @@ func (r *run) editAndDeclare(*choice) bool {
 	if r.SetImage(namespace, "demo-1", "docker.io/chromadb/chroma:latest") != nil {
 		return false
 	}
-	return r.until(200, func() bool { return r.because(finding.UpgradeBlocked) == finding.DataVersionUnknown })
+	return r.await("the version is unknown", 200, func() bool { return r.because(finding.UpgradeBlocked) == finding.DataVersionUnknown })
 }
 
 // tryNewer is a function of a newer schema that is installed, rolled back, and installed again.
@@ -151,12 +151,12 @@ func (r *run) tryNewer(*choice) bool {
 	written := func() bool { return r.chroma("demo").Status.DataSchema > 1 }
 	r.newer, r.writtenNewer = true, true
 	r.must(r.Annotate(kindChroma, namespace, "demo", "look", r.Now().String()))
-	if !r.until(100, written) {
+	if !r.await("the newer function writes its record", 100, written) {
 		return false
 	}
 	r.newer = false
 	r.must(r.Annotate(kindChroma, namespace, "demo", "look", r.Now().String()))
-	r.until(100, func() bool { return r.because(finding.UpgradeBlocked) == finding.VersionRecordNewer })
+	r.await("the older function reports the newer record", 100, func() bool { return r.because(finding.UpgradeBlocked) == finding.VersionRecordNewer })
 	r.newer = true
 	return r.Annotate(kindChroma, namespace, "demo", "look", "") == nil
 }

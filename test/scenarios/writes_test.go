@@ -17,7 +17,7 @@ import (
 func TestOldConditionsDoNotReturn(t *testing.T) {
 	w := newWorld(t, nil)
 	w.apply(chromaOf("demo", image159, nil))
-	w.Until(1000, func() bool { return w.running("demo") == image159 })
+	w.reach(func() bool { return w.running("demo") == image159 })
 	w.FreezeCaches(kindChroma)
 	w.Advance(time.Second)
 	w.ThawCaches()
@@ -68,7 +68,7 @@ func TestChangesTakeEffectWithinOneSecond(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := fresh(t)
 			w.apply(chromaOf("demo", image158, nil))
-			w.Until(1000, func() bool { return w.running("demo") == image158 })
+			w.reach(func() bool { return w.running("demo") == image158 })
 			w.Advance(time.Second)
 			events := func() int { return w.WatchEvents(store.KeyOf(w.xr("demo"))) }
 			if got := events(); got > 90 {

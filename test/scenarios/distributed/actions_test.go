@@ -145,7 +145,9 @@ func (s *system) createRival(rt *rapid.T) {
 func (s *system) recreate(rt *rapid.T) {
 	s.delete(name)
 	s.Advance(time.Duration(rapid.SampledFrom([]int{0, 300, 60_000}).Draw(rt, "pause")) * time.Millisecond)
-	s.Until(20_000, func() bool { return s.chroma() == nil })
+	if !s.Until(20_000, func() bool { return s.chroma() == nil }) {
+		rt.Log("An earlier fault keeps the Chroma from being deleted.")
+	}
 	s.apply(name)
 }
 
