@@ -5453,9 +5453,63 @@ spec:
                   type: string
                 type: array
                 x-kubernetes-list-type: atomic
+              dataAttempt:
+                description: DataAttempt is set while a version is recorded whose
+                  Pod does not exist yet. The version does not count if it never starts.
+                properties:
+                  ahead:
+                    description: Ahead are the products whose version has not yet
+                      been ready.
+                    items:
+                      description: 'A Product that serves the API of Chroma. Empty:
+                        the repository of the image determines it.'
+                      enum:
+                      - ""
+                      - chroma
+                      - vecturadb
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  incidentsSettled:
+                    description: IncidentsSettled are incidents that a declaration
+                      ended.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  product:
+                    description: Product that opened the data last.
+                    enum:
+                    - ""
+                    - chroma
+                    - vecturadb
+                    type: string
+                  record:
+                    description: Record identifies the version record, like dataRecord.
+                    type: string
+                  recoveryImage:
+                    description: RecoveryImage of the version record.
+                    type: string
+                  state:
+                    description: State is Recorded, or Sent after the function has
+                      sent the Pod to Crossplane.
+                    type: string
+                  versions:
+                    additionalProperties:
+                      type: string
+                    description: Versions has the highest version of each product
+                      that may have opened the data.
+                    type: object
+                required:
+                - record
+                - state
+                type: object
+                x-kubernetes-map-type: atomic
               dataBefore:
-                description: DataBefore is the version record from before the current
-                  one. It applies again if the new version never starts.
+                description: |-
+                  DataBefore has dataAttempt as text.
+
+                  Deprecated: use dataAttempt.
                 type: string
               dataIncidentsSettled:
                 description: DataIncidentsSettled are incidents that a declaration

@@ -48,10 +48,10 @@ func New(log logging.Logger, environment settings.Environment, now func() time.T
 	return &Function{log: log, environment: environment, defaults: defaults, now: now}, nil
 }
 
-// CheckWith a Checker. Without one, all checks stay pending.
+// CheckWith sets what checks Postgres and the bucket. Without it, all checks stay pending.
 func (f *Function) CheckWith(checker Checker) { f.checker = checker }
 
-// ReadWith a reader of files: the Vald operator's configuration can name one with its default template.
+// ReadWith sets how the function reads the file of Vald's default template. Without it, no file is read.
 func (f *Function) ReadWith(readFile func(path string) ([]byte, error)) { f.readFile = readFile }
 
 // RunFunction answers one call. After a Fatal result Crossplane changes nothing and writes no status, so it is only for

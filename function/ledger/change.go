@@ -64,8 +64,8 @@ func (r Record) IsRaised(earlier Record, version compatibility.Version) bool {
 	return r.sameContent(raised)
 }
 
-// Undo what was recorded after an earlier record, except for the only version that has started since.
-func (r Record) Undo(earlier Record, started compatibility.Version) Record {
+// WithOnly returns the record in which one version is all that was added to an earlier record. It drops versions that never started.
+func (r Record) WithOnly(earlier Record, started compatibility.Version) Record {
 	undone := earlier.Raise(started)
 	if r.Unknown || undone.Unknown || started.IsZero() || !slices.Equal(r.Settled, earlier.Settled) ||
 		maps.EqualFunc(r.Versions, undone.Versions, compatibility.Version.Equal) {

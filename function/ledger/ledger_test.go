@@ -551,7 +551,7 @@ func TestIsRaised(t *testing.T) {
 	}
 }
 
-func TestUndo(t *testing.T) {
+func TestWithOnly(t *testing.T) {
 	earlier := known(t, 3, "chroma 1.5.9")
 	raised := earlier.Raise(version(t, "chroma 1.5.90"))
 	cases := map[string]struct {
@@ -567,8 +567,8 @@ func TestUndo(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(tc.want, tc.record.Undo(*Parse(earlier.Text()), version(t, tc.started))); diff != "" {
-				t.Errorf("\n%s\nUndo(%s): -want, +got:\n%s", tc.reason, tc.started, diff)
+			if diff := cmp.Diff(tc.want, tc.record.WithOnly(*Parse(earlier.Text()), version(t, tc.started))); diff != "" {
+				t.Errorf("\n%s\nWithOnly(%s): -want, +got:\n%s", tc.reason, tc.started, diff)
 			}
 		})
 	}

@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -60,15 +59,6 @@ func FromStatus(status v1alpha1.ChromaStatus) *Record {
 	}
 	record := written.read(pvcUID, true)
 	return &record
-}
-
-// Parse the text of a record. It is nil when the text has none.
-func Parse(written string) *Record {
-	var status v1alpha1.ChromaStatus
-	if json.Unmarshal([]byte(written), &status) != nil {
-		return nil
-	}
-	return FromStatus(status)
 }
 
 // text is a record as it is written.

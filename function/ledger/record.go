@@ -1,7 +1,7 @@
 // Package ledger has the version record of a single-node Chroma: which versions may have opened its data.
 //
 // The record is in the status of the Chroma and in annotations of the PVC. Both have a new version before its Pod is created. So
-// if one of them is lost, the other one is still correct. Only Undo lowers a version, and every change raises the serial.
+// if one of them is lost, the other one is still correct. Only WithOnly lowers a version, and every change raises the serial.
 package ledger
 
 import (

@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"encoding/json"
 	"strconv"
 	"strings"
 
@@ -45,17 +44,6 @@ func (r Record) WriteStatus(status *v1alpha1.ChromaStatus) {
 	status.DataVersionUnknownIncident = r.Incident
 	status.DataIncidentsSettled = r.Settled
 	status.RecoveryImage = r.RecoveryImage
-}
-
-// Text of the record, for Parse.
-func (r Record) Text() string {
-	var status v1alpha1.ChromaStatus
-	r.WriteStatus(&status)
-	text, err := json.Marshal(status)
-	if err != nil {
-		return "" // A status always encodes.
-	}
-	return string(text)
 }
 
 // StatusFields are the fields of a status with the record. A status has all of them or none. The recovery image does not belong

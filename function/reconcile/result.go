@@ -5,6 +5,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/function/finding"
 )
 
@@ -33,6 +34,23 @@ type Result struct {
 
 	// TTL is the longest time to the next reconciliation.
 	TTL time.Duration
+
+	// Image is the verdict on the image in the spec of a single-node Chroma. It is not sent to Crossplane: the plugin shows it. Nil: the
+	// decider has not come that far, and the conditions say why.
+	Image *ImageVerdict
+}
+
+// An ImageVerdict says whether an image may open the data.
+type ImageVerdict struct {
+	compatibility.Verdict
+
+	// Image that was judged, and its version. The version is zero if the image itself is refused.
+	Image   string
+	Version compatibility.Version
+	// Data has the versions that may have opened the data, without those that have not started.
+	Data compatibility.Data
+	// WayBack is the verdict on the last ready image after this one has run, without annotations. Nil: the image is refused or unchanged.
+	WayBack *ImageVerdict
 }
 
 // A Resource to compose.

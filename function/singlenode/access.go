@@ -42,7 +42,7 @@ func (w world) withoutAccess() finding.Finding {
 // accessState says what keeps a Pod with access control from starting. None: nothing does.
 func (w world) accessState() finding.Finding {
 	access := w.chroma.Spec.Access
-	if access == nil || ended(w.pod) || refused(w.pod) {
+	if access == nil || ended(w.pod) || refusedByAgent(w.pod) {
 		return finding.Finding{}
 	}
 	if failure := w.agentFailure(); failure != "" {
@@ -78,14 +78,12 @@ func (w world) endpoint() string {
 	return endpoint
 }
 
-// networkPolicy for the peers that the spec allows. Without them there is none.
-func (k known) networkPolicy() []protocol.Resource {
-	access := k.chroma.Spec.Access
-	if access == nil || len(access.AllowFrom) == 0 || k.record.Newer() {
-		return nil
-	}
-	return []protocol.Resource{{
-		Role: chroma.RoleNetworkPolicy, Policy: protocol.Apply, Ready: true,
-		Manifest: objects.NetworkPolicy(k.chroma.GetName(), k.chroma.GetNamespace(), access.AllowFrom),
-	}}
+func (w world) restrictsClients() bool {
+	return w.chroma.Spec.Access != nil && len(w.chroma.Spec.Access.AllowFrom) > 0
+}
+
+// networkPolicy for the peers that the spec allows.
+func (a assessment) networkPolicy(decision) protocol.Resource {
+	manifest := objects.NetworkPolicy(a.chroma.GetName(), a.chroma.GetNamespace(), a.chroma.Spec.Access.AllowFrom)
+	return protocol.Resource{Policy: protocol.Apply, Manifest: manifest, Ready: true}
 }

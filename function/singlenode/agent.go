@@ -17,7 +17,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/arguments"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
-	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/settings"
@@ -81,32 +80,32 @@ func (w world) agent() agentPlan {
 }
 
 // planAgent for a new Pod. If the Pod gets none, the retry says why.
-func (k known) planAgent(next candidate) (agentPlan, chroma.Retry) {
-	agent := k.agent()
-	failed := k.retryOfAgent()
-	refusals := k.unpredictedRefusals()
+func (a assessment) planAgent(next candidate) (agentPlan, chroma.Retry) {
+	agent := a.agent()
+	failed := a.retryOfAgent()
+	refusals := a.unpredictedRefusals()
 	var without string
 	switch {
 	case agent.Disabled, agent.Unavailable():
 		return agentPlan{}, chroma.Retry{}
 	case agent.Image == "":
 		without = "The function does not know its own image."
-	case k.restores(), k.chroma.Spec.Access != nil:
+	case a.restores(), a.chroma.Spec.Access != nil:
 		// Without the agent, the server would start without its data, or open to everyone.
-	case path.Base(failed.Refused) == path.Base(agent.Image) && k.Now.Sub(failed.Last.Time) < retryAgent: // A webhook can name a mirror.
+	case path.Base(failed.Refused) == path.Base(agent.Image) && a.Now.Sub(failed.Last.Time) < retryAgent: // A webhook can name a mirror.
 		return agentPlan{}, failed
-	case refusals > k.refusalsOfLargerAgent():
+	case refusals > a.refusalsOfLargerAgent():
 		without = "The API server refused the Pod with the agent."
 	default:
-		without = k.refusesAgent(next, agent)
+		without = a.refusesAgent(next, agent)
 	}
 	switch {
 	case without != "":
-		return agentPlan{}, k.agentFailed(agent.Image, without)
+		return agentPlan{}, a.agentFailed(agent.Image, without)
 	case refusals > 0: // A policy can refuse only the larger agent.
 		return agent, chroma.Retry{}
 	}
-	return k.enlarged(next, agent), chroma.Retry{}
+	return a.enlarged(next, agent), chroma.Retry{}
 }
 
 // unpredictedRefusals of the Pod so far. Those of a quota do not count: it can still count the old Pod.
@@ -118,24 +117,21 @@ func (w world) unpredictedRefusals() int32 {
 }
 
 // refusesAgent says which quota or LimitRange refuses a Pod only because of the agent.
-func (k known) refusesAgent(next candidate, agent agentPlan) string {
-	if k.judgePod(podPlan{next: &next}).Message != "" {
+func (a assessment) refusesAgent(next candidate, agent agentPlan) string {
+	if a.judgePod(podPlan{next: &next}).Message != "" {
 		return ""
 	}
-	return k.judgePod(podPlan{next: &next, agent: agent}).Message
+	return a.judgePod(podPlan{next: &next, agent: agent}).Message
 }
-
-// openedBefore returns the record of the versions that may have opened the data before the next Pod.
-func (k known) openedBefore() ledger.Record { return *cmp.Or(k.before, &k.record.Record) }
 
 // prepareArguments tell the agent which server follows, and what the function knows about the data. Until a server may open the restored data,
 // only the backup says which versions have opened it: a user may have declared the image of a Pod that never started.
-func (k known) prepareArguments(next candidate) arguments.Prepare {
-	data, volume := k.openedBefore(), k.volumeStatus()
-	restores := k.restores() && (volume == nil || len(volume.Versions) == 0 || volume.State == chroma.VolumeRefused)
+func (a assessment) prepareArguments(next candidate) arguments.Prepare {
+	data, volume := a.record.opened(), a.volumeStatus()
+	restores := a.restores() && (volume == nil || len(volume.Versions) == 0 || volume.State == chroma.VolumeRefused)
 	prepare := arguments.Prepare{
-		Folder: objects.DataPath, PVC: string(k.volume.pinned), Version: next.release.Version, KeepLog: ptr.Deref(k.chroma.Spec.Storage.KeepLog, true),
-		Unknown: k.record.Unknown, Annotation: k.chroma.GetAnnotations(),
+		Folder: objects.DataPath, PVC: string(a.volume.pinned), Version: next.release.Version, KeepLog: ptr.Deref(a.chroma.Spec.Storage.KeepLog, true),
+		Unknown: a.record.Unknown, Annotation: a.blueprint.allowances,
 	}
 	for _, product := range slices.Sorted(maps.Keys(data.Versions)) {
 		if restores || product != data.Last && slices.Contains(data.Ahead, product) && len(data.Settled) == 0 {
@@ -149,10 +145,10 @@ func (k known) prepareArguments(next candidate) arguments.Prepare {
 	return prepare
 }
 
-// told says whether the agent in the Pod has the same arguments as the next one would have.
-func (k known) told(next candidate) bool {
-	wanted := arguments.Write(new(k.prepareArguments(next)))
-	return slices.ContainsFunc(k.pod.Spec.InitContainers, func(c corev1.Container) bool { return slices.Equal(c.Args, wanted) })
+// hasArgumentsFor says whether the agent in the Pod has the same arguments as the next one would have.
+func (a assessment) hasArgumentsFor(next candidate) bool {
+	wanted := arguments.Write(new(a.prepareArguments(next)))
+	return slices.ContainsFunc(a.pod.Spec.InitContainers, func(c corev1.Container) bool { return slices.Equal(c.Args, wanted) })
 }
 
 // asksVolume says whether the agent finds out which versions have opened the data, because the record was lost.
@@ -230,7 +226,7 @@ func (w world) agentFailure() string {
 		case injected && running != nil && ptr.Deref(status.Started, false): // The sidecar of a service mesh, for example.
 			since = running.StartedAt.Time
 			continue
-		case injected, running != nil, w.Now.Sub(since) <= limit, refused(w.pod):
+		case injected, running != nil, w.Now.Sub(since) <= limit, refusedByAgent(w.pod):
 			return ""
 		}
 		return fmt.Sprintf("The agent did not start (%s).", cmp.Or(findingOf(status).Reason, finding.Timeout))

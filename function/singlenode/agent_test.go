@@ -90,16 +90,16 @@ func TestLogOfRunningServer(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			k := known{world: worldOf(nil, chroma.ChromaStatus{}, nil, nil)}
-			k.settings.Agent.Image = "agent"
-			k.pod = &corev1.Pod{
+			a := assessment{world: worldOf(nil, chroma.ChromaStatus{}, nil, nil)}
+			a.settings.Agent.Image = "agent"
+			a.pod = &corev1.Pod{
 				Spec:   corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare}}},
 				Status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{tc.prepare}, ContainerStatuses: []corev1.ContainerStatus{tc.watch}},
 			}
 			if tc.hadData {
-				k.pod.Annotations = map[string]string{chroma.AnnotationHasData: "true"}
+				a.pod.Annotations = map[string]string{chroma.AnnotationHasData: "true"}
 			}
-			if got := k.dataFinding(k.volumeStatus(), chroma.Retry{}).Reason; got != tc.want {
+			if got := a.dataFinding(a.volumeStatus(), chroma.Retry{}).Reason; got != tc.want {
 				t.Errorf("\n%s\nwant %s, got %s", tc.reason, tc.want, got)
 			}
 		})

@@ -24,18 +24,6 @@ import (
 // askBackups for the Pods of the backups.
 const askBackups = "backups"
 
-// backupNames of the resources of backups. Without a backup in the spec there are none, and Crossplane deletes them.
-func backupNames(of *chroma.Chroma) []resourceName {
-	if of.Spec.Backup == nil {
-		return nil
-	}
-	name := chroma.BackupName(of.GetName())
-	return []resourceName{
-		{chroma.RoleBackup, "batch/v1", "CronJob", name},
-		{chroma.RoleBackupService, "v1", "Service", name},
-	}
-}
-
 // askForBackups asks for their Pods, which Crossplane does not compose. The status of the CronJob starts a reconciliation when one ends.
 func askForBackups(of *chroma.Chroma) reconcile.Requirement {
 	labels := objects.BackupLabels(of.GetName())
@@ -46,57 +34,54 @@ func askForBackups(of *chroma.Chroma) reconcile.Requirement {
 
 const labelComponent = "app.kubernetes.io/component"
 
-// backupResources follow the agent in the running Pod. While there is none, they are unchanged.
-func (k known) backupResources() []protocol.Resource {
-	if k.chroma.Spec.Backup == nil || k.record.Newer() {
-		return nil
-	}
-	service := protocol.Resource{
-		Role: chroma.RoleBackupService, Policy: protocol.Apply, Ready: true, Manifest: objects.BackupService(k.chroma.GetName(), k.chroma.GetNamespace()),
-	}
-	job := protocol.Resource{Role: chroma.RoleBackup, Ready: true}
-	observed := k.Observed[chroma.RoleBackup]
+func (w world) hasBackups() bool { return w.chroma.Spec.Backup != nil }
+
+func (a assessment) backupSchedule() string {
+	return a.chroma.Spec.Backup.Schedule + " " + a.chroma.Spec.Backup.TimeZone
+}
+
+// backupService lets the backups read the data.
+func (a assessment) backupService(decision) protocol.Resource {
+	return protocol.Resource{Policy: protocol.Apply, Manifest: objects.BackupService(a.chroma.GetName(), a.chroma.GetNamespace()), Ready: true}
+}
+
+// backupCronJob follows the agent in the running Pod. While there is none, it is unchanged.
+func (a assessment) backupCronJob(decision) protocol.Resource {
+	job := protocol.Resource{Ready: true}
+	observed := a.Observed[chroma.RoleBackup]
 	switch {
-	case k.pod != nil && hasAgent(k.pod):
+	case a.pod != nil && hasAgent(a.pod):
 		job.Policy = protocol.Apply
 		job.Manifest = objects.Backups{
-			Of: k.chroma, UID: string(k.Owner.UID), Server: k.pod, Product: k.record.Last, Security: k.settings.Security,
+			Of: a.blueprintChroma(), UID: string(a.Owner.UID), Server: a.pod, Product: a.record.Last, Security: a.settings.Security,
 		}.CronJob()
-	case k.chroma.Spec.Hibernate && observed != nil: // The server stopped before it could hibernate.
+	case a.chroma.Spec.Hibernate && observed != nil: // The server stopped before it could hibernate.
 		if intent, err := previous.Intent(observed); err == nil {
 			job.Kept = runtime.DeepCopyJSON(intent)
 			_ = unstructured.SetNestedField(job.Kept, true, "spec", "suspend") // The spec is a map.
 		}
 	}
-	return []protocol.Resource{service, job}
+	return job
 }
 
 // backupFinding says whether the last backup succeeded, and whether the next one is possible. None: there are no backups.
-func (k known) backupFinding(volume *chroma.VolumeStatus, last attempts) finding.Finding {
-	if k.chroma.Spec.Backup == nil {
-		if k.Condition(finding.BackupReady).Type == "" {
+func (a assessment) backupFinding(volume *chroma.VolumeStatus, last backupResults) finding.Finding {
+	if a.chroma.Spec.Backup == nil {
+		if a.Condition(finding.BackupReady).Type == "" {
 			return finding.Finding{}
 		}
 		return finding.New(finding.BackupDisabled, nil)
 	}
-	for _, role := range []string{chroma.RoleBackup, chroma.RoleBackupService} {
-		if refusal, refused := k.Refusal(role); refused {
-			return refusal.Finding(finding.BackupRefused, k.Owner)
-		}
-		if k.Obstacle(role) == protocol.HeldByAnother {
-			return about(finding.New(finding.NameConflict, nil), k.answers[role].Object())
-		}
-	}
 	switch {
-	case k.answers[AskRepository].Absent():
-		return finding.New(finding.BackupNeedsSecret, finding.Facts{AskRepository: k.chroma.Spec.Backup.RepositorySecret.Name})
-	case k.settings.Agent.Disabled:
+	case a.answers[AskRepository].Absent():
+		return finding.New(finding.BackupNeedsSecret, finding.Facts{AskRepository: a.chroma.Spec.Backup.RepositorySecret.Name})
+	case a.settings.Agent.Disabled:
 		return finding.New(finding.BackupNeedsAgent, finding.Facts{"agent-mode": "Enabled"})
-	case k.pod != nil && !hasAgent(k.pod):
+	case a.pod != nil && !hasAgent(a.pod):
 		return finding.New(finding.BackupNeedsAgent, nil)
 	case volume != nil && volume.WithoutWAL:
 		return finding.New(finding.BackupNeedsDisk, nil)
-	case k.backupJob != nil && ptr.Deref(k.backupJob.Spec.Suspend, false) && !k.chroma.Spec.Hibernate:
+	case a.backupJob != nil && ptr.Deref(a.backupJob.Spec.Suspend, false) && !a.chroma.Spec.Hibernate:
 		return finding.New(finding.BackupSuspended, nil)
 	}
 	found := last.finding()
@@ -108,7 +93,7 @@ func (k known) backupFinding(volume *chroma.VolumeStatus, last attempts) finding
 }
 
 // finding about the last attempt.
-func (a attempts) finding() finding.Finding {
+func (a backupResults) finding() finding.Finding {
 	text := func(at metav1.Time) string { return at.UTC().Format(time.RFC3339) }
 	complete := "none"
 	if a.complete != nil {
@@ -138,7 +123,7 @@ func (a attempts) finding() finding.Finding {
 }
 
 // backupCondition for what was found about the backups.
-func (k known) backupCondition(found finding.Finding) reconcile.Condition {
+func (a assessment) backupCondition(found finding.Finding) reconcile.Condition {
 	status := metav1.ConditionFalse
 	switch found.Reason {
 	case finding.BackupSucceeded:
@@ -146,6 +131,6 @@ func (k known) backupCondition(found finding.Finding) reconcile.Condition {
 	case finding.BackupPending, finding.BackupDisabled:
 		status = metav1.ConditionUnknown
 	}
-	found = found.With(finding.Facts{"cronjob": chroma.BackupName(k.chroma.GetName())})
-	return protocol.Condition(finding.BackupReady, status, found.With(Facts(k.chroma)))
+	found = found.With(finding.Facts{"cronjob": chroma.BackupName(a.chroma.GetName())})
+	return protocol.Condition(finding.BackupReady, status, found.With(a.facts()))
 }

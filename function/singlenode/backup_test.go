@@ -38,11 +38,11 @@ func TestBackupReady(t *testing.T) {
 		return job
 	}
 	// after a reconciliation that saw other Pods and another state of the CronJob.
-	after := func(job batchv1.CronJobStatus, pods ...corev1.Pod) func(*known) {
-		return func(k *known) {
-			earlier := k.world
+	after := func(job batchv1.CronJobStatus, pods ...corev1.Pod) func(*assessment) {
+		return func(a *assessment) {
+			earlier := a.world
 			earlier.backups, earlier.backupJob = pods, &batchv1.CronJob{Status: job}
-			earlier.backupAttempts().writeStatus(&k.chroma.Status)
+			earlier.backupResults().writeStatus(&a.chroma.Status)
 		}
 	}
 	evicted := ended(5, corev1.PodFailed, "")
@@ -53,7 +53,7 @@ func TestBackupReady(t *testing.T) {
 		job        batchv1.CronJobStatus
 		volume     chroma.VolumeState
 		withoutWAL bool
-		change     func(*known)
+		change     func(*assessment)
 		want       finding.Reason
 		says       string
 	}{
@@ -61,7 +61,7 @@ func TestBackupReady(t *testing.T) {
 		"Succeeded": {reason: "The Pod reports the result.", backups: []corev1.Pod{ended(350, corev1.PodSucceeded, result)}, want: finding.BackupSucceeded, says: "2026-12-18T03:00:05Z. It has 5000 records in 3 collections (120 MB)"},
 		"PodDeleted": {
 			reason: "The status keeps the result.", want: finding.BackupSucceeded, says: "5000 records",
-			change: func(k *known) { k.chroma.Status.Backup = &chroma.BackupStatus{Snapshot: "abcd", Records: 5000} },
+			change: func(a *assessment) { a.chroma.Status.Backup = &chroma.BackupStatus{Snapshot: "abcd", Records: 5000} },
 		},
 		"Failed": {
 			reason: "The last one counts.", want: finding.BackupFailed, says: "wrong password",
@@ -87,7 +87,7 @@ func TestBackupReady(t *testing.T) {
 		"Evicted":          {reason: "The agent could not report.", backups: []corev1.Pod{evicted}, want: finding.BackupFailed, says: "ephemeral-storage"},
 		"FailureOfPredecessor": {
 			reason: "The Pod of a deleted Chroma still exists.", backups: []corev1.Pod{evicted}, want: finding.BackupPending,
-			change: func(k *known) { k.chroma.CreationTimestamp = *ago(1) },
+			change: func(a *assessment) { a.chroma.CreationTimestamp = *ago(1) },
 		},
 		"StillOverdue": {reason: "The next Job hangs too.", job: active(1, nil), change: after(active(1440, nil)), want: finding.BackupOverdue, says: "2026-12-17T09:00:00Z"},
 		"Partial": {
@@ -107,32 +107,32 @@ func TestBackupReady(t *testing.T) {
 		"Running":   {reason: "A backup can take an hour.", job: active(59, nil), want: finding.BackupPending},
 		"Overdue":   {reason: "Its Pod finds no node, for example.", job: active(61, ago(1500)), want: finding.BackupOverdue, says: "2026-12-18T07:59:00Z"},
 		"OnTime":    {reason: "It succeeded after its time.", job: scheduled(61, ago(60)), backups: []corev1.Pod{ended(61, corev1.PodSucceeded, result)}, want: finding.BackupSucceeded},
-		"NoAgent":   {reason: "Without the agent, a backup cannot read the data.", change: func(k *known) { k.pod.Spec.InitContainers = nil }, want: finding.BackupNeedsAgent, says: "kubectl chroma restart demo"},
-		"Disabled":  {reason: "An administrator disabled the agent.", change: func(k *known) { k.settings.Agent.Disabled = true }, want: finding.BackupNeedsAgent, says: "agent.mode to Enabled"},
+		"NoAgent":   {reason: "Without the agent, a backup cannot read the data.", change: func(a *assessment) { a.pod.Spec.InitContainers = nil }, want: finding.BackupNeedsAgent, says: "kubectl chroma restart demo"},
+		"Disabled":  {reason: "An administrator disabled the agent.", change: func(a *assessment) { a.settings.Agent.Disabled = true }, want: finding.BackupNeedsAgent, says: "agent.mode to Enabled"},
 		"NeedsLog":  {reason: "The copy would lack vectors.", volume: chroma.VolumeLogIncomplete, want: finding.BackupNeedsLog},
 		"NFS":       {reason: "SQLite cannot copy the database without stopping the writes.", withoutWAL: true, want: finding.BackupNeedsDisk},
-		"Suspended": {reason: "A user suspended the CronJob.", change: func(k *known) { k.backupJob.Spec.Suspend = new(true) }, want: finding.BackupSuspended, says: `"suspend":false`},
+		"Suspended": {reason: "A user suspended the CronJob.", change: func(a *assessment) { a.backupJob.Spec.Suspend = new(true) }, want: finding.BackupSuspended, says: `"suspend":false`},
 		"Hibernated": {
 			reason: "The function suspended the CronJob.", want: finding.BackupPending,
-			change: func(k *known) { k.backupJob.Spec.Suspend, k.chroma.Spec.Hibernate = new(true), true },
+			change: func(a *assessment) { a.backupJob.Spec.Suspend, a.chroma.Spec.Hibernate = new(true), true },
 		},
-		"Removed": {reason: "There was no condition.", change: func(k *known) { k.chroma.Spec.Backup = nil }},
+		"Removed": {reason: "There was no condition.", change: func(a *assessment) { a.chroma.Spec.Backup = nil }},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			k := known{world: worldOf(nil, chroma.ChromaStatus{}, nil, nil)}
-			k.Now = now
-			k.chroma.Spec.Backup = &chroma.Backup{}
-			k.backups, k.backupJob = tc.backups, &batchv1.CronJob{Status: tc.job}
-			k.pod = &corev1.Pod{Spec: corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare}}}}
+			a := assessment{world: worldOf(nil, chroma.ChromaStatus{}, nil, nil)}
+			a.Now = now
+			a.chroma.Spec.Backup = &chroma.Backup{}
+			a.backups, a.backupJob = tc.backups, &batchv1.CronJob{Status: tc.job}
+			a.pod = &corev1.Pod{Spec: corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare}}}}
 			if tc.change != nil {
-				tc.change(&k)
+				tc.change(&a)
 			}
-			got := k.backupFinding(&chroma.VolumeStatus{State: tc.volume, WithoutWAL: tc.withoutWAL}, k.backupAttempts())
+			got := a.backupFinding(&chroma.VolumeStatus{State: tc.volume, WithoutWAL: tc.withoutWAL}, a.backupResults())
 			if got.Reason != tc.want {
 				t.Fatalf("\n%s\nwant %s, got %s", tc.reason, tc.want, got.Reason)
 			}
-			if message := k.backupCondition(got).Message; tc.want != "" && (!strings.Contains(message, tc.says) || strings.Contains(message, "<")) {
+			if message := a.backupCondition(got).Message; tc.want != "" && (!strings.Contains(message, tc.says) || strings.Contains(message, "<")) {
 				t.Errorf("\n%s\nwant %q in %q", tc.reason, tc.says, message)
 			}
 		})

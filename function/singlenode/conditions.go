@@ -3,7 +3,6 @@ package singlenode
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -28,9 +27,17 @@ func Facts(of *chroma.Chroma) finding.Facts {
 	return facts
 }
 
-// conditions for what was found about the server, about the changes that the spec asks for, and about the data.
-func (w world) conditions(server, upgrade, data finding.Finding) []reconcile.Condition {
-	facts := Facts(w.chroma)
+// facts of the findings. A server that has gone back to the last ready spec needs no advice to go back.
+func (a assessment) facts() finding.Facts {
+	facts := Facts(a.chroma)
+	if a.target.source == fromLastReady {
+		delete(facts, "running")
+	}
+	return facts
+}
+
+// conditionsOf what was found about the server, about the changes that the spec asks for, and about the data.
+func conditionsOf(facts finding.Facts, server, upgrade, data finding.Finding) []reconcile.Condition {
 	out := []reconcile.Condition{
 		protocol.Condition(finding.ServerReady, protocol.Status(server.Reason == finding.PodReady), server.With(facts)),
 		protocol.Condition(finding.UpgradeBlocked, protocol.Status(upgrade.Level() == finding.Problem), upgrade.With(facts)),
@@ -62,60 +69,38 @@ func (w world) previousConditions() []reconcile.Condition {
 	return out
 }
 
-// serverFinding says whether the server is ready. Name conflicts and refused writes come before the state of the Pod: without the Service,
-// clients cannot reach the Pod.
-func (k known) serverFinding(pod podPlan, retries []chroma.Retry) finding.Finding {
-	if object := k.inTheWay(protocol.HeldByAnother); object != nil {
-		return about(finding.New(finding.NameConflict, nil), object)
-	}
-	for _, write := range []struct {
-		role string
-		why  finding.Reason
-	}{
-		{chroma.RoleConfig, finding.ConfigRefused}, {chroma.RoleService, finding.ServiceRefused},
-		{chroma.RoleNetworkPolicy, finding.NetworkPolicyRefused},
-		{chroma.RolePVC, finding.PVCRefused}, {chroma.RoleLedger, finding.PVCRefused},
-	} {
-		if slices.ContainsFunc(retries, func(r chroma.Retry) bool { return r.Role == write.role }) {
-			refusal, _ := k.Refusal(write.role)
-			return refusal.Finding(write.why, k.Owner)
-		}
-	}
-	return pod.server
-}
-
 // upgradeFinding says which change of the spec is held back: of the image first, then of the Pod, then of the PVC.
-func (k known) upgradeFinding(pod podPlan, size sizePlan) finding.Finding {
-	found := k.wanted.finding
-	switch rewritten := !k.edit.rewritten.None(); {
-	case k.record.Newer():
+func (a assessment) upgradeFinding(pod podPlan, size sizePlan) finding.Finding {
+	found := a.wanted.finding
+	switch rewritten := !a.edit.rewritten.None(); {
+	case a.record.Newer():
 		return finding.New(finding.VersionRecordNewer, nil)
-	case k.volume.state == volumeLost, k.volume.state == volumeDeleting:
-		return k.volumeFinding()
-	case k.refused.Attempts > 0 && !k.record.Unknown:
-		return k.refusedFinding()
-	case rewritten && !k.record.Unknown && found.Reason == finding.Downgrade && !k.outdated():
-		return k.edit.rewritten // The webhook causes the downgrade: allowing it would change nothing.
-	case k.record.Unknown, !k.wanted.allowed():
-		switch volume := reportOf(k.pod); {
-		case k.edit.seen != nil && k.record.IsOpen(k.edit.seen.Incident(k.record.PVCUID)):
-			found.Detail = k.edit.cause
-		case k.record.Unknown && refused(k.pod) && volume.LastProduct != "" && volume.LastProduct != k.record.Last:
+	case a.volume.state == volumeLost, a.volume.state == volumeDeleting:
+		return a.volumeFinding()
+	case a.target.refusedSpec.Attempts > 0 && !a.record.Unknown:
+		return a.refusedFinding()
+	case rewritten && !a.record.Unknown && found.Reason == finding.Downgrade && !a.outdated():
+		return a.edit.rewritten // The webhook causes the downgrade: allowing it would change nothing.
+	case a.record.Unknown, !a.wanted.allowed():
+		switch volume := reportOf(a.pod); {
+		case a.edit.seen != nil && a.record.IsOpen(a.edit.seen.Incident(a.record.PVCUID)):
+			found.Detail = a.edit.cause
+		case a.record.Unknown && refusedByAgent(a.pod) && volume.LastProduct != "" && volume.LastProduct != a.record.Last:
 			found.Detail = fmt.Sprintf("The agent found that %s %s opened the volume last, not %s.", compatibility.Title(volume.LastProduct),
-				volume.Versions[volume.LastProduct], k.record.Versions[k.record.Last].Title())
+				volume.Versions[volume.LastProduct], a.record.Versions[a.record.Last].Title())
 		}
-		found.Detail = strings.TrimSpace(found.Detail + " " + k.record.ignored)
+		found.Detail = strings.TrimSpace(found.Detail + " " + a.record.ignored)
 		return found
 	case !pod.blocked.None():
 		return pod.blocked
 	case rewritten:
-		return k.edit.rewritten
+		return a.edit.rewritten
 	case !size.held.None():
 		return size.held
 	case found.Reason == finding.VersionAllowed:
 		found = finding.New(finding.NotBlocked, nil)
 	}
-	if unneeded := k.wanted.verdict.Unneeded; len(unneeded) > 0 {
+	if unneeded := a.wanted.verdict.Unneeded; len(unneeded) > 0 {
 		found = found.With(finding.Facts{"unneeded": unneeded[0].Key})
 	}
 	return found

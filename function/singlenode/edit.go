@@ -8,6 +8,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
@@ -41,7 +43,7 @@ type edit struct {
 
 // findEdit of the image with managedFields. If the function no longer manages the image, a user changed it. If the image differs from the one
 // that the function applied, a webhook changed it.
-func (w world) findEdit() edit {
+func (w world) findEdit(product chroma.Product) edit {
 	if w.pod == nil || w.intent == nil {
 		return edit{} // Offline there are no managedFields.
 	}
@@ -66,7 +68,7 @@ func (w world) findEdit() edit {
 		e.readyImage = asked
 	}
 	if e.seen != nil {
-		_, refused := image.Resolve(e.seen.Image, w.chroma.Spec.Product, w.settings.Images.Allowed)
+		_, refused := image.Resolve(e.seen.Image, product, w.settings.Images.Allowed)
 		e.allowed = refused.None()
 	}
 	return e
@@ -169,4 +171,24 @@ func imageOf(pod *corev1.Pod) string {
 		return ""
 	}
 	return pod.Spec.Containers[i].Image
+}
+
+// corrected Pod with another image. The API server refuses the write if a container has started meanwhile.
+func (a assessment) corrected(intent map[string]any, next candidate) map[string]any {
+	pod, spec := &unstructured.Unstructured{Object: runtime.DeepCopyJSON(intent)}, a.blueprint.spec
+	container := containerIn(pod.Object)
+	if container == nil {
+		return intent // Another manager owns the whole container.
+	}
+	container["image"] = next.image
+	before := pod.GetAnnotations()
+	annotations := labels.Merge(before, labels.Set{
+		chroma.AnnotationWantedImage: next.image, chroma.AnnotationWantedProduct: string(next.release.Product),
+	})
+	// If the user has changed more than the image, the hash stays, so that the Pod is replaced later.
+	if before[chroma.AnnotationUserHash] == objects.UserHash(spec, before[chroma.AnnotationWantedImage]) {
+		annotations[chroma.AnnotationUserHash] = objects.UserHash(spec, next.image)
+	}
+	pod.SetAnnotations(annotations)
+	return pod.Object
 }

@@ -45,36 +45,32 @@ func (w world) hasFormerOwner() bool {
 	})
 }
 
-// formerNames of the resources that the function needs again.
-func (w world) formerNames() []resourceName {
-	if !w.hasFormerOwner() {
-		return nil
-	}
-	return []resourceName{{chroma.FormerRolePVC, protocol.ObjectAPIVersion, protocol.ObjectKind, chroma.FormerPVCObjectName(w.chroma.GetName())}}
+func (w world) hasFormerPVCObject() bool {
+	return w.Observed[chroma.FormerRolePVC] != nil || w.hasFormerOwner()
 }
 
-// formerObjects after this reconciliation. One that is not among them is kept.
-func (k known) formerObjects() []protocol.Resource {
-	var out []protocol.Resource
-	if k.record.Newer() {
-		return nil
-	}
-	if k.Observed[chroma.RoleLedger] != nil || k.volume.renewed {
-		out = append(out, protocol.Resource{Role: chroma.FormerRoleLedger, Policy: protocol.Delete})
-	}
+func (w world) hasFormerRecordObject() bool { return w.Observed[chroma.FormerRoleLedger] != nil }
+
+// formerPVCObject takes its owner off the PVC, and is deleted when today's Object exists.
+func (a assessment) formerPVCObject(decision) protocol.Resource {
 	switch {
-	case k.volume.state == volumeUsable && k.hasFormerOwner():
+	case a.volume.state == volumeUsable && a.hasFormerOwner():
 		// Today's Object has a manager of its own, which sets the owner if the policy is still Delete. The two apply in any order,
 		// so the PVC can lack its owner for a moment. That only keeps a PVC which was to be deleted.
-		pvc := k.knownPVC(*k.pvc.Spec.Resources.Requests.Storage())
+		pvc := a.knownPVC(*a.pvc.Spec.Resources.Requests.Storage())
 		pvc.Owner = nil
-		request := protocol.ReconcileRequest(k.Observed[chroma.FormerRolePVC], k.pvc, true)
-		return append(out, protocol.Resource{
-			Role: chroma.FormerRolePVC, Policy: protocol.Apply, Ready: true,
-			Manifest: objects.FormerPVCObject(pvc, k.settings.PVCs.ProviderConfig, request),
-		})
-	case k.Observed[chroma.RolePVC] != nil, k.volume.renewed, k.volume.state == volumeTaken:
-		return append(out, protocol.Resource{Role: chroma.FormerRolePVC, Policy: protocol.Delete})
+		request := protocol.ReconcileRequest(a.Observed[chroma.FormerRolePVC], a.pvc, true)
+		return protocol.Resource{Policy: protocol.Apply, Ready: true, Manifest: objects.FormerPVCObject(pvc, a.settings.PVCs.ProviderConfig, request)}
+	case a.Observed[chroma.RolePVC] != nil, a.volume.renewed, a.volume.state == volumeTaken:
+		return protocol.Resource{Policy: protocol.Delete}
 	}
-	return out
+	return protocol.Resource{Ready: true}
+}
+
+// formerRecordObject is deleted when today's Object exists.
+func (a assessment) formerRecordObject(decision) protocol.Resource {
+	if a.Observed[chroma.RoleLedger] != nil || a.volume.renewed {
+		return protocol.Resource{Policy: protocol.Delete}
+	}
+	return protocol.Resource{Ready: true}
 }

@@ -3,16 +3,16 @@ package singlenode
 import "github.com/function-chroma/function-chroma/function/finding"
 
 // hibernates says whether the server is to be stopped. A PVC that is being deleted loses its data with its last Pod.
-func (k known) hibernates() bool {
-	return k.chroma.Spec.Hibernate && k.volume.state == volumeUsable && !k.record.Newer()
+func (a assessment) hibernates() bool {
+	return a.chroma.Spec.Hibernate && a.volume.state == volumeUsable && !a.record.Newer()
 }
 
 // hibernate stops the server, and keeps everything else.
-func (k known) hibernate() podPlan {
+func (a assessment) hibernate() podPlan {
 	plan := podPlan{updateConfig: true, server: finding.New(finding.Hibernated, nil), ttl: ttlSettled}
-	if k.pod == nil {
+	if a.pod == nil {
 		return plan
 	}
 	plan.server = finding.New(finding.PodTerminating, nil)
-	return k.remove(plan)
+	return a.remove(plan)
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/image"
+	"github.com/function-chroma/function-chroma/function/reconcile"
 )
 
 // A candidate is an image that may or may not run on the data.
@@ -23,29 +24,29 @@ func (c candidate) allowed() bool { return c.verdict.Allowed }
 
 // wantedImage is that of the spec. Without one it is the default when the Chroma was created, so that a newer function
 // changes no server. For an adopted PVC it is the PVC's recovery image.
-func (w world) wantedImage(v volume, r record) candidate {
-	kept := w.chroma.Status.DefaultImage
+func (a assessment) wantedImage(r record) candidate {
+	kept := a.chroma.Status.DefaultImage
 	var c candidate
-	if own := cmp.Or(w.chroma.Spec.Image, kept, r.RecoveryImage); own != "" {
-		c = w.judge(own, r)
+	if own := cmp.Or(a.blueprint.spec.Image, kept, r.RecoveryImage); own != "" {
+		c = a.judge(own, r)
 	} else {
-		c = w.defaultImage(r)
+		c = a.defaultImage(r)
 	}
-	if w.chroma.Spec.Image == "" && !c.allowed() && r.RecoveryImage != "" && w.restores() {
-		kept, c = "", w.judge(r.RecoveryImage, r) // The backup has newer data than the default image can open.
+	if a.blueprint.spec.Image == "" && !c.allowed() && r.RecoveryImage != "" && a.restores() {
+		kept, c = "", a.judge(r.RecoveryImage, r) // The backup has newer data than the default image can open.
 	}
 	c.kept = kept
 	// Before the PVC is known, its recovery image is not known either. An image that may not run is never kept.
-	if kept == "" && w.chroma.Spec.Image == "" && v.state == volumeUsable && c.allowed() {
+	if kept == "" && a.blueprint.spec.Image == "" && a.volume.state == volumeUsable && c.allowed() {
 		c.kept = c.image
 	}
 	return c
 }
 
 // defaultImage of the settings. The user did not choose it, so a refusal of the image itself names the setting.
-func (w world) defaultImage(r record) candidate {
-	images := w.settings.Images
-	c := w.judge(images.Default, r)
+func (a assessment) defaultImage(r record) candidate {
+	images := a.settings.Images
+	c := a.judge(images.Default, r)
 	if unusable := c.release.Product == ""; unusable && images.DefaultFrom != "" {
 		c.finding.Detail = "This Chroma uses the default image. Set spec.image, or ask an administrator to correct " + images.DefaultFrom + "."
 	}
@@ -53,17 +54,38 @@ func (w world) defaultImage(r record) candidate {
 }
 
 // recoveryImage was ready on the data, so the rules about versions do not apply. The spec may ask for another product by now.
-func (w world) recoveryImage(r record) candidate {
-	release, refused := image.Resolve(r.RecoveryImage, r.Last, w.settings.Images.Allowed)
+func (a assessment) recoveryImage(r record) candidate {
+	release, refused := image.Resolve(r.RecoveryImage, r.Last, a.settings.Images.Allowed)
 	return candidate{image: r.RecoveryImage, release: release, verdict: compatibility.Verdict{Allowed: refused.None()}, finding: refused}
 }
 
 // judge whether an image may run on this cluster, and then whether its version may open the data.
-func (w world) judge(text string, r record) candidate {
-	release, refused := image.Resolve(text, w.chroma.Spec.Product, w.settings.Images.Allowed)
+func (a assessment) judge(text string, r record) candidate {
+	release, refused := image.Resolve(text, a.blueprint.spec.Product, a.settings.Images.Allowed)
 	if !refused.None() {
 		return candidate{image: text, finding: refused}
 	}
-	verdict := r.Judge(release.Version, w.chroma.Status, w.chroma.GetAnnotations())
+	verdict := r.Judge(release.Version, a.chroma.Status, a.blueprint.allowances)
 	return candidate{image: text, release: release, verdict: verdict, finding: verdict.Finding()}
+}
+
+// imageVerdict on the wanted image, for the plugin. If the image is another one than the last ready one, the verdict also says whether a
+// user can go back afterwards.
+func (a assessment) imageVerdict() *reconcile.ImageVerdict {
+	verdict, opened := a.wanted.asVerdict(), a.record.opened()
+	verdict.Data = opened.Data()
+	if ready := a.chroma.Status.Image; a.wanted.allowed() && ready != "" && ready != a.wanted.image {
+		version := a.wanted.release.Version
+		a.blueprint.allowances = nil
+		verdict.WayBack = a.judge(ready, record{Record: opened.Raise(version).Opened(version)}).asVerdict()
+	}
+	return verdict
+}
+
+func (c candidate) asVerdict() *reconcile.ImageVerdict {
+	out := &reconcile.ImageVerdict{Verdict: c.verdict, Image: c.image, Version: c.release.Version}
+	if len(out.Findings) == 0 {
+		out.Findings = []finding.Finding{c.finding} // The image itself is refused.
+	}
+	return out
 }

@@ -52,7 +52,7 @@ func invalidPod(spec chroma.ChromaSpec) finding.Finding {
 }
 
 // missing says which object in the spec does not exist, and adds the questions about them. Without the object, the new Pod could not start.
-func (w world) missing(questions map[string]reconcile.Requirement) finding.Finding {
+func (w world) missing(spec *chroma.ChromaSpec, questions map[string]reconcile.Requirement) finding.Finding {
 	var missing finding.Finding
 	ask := func(question, field string, wanted reconcile.Requirement) {
 		questions[question] = wanted
@@ -66,10 +66,10 @@ func (w world) missing(questions map[string]reconcile.Requirement) finding.Findi
 		}
 		missing = finding.First(missing, found)
 	}
-	if class := w.chroma.Spec.PriorityClassName; class != "" {
+	if class := spec.PriorityClassName; class != "" {
 		ask(askPriority, "spec.priorityClassName", reconcile.Requirement{APIVersion: "scheduling.k8s.io/v1", Kind: "PriorityClass", Name: class})
 	}
-	if access := w.chroma.Spec.Access; access != nil {
+	if access := spec.Access; access != nil {
 		secret := reconcile.Requirement{APIVersion: "v1", Kind: "Secret", Namespace: w.chroma.GetNamespace(), Name: access.TokensSecret.Name}
 		ask(askTokens, "spec.access.tokensSecret", secret)
 		if access.TLSSecret != nil {

@@ -32,21 +32,21 @@ func (w world) largerAgents(needed agentPlan) []agentPlan {
 }
 
 // enlarged returns the best agent that the namespace affords, with room for the Pod of a backup.
-func (k known) enlarged(next candidate, needed agentPlan) agentPlan {
-	options := k.largerAgents(needed)
+func (a assessment) enlarged(next candidate, needed agentPlan) agentPlan {
+	options := a.largerAgents(needed)
 	if len(options) == 0 {
 		return needed
 	}
 	templateOf := func(agent agentPlan) corev1.PodTemplateSpec {
-		return *reconcile.Convert[corev1.PodTemplateSpec](k.newPod(podPlan{next: &next, agent: agent}))
+		return *reconcile.Convert[corev1.PodTemplateSpec](a.newPod(podPlan{next: &next, agent: agent}))
 	}
 	smallest := templateOf(needed)
 	var awaited []corev1.PodTemplateSpec
-	if k.chroma.Spec.Backup != nil {
-		job := objects.Backups{Of: k.chroma, Server: &corev1.Pod{Spec: smallest.Spec}, Security: k.settings.Security}.CronJob()
+	if a.chroma.Spec.Backup != nil {
+		job := objects.Backups{Of: a.blueprintChroma(), Server: &corev1.Pod{Spec: smallest.Spec}, Security: a.settings.Security}.CronJob()
 		awaited = append(awaited, *reconcile.Convert[corev1.PodTemplateSpec](job.Spec.JobTemplate.Spec.Template))
 	}
-	best := slices.IndexFunc(options, func(agent agentPlan) bool { return k.rules.Affords(templateOf(agent), smallest, k.pod, awaited...) })
+	best := slices.IndexFunc(options, func(agent agentPlan) bool { return a.rules.Affords(templateOf(agent), smallest, a.pod, awaited...) })
 	if best < 0 {
 		return needed
 	}

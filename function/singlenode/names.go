@@ -10,21 +10,11 @@ import (
 // kindPVC as users and kubectl write it.
 const kindPVC = "PVC"
 
-// inTheWay returns the first object with the name of one of our resources that is such an obstacle, nil without one.
-func (w world) inTheWay(obstacle protocol.Obstacle) *unstructured.Unstructured {
-	for _, named := range resourceNames(w.chroma) {
-		if w.Observed[named.role] == nil && w.Owner.ObstacleIn(w.answers[named.role]) == obstacle {
-			return w.answers[named.role].Object()
-		}
-	}
-	return nil
-}
-
 // predecessor whose object still exists: a deleted Chroma of the same name. Until the object is gone, nothing is created,
 // adopted or pinned.
 func (w world) predecessor() finding.Finding {
 	waiting := finding.New(finding.WaitingForPredecessor, nil)
-	if object := w.inTheWay(protocol.HeldByPredecessor); object != nil {
+	if object := w.inTheWay(finding.ServerReady, protocol.HeldByPredecessor); object != nil {
 		return about(waiting, object)
 	}
 	if w.pvc == nil || w.pinned() == w.pvc.GetUID() {

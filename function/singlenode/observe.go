@@ -2,7 +2,6 @@ package singlenode
 
 import (
 	"errors"
-	"slices"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -26,6 +25,8 @@ type world struct {
 	chroma   *chroma.Chroma
 	settings settings.Settings
 	answers  map[string]reconcile.Found
+	// wantedResources are the rows of the table that this Chroma needs.
+	wantedResources []composed
 
 	// pod of this Chroma: the composed one, or one that only its name finds, because Crossplane deletes it or an earlier
 	// Chroma left it behind.
@@ -61,12 +62,14 @@ func observe(request reconcile.Request) (world, error) {
 
 	w.namesPod = namesPod(request.XR, chroma.PodName(request.Name))
 
-	observed := composedFor(w.chroma, request)
+	w.Owner = protocol.OwnerOf(request, chroma.LabelChroma, request.Name)
+	observed := w.observedResources(request)
 	w.State = protocol.Observe(protocol.Input{
-		Owner:  protocol.OwnerOf(request, chroma.LabelChroma, request.Name),
-		Labels: objects.Labels(request.Name), Observed: observed, Names: request.Required, Now: request.Now,
+		Owner: w.Owner, Labels: objects.Labels(request.Name), Observed: observed, Names: request.Required, Now: request.Now,
 		Conditions: w.chroma.Status.Conditions, Retries: w.chroma.Status.Retries,
 	})
+
+	w.wantedResources = w.findWantedResources()
 
 	pod := observed[chroma.RolePod]
 	if found := request.Required[chroma.RolePod].Object(); pod == nil && found != nil && w.Owner.ObstacleOf(found) != protocol.HeldByAnother {
@@ -95,21 +98,6 @@ func observe(request reconcile.Request) (world, error) {
 	w.neighbours, errs[2] = reconcile.DecodeAll[corev1.Pod](request.Required[askNeighbours].Objects)
 	w.backups, errs[3] = reconcile.DecodeAll[corev1.Pod](request.Required[askBackups].Objects)
 	return w, errors.Join(errs[:]...)
-}
-
-// composedFor a Chroma by this function, among the resources of all steps of the pipeline. Crossplane deletes what is missing here:
-// the resources that the spec no longer asks for. A resource with our label and an unknown role is of another release, and stays.
-func composedFor(of *chroma.Chroma, request reconcile.Request) map[string]*unstructured.Unstructured {
-	wanted := append(resourceNames(of), backupNames(of)...)
-	optional := []string{chroma.RoleBackup, chroma.RoleBackupService, chroma.RoleNetworkPolicy}
-	composed := make(map[string]*unstructured.Unstructured, len(request.Observed))
-	for role, object := range request.Observed {
-		if slices.ContainsFunc(wanted, func(named resourceName) bool { return named.role == role }) ||
-			!slices.Contains(optional, role) && request.Marked(role, chroma.LabelChroma, of.GetName()) {
-			composed[role] = object
-		}
-	}
-	return composed
 }
 
 // readIntent of the function when it created the Pod, and who has changed the image since.

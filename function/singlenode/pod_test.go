@@ -16,11 +16,11 @@ func TestTTLOfStoppingPod(t *testing.T) {
 		grace  *int64
 		want   time.Duration
 	}{
-		"Asked":      {"It was just asked to end.", 0, new(int64(30)), ttlStopped},
-		"Soon":       {"Without open requests it is gone by now.", 4 * time.Second, new(int64(30)), ttlStopped},
-		"Serving":    {"It finishes open requests, which can take its whole grace period.", 6 * time.Second, new(int64(30)), ttlStopping},
-		"Overdue":    {"Its grace period is over.", time.Minute, new(int64(30)), ttlStopping},
-		"WithoutAny": {"A deletion without a grace period ends at once.", 0, nil, ttlStopped},
+		"Asked":      {"It was just asked to end.", 0, new(int64(30)), ttlQuickStop},
+		"Soon":       {"Without open requests it is gone by now.", 4 * time.Second, new(int64(30)), ttlQuickStop},
+		"Serving":    {"It finishes open requests, which can take its whole grace period.", 6 * time.Second, new(int64(30)), ttlSlowStop},
+		"Overdue":    {"Its grace period is over.", time.Minute, new(int64(30)), ttlSlowStop},
+		"WithoutAny": {"A deletion without a grace period ends at once.", 0, nil, ttlQuickStop},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

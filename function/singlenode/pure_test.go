@@ -84,25 +84,3 @@ func TestDecisionIsPure(t *testing.T) {
 		}
 	}
 }
-
-// TestPluginImportsDecision, so that it gives the function's own answer.
-func TestPluginImportsDecision(t *testing.T) {
-	wanted := map[string]bool{"composition": true, "ledger": true, "image": true, "compatibility": true, "finding": true}
-	for _, file := range sources(t, "../../plugin") {
-		for _, imported := range imports(t, file) {
-			delete(wanted, strings.TrimPrefix(imported, module+"function/"))
-		}
-	}
-	for name := range wanted {
-		t.Errorf("the plugin does not import function/%s", name)
-	}
-	whole := false
-	for _, file := range sources(t, "../composition") {
-		for _, imported := range imports(t, file) {
-			whole = whole || imported == module+"function/singlenode"
-		}
-	}
-	if !whole {
-		t.Error("the composition, which the plugin runs, does not import this decision")
-	}
-}

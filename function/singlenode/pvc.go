@@ -12,78 +12,79 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 )
 
-// pvcObject writes the PVC through provider-kubernetes. It also says whether the PVC differs from the manifest.
-func (k known) pvcObject(size sizePlan) (resource protocol.Resource, differs bool) {
-	out := protocol.Resource{Role: chroma.RolePVC, Ready: k.volume.state == volumeUsable}
+// pvcObject writes the PVC through provider-kubernetes.
+func (a assessment) pvcObject(d decision) protocol.Resource {
+	out := protocol.Resource{Ready: a.volume.state == volumeUsable}
 	var pvc objects.PVC
 	switch {
-	case k.record.Newer(), k.volume.state == volumeAbsent && k.pod != nil: // The Pod would run on a PVC without a record.
-		return out, false
-	case k.volume.state == volumeAbsent:
-		pvc = k.newPVC()
-	case k.volume.state == volumeUsable:
-		pvc = k.knownPVC(size.send)
-		differs = k.differs(pvc)
-	case k.volume.state == volumeTaken && k.Obstacle(chroma.RolePVC) == protocol.None:
+	case a.volume.state == volumeAbsent && a.pod == nil: // A Pod would run on a PVC without a record.
+		pvc = a.newPVC()
+	case a.volume.state == volumeUsable:
+		pvc = a.knownPVC(d.size.send)
+	case a.volume.state == volumeTaken && a.Obstacle(chroma.RolePVC) == protocol.None:
 		out.Policy = protocol.Delete // An Object that asks for a new PVC would take over the one of others.
-		return out, false
+		return out
 	default:
-		return out, false
+		return out
 	}
-	reconcileRequest := protocol.ReconcileRequest(k.Observed[chroma.RolePVC], k.pvc, differs)
-	out.Policy, out.Manifest = protocol.Apply, objects.PVCObject(pvc, k.settings.PVCs.ProviderConfig, reconcileRequest)
-	return out, differs
+	reconcileRequest := protocol.ReconcileRequest(a.Observed[chroma.RolePVC], a.pvc, a.pvcDiffers(d.size))
+	out.Policy, out.Manifest = protocol.Apply, objects.PVCObject(pvc, a.settings.PVCs.ProviderConfig, reconcileRequest)
+	return out
 }
 
 // newPVC as the spec asks for. Its creation mark says that it is empty.
-func (k known) newPVC() objects.PVC {
+func (a assessment) newPVC() objects.PVC {
 	out := objects.PVC{
-		Chroma: k.chroma.GetName(), Namespace: k.chroma.GetNamespace(), Owner: k.pvcOwner(), Size: *k.chroma.Spec.Storage.Size,
-		Mark:        string(k.Owner.UID) + "/" + k.chroma.GetCreationTimestamp().UTC().Format(time.RFC3339),
-		AccessModes: []corev1.PersistentVolumeAccessMode{k.settings.PVCs.AccessMode},
+		Chroma: a.chroma.GetName(), Namespace: a.chroma.GetNamespace(), Owner: a.pvcOwner(), Size: *a.chroma.Spec.Storage.Size,
+		Mark:        string(a.Owner.UID) + "/" + a.chroma.GetCreationTimestamp().UTC().Format(time.RFC3339),
+		AccessModes: []corev1.PersistentVolumeAccessMode{a.settings.PVCs.AccessMode},
 	}
-	if class := k.chroma.Spec.Storage.StorageClass; class != "" {
+	if class := a.chroma.Spec.Storage.StorageClass; class != "" {
 		out.StorageClass = &class
 	}
 	return out
 }
 
 // knownPVC as it is, except for our labels, its owner and a larger size.
-func (k known) knownPVC(size resource.Quantity) objects.PVC {
+func (a assessment) knownPVC(size resource.Quantity) objects.PVC {
 	return objects.PVC{
-		Chroma: k.chroma.GetName(), Namespace: k.chroma.GetNamespace(), Owner: k.pvcOwner(), Size: size,
-		UID: k.pvc.GetUID(), Mark: k.pvc.GetAnnotations()[chroma.AnnotationCreatedFor],
-		StorageClass: k.pvc.Spec.StorageClassName, AccessModes: k.pvc.Spec.AccessModes,
+		Chroma: a.chroma.GetName(), Namespace: a.chroma.GetNamespace(), Owner: a.pvcOwner(), Size: size,
+		UID: a.pvc.GetUID(), Mark: a.pvc.GetAnnotations()[chroma.AnnotationCreatedFor],
+		StorageClass: a.pvc.Spec.StorageClassName, AccessModes: a.pvc.Spec.AccessModes,
 	}
 }
 
 // pvcOwner makes Kubernetes delete the PVC with the Chroma. It follows one reconciliation after the status says Delete: the
 // admission policy that protects a PVC right after a change to Retain reads the status.
-func (k known) pvcOwner() *protocol.Owner {
-	if k.chroma.Spec.PVCDeletionPolicy != chroma.PVCDelete || k.chroma.Status.PVCDeletionPolicy != chroma.PVCDelete || k.Owner.UID == "" {
+func (a assessment) pvcOwner() *protocol.Owner {
+	if a.chroma.Spec.PVCDeletionPolicy != chroma.PVCDelete || a.chroma.Status.PVCDeletionPolicy != chroma.PVCDelete || a.Owner.UID == "" {
 		return nil
 	}
-	return &k.Owner
+	return &a.Owner
 }
 
-// differs says whether the PVC differs from what its manifest should change.
-func (k known) differs(want objects.PVC) bool {
+// pvcDiffers says whether the PVC differs from what its manifest should change.
+func (a assessment) pvcDiffers(plan sizePlan) bool {
+	if a.volume.state != volumeUsable || a.record.Newer() {
+		return false
+	}
+	want := a.knownPVC(plan.send)
 	for key, value := range objects.PVCLabels(want.Chroma) {
-		if k.pvc.GetLabels()[key] != value {
+		if a.pvc.GetLabels()[key] != value {
 			return true
 		}
 	}
-	size := k.pvc.Spec.Resources.Requests[corev1.ResourceStorage]
-	return k.owns(k.pvc) != (want.Owner != nil) || size.Cmp(want.Size) != 0
+	size := a.pvc.Spec.Resources.Requests[corev1.ResourceStorage]
+	return a.owns(a.pvc) != (want.Owner != nil) || size.Cmp(want.Size) != 0
 }
 
 // deletionPolicy in effect: Delete as long as the PVC or its manifest has this Chroma as an owner, and already when the
 // next reconciliation sets it.
-func (k known) deletionPolicy() chroma.PVCDeletionPolicy {
+func (a assessment) deletionPolicy() chroma.PVCDeletionPolicy {
 	sent := slices.ContainsFunc([]string{chroma.RolePVC, chroma.FormerRolePVC}, func(role string) bool {
-		return k.Observed[role] != nil && k.owns(protocol.Manifest(k.Observed[role]))
+		return a.Observed[role] != nil && a.owns(protocol.Manifest(a.Observed[role]))
 	})
-	if k.chroma.Spec.PVCDeletionPolicy == chroma.PVCDelete || k.pvc != nil && k.owns(k.pvc) || sent {
+	if a.chroma.Spec.PVCDeletionPolicy == chroma.PVCDelete || a.pvc != nil && a.owns(a.pvc) || sent {
 		return chroma.PVCDelete
 	}
 	return chroma.PVCRetain

@@ -1,10 +1,7 @@
 package singlenode
 
 import (
-	"slices"
-
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 )
 
@@ -22,39 +19,14 @@ const (
 // AskRepository asks whether the Secret of the backups exists.
 const AskRepository = "repository-secret"
 
-// A resourceName is the role of a resource with its kind and name.
-type resourceName struct{ role, apiVersion, kind, name string }
-
-// resourceNames of a Chroma. The Pod comes first: of all objects of a deleted Chroma it takes the longest to go.
-func resourceNames(of *chroma.Chroma) []resourceName {
-	names := []resourceName{
-		{chroma.RolePod, "v1", "Pod", chroma.PodName(of.GetName())},
-		{chroma.RolePVC, protocol.ObjectAPIVersion, protocol.ObjectKind, chroma.PVCObjectName(of.GetName())},
-		{chroma.RoleLedger, protocol.ObjectAPIVersion, protocol.ObjectKind, chroma.LedgerObjectName(of.GetName())},
-		{chroma.RoleConfig, "v1", "ConfigMap", chroma.ConfigName(of.GetName())},
-		{chroma.RoleService, "v1", "Service", chroma.ServiceName(of.GetName())},
-	}
-	if access := of.Spec.Access; access != nil && len(access.AllowFrom) > 0 {
-		names = append(names, resourceName{chroma.RoleNetworkPolicy, "networking.k8s.io/v1", "NetworkPolicy", chroma.NetworkPolicyName(of.GetName())})
-	}
-	return names
-}
-
-// questions of every reconciliation: the PVC itself, since an Object's copy can be ten minutes old, and who has the names
-// of resources that are not observed. Server-side apply would take over the objects of others.
+// questions of every reconciliation: the PVC itself, since an Object's copy can be ten minutes old.
 func (w world) questions() map[string]reconcile.Requirement {
 	namespace := w.chroma.GetNamespace()
-	questions := map[string]reconcile.Requirement{
-		askPVC: {APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: namespace, Name: chroma.PVCName(w.chroma.GetName())},
-	}
+	questions := w.nameQuestions()
+	questions[askPVC] = reconcile.Requirement{APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: namespace, Name: chroma.PVCName(w.chroma.GetName())}
 	if backup := w.chroma.Spec.Backup; backup != nil {
 		questions[askBackups] = askForBackups(w.chroma)
 		questions[AskRepository] = reconcile.Requirement{APIVersion: "v1", Kind: "Secret", Namespace: namespace, Name: backup.RepositorySecret.Name}
-	}
-	for _, named := range slices.Concat(resourceNames(w.chroma), backupNames(w.chroma), w.formerNames()) {
-		if w.Observed[named.role] == nil {
-			questions[named.role] = reconcile.Requirement{APIVersion: named.apiVersion, Kind: named.kind, Namespace: namespace, Name: named.name}
-		}
 	}
 	return questions
 }

@@ -17,6 +17,8 @@ import (
 type record struct {
 	ledger.Record
 
+	// attempt is pending while no server has started since it began.
+	attempt ledger.Attempt
 	// agreed: the status and the PVC both have this record.
 	agreed bool
 	// ignored says why a declaration of the version was ignored.
@@ -52,7 +54,7 @@ func (w world) readRecord(v volume) record {
 	if err != nil && r.Unknown {
 		r.ignored = "Annotation ignored: " + err.Error()
 	}
-	if r.Lost() && !declared.Unknown && w.pod != nil && !refused(w.pod) {
+	if r.Lost() && !declared.Unknown && w.pod != nil && !refusedByAgent(w.pod) {
 		if version := w.versionOf(imageOf(w.pod)); !version.IsZero() {
 			declared = declared.Raise(version) // The agent may just have let it open the data.
 		}
@@ -114,11 +116,17 @@ func (r record) seen(e edit) record {
 	return r
 }
 
-// known record, if the volume is asked for the rest.
-func (r record) known(asks bool) record {
-	if asks {
-		r.Unknown, r.Incident = false, ""
+// opened has only the versions that may have opened the data, without those of a pending attempt.
+func (r record) opened() ledger.Record {
+	if r.attempt.Pending() {
+		return r.attempt.Opened
 	}
+	return r.Record
+}
+
+// withoutIncident returns the record as if its versions were complete.
+func (r record) withoutIncident() record {
+	r.Unknown, r.Incident = false, ""
 	return r
 }
 
@@ -161,20 +169,20 @@ func (r record) covers(next candidate) bool {
 }
 
 // recordObject writes the version record to the PVC.
-func (k known) recordObject(r record) protocol.Resource {
-	out := protocol.Resource{Role: chroma.RoleLedger, Ready: true}
-	object := k.Observed[chroma.RoleLedger]
-	writable := k.volume.state == volumeUsable || k.volume.state == volumeDeleting && k.objectOf(chroma.RoleLedger) != nil
+func (a assessment) recordObject(d decision) protocol.Resource {
+	out := protocol.Resource{Ready: true}
+	object := a.Observed[chroma.RoleLedger]
+	writable := a.volume.state == volumeUsable || a.volume.state == volumeDeleting && a.objectOf(chroma.RoleLedger) != nil
 	// The record of a restored PVC names the lost one. It stays until the status names the restored one.
-	if r.Newer() || !writable || k.volume.renewed {
+	if !writable || a.volume.renewed {
 		return out
 	}
-	annotations := r.Annotations()
+	annotations := d.record.Annotations()
 	differs := false
 	for key, value := range annotations {
-		differs = differs || k.pvc.GetAnnotations()[key] != value
+		differs = differs || a.pvc.GetAnnotations()[key] != value
 	}
-	out.Policy, out.Manifest = protocol.Apply, objects.RecordObject(k.chroma.GetName(), k.chroma.GetNamespace(), k.volume.pinned, annotations,
-		k.settings.PVCs.ProviderConfig, protocol.ReconcileRequest(object, k.pvc, differs))
+	out.Policy, out.Manifest = protocol.Apply, objects.RecordObject(a.chroma.GetName(), a.chroma.GetNamespace(), a.volume.pinned, annotations,
+		a.settings.PVCs.ProviderConfig, protocol.ReconcileRequest(object, a.pvc, differs))
 	return out
 }

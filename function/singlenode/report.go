@@ -45,8 +45,8 @@ func reportIn(statuses []corev1.ContainerStatus, container string) (*chroma.Volu
 	return report, ended.FinishedAt
 }
 
-// refused says whether the agent refused to let the server in a Pod open the data.
-func refused(pod *corev1.Pod) bool {
+// refusedByAgent says whether the agent refused to let the server in a Pod open the data.
+func refusedByAgent(pod *corev1.Pod) bool {
 	report := reportOf(pod)
 	return report != nil && report.State == chroma.VolumeRefused
 }
@@ -73,16 +73,16 @@ func volumeReason(state chroma.VolumeState) finding.Reason {
 }
 
 // volumeStatus is the last report about the volume, nil while a server runs without the agent.
-func (k known) volumeStatus() *chroma.VolumeStatus {
-	if report := k.lastReport(); report != nil {
-		return k.afterEdit(report)
+func (a assessment) volumeStatus() *chroma.VolumeStatus {
+	if report := a.lastReport(); report != nil {
+		return a.afterEdit(report)
 	}
-	stored := k.chroma.Status.Volume
-	if stored == nil || k.pod != nil && !hasAgent(k.pod) || k.volume.renewed {
+	stored := a.chroma.Status.Volume
+	if stored == nil || a.pod != nil && !hasAgent(a.pod) || a.volume.renewed {
 		return nil
 	}
-	last, _ := image.Resolve(k.chroma.Status.Image, k.chroma.Spec.Product, k.settings.Images.Allowed)
-	return unlessUnprotected(stored, last.Version, ptr.Deref(k.chroma.Spec.Storage.KeepLog, true))
+	last, _ := image.Resolve(a.chroma.Status.Image, a.chroma.Spec.Product, a.settings.Images.Allowed)
+	return unlessUnprotected(stored, last.Version, ptr.Deref(a.chroma.Spec.Storage.KeepLog, true))
 }
 
 // lastReport in the Pod. While the server runs, a container of the agent ends to report a changed status.
@@ -93,7 +93,7 @@ func (w world) lastReport() *chroma.VolumeStatus {
 	last, since := reportIn(w.pod.Status.InitContainerStatuses, objects.Prepare)
 	if prepare := objects.AgentOf(w.pod); last != nil && prepare != nil {
 		told, _ := arguments.Parse[arguments.Prepare](prepare.Args) // The agent reports a wrong value itself.
-		last = unlessUnprotected(last, w.toldVersion(), told.KeepLog)
+		last = unlessUnprotected(last, w.preparedVersion(), told.KeepLog)
 	}
 	for _, container := range []string{objects.Watch, objects.Report} {
 		if changed, at := reportIn(w.pod.Status.ContainerStatuses, container); changed != nil && !at.Before(&since) {
@@ -103,8 +103,8 @@ func (w world) lastReport() *chroma.VolumeStatus {
 	return last
 }
 
-// toldVersion is the version for which the agent in the Pod prepares the volume. A webhook or a user can change only the image.
-func (w world) toldVersion() compatibility.Version {
+// preparedVersion is the version for which the agent in the Pod prepares the volume. A webhook or a user can change only the image.
+func (w world) preparedVersion() compatibility.Version {
 	return w.versionOf(w.pod.GetAnnotations()[chroma.AnnotationWantedImage])
 }
 
@@ -126,11 +126,11 @@ func unlessUnprotected(status *chroma.VolumeStatus, version compatibility.Versio
 }
 
 // afterEdit withdraws the promise of a report if the Pod runs a version of an unknown data format, and the agent expected another one.
-func (k known) afterEdit(status *chroma.VolumeStatus) *chroma.VolumeStatus {
-	if !k.edit.manual && k.edit.rewritten.None() || intact(volumeReason(status.State)) != metav1.ConditionTrue {
+func (a assessment) afterEdit(status *chroma.VolumeStatus) *chroma.VolumeStatus {
+	if !a.edit.manual && a.edit.rewritten.None() || intact(volumeReason(status.State)) != metav1.ConditionTrue {
 		return status
 	}
-	if runs := k.versionOf(imageOf(k.pod)); compatibility.FormatOf(runs) != compatibility.FormatUnknown || !runs.IsZero() && runs.Equal(k.toldVersion()) {
+	if runs := a.versionOf(imageOf(a.pod)); compatibility.FormatOf(runs) != compatibility.FormatUnknown || !runs.IsZero() && runs.Equal(a.preparedVersion()) {
 		return status
 	}
 	withdrawn := *status
@@ -140,12 +140,12 @@ func (k known) afterEdit(status *chroma.VolumeStatus) *chroma.VolumeStatus {
 }
 
 // dataFinding says whether the data is intact. None: that is not known yet.
-func (k known) dataFinding(volume *chroma.VolumeStatus, without chroma.Retry) finding.Finding {
-	prepared := reportOf(k.pod)
-	switch bare := k.pod != nil && !hasAgent(k.pod); {
-	case k.settings.Agent.Unavailable():
+func (a assessment) dataFinding(volume *chroma.VolumeStatus, without chroma.Retry) finding.Finding {
+	prepared := reportOf(a.pod)
+	switch bare := a.pod != nil && !hasAgent(a.pod); {
+	case a.settings.Agent.Unavailable():
 		return finding.Finding{}
-	case k.settings.Agent.Disabled && (bare || volume == nil):
+	case a.settings.Agent.Disabled && (bare || volume == nil):
 		return finding.New(finding.AgentDisabled, nil)
 	case without.Attempts > 0 && without.Refused == "":
 		return finding.Finding{Reason: finding.NotChecked, Detail: without.Message, Facts: finding.Facts{"agent-setting": "agent.image"}}
@@ -155,14 +155,14 @@ func (k known) dataFinding(volume *chroma.VolumeStatus, without chroma.Retry) fi
 		return finding.New(finding.NotChecked, nil)
 	case volume == nil:
 		return finding.Finding{}
-	case prepared != nil && prepared.HadNoData() && k.pod.GetAnnotations()[chroma.AnnotationHasData] != "":
+	case prepared != nil && prepared.HadNoData() && a.pod.GetAnnotations()[chroma.AnnotationHasData] != "":
 		return finding.New(finding.DataMissing, nil)
 	}
-	return k.reportFinding(*volume)
+	return a.reportFinding(*volume)
 }
 
 // reportFinding is what a report of the agent means for the user.
-func (k known) reportFinding(volume chroma.VolumeStatus) finding.Finding {
+func (a assessment) reportFinding(volume chroma.VolumeStatus) finding.Finding {
 	collections := cmp.Or(strings.Join(volume.Collections, ", "), "some collections")
 	found := finding.Finding{Reason: volumeReason(volume.State), Detail: volume.Message, Facts: finding.Facts{"collections": collections}}
 	switch protected := intact(found.Reason) == metav1.ConditionTrue; {
@@ -171,15 +171,15 @@ func (k known) reportFinding(volume chroma.VolumeStatus) finding.Finding {
 			found.Detail = found.Text()
 		}
 		found.Reason = finding.WithoutWAL
-	case protected && k.pod != nil && objects.ReportsOnlyAtStart(k.pod):
+	case protected && a.pod != nil && objects.ReportsOnlyAtStart(a.pod):
 		found.Detail = strings.TrimSpace(found.Detail + " This Pod reports a later change only after its next start.")
-	case volume.State == chroma.VolumeNotChecked && k.pod != nil:
-		if version := k.toldVersion(); compatibility.FormatOf(version) == compatibility.FormatUnknown {
+	case volume.State == chroma.VolumeNotChecked && a.pod != nil:
+		if version := a.preparedVersion(); compatibility.FormatOf(version) == compatibility.FormatUnknown {
 			found.Facts["new-version"] = version.Title()
 		}
 	}
-	if !ptr.Deref(k.chroma.Spec.Storage.KeepLog, true) {
-		found.Facts["unkept-log"] = k.chroma.GetName()
+	if !ptr.Deref(a.chroma.Spec.Storage.KeepLog, true) {
+		found.Facts["unkept-log"] = a.chroma.GetName()
 	}
 	return found
 }

@@ -26,25 +26,25 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 		empty, checked = `{"state":"Empty"}`, `{"state":"Intact"}`
 		promise        = "a power failure cannot lose records"
 	)
-	prepared := func(version string, product chroma.Product) func(*known) {
-		return func(k *known) {
-			k.pod.Annotations[chroma.AnnotationWantedImage], k.pod.Annotations[chroma.AnnotationWantedProduct] = version, string(product)
-			k.pod.Spec.Containers[0].Image = version
+	prepared := func(version string, product chroma.Product) func(*assessment) {
+		return func(a *assessment) {
+			a.pod.Annotations[chroma.AnnotationWantedImage], a.pod.Annotations[chroma.AnnotationWantedProduct] = version, string(product)
+			a.pod.Spec.Containers[0].Image = version
 		}
 	}
-	edited := func(image string) func(*known) {
-		return func(k *known) { k.pod.Spec.Containers[0].Image, k.edit.manual = image, true }
+	edited := func(image string) func(*assessment) {
+		return func(a *assessment) { a.pod.Spec.Containers[0].Image, a.edit.manual = image, true }
 	}
-	hibernated := func(image string, keepLog bool) func(*known) {
-		return func(k *known) {
-			k.pod, k.chroma.Spec.Storage.KeepLog = nil, &keepLog
-			k.chroma.Status.Image, k.chroma.Status.Volume = image, &chroma.VolumeStatus{State: chroma.VolumeEmpty}
+	hibernated := func(image string, keepLog bool) func(*assessment) {
+		return func(a *assessment) {
+			a.pod, a.chroma.Spec.Storage.KeepLog = nil, &keepLog
+			a.chroma.Status.Image, a.chroma.Status.Volume = image, &chroma.VolumeStatus{State: chroma.VolumeEmpty}
 		}
 	}
 	cases := map[string]struct {
 		reason   string
 		report   string
-		change   func(*known)
+		change   func(*assessment)
 		want     string
 		promised bool
 		says     string
@@ -52,7 +52,7 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 		"New": {reason: "The agent protects a new volume.", report: empty, want: "True Intact", promised: true},
 		"OldAgentWithoutLog": {
 			reason: "An older agent calls every new volume Empty.", report: empty, want: "False LogIncomplete",
-			change: func(k *known) { k.pod.Spec.InitContainers[0].Args = []string{"--keep-log=false"} },
+			change: func(a *assessment) { a.pod.Spec.InitContainers[0].Args = []string{"--keep-log=false"} },
 		},
 		"OldAgentNewVersion": {
 			reason: "An older agent does not protect a version outside its table.", report: empty, change: prepared(repository+":1.99.0", chroma.ProductChroma),
@@ -63,9 +63,9 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 		},
 		"NewVersionWithKnownFiles": {
 			reason: "The files decide.", report: `{"state":"NotChecked","wasEmpty":true}`, want: "True Intact", promised: true,
-			change: func(k *known) {
-				prepared(repository+":1.99.0", chroma.ProductChroma)(k)
-				k.pod.Status.ContainerStatuses = []corev1.ContainerStatus{endedWith(objects.Watch, 2, checked)}
+			change: func(a *assessment) {
+				prepared(repository+":1.99.0", chroma.ProductChroma)(a)
+				a.pod.Status.ContainerStatuses = []corev1.ContainerStatus{endedWith(objects.Watch, 2, checked)}
 			},
 		},
 		"Hibernated":           {reason: "The status keeps the last report.", change: hibernated(repository+":1.5.9", true), want: "True Intact", promised: true},
@@ -83,7 +83,7 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 		"EditedDamaged":     {reason: "An edit hides no damage.", report: `{"state":"IndexDamaged"}`, change: edited(repository + ":1.99.0"), want: "False IndexDamaged"},
 		"Missing": {
 			reason: "An unprotected volume can have lost its data, too.", report: `{"state":"LogIncomplete","wasEmpty":true}`, want: "False DataMissing",
-			change: func(k *known) { k.pod.Annotations[chroma.AnnotationHasData] = chroma.AnnotationTrue },
+			change: func(a *assessment) { a.pod.Annotations[chroma.AnnotationHasData] = chroma.AnnotationTrue },
 		},
 		"DatabaseDamaged": {
 			reason: "Only a backup helps.", report: `{"state":"DatabaseDamaged","message":"Page 5 is never used"}`,
@@ -91,12 +91,12 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 		},
 		"ProxyAlone": {
 			reason: "The proxy cannot end to report a change.", report: checked, want: "True Intact", promised: true, says: "only after its next start",
-			change: func(k *known) { k.pod.Spec.Volumes = []corev1.Volume{{Name: objects.VolumeTokens}} },
+			change: func(a *assessment) { a.pod.Spec.Volumes = []corev1.Volume{{Name: objects.VolumeTokens}} },
 		},
 		"ReportBesideProxy": {
 			reason: "The latest report counts.", report: checked, want: "False LogIncomplete",
-			change: func(k *known) {
-				k.pod.Status.ContainerStatuses = []corev1.ContainerStatus{endedWith(objects.Watch, 2, checked), endedWith(objects.Report, 3, `{"state":"LogIncomplete"}`)}
+			change: func(a *assessment) {
+				a.pod.Status.ContainerStatuses = []corev1.ContainerStatus{endedWith(objects.Watch, 2, checked), endedWith(objects.Report, 3, `{"state":"LogIncomplete"}`)}
 			},
 		},
 	}
@@ -106,17 +106,17 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			k := known{world: worldOf(nil, chroma.ChromaStatus{}, nil, nil)}
-			k.settings, k.pod = parsed, &corev1.Pod{
+			a := assessment{world: worldOf(nil, chroma.ChromaStatus{}, nil, nil)}
+			a.settings, a.pod = parsed, &corev1.Pod{
 				ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{}},
 				Spec:       corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare}}, Containers: []corev1.Container{{Name: objects.Container}}},
 				Status:     corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{endedWith(objects.Prepare, 1, tc.report)}},
 			}
-			prepared(repository+":1.5.9", chroma.ProductChroma)(&k)
+			prepared(repository+":1.5.9", chroma.ProductChroma)(&a)
 			if tc.change != nil {
-				tc.change(&k)
+				tc.change(&a)
 			}
-			found := k.dataFinding(k.volumeStatus(), chroma.Retry{}).With(Facts(k.chroma))
+			found := a.dataFinding(a.volumeStatus(), chroma.Retry{}).With(Facts(a.chroma))
 			if diff := cmp.Diff(tc.want, string(intact(found.Reason))+" "+string(found.Reason)); diff != "" {
 				t.Errorf("\n%s\nDataIntact: -want, +got:\n%s", tc.reason, diff)
 			}

@@ -31,41 +31,41 @@ type sizePlan struct {
 
 // planSize of the PVC. It can grow when it has a volume and its class allows it. The API server would refuse any other
 // change, and with it the rest of the manifest.
-func (k known) planSize() sizePlan {
-	if k.pvc == nil {
+func (a assessment) planSize() sizePlan {
+	if a.pvc == nil {
 		return sizePlan{}
 	}
-	have, want := k.pvc.Spec.Resources.Requests[corev1.ResourceStorage], *k.chroma.Spec.Storage.Size
+	have, want := a.pvc.Spec.Resources.Requests[corev1.ResourceStorage], *a.chroma.Spec.Storage.Size
 	plan := sizePlan{send: have}
 	hold := func(why finding.Reason) sizePlan {
 		facts := finding.Facts{"size": have.String(), "wanted-size": want.String()}
-		if neverBound(k.pvc) {
-			facts["unbound-pvc"] = k.pvc.GetName()
+		if neverBound(a.pvc) {
+			facts["unbound-pvc"] = a.pvc.GetName()
 		}
 		plan.held = finding.New(why, facts)
 		return plan
 	}
 	compared := want.Cmp(have)
 	switch {
-	case compared == 0 || k.volume.state != volumeUsable:
+	case compared == 0 || a.volume.state != volumeUsable:
 		return plan
-	case k.pvc.Status.Phase != corev1.ClaimBound:
+	case a.pvc.Status.Phase != corev1.ClaimBound:
 		return hold(finding.StorageFixed)
 	case compared < 0:
 		return hold(finding.StorageNotShrunk)
 	}
-	class := ptr.Deref(k.pvc.Spec.StorageClassName, "")
+	class := ptr.Deref(a.pvc.Spec.StorageClassName, "")
 	if class != "" {
 		plan.questions = askForStorageClass(class)
-		if !k.answers[askStorageClass].Answered {
+		if !a.answers[askStorageClass].Answered {
 			return plan
 		}
 	}
-	if k.storageClass == nil || k.storageClass.GetName() != class || !ptr.Deref(k.storageClass.AllowVolumeExpansion, false) {
+	if a.storageClass == nil || a.storageClass.GetName() != class || !ptr.Deref(a.storageClass.AllowVolumeExpansion, false) {
 		return hold(finding.StorageNotGrown)
 	}
 	var wait bool
-	if plan.retry, wait = k.retrySize(want.String()); wait {
+	if plan.retry, wait = a.retrySize(want.String()); wait {
 		plan.held = finding.Finding{Reason: finding.PVCRefused, Detail: plan.retry.Message}
 		return plan
 	}
@@ -75,20 +75,20 @@ func (k known) planSize() sizePlan {
 
 // retrySize returns the retry of a refused size, and whether to wait before the next try. The provider reports the refusal
 // on its Object while the manifest has the size.
-func (k known) retrySize(want string) (chroma.Retry, bool) {
+func (a assessment) retrySize(want string) (chroma.Retry, bool) {
 	var retry chroma.Retry
-	if i := slices.IndexFunc(k.Retries, func(r chroma.Retry) bool { return r.Role == roleSize && r.Refused == want }); i >= 0 {
-		retry = k.Retries[i]
+	if i := slices.IndexFunc(a.Retries, func(r chroma.Retry) bool { return r.Role == roleSize && r.Refused == want }); i >= 0 {
+		retry = a.Retries[i]
 	}
-	if k.Now.Sub(retry.Last.Time) < protocol.Backoff(retry.Attempts) {
+	if a.Now.Sub(retry.Last.Time) < protocol.Backoff(retry.Attempts) {
 		return retry, true
 	}
-	if object := k.Observed[chroma.RolePVC]; object != nil && protocol.Trouble(object) != "" {
+	if object := a.Observed[chroma.RolePVC]; object != nil && protocol.Trouble(object) != "" {
 		sent, _, _ := unstructured.NestedString(protocol.Manifest(object).Object, "spec", "resources", "requests", "storage")
 		if sent == want {
 			return chroma.Retry{
 				Role: roleSize, Refused: want, Message: protocol.Trouble(object), Attempts: retry.Attempts + 1,
-				Last: metav1.NewTime(k.Now.UTC().Truncate(time.Second)),
+				Last: metav1.NewTime(a.Now.UTC().Truncate(time.Second)),
 			}, true
 		}
 	}

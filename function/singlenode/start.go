@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -16,103 +15,102 @@ import (
 )
 
 // start a Pod where there is none.
-func (k known) start() podPlan {
-	plan := podPlan{updateConfig: true, ttl: ttlSoon}
-	next := k.next()
+func (a assessment) start() podPlan {
+	plan := podPlan{updateConfig: true, ttl: ttlChanging}
+	next := a.target.candidate
 	switch {
-	case k.record.Newer():
+	case a.record.Newer():
 		plan.updateConfig, plan.ttl = false, ttlSettled
 		plan.server = finding.New(finding.VersionRecordNewer, nil)
 		return plan
-	case k.volume.state != volumeUsable:
-		plan.updateConfig = k.volume.state == volumeAbsent || k.volume.state == volumeTaken
-		plan.server, plan.ttl = k.volumeFinding(), k.volumeTTL()
+	case a.volume.state != volumeUsable:
+		plan.updateConfig = a.volume.state == volumeAbsent || a.volume.state == volumeTaken
+		plan.server, plan.ttl = a.volumeFinding(), a.volumeTTL()
 		return plan
-	case k.record.Unknown && !k.asks, !next.allowed():
-		plan.server, plan.ttl = k.wanted.finding, ttlSettled
+	case a.record.Unknown && !a.asksAgent, !next.allowed():
+		plan.server, plan.ttl = a.wanted.finding, ttlSettled
 		return plan
-	case !k.invalidPod.None():
-		plan.server, plan.blocked, plan.ttl = k.invalidPod, k.invalidPod, ttlSettled
+	case !a.invalidPod.None():
+		plan.server, plan.blocked, plan.ttl = a.invalidPod, a.invalidPod, ttlSettled
 		return plan
 	}
 	plan.next = &next
-	if plan.server = k.pending(next); !plan.server.None() {
+	if plan.server = a.pending(next); !plan.server.None() {
 		if plan.server.Reason == finding.PodRefused {
 			plan.ttl = ttlSettled // The next try comes earlier, if it is due earlier.
 		}
 		return plan
 	}
-	return k.create(plan)
+	return a.create(plan)
 }
 
 // pending says what has to be observed before a Pod is created.
-func (k known) pending(next candidate) finding.Finding {
-	object := k.Observed[chroma.RolePVC]
-	refusal, _ := k.Refusal(chroma.RolePod)
+func (a assessment) pending(next candidate) finding.Finding {
+	object := a.Observed[chroma.RolePVC]
+	refusal, _ := a.Refusal(chroma.RolePod)
 	switch {
-	case object == nil, protocol.Manifest(object).GetUID() != k.volume.pinned:
+	case object == nil, protocol.Manifest(object).GetUID() != a.volume.pinned:
 		return finding.New(finding.PVCPending, nil)
-	case !k.record.covers(next), k.before == nil && strings.HasPrefix(k.chroma.Status.DataBefore, podSent):
-		// Before another Pod is created, the status must lose an earlier record that no longer counts.
-		return k.recording(next)
-	case !k.hasConfig():
+	case !a.record.covers(next), a.statusHasEndedAttempt():
+		return a.recording(next)
+	case !a.hasConfig():
 		return finding.New(finding.ConfigPending, nil)
 	case refusal.Wait > 0:
-		return k.podRefused()
-	case k.Obstacle(chroma.RolePod) != protocol.None, !k.answers[chroma.RolePod].Absent():
+		return a.podRefused()
+	case a.Obstacle(chroma.RolePod) != protocol.None, !a.answers[chroma.RolePod].Absent():
 		return finding.New(finding.Observing, nil)
 	}
 	return finding.Finding{}
 }
 
 // create the Pod, once no other Pod mounts the PVC and the node of the last Pod is healthy or gone.
-func (k known) create(plan podPlan) podPlan {
-	plan.questions = k.askForAgent()
-	if k.refusalLosesProof() {
-		maps.Copy(plan.questions, k.askForRules())
+func (a assessment) create(plan podPlan) podPlan {
+	plan.questions = a.askForAgent()
+	if a.refusalLosesProof() {
+		maps.Copy(plan.questions, a.askForRules())
 	}
-	plan.questions[askNeighbours] = reconcile.Requirement{APIVersion: "v1", Kind: "Pod", Namespace: k.chroma.GetNamespace()}
-	if node := k.chroma.Status.Node; node != "" {
+	plan.questions[askNeighbours] = reconcile.Requirement{APIVersion: "v1", Kind: "Pod", Namespace: a.chroma.GetNamespace()}
+	if node := a.chroma.Status.Node; node != "" {
 		plan.questions[askNode] = askForNode(node)
-		plan.server = k.lostNode(node)
+		plan.server = a.lostNode(node)
 	}
-	if plan.server.None() && !k.answered(plan.questions) {
+	if plan.server.None() && !a.answered(plan.questions) {
 		plan.server = finding.New(finding.Observing, nil)
 	}
 	if plan.server.None() {
-		plan.server = finding.First(k.rival(), k.withoutAccess())
+		plan.server = finding.First(a.rival(), a.withoutAccess())
 	}
 	if !plan.server.None() {
 		if plan.server.Level() == finding.Problem {
-			plan.ttl = ttlLater
+			plan.ttl = ttlWaiting
 		}
 		return plan
 	}
-	plan.agent, plan.withoutAgent = k.planAgent(*plan.next)
+	plan.agent, plan.withoutAgent = a.planAgent(*plan.next)
 	switch without := plan.agent.Image == ""; {
-	case without && k.restores():
-		plan.server, plan.ttl = finding.Finding{Reason: finding.RestoreNeedsAgent, Detail: plan.withoutAgent.Message}, ttlLater
+	case without && a.restores():
+		plan.server, plan.ttl = finding.Finding{Reason: finding.RestoreNeedsAgent, Detail: plan.withoutAgent.Message}, ttlWaiting
 		return plan
-	case without && k.asks:
-		plan.blocked = k.judge(plan.next.image, k.record).finding
+	case without && a.asksAgent:
+		plan.blocked = a.judge(plan.next.image, a.record).finding
 		plan.server, plan.ttl = plan.blocked, ttlSettled
 		return plan
-	case k.waitsForQuota(plan):
-		plan.server, plan.ttl = finding.Finding{Reason: finding.Observing, Detail: "A ResourceQuota may still count the old Pod."}, ttlStopped
+	case a.waitsForQuota(plan):
+		plan.server, plan.ttl = finding.Finding{Reason: finding.Observing, Detail: "A ResourceQuota may still count the old Pod."}, ttlQuickStop
 		return plan
 	}
 	plan.policy, plan.server = protocol.Apply, finding.New(finding.PodStarting, nil)
-	if _, refused := k.Refusal(chroma.RolePod); refused {
-		plan.server = k.podRefused() // Until the write succeeds.
+	if _, refused := a.Refusal(chroma.RolePod); refused {
+		plan.server = a.podRefused() // Until the write succeeds.
 	}
 	return plan
 }
 
 // rival is another Pod that mounts the PVC and has not ended.
-func (k known) rival() finding.Finding {
-	pvc := chroma.PVCName(k.chroma.GetName())
+func (a assessment) rival() finding.Finding {
+	pvc := chroma.PVCName(a.chroma.GetName())
 	var rivals []string
-	for _, pod := range k.neighbours {
+	for _, pod := range a.neighbours {
 		mounts := slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
 			return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == pvc
 		})
@@ -128,13 +126,13 @@ func (k known) rival() finding.Finding {
 
 // lostNode does not respond, so the last server may still run there. The wait ends when the node is Ready or deleted, or has the taint
 // out-of-service. An administrator sets this taint when the node is shut down.
-func (k known) lostNode(name string) finding.Finding {
+func (a assessment) lostNode(name string) finding.Finding {
 	switch {
-	case !k.answers[askNode].Answered, k.node != nil && k.node.GetName() != name:
+	case !a.answers[askNode].Answered, a.node != nil && a.node.GetName() != name:
 		return finding.New(finding.Observing, nil)
-	case k.node == nil,
-		slices.ContainsFunc(k.node.Spec.Taints, func(t corev1.Taint) bool { return t.Key == corev1.TaintNodeOutOfService }),
-		slices.ContainsFunc(k.node.Status.Conditions, func(c corev1.NodeCondition) bool {
+	case a.node == nil,
+		slices.ContainsFunc(a.node.Spec.Taints, func(t corev1.Taint) bool { return t.Key == corev1.TaintNodeOutOfService }),
+		slices.ContainsFunc(a.node.Status.Conditions, func(c corev1.NodeCondition) bool {
 			return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
 		}):
 		return finding.Finding{}
@@ -143,52 +141,48 @@ func (k known) lostNode(name string) finding.Finding {
 }
 
 // recording says which version is being recorded, and what the provider reports if it cannot write.
-func (k known) recording(next candidate) finding.Finding {
+func (a assessment) recording(next candidate) finding.Finding {
 	found := finding.New(finding.VersionRecordPending, finding.Facts{"version": next.release.Version.Title()})
-	if object := k.Observed[chroma.RoleLedger]; object != nil {
+	if object := a.Observed[chroma.RoleLedger]; object != nil {
 		found.Detail = protocol.Trouble(object)
 	}
 	return found
 }
 
-func (k known) podRefused() finding.Finding {
-	refusal, _ := k.Refusal(chroma.RolePod)
-	return refusal.Finding(finding.PodRefused, k.Owner)
+func (a assessment) podRefused() finding.Finding {
+	refusal, _ := a.Refusal(chroma.RolePod)
+	return refusal.Finding(finding.PodRefused, a.Owner)
 }
 
 // hasConfig says whether the ConfigMap has the wanted content.
-func (k known) hasConfig() bool {
-	object := k.Observed[chroma.RoleConfig]
+func (a assessment) hasConfig() bool {
+	object := a.Observed[chroma.RoleConfig]
 	if object == nil {
 		return false
 	}
 	data, _ := object.Object["data"].(map[string]any)
-	return data[objects.ConfigKey] == k.config
+	return data[objects.ConfigKey] == a.config
 }
 
 // configMap of the server. A container that restarts reads it: while a Pod stays, it has the content that the server was
 // started with, even if a user changes the spec or the ConfigMap.
-func (k known) configMap(pod podPlan) protocol.Resource {
-	out, content := protocol.Resource{Role: chroma.RoleConfig, Ready: true}, k.config
-	if k.record.Newer() || k.pod == nil && !pod.updateConfig {
+func (a assessment) configMap(d decision) protocol.Resource {
+	out, content := protocol.Resource{Ready: true}, a.config
+	if a.pod == nil && !d.pod.updateConfig {
 		return out
 	}
-	if !pod.updateConfig {
-		started := k.pod.GetAnnotations()[chroma.AnnotationConfig]
-		if started == "" && k.Observed[chroma.RoleConfig] != nil {
+	if !d.pod.updateConfig {
+		started := a.pod.GetAnnotations()[chroma.AnnotationConfig]
+		if started == "" && a.Observed[chroma.RoleConfig] != nil {
 			return out // An older version of the function created the Pod, and did not note the content.
 		}
-		content = cmp.Or(started, k.config)
+		content = cmp.Or(started, a.config)
 	}
-	out.Policy, out.Manifest = protocol.Apply, objects.ConfigMap(k.chroma.GetName(), k.chroma.GetNamespace(), content)
+	out.Policy, out.Manifest = protocol.Apply, objects.ConfigMap(a.chroma.GetName(), a.chroma.GetNamespace(), content)
 	return out
 }
 
-// serviceResource for clients.
-func (k known) serviceResource() protocol.Resource {
-	out := protocol.Resource{Role: chroma.RoleService, Ready: true}
-	if !k.record.Newer() {
-		out.Policy, out.Manifest = protocol.Apply, objects.Service(k.chroma.GetName(), k.chroma.GetNamespace(), k.chroma.Spec.Service, k.service)
-	}
-	return out
+func (a assessment) clientService(decision) protocol.Resource {
+	manifest := objects.Service(a.chroma.GetName(), a.chroma.GetNamespace(), a.chroma.Spec.Service, a.service)
+	return protocol.Resource{Policy: protocol.Apply, Manifest: manifest, Ready: true}
 }

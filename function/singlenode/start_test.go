@@ -35,9 +35,9 @@ func TestConfigMapStaysWhileItsPodStays(t *testing.T) {
 			if tc.missing {
 				in.Observed = nil
 			}
-			k := known{world: world{State: protocol.Observe(in), chroma: &chroma.Chroma{}, pod: tc.pod}, config: "spec"}
+			a := assessment{world: world{State: protocol.Observe(in), chroma: &chroma.Chroma{}, pod: tc.pod}, config: "spec"}
 			got := ""
-			if manifest, applied := k.configMap(podPlan{updateConfig: tc.update}).Manifest.(*applycorev1.ConfigMapApplyConfiguration); applied {
+			if manifest, applied := a.configMap(decision{pod: podPlan{updateConfig: tc.update}}).Manifest.(*applycorev1.ConfigMapApplyConfiguration); applied {
 				got = manifest.Data[objects.ConfigKey]
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {

@@ -8,29 +8,29 @@ import (
 )
 
 // status after this reconciliation, with all fields: Crossplane removes a field that the response leaves out.
-func (k known) status(record record, server finding.Finding, retries []chroma.Retry) *chroma.ChromaStatus {
-	name := k.chroma.GetName()
-	status := k.chroma.Status
+func (a assessment) status(d decision, server finding.Finding, retries []chroma.Retry) *chroma.ChromaStatus {
+	name := a.chroma.GetName()
+	status := a.chroma.Status
 	status.Conditions = nil
 	status.Phase = phaseOf(server, status.Image != "")
-	status.DefaultImage = k.wanted.kept
-	status.Endpoint, status.PVC = k.endpoint(), chroma.PVCName(name)
-	status.PVCUID, status.AcceptedPVC = string(k.volume.pinned), k.volume.accepted
+	status.DefaultImage = a.wanted.kept
+	status.Endpoint, status.PVC = a.endpoint(), chroma.PVCName(name)
+	status.PVCUID, status.AcceptedPVC = string(a.volume.pinned), a.volume.accepted
 	status.SetDeprecatedFields()
-	status.PVCDeletionPolicy = k.deletionPolicy()
-	status.ObservedGeneration = k.chroma.GetGeneration()
+	status.PVCDeletionPolicy = a.deletionPolicy()
+	status.ObservedGeneration = a.chroma.GetGeneration()
 	status.Retries = retries
-	status.DataBefore = k.dataBefore(record)
-	record.WriteStatus(&status)
-	if k.pod == nil {
+	d.record.WriteStatus(&status)
+	a.attemptAfter(d.record, d.pod).WriteStatus(&status)
+	if a.pod == nil {
 		return &status
 	}
-	status.Pod, status.PodUID = k.pod.GetName(), string(k.pod.GetUID())
-	status.Node = cmp.Or(k.pod.Spec.NodeName, status.Node)
-	if isReady(k.pod) && k.pod.GetDeletionTimestamp() == nil {
-		status.Image = imageOf(k.pod)
-		if !k.outdated() {
-			status.LastReadySpec = lastReadySpec(k.chroma.Spec, k.wanted.image)
+	status.Pod, status.PodUID = a.pod.GetName(), string(a.pod.GetUID())
+	status.Node = cmp.Or(a.pod.Spec.NodeName, status.Node)
+	if isReady(a.pod) && a.pod.GetDeletionTimestamp() == nil {
+		status.Image = imageOf(a.pod)
+		if !a.outdated() {
+			status.LastReadySpec = lastReadySpec(*a.blueprint.spec, a.wanted.image)
 		}
 	}
 	return &status

@@ -160,10 +160,10 @@ func (w world) owns(object metav1.Object) bool {
 }
 
 // volumeFinding says why no server can start on the volume.
-func (k known) volumeFinding() finding.Finding {
-	switch k.volume.state {
+func (a assessment) volumeFinding() finding.Finding {
+	switch a.volume.state {
 	case volumeAbsent:
-		if object := k.Observed[chroma.RolePVC]; object != nil && protocol.Trouble(object) != "" {
+		if object := a.Observed[chroma.RolePVC]; object != nil && protocol.Trouble(object) != "" {
 			return finding.Finding{Reason: finding.PVCRefused, Detail: protocol.Trouble(object)}
 		}
 		return finding.New(finding.PVCPending, nil)
@@ -171,25 +171,25 @@ func (k known) volumeFinding() finding.Finding {
 		return finding.New(finding.PVCTerminating, nil)
 	case volumeTaken:
 		fix := "free-pvc"
-		if len(k.pvc.GetOwnerReferences()) > 0 {
+		if len(a.pvc.GetOwnerReferences()) > 0 {
 			fix = "owned-pvc"
 		}
-		return finding.New(finding.NameConflict, finding.Facts{fix: k.pvc.GetName()}).On(kindPVC, k.pvc.GetName())
+		return finding.New(finding.NameConflict, finding.Facts{fix: a.pvc.GetName()}).On(kindPVC, a.pvc.GetName())
 	case volumeLost, volumeUsable:
 	}
 	fact := "missing-pvc"
-	if k.pvc != nil {
+	if a.pvc != nil {
 		fact = "found-pvc"
 	}
-	return finding.New(finding.PVCLost, finding.Facts{"uid": string(k.volume.pinned), fact: chroma.PVCName(k.chroma.GetName())})
+	return finding.New(finding.PVCLost, finding.Facts{"uid": string(a.volume.pinned), fact: chroma.PVCName(a.chroma.GetName())})
 }
 
 // volumeTTL is the time to the next check whether a server can start on the volume.
-func (k known) volumeTTL() time.Duration {
-	if k.volume.state == volumeAbsent {
-		return ttlSoon
+func (a assessment) volumeTTL() time.Duration {
+	if a.volume.state == volumeAbsent {
+		return ttlChanging
 	}
-	return ttlLater
+	return ttlWaiting
 }
 
 // neverBound says whether a PVC never had a volume, so that it never held data. The phase Lost comes after Bound.

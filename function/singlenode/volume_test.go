@@ -211,7 +211,7 @@ func TestPlanSize(t *testing.T) {
 			want := resource.MustParse(tc.want)
 			w.chroma.Spec.Storage.Size = &want
 			w.answers, w.storageClass = map[string]reconcile.Found{askStorageClass: {Answered: tc.given}}, tc.class
-			got := known{world: w, volume: w.findVolume()}.planSize()
+			got := assessment{world: w, volume: w.findVolume()}.planSize()
 			if got.send.String() != tc.send || got.held.Reason != tc.because {
 				t.Errorf("\n%s\nplanSize(): want %s held by %q, got %s held by %q", tc.reason, tc.send, tc.because, got.send.String(), got.held.Reason)
 			}
@@ -230,8 +230,8 @@ func TestDeletePVCOnlyIfNeverBound(t *testing.T) {
 			w.pod = &corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse}}}}
 			size := resource.MustParse("20Gi")
 			w.chroma.Spec.Storage.Size = &size
-			k := known{world: w, volume: w.findVolume()}
-			for what, found := range map[string]finding.Finding{"Pod": k.keep().server, "size": k.planSize().held} {
+			a := assessment{world: w, volume: w.findVolume()}
+			for what, found := range map[string]finding.Finding{"Pod": a.keep().server, "size": a.planSize().held} {
 				if what == "size" && phase == corev1.ClaimBound {
 					continue // The size can change.
 				}

@@ -53,14 +53,14 @@ func newPermission(f factory.Factory, name, short string, keys ...string) *cobra
 
   # Remove the permission again
   kubectl chroma allow %[1]s demo --revoke`, name),
-	}, func(_ context.Context, v *live.View) (change.Action, error) {
+	}, func(ctx context.Context, v *live.View) (change.Action, error) {
 		switch {
 		case o.revoke:
-			return o.remove(v)
+			return o.remove(ctx, v)
 		case v.Distributed():
 			return o.distributed(v)
 		}
-		return o.singleNode(v)
+		return o.singleNode(ctx, v)
 	})
 	command.Flags().StringVar(&o.image, "image", "", "allow this image before the upgrade, instead of the one in the spec")
 	command.Flags().BoolVar(&o.revoke, "revoke", false, "remove the annotations")
@@ -75,9 +75,9 @@ func (o *options) write(v *live.View, question string, annotations map[string]an
 	}
 }
 
-func (o *options) singleNode(v *live.View) (change.Action, error) {
+func (o *options) singleNode(ctx context.Context, v *live.View) (change.Action, error) {
 	o.image = change.ImageOf(v, o.image)
-	verdict, err := change.Judge(v, o.image, v.Object.GetAnnotations())
+	verdict, err := change.Judge(ctx, o.Cluster, v, o.image, v.Object.GetAnnotations())
 	if err != nil {
 		return change.Action{}, err
 	}
@@ -126,7 +126,7 @@ func (o *options) distributed(v *live.View) (change.Action, error) {
 }
 
 // remove all annotations of the command. The function can then refuse the image again.
-func (o *options) remove(v *live.View) (change.Action, error) {
+func (o *options) remove(ctx context.Context, v *live.View) (change.Action, error) {
 	removed, left := map[string]any{}, maps.Clone(v.Object.GetAnnotations())
 	for _, key := range o.keys {
 		if _, found := left[key]; found {
@@ -139,7 +139,7 @@ func (o *options) remove(v *live.View) (change.Action, error) {
 	}
 	action := o.write(v, "", removed)
 	if v.SingleNode() {
-		verdict, err := change.Judge(v, "", left)
+		verdict, err := change.Judge(ctx, o.Cluster, v, "", left)
 		if err != nil {
 			return change.Action{}, err
 		}

@@ -25,9 +25,9 @@ command, with the values of --from and --to. The command writes the annotation `
 
   # Remove the permission again
   kubectl chroma allow data-change demo --revoke`,
-	}, func(_ context.Context, v *live.View) (change.Action, error) {
+	}, func(ctx context.Context, v *live.View) (change.Action, error) {
 		if o.revoke {
-			return o.remove(v)
+			return o.remove(ctx, v)
 		}
 		return o.dataChange(v, from, to)
 	})

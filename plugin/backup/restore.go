@@ -56,7 +56,7 @@ With --wait, the command shows how far the agent is with the download and with e
 }
 
 func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Action, error) {
-	client, namespace, err := o.Both()
+	client, namespace, err := o.ClientAndNamespace()
 	if err != nil {
 		return change.Action{}, err
 	}

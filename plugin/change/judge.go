@@ -2,53 +2,76 @@ package change
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/image"
-	"github.com/function-chroma/function-chroma/function/ledger"
+	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/function/singlenode"
+	"github.com/function-chroma/function-chroma/plugin/cluster"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
-// A Verdict on an image for the data of a single-node Chroma.
+// A Verdict of the function on an image for the data of a single-node Chroma.
 type Verdict struct {
-	compatibility.Verdict
-	// Image that was judged, and its version. The version is zero if the image itself is refused.
-	Image   string
-	Version compatibility.Version
+	reconcile.ImageVerdict
+
 	// ahead: the spec does not ask for the image yet.
 	ahead bool
 }
 
-// Judge an image with the function's rules, as if the Chroma had these annotations. Without an image, it is the one that the
-// spec asks for.
-func Judge(v *live.View, wanted string, annotations map[string]string) (Verdict, error) {
-	asked := cmp.Or(v.Chroma.Spec.Image, v.Chroma.Status.DefaultImage)
-	out := Verdict{Image: cmp.Or(wanted, asked), ahead: wanted != "" && wanted != asked}
-	with, err := settings.Parse(v.Input(), settings.Environment{})
+// Judge asks the function about an image, as if the Chroma had these annotations. Without an image, it is the one that the spec asks for.
+func Judge(ctx context.Context, client *cluster.Client, v *live.View, wanted string, annotations map[string]string) (Verdict, error) {
+	answer, err := v.AskAboutImage(ctx, client, func(xr *unstructured.Unstructured) error {
+		xr.SetAnnotations(annotations)
+		if wanted == "" {
+			return nil
+		}
+		return unstructured.SetNestedField(xr.Object, wanted, "spec", "image")
+	})
 	if err != nil {
-		return out, err
+		return Verdict{}, err
 	}
-	out.Image = cmp.Or(out.Image, with.Images.Default)
-	release, refused := image.Resolve(out.Image, v.Chroma.Spec.Product, with.Images.Allowed)
-	if !refused.None() {
-		out.Findings = []finding.Finding{refused}
-	} else {
-		record := cmp.Or(ledger.FromStatus(v.Chroma.Status), &ledger.Record{})
-		out.Verdict, out.Version = record.Judge(release.Version, v.Chroma.Status, annotations), release.Version
+	return VerdictIn(answer, v, wanted), nil
+}
+
+// VerdictIn an answer of the function to a question about a wanted image.
+func VerdictIn(answer *live.Answer, v *live.View, wanted string) Verdict {
+	if answer.Image == nil {
+		invalid := compatibility.Verdict{Findings: []finding.Finding{answer.Condition(string(finding.UpgradeBlocked)).Finding}}
+		return verdictOf(reconcile.ImageVerdict{Verdict: invalid, Image: cmp.Or(wanted, v.Chroma.Spec.Image)}, v.Chroma, wanted)
 	}
-	facts := singlenode.Facts(v.Chroma)
-	if facts["running"] == out.Image {
+	return verdictOf(*answer.Image, v.Chroma, wanted)
+}
+
+// Back is the verdict on the last ready image after the change. False: the image is refused or unchanged.
+func (v Verdict) Back(of *chroma.Chroma) (Verdict, bool) {
+	if v.WayBack == nil {
+		return Verdict{}, false
+	}
+	changed := of.DeepCopy()
+	changed.Spec.Image, changed.Status.Image = v.Image, v.Image
+	return verdictOf(*v.WayBack, changed, v.WayBack.Image), true
+}
+
+// verdictOf the function, with the facts that its messages need.
+func verdictOf(verdict reconcile.ImageVerdict, of *chroma.Chroma, wanted string) Verdict {
+	facts := singlenode.Facts(of)
+	if facts["running"] == verdict.Image {
 		delete(facts, "running") // To go back to a refused image is no fix.
 	}
-	for i := range out.Findings {
-		out.Findings[i] = out.Findings[i].With(facts)
+	verdict.Findings = slices.Clone(verdict.Findings)
+	for i := range verdict.Findings {
+		verdict.Findings[i] = verdict.Findings[i].With(facts)
 	}
-	return out, nil
+	return Verdict{ImageVerdict: verdict, ahead: wanted != "" && wanted != cmp.Or(of.Spec.Image, of.Status.DefaultImage)}
 }
 
 // ImageOf a flag. A version alone, like 1.5.10, is that version from the repository of the current image.

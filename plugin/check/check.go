@@ -141,7 +141,7 @@ func (c *checker) running(ctx context.Context, argument string) error {
 
 // planned Chromas in files.
 func (c *checker) planned(ctx context.Context) error {
-	client, namespace, err := c.factory.Both()
+	client, namespace, err := c.factory.ClientAndNamespace()
 	if err != nil {
 		return err
 	}

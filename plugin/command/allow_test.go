@@ -38,6 +38,12 @@ func TestAllow(t *testing.T) {
 			Code: exit.Error,
 		},
 		"NoRecord":   {Reason: "A Chroma without data needs no permission.", State: "no-status", Args: args("downgrade", "demo", "--yes")},
+		"RecordOnlyOnPVC": {
+			Reason: "The status was lost. The function still reads the record on the PVC, and the plugin follows it.", State: "blocked-downgrade",
+			Args: args("downgrade", "demo", "--yes"), Writes: 1, Before: func(s *fixture.Server) {
+				s.Edit("Chroma", "demo", func(u *unstructured.Unstructured) { delete(u.Object, "status") })
+			},
+		},
 		"Unwritten":  {Reason: "The API server refuses the change.", State: "blocked-downgrade", Args: args("downgrade", "demo", "--yes"), Fault: fixture.Writing(fixture.Forbid("/")), Code: exit.Error, Want: `cannot patch resource "chromas"`},
 		"Client":     {Reason: "A client-side dry run prints the change.", State: "blocked-format", Args: args("format-downgrade", "demo", "--dry-run", "client")},
 		"Server":     {Reason: "The API server checks a server-side dry run.", State: "blocked-format", Args: args("format-downgrade", "demo", "--dry-run", "server")},

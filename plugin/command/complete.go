@@ -71,7 +71,7 @@ func complete(root *cobra.Command, f factory.Factory) {
 func objects(f factory.Factory, kind schema.GroupVersionKind, text func(*unstructured.Unstructured) string) cobra.CompletionFunc {
 	return func(command *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
 		const directive = cobra.ShellCompDirectiveNoFileComp
-		client, namespace, err := f.Both()
+		client, namespace, err := f.ClientAndNamespace()
 		if err != nil {
 			return nil, directive
 		}

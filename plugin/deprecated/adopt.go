@@ -49,7 +49,7 @@ the command prints the manifest of a clone, and exits with 3.`,
 
 // proposeClone prints the manifest of a clone that a Chroma would use. The error is never nil: nothing was adopted.
 func proposeClone(ctx context.Context, f factory.Factory, source, name string) error {
-	client, namespace, err := f.Both()
+	client, namespace, err := f.ClientAndNamespace()
 	if err != nil {
 		return err
 	}

@@ -54,7 +54,7 @@ func explanations(ctx context.Context, f factory.Factory, argument string, curre
 	if err != nil {
 		return nil, err
 	}
-	client, namespace, err := f.Both()
+	client, namespace, err := f.ClientAndNamespace()
 	if err != nil {
 		return nil, err
 	}

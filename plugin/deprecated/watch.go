@@ -92,7 +92,7 @@ func (w *watchable) command(name, long string, run func(context.Context) error) 
 			if w.target, err = target.Parse(args[0]); err != nil {
 				return err
 			}
-			if w.client, w.namespace, err = w.factory.Both(); err != nil {
+			if w.client, w.namespace, err = w.factory.ClientAndNamespace(); err != nil {
 				return err
 			}
 			return run(command.Context())

@@ -114,7 +114,7 @@ func read(ctx context.Context, f factory.Factory, argument string) (*live.View, 
 	if err != nil {
 		return nil, err
 	}
-	client, namespace, err := f.Both()
+	client, namespace, err := f.ClientAndNamespace()
 	if err != nil {
 		return nil, err
 	}

@@ -93,8 +93,8 @@ func (f Factory) Client() (*cluster.Client, error) {
 	return cluster.New(config)
 }
 
-// Both a client and the namespace.
-func (f Factory) Both() (*cluster.Client, string, error) {
+// ClientAndNamespace of the kubeconfig and the flags.
+func (f Factory) ClientAndNamespace() (*cluster.Client, string, error) {
 	namespace, err := f.Namespace()
 	if err != nil {
 		return nil, "", err
@@ -105,7 +105,7 @@ func (f Factory) Both() (*cluster.Client, string, error) {
 
 // Scope of a list: a client, and the namespace. It is empty for all namespaces.
 func (f Factory) Scope(all bool) (*cluster.Client, string, error) {
-	client, namespace, err := f.Both()
+	client, namespace, err := f.ClientAndNamespace()
 	if all {
 		namespace = ""
 	}

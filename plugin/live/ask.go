@@ -39,6 +39,8 @@ type Answer struct {
 	// Status that the function would write.
 	Status map[string]any
 	Ready  bool
+	// Image is the verdict on the image of a single-node Chroma. Nil: its spec is invalid.
+	Image *reconcile.ImageVerdict
 }
 
 // Condition of a type; its fields are empty when there is none.
@@ -52,6 +54,23 @@ func (a *Answer) Condition(kind string) v1.Condition {
 // Ask the function what it decides about the object as it is or, with a change, as it would be. Nothing is written, and the
 // function's own network checks are off.
 func (v *View) Ask(ctx context.Context, client *cluster.Client, change func(xr *unstructured.Unstructured) error) (*Answer, error) {
+	return v.askAbout(ctx, client, change, everything)
+}
+
+// AskAboutImage is Ask for the verdict on the image alone. If the user may read only the Chroma, the function judges by its status.
+func (v *View) AskAboutImage(ctx context.Context, client *cluster.Client, change func(xr *unstructured.Unstructured) error) (*Answer, error) {
+	return v.askAbout(ctx, client, change, onlyImage)
+}
+
+// A subject of a question to the function.
+type subject int
+
+const (
+	everything subject = iota
+	onlyImage
+)
+
+func (v *View) askAbout(ctx context.Context, client *cluster.Client, change func(*unstructured.Unstructured) error, about subject) (*Answer, error) {
 	environment := settings.Environment{ChecksDisabled: v.checker == nil}
 	switch {
 	case v.xrError != nil:
@@ -78,7 +97,10 @@ func (v *View) Ask(ctx context.Context, client *cluster.Client, change func(xr *
 		if err != nil {
 			return nil, fmt.Errorf("the function cannot decide: %w", err)
 		}
-		required, err := v.required(ctx, client, result.Requirements)
+		if about == onlyImage && result.Image != nil {
+			return answerOf(result)
+		}
+		required, err := v.required(ctx, client, result.Requirements, about)
 		if err != nil {
 			return nil, fmt.Errorf("cannot ask the function: %w", err)
 		}
@@ -129,7 +151,7 @@ func (v *View) request(change func(*unstructured.Unstructured) error, environmen
 }
 
 // required objects, read from the API server.
-func (v *View) required(ctx context.Context, client *cluster.Client, of map[string]reconcile.Requirement) (map[string]reconcile.Found, error) {
+func (v *View) required(ctx context.Context, client *cluster.Client, of map[string]reconcile.Requirement, about subject) (map[string]reconcile.Found, error) {
 	out := make(map[string]reconcile.Found, len(of))
 	for name, one := range of {
 		kind := schema.FromAPIVersionAndKind(one.APIVersion, one.Kind)
@@ -142,7 +164,7 @@ func (v *View) required(ctx context.Context, client *cluster.Client, of map[stri
 			v.SecretAssumed = true // The function reads only the name.
 			objects, err = []*unstructured.Unstructured{store.Key{GVK: kind, Namespace: one.Namespace, Name: one.Name}.Object(nil)}, nil
 		}
-		if err != nil {
+		if err != nil && (about != onlyImage || !apierrors.IsForbidden(err)) {
 			return nil, err
 		}
 		found := reconcile.Found{Answered: true}
@@ -185,7 +207,7 @@ func convert(from, into any) error {
 }
 
 func answerOf(result reconcile.Result) (*Answer, error) {
-	out := &Answer{Ready: result.Ready}
+	out := &Answer{Ready: result.Ready, Image: result.Image}
 	for _, resource := range result.Resources {
 		out.Desired = append(out.Desired, resource.Role)
 	}

@@ -120,7 +120,7 @@ func Object(ctx context.Context, f factory.Factory, argument string) (*cluster.C
 	if err != nil {
 		return nil, nil, err
 	}
-	client, namespace, err := f.Both()
+	client, namespace, err := f.ClientAndNamespace()
 	if err != nil {
 		return nil, nil, err
 	}

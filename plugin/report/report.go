@@ -43,7 +43,7 @@ messages, names and addresses are unchanged.`,
 			if err != nil {
 				return err
 			}
-			client, namespace, err := f.Both()
+			client, namespace, err := f.ClientAndNamespace()
 			if err != nil {
 				return err
 			}

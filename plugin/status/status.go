@@ -91,7 +91,7 @@ func (o *Options) Complete(args []string) error {
 			return err
 		}
 	}
-	o.client, o.namespace, err = o.factory.Both()
+	o.client, o.namespace, err = o.factory.ClientAndNamespace()
 	return err
 }
 

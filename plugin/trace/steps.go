@@ -100,7 +100,7 @@ func writeOf(write simulator.Write) v1.PlanWrite {
 
 // statusOf the composite, as far as it changes and matters to users. Conditions are printed separately.
 func statusOf(write simulator.Write) []string {
-	internal := []string{"observedGeneration", "podUID", "dataSchema", "dataVersions", "claimConditionTypes", "conditions"}
+	internal := []string{"observedGeneration", "podUID", "dataSchema", "dataVersions", "dataAttempt", "dataAttempt.state", "claimConditionTypes", "conditions"}
 	var out []string
 	for _, difference := range write.Differences() {
 		if field, found := strings.CutPrefix(difference.Path, "status."); found && !slices.Contains(internal, field) {

@@ -8,7 +8,6 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/function/finding"
-	"github.com/function-chroma/function-chroma/function/ledger"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
@@ -16,8 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
-// answer a question. The function decides whether the image is allowed: it gets the same objects with the change. The rest
-// comes from its compatibility tables.
+// answer a question. The function decides: it gets the same objects with the change.
 func answer(ctx context.Context, client *cluster.Client, v *live.View, q question) (v1.UpgradeCheck, error) {
 	out := v1.UpgradeCheck{Namespace: v.Namespace(), Name: v.Name(), From: v.Chroma.Status.Image, To: q.image, Notes: slices.Clone(v.Notes)}
 	if v.Distributed() {
@@ -29,25 +27,17 @@ func answer(ctx context.Context, client *cluster.Client, v *live.View, q questio
 	if err != nil {
 		return out, err
 	}
-	v = withoutUnstarted(v)
-	verdict, err := change.Judge(v, q.image, v.Object.GetAnnotations())
-	if err != nil {
-		return out, err
+	// The condition also has refusals of the Pod. But a wait, or the size of the PVC, says nothing about the image.
+	verdict, found := change.VerdictIn(decision, v, q.image), decision.Condition(string(finding.UpgradeBlocked)).Finding
+	if found.Level() == finding.Waiting || isAboutSize(string(found.Reason)) {
+		found = verdict.Finding()
 	}
-	blocked := decision.Condition(string(finding.UpgradeBlocked))
-	if blocked.Finding.Level() == finding.Waiting || isAboutSize(blocked.Reason) { // Neither says why the image is allowed.
-		blocked.Status = "False"
-		blocked.Finding = finding.New(finding.VersionAllowed, finding.Facts{"version": verdict.Version.Title()})
-		if verdict.Allowed {
-			blocked.Finding = verdict.Finding()
-		}
-	}
-	out.To, out.Allowed, out.Reason, out.Message = verdict.Image, blocked.Status != "True", string(blocked.Finding.Reason), blocked.Finding.Text()
+	out.To, out.Allowed, out.Reason, out.Message = verdict.Image, found.Level() != finding.Problem, string(found.Reason), found.Text()
 	if decision.Status["phase"] == string(chroma.PhaseFailed) {
 		out.Notes = append(out.Notes, "the server does not work now: "+decision.Condition(string(finding.ServerReady)).Reason)
 	}
-	fixes := blocked.Finding.Fixes()
-	if verdict.Finding().Reason == blocked.Finding.Reason {
+	fixes := found.Fixes()
+	if verdict.Finding().Reason == found.Reason {
 		fixes = verdict.Fixes()
 	}
 	for _, fix := range fixes {
@@ -68,30 +58,10 @@ func answer(ctx context.Context, client *cluster.Client, v *live.View, q questio
 	crossing := verdict.Crossings[0]
 	out.FormatBefore, out.FormatAfter = compatibility.FormatOf(crossing.From), compatibility.FormatOf(crossing.To)
 	out.Trial = trialOf(crossing)
-	if out.Allowed && !crossing.From.Equal(crossing.To) && out.From != out.To {
-		after := v.Chroma.DeepCopy()
-		after.Spec.Image = verdict.Image
-		ledger.FromStatus(v.Chroma.Status).Raise(verdict.Version).Opened(verdict.Version).WriteStatus(&after.Status)
-		back, err := wayBack(v, after)
-		if err != nil {
-			return out, err
-		}
+	if back, changes := verdict.Back(v.Chroma); changes && out.Allowed && !crossing.From.Equal(crossing.To) {
 		out.WayBack = textOf(back)
 	}
 	return out, nil
-}
-
-// withoutUnstarted returns the view with the version record from before an image that cannot be pulled. This image never opened the data.
-func withoutUnstarted(v *live.View) *live.View {
-	before := ledger.Parse(live.Text(v.Pod, "metadata", "annotations", chroma.AnnotationDataBefore))
-	if before == nil || v.Chroma.Status.DataVersionUnknown || live.Text(v.Pod, "status", "phase") != "Pending" ||
-		live.ConditionOf(v.Object, string(finding.ServerReady)).Reason != string(finding.ImagePullBackOff) {
-		return v
-	}
-	earlier := *v
-	earlier.Chroma = v.Chroma.DeepCopy()
-	before.WriteStatus(&earlier.Chroma.Status)
-	return &earlier
 }
 
 // isAboutSize says whether a reason of UpgradeBlocked is about the size of the PVC. It holds back no image.
@@ -115,13 +85,6 @@ func trialOf(crossing compatibility.Crossing) string {
 		return "not tested with these versions. With similar ones: " + crossing.Trial.Outcome
 	}
 	return crossing.Trial.Outcome
-}
-
-// wayBack from the Chroma as it is after the upgrade to the current image.
-func wayBack(v *live.View, after *chroma.Chroma) (change.Verdict, error) {
-	upgraded := *v
-	upgraded.Chroma = after
-	return change.Judge(&upgraded, v.Chroma.Status.Image, nil)
 }
 
 // textOf a way back: its risk, and the command that allows it.

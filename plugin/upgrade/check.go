@@ -79,7 +79,7 @@ func (o *checkOptions) complete(args []string) error {
 			return exit.Errorf(exit.Usage, "a name cannot be used with --all-namespaces, --selector or --filename")
 		}
 	}
-	o.client, o.namespace, err = o.factory.Both()
+	o.client, o.namespace, err = o.factory.ClientAndNamespace()
 	return err
 }
 

@@ -111,11 +111,11 @@ func (o *planOptions) simulate(ctx context.Context, client *cluster.Client, view
 	if err := run.Run(); err != nil {
 		return plan, err
 	}
-	return withResult(plan, view, run, start)
+	return withResult(plan, view, change.VerdictIn(decision, view, o.image), run, start)
 }
 
 // withResult adds what happened in the simulated cluster to a plan.
-func withResult(plan v1.UpgradePlan, view *live.View, run *preview.Simulation, start time.Time) (v1.UpgradePlan, error) {
+func withResult(plan v1.UpgradePlan, view *live.View, verdict change.Verdict, run *preview.Simulation, start time.Time) (v1.UpgradePlan, error) {
 	plan.Steps = trace.Of(run.Steps, start)
 	plan.Down, plan.Up = outage(run.Steps, start)
 	plan.Replaced = plan.Down != nil
@@ -132,45 +132,34 @@ func withResult(plan v1.UpgradePlan, view *live.View, run *preview.Simulation, s
 	if plan.Replaced && plan.Up == nil {
 		plan.Message = live.ConditionOf(xr, string(finding.ServerReady)).Message
 	}
-	if plan.Unchanged {
-		return plan, nil
+	if !plan.Unchanged {
+		compare(view, verdict, composite.Status, &plan)
 	}
-	err := compare(withoutUnstarted(view), composite.Status, &plan)
-	return plan, err
+	return plan, nil
 }
 
 // compare the images of a plan, with the version record before and after the upgrade.
-func compare(view *live.View, upgraded chroma.ChromaStatus, plan *v1.UpgradePlan) error {
+func compare(view *live.View, verdict change.Verdict, upgraded chroma.ChromaStatus, plan *v1.UpgradePlan) {
 	plan.NextSteps = []v1.NextStep{toApply(view, plan.To)}
 	if record := ledger.FromStatus(upgraded); record != nil && !record.Empty() {
 		plan.Recorded = record.Versions[record.Last].Title()
 	}
-	verdict, err := change.Judge(view, plan.To, view.Object.GetAnnotations())
-	if err != nil {
-		return err
-	}
 	plan.Notes = append(plan.Notes, protectionNotes(plan.From, verdict)...)
 	if len(verdict.Crossings) == 0 {
-		return nil
+		return
 	}
 	plan.Trial = trialOf(verdict.Crossings[0])
-	if before := ledger.FromStatus(view.Chroma.Status); plan.Trial == "" && !slices.Contains(before.Ahead, before.Last) {
+	if plan.Trial == "" && !slices.Contains(verdict.Data.Ahead, verdict.Data.Last) {
 		plan.Trial = verdict.Version.Title() + " has already run on this data."
 	}
-	if plan.From == "" || plan.From == plan.To {
-		return nil
-	}
-	after := view.Chroma.DeepCopy()
-	after.Spec.Image, after.Status = plan.To, upgraded
-	back, err := wayBack(view, after)
-	if err != nil {
-		return err
+	back, changes := verdict.Back(view.Chroma)
+	if !changes {
+		return
 	}
 	plan.WayBack = textOf(back)
 	if !back.Allowed && back.Finding().Reason != finding.Downgrade {
 		plan.NextSteps = slices.Insert(plan.NextSteps, 0, v1.NextStep{Why: fmt.Sprintf("Back up PVC %s first.", chroma.PVCName(view.Name()))})
 	}
-	return nil
 }
 
 // outage from the deletion of the Pod until the next one is ready, in seconds since the start.

@@ -38,7 +38,7 @@ The command refuses a PVC that is in use, because two servers on one volume dama
 
 // Adopt decides whether a new Chroma can use a PVC.
 func Adopt(ctx context.Context, o *change.Options, name string) (change.Action, error) {
-	client, namespace, err := o.Both()
+	client, namespace, err := o.ClientAndNamespace()
 	if err != nil {
 		return change.Action{}, err
 	}

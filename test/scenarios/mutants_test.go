@@ -691,7 +691,7 @@ func mutants() map[string]mutant {
 				r.Advance(3 * time.Minute)
 			},
 			observe: func(w *seen) {
-				w.chroma.Status.DataBefore = ""
+				ledger.Attempt{}.WriteStatus(&w.chroma.Status)
 				if w.pod() != nil {
 					pod := w.pod().DeepCopy()
 					pod.SetAnnotations(unannotated(pod, chroma.AnnotationDataBefore))

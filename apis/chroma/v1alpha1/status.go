@@ -39,7 +39,12 @@ type ChromaStatus struct {
 	// +optional
 	// +listType=atomic
 	DataAhead []Product `json:"dataAhead,omitempty"`
-	// DataBefore is the version record from before the current one. It applies again if the new version never starts.
+	// DataAttempt is set while a version is recorded whose Pod does not exist yet. The version does not count if it never starts.
+	// +optional
+	DataAttempt *DataAttempt `json:"dataAttempt,omitempty"`
+	// DataBefore has dataAttempt as text.
+	//
+	// Deprecated: use dataAttempt.
 	// +optional
 	DataBefore string `json:"dataBefore,omitempty"`
 	// DataRecord identifies the version record: "<UID of the PVC>/<serial number>". An annotation of the PVC has the same value.
@@ -162,6 +167,32 @@ type ChromaStatus struct {
 	// Conditions are declared by Crossplane, which writes them: the generated XRD leaves them out.
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
+}
+
+// DataAttempt to start a server with a version that is recorded. Its other fields are the version record without that version.
+// +structType=atomic
+type DataAttempt struct {
+	// State is Recorded, or Sent after the function has sent the Pod to Crossplane.
+	State string `json:"state"`
+	// Record identifies the version record, like dataRecord.
+	Record string `json:"record"`
+	// Versions has the highest version of each product that may have opened the data.
+	// +optional
+	Versions map[Product]string `json:"versions,omitempty"`
+	// Product that opened the data last.
+	// +optional
+	Product Product `json:"product,omitempty"`
+	// Ahead are the products whose version has not yet been ready.
+	// +optional
+	// +listType=atomic
+	Ahead []Product `json:"ahead,omitempty"`
+	// IncidentsSettled are incidents that a declaration ended.
+	// +optional
+	// +listType=atomic
+	IncidentsSettled []string `json:"incidentsSettled,omitempty"`
+	// RecoveryImage of the version record.
+	// +optional
+	RecoveryImage string `json:"recoveryImage,omitempty"`
 }
 
 // Retry of a write that the API server refused: after 10 s, 20 s, 40 s, then every minute.

@@ -19,8 +19,8 @@ import (
 // overdue is how long after its time a backup has not succeeded.
 const overdue = time.Hour
 
-// attempts to back up, by their results. Kubernetes deletes their Pods, so the status keeps the results. Nil: there is none.
-type attempts struct {
+// backupResults are the last attempts to back up. Kubernetes deletes their Pods, so the status keeps the results. Nil: there is none.
+type backupResults struct {
 	// complete is the last backup that restores all records.
 	complete *chroma.BackupStatus
 	// incomplete is the last backup that lacks vectors, unless a complete one followed.
@@ -29,9 +29,9 @@ type attempts struct {
 	failure *chroma.BackupFailure
 }
 
-// backupAttempts in the status, and those that the Pods and the CronJob show.
-func (w world) backupAttempts() attempts {
-	a := attempts{complete: w.chroma.Status.Backup, incomplete: w.chroma.Status.IncompleteBackup}
+// backupResults in the status, and those that the Pods and the CronJob show.
+func (w world) backupResults() backupResults {
+	a := backupResults{complete: w.chroma.Status.Backup, incomplete: w.chroma.Status.IncompleteBackup}
 	for _, pod := range w.backups {
 		switch saved := savedBy(pod); {
 		case saved == nil:
@@ -50,7 +50,7 @@ func (w world) backupAttempts() attempts {
 	return a
 }
 
-func (a attempts) writeStatus(status *chroma.ChromaStatus) {
+func (a backupResults) writeStatus(status *chroma.ChromaStatus) {
 	status.Backup, status.IncompleteBackup, status.BackupFailure = a.complete, a.incomplete, a.failure
 }
 

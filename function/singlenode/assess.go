@@ -1,0 +1,59 @@
+package singlenode
+
+import (
+	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+)
+
+// An assessment says what the observed objects mean for one blueprint. Its chroma always has the user's spec.
+type assessment struct {
+	world
+
+	blueprint blueprint
+	// config is the content of the blueprint's configuration file.
+	config string
+	// invalidPod is what the API server would refuse of the blueprint's Pod.
+	invalidPod finding.Finding
+
+	volume volume
+	edit   edit
+	record record
+	// asksAgent which versions have opened the volume, because the record was lost. Only the agent can start the server.
+	asksAgent bool
+	// wanted is the image of the blueprint, and recovery the image that was ready last.
+	wanted, recovery candidate
+	// heldByAttempt says why a pending version forbids the wanted image. The opened versions may allow it.
+	heldByAttempt finding.Finding
+
+	// target is set by choose.
+	target target
+}
+
+// assess a blueprint. Each step needs the ones before it.
+func (w world) assess(of blueprint) (assessment, error) {
+	config, err := objects.ConfigFile(w.chroma.GetName(), of.spec)
+	if err != nil {
+		return assessment{}, err
+	}
+	a := assessment{world: w, blueprint: of, config: config, invalidPod: invalidPod(*of.spec), volume: w.findVolume(), edit: w.findEdit(of.spec.Product)}
+	a.record = a.withAttempt(w.readRecord(a.volume)).seen(a.edit)
+	a.asksAgent = w.asksVolume(a.record)
+	a.wanted = a.wantedImage(a.record)
+	if a.asksAgent {
+		a.wanted = a.wantedImage(a.record.withoutIncident())
+	}
+	if a.record.podImageIsRecoveryImage(a.edit, a.wanted.release.Version) {
+		a.record = a.record.with(a.record.WithRecoveryImage(a.edit.readyImage))
+	}
+	a.recovery = a.recoveryImage(a.record)
+	if a.record.attempt.Pending() && !a.wanted.allowed() {
+		opened := record{Record: a.record.opened()}
+		a.heldByAttempt, a.wanted, a.recovery = a.wanted.finding, a.wantedImage(opened), a.recoveryImage(opened)
+	}
+	// A refusal counts only for the content that was refused, and the Pod's content is known only now.
+	in := w.Input
+	in.Content = a.contents()
+	a.State = protocol.Observe(in)
+	return a, nil
+}

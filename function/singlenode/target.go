@@ -1,0 +1,164 @@
+package singlenode
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+)
+
+// A source says where the next Pod comes from.
+type source int
+
+const (
+	// fromSpec: the user's spec with its image.
+	fromSpec source = iota
+	// fromRecoveryImage: the user's spec with the recovery image, because the function refuses the image of the spec.
+	fromRecoveryImage
+	// fromLastReady: the last spec that was ready, because the API server refuses the Pod of the user's spec.
+	fromLastReady
+)
+
+// A target is what starts if there is no Pod. Nothing starts unless its image is allowed.
+type target struct {
+	candidate
+
+	source source
+	// refusedSpec is the refusal of the user's spec by the API server, for the status. Without attempts there is none.
+	refusedSpec chroma.Retry
+}
+
+// A blueprint is a spec that a Pod can be built from.
+type blueprint struct {
+	spec *chroma.ChromaSpec
+	// allowances for another version.
+	allowances compatibility.Overrides
+}
+
+// roleSpec marks the retry of a spec whose Pod the API server refused. The status has it while the server runs with the last
+// spec that was ready.
+const roleSpec = "pod-spec"
+
+// refusalsOfSpec is the number of refusals before the server starts with the last spec that was ready. The first refusal can be
+// temporary: the quota still counts the old Pod, or a webhook restarts.
+const refusalsOfSpec = 2
+
+// choose what to start, given the assessment of the user's spec. It returns the assessment of the chosen blueprint, with its target.
+//
+// The function tries a new spec at once. It tries a refused spec again when the Pod of the last ready spec is lost.
+func choose(asked assessment) (assessment, error) {
+	asked.target = asked.wantedOrRecovery()
+	stored, fallsBack := asked.storedRefusalOfSpec()
+	refusal, refusedOften := asked.repeatedRefusalOfPod()
+	invalid := !asked.invalidPod.None() && (asked.pod == nil || ended(asked.pod)) // A running Pod stays.
+	if !fallsBack && !refusedOften && !invalid {
+		return asked, nil
+	}
+	earlier, differs := asked.lastReadyBlueprint(fallsBack)
+	if !differs {
+		return asked, nil
+	}
+	last, err := asked.assess(earlier)
+	if err != nil {
+		return assessment{}, err
+	}
+	last.target = target{candidate: last.wantedOrRecovery().candidate, source: fromLastReady}
+	switch {
+	case invalid && last.target.allowed():
+		return last, nil
+	case !fallsBack:
+		refusal.Role = roleSpec // The next reconciliation sees it in the status, and falls back.
+		return asked.withRefusedSpec(refusal.Retry), nil
+	case asked.endsFallback(stored):
+		return asked, nil
+	case asked.pod != nil:
+		stored.Tried = true
+		return last.withRefusedSpec(stored), nil
+	case last.target.allowed():
+		return last.withRefusedSpec(stored), nil
+	case asked.target.allowed(): // The last ready image cannot read the data, of a restored volume for example.
+		return asked.withRefusedSpec(stored), nil
+	}
+	return asked, nil // The user first has to allow the image.
+}
+
+func (a assessment) wantedOrRecovery() target {
+	if !a.wanted.allowed() && a.recovery.allowed() {
+		return target{candidate: a.recovery, source: fromRecoveryImage}
+	}
+	return target{candidate: a.wanted, source: fromSpec}
+}
+
+func (a assessment) withRefusedSpec(refusal chroma.Retry) assessment {
+	a.target.refusedSpec = refusal
+	return a
+}
+
+// storedRefusalOfSpec in the status, if it is about this spec.
+func (a assessment) storedRefusalOfSpec() (chroma.Retry, bool) {
+	i := slices.IndexFunc(a.Retries, func(r chroma.Retry) bool { return r.Role == roleSpec && r.Refused == a.Content[chroma.RolePod] })
+	if i < 0 {
+		return chroma.Retry{}, false
+	}
+	return a.Retries[i], true
+}
+
+// repeatedRefusalOfPod says whether the API server has refused the Pod often enough to give up the spec.
+func (a assessment) repeatedRefusalOfPod() (protocol.Refusal, bool) {
+	refusal, refused := a.Refusal(chroma.RolePod)
+	return refusal, refused && a.pod == nil && refusal.Attempts >= refusalsOfSpec+a.refusalsOfLargerAgent()
+}
+
+// endsFallback says whether the Pod of the last ready spec is lost or edited, or the user's spec has got its Pod after all.
+func (a assessment) endsFallback(stored chroma.Retry) bool {
+	if a.pod == nil {
+		return stored.Tried
+	}
+	return a.edit.manual || a.pod.GetAnnotations()[chroma.AnnotationUserHash] == a.Content[chroma.RolePod]
+}
+
+// lastReadyBlueprint from the status, if it gives another Pod than the user's spec. It has no allowances: the user allowed the change to
+// the present spec, not the way back.
+func (a assessment) lastReadyBlueprint(fallsBack bool) (blueprint, bool) {
+	var last chroma.ChromaSpec
+	if err := json.Unmarshal([]byte(a.chroma.Status.LastReadySpec), &last); err != nil {
+		return blueprint{}, false // The first release wrote a summary.
+	}
+	// After a rollback, the recovery image can be older than the image of that spec.
+	last.Image = cmp.Or(a.record.opened().RecoveryImage, last.Image)
+	if fallsBack && a.pod != nil { // The Pod has the last ready image. The record can still name the refused one.
+		last.Image = cmp.Or(a.pod.GetAnnotations()[chroma.AnnotationWantedImage], last.Image)
+	}
+	spec := withPodFields(a.chroma.Spec, last)
+	return blueprint{spec: &spec}, objects.UserHash(&spec, spec.Image) != a.Content[chroma.RolePod]
+}
+
+// lastReadySpec is what a spec says of a Pod that is ready.
+func lastReadySpec(spec chroma.ChromaSpec, image string) string {
+	spec.Image = image
+	encoded, err := json.Marshal(withPodFields(chroma.ChromaSpec{}, spec))
+	if err != nil {
+		return "" // Such a spec always encodes.
+	}
+	return string(encoded)
+}
+
+// withPodFields of another spec: the fields that go back when the API server refuses a Pod. All others stay as the user wants them, above
+// all spec.access: the last spec that was ready may have left the server open to everyone.
+func withPodFields(spec, from chroma.ChromaSpec) chroma.ChromaSpec {
+	spec.Image, spec.Product, spec.ImagePullPolicy = from.Image, from.Product, from.ImagePullPolicy
+	spec.Resources, spec.Config, spec.Telemetry = from.Resources, from.Config, from.Telemetry
+	spec.NodeSelector, spec.Tolerations, spec.PriorityClassName = from.NodeSelector, from.Tolerations, from.PriorityClassName
+	return spec
+}
+
+// blueprintChroma is the Chroma that the objects of the Pod and its backups are built from.
+func (a assessment) blueprintChroma() *chroma.Chroma {
+	return &chroma.Chroma{ObjectMeta: metav1.ObjectMeta{Name: a.chroma.GetName(), Namespace: a.chroma.GetNamespace()}, Spec: *a.blueprint.spec}
+}

@@ -1,0 +1,78 @@
+package singlenode
+
+import (
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/function/protocol"
+)
+
+// Times to the next reconciliation.
+const (
+	// ttlSettled applies while only a user can change something.
+	ttlSettled = time.Minute
+	// ttlWaiting applies while something outside has to change that Crossplane does not watch.
+	ttlWaiting = 10 * time.Second
+	// ttlChanging applies while a change of the function is on its way.
+	ttlChanging = 2 * time.Second
+	// ttlSlowStop applies while a Pod stops: its end is not watched.
+	ttlSlowStop = time.Second
+	// ttlQuickStop applies in the first seconds of that: a server without open requests stops within two or three.
+	ttlQuickStop = time.Second / 2
+	// ttlEventsDropped applies while Crossplane drops watch events, so that a change of the spec still takes effect within a second.
+	ttlEventsDropped = time.Second / 2
+)
+
+const (
+	// longWait is how long the function checks a wait often. A provider can be down for hours.
+	longWait = time.Minute
+	// quickStop is how long ttlQuickStop applies.
+	quickStop = 5 * time.Second
+)
+
+// unwatchedTTL is short while the function waits for the PVC, a Service or a Secret. Crossplane does not watch them.
+func (a assessment) unwatchedTTL(size sizePlan, backup finding.Finding) time.Duration {
+	writesPVC := (a.pvcDiffers(size) || a.hasFormerOwner()) && a.Obstacle(chroma.RolePVC) == protocol.None
+	switch {
+	case writesPVC, a.Obstacle(chroma.RoleService) == protocol.Deleting:
+		return ttlChanging
+	case backup.Reason == finding.BackupNeedsSecret:
+		return ttlWaiting
+	}
+	return ttlSettled
+}
+
+// ttlOfEnd of a Pod that is being deleted.
+func ttlOfEnd(now time.Time, pod *corev1.Pod) time.Duration {
+	grace := time.Duration(ptr.Deref(pod.GetDeletionGracePeriodSeconds(), 0)) * time.Second
+	if now.Sub(pod.GetDeletionTimestamp().Add(-grace)) < quickStop {
+		return ttlQuickStop
+	}
+	return ttlSlowStop
+}
+
+// adjustedTTL returns a longer time for a state that lasts, and a shorter one while Crossplane drops watch events.
+func (w world) adjustedTTL(server finding.Reason, ttl time.Duration) time.Duration {
+	// Each try to create a refused Pod changes the conditions too.
+	changed := server != finding.PodRefused && w.Now.Sub(w.Condition(finding.ServerReady).LastTransitionTime.Time) < longWait
+	switch {
+	case ttl <= ttlChanging && w.hasLasted(server):
+		return ttlWaiting
+	case changed && w.Condition("Responsive").Status == metav1.ConditionFalse: // Users often make several changes in a row.
+		return min(ttl, ttlEventsDropped)
+	case changed: // The condition says only in the next reconciliation that Crossplane drops events.
+		return min(ttl, ttlWaiting)
+	}
+	return w.Responsive(ttl)
+}
+
+// hasLasted says whether the server's condition has had a reason for some time, so an old cache cannot be the cause.
+func (w world) hasLasted(server finding.Reason) bool {
+	before := w.Condition(finding.ServerReady)
+	return before.Reason == string(server) && w.Now.Sub(before.LastTransitionTime.Time) > longWait
+}
