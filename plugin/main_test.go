@@ -129,6 +129,7 @@ func BenchmarkRender(b *testing.B) {
 
 // measure the CPU time and the peak memory of the whole process.
 func measure(b *testing.B, command string, files ...string) {
+	b.Helper()
 	folder := b.TempDir()
 	for i, file := range files {
 		if err := os.WriteFile(filepath.Join(folder, fmt.Sprint(i, ".yaml")), []byte(file), 0o600); err != nil {

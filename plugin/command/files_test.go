@@ -35,7 +35,10 @@ func TestFilesOfUsers(t *testing.T) {
 		want           []string
 	}{
 		{command: "lint -f utf16-two.yaml", code: exit.Refused, want: []string{"Chroma default/two: spec.storage.size", "10GB"}},
-		{command: "lint -f utf16.yaml -f utf16.json -f get-with-status.yaml -f hook-generatename.yaml", want: []string{fine}},
+		{command: "lint -f utf16.yaml", want: []string{fine}},
+		{command: "lint -f utf16.json", want: []string{fine}},
+		{command: "lint -f get-with-status.yaml", want: []string{fine}},
+		{command: "lint -f hook-generatename.yaml", want: []string{fine}},
 		{command: "lint -f label-number.yaml -f namespace-number.yaml -f name-number.yaml -f annotation-true.yaml", code: exit.Refused, want: []string{
 			"metadata.labels[version]: must be a string, but YAML reads the value as a number" + quotes,
 			"Chroma 2024/demo: metadata.namespace: must be a string", "Chroma default/2024: metadata.name: must be a string",

@@ -2,6 +2,7 @@
 package lint
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/render"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
@@ -25,17 +27,19 @@ func New(f factory.Factory) *cobra.Command {
 		Long: `Check files against the schema and rules of the API, and the rules of the function. Use it in pull requests and editors.
 Warnings do not change the exit code.
 
-To check an image against existing data, use kubectl chroma upgrade check -f FILE.`,
+To check an image against existing data, use kubectl chroma upgrade check -f FILE.
+
+` + manifest.Limits(),
 		Example: `  kubectl chroma lint -f chroma.yaml
   kubectl chroma lint -R -f deploy/ --composition composition.yaml -o json`,
 		Args: factory.Arguments(0, 0, "files only with -f"),
 		RunE: func(command *cobra.Command, _ []string) error {
 			files.Stdin, files.Namespace = f.Streams.In, f.NamespaceFlag()
-			findings, err := render.Lint(command.Context(), files)
-			if err != nil {
-				return err
+			findings, incomplete := render.Lint(command.Context(), files)
+			if incomplete != nil && len(findings) == 0 {
+				return incomplete
 			}
-			if err := print(f, output, findings); err != nil {
+			if err := errors.Join(incomplete, print(f, output, findings)); err != nil {
 				return err
 			}
 			if slices.ContainsFunc(findings, func(finding v1.Finding) bool { return finding.Level == v1.LevelError }) {
@@ -56,6 +60,9 @@ func print(f factory.Factory, output string, findings []v1.Finding) error {
 	palette := f.Palette()
 	var text strings.Builder
 	for _, finding := range findings {
+		if finding.Level == v1.LevelError && finding.Object == "" {
+			continue // The error of the command names the files that cannot be read.
+		}
 		paint := palette.Bad
 		if finding.Level == v1.LevelWarning {
 			paint = palette.Warn

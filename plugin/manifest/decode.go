@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"strings"
 
 	"golang.org/x/text/encoding/unicode"
@@ -27,7 +28,7 @@ func decode(source string, from io.Reader) (Content, error) {
 	if err != nil {
 		return Content{}, err
 	}
-	out := Content{Repeated: outline.repeated}
+	out := Content{Repeated: outline.repeated, Skipped: afterDocumentEnds(source, text)}
 	documents := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(text), 4096)
 	for number := 0; ; {
 		var document runtime.RawExtension
@@ -36,13 +37,15 @@ func decode(source string, from io.Reader) (Content, error) {
 			return Content{}, fmt.Errorf("kubectl would read only %d of %d documents: end each line with LF or CR LF", number, outline.documents)
 		case errors.Is(err, io.EOF):
 			return out, nil
+		case errors.Is(err, io.ErrUnexpectedEOF):
+			return Content{}, fmt.Errorf("the file ends inside document %d: check that the file is complete, and that all brackets and quotes are closed", number+1)
 		case err != nil:
 			return Content{}, outline.explain(text, err)
 		case len(document.Raw) == 0 || string(document.Raw) == "null":
 			continue
 		}
 		number++
-		objects, err := objectsOf(document.Raw)
+		objects, err := objectsOf(document.Raw, filepath.Base(source))
 		if err != nil {
 			return Content{}, fmt.Errorf("document %d: %w", number, err)
 		}
@@ -50,6 +53,25 @@ func decode(source string, from io.Reader) (Content, error) {
 			out.Objects = append(out.Objects, Object{Unstructured: object, Source: source})
 		}
 	}
+}
+
+// afterDocumentEnds finds text between a line with ... and the next line with ---.
+func afterDocumentEnds(source string, text []byte) []Note {
+	var out []Note
+	number, end := 0, 0
+	for line := range bytes.Lines(text) {
+		number++
+		switch words := bytes.TrimSpace(line); {
+		case bytes.HasPrefix(line, []byte("---")):
+			end = 0
+		case bytes.HasPrefix(line, []byte("...")) && (len(words) == 3 || line[3] == ' ' || line[3] == '\t'):
+			end = number
+		case end > 0 && len(words) > 0 && words[0] != '#' && words[0] != '%':
+			out = append(out, Note{Source: source, Message: fmt.Sprintf("kubectl ignores the text after the ... in line %d. To start another object, use a line with ---.", end)})
+			end = 0
+		}
+	}
+	return out
 }
 
 // textOf a file in UTF-8. A byte order mark says that the file has UTF-16.
@@ -69,13 +91,17 @@ func textOf(from io.Reader) ([]byte, error) {
 }
 
 // objectsOf a document in JSON. Errors do not quote the document: it can be a Secret.
-func objectsOf(document []byte) ([]*unstructured.Unstructured, error) {
+func objectsOf(document []byte, file string) ([]*unstructured.Unstructured, error) {
 	var content any
 	if err := utiljson.Unmarshal(document, &content); err != nil {
-		return nil, err
+		return nil, withoutValues(nil, err)
 	}
 	if deeperThan(content, maxLevels) {
 		return nil, errTooDeep
+	}
+	// Kustomize knows its file by the name, and needs neither field.
+	if fields, isMap := content.(map[string]any); isMap && fields["apiVersion"] == nil && (file == "kustomization.yaml" || file == "kustomization.yml") {
+		fields["apiVersion"], fields["kind"] = GroupKustomize+"/v1beta1", "Kustomization"
 	}
 	return flatten(content, &unstructured.Unstructured{})
 }

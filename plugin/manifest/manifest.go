@@ -20,6 +20,9 @@ import (
 // standardInput is its file name.
 const standardInput = "-"
 
+// GroupKustomize has the kinds that only Kustomize reads.
+const GroupKustomize = "kustomize.config.k8s.io"
+
 // An Object and its file.
 type Object struct {
 	*unstructured.Unstructured
@@ -54,67 +57,104 @@ type Content struct {
 	Objects []Object
 	// Repeated keys. kubectl accepts them, and uses the last value.
 	Repeated []RepeatedKey
+	// Skipped is what kubectl silently leaves out.
+	Skipped []Note
+	// Unreadable files. The content has none of their objects.
+	Unreadable []Note
+}
+
+// A Note about a file.
+type Note struct{ Source, Message string }
+
+// Err names the files that cannot be read, or says that there are no objects.
+func (c Content) Err() error {
+	var failed []error
+	for _, file := range c.Unreadable {
+		failed = append(failed, fmt.Errorf("%s: %s", file.Source, file.Message))
+	}
+	switch {
+	case len(failed) > 0:
+		return fmt.Errorf("cannot read the objects: %w", errors.Join(failed...))
+	case len(c.Objects) == 0:
+		return errors.New("the files contain no objects")
+	}
+	return nil
 }
 
 // Read all objects, and report all errors. The name "-" means standard input. A folder counts with its YAML and JSON files.
 func Read(stdin io.Reader, recursive bool, names ...string) ([]Object, error) {
 	content, err := ReadContent(stdin, recursive, names...)
-	return content.Objects, err
+	if err != nil {
+		return nil, err
+	}
+	return content.Objects, nil
 }
 
-// ReadContent is Read for commands that also warn.
+// ReadContent is Read for commands that also warn. After an error, the content has the objects of the other files.
 func ReadContent(stdin io.Reader, recursive bool, names ...string) (Content, error) {
 	var out Content
-	var failed []error
-	read := func(source string, from io.Reader) {
-		content, err := decode(source, from)
-		if err != nil {
-			failed = append(failed, fmt.Errorf("%s: %w", source, err))
-		}
-		out.Objects, out.Repeated = append(out.Objects, content.Objects...), append(out.Repeated, content.Repeated...)
-	}
 	for _, name := range names {
 		switch {
 		case name == standardInput:
-			read("standard input", stdin)
+			out.add("standard input", stdin)
 		case strings.HasPrefix(name, "http://"), strings.HasPrefix(name, "https://"):
-			return Content{}, fmt.Errorf("cannot read %s: download the file first", name)
+			out.fail(MaskCredentials(name), errors.New("download the file first"))
 		default:
-			err := visit(name, recursive, read)
-			failed = append(failed, err)
+			out.visit(name, recursive)
 		}
 	}
-	if err := errors.Join(failed...); err != nil {
-		return Content{}, fmt.Errorf("cannot read the objects: %w", err)
+	return out, out.Err()
+}
+
+func (c *Content) add(source string, from io.Reader) {
+	file, err := decode(source, from)
+	if err != nil {
+		c.fail(source, err)
 	}
-	if len(out.Objects) == 0 {
-		return Content{}, errors.New("the files contain no objects")
+	c.Objects, c.Repeated, c.Skipped = append(c.Objects, file.Objects...), append(c.Repeated, file.Repeated...), append(c.Skipped, file.Skipped...)
+}
+
+func (c *Content) fail(source string, err error) {
+	if ofPath, ok := errors.AsType[*fs.PathError](err); ok {
+		err = ofPath.Err // The note has the path already.
 	}
-	return out, nil
+	c.Unreadable = append(c.Unreadable, Note{Source: source, Message: err.Error()})
 }
 
 // visit a file, or the YAML and JSON files of a folder.
-func visit(name string, recursive bool, read func(source string, from io.Reader)) error {
-	if info, err := os.Stat(name); err == nil && info.IsDir() {
+func (c *Content) visit(name string, recursive bool) {
+	if isFolder(name) {
 		name = filepath.Clean(name) + string(filepath.Separator) // WalkDir follows a link to a folder only in this form.
 	}
-	return filepath.WalkDir(name, func(path string, entry fs.DirEntry, err error) error {
+	_ = filepath.WalkDir(name, func(path string, entry fs.DirEntry, err error) error { // It returns only the errors of this function.
 		switch {
 		case err != nil:
-			return err
+			c.fail(path, err)
 		case path != name && entry.IsDir() && !recursive:
 			return filepath.SkipDir
-		case entry.IsDir(), path != name && !slices.Contains([]string{".json", ".yaml", ".yml"}, filepath.Ext(path)):
-			return nil
+		case entry.IsDir():
+		case path == name, slices.Contains([]string{".json", ".yaml", ".yml"}, filepath.Ext(path)):
+			c.open(path)
+		case recursive && entry.Type() == fs.ModeSymlink && isFolder(path):
+			c.Skipped = append(c.Skipped, Note{Source: path, Message: "this is a link to a folder, and -R does not follow links. To read the folder, give it to -f."})
 		}
-		file, err := os.Open(path) //nolint:gosec // The user names the file.
-		if err != nil {
-			return err
-		}
-		defer file.Close()
-		read(path, file)
 		return nil
 	})
+}
+
+func (c *Content) open(path string) {
+	file, err := os.Open(path) //nolint:gosec // The user names the file.
+	if err != nil {
+		c.fail(path, err)
+		return
+	}
+	defer file.Close()
+	c.add(path, file)
+}
+
+func isFolder(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
 }
 
 // Chromas in files. One without a namespace gets the given one. Files with an object that kubectl would refuse are refused.

@@ -33,26 +33,33 @@ func TestRead(t *testing.T) {
 		want  []string
 		error string
 	}{
-		"Documents":      {file: "---\n" + one + "--- # comment\n---\n" + two + "\n---\n", want: both},
-		"UTF8Mark":       {file: "\ufeff" + two + two, want: []string{"Secret two", "Secret two"}},
-		"PowerShell":     {file: utf16(unicode.LittleEndian, unicode.UseBOM, strings.ReplaceAll(one+"---\n"+two+"\n", "\n", "\r\n")), want: both},
-		"BigEndian":      {file: utf16(unicode.BigEndian, unicode.UseBOM, one+"---\n"+two), want: both},
-		"Latin1Comment":  {file: "# M\xfcller\n" + one, want: both[:1]},
-		"ListInList":     {file: `{"apiVersion": "v1", "kind": "List", "items": [{"apiVersion": "v1", "kind": "List", "items": [` + two + `]}]}`, want: both[1:]},
-		"ListOfOneKind":  {file: "apiVersion: v1\nkind: ConfigMapList\nitems: [{metadata: {name: one}}]", want: both[:1]},
-		"Aliases":        {file: "apiVersion: v1\nkind: ConfigMap\ndata: &a {name: one}\nmetadata: {<<: *a}", want: both[:1]},
-		"DeepestAllowed": {file: one + "x: " + strings.Repeat("[", maxLevels-1) + strings.Repeat("]", maxLevels-1), want: both[:1]},
-		"UTF16NoMark":    {file: utf16(unicode.LittleEndian, unicode.IgnoreBOM, one), error: "save it as UTF-8"},
-		"LineOfFile":     {file: one + "---\n" + one + "a: b: c\n", error: "line 8"},
-		"Tab":            {file: one + "data:\n\ta: b\n", error: "Line 5 is indented with a tab"},
-		"Template":       {file: one + "data: {{ .Values.data }}\n", error: "Line 4 has {{ }}"},
-		"Conflict":       {file: one + "<<<<<<< HEAD\n", error: "Line 4 has a marker of a merge conflict"},
-		"OnlyCR":         {file: strings.ReplaceAll(one+"---\n"+one, "\n", "\r"), error: "only 1 of 2 documents"},
-		"Markdown":       {file: "```yaml\n" + one + "```\n", error: "Line 1 is a fence"},
-		"NoBreakSpace":   {file: strings.Replace(one, "kind: ", "kind:\u00a0", 1), error: "Line 2 has a no-break"},
-		"Array":          {file: "[" + two + "]", error: "use a List"},
-		"NoKind":         {file: one + "---\npassword: hunter2\n", error: "document 2: the object needs apiVersion and kind"},
-		"Empty":          {file: "# nothing\n", error: "no objects"},
+		"Documents":            {file: "---\n" + one + "--- # comment\n---\n" + two + "\n---\n", want: both},
+		"UTF8Mark":             {file: "\ufeff" + two + two, want: []string{"Secret two", "Secret two"}},
+		"PowerShell":           {file: utf16(unicode.LittleEndian, unicode.UseBOM, strings.ReplaceAll(one+"---\n"+two+"\n", "\n", "\r\n")), want: both},
+		"BigEndian":            {file: utf16(unicode.BigEndian, unicode.UseBOM, one+"---\n"+two), want: both},
+		"Latin1Comment":        {file: "# M\xfcller\n" + one, want: both[:1]},
+		"ListInList":           {file: `{"apiVersion": "v1", "kind": "List", "items": [{"apiVersion": "v1", "kind": "List", "items": [` + two + `]}]}`, want: both[1:]},
+		"ListOfOneKind":        {file: "apiVersion: v1\nkind: ConfigMapList\nitems: [{metadata: {name: one}}]", want: both[:1]},
+		"Aliases":              {file: "apiVersion: v1\nkind: ConfigMap\ndata: &a {name: one}\nmetadata: {<<: *a}", want: both[:1]},
+		"DeepestAllowed":       {file: one + "x: " + strings.Repeat("[", maxLevels-1) + strings.Repeat("]", maxLevels-1), want: both[:1]},
+		"UTF16NoMark":          {file: utf16(unicode.LittleEndian, unicode.IgnoreBOM, one), error: "save it as UTF-8"},
+		"LineOfFile":           {file: one + "---\n" + one + "a: b: c\n", error: "line 8"},
+		"Tab":                  {file: one + "data:\n\ta: b\n", error: "Line 5 is indented with a tab"},
+		"Template":             {file: one + "data: {{ .Values.data }}\n", error: "Line 4 has {{ }}"},
+		"Conflict":             {file: one + "<<<<<<< HEAD\n", error: "Line 4 has a marker of a merge conflict"},
+		"OnlyCR":               {file: strings.ReplaceAll(one+"---\n"+one, "\n", "\r"), error: "only 1 of 2 documents"},
+		"Markdown":             {file: "```yaml\n" + one + "```\n", error: "Line 1 is a fence"},
+		"NoBreakSpace":         {file: strings.Replace(one, "kind: ", "kind:\u00a0", 1), error: "Line 2 has a no-break"},
+		"Array":                {file: "[" + two + "]", error: "use a List"},
+		"NoKind":               {file: one + "---\npassword: hunter2\n", error: "document 2: the object needs apiVersion and kind"},
+		"Truncated":            {file: two + two + two[:30], error: "the file ends inside document 3"},
+		"SecretAsAlias":        {file: one + "password: *hunter2\n", error: "line 4: YAML reads a value that begins with *"},
+		"SecretAsKey":          {file: one + "password: {{hunter2}}\n", error: "invalid map key"},
+		"SecretWithTag":        {file: one + "password: !!int hunter2\n", error: "cannot decode"},
+		"SecretAsAnchor":       {file: one + "password: &hunter2 [*hunter2]\n", error: "anchor"},
+		"SecretOfNullKey":      {file: one + "~: hunter2\n", error: "map key"},
+		"SecretAfterSeparator": {file: one + "--- hunter2\n", error: "separator"},
+		"Empty":                {file: "# nothing\n", error: "no objects"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -90,7 +97,7 @@ func (endless) Read(into []byte) (int, error) { return len(into), nil }
 
 func TestLimitsRefuseWithLittleMemory(t *testing.T) {
 	nested := func(levels int) string { return strings.Repeat("[", levels) + strings.Repeat("]", levels) }
-	laughs := one + "a0: &a0 [x, x, x, x, x, x, x, x, x, x]\n"
+	laughs := one + "a0: &a0 [" + strings.Repeat("x, ", 10) + "]\n"
 	for i := range 50 {
 		laughs += fmt.Sprintf("a%d: &a%d [%s]\n", i+1, i+1, strings.Repeat(fmt.Sprintf("*a%d, ", i), 10))
 	}
@@ -104,6 +111,10 @@ func TestLimitsRefuseWithLittleMemory(t *testing.T) {
 		"DeepInJSONStream": {strings.NewReader(two + two + `{"x": ` + nested(9000) + "}"), errTooDeep},
 		"DeepByAliases":    {strings.NewReader(one + "a: &a " + nested(60) + "\nb: " + strings.Replace(nested(60), "[]", "[*a]", 1)), errTooDeep},
 		"ManyValues":       {strings.NewReader(one + "x: [" + strings.Repeat("1,", maxValues) + "]"), errTooMany},
+		"CompactSequences": {strings.NewReader(one + "x:\n" + strings.Repeat(strings.Repeat("- ", 90)+"x\n", 30_000)), errTooMany},
+		"CompactKeys":      {strings.NewReader(one + strings.Repeat(strings.Repeat("? ", 90)+"x\n", 30_000)), errTooMany},
+		"MapsInSequence":   {strings.NewReader(one + "x:\n" + strings.Repeat("- a: b\n", maxValues/2)), errTooMany},
+		"PairsInBrackets":  {strings.NewReader(one + "x: [" + strings.Repeat("a: b,", maxValues/2) + "]"), errTooMany},
 		"AliasesOfAliases": {strings.NewReader(laughs), errAliases},
 		"AliasesOfText":    {strings.NewReader(one + "a: &a " + strings.Repeat("x", 1<<20) + "\nb: [" + strings.Repeat("*a, ", 5000) + "]"), errAliases},
 	}
@@ -127,6 +138,24 @@ func TestRepeatedKeysHaveLinesOfFile(t *testing.T) {
 	got, err := ReadContent(strings.NewReader(one+"---\n"+one+"data:\n  a: b\n  a: c\n"), false, "-")
 	if diff := cmp.Diff([]RepeatedKey{{Source: "standard input", Key: "a", First: 9, Line: 10}}, got.Repeated); err != nil || diff != "" {
 		t.Errorf("%v, -want, +got:\n%s", err, diff)
+	}
+}
+
+func TestMaskValue(t *testing.T) {
+	for value, want := range map[string]string{
+		"https://me:hunter2@otel:4317":      "https://***@otel:4317",
+		`postgres://me:hun"t/e r@2@db/name`: "postgres://***@db/name",
+		"me:hunter2@db":                     "***@db",
+		"http://s3/?signature=hunter2":      "http://s3/?***",
+		"host=db password='hunter 2'":       "host=db password=***",
+		"me:hunter2@chroma:1@sha256:ab":     "***@chroma:1@sha256:ab",
+		"chroma:1@sha256:ab":                "chroma:1@sha256:ab",
+		"@daily":                            "@daily",
+		"http://[fd00::5]:8333/a":           "http://[fd00::5]:8333/a",
+	} {
+		if got := MaskValue(value); got != want {
+			t.Errorf("%s: want %s, got %s", value, want, got)
+		}
 	}
 }
 

@@ -19,6 +19,11 @@ const (
 	maxLevels = 100
 )
 
+// Limits of one file, for the help of a command.
+func Limits() string {
+	return fmt.Sprintf("A file can have up to %d MiB, %d million values and %d levels of nesting.", maxBytes>>20, maxValues/1_000_000, maxLevels)
+}
+
 var (
 	errTooLarge = fmt.Errorf("the file is larger than %d MiB: split it", maxBytes>>20)
 	errTooMany  = fmt.Errorf("the file has more than %d values: split it", maxValues)
@@ -53,9 +58,7 @@ func (e extent) beyondLimits() bool { return e.bytes > maxBytes || e.values > ma
 
 // outlineOf a file. The error says which limit the file exceeds.
 func outlineOf(source string, text []byte) (*outline, error) {
-	// A parser needs some hundred bytes for each value, so the values are estimated first.
-	count := func(mark string) int { return bytes.Count(text, []byte(mark)) }
-	if max(count("\n"), count(","))+count("[")+count("{") > maxValues {
+	if hasTooManyValues(text) {
 		return nil, errTooMany
 	}
 	o := &outline{source: source, anchors: map[*yaml.Node]extent{}}
@@ -85,6 +88,33 @@ func outlineOf(source string, text []byte) (*outline, error) {
 			return nil, errTooMany
 		}
 	}
+}
+
+// hasTooManyValues estimates the values by the marks that begin them, because a parser needs some hundred bytes for each value.
+func hasTooManyValues(text []byte) bool {
+	if bytes.Count(text, []byte("\n")) > maxValues {
+		return true
+	}
+	var brackets []byte
+	values := 0
+	for i := 0; i < len(text) && values <= maxValues; i++ {
+		switch mark := text[i]; mark {
+		case '[', '{':
+			brackets = append(brackets, mark)
+			values++
+		case ']', '}':
+			brackets = brackets[:max(0, len(brackets)-1)]
+		case ',':
+			values++
+		case '-', '?', ':':
+			// Between braces, a comma has counted the value of a key already.
+			counted := mark == ':' && bytes.HasSuffix(brackets, []byte("{"))
+			if !counted && (i+1 == len(text) || text[i+1] <= ' ') {
+				values++
+			}
+		}
+	}
+	return values > maxValues
 }
 
 // measure a value, and note its repeated keys.
@@ -140,6 +170,7 @@ func (o *outline) explain(text []byte, refusal error) error {
 	if o.broken != nil && !bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) {
 		refusal = o.broken
 	}
+	refusal = withoutValues(text, refusal)
 	for _, cause := range []struct {
 		mark *regexp.Regexp
 		fix  string

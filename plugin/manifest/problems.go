@@ -27,6 +27,9 @@ func (o Object) Problems() []Problem { return append(o.mistyped(), o.invalidMeta
 
 // UnknownField is the problem of a field that the kind does not have.
 func (o Object) UnknownField(path string) Problem {
+	if space.MatchString(path) {
+		return Problem{Field: path, Unknown: true, Message: "unknown field, because its name has a no-break or wide space. Indent with plain spaces."}
+	}
 	parent, _, _ := strings.Cut(path[:max(0, strings.LastIndex(path, "."))], "[")
 	return Problem{Field: path, Unknown: true, Message: "unknown field. To see the fields: kubectl explain " + strings.Trim(strings.ToLower(o.GetKind())+"."+parent, ".")}
 }
@@ -83,7 +86,11 @@ func (o Object) invalidMetadata() []Problem {
 	for _, field := range unknown {
 		out = append(out, o.UnknownField(field))
 	}
-	if o.GetName() == "" && o.GetGenerateName() == "" {
+	switch {
+	case o.GetName() != "", o.GetGenerateName() != "":
+	case strings.HasSuffix(o.GetKind(), "List") && metadata == nil, o.GetKind() == "List":
+		out = append(out, Problem{Field: "items", Message: "a List has its objects in this field: set it, or correct its spelling"})
+	default:
 		out = append(out, Problem{Field: "metadata.name", Message: "the object has no name: set this field"})
 	}
 	return out

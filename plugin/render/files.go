@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -16,9 +18,8 @@ import (
 	"github.com/function-chroma/function-chroma/apis/definition"
 	"github.com/function-chroma/function-chroma/apis/definition/validation"
 	vald "github.com/function-chroma/function-chroma/apis/vald/v1"
-	"github.com/function-chroma/function-chroma/function/settings"
+	"github.com/function-chroma/function-chroma/function/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
-	"github.com/function-chroma/function-chroma/plugin/cluster"
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/pipeline"
@@ -65,11 +66,15 @@ type scene struct {
 	byNamespace map[string][]manifest.Object
 	// running are the namespaces in which the files have composed objects.
 	running map[string]bool
-	// inputs of the composition step by kind of composite.
-	inputs map[schema.GroupVersionKind]map[string]any
-	claims bool
-	// warnings about the files and the Compositions.
-	warnings []v1.Finding
+	// compositions of this function by kind of composite, in the order of the files.
+	compositions map[schema.GroupVersionKind][]composition
+	claims       bool
+	// findings about the files and the Compositions.
+	findings []v1.Finding
+	// incomplete says that some files of -f cannot be read, or that none has a composite. The rest can still be checked.
+	incomplete error
+	// storage that the composites so far request, by namespace.
+	storage map[string]corev1.ResourceList
 
 	validators map[definition.Kind]*validation.Validator
 	defaults   definition.Defaults
@@ -79,33 +84,31 @@ type scene struct {
 func (f *Files) scene() (*scene, error) {
 	s := &scene{
 		claims: f.claims, others: preview.Pool{}, byNamespace: map[string][]manifest.Object{}, running: map[string]bool{},
-		inputs: map[schema.GroupVersionKind]map[string]any{}, validators: map[definition.Kind]*validation.Validator{},
+		compositions: map[schema.GroupVersionKind][]composition{}, validators: map[definition.Kind]*validation.Validator{},
+		storage: map[string]corev1.ResourceList{},
 	}
 	var given, compositions, required []manifest.Object
-	var errs [5]error
-	given, errs[0] = s.read(f, f.composites)
-	compositions, errs[1] = s.read(f, f.compositions)
-	required, errs[2] = s.read(f, f.required)
-	s.observed, errs[3] = s.read(f, f.observed)
-	s.defaults, errs[4] = definition.NewDefaults()
+	var errs [4]error
+	given, s.incomplete = s.read(f, f.composites)
+	compositions, errs[0] = s.read(f, f.compositions)
+	required, errs[1] = s.read(f, f.required)
+	s.observed, errs[2] = s.read(f, f.observed)
+	s.defaults, errs[3] = definition.NewDefaults()
 	if err := errors.Join(errs[:]...); err != nil {
-		return nil, err
+		return nil, errors.Join(s.incomplete, err)
 	}
-	for _, o := range compositions {
-		if err := s.addSettings(o); err != nil {
-			return nil, err
-		}
+	if err := s.addCompositions(compositions); err != nil {
+		return nil, err
 	}
 	s.objects = slices.Concat(given, required)
 	for i, o := range s.objects {
 		o.Complete(namespaceFor(o, cmp.Or(f.Namespace, simulator.Namespace)))
 		if i < len(given) && o.Composite() {
-			s.claims = s.claims || o.GetKind() == chroma.KindXChroma || o.GetKind() == chroma.Kind && hasFieldsOfClaims(o.Unstructured)
 			s.composites = append(s.composites, o)
 			continue
 		}
 		// A repository can have Compositions of other functions.
-		if err := s.addSettings(o); err != nil && !errors.Is(err, pipeline.ErrNoStep) {
+		if err := s.addComposition(o); err != nil && !errors.Is(err, pipeline.ErrNoStep) {
 			return nil, err
 		}
 		composed := o.GetAnnotations()[annotationRole] != ""
@@ -116,42 +119,73 @@ func (f *Files) scene() (*scene, error) {
 		s.running[o.GetNamespace()] = s.running[o.GetNamespace()] || composed
 		s.byNamespace[o.GetNamespace()] = append(s.byNamespace[o.GetNamespace()], o)
 	}
+	s.detectClaims()
+	s.warnOfDuplicates()
 	// An object with a problem can be a mistyped Chroma.
-	if len(s.composites) == 0 && !slices.ContainsFunc(given, func(o manifest.Object) bool { return hasErrors(findingsOf(o, o.Problems())) }) {
-		return nil, exit.Errorf(exit.Usage, "the files contain no %s and no %s", chroma.Kind, vald.Kind)
+	if s.incomplete == nil && len(s.composites) == 0 && !slices.ContainsFunc(given, func(o manifest.Object) bool { return hasErrors(findingsOf(o, o.Problems())) }) {
+		s.incomplete = exit.Errorf(exit.Usage, "the files contain no %s and no %s", chroma.Kind, vald.Kind)
+		s.objects = nil
 	}
 	return s, nil
 }
 
+// read the objects for a cluster. After an error, they are those of the other files.
 func (s *scene) read(f *Files, names []string) ([]manifest.Object, error) {
 	if len(names) == 0 {
 		return nil, nil
 	}
 	content, err := manifest.ReadContent(f.Stdin, f.recursive, names...)
+	for _, file := range content.Unreadable {
+		s.findings = append(s.findings, v1.Finding{Source: file.Source, Level: v1.LevelError, Message: file.Message})
+	}
+	for _, part := range content.Skipped {
+		s.findings = append(s.findings, v1.Finding{Source: part.Source, Level: v1.LevelWarning, Message: part.Message})
+	}
 	for _, key := range content.Repeated {
-		s.warnings = append(s.warnings, v1.Finding{Source: key.Source, Field: key.Key, Level: v1.LevelWarning, Message: fmt.Sprintf(
+		s.findings = append(s.findings, v1.Finding{Source: key.Source, Field: key.Key, Level: v1.LevelWarning, Message: fmt.Sprintf(
 			"line %d repeats this key of line %d, and only the last value counts. Remove one key, or put a line with --- between two objects.", key.Line, key.First)})
 	}
-	return content.Objects, err
+	return slices.DeleteFunc(content.Objects, func(o manifest.Object) bool {
+		if o.GroupVersionKind().Group != manifest.GroupKustomize {
+			return false
+		}
+		s.warn(o, "", "only Kustomize reads this file, so the other files count without its changes. To check the result: kustomize build %s | kubectl chroma lint -f -",
+			finding.Quote(filepath.Dir(o.Source)))
+		return true
+	}), err
 }
 
-// addSettings of a Composition. Other kinds have none.
-func (s *scene) addSettings(o manifest.Object) error {
-	if o.GetKind() != kindComposition {
-		return nil
+func (s *scene) warn(about manifest.Object, field, format string, args ...any) {
+	s.findings = append(s.findings, findingsOf(about, []manifest.Problem{{Field: field, Warning: true, Message: fmt.Sprintf(format, args...)}})...)
+}
+
+// detectClaims without --claims. A cluster serves Chroma either as a claim or as a composite, so one object decides for all.
+func (s *scene) detectClaims() {
+	s.claims = s.claims || slices.ContainsFunc(s.composites, func(o manifest.Object) bool { return o.GetKind() == chroma.KindXChroma })
+	for _, o := range s.composites {
+		if field := fieldOfClaims(o.Unstructured); !s.claims && o.GetKind() == chroma.Kind && field != "" {
+			s.claims = true
+			s.warn(o, "spec."+field, "only a claim has this field, so all Chromas count as claims. If your cluster has claims, add --claims. "+
+				"If not, Crossplane's fields belong in spec.crossplane.")
+		}
 	}
-	step, err := pipeline.Find(o.Unstructured)
-	if err != nil {
-		return fmt.Errorf("%s: %w", o.Source, err)
+}
+
+// warnOfDuplicates in one folder. Other folders can be for other clusters.
+func (s *scene) warnOfDuplicates() {
+	type place struct {
+		folder string
+		key    store.Key
 	}
-	if _, err := settings.Parse(step.Input, preview.Offline()); err != nil {
-		return fmt.Errorf("%s: Composition %s, step %s: %w", o.Source, o.GetName(), step.Name, err)
+	first := map[place]string{}
+	for _, o := range s.composites {
+		at := place{filepath.Dir(o.Source), store.KeyOf(o.Unstructured)}
+		if source, found := first[at]; !found {
+			first[at] = o.Source
+		} else if o.GetName() != "" && o.GetGenerateName() == "" {
+			s.warn(o, "metadata.name", "%s already has this object, and kubectl applies one over the other. Remove or rename one of them.", source)
+		}
 	}
-	if step.Input["claims"] != nil {
-		s.warnings = append(s.warnings, findingsOf(o, []manifest.Problem{{Field: "input.claims", Warning: true, Message: "claims is the old name of pvcs. Rename the field."}})...)
-	}
-	s.inputs[pipeline.For(o.Unstructured)] = step.Input
-	return nil
 }
 
 // namespaceFor an object that names none. It is empty for the cluster-scoped kinds that matter to a simulation.
@@ -164,11 +198,17 @@ func namespaceFor(o manifest.Object, namespace string) string {
 	return namespace
 }
 
-// hasFieldsOfClaims: a claim has Crossplane's fields in spec, a namespaced composite in spec.crossplane.
-func hasFieldsOfClaims(object *unstructured.Unstructured) bool {
-	spec, _ := object.Object["spec"].(map[string]any)
-	return slices.ContainsFunc([]string{"compositionRef", "compositionSelector", "compositionRevisionRef", "compositionRevisionSelector",
-		"compositionUpdatePolicy", "compositeDeletePolicy", "resourceRef", "writeConnectionSecretToRef"}, func(field string) bool { return spec[field] != nil })
+// fieldOfClaims that an object has, if any: a claim has Crossplane's fields in spec, a namespaced composite in spec.crossplane.
+func fieldOfClaims(object *unstructured.Unstructured) string {
+	for _, field := range []string{
+		"compositionRef", "compositionSelector", "compositionRevisionRef", "compositionRevisionSelector",
+		"compositionUpdatePolicy", "compositeDeletePolicy", "resourceRef", "writeConnectionSecretToRef",
+	} {
+		if store.At[any](object, "spec", field) != nil {
+			return field
+		}
+	}
+	return ""
 }
 
 func (s *scene) isClaim(object manifest.Object) bool {
@@ -186,13 +226,4 @@ func (s *scene) definition(object manifest.Object) definition.Kind {
 		return definition.KindChromaClaim
 	}
 	return definition.KindChroma
-}
-
-// settings of the function for an object: for a claim, those of its XChroma.
-func (s *scene) settings(object manifest.Object) (settings.Settings, error) {
-	kind := object.GroupVersionKind()
-	if s.isClaim(object) {
-		kind = cluster.XChroma()
-	}
-	return settings.Parse(s.inputs[kind], preview.Offline())
 }

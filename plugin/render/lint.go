@@ -3,6 +3,7 @@ package render
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -12,7 +13,6 @@ import (
 	vald "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/function/settings"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/preview"
@@ -21,7 +21,8 @@ import (
 
 const conditionSynced finding.ConditionType = "Synced"
 
-// Lint files: find what the API server would refuse, and then what the function would refuse.
+// Lint files: find what the API server would refuse, and then what the function would refuse. If some files cannot be read, there
+// is an error beside the findings.
 func Lint(ctx context.Context, files Files) ([]v1.Finding, error) {
 	s, err := files.scene()
 	if err != nil {
@@ -32,9 +33,9 @@ func Lint(ctx context.Context, files Files) ([]v1.Finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	findings := append([]v1.Finding{}, s.warnings...)
+	findings, before := append([]v1.Finding{}, s.findings...), newNeighbours(s)
 	for _, object := range s.objects {
-		problems, err := s.problems(object)
+		problems, err := s.problems(object) //nolint:contextcheck // Validator.Validate is a released name without a context. Its rules have a cost limit.
 		if err != nil {
 			return nil, err
 		}
@@ -42,16 +43,23 @@ func Lint(ctx context.Context, files Files) ([]v1.Finding, error) {
 		if !object.Composite() || hasErrors(problems) {
 			continue
 		}
-		conditions, err := s.conditions(ctx, predictor, object)
+		expected, err := s.predict(ctx, predictor, object)
 		if ctx.Err() != nil {
 			return nil, errInterrupted
 		}
 		if err != nil {
-			conditions = []reconcile.Condition{{Type: conditionSynced, Status: metav1.ConditionFalse, Reason: "ReconcileError", Message: err.Error()}}
+			expected.conditions = []reconcile.Condition{{Type: conditionSynced, Status: metav1.ConditionFalse, Reason: "ReconcileError", Message: err.Error()}}
 		}
-		findings = append(findings, objections(object, conditions)...)
+		objected := objections(object, expected.conditions)
+		findings = append(findings, objected...)
+		if !hasErrors(objected) {
+			findings = append(findings, before.admit(object, expected)...)
+		}
+		if chosen, _ := s.compositionOf(object); chosen.checksWrongNodes && object.GetKind() == vald.Kind {
+			findings = append(findings, findingFor(object, v1.LevelWarning, finding.Finding{Reason: finding.NodesNotVisible, Detail: "Set require_match to false in " + chosen.String()}))
+		}
 	}
-	return findings, nil
+	return findings, s.incomplete
 }
 
 // Text of a finding, without its level.
@@ -60,36 +68,41 @@ func Text(of v1.Finding) string {
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ": ")
 }
 
-// allowAnyNodes changes settings that require Nodes with certain labels: files do not have the Nodes.
-func (s *scene) allowAnyNodes() {
-	for _, input := range s.inputs {
-		if with, err := settings.Parse(input, preview.Offline()); err == nil && !with.Vald.DeliverObjects {
-			unstructured.RemoveNestedField(input, "vald", "config", "operator", "node_pool", "require_match")
-		}
-	}
+// A prediction for a composite that is alone with the other objects of the files.
+type prediction struct {
+	conditions []reconcile.Condition
+	// composed objects, if a simulation has shown them.
+	composed []store.Key
 }
 
-// conditions that the function gives a composite that is alone with the other objects of the files.
-func (s *scene) conditions(ctx context.Context, predictor preview.Predictor, object manifest.Object) ([]reconcile.Condition, error) {
+func (s *scene) predict(ctx context.Context, predictor preview.Predictor, object manifest.Object) (prediction, error) {
 	if object.GetKind() == vald.Kind || s.hasState(object) {
-		return s.simulatedConditions(object)
+		return s.predictBySimulation(object)
 	}
 	with, err := s.settings(object)
 	if err != nil {
-		return nil, err
+		return prediction{}, err
 	}
-	return predictor.Conditions(ctx, asNew(object.Unstructured), s.isClaim(object), with, s.others)
+	conditions, err := predictor.Conditions(ctx, asNew(object.Unstructured), s.isClaim(object), with, s.others)
+	return prediction{conditions: conditions}, err
 }
 
-func (s *scene) simulatedConditions(object manifest.Object) ([]reconcile.Condition, error) {
+func (s *scene) predictBySimulation(object manifest.Object) (prediction, error) {
 	run, err := s.prepare([]manifest.Object{object}, false)
 	if err == nil {
 		err = run.Run()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("cannot simulate the object: %s", wrongValue.ReplaceAllString(err.Error(), ""))
+		return prediction{}, fmt.Errorf("cannot simulate the object: %s", wrongValue.ReplaceAllString(err.Error(), ""))
 	}
-	return conditionsOf(run.Store().Peek(store.KeyOf(object.Unstructured))), nil
+	live := run.Store().Peek(store.KeyOf(object.Unstructured))
+	out := prediction{conditions: conditionsOf(live)}
+	for _, composed := range run.Objects() {
+		if live != nil && metav1.IsControlledBy(composed, live) {
+			out.composed = append(out.composed, store.KeyOf(composed))
+		}
+	}
+	return out, nil
 }
 
 func conditionsOf(composite *unstructured.Unstructured) []reconcile.Condition {
@@ -108,11 +121,27 @@ func objections(object manifest.Object, conditions []reconcile.Condition) []v1.F
 	for _, kind := range []finding.ConditionType{finding.UpgradeBlocked, conditionSynced, finding.ServerReady, finding.WaitingClusterCreate, finding.WaitingCreateVrs, finding.FieldsIgnored} {
 		for _, c := range conditions {
 			if level := levelOf(c); c.Type == kind && level != "" {
-				return []v1.Finding{{Source: object.Source, Object: object.Title(), Reason: string(c.Reason), Message: c.Message, Level: level}}
+				return []v1.Finding{{Source: object.Source, Object: object.Title(), Reason: string(c.Reason), Message: aboutFile(c.Message), Level: level}}
 			}
 		}
 	}
 	return nil
+}
+
+// findingFor a file. It has no fixes of the function, which are for a cluster.
+func findingFor(object manifest.Object, level string, found finding.Finding) v1.Finding {
+	return v1.Finding{Source: object.Source, Object: object.Title(), Reason: string(found.Reason), Message: aboutFile(found.Text()), Level: level}
+}
+
+// Commands at the end of a message that change the composite in a cluster.
+var (
+	editCommand   = regexp.MustCompile(`: kubectl edit (chroma|valdoperatorrelease) .*$`)
+	deleteCommand = regexp.MustCompile(`: kubectl delete x?chroma .*$`)
+)
+
+// aboutFile is a message of the function for an object that is only in a file.
+func aboutFile(message string) string {
+	return manifest.MaskCredentials(deleteCommand.ReplaceAllString(editCommand.ReplaceAllString(message, ", edit the file."), "."))
 }
 
 // levelOf a condition. Empty: it objects to nothing in the files.

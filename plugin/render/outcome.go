@@ -89,18 +89,21 @@ func (o *outcome) judge(live *unstructured.Unstructured) {
 	}
 	name := live.GetKind() + " " + live.GetName()
 	if status, because, message := simulator.Condition(live, string(finding.UpgradeBlocked)); status == "True" {
-		o.refused = append(o.refused, fmt.Errorf("%s is refused: %s: %s", name, because, message))
+		o.refused = append(o.refused, fmt.Errorf("%s is refused: %s: %s", name, because, aboutFile(message)))
 		return
 	}
 	if status, _, message := simulator.Condition(live, "Synced"); status != "True" {
-		o.unhealthy = append(o.unhealthy, fmt.Errorf("%s is not synced: %s", name, message))
+		o.unhealthy = append(o.unhealthy, fmt.Errorf("%s is not synced: %s", name, aboutFile(message)))
 		return
 	}
 	if status, because, message := simulator.Condition(live, "Ready"); status != "True" {
-		if server, why, words := simulator.Condition(live, string(finding.ServerReady)); server == "False" {
-			because, message = why, words
+		for _, cause := range []finding.ConditionType{finding.ServerReady, finding.WaitingClusterCreate, finding.WaitingCreateVrs, finding.ValdCompleted} {
+			if status, why, words := simulator.Condition(live, string(cause)); status != "" && status != "True" {
+				because, message = why, words
+				break
+			}
 		}
-		o.unhealthy = append(o.unhealthy, fmt.Errorf("%s does not become ready: %s: %s", name, because, message))
+		o.unhealthy = append(o.unhealthy, fmt.Errorf("%s does not become ready: %s: %s", name, because, aboutFile(message)))
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 	"github.com/function-chroma/function-chroma/plugin/trace"
 )
@@ -37,7 +38,9 @@ func New(f factory.Factory) *cobra.Command {
 those that provider-kubernetes created from them. The same files give the same output.
 
 The simulated cluster has one node, a StorageClass whose volumes can grow, and every image. The agent has the image of this release, unless
-a Composition sets agent.image.`,
+a Composition sets agent.image.
+
+` + manifest.Limits(),
 		Example: `  kubectl chroma render -f chroma.yaml                      # the objects
   kubectl chroma render -f chroma.yaml --trace              # each reconciliation
   kubectl chroma render -f chroma.yaml --required pvc.yaml  # with an existing PVC`,
@@ -65,7 +68,7 @@ func (o *options) run(ctx context.Context, f factory.Factory) error {
 	if err != nil {
 		return err
 	}
-	if err := s.validate(f); err != nil {
+	if err := s.validate(f); err != nil { //nolint:contextcheck // Validator.Validate is a released name without a context. Its rules have a cost limit.
 		return err
 	}
 	outcomes, err := s.render(ctx, o.trace)
@@ -121,7 +124,7 @@ func printYAML(to io.Writer, objects []*unstructured.Unstructured) error {
 
 // validate the files as the API server would, and print the warnings.
 func (s *scene) validate(f factory.Factory) error {
-	findings := s.warnings
+	findings := s.findings
 	for _, object := range s.objects {
 		problems, err := s.problems(object)
 		if err != nil {
@@ -136,6 +139,9 @@ func (s *scene) validate(f factory.Factory) error {
 		} else {
 			_, _ = fmt.Fprintln(f.Streams.ErrOut, "warning: "+Text(finding))
 		}
+	}
+	if s.incomplete != nil {
+		return s.incomplete
 	}
 	for _, object := range s.observed {
 		if object.GetAnnotations()[annotationRole] == "" {

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
@@ -27,7 +28,7 @@ var errInterrupted = errors.New("interrupted")
 
 // render each composite in a cluster of its own, so that the time grows linearly. Composites that affect each other share a cluster.
 func (s *scene) render(ctx context.Context, withSteps bool) ([]*outcome, error) {
-	outcomes, err := s.simulateEach(ctx, groupsOf(s.composites, func(o manifest.Object) bool { return s.shared(namespaceOf(o.Unstructured)) }), withSteps)
+	outcomes, err := s.simulateEach(ctx, s.groupsOf(s.composites, func(o manifest.Object) bool { return s.shared(namespaceOf(o.Unstructured)) }), withSteps)
 	if err != nil {
 		return nil, err
 	}
@@ -46,7 +47,7 @@ func (s *scene) render(ctx context.Context, withSteps bool) ([]*outcome, error) 
 		}
 		return contested
 	})
-	together, err := s.simulateEach(ctx, groupsOf(rivals, func(manifest.Object) bool { return true }), withSteps)
+	together, err := s.simulateEach(ctx, s.groupsOf(rivals, func(manifest.Object) bool { return true }), withSteps)
 	return append(outcomes, together...), err
 }
 
@@ -63,18 +64,23 @@ func (o *outcome) names() []store.Key {
 	return slices.Compact(keys)
 }
 
-// groupsOf composites in their order. Each is alone, unless it joins the others of its namespace.
-func groupsOf(composites []manifest.Object, joins func(manifest.Object) bool) [][]manifest.Object {
+// groupsOf composites in their order. Each is alone, unless it joins the others of its namespace. A simulated cluster has one
+// Composition for each kind, so a composite with another one than the usual joins only its like.
+func (s *scene) groupsOf(composites []manifest.Object, joins func(manifest.Object) bool) [][]manifest.Object {
 	var groups [][]manifest.Object
-	ofNamespace := map[string]int{}
+	type place struct{ namespace, composition string }
+	groupAt := map[place]int{}
 	for _, o := range composites {
 		if joins(o) {
-			namespace := namespaceOf(o.Unstructured)
-			if at, found := ofNamespace[namespace]; found {
+			here := place{namespace: namespaceOf(o.Unstructured)}
+			if chosen, _ := s.compositionOf(o); chosen.name != last(s.compositions[s.composedKind(o)]).name {
+				here.composition = chosen.name
+			}
+			if at, found := groupAt[here]; found {
 				groups[at] = append(groups[at], o)
 				continue
 			}
-			ofNamespace[namespace] = len(groups)
+			groupAt[here] = len(groups)
 		}
 		groups = append(groups, []manifest.Object{o})
 	}
@@ -151,7 +157,12 @@ func (s *scene) prepare(composites []manifest.Object, withSteps bool) (*preview.
 	namespace := namespaceOf(composites[0].Unstructured)
 	// The function reads the managed fields of objects from a real cluster, and a quick simulation does not keep them.
 	quick := !withSteps && len(s.observed) == 0 && !s.running[namespace]
-	run, err := preview.New(preview.Setting{Claims: s.claims, Inputs: s.inputs, Environment: preview.Offline(), Others: s.others, Quick: quick})
+	inputs := map[schema.GroupVersionKind]map[string]any{}
+	for _, object := range composites {
+		chosen, _ := s.compositionOf(object)
+		inputs[s.composedKind(object)] = chosen.input
+	}
+	run, err := preview.New(preview.Setting{Claims: s.claims, Inputs: inputs, Environment: preview.Offline(), Others: s.others, Quick: quick})
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/plugin/preview"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
@@ -60,11 +59,11 @@ func TestLintObjectsAsSimulationDoes(t *testing.T) {
 		if err := run.Run(); err != nil {
 			t.Fatal(err)
 		}
-		var predicted []reconcile.Condition
-		if predicted, err = s.conditions(t.Context(), predictor, object); err != nil {
+		predicted, err := s.predict(t.Context(), predictor, object)
+		if err != nil {
 			t.Fatal(err)
 		}
-		got := objections(object, predicted)
+		got := objections(object, predicted.conditions)
 		if diff := cmp.Diff(objections(object, conditionsOf(run.Store().Peek(store.KeyOf(object.Unstructured)))), got); diff != "" {
 			t.Errorf("%s-simulated, +predicted:\n%s", file, diff)
 		}

@@ -2,7 +2,6 @@ package render
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -12,7 +11,6 @@ import (
 	"github.com/function-chroma/function-chroma/apis/definition/validation"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
-	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // maxObjectBytes is the largest request that etcd accepts by default.
@@ -29,7 +27,12 @@ func (s *scene) problems(object manifest.Object) ([]v1.Finding, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", object, err)
 		}
-		problems = append(problems, more...)
+		if problems = append(problems, more...); len(more) == 0 {
+			problems = slices.Concat(problems, problemsOfComposed(object), s.countStorage(object))
+		}
+		if _, doubt := s.compositionOf(object); doubt != nil {
+			problems = append(problems, *doubt)
+		}
 	case len(problems) == 0:
 		problems = problemsOfOther(object)
 	}
@@ -43,29 +46,13 @@ func findingsOf(object manifest.Object, problems []manifest.Problem) []v1.Findin
 		if problem.Warning {
 			level = v1.LevelWarning
 		}
-		out = append(out, v1.Finding{Source: object.Source, Object: object.Title(), Field: problem.Field, Message: problem.Message, Level: level})
+		out = append(out, v1.Finding{Source: object.Source, Object: object.Title(), Field: problem.Field, Message: manifest.MaskCredentials(problem.Message), Level: level})
 	}
 	return out
 }
 
 func hasErrors(findings []v1.Finding) bool {
 	return slices.ContainsFunc(findings, func(f v1.Finding) bool { return f.Level == v1.LevelError })
-}
-
-// wrongValue is the end of an error about a type. It has the value, which can be a secret.
-var wrongValue = regexp.MustCompile(`(?m), got .*$`)
-
-// problemsOfOther objects: those of Kubernetes' own kinds are checked against their schemas.
-func problemsOfOther(object manifest.Object) []manifest.Problem {
-	err := store.Check(object.Unstructured)
-	if err == nil {
-		return nil
-	}
-	text := strings.Join(strings.Fields(wrongValue.ReplaceAllString(err.Error(), "")), " ")
-	if strings.HasSuffix(text, "expected string") {
-		text += ". Put the value in quotes."
-	}
-	return []manifest.Problem{{Message: text}}
 }
 
 // problemsOfComposite by the API server's own code.
@@ -135,7 +122,11 @@ func isPattern(problem *field.Error) bool {
 // messageOf a problem in the API server's words. It repeats the field and the value in errors about types.
 func messageOf(problem *field.Error) string {
 	if problem.Type != field.ErrorTypeTypeInvalid {
-		return problem.ErrorBody()
+		shown := *problem
+		if value, isText := problem.BadValue.(string); isText {
+			shown.BadValue = manifest.MaskValue(value)
+		}
+		return shown.ErrorBody()
 	}
 	text := strings.TrimPrefix(problem.Detail, problem.Field+" in body ")
 	if strings.Contains(text, "string: ") {

@@ -1,0 +1,92 @@
+package render
+
+import (
+	"fmt"
+	"time"
+	_ "time/tzdata" // Windows and small images have no time zones.
+
+	"github.com/robfig/cron/v3"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1validation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	netutils "k8s.io/utils/net"
+
+	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+)
+
+// problemsOfComposed are values that the API server accepts in a composite, but refuses in its CronJob or NetworkPolicy. The
+// function learns of them only from the refusal, and keeps the server running.
+func problemsOfComposed(object manifest.Object) []manifest.Problem {
+	errs := invalidSchedule(object, "backup", "schedule")
+	zone := store.Text(object.Unstructured, "spec", "backup", "timeZone")
+	if _, err := time.LoadLocation(zone); err != nil {
+		errs = append(errs, field.Invalid(field.NewPath("spec", "backup", "timeZone"), zone, "unknown time zone: use a name like Europe/Rome"))
+	}
+	index := 0
+	for peer := range store.Items(object.Unstructured, "spec", "access", "allowFrom") {
+		errs = append(errs, invalidPeer(as[networkingv1.NetworkPolicyPeer](peer), field.NewPath("spec", "access", "allowFrom").Index(index))...)
+		index++
+	}
+	problems := problemsOf(errs)
+	// Vald has these CronJobs only without its index manager, and an overlay can replace their schedules.
+	for _, name := range []string{"indexSchedule", "saveSchedule"} {
+		for _, problem := range problemsOf(invalidSchedule(object, "vectorEngine", "vald", "indexer", name)) {
+			problem.Warning = true
+			problems = append(problems, problem)
+		}
+	}
+	return problems
+}
+
+// invalidSchedule in a field of the spec, by the parser of the API server.
+func invalidSchedule(object manifest.Object, path ...string) (errs field.ErrorList) {
+	schedule := store.Text(object.Unstructured, append([]string{"spec"}, path...)...)
+	refuse := func(cause any) {
+		errs = field.ErrorList{field.Invalid(field.NewPath("spec", path...), schedule, fmt.Sprintf("a CronJob cannot have this schedule: %v", cause))}
+	}
+	defer func() {
+		if recover() != nil { // The parser panics on TZ= without a space after it.
+			refuse("use the five fields of cron")
+		}
+	}()
+	if _, err := cron.ParseStandard(schedule); err != nil && schedule != "" {
+		refuse(err)
+	}
+	return errs
+}
+
+func invalidPeer(peer networkingv1.NetworkPolicyPeer, path *field.Path) field.ErrorList {
+	var options metav1validation.LabelSelectorValidationOptions
+	errs := metav1validation.ValidateLabelSelector(peer.PodSelector, options, path.Child("podSelector"))
+	errs = append(errs, metav1validation.ValidateLabelSelector(peer.NamespaceSelector, options, path.Child("namespaceSelector"))...)
+	if peer.IPBlock == nil {
+		return errs
+	}
+	path = path.Child("ipBlock")
+	if peer.PodSelector != nil || peer.NamespaceSelector != nil {
+		errs = append(errs, field.Forbidden(path, "a peer cannot have both an ipBlock and a selector: use two peers"))
+	}
+	_, block, err := netutils.ParseCIDRSloppy(peer.IPBlock.CIDR)
+	if err != nil {
+		return append(errs, field.Invalid(path.Child("cidr"), peer.IPBlock.CIDR, "must be an address with a prefix length, like 10.0.0.0/8"))
+	}
+	blockBits, _ := block.Mask.Size()
+	for i, text := range peer.IPBlock.Except {
+		if _, except, err := netutils.ParseCIDRSloppy(text); err == nil {
+			if bits, _ := except.Mask.Size(); bits > blockBits && block.Contains(except.IP) {
+				continue
+			}
+		}
+		errs = append(errs, field.Invalid(path.Child("except").Index(i), text, "must be a smaller range inside "+peer.IPBlock.CIDR+", with a prefix length"))
+	}
+	return errs
+}
+
+// as a type, as far as the fields can be read.
+func as[T any](fields map[string]any) T {
+	var out T
+	_ = runtime.DefaultUnstructuredConverter.FromUnstructured(fields, &out)
+	return out
+}

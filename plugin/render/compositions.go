@@ -1,0 +1,143 @@
+package render
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/function-chroma/function-chroma/function/settings"
+	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/cluster"
+	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/pipeline"
+	"github.com/function-chroma/function-chroma/plugin/preview"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+)
+
+// A composition that calls this function. The zero composition has the default settings.
+type composition struct {
+	name, source string
+	labels       labels.Set
+	input        map[string]any
+	// checksWrongNodes: it requires Nodes in Crossplane's cluster, and delivers Vald to other clusters.
+	checksWrongNodes bool
+}
+
+// addCompositions of the files of --composition.
+func (s *scene) addCompositions(objects []manifest.Object) error {
+	hasOne := map[string]bool{}
+	for _, o := range objects {
+		hasOne[o.Source] = hasOne[o.Source] || o.GetKind() == kindComposition
+		if err := s.addComposition(o); err != nil {
+			return err
+		}
+	}
+	for _, o := range objects {
+		if !hasOne[o.Source] {
+			hasOne[o.Source] = true
+			s.findings = append(s.findings, v1.Finding{Source: o.Source, Level: v1.LevelWarning, Message: "--composition ignores this file, because it has no Composition. Give other objects to -f."})
+		}
+	}
+	return nil
+}
+
+// addComposition if the object is one.
+func (s *scene) addComposition(o manifest.Object) error {
+	if o.GetKind() != kindComposition {
+		return nil
+	}
+	step, err := pipeline.Find(o.Unstructured)
+	if err != nil {
+		return fmt.Errorf("%s: %w", o.Source, err)
+	}
+	if _, err := settings.Parse(step.Input, preview.Offline()); err != nil {
+		return fmt.Errorf("%s: Composition %s, step %s: %w", o.Source, o.GetName(), step.Name, err)
+	}
+	if step.Input["claims"] != nil {
+		s.warn(o, "input.claims", "claims is the old name of pvcs. Rename the field.")
+	}
+	kind, added := pipeline.For(o.Unstructured), composition{name: o.GetName(), source: o.Source, labels: o.GetLabels(), input: step.Input}
+	// -f and --composition can name the same file.
+	others := slices.DeleteFunc(s.compositions[kind], func(c composition) bool { return c.name == added.name && reflect.DeepEqual(c.input, added.input) })
+	s.compositions[kind] = append(others, added) //nolint:gocritic // others is the same slice.
+	return nil
+}
+
+// allowAnyNodes changes settings that require Nodes with certain labels: files do not have the Nodes.
+func (s *scene) allowAnyNodes() {
+	path := []string{"vald", "config", "operator", "node_pool", "require_match"}
+	for _, ofKind := range s.compositions {
+		for i, c := range ofKind {
+			if required, _, _ := unstructured.NestedBool(c.input, path...); required {
+				with, err := settings.Parse(c.input, preview.Offline())
+				ofKind[i].checksWrongNodes = err == nil && with.Vald.DeliverObjects
+				unstructured.RemoveNestedField(c.input, path...)
+			}
+		}
+	}
+}
+
+// composedKind is the kind that a Composition for the object names: for a claim, XChroma.
+func (s *scene) composedKind(object manifest.Object) schema.GroupVersionKind {
+	if s.isClaim(object) {
+		return cluster.XChroma()
+	}
+	return object.GroupVersionKind()
+}
+
+// compositionOf an object, by its compositionRef or compositionSelector. In doubt it is the last one, with a warning.
+func (s *scene) compositionOf(object manifest.Object) (composition, *manifest.Problem) {
+	kind := s.composedKind(object)
+	path := []string{"spec", "crossplane"}
+	if kind == cluster.XChroma() {
+		path = path[:1]
+	}
+	fields := store.At[map[string]any](object.Unstructured, path...)
+	name, _, _ := unstructured.NestedString(fields, "compositionRef", "name")
+	selector, _, _ := unstructured.NestedStringMap(fields, "compositionSelector", "matchLabels")
+	field := strings.Join(path, ".") + ".compositionRef"
+	if name == "" && len(selector) > 0 {
+		field = strings.Join(path, ".") + ".compositionSelector"
+	}
+	all := s.compositions[kind]
+	matching := slices.DeleteFunc(slices.Clone(all), func(c composition) bool {
+		return name != "" && c.name != name || name == "" && !labels.SelectorFromSet(selector).Matches(c.labels)
+	})
+	doubt := func(format string, args ...any) *manifest.Problem {
+		return &manifest.Problem{Field: field, Warning: true, Message: fmt.Sprintf(format, args...)}
+	}
+	// Crossplane writes this name into each object that uses the Composition of our package.
+	packaged := strings.ToLower(kind.Kind) + "s." + kind.Group
+	switch {
+	case len(matching) == 1, len(all) == 0 && (name == packaged || name == "" && len(selector) == 0):
+		return last(matching), nil
+	case len(matching) > 1:
+		return last(matching), doubt("%d Compositions match, so the result uses %s. Name one here, and give only one of that name.", len(matching), last(matching))
+	}
+	return last(all), doubt("the files do not have this Composition, so the result uses %s. Give it with --composition.", last(all))
+}
+
+func last(all []composition) composition {
+	if len(all) == 0 {
+		return composition{}
+	}
+	return all[len(all)-1]
+}
+
+func (c composition) String() string {
+	if c.source == "" {
+		return "the default settings"
+	}
+	return fmt.Sprintf("Composition %s of %s", c.name, c.source)
+}
+
+// settings of the function for an object.
+func (s *scene) settings(object manifest.Object) (settings.Settings, error) {
+	chosen, _ := s.compositionOf(object)
+	return settings.Parse(chosen.input, preview.Offline())
+}

@@ -1,0 +1,186 @@
+package render
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	quota "k8s.io/apiserver/pkg/quota/v1"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/admission"
+	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+)
+
+// neighbours finds the conflicts of a composite with the other objects of its namespace, without a simulation of them all. A conflict
+// within one file is an error. Two files can be for two clusters, so a conflict between them is a warning.
+type neighbours struct {
+	scene *scene
+	areas map[scope]*area
+}
+
+// A scope is a namespace in one file. Without a source, it is the namespace in all files.
+type scope struct{ source, namespace string }
+
+// An area has what the objects of a scope use so far.
+type area struct {
+	rules admission.Rules
+	// others are the objects beside the composites.
+	others map[finding.Object]bool
+	// owners of composed objects, and the distributed Chroma, by title.
+	owners      map[store.Key]string
+	distributed string
+	composites  map[string]bool
+}
+
+func newNeighbours(s *scene) neighbours {
+	n := neighbours{scene: s, areas: map[scope]*area{}}
+	for namespace, all := range s.byNamespace {
+		for _, o := range all {
+			n.area(scope{o.Source, namespace}).add(o)
+			n.area(scope{"", namespace}).add(o)
+		}
+	}
+	return n
+}
+
+func (n neighbours) area(of scope) *area {
+	if n.areas[of] == nil {
+		n.areas[of] = &area{others: map[finding.Object]bool{}, owners: map[store.Key]string{}, composites: map[string]bool{}}
+	}
+	return n.areas[of]
+}
+
+func (a *area) add(o manifest.Object) {
+	a.others[finding.Object{Kind: o.GetKind(), Name: o.GetName()}] = true
+	switch o.GetAPIVersion() + " " + o.GetKind() {
+	case "v1 LimitRange":
+		a.rules.Limits = append(a.rules.Limits, as[corev1.LimitRange](o.Object))
+	case "v1 ResourceQuota":
+		// The status from a cluster would count the Pods twice.
+		unused := as[corev1.ResourceQuota](o.Object)
+		unused.Status = corev1.ResourceQuotaStatus{Hard: unused.Spec.Hard, Used: admission.Used(unused, nil)}
+		a.rules.Quotas = append(a.rules.Quotas, unused)
+	}
+}
+
+// admit a composite that the function accepts. It then counts for the later ones.
+func (n neighbours) admit(object manifest.Object, expected prediction) []v1.Finding {
+	namespace := namespaceOf(object.Unstructured)
+	inFile, inAll := n.area(scope{object.Source, namespace}).admit(object, expected), n.area(scope{"", namespace}).admit(object, expected)
+	// A LimitRange of another file can give the Pod what a quota requires, and a Pod that runs already stays.
+	if inFile.Reason == finding.PodRefused && (inAll.None() || object.GetUID() != "") {
+		inFile = finding.Finding{}
+	}
+	switch {
+	case !inFile.None():
+		return []v1.Finding{findingFor(object, v1.LevelError, inFile)}
+	case !inAll.None():
+		return []v1.Finding{findingFor(object, v1.LevelWarning, inAll)}
+	}
+	// The conditions of a simulation do not say which file has the other object.
+	for _, c := range expected.conditions {
+		if c.Reason == finding.NameConflict && c.Finding.None() {
+			return []v1.Finding{{Source: object.Source, Object: object.Title(), Reason: string(c.Reason), Message: aboutFile(c.Message), Level: v1.LevelWarning}}
+		}
+	}
+	return nil
+}
+
+func (a *area) admit(object manifest.Object, expected prediction) finding.Finding {
+	title := object.Title()
+	// The XChroma of a claim from kubectl get stands for the same server.
+	if a.composites[title] || object.GetKind() == chroma.KindXChroma {
+		return finding.Finding{}
+	}
+	a.composites[title] = true
+	for _, c := range expected.conditions {
+		if c.Reason == finding.NameConflict && a.others[c.Finding.Object] {
+			return finding.Finding{Reason: finding.NameConflict, Object: c.Finding.Object, Detail: "Remove it from the files, or choose another name."}
+		}
+	}
+	switch {
+	case object.GetKind() != chroma.Kind:
+		return a.takeNames(title, expected.composed)
+	case !isDistributed(object):
+		return a.startPod(object)
+	case a.distributed != "":
+		return finding.Finding{Reason: finding.DistributedNamespaceTaken, Facts: finding.Facts{"owner": a.distributed}, Detail: "Use another namespace."}
+	}
+	a.distributed = object.GetName()
+	return finding.Finding{}
+}
+
+func (a *area) takeNames(owner string, composed []store.Key) finding.Finding {
+	for _, key := range composed {
+		if other := a.owners[key]; other != "" {
+			return finding.Finding{
+				Reason: finding.NameConflict, Object: finding.Object{Kind: key.GVK.Kind, Name: key.Name},
+				Detail: fmt.Sprintf("It belongs to %s. Use another namespace or another cluster.", other),
+			}
+		}
+		a.owners[key] = owner
+	}
+	return finding.Finding{}
+}
+
+// startPod with only the server. The function leaves out an agent that does not fit.
+func (a *area) startPod(object manifest.Object) finding.Finding {
+	if len(a.rules.Limits)+len(a.rules.Quotas) == 0 || store.At[bool](object.Unstructured, "spec", "hibernate") {
+		return finding.Finding{}
+	}
+	spec := as[chroma.ChromaSpec](store.At[map[string]any](object.Unstructured, "spec"))
+	server := corev1.Container{Name: objects.Container}
+	if spec.Resources != nil {
+		server.Resources = corev1.ResourceRequirements{Requests: spec.Resources.Requests, Limits: spec.Resources.Limits}
+	}
+	pod := a.rules.WithDefaults(corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{server}, PriorityClassName: spec.PriorityClassName}})
+	if refusal := a.rules.Judge(corev1.PodTemplateSpec{Spec: pod.Spec}, nil); refusal.Message != "" {
+		return finding.Finding{Reason: finding.PodRefused, Detail: fmt.Sprintf("%s %s: %s. Change it, or spec.resources.", refusal.Kind, refusal.Name, refusal.Message)}
+	}
+	for i, of := range a.rules.Quotas {
+		a.rules.Quotas[i].Status.Used = quota.Add(of.Status.Used, admission.Used(of, []corev1.Pod{pod}))
+	}
+	return finding.Finding{}
+}
+
+func isDistributed(object manifest.Object) bool {
+	return store.Text(object.Unstructured, "spec", "mode") == string(chroma.ModeDistributed)
+}
+
+// countStorage of a valid composite, and warn if a quota has no room for its PVC. The simulated cluster has no quotas for storage.
+func (s *scene) countStorage(object manifest.Object) []manifest.Problem {
+	namespace := object.GetNamespace()
+	quotas := s.others.Find(reconcile.Requirement{APIVersion: "v1", Kind: "ResourceQuota", Namespace: namespace})
+	if len(quotas) == 0 || object.GetKind() != chroma.Kind || isDistributed(object) {
+		return nil
+	}
+	storage := as[chroma.ChromaSpec](store.At[map[string]any](object.Unstructured, "spec")).Storage
+	if storage == nil || storage.Size == nil {
+		return nil
+	}
+	requested := corev1.ResourceList{}
+	for _, prefix := range []string{"", storage.StorageClass + ".storageclass.storage.k8s.io/"} {
+		requested[corev1.ResourceName(prefix)+corev1.ResourceRequestsStorage] = *storage.Size
+		requested[corev1.ResourceName(prefix)+corev1.ResourcePersistentVolumeClaims] = *resource.NewQuantity(1, resource.DecimalSI)
+	}
+	total := quota.Add(s.storage[namespace], requested)
+	for _, of := range quotas {
+		hard := as[corev1.ResourceQuota](of.Object).Spec.Hard
+		for _, name := range slices.Sorted(maps.Keys(requested)) {
+			if limit, limited := hard[name]; limited && limit.Cmp(total[name]) < 0 {
+				return []manifest.Problem{{Field: "spec.storage", Warning: true, Message: fmt.Sprintf(
+					"ResourceQuota %s would refuse the PVC: it limits %s to %s, and the Chromas need %s. Raise the quota, or request less.", of.GetName(), name, &limit, new(total[name]))}}
+			}
+		}
+	}
+	s.storage[namespace] = total
+	return nil
+}

@@ -1,0 +1,104 @@
+package render
+
+import (
+	"encoding/base64"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	apivalidation "k8s.io/apimachinery/pkg/api/validation"
+	metav1validation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/client-go/kubernetes/scheme"
+
+	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+)
+
+// wrongValue is the end of an error about a type. It has the value, which can be a secret.
+var wrongValue = regexp.MustCompile(`(?m), got .*$`)
+
+// problemsOfOther objects. Those of Kubernetes' own kinds are also checked against their schemas.
+func problemsOfOther(object manifest.Object) []manifest.Problem {
+	if err := store.Check(object.Unstructured); err != nil {
+		text := strings.Join(strings.Fields(wrongValue.ReplaceAllString(err.Error(), "")), " ")
+		if strings.HasSuffix(text, "expected string") {
+			text += ". Put the value in quotes."
+		}
+		return []manifest.Problem{{Message: text}}
+	}
+	metadata := field.NewPath("metadata")
+	errs := slices.Concat(metav1validation.ValidateLabels(object.GetLabels(), metadata.Child("labels")),
+		apivalidation.ValidateAnnotations(object.GetAnnotations(), metadata.Child("annotations")))
+	switch kind := object.GroupVersionKind(); {
+	case scheme.Scheme.Recognizes(kind):
+		return slices.Concat(problemsOf(append(errs, invalidNames(object)...)), problemsOfData(object))
+	case scheme.Scheme.IsVersionRegistered(kind.GroupVersion()):
+		// A later Kubernetes can have the kind.
+		return append(problemsOf(errs), manifest.Problem{Field: "kind", Warning: true, Message: fmt.Sprintf(
+			"%s is not known to have the kind %s, so the object is not checked. To see the kinds: kubectl api-resources", object.GetAPIVersion(), kind.Kind)})
+	}
+	return problemsOf(errs)
+}
+
+// invalidNames of the common kinds. Other kinds have other rules: the name of a Role can have a colon.
+func invalidNames(object manifest.Object) field.ErrorList {
+	var rule func(string) []string
+	switch object.GetKind() {
+	case "Namespace", "Service":
+		rule = validation.IsDNS1123Label
+	case "ConfigMap", "CronJob", "DaemonSet", "Deployment", "Ingress", "Job", "LimitRange", "NetworkPolicy", "PersistentVolumeClaim", "Pod",
+		"PriorityClass", "ResourceQuota", "Secret", "ServiceAccount", "StatefulSet", "StorageClass":
+		rule = validation.IsDNS1123Subdomain
+	default:
+		return nil
+	}
+	errs := invalidWhere(rule(object.GetName()), field.NewPath("metadata", "name"), object.GetName())
+	if namespace := namespaceFor(object, object.GetNamespace()); namespace != "" {
+		errs = append(errs, invalidWhere(validation.IsDNS1123Label(namespace), field.NewPath("metadata", "namespace"), namespace)...)
+	}
+	return errs
+}
+
+// problemsOfData in a Secret or a ConfigMap. They never show a value.
+func problemsOfData(object manifest.Object) []manifest.Problem {
+	fields, hasData := map[string]struct{ encoded, plain string }{"Secret": {"data", "stringData"}, "ConfigMap": {"binaryData", "data"}}[object.GetKind()]
+	if !hasData {
+		return nil
+	}
+	var out []manifest.Problem
+	for _, name := range []string{fields.encoded, fields.plain} {
+		data := store.At[map[string]any](object.Unstructured, name)
+		for _, key := range slices.Sorted(maps.Keys(data)) {
+			path := field.NewPath(name).Key(key)
+			out = append(out, problemsOf(invalidWhere(validation.IsConfigMapKey(key), path, key))...)
+			if text, isText := data[key].(string); isText && name == fields.encoded {
+				if _, err := base64.StdEncoding.DecodeString(text); err != nil {
+					out = append(out, manifest.Problem{Field: path.String(), Message: "the value is not base64. Encode it, or put plain text into " + fields.plain + "."})
+				}
+			}
+		}
+	}
+	return out
+}
+
+func invalidWhere(reasons []string, path *field.Path, value string) field.ErrorList {
+	var out field.ErrorList
+	for _, reason := range reasons {
+		out = append(out, field.Invalid(path, value, reason))
+	}
+	return out
+}
+
+// problemsOf errors, in a fixed order: the errors about a map are in random order.
+func problemsOf(errs field.ErrorList) []manifest.Problem {
+	slices.SortFunc(errs, func(a, b *field.Error) int { return strings.Compare(a.Error(), b.Error()) })
+	var out []manifest.Problem
+	for _, err := range errs {
+		out = append(out, manifest.Problem{Field: err.Field, Message: messageOf(err)})
+	}
+	return out
+}
