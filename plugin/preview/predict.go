@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
@@ -19,22 +20,49 @@ import (
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/settings"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // calls of the function after which Crossplane gives up in one reconciliation.
 const calls = 6
 
-// A Predictor asks the function about new Chromas directly. This takes a twentieth of the time of a simulation.
+// A Predictor asks the function about new Chromas directly. This takes a twentieth of the time of a simulation. It is not
+// safe for concurrent use.
 type Predictor struct {
 	function *composition.Function
 	now      time.Time
+	// last distributed Chroma. Each call about one builds the whole chart, so it pays to guess the requirements of the next.
+	last *asked
+}
+
+// asked are the requirements of a Chroma.
+type asked struct {
+	about        *unstructured.Unstructured
+	requirements map[string]reconcile.Requirement
+}
+
+// guess the answers for another distributed Chroma: no name is taken, and the pool can have its Secrets.
+func (a asked) guess(next *unstructured.Unstructured, others Pool) map[string]reconcile.Found {
+	secrets := map[string]reconcile.Requirement{}
+	for _, path := range []string{"spec.distributed.postgres.credentialsSecret.name", "spec.distributed.objectStorage.s3.credentialsSecret.name"} {
+		fields := strings.Split(path, ".")
+		for name, wanted := range a.requirements {
+			if wanted.Kind == "Secret" && wanted.Name == store.Text(a.about, fields...) {
+				wanted.Namespace, wanted.Name = next.GetNamespace(), store.Text(next, fields...)
+				secrets[name] = wanted
+			}
+		}
+	}
+	out := answers(a.requirements)
+	maps.Copy(out, answers(secrets, others))
+	return out
 }
 
 // NewPredictor for any number of Chromas.
 func NewPredictor() (Predictor, error) {
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	function, err := composition.New(logging.NewNopLogger(), Offline(), func() time.Time { return now })
-	return Predictor{function: function, now: now}, err
+	return Predictor{function: function, now: now, last: &asked{}}, err
 }
 
 // Conditions of a new Chroma or claim, as soon as the function has judged its spec. The pool has the other objects of the cluster.
@@ -52,6 +80,11 @@ func (p Predictor) Conditions(ctx context.Context, object *unstructured.Unstruct
 	own := Pool{}
 	own.Add(Furniture(object)...)
 	request := observe.New(xr, with, p.now)
+	if store.Text(object, "spec", "mode") == string(chroma.ModeDistributed) {
+		result, err := p.decide(ctx, request, p.last.guess(object, others), others, own)
+		*p.last = asked{about: object, requirements: result.Requirements}
+		return result.Conditions, err
+	}
 	result, err := p.decide(ctx, request, nil, others, own)
 	if err != nil || !slices.ContainsFunc(result.Conditions, func(c reconcile.Condition) bool { return c.Reason == finding.PVCPending }) {
 		return result.Conditions, err
@@ -72,28 +105,35 @@ func (p Predictor) Conditions(ctx context.Context, object *unstructured.Unstruct
 		pvc.SetCreationTimestamp(metav1.NewTime(p.now))
 		own.Add(pvc)
 	}
-	result, err = p.decide(ctx, request, result.Requirements, others, own)
+	result, err = p.decide(ctx, request, answers(result.Requirements, others, own), others, own)
 	return result.Conditions, err
 }
 
-// decide with the answers to some requirements, and again until the function has no others. The first pool with an answer counts.
-func (p Predictor) decide(ctx context.Context, request reconcile.Request, requirements map[string]reconcile.Requirement, pools ...Pool) (reconcile.Result, error) {
-	for range calls {
-		request.Required = make(map[string]reconcile.Found, len(requirements))
-		for name, wanted := range requirements {
-			found := reconcile.Found{Answered: true}
-			for _, pool := range pools {
-				if found.Objects = pool.Find(wanted); len(found.Objects) > 0 {
-					break
-				}
+// answers to requirements. The first pool with an object counts.
+func answers(requirements map[string]reconcile.Requirement, pools ...Pool) map[string]reconcile.Found {
+	out := make(map[string]reconcile.Found, len(requirements))
+	for name, wanted := range requirements {
+		found := reconcile.Found{Answered: true}
+		for _, pool := range pools {
+			if found.Objects = pool.Find(wanted); len(found.Objects) > 0 {
+				break
 			}
-			request.Required[name] = found
 		}
+		out[name] = found
+	}
+	return out
+}
+
+// decide with a guess of the answers, and again until the function has got exactly the answers to its requirements.
+func (p Predictor) decide(ctx context.Context, request reconcile.Request, guess map[string]reconcile.Found, pools ...Pool) (reconcile.Result, error) {
+	for range calls {
+		request.Required = guess
 		result, err := p.function.Decide(ctx, request)
-		if err != nil || maps.EqualFunc(result.Requirements, requirements, func(_, _ reconcile.Requirement) bool { return true }) {
+		right := answers(result.Requirements, pools...)
+		if err != nil || maps.EqualFunc(guess, right, func(a, b reconcile.Found) bool { return slices.Equal(a.Objects, b.Objects) }) {
 			return result, err
 		}
-		requirements = result.Requirements
+		guess = right
 	}
 	return reconcile.Result{}, fmt.Errorf("the function asked for more objects in each of %d calls", calls)
 }
