@@ -11,6 +11,8 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/admission"
+	"github.com/function-chroma/function-chroma/function/distributed"
+	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
@@ -22,8 +24,9 @@ import (
 // neighbours finds the conflicts of a composite with the other objects of its namespace, without a simulation of them all. A conflict
 // within one file is an error. Two files can be for two clusters, so a conflict between them is a warning.
 type neighbours struct {
-	scene *scene
 	areas map[scope]*area
+	// charts have the names of the objects of a distributed Chroma, by version.
+	charts map[string][]finding.Object
 }
 
 // A scope is a namespace in one file. Without a source, it is the namespace in all files.
@@ -32,7 +35,7 @@ type scope struct{ source, namespace string }
 // An area has what the objects of a scope use so far.
 type area struct {
 	rules admission.Rules
-	// others are the objects beside the composites.
+	// others are the objects that no Chroma has composed.
 	others map[finding.Object]bool
 	// owners of composed objects, and the distributed Chroma, by title.
 	owners      map[store.Key]string
@@ -41,7 +44,7 @@ type area struct {
 }
 
 func newNeighbours(s *scene) neighbours {
-	n := neighbours{scene: s, areas: map[scope]*area{}}
+	n := neighbours{areas: map[scope]*area{}, charts: map[string][]finding.Object{}}
 	for namespace, all := range s.byNamespace {
 		for _, o := range all {
 			n.area(scope{o.Source, namespace}).add(o)
@@ -59,7 +62,7 @@ func (n neighbours) area(of scope) *area {
 }
 
 func (a *area) add(o manifest.Object) {
-	a.others[finding.Object{Kind: o.GetKind(), Name: o.GetName()}] = true
+	a.others[finding.Object{Kind: o.GetKind(), Name: o.GetName()}] = o.GetLabels()[chroma.LabelChroma] == "" && o.GetAnnotations()[annotationRole] == ""
 	switch o.GetAPIVersion() + " " + o.GetKind() {
 	case "v1 LimitRange":
 		a.rules.Limits = append(a.rules.Limits, as[corev1.LimitRange](o.Object))
@@ -74,7 +77,9 @@ func (a *area) add(o manifest.Object) {
 // admit a composite that the function accepts. It then counts for the later ones.
 func (n neighbours) admit(object manifest.Object, expected prediction) []v1.Finding {
 	namespace := namespaceOf(object.Unstructured)
-	inFile, inAll := n.area(scope{object.Source, namespace}).admit(object, expected), n.area(scope{"", namespace}).admit(object, expected)
+	names := n.namesToCheck(object, expected)
+	inFile := n.area(scope{object.Source, namespace}).admit(object, names, expected.composed)
+	inAll := n.area(scope{"", namespace}).admit(object, names, expected.composed)
 	// A LimitRange of another file can give the Pod what a quota requires, and a Pod that runs already stays.
 	if inFile.Reason == finding.PodRefused && (inAll.None() || object.GetUID() != "") {
 		inFile = finding.Finding{}
@@ -85,30 +90,50 @@ func (n neighbours) admit(object manifest.Object, expected prediction) []v1.Find
 	case !inAll.None():
 		return []v1.Finding{findingFor(object, v1.LevelWarning, inAll)}
 	}
-	// The conditions of a simulation do not say which file has the other object.
+	// The function can also object to what another composite has composed. The conditions of a simulation name no file.
 	for _, c := range expected.conditions {
-		if c.Reason == finding.NameConflict && c.Finding.None() {
+		if c.Reason == finding.NameConflict {
 			return []v1.Finding{{Source: object.Source, Object: object.Title(), Reason: string(c.Reason), Message: aboutFile(c.Message), Level: v1.LevelWarning}}
 		}
 	}
 	return nil
 }
 
-func (a *area) admit(object manifest.Object, expected prediction) finding.Finding {
+// namesToCheck are the names that the function has found taken, and all those of a distributed Chroma: the function asks for most of
+// them only after it has created the first objects.
+func (n neighbours) namesToCheck(object manifest.Object, expected prediction) []finding.Object {
+	var names []finding.Object
+	for _, c := range expected.conditions {
+		if c.Reason == finding.NameConflict {
+			names = append(names, c.Finding.Object)
+		}
+	}
+	version, known := distributed.Version(store.Text(object.Unstructured, "spec", "distributed", "version"))
+	if known && n.charts[version.Commit] == nil {
+		for _, of := range version.Objects(chart.Values{}) {
+			if of.Kind != chart.KindMemberList { // Only the name of its Object counts.
+				n.charts[version.Commit] = append(n.charts[version.Commit], finding.Object{Kind: of.Kind, Name: of.Name})
+			}
+		}
+	}
+	return append(names, n.charts[version.Commit]...)
+}
+
+func (a *area) admit(object manifest.Object, names []finding.Object, composed []store.Key) finding.Finding {
 	title := object.Title()
 	// The XChroma of a claim from kubectl get stands for the same server.
 	if a.composites[title] || object.GetKind() == chroma.KindXChroma {
 		return finding.Finding{}
 	}
 	a.composites[title] = true
-	for _, c := range expected.conditions {
-		if c.Reason == finding.NameConflict && a.others[c.Finding.Object] {
-			return finding.Finding{Reason: finding.NameConflict, Object: c.Finding.Object, Detail: "Remove it from the files, or choose another name."}
+	for _, name := range names {
+		if a.others[name] {
+			return finding.Finding{Reason: finding.NameConflict, Object: name, Detail: "Rename it, or remove it from the files."}
 		}
 	}
 	switch {
 	case object.GetKind() != chroma.Kind:
-		return a.takeNames(title, expected.composed)
+		return a.takeNames(title, composed)
 	case !isDistributed(object):
 		return a.startPod(object)
 	case a.distributed != "":

@@ -13,7 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
-const distributed = "mode: distributed, distributed: {version: %s, postgres: {host: pg, credentialsSecret: {name: pg}}, " +
+const distributedSpec = "mode: distributed, distributed: {version: %s, postgres: {host: pg, credentialsSecret: {name: pg}}, " +
 	"objectStorage: {s3: {endpoint: 'http://s3:9000', credentialsSecret: {name: s3}}}%s}"
 
 func chromaWith(spec string) string {
@@ -47,8 +47,8 @@ func TestLintObjectsAsSimulationDoes(t *testing.T) {
 		chromaWith("tolerations: [{key: a, operator: Exists, value: b}], storage: {size: 1Gi, storageClass: fast}, pvcDeletionPolicy: Delete"): "InvalidSpec",
 		chromaWith("compositionUpdatePolicy: Automatic, nodeSelector: {'a b': c}"):                                                             "InvalidSpec",
 		strings.Replace(chromaWith("hibernate: false"), "Chroma", "XChroma", 1):                                                                "ClaimRequired",
-		chromaWith(fmt.Sprintf(distributed, "abcdef0", "")):                                                                                    "VersionNotKnown",
-		chromaWith(fmt.Sprintf(distributed, "93652ec", ", imageRegistry: example.org/a")):                                                      "ImageNotAllowed",
+		chromaWith(fmt.Sprintf(distributedSpec, "abcdef0", "")):                                                                                "VersionNotKnown",
+		chromaWith(fmt.Sprintf(distributedSpec, "93652ec", ", imageRegistry: example.org/a")):                                                  "ImageNotAllowed",
 	} {
 		s := sceneOf(t, file)
 		object := s.composites[0]
@@ -86,7 +86,7 @@ func TestQuickSimulationGivesSameObjects(t *testing.T) {
 		chromaWith("compositionUpdatePolicy: Automatic, pvcDeletionPolicy: Delete"),
 		chromaWith("hibernate: true"),
 		chromaWith("hibernate: false") + "---\napiVersion: v1\nkind: LimitRange\nmetadata: {name: a}\nspec: {limits: [{type: Container, default: {memory: 1Gi}}]}\n",
-		chromaWith(fmt.Sprintf(distributed, "93652ec", "")),
+		chromaWith(fmt.Sprintf(distributedSpec, "93652ec", "")),
 		string(vald),
 	} {
 		var printed [2]string
