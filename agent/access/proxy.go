@@ -77,11 +77,15 @@ func New(server *url.URL, tokens string, observers ...func(Request)) http.Handle
 	forward := &httputil.ReverseProxy{
 		Rewrite: func(request *httputil.ProxyRequest) {
 			request.SetURL(server)
-			for _, header := range []string{authorization, v1alpha1.TokenHeader, "Upgrade", "Connection"} {
+			// With a key for idempotency, http.Transport would send a write again after a lost connection. Chroma does not read the key.
+			for _, header := range []string{authorization, v1alpha1.TokenHeader, "Upgrade", "Connection", "Expect", "Idempotency-Key", "X-Idempotency-Key"} {
 				request.Out.Header.Del(header)
 			}
+			if request.Out.Body != nil {
+				request.Out.Body = &clientBody{ReadCloser: request.Out.Body}
+			}
 		},
-		Transport:  transport{address: server.Host, idle: make(chan *connection, 256)},
+		Transport:  newTransport(),
 		BufferPool: &buffers{},
 		ErrorHandler: func(response http.ResponseWriter, request *http.Request, err error) {
 			if request.Context().Err() != nil || errors.Is(err, errLeft) {

@@ -2,13 +2,14 @@ package access
 
 import (
 	"bufio"
+	"errors"
 	"io"
 	"net"
 	"net/http"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
+	"testing/iotest"
 
 	"github.com/google/go-cmp/cmp"
 )
@@ -41,9 +42,10 @@ func TestTransport(t *testing.T) {
 		"TooLongRequest":      {answer: "HTTP/1.1 413 \r\nContent-Length: 2\r\n\r\n[]", size: 20 << 20, closes: "early", want: want{413, "[]", 2}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			connections := atomic.Int64{}
+			connections, ended := atomic.Int64{}, make(chan bool, 2)
 			address := listen(t, func(connection net.Conn) {
 				connections.Add(1)
+				defer func() { ended <- true }()
 				for reader := bufio.NewReader(connection); ; {
 					request, err := http.ReadRequest(reader)
 					if err != nil {
@@ -53,12 +55,16 @@ func TestTransport(t *testing.T) {
 						io.Copy(io.Discard, request.Body)
 					}
 					io.WriteString(connection, test.answer)
-					if test.closes != "" {
+					switch test.closes {
+					case "early":
 						return
+					case "answer": // The next read ends when the transport has closed its side.
+						connection.(*net.TCPConn).CloseWrite()
 					}
 				}
 			})
-			transport := transport{address: address, idle: make(chan *connection, 1)}
+			transport := newTransport()
+			defer transport.CloseIdleConnections()
 			for range 2 {
 				request, err := http.NewRequestWithContext(t.Context(), test.method, "http://"+address, strings.NewReader(strings.Repeat(" ", test.size)))
 				if err != nil {
@@ -76,18 +82,71 @@ func TestTransport(t *testing.T) {
 				if diff := cmp.Diff(test.want, want{response.StatusCode, string(text), test.want.Connections}); diff != "" {
 					t.Errorf("-want, +got:\n%s", diff)
 				}
-				if test.closes != "" && len(transport.idle) > 0 {
-					kept := <-transport.idle
-					for kept.usable() {
-						time.Sleep(time.Millisecond)
-					}
-					transport.idle <- kept
+				if test.want.Connections > 1 {
+					<-ended
 				}
 			}
 			if got := int(connections.Load()); got != test.want.Connections {
 				t.Errorf("want %d connections, got %d", test.want.Connections, got)
 			}
 		})
+	}
+}
+
+// TestWriteIsSentOnce loses a used connection after the server has read a write. The server can have applied it.
+func TestWriteIsSentOnce(t *testing.T) {
+	for name, test := range map[string]struct{ method, header, body string }{
+		"Add":             {method: http.MethodPost, body: "{}"},
+		"Delete":          {method: http.MethodDelete},
+		"IdempotencyKey":  {method: http.MethodDelete, header: "Idempotency-Key"},
+		"XIdempotencyKey": {method: http.MethodPost, header: "X-Idempotency-Key"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			writes := atomic.Int64{}
+			server := listen(t, func(connection net.Conn) {
+				for reader := bufio.NewReader(connection); ; {
+					request, err := http.ReadRequest(reader)
+					if err != nil {
+						return
+					}
+					if io.Copy(io.Discard, request.Body); request.Method != http.MethodGet {
+						writes.Add(1)
+						return
+					}
+					io.WriteString(connection, "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
+				}
+			})
+			url := "http://" + serve(t, "http://"+server, "") + collection
+			get(t, url, writer).Body.Close()
+			request, err := http.NewRequestWithContext(t.Context(), test.method, url, strings.NewReader(test.body))
+			if err != nil {
+				t.Fatal(err)
+			}
+			request.Header.Set(authorization, "Bearer "+writer)
+			if test.header != "" {
+				request.Header.Set(test.header, "1")
+			}
+			response, err := http.DefaultClient.Do(request)
+			if err != nil {
+				t.Fatal(err)
+			}
+			response.Body.Close()
+			if response.StatusCode != http.StatusBadGateway || writes.Load() != 1 {
+				t.Errorf("want 502 after one write, got %d after %d", response.StatusCode, writes.Load())
+			}
+		})
+	}
+}
+
+func TestClientBodyStaysAtItsEnd(t *testing.T) {
+	body := &clientBody{ReadCloser: http.NoBody}
+	io.ReadAll(body)
+	body.ReadCloser = io.NopCloser(iotest.ErrReader(http.ErrBodyReadAfterClose))
+	if _, err := body.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
+		t.Errorf("want io.EOF, got %v", err)
+	}
+	if _, err := (&clientBody{ReadCloser: body.ReadCloser}).Read(make([]byte, 1)); !errors.Is(err, errLeft) {
+		t.Errorf("before the end: want %v, got %v", errLeft, err)
 	}
 }
 
