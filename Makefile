@@ -34,8 +34,8 @@ SIM_ACTIONS ?= 300000
 SIM_LEAST ?= 50
 
 # Packages whose goroutines share memory. Only these run with the race detector: it compiles every dependency a second time. In
-# agent/volume, it would mostly slow down SQLite.
-CONCURRENT := $(filter-out agent/volume,$(shell grep -rlE '^\s+go [a-z]|sync\.WaitGroup|sync\.Mutex|atomic\.[A-Z]' --include='*.go' --exclude='*_test.go' function plugin | xargs -n1 dirname | sort -u))
+# agent/volume, it would mostly slow down SQLite. The tests of agent run that code with it.
+CONCURRENT := $(filter-out agent/volume,$(shell grep -rlE '^\s+go [a-z]|sync\.WaitGroup|sync\.Mutex|atomic\.[A-Z]' --include='*.go' --exclude='*_test.go' agent function plugin | xargs -n1 dirname | sort -u))
 # The index builder also has tests that run only without it.
 ONLY_RACE := $(filter-out agent/volume/hnsw,$(CONCURRENT))
 # The race detector needs a C compiler.

@@ -40,7 +40,17 @@ func agent(t testing.TB, arguments ...string) *exec.Cmd {
 		t.Fatal(err)
 	}
 	command := exec.CommandContext(t.Context(), program, arguments...)
-	command.Env = append(os.Environ(), asAgent+"=1")
+	// With -race, the agent has the race detector too. Its exit code would not show a race, because tests kill it or expect a failure.
+	races := filepath.Join(t.TempDir(), "race")
+	command.Env = append(os.Environ(), asAgent+"=1", `GORACE=atexit_sleep_ms=0 log_path="`+races+`"`)
+	t.Cleanup(func() {
+		if command.Process == nil {
+			return
+		}
+		if text, err := os.ReadFile(races + "." + strconv.Itoa(command.Process.Pid)); err == nil {
+			t.Errorf("the agent has a data race:\n%s", text)
+		}
+	})
 	return command
 }
 
