@@ -96,10 +96,8 @@ func prepareEmpty(ctx context.Context, folder string, options Options, next stat
 		}, nil
 	}
 	next.Record, next.Doubt = versions.Record{}.Allow(options.Wanted), options.doubt(compatibility.Version{})
-	next.Prepared = &v1alpha1.VolumeStatus{State: v1alpha1.VolumeEmpty}
-	if !options.KeepLog && options.chroma() {
-		next.Prepared = &v1alpha1.VolumeStatus{State: v1alpha1.VolumeLogIncomplete, Message: messageNotKept, WasEmpty: true}
-	}
+	// The setting does not apply to VecturaDB.
+	next.Prepared = new(report.UnlessAtRisk(v1alpha1.VolumeStatus{State: v1alpha1.VolumeEmpty}, report.UnkeptLog(options.KeepLog || !options.chroma())))
 	err := keepIndexes(folder)
 	withoutWAL, failed := create(ctx, folder, options)
 	next.Prepared.WithoutWAL = withoutWAL

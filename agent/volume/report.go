@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
@@ -98,10 +99,7 @@ func (r *Report) logComplete() bool {
 	return r.Kept && len(r.Damaged)+len(r.NotBuilt)+len(r.Unlogged)+len(r.Unknown) == 0
 }
 
-const (
-	messageFull    = "Less than 15 % of the volume is free, so Chroma deletes the log."
-	messageNotKept = "Chroma does not keep the log."
-)
+const messageFull = "Less than 15 % of the volume is free, so Chroma deletes the log."
 
 // status of the volume for the function.
 func (r *Report) status() v1alpha1.VolumeStatus {
@@ -134,7 +132,7 @@ func (r *Report) worst() v1alpha1.VolumeStatus {
 	case r.Full:
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeLogIncomplete, Message: messageFull}
 	case !r.Kept:
-		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeLogIncomplete, Message: messageNotKept}
+		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeLogIncomplete, Message: report.MessageUnkeptLog}
 	case len(r.Unlogged) > 0:
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeLogIncomplete, Collections: r.Unlogged}
 	case len(r.Rebuilt) > 0:

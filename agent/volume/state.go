@@ -7,9 +7,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
@@ -55,18 +55,15 @@ type state struct {
 
 // status of the volume now. Nil: no agent has prepared it.
 func (s state) status() *v1alpha1.VolumeStatus {
-	if s.Doubt == "" || !s.protected() {
-		return s.Prepared
+	if s.Prepared == nil {
+		return nil
 	}
-	status := *s.Prepared
-	status.State, status.Message, status.Collections, status.WasEmpty = v1alpha1.VolumeNotChecked, s.Doubt, nil, status.HadNoData()
-	return &status
+	return new(report.UnlessAtRisk(*s.Prepared, report.Doubt(s.Doubt)))
 }
 
 // protected says whether the last status promises that a power failure loses nothing.
 func (s state) protected() bool {
-	good := []v1alpha1.VolumeState{v1alpha1.VolumeEmpty, v1alpha1.VolumeIntact, v1alpha1.VolumeIndexRebuilt}
-	return s.Prepared != nil && slices.Contains(good, s.Prepared.State)
+	return s.Prepared != nil && report.Protected(s.Prepared.State)
 }
 
 // onlyInLog is OnlyInLog, unless an earlier release has set it only because it did not know the version of the server.

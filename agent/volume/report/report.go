@@ -1,4 +1,4 @@
-// Package report is the agent's HTTP interface: what it answers about the volume of a running server.
+// Package report has what the agent reports about a volume: its HTTP interface, and the rule for when data counts as protected.
 package report
 
 import (
