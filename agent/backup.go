@@ -19,6 +19,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/function-chroma/function-chroma/agent/arguments"
 	"github.com/function-chroma/function-chroma/agent/backup"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
@@ -28,15 +29,8 @@ import (
 // Backup the database of a running server.
 type Backup struct {
 	Repository
+	arguments.Backup
 
-	Agent     string         `help:"URL of the agent beside the server."                                            required:""`
-	Folder    string         `help:"Folder for a temporary copy of the database."                                   required:""`
-	UID       string         `help:"UID of the Chroma."                                                             name:"uid"                               required:""`
-	Namespace string         `help:"Namespace of the Chroma."                                                       required:""`
-	Name      string         `help:"Name of the Chroma."                                                            required:""`
-	Image     string         `help:"Image of the server."`
-	Product   string         `help:"Product of the image."`
-	Keep      map[string]int `help:"Complete snapshots of this Chroma to keep, like daily=7. Without it, all stay." mapsep:"none"`
 	// Patience is how long the server can be down, for example during an upgrade.
 	Patience time.Duration `default:"5m" help:"How long to wait for the agent."`
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/function-chroma/function-chroma/agent/arguments"
 	"github.com/function-chroma/function-chroma/agent/backup"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -136,7 +137,7 @@ func TestOnlyBackupsReadData(t *testing.T) {
 	}
 	f.knows("") // The Secret has no password.
 	t.Setenv(backup.PasswordVariable, "")
-	if _, err := (Backup{Agent: "https://" + f.backups}).try(t.Context(), t.TempDir()); err == nil || !strings.Contains(err.Error(), "needs the token") {
+	if _, err := (Backup{Backup: arguments.Backup{Agent: "https://" + f.backups}}).try(t.Context(), t.TempDir()); err == nil || !strings.Contains(err.Error(), "needs the token") {
 		t.Errorf("without a password: want no data, got %v", err)
 	}
 }

@@ -10,6 +10,8 @@ import (
 	"syscall"
 
 	"github.com/alecthomas/kong"
+
+	"github.com/function-chroma/function-chroma/agent/arguments"
 )
 
 // CLI has the commands of the agent.
@@ -26,11 +28,11 @@ func main() {
 	cli := CLI{}
 	parser := kong.Must(&cli, kong.Name("agent"), kong.Description("Checks, repairs and backs up the volume of a single-node Chroma."))
 	command, err := parser.Parse(known(parser.Model, os.Args[1:]))
-	if err != nil && len(os.Args) > 1 && os.Args[1] == "prepare" {
+	if err != nil && len(os.Args) > 1 && os.Args[1] == arguments.CommandPrepare {
 		// Another release of the function can write other values. That must not stop the server.
 		cli.Prepare.Unknown = slices.Contains(os.Args, "--unknown")
 		cli.Prepare.TerminationLog = "/dev/termination-log"
-		parser.FatalIfErrorf(cli.Prepare.report(os.Stdout, cli.Prepare.failed(err)))
+		parser.FatalIfErrorf(cli.Prepare.report(os.Stdout, cli.Prepare.Request().Failed(err.Error())))
 		return
 	}
 	parser.FatalIfErrorf(err)

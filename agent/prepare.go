@@ -9,25 +9,16 @@ import (
 	"runtime/debug"
 	"strings"
 
+	"github.com/function-chroma/function-chroma/agent/arguments"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
-	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/compatibility"
 )
 
 // Prepare a volume for the next server.
 type Prepare struct {
 	Relay
-
-	Folder     string                  `help:"Folder of the volume."                                                                  required:""`
-	PVC        string                  `help:"UID of the PVC."                                                                        name:"pvc"`
-	Version    compatibility.Version   `help:"Version of the server, like chroma=1.5.9."                                              required:""`
-	KeepLog    bool                    `default:"true"                                                                                help:"Keep the log, so that a damaged index can be built again."`
-	Known      []compatibility.Version `help:"Versions that opened the data, from the version record of the function."                sep:"none"`
-	Last       compatibility.Version   `help:"Version that opened the data last, from the version record of the function."`
-	Unknown    bool                    `help:"The function does not know which versions opened the data. Only the volume can decide."`
-	Annotation map[string]string       `help:"Annotation of the Chroma that allows a version."                                        mapsep:"none"`
+	arguments.Prepare
 }
 
 // errRefused ends the agent with code 1, so that the server does not start.
@@ -37,7 +28,7 @@ var errRefused = errors.New("the version of the server must not open the data")
 func (p Prepare) Run(ctx context.Context, out io.Writer) error {
 	status, err := p.prepare(ctx, out)
 	if err != nil {
-		status = p.failed(err)
+		status = p.Request().Failed(err.Error())
 	}
 	if err := p.begin(p.Folder); err != nil {
 		fmt.Fprintln(out, err)
@@ -56,21 +47,11 @@ func (p Prepare) prepare(ctx context.Context, out io.Writer) (status v1alpha1.Vo
 	}()
 	boot, _ := os.ReadFile("/proc/sys/kernel/random/boot_id") // Without it, the volume is checked completely.
 	return volume.Prepare(ctx, p.Folder, volume.Options{
-		Request: versions.Request{
-			Wanted: p.Version, Known: p.Known, Last: p.Last, Unknown: p.Unknown, Overrides: p.Annotation,
-		},
+		Request:  p.Request(),
 		KeepLog:  p.KeepLog,
 		Progress: report.Log(out),
 		Host:     volume.Host{Boot: strings.TrimSpace(string(boot)), PVC: p.PVC},
 	})
-}
-
-// failed is the status after an error. If only the volume can decide whether the version may open the data, the server does not start.
-func (p Prepare) failed(err error) v1alpha1.VolumeStatus {
-	if p.Unknown {
-		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeRefused, Message: err.Error()}
-	}
-	return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: err.Error()}
 }
 
 func (p Prepare) report(out io.Writer, status v1alpha1.VolumeStatus) error {

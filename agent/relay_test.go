@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/function-chroma/function-chroma/agent/arguments"
 )
 
 const (
@@ -89,10 +91,10 @@ func TestEachStatusIsReportedOnce(t *testing.T) {
 	}
 	containers := map[string]func(context.Context, relayingPod){
 		"Watch": func(ctx context.Context, p relayingPod) {
-			Watch{Relay: p.Relay, Folder: p.folder, state: &sync.Mutex{}}.keep(ctx, func(err error) { p.t.Error(err) })
+			Watch{Relay: p.Relay, Watch: arguments.Watch{Folder: p.folder}, state: &sync.Mutex{}}.keep(ctx, func(err error) { p.t.Error(err) })
 		},
 		"Report": func(ctx context.Context, p relayingPod) {
-			if err := (Watch{Relay: p.Relay, Report: p.folder}).Run(ctx, io.Discard); err != nil {
+			if err := (Watch{Relay: p.Relay, Watch: arguments.Watch{Report: p.folder}}).Run(ctx, io.Discard); err != nil {
 				p.t.Error(err)
 			}
 		},
@@ -120,7 +122,7 @@ func TestProxyRunsOnAfterChange(t *testing.T) {
 		p := newRelayingPod(t, statusIntact)
 		p.change(statusDeleted)
 		got := p.restartAlways(func(ctx context.Context) {
-			Watch{Relay: p.Relay, Folder: p.folder, Tokens: "/tokens", state: &sync.Mutex{}}.keep(ctx, func(err error) { t.Error(err) })
+			Watch{Relay: p.Relay, Watch: arguments.Watch{Folder: p.folder, Tokens: "/tokens"}, state: &sync.Mutex{}}.keep(ctx, func(err error) { t.Error(err) })
 		})
 		if len(got) != 1 {
 			t.Errorf("want the proxy to end only with its Pod, got the ends %q", got)

@@ -10,6 +10,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/function-chroma/function-chroma/agent/arguments"
 	"github.com/function-chroma/function-chroma/agent/backup"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
@@ -40,8 +41,7 @@ func (r Repository) reportJSON(out io.Writer, result any, err error) error {
 // Snapshots of a Chroma in the repository.
 type Snapshots struct {
 	Repository
-
-	Of string `help:"Chroma whose backups to list, as NAMESPACE/NAME." required:""`
+	arguments.Snapshots
 }
 
 // Run writes the snapshots as a list of v1alpha1.BackupStatus, the oldest first.

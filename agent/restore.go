@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/arguments"
 	"github.com/function-chroma/function-chroma/agent/backup"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
@@ -16,11 +17,7 @@ import (
 // Restore a backup into an empty volume.
 type Restore struct {
 	Repository
-
-	Folder   string    `help:"Folder of the volume."                                                    required:""`
-	Of       string    `help:"Chroma whose data is in the backup, as NAME or NAMESPACE/NAME."                 required:""`
-	Snapshot string    `default:"latest"                                                                help:"ID of the snapshot, or latest."`
-	Before   time.Time `help:"Restore the latest snapshot from before this time."`
+	arguments.Restore
 }
 
 // Run writes the progress of the download, and then which snapshot was restored, or why there is none.
@@ -32,7 +29,11 @@ func (r Restore) Run(ctx context.Context, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		chosen, err := backup.Choose(all, backup.Choice{Of: r.Of, Snapshot: r.Snapshot, Before: r.Before})
+		choice := backup.Choice{Of: r.Of, Snapshot: r.Snapshot}
+		if r.Before != nil {
+			choice.Before = *r.Before
+		}
+		chosen, err := backup.Choose(all, choice)
 		if err != nil {
 			return err
 		}

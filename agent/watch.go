@@ -18,6 +18,7 @@ import (
 	"golang.org/x/net/netutil"
 
 	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/arguments"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 )
@@ -34,20 +35,11 @@ const (
 // Watch the volume of a running server.
 type Watch struct {
 	Relay
+	arguments.Watch
 
-	Folder  string `help:"Folder of the volume."                                      required:""`
-	Address string `default:":8001"                                                 help:"Address at which to answer the plugin."`
-	Server  string `default:"http://localhost:8000"                                   help:"URL of the server."`
-	Backups string `default:":8003"                                                 help:"Address at which to answer backups."`
 	// Password is the file of an optional Secret.
 	Password string `default:"/backup/RESTIC_PASSWORD" help:"File with the password of the repository for backups."`
-	// Tokens is empty if the server listens for clients itself.
-	Tokens      string `help:"Folder with the tokens of clients. The agent then is the proxy in front of the server."`
-	Certificate string `help:"Folder with the certificate of the proxy. Without it, the proxy does not use TLS."`
-	Proxy       string `default:":8000"                                                                               help:"Address of the proxy."`
-
-	// Report is no command of its own, because an older agent would fail with an unknown command. It ignores an unknown flag.
-	Report string `help:"Do nothing but report a changed status of the volume in this folder. The proxy cannot end for that."`
+	Proxy    string `default:":8000" help:"Address of the proxy."`
 
 	// state is locked while its file changes.
 	state    *sync.Mutex

@@ -7,9 +7,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/function-chroma/function-chroma/agent/arguments"
+	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/compatibility"
 )
 
 // runAgent plays the commands restore and prepare of the agent: it returns the exit code and the termination message. It judges with the
@@ -30,9 +30,14 @@ func (c *Cluster) runAgent(pvcs, written []string) (code int32, message string) 
 	case !slices.Contains(written, arguments.CommandPrepare):
 		return 0, ""
 	}
-	told, _ := arguments.Parse[arguments.Prepare](written)
+	told, err := arguments.Parse[arguments.Prepare](written)
 	volume := c.volume(pvcs[0])
-	status := volume.prepare(told.Request(), told.KeepLog)
+	var status chroma.VolumeStatus
+	if err != nil {
+		status = told.Request().Failed(err.Error())
+	} else {
+		status = volume.prepare(told.Request(), told.KeepLog)
+	}
 	volume.Answers = append(volume.Answers, status.State)
 	if status.State == chroma.VolumeRefused {
 		code = 1
@@ -48,17 +53,12 @@ func (c *Cluster) runAgent(pvcs, written []string) (code int32, message string) 
 // version outside the table again when its server answers. Here, such a version stays NotChecked.
 func (v *Volume) prepare(request versions.Request, keepLog bool) chroma.VolumeStatus {
 	if v.Unreadable && request.Unknown { // Only the volume could decide.
-		return chroma.VolumeStatus{State: chroma.VolumeRefused}
+		return request.Failed("")
 	}
+	unknown, unkept := report.UnknownFormat(request.Wanted), report.UnkeptLog(keepLog)
 	if v.empty() {
 		v.Record, v.LogKept = versions.Record{}.Allow(request.Wanted), keepLog
-		status := chroma.VolumeStatus{State: chroma.VolumeEmpty}
-		if !keepLog {
-			status = chroma.VolumeStatus{State: chroma.VolumeLogIncomplete, Message: messageUnkept}
-		}
-		status = unlessUnknown(status, request.Wanted)
-		status.WasEmpty = status.State != chroma.VolumeEmpty
-		return status
+		return report.UnlessAtRisk(chroma.VolumeStatus{State: chroma.VolumeEmpty}, unknown, unkept)
 	}
 	record := v.Record.After(len(v.Openings)).With(request)
 	if verdict := record.Judge(request); !verdict.Allowed {
@@ -76,21 +76,11 @@ func (v *Volume) prepare(request versions.Request, keepLog bool) chroma.VolumeSt
 		status.State, v.Damaged = chroma.VolumeIndexRebuilt, false
 	case v.Damaged:
 		status.State = chroma.VolumeIndexDamaged
-	case !keepLog:
-		status.State, status.Message = chroma.VolumeLogIncomplete, messageUnkept
+	default:
+		status = report.UnlessAtRisk(status, unknown, unkept)
 	}
 	if !v.Damaged { // Otherwise, only the log can have the vectors.
-		v.LogKept, status = keepLog, unlessUnknown(status, request.Wanted)
+		v.LogKept, status = keepLog, report.UnlessAtRisk(status, unknown)
 	}
 	return record.Report(status)
-}
-
-const messageUnkept = "Chroma does not keep the log."
-
-// unlessUnknown returns the status for a version of the table. Nothing can be promised for another version.
-func unlessUnknown(status chroma.VolumeStatus, version compatibility.Version) chroma.VolumeStatus {
-	if compatibility.FormatOf(version) != compatibility.FormatUnknown {
-		return status
-	}
-	return chroma.VolumeStatus{State: chroma.VolumeNotChecked, Message: "The data format of " + version.Title() + " is unknown."}
 }

@@ -35,6 +35,14 @@ type Request struct {
 	Overrides compatibility.Overrides
 }
 
+// Failed is the status after an error. If only the volume can decide whether the version may open the data, the server does not start.
+func (r Request) Failed(message string) v1alpha1.VolumeStatus {
+	if r.Unknown {
+		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeRefused, Message: message}
+	}
+	return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: message}
+}
+
 // After this total number of server starts. If the number has changed, the version that was allowed last has opened the data.
 func (r Record) After(starts int) Record {
 	if starts == r.Starts {

@@ -60,6 +60,8 @@ func typeOf(of reflect.Type) string {
 	switch {
 	case of.PkgPath() == "time":
 		return of.String()
+	case of.Kind() == reflect.Pointer: // It accepts the same text.
+		return typeOf(of.Elem())
 	case of.Kind() == reflect.Slice:
 		return "[]" + typeOf(of.Elem())
 	case of.Kind() == reflect.Map:
