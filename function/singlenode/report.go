@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/function-chroma/function-chroma/agent/arguments"
+	agentreport "github.com/function-chroma/function-chroma/agent/volume/report"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/function/finding"
@@ -110,33 +111,21 @@ func (w world) preparedVersion() compatibility.Version {
 
 // unlessUnprotected corrects an older agent, which calls every new volume Empty, although this state promises protection.
 func unlessUnprotected(status *chroma.VolumeStatus, version compatibility.Version, keepsLog bool) *chroma.VolumeStatus {
-	corrected := *status
-	switch {
-	case status.State != chroma.VolumeEmpty:
-		return status
-	case !version.IsZero() && compatibility.FormatOf(version) == compatibility.FormatUnknown:
-		corrected.State, corrected.Message = chroma.VolumeNotChecked, "The data format of "+version.Title()+" is unknown."
-	case !keepsLog:
-		corrected.State, corrected.Message = chroma.VolumeLogIncomplete, "Chroma does not keep the log."
-	default:
+	if status.State != chroma.VolumeEmpty {
 		return status
 	}
-	corrected.WasEmpty = true
-	return &corrected
+	return new(agentreport.UnlessAtRisk(*status, agentreport.UnknownFormat(version), agentreport.UnkeptLog(keepsLog)))
 }
 
 // afterEdit withdraws the promise of a report if the Pod runs a version of an unknown data format, and the agent expected another one.
 func (a assessment) afterEdit(status *chroma.VolumeStatus) *chroma.VolumeStatus {
-	if !a.edit.manual && a.edit.rewritten.None() || intact(volumeReason(status.State)) != metav1.ConditionTrue {
+	if !a.edit.manual && a.edit.rewritten.None() {
 		return status
 	}
 	if runs := a.versionOf(imageOf(a.pod)); compatibility.FormatOf(runs) != compatibility.FormatUnknown || !runs.IsZero() && runs.Equal(a.preparedVersion()) {
 		return status
 	}
-	withdrawn := *status
-	withdrawn.State, withdrawn.WasEmpty, withdrawn.Collections = chroma.VolumeNotChecked, status.HadNoData(), nil
-	withdrawn.Message = "The Pod has another image than the agent expected."
-	return &withdrawn
+	return new(agentreport.UnlessAtRisk(*status, agentreport.Doubt("The Pod has another image than the agent expected.")))
 }
 
 // dataFinding says whether the data is intact. None: that is not known yet.
