@@ -22,7 +22,7 @@ const (
 )
 
 // An Attempt to start a server with a version that is recorded but has not started. The versions of a Record include it, so
-// whoever reads only them is on the safe side.
+// a program that reads only them is on the safe side.
 type Attempt struct {
 	State AttemptState
 	// Opened is the record without the versions of the attempt.
