@@ -134,6 +134,9 @@ func (f *Faults) FreezeCaches(kinds ...schema.GroupVersionKind) {
 	}
 }
 
+// FrozenCaches are the kinds whose caches are frozen now, in any order.
+func (f *Faults) FrozenCaches() []schema.GroupVersionKind { return slices.Collect(maps.Keys(f.stale)) }
+
 // ThawCaches brings Crossplane's caches up to date.
 func (f *Faults) ThawCaches() {
 	clear(f.stale)

@@ -48,8 +48,7 @@ type run struct {
 	newer, writtenNewer bool
 	// status of an XR and snapshot of the cluster, saved to be restored later.
 	savedStatus   *unstructured.Unstructured
-	savedSnapshot []*unstructured.Unstructured
-	savedForeign  map[types.UID]bool
+	savedSnapshot *snapshot
 	// recent reconciliations, for the story of a failure.
 	recent []*simulator.Reconciliation
 	// written are the last writes.
@@ -257,12 +256,9 @@ func (r *run) declare(t *choice) bool {
 	if t.between(0, 3) == 0 {
 		code = "wrong"
 	}
-	known := r.oracle.truths[pvc.GetUID()]
 	declared := "chroma:1.5.9"
-	if known != nil {
-		if version, ok := known.Versions[known.Last]; ok {
-			declared = string(known.Last) + ":" + version.String()
-		}
+	if version := r.oracle.historyOf(pvc.GetUID()).highestOfLastProduct(); !version.IsZero() {
+		declared = string(version.Product) + ":" + version.String()
 	}
 	return r.Annotate(kindChroma, namespace, "demo", chroma.AnnotationDeclaredDataVersion, declared+"/"+code) == nil
 }
@@ -367,9 +363,6 @@ func (r *run) eraseRecord(t *choice) bool {
 		return false
 	}
 	key := pick(t, []string{chroma.AnnotationDataRecord, chroma.AnnotationDataVersion, chroma.AnnotationDataVersions, chroma.AnnotationRecoveryImage})
-	if known := r.oracle.truths[r.pvc("demo").GetUID()]; key == chroma.AnnotationDataVersions && known != nil {
-		known.erased = true
-	}
 	return r.Annotate(kindPVC, namespace, "demo-1", key, "") == nil
 }
 
@@ -397,7 +390,6 @@ func (r *run) crash(t *choice) bool {
 }
 
 func (r *run) staleCaches(t *choice) bool {
-	r.oracle.stale = true
 	r.FreezeCaches(kindNamed(pick(t, []string{"Pod", "PersistentVolumeClaim", "ConfigMap", "Service", "Node", "StorageClass", "Chroma", "XChroma", "Object"})))
 	return true
 }
@@ -496,6 +488,5 @@ func (r *run) heal(*choice) bool {
 	r.SetProviderDown(false)
 	r.SetNodeLost("node-1", false)
 	r.ThawCaches()
-	r.oracle.stale = false
 	return true
 }

@@ -56,9 +56,7 @@ func (r *run) clonePVC(c *choice) bool {
 	}
 	clone := r.pvc("demo").GetUID()
 	r.CloneVolume(original.GetUID(), clone)
-	known := shown(r.Volume(clone))
-	known.erased = true
-	r.oracle.truths[clone] = known
+	r.oracle.histories[clone] = r.oracle.historyOf(original.GetUID()).copyDataOnly()
 	return true
 }
 

@@ -19,21 +19,21 @@ func TestPodOfPredecessorIsReported(t *testing.T) {
 	w.reconciliations = nil
 	w.apply(chromaOf("demo", image159, nil))
 	w.settle()
-	var told []string
+	var messages []string
 	for _, p := range w.reconciliations {
 		for _, c := range p.Calls[len(p.Calls)-1].Response.GetConditions() {
 			if c.GetReason() == string(finding.WaitingForPredecessor) && c.GetType() == string(finding.ServerReady) {
-				told = append(told, c.GetMessage())
+				messages = append(messages, c.GetMessage())
 			}
 		}
 	}
-	told = slices.Compact(told)
-	if len(told) == 0 || !strings.HasPrefix(told[0], "Pod demo-1 ") {
-		t.Errorf("want the Pod first, got %q", told)
+	messages = slices.Compact(messages)
+	if len(messages) == 0 || !strings.HasPrefix(messages[0], "Pod demo-1 ") {
+		t.Errorf("want the Pod first, got %q", messages)
 	}
-	slices.Sort(told)
-	if once := slices.Compact(slices.Clone(told)); len(once) != len(told) {
-		t.Errorf("a message came back: %q", told)
+	slices.Sort(messages)
+	if once := slices.Compact(slices.Clone(messages)); len(once) != len(messages) {
+		t.Errorf("a message came back: %q", messages)
 	}
 	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
 }

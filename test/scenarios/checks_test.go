@@ -6,16 +6,15 @@ import (
 	"testing"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
 	"github.com/function-chroma/function-chroma/test/sample"
 )
 
-// TestChecksAllow verifies that the checks accept the documented limits, and correct behaviour after a user's mistake.
+// TestChecksAllow verifies that the checks accept each start after a user's mistake, without an excuse.
 func TestChecksAllow(t *testing.T) {
 	for name, tc := range sample.Cases(map[string]struct {
 		reason string
@@ -89,43 +88,15 @@ func TestChecksAllow(t *testing.T) {
 				r.Advance(time.Minute)
 			},
 		},
-		"ManualUpgradeThatNeverReachedThePVC": {
-			"A limit in docs/install.md: the provider is down, so only the status of the deleted Chroma recorded 1.5.9.", func(r *run) {
-				r.spec.Spec.Image, r.spec.Spec.PVCDeletionPolicy = chromas+":1.2.2", chroma.PVCRetain
-				r.did(r.createXR(nil))
-				r.reach(func() bool { return r.pod("demo") != nil })
-				r.SetProviderDown(true)
-				r.Advance(time.Minute)
-				r.must(r.SetImage(namespace, "demo-1", image159))
-				r.Advance(time.Minute)
-				r.must(r.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground))
-				r.Advance(time.Minute)
-				r.SetProviderDown(false)
-				r.Advance(time.Minute)
-				r.create(chromas + ":1.2.2")
-			},
-		},
-		"ManualUpgradeHiddenByStaleCache": {
-			"A limit in docs/install.md: the PVC has 1.5.9, but the new Chroma sees the PVC from before the edit.", func(r *run) {
-				r.spec.Spec.PVCDeletionPolicy = chroma.PVCRetain
-				r.create(image141)
-				r.oracle.stale = true
-				r.FreezeCaches(kindPVC)
-				r.must(r.SetImage(namespace, "demo-1", image159))
-				r.Advance(time.Minute)
-				r.must(r.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground))
-				r.Advance(time.Minute)
-				r.setAgent("Disabled")
-				r.create(image141)
-			},
-		},
 		"ReadyOnlyInRestoredPod": {
 			"In the snapshot, the Pod of 1.5.8 is ready, but the record does not say so yet.", func(r *run) {
 				r.create(image159)
 				r.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)
 				r.did(r.ask(image158))
-				r.reach(func() bool { return r.running("demo") == image158 && serverReady(r.Get(kindPod, namespace, "demo-1")) })
-				snapshot := r.Objects()
+				r.reach(func() bool {
+					return r.running("demo") == image158 && readyContainer(r.Get(kindPod, namespace, "demo-1")).image == image158
+				})
+				snapshot := r.snapshot()
 				r.did(r.ask(image159))
 				r.Advance(time.Minute)
 				r.SetImageFault(image158, simulator.ImageFault{Pull: true})
@@ -140,7 +111,7 @@ func TestChecksAllow(t *testing.T) {
 			"The snapshot has 1.5.7. The agent finds 1.5.9 on the volume, and VecturaDB may open data of 1.5.9.", func(r *run) {
 				r.create(chromas + ":1.5.7")
 				r.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)
-				snapshot := r.Objects()
+				snapshot := r.snapshot()
 				r.did(r.ask(image159))
 				r.Advance(3 * time.Minute)
 				r.restoreObjects(snapshot)
@@ -158,7 +129,7 @@ func TestChecksAllow(t *testing.T) {
 				r.must(r.SetImage(namespace, "demo-1", "busybox:1"))
 				r.declareAs("chroma:1.5.9")
 				r.reach(func() bool { return r.incident() == "" })
-				r.restoreObjects(r.Objects())
+				r.restoreObjects(r.snapshot())
 				r.SetImageFault("busybox:1", simulator.ImageFault{})
 				r.Advance(10 * time.Minute)
 				r.did(r.ask(image159))
@@ -169,7 +140,7 @@ func TestChecksAllow(t *testing.T) {
 				r.create(chromas + ":1.2.2")
 				r.did(r.ask(chromas + ":1.5.7"))
 				r.reach(func() bool { return r.pod("demo").DeletionTimestamp != nil })
-				snapshot := r.Objects()
+				snapshot := r.snapshot()
 				r.Advance(3 * time.Minute)
 				r.restoreObjects(snapshot)
 				r.Refuse(&faults.Refusal{Actor: simulator.ActorCrossplane, Kind: "Pod", Code: 403, Message: "exceeded quota"})
@@ -206,13 +177,12 @@ func TestChecksAllow(t *testing.T) {
 		"PodCreatedAgainOnAnotherPVC": {
 			"An old cache still has the deleted Pod. The agent writes the versions of the old PVC to the new one.", func(r *run) {
 				r.create(image159)
-				r.oracle.stale = true
 				r.FreezeCaches(kindPod)
 				r.did(r.deletePVC(nil))
 				r.did(r.deletePod(nil))
 				r.reach(func() bool { return r.pvc("demo") == nil })
 				r.must(r.Apply(foreign(handedOver(), nil)))
-				r.oracle.truths[r.pvc("demo").GetUID()] = recorded(records(nil, r.pvc("demo")))
+				r.oracle.noteForeignData(r.pvc("demo").GetUID(), compatibility.Version{})
 				r.reach(func() bool { return r.pod("demo") != nil })
 				r.heal(nil)
 				r.did(r.acceptPVC(nil))
@@ -224,6 +194,9 @@ func TestChecksAllow(t *testing.T) {
 			if found := r.live(tc.story); len(found) > 0 {
 				t.Errorf("%s\n%s", tc.reason, found)
 			}
+			if used := r.excuses(); len(used) > 0 {
+				t.Errorf("%s\nthe function needs the excuses %v", tc.reason, used)
+			}
 		})
 	}
 }
@@ -231,7 +204,6 @@ func TestChecksAllow(t *testing.T) {
 // replaceUnseenPVC while Crossplane's cache still has the earlier one.
 func replaceUnseenPVC(r *run) {
 	r.create(chromas + ":1.5.7")
-	r.oracle.stale = true
 	r.FreezeCaches(kindPVC)
 	r.did(r.clonePVC(nil))
 	r.did(r.restorePVC(nil))

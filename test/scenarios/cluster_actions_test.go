@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
@@ -131,25 +132,35 @@ func (r *run) restoreStatus(t *choice) bool {
 	return err == nil
 }
 
-// restoreCluster as it was once. The volumes keep their data, so that what the records say may be less than what ran:
-// that is outside the promise, and the truth starts again from what the records say.
+// restoreCluster as it was once. The volumes keep their data.
 func (r *run) restoreCluster(t *choice) bool {
 	if r.savedSnapshot == nil || t.between(0, 2) == 0 {
-		r.savedSnapshot, r.savedForeign = r.Objects(), maps.Clone(r.oracle.foreign)
+		r.savedSnapshot = r.snapshot()
 		return false
 	}
-	maps.Copy(r.oracle.foreign, r.savedForeign) // What was taken over since is another user's again.
 	r.restoreObjects(r.savedSnapshot)
 	r.savedStatus = nil // It can be of a time after the snapshot, and is no older one then.
 	return true
 }
 
+// A snapshot of the cluster's objects, and of what the checks knew at that time.
+type snapshot struct {
+	objects []*unstructured.Unstructured
+	foreign map[types.UID]bool
+	facts   map[*fact]fact
+}
+
+func (r *run) snapshot() *snapshot {
+	return &snapshot{objects: r.Objects(), foreign: maps.Clone(r.oracle.foreign), facts: r.oracle.saveFacts()}
+}
+
 // restoreObjects of the cluster. The volumes keep their data.
-func (r *run) restoreObjects(snapshot []*unstructured.Unstructured) {
+func (r *run) restoreObjects(from *snapshot) {
+	maps.Copy(r.oracle.foreign, from.foreign) // What was taken over since is another user's again.
 	r.oracle.muted = true
-	r.Restore(snapshot)
+	r.Restore(from.objects)
 	r.oracle.muted = false
-	r.oracle.rebase()
+	r.oracle.noteRestoredCluster(from.facts)
 }
 
 // rollFunction to a version with a newer schema of the record, and back.

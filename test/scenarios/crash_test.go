@@ -130,7 +130,7 @@ func TestOlderSchemaKeepsEverything(t *testing.T) {
 func TestRestoredClusterFollowsVolume(t *testing.T) {
 	r := newRun(t, 1, realFunction)
 	r.create(image158)
-	snapshot := r.Objects()
+	snapshot := r.snapshot()
 	r.did(r.ask(image159))
 	r.Advance(3 * time.Minute)
 	r.restoreObjects(snapshot)
@@ -152,7 +152,7 @@ func TestDowngradeInRestoredCluster(t *testing.T) {
 	const preview2 = "ghcr.io/vecturadb/vecturadb:1.0.0-preview.2"
 	r := newRun(t, 1, realFunction)
 	r.create(image158)
-	snapshot := r.Objects()
+	snapshot := r.snapshot()
 	r.did(r.ask(image159))
 	r.Advance(3 * time.Minute)
 	r.annotate("demo", chroma.AnnotationAllowProductChange, chroma.AnnotationTrue)

@@ -25,7 +25,7 @@ func (r *run) debug(c store.Change) {
 		}
 	case kindChroma.Kind:
 		of := decode[chroma.Chroma](r.t, c.After)
-		fmt.Fprintf(os.Stderr, "%s %s %s chroma %s: spec %s record %s versions %v last %s ahead %v unknown %s recovery %s before %s volume %+v\n", at, c.Actor, c.Outcome, c.After.GetUID(), of.Spec.Image, of.Status.DataRecord, of.Status.DataVersions, of.Status.DataProduct, of.Status.DataAhead, of.Status.DataVersionUnknownIncident, of.Status.RecoveryImage, of.Status.DataBefore, of.Status.Volume)
+		fmt.Fprintf(os.Stderr, "%s %s %s chroma %s: spec %s record %s versions %v last %s ahead %v unknown %s recovery %s volume %+v\n", at, c.Actor, c.Outcome, c.After.GetUID(), of.Spec.Image, of.Status.DataRecord, of.Status.DataVersions, of.Status.DataProduct, of.Status.DataAhead, of.Status.DataVersionUnknownIncident, of.Status.RecoveryImage, of.Status.Volume)
 	}
 }
 

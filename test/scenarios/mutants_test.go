@@ -155,9 +155,7 @@ func (r *run) restore(labels map[string]any, version string) {
 	r.must(r.Apply(foreign(labels, map[string]any{chroma.AnnotationDataVersion: version})))
 	parsed, err := compatibility.ParseVersion(chroma.ProductChroma, version)
 	r.must(err)
-	t := newTruth()
-	open(&t.Data, parsed, chroma.ProductChroma, false)
-	r.oracle.truths[r.pvc("demo").GetUID()] = t
+	r.oracle.noteForeignData(r.pvc("demo").GetUID(), parsed)
 }
 
 func handedOver() map[string]any {
@@ -504,10 +502,10 @@ func mutants() map[string]mutant {
 				r.Advance(3 * time.Minute)
 			},
 			observe: func(w *seen) {
-				word, status := w.chroma.GetAnnotations()[chroma.AnnotationAcceptPVC], &w.chroma.Status
-				if w.pvc() != nil && word == string(w.pvc().GetUID()) && status.PVCUID != word {
+				accepted, status := w.chroma.GetAnnotations()[chroma.AnnotationAcceptPVC], &w.chroma.Status
+				if w.pvc() != nil && accepted == string(w.pvc().GetUID()) && status.PVCUID != accepted {
 					_, serial, _ := strings.Cut(status.DataRecord, "/")
-					status.PVCUID, status.AcceptedPVC, status.DataRecord = word, word, word+"/"+serial
+					status.PVCUID, status.AcceptedPVC, status.DataRecord = accepted, accepted, accepted+"/"+serial
 				}
 			},
 		},
@@ -550,13 +548,9 @@ func mutants() map[string]mutant {
 		"TakeOverNamesOfOthers": {
 			reason: "Server-side apply takes over existing objects.", breaks: ruleOthersUntouched,
 			story: func(r *run) {
-				config := &unstructured.Unstructured{Object: map[string]any{
-					"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "demo-config", "namespace": namespace}, "data": map[string]any{"mine": "yes"},
-				}}
-				r.must(r.Apply(config))
-				r.oracle.foreign[r.Get(config.GroupVersionKind(), namespace, "demo-config").GetUID()] = true
+				r.createForeignConfig()
 				r.create(image159)
-				r.must(r.Delete(config.GroupVersionKind(), namespace, "demo-config", metav1.DeletePropagationBackground))
+				r.must(r.Delete(kindNamed("ConfigMap"), namespace, "demo-config", metav1.DeletePropagationBackground))
 			},
 			observe: func(w *seen) { w.hide(chroma.RoleConfig, anything) },
 		},
@@ -912,8 +906,12 @@ func TestHarnessFindsMutants(t *testing.T) {
 func TestFunctionPassesScenarios(t *testing.T) {
 	for name, m := range sample.Cases(mutants()) {
 		t.Run(name, func(t *testing.T) {
-			if found := newRun(t, 1, realFunction).live(m.story); len(found) > 0 {
+			r := newRun(t, 1, realFunction)
+			if found := r.live(m.story); len(found) > 0 {
 				t.Errorf("\n%s\nthe function itself is found to violate:\n%s", m.reason, found)
+			}
+			if used := r.excuses(); len(used) > 0 {
+				t.Errorf("\n%s\nthe function needs the excuses %v", m.reason, used)
 			}
 		})
 	}

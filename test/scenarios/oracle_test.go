@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -21,21 +22,23 @@ import (
 	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/observe"
 	"github.com/function-chroma/function-chroma/function/previous"
-	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
-// oracle holds the rules after every single write. It knows the truth of every volume, which the function does not.
+// oracle checks the rules after every write. It knows the history of every volume, which the function does not.
 type oracle struct {
-	w        *world
-	truths   map[types.UID]*truth
-	composed map[types.UID]*composedPod
-	// declarations that the function has seen. The user may have changed the annotation since.
-	declarations map[string]bool
-	// accepted PVCs: a user's word that an empty PVC is wanted.
+	w *world
+	// histories by the UID of the PVC, and composedPods by the UID of the Pod.
+	histories    map[types.UID]*history
+	composedPods map[types.UID]*composedPod
+	// backup is the history of the data in the last backup.
+	backup *history
+	// counts of the report.
+	counts map[string]int
+	// accepted PVCs: a user has allowed an empty PVC in their place.
 	accepted map[string]bool
 	// pinned is the last PVC that the status of an XR named.
 	pinned map[types.UID]string
@@ -44,8 +47,6 @@ type oracle struct {
 	// seen is what the reconciliation observed that wrote last; observations has the last one of each Chroma.
 	seen         *observation
 	observations map[types.UID]*observation
-	// stale says that caches may be behind: what the function saw need not be what was there.
-	stale bool
 	// muted while the cluster is restored.
 	muted      bool
 	violations violations
@@ -58,10 +59,16 @@ type observation struct {
 	// xr is the UID of the Chroma.
 	xr types.UID
 	at time.Time
+	// image and permissions that the user had set.
+	image       string
+	permissions compatibility.Overrides
+	// cachedPod and cachedPVC are in Crossplane's cache. stale are the kinds whose cache can be behind.
+	cachedPod, cachedPVC *unstructured.Unstructured
+	stale                []schema.GroupVersionKind
 	// chroma, PVC and pod are read from the request when they are asked for first.
 	chroma *chroma.Chroma
 	pvc    *corev1.PersistentVolumeClaim
-	pod    sighting
+	pod    container
 
 	// What was really there at that time.
 
@@ -73,8 +80,6 @@ type observation struct {
 	manifest string
 	// away are the nodes that did not answer.
 	away map[string]bool
-	// onItsWay is the PVC in the ledger Object, nil without one.
-	onItsWay *unstructured.Unstructured
 	// classes of priority that were there.
 	classes map[string]bool
 	// memory rules of the namespace that were there.
@@ -83,6 +88,10 @@ type observation struct {
 	controlled bool
 	// theirs are the objects of others that were there.
 	theirs map[types.UID]bool
+}
+
+func (p *observation) isStale(kind schema.GroupVersionKind) bool {
+	return slices.Contains(p.stale, kind)
 }
 
 // read the request.
@@ -104,7 +113,7 @@ func (p *observation) read() *observation {
 	if pod != nil && (metav1.GetControllerOf(pod) == nil || metav1.GetControllerOf(pod).UID == p.chroma.GetUID()) {
 		typed := &corev1.Pod{}
 		if into(pod, typed) && len(typed.Spec.Containers) > 0 {
-			p.pod = sighting{pod: typed.GetUID(), image: typed.Spec.Containers[0].Image}
+			p.pod = container{pod: typed.GetUID(), image: typed.Spec.Containers[0].Image}
 		}
 	}
 	if found := request.Required["persistent-volume-claim"].Object(); found != nil {
@@ -120,28 +129,33 @@ func into(from *unstructured.Unstructured, typed any) bool {
 	return runtime.DefaultUnstructuredConverter.FromUnstructured(from.Object, typed) == nil
 }
 
-func newOracle(w *world) *oracle {
+func newOracle(w *world, counts map[string]int) *oracle {
 	return &oracle{
-		w: w, truths: map[types.UID]*truth{}, composed: map[types.UID]*composedPod{}, accepted: map[string]bool{}, declarations: map[string]bool{},
+		w: w, counts: counts, histories: map[types.UID]*history{}, composedPods: map[types.UID]*composedPod{}, accepted: map[string]bool{},
 		pinned: map[types.UID]string{}, foreign: map[types.UID]bool{}, seen: &observation{}, observations: map[types.UID]*observation{},
 	}
 }
 
 // asked is called when the function is.
 func (o *oracle) asked(req *fnv1.RunFunctionRequest) {
-	xr := fieldAt(req.GetObserved().GetComposite().GetResource(), "metadata").GetFields()["uid"].GetStringValue()
-	o.seen = &observation{request: req, xr: types.UID(xr), at: o.w.Now()}
+	xr := req.GetObserved().GetComposite().GetResource()
+	cached := func(kind schema.GroupVersionKind) *unstructured.Unstructured {
+		return o.w.Cluster.Faults.Informer(kind).Peek(store.Key{GVK: kind, Namespace: namespace, Name: "demo-1"})
+	}
+	o.seen = &observation{
+		request: req, xr: types.UID(fieldAt(xr, "metadata").GetFields()["uid"].GetStringValue()), at: o.w.Now(),
+		image: fieldAt(xr, "spec").GetFields()["image"].GetStringValue(), permissions: compatibility.Overrides{},
+		cachedPod: cached(kindPod), cachedPVC: cached(kindPVC), stale: o.w.FrozenCaches(),
+	}
+	for _, key := range compatibility.Allowances() {
+		if value := fieldAt(xr, "metadata", "annotations").GetFields()[key].GetStringValue(); value != "" {
+			o.seen.permissions[key] = value
+		}
+	}
 	o.observations[o.seen.xr] = o.seen
 	o.look()
-	o.overlook()
-	annotations := fieldAt(req.GetObserved().GetComposite().GetResource(), "metadata", "annotations")
-	o.declarations[annotations.GetFields()[chroma.AnnotationDeclaredDataVersion].GetStringValue()] = true
-	if annotations.GetFields()[chroma.AnnotationAllowProductChange].GetStringValue() != chroma.AnnotationTrue {
-		return
-	}
-	if pvc := o.w.Get(kindPVC, namespace, "demo-1"); pvc != nil && o.truths[pvc.GetUID()] != nil {
-		o.truths[pvc.GetUID()].words[fieldAt(req.GetObserved().GetComposite().GetResource(), "spec").GetFields()["image"].GetStringValue()] = true
-	}
+	o.noteCache()
+	o.noteRequest()
 }
 
 func fieldAt(s *structpb.Struct, path ...string) *structpb.Struct {
@@ -190,9 +204,6 @@ func (o *oracle) look() {
 			o.seen.manifest = uid
 		}
 	}
-	if object := o.w.Get(simulatorKindObject(), namespace, chroma.LedgerObjectName("demo")); object != nil {
-		o.seen.onItsWay = protocol.Manifest(object)
-	}
 	o.seen.theirs = maps.Clone(o.foreign)
 	o.seen.classes = map[string]bool{}
 	for _, class := range o.w.Store().List(kindPriorityClass, "") {
@@ -220,27 +231,28 @@ func (o *oracle) changed(c store.Change) {
 	case "Pod":
 		o.podChanged(c)
 	case "PersistentVolumeClaim":
+		o.notePVC(c)
 		o.pvcChanged(c)
 	case "Object":
 		o.objectChanged(c)
 	case kindChroma.Kind, kindXChroma.Kind:
+		o.noteChroma(c)
 		o.statusChanged(c)
 	}
 	// The provider looks after the Objects of everybody.
 	if c.Before != nil && o.foreign[c.Before.GetUID()] && (c.Actor == "crossplane" || (c.Actor == "provider-kubernetes" && c.Key.GVK.Kind != "Object")) {
 		// Crossplane creates with a server-side apply, which takes what has come to a name since the function was asked.
-		if !o.stale && (c.Actor != "crossplane" || o.seen.theirs[c.Before.GetUID()]) {
-			o.violatef(ruleOthersUntouched, "%s wrote to %s, which belongs to another user", c.Actor, c.Key)
-		}
+		unseen := c.Actor == "crossplane" && !o.seen.theirs[c.Before.GetUID()] || o.seen.isStale(c.Key.GVK)
+		o.violateUnless(excuseNameTaken, unseen, ruleOthersUntouched, "%s wrote to %s, which belongs to another user", c.Actor, c.Key)
 		delete(o.foreign, c.Before.GetUID()) // The name was free as far as any user could see, and what is applied to it is ours.
 	}
 	opened := false
 	for uid, volume := range o.w.Volumes() {
 		o.oneServer(uid, volume)
-		opened = o.openings(types.UID(uid), volume) || opened
+		opened = o.noteOpenings(types.UID(uid), volume) || opened
 	}
 	if kind := c.Key.GVK.Kind; opened || kind == "PersistentVolumeClaim" || kind == kindChroma.Kind || kind == kindXChroma.Kind {
-		o.recorded()
+		o.checkRecords()
 	}
 }
 
@@ -259,7 +271,9 @@ func (o *oracle) oneServer(uid string, volume *simulator.Volume) {
 
 // podChanged notes what we composed, and holds rules 1, 3, 4 and 5 when we write to a Pod.
 func (o *oracle) podChanged(c store.Change) {
-	o.ready(c)
+	if c.After != nil {
+		o.noteReadiness(c.After)
+	}
 	if c.Actor != "crossplane" {
 		return
 	}
@@ -267,17 +281,16 @@ func (o *oracle) podChanged(c store.Change) {
 	case store.OutcomeCreated:
 		o.wakes(c)
 		o.opens(c)
-		if o.seen.ending != "" && !o.stale {
-			o.violatef(ruleOneServer, "a Pod was composed before Pod %s had ended", o.seen.ending)
+		if o.seen.ending != "" {
+			o.violateUnless(excuseStalePod, o.seen.isStale(kindPod), ruleOneServer, "a Pod was composed before Pod %s had ended", o.seen.ending)
 		}
 		// One that was kept, and has gone before the write, is created again: a resourceVersion does not stop that, and a UID
 		// would make Crossplane write forever.
-		if o.seen.doomed != "" && !o.stale && o.seen.read().pod.pod == "" {
-			o.violatef(rulePVCKept, "a Pod was composed on PVC %s, which is on its way out", o.seen.doomed)
+		if o.seen.doomed != "" && o.seen.read().pod.pod == "" {
+			o.violateUnless(excuseStalePVC, o.seen.isStale(kindPVC), rulePVCKept, "a Pod was composed on PVC %s, which is on its way out", o.seen.doomed)
 		}
-		o.recovered(c.After.GetAnnotations()[chroma.AnnotationWantedImage])
-		// The webhook may have rewritten the image: what we asked for stands in our annotation.
-		o.compose(c.After.GetUID(), c.After.GetAnnotations()[chroma.AnnotationWantedImage], o.seen.read().chroma.GetAnnotations())
+		o.noteComposedPod(c.After)
+		o.checkRecovery(o.composedPods[c.After.GetUID()])
 	case store.OutcomeMarked, store.OutcomeRemoved:
 		o.stopped(c)
 	case store.OutcomeUpdated:
@@ -289,13 +302,11 @@ func (o *oracle) podChanged(c store.Change) {
 func (o *oracle) podWritten(c store.Change) {
 	taken := c.Before.GetLabels()[labelComposite] == "" && c.After.GetLabels()[labelComposite] != ""
 	if o.seen.ending == c.Before.GetUID() && taken {
-		if !o.stale {
-			o.violatef(ruleOneServer, "a Pod was composed onto Pod %s, which is ending", o.seen.ending)
-		}
+		o.violateUnless(excuseStalePod, o.seen.isStale(kindPod), ruleOneServer, "a Pod was composed onto Pod %s, which is ending", o.seen.ending)
 		return // It was composed again: no image starts in a Pod that ends.
 	}
-	if wanted := c.After.GetAnnotations()[chroma.AnnotationWantedImage]; wanted != c.Before.GetAnnotations()[chroma.AnnotationWantedImage] {
-		o.compose(c.After.GetUID(), wanted, o.seen.read().chroma.GetAnnotations())
+	if c.After.GetAnnotations()[chroma.AnnotationWantedImage] != c.Before.GetAnnotations()[chroma.AnnotationWantedImage] {
+		o.noteComposedPod(c.After)
 	}
 	if !composedImage(c.Before) && composedImage(c.After) {
 		o.violatef(ruleRecorded, "a manual edit of the image was undone on a running Pod")
@@ -323,36 +334,8 @@ func composedImage(pod *unstructured.Unstructured) bool {
 	return false
 }
 
-// ready takes in that a server has opened and migrated its data.
-func (o *oracle) ready(c store.Change) {
-	if c.After == nil || !composedImage(c.After) || !serverReady(c.After) {
-		return
-	}
-	for uid, volume := range o.w.Volumes() {
-		t := o.truths[types.UID(uid)]
-		if t == nil || len(volume.Openings) == 0 || volume.Openings[len(volume.Openings)-1].Pod != c.After.GetUID() {
-			continue
-		}
-		image := volume.Openings[len(volume.Openings)-1].Image
-		t.serves(image)
-		_, product := versionOf(image)
-		t.Ahead = slices.DeleteFunc(t.Ahead, func(ahead chroma.Product) bool { return ahead == product })
-	}
-}
-
-// serverReady says whether the first container is ready. A crashing agent beside it makes only the Pod unready.
-func serverReady(pod *unstructured.Unstructured) bool {
-	for server := range store.Items(pod, "status", "containerStatuses") {
-		return server["ready"] == true
-	}
-	return false
-}
-
 // objectChanged is rule 4: what holds the PVC is never let go.
 func (o *oracle) objectChanged(c store.Change) {
-	if c.After == nil {
-		o.forget()
-	}
 	if c.Outcome == store.OutcomeUpdated || c.Actor != "crossplane" || c.Before == nil || c.Before.GetDeletionTimestamp() != nil {
 		return
 	}
@@ -365,10 +348,8 @@ func (o *oracle) objectChanged(c store.Change) {
 // statusChanged is rule 4: a PVC on its way out is not taken.
 func (o *oracle) statusChanged(c store.Change) {
 	if c.After == nil {
-		o.forget()
 		return
 	}
-	o.grant(c.Before, c.After)
 	uid, _, _ := unstructured.NestedString(c.After.Object, "status", "pvcUID")
 	before := ""
 	if c.Before != nil {
@@ -378,8 +359,8 @@ func (o *oracle) statusChanged(c store.Change) {
 		return
 	}
 	o.pinned[c.After.GetUID()] = uid
-	if before == "" && o.seen.doomed == types.UID(uid) && o.seen.manifest != uid && !o.stale {
-		o.violatef(rulePVCKept, "PVC %s was taken although it is on its way out", uid)
+	if before == "" && o.seen.doomed == types.UID(uid) && o.seen.manifest != uid {
+		o.violateUnless(excuseStalePVC, o.seen.isStale(kindPVC), rulePVCKept, "PVC %s was taken although it is on its way out", uid)
 	}
 }
 
@@ -413,10 +394,10 @@ func (o *oracle) stopped(c store.Change) {
 	if class := of.Spec.PriorityClassName; class != "" && !o.seen.classes[class] {
 		o.violatef(ruleRefusalStopsNothing, "a Pod was stopped for one of a class that does not exist")
 	}
-	if of.Spec.Access != nil && !o.seen.controlled && !o.stale {
+	if of.Spec.Access != nil && !o.seen.controlled {
 		o.violatef(ruleRefusalStopsNothing, "a Pod was stopped for one that cannot control the access")
 	}
-	if !o.stale && !o.seen.memory.allow(of.Spec.Resources) {
+	if !o.seen.memory.allow(of.Spec.Resources) {
 		o.violatef(ruleRefusalStopsNothing, "a Pod was stopped for one with more memory than the namespace allows")
 	}
 	record, _ := merged.Record.Declare(of.GetAnnotations()[chroma.AnnotationDeclaredDataVersion])
@@ -427,8 +408,8 @@ func (o *oracle) stopped(c store.Change) {
 	if !merged.Agreed || !record.Covers(release.Version) {
 		o.violatef(ruleRefusalStopsNothing, "a Pod was stopped for %s before that was recorded in both places", wanted)
 	}
-	if o.seen.away[pod.Spec.NodeName] && !o.stale {
-		o.violatef(ruleOneServer, "a Pod was stopped on node %s, which does not answer", pod.Spec.NodeName)
+	if o.seen.away[pod.Spec.NodeName] {
+		o.violateUnless(excuseStaleNode, o.seen.isStale(kindNamed("Node")), ruleOneServer, "a Pod was stopped on node %s, which does not answer", pod.Spec.NodeName)
 	}
 }
 
@@ -458,30 +439,6 @@ func (o *oracle) pvcChanged(c store.Change) {
 		}
 	case store.OutcomeUpdated:
 	}
-}
-
-// recorded is rule 3: both records together are never below what our own Pods have run, or say unknown.
-func (o *oracle) recorded() {
-	pvc := o.w.pvc("demo")
-	if pvc == nil {
-		return
-	}
-	t := o.truths[pvc.GetUID()]
-	if t == nil || len(t.ours) == 0 {
-		return
-	}
-	var merged ledger.Record
-	for _, of := range append(o.w.xrs(), nil) {
-		merged = records(of, pvc)
-		below := func(product chroma.Product) bool {
-			highest, ok := merged.Versions[product]
-			return !ok || t.ours[product].NewerThan(highest)
-		}
-		if merged.Unknown || !slices.ContainsFunc(slices.Collect(maps.Keys(t.ours)), below) {
-			return
-		}
-	}
-	o.violatef(ruleRecorded, "the records say %v, and %v have run", merged.Versions, t.ours)
 }
 
 // versionOf an image, zero when it has none.

@@ -3,7 +3,6 @@ package scenarios
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -18,6 +17,7 @@ import (
 
 // What a sequence can come to. Each has to come in a long run.
 const (
+	startChecked    = "outcome: start of a server checked"
 	createdAnew     = "outcome: Chroma created and ready"
 	createdAgain    = "outcome: Chroma created again on its PVC and ready"
 	backAgain       = "outcome: server back with the same image"
@@ -38,7 +38,7 @@ const (
 	predecessor     = "outcome: predecessor awaited"
 	nodeAwaited     = "outcome: lost node awaited"
 	newerRecord     = "outcome: record of a newer function left alone"
-	rivalConflict   = "outcome: second Chroma of the name told of the conflict"
+	rivalConflict   = "outcome: second Chroma of the name reports the conflict"
 	rivalReady      = "outcome: second Chroma of the name ready where the first is gone"
 	endedInConflict = "reconciliation: conflict"
 	endedInCrash    = "reconciliation: crashed"
@@ -53,7 +53,7 @@ func outcomes() []string {
 	return []string{
 		answered(chroma.VolumeEmpty), answered(chroma.VolumeIntact), answered(chroma.VolumeIndexRebuilt), answered(chroma.VolumeIndexDamaged),
 		answered(chroma.VolumeIndexNotBuilt), answered(chroma.VolumeLogIncomplete), answered(chroma.VolumeNotChecked),
-		createdAnew, createdAgain, backAgain, upgraded, downgraded, productChanged, imageRefused, pvcAdopted, pvcAccepted, pvcWasLost, pvcTerminating,
+		startChecked, createdAnew, createdAgain, backAgain, upgraded, downgraded, productChanged, imageRefused, pvcAdopted, pvcAccepted, pvcWasLost, pvcTerminating,
 		pvcGrown, orphanTaken, incidentRaised, incidentEnded, writeRefused, nameConflict, predecessor, nodeAwaited, newerRecord, rivalConflict, rivalReady,
 		endedInConflict, endedInCrash, endedInFailure,
 	}
@@ -104,10 +104,6 @@ func (r *run) outcome(c store.Change) {
 		if grown := after.Spec.Resources.Requests.Storage(); grown.Cmp(*before.Spec.Resources.Requests.Storage()) > 0 {
 			r.counts[pvcGrown]++
 		}
-		// The PVC gets the declared version even if a user deletes the Chroma before the status is written.
-		if r.isDeclared(before.GetAnnotations()[chroma.AnnotationDataVersionUnknown]) && r.xr("demo") == nil {
-			r.oracle.forget()
-		}
 	case kindChroma, kindXChroma:
 		if xr := r.xr("demo"); xr != nil && xr.GetUID() == c.After.GetUID() {
 			r.statusOutcome(c)
@@ -157,50 +153,9 @@ func (r *run) statusOutcome(c store.Change) {
 	if after.Status.AcceptedPVC != before.Status.AcceptedPVC && after.Status.AcceptedPVC != "" {
 		r.counts[pvcAccepted]++
 	}
-	if c.Actor == simulator.ActorCrossplane {
-		r.incidentEnded(before, after)
+	if before.Status.DataVersionUnknown && !after.Status.DataVersionUnknown && before.Status.PVCUID == after.Status.PVCUID {
+		r.counts[incidentEnded]++
 	}
-}
-
-// incidentEnded takes in a user's word that a reconciliation has followed. The incident stands in the status, or on the PVC or in
-// the ledger Object alone when an older status was restored, one of an earlier PVC or incident perhaps.
-func (r *run) incidentEnded(before, after *chroma.Chroma) {
-	if after.Status.DataVersionUnknown || after.Status.DataRecord == before.Status.DataRecord {
-		return
-	}
-	var incidents []string
-	if before.Status.PVCUID == after.Status.PVCUID {
-		incidents = append(incidents, before.Status.DataVersionUnknownIncident)
-	}
-	if pvc := r.pvc("demo"); pvc != nil && string(pvc.GetUID()) == after.Status.PVCUID {
-		incidents = append(incidents, pvc.GetAnnotations()[chroma.AnnotationDataVersionUnknown])
-	}
-	// The Object is written before the status: what it held is what the reconciliation has seen.
-	if onItsWay := r.oracle.seen.onItsWay; onItsWay != nil && string(onItsWay.GetUID()) == after.Status.PVCUID {
-		incidents = append(incidents, onItsWay.GetAnnotations()[chroma.AnnotationDataVersionUnknown])
-	}
-	// The declaration can reach the PVC first, while a restored status is from before the incident.
-	if t := r.oracle.truths[types.UID(after.Status.PVCUID)]; t != nil && t.Unknown && len(before.Status.DataIncidentsSettled) == 0 {
-		incidents = append(incidents, after.Status.DataIncidentsSettled...)
-	}
-	incidents = slices.DeleteFunc(incidents, func(code string) bool { return code == "" })
-	if len(incidents) == 0 {
-		return
-	}
-	r.counts[incidentEnded]++
-	if slices.ContainsFunc(incidents, r.isDeclared) {
-		r.oracle.declared(after)
-	}
-}
-
-// isDeclared says whether a user has declared the version for an incident.
-func (r *run) isDeclared(incident string) bool {
-	for declaration := range r.oracle.declarations {
-		if incident != "" && strings.HasSuffix(declaration, "/"+incident) {
-			return true
-		}
-	}
-	return false
 }
 
 // ready is called when the server got ready.

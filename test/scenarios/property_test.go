@@ -118,13 +118,8 @@ func newRunOf(t *testing.T, seed uint64, define func(*simulator.Config), wrap fu
 			r.counts["reconciliations"]++
 			if p.Outcome != "" {
 				r.counts["reconciliation: "+p.Outcome]++
-			} else if len(p.Calls) > 0 { // One that lets a Chroma go sees nothing.
-				composite := r.Store().Peek(p.Composite)
-				r.oracle.recall(composite)
-				// A function writes nothing into the record of a newer one, whatever it observes.
-				if _, because, _ := simulator.Condition(composite, string(finding.UpgradeBlocked)); because != string(finding.VersionRecordNewer) {
-					r.oracle.passed()
-				}
+			} else if len(p.Calls) > 0 && (r.newer || !r.writtenNewer) { // A function adds nothing to the record of a newer function.
+				r.oracle.noteReconciliation(p)
 			}
 			if wroteAnything(p) {
 				r.counts[writingReconciliations]++
@@ -135,7 +130,7 @@ func newRunOf(t *testing.T, seed uint64, define func(*simulator.Config), wrap fu
 			}
 		}
 	})
-	r.oracle = newOracle(r.world)
+	r.oracle = newOracle(r.world, r.counts)
 	r.Admit(func(request *store.Request) error { return memoryPolicy(request, r.policy) })
 	r.Admit(func(request *store.Request) error {
 		if dying := r.Get(kindNamespace(), "", namespace); dying != nil && dying.GetDeletionTimestamp() != nil {

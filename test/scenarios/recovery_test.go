@@ -152,7 +152,7 @@ func TestChecksKeepDeclarationOfRestoredCluster(t *testing.T) {
 	for r.Advance(10 * time.Second); r.follow(nil); {
 		r.Advance(10 * time.Second)
 	}
-	r.restoreObjects(r.Objects())
+	r.restoreObjects(r.snapshot())
 	r.spec.Spec.Image = preview3
 	r.did(r.applySpec())
 	r.SetUnschedulable(false)

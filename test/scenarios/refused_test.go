@@ -63,8 +63,8 @@ func TestRefusedPodWaitsForRetry(t *testing.T) {
 			if got := len(w.reconciliations) - before; got > 100 {
 				t.Errorf("reconciliations in ten minutes: want at most 100, got %d", got)
 			}
-			for _, pass := range w.reconciliations[before:] {
-				for _, condition := range pass.Calls[len(pass.Calls)-1].Response.GetConditions() {
+			for _, reconciliation := range w.reconciliations[before:] {
+				for _, condition := range reconciliation.Calls[len(reconciliation.Calls)-1].Response.GetConditions() {
 					if condition.GetType() == string(finding.ServerReady) && condition.GetReason() != string(finding.PodRefused) {
 						t.Fatalf("ServerReady: want %s in each reconciliation, got %s", finding.PodRefused, condition.GetReason())
 					}

@@ -57,8 +57,12 @@ func (p *playing) took(t *testing.T, counts map[string]int) {
 func (p *playing) report() string {
 	out := &strings.Builder{}
 	fmt.Fprintf(out, "%d sequences, median %d actions\n", len(p.lengths), p.median())
-	for _, name := range slices.Sorted(maps.Keys(p.counts)) {
-		fmt.Fprintf(out, "%8d  %s\n", p.counts[name], name)
+	counts := maps.Clone(p.counts)
+	for e := range excuse(len(excuseNames)) {
+		counts[e.counter()] += 0 // The report also shows an excuse that no sequence needed.
+	}
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		fmt.Fprintf(out, "%8d  %s\n", counts[name], name)
 	}
 	return out.String()
 }

@@ -1,15 +1,11 @@
 package scenarios
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 )
@@ -125,16 +121,15 @@ func (r *run) restorePVC(c *choice) bool {
 	if backup == nil || !r.deletePVC(c) {
 		return false
 	}
+	copied := r.oracle.historyOf(backup.GetUID()).copyToOtherPVC()
+	for _, f := range copied.facts {
+		f.notedByAgent = false // This backup has the data without the agent's files.
+	}
 	r.deletePod(c)
 	if !r.await("the PVC is gone", 200, func() bool { return r.pvc("demo") == nil }) || r.Apply(fromBackup(backup)) != nil {
 		return true // It is lost.
 	}
-	record, opened := records(nil, decode[corev1.PersistentVolumeClaim](r.t, backup)), r.oracle.truthOf(backup.GetUID()).Versions
-	maps.DeleteFunc(record.Versions, func(product chroma.Product, _ compatibility.Version) bool {
-		_, started := opened[product]
-		return !started && product != record.Last && slices.Contains(record.Ahead, product) // The agent shows that it never started.
-	})
-	r.oracle.truths[r.pvc("demo").GetUID()] = recorded(record)
+	r.oracle.histories[r.pvc("demo").GetUID()] = copied
 	return true
 }
 

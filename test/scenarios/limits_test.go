@@ -1,0 +1,177 @@
+package scenarios
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/test/sample"
+)
+
+const (
+	image122      = chromas + ":1.2.2"
+	imagePreview2 = "ghcr.io/vecturadb/vecturadb:1.0.0-preview.2"
+)
+
+// limits has a story for each excuse, in which the function breaks a rule.
+func limits() map[excuse]func(*run) {
+	return map[excuse]func(*run){
+		excuseEditUnrecorded: func(r *run) {
+			r.create(image122)
+			r.SetProviderDown(true)
+			r.must(r.SetImage(namespace, "demo-1", image159))
+			r.Advance(time.Minute)
+			r.must(r.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground))
+			r.Advance(time.Minute)
+			r.SetProviderDown(false)
+			r.Advance(time.Minute)
+			r.create(image122)
+		},
+		excuseEditBehindCache: func(r *run) {
+			r.create(image141)
+			r.FreezeCaches(kindPVC)
+			r.must(r.SetImage(namespace, "demo-1", image159))
+			r.Advance(time.Minute)
+			r.recreate(image141, time.Minute)
+		},
+		excuseRecordLost: func(r *run) {
+			r.setAgent("Disabled")
+			r.create(image159)
+			r.did(r.clonePVC(nil))
+			r.did(r.ask(image141))
+			r.did(r.acceptPVC(nil))
+			r.declareAs("chroma:1.4.1")
+		},
+		excuseClusterRestored: func(r *run) {
+			r.setAgent("Disabled")
+			r.create(image141)
+			snapshot := r.snapshot()
+			r.did(r.ask(image159))
+			r.Advance(time.Minute)
+			r.restoreObjects(snapshot)
+		},
+		excusePVCReplaced: func(r *run) {
+			r.create(image141)
+			r.FreezeCaches(kindPod)
+			r.did(r.deletePVC(nil))
+			r.did(r.deletePod(nil))
+			r.reach(func() bool { return r.pvc("demo") == nil })
+			r.restore(handedOver(), "1.5.9")
+			r.reach(func() bool { return r.running("demo") == image141 })
+		},
+		excuseReadinessUnrecorded: func(r *run) {
+			r.create(image141)
+			r.did(r.ask(image159))
+			r.reach(func() bool { return containerOf(r.Get(kindPod, namespace, "demo-1")).image == image159 })
+			r.SetFunctionDown(true)
+			r.reach(func() bool { return r.running("demo") == image159 })
+			r.did(r.deletePod(nil))
+			r.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)
+			r.did(r.ask(image141))
+			r.Advance(10 * time.Second)
+			r.SetFunctionDown(false)
+		},
+		excuseReadinessAssumed: func(r *run) {
+			r.create(image158)
+			r.SetImageFault(image159, simulator.ImageFault{NeverReady: true})
+			r.must(r.SetImage(namespace, "demo-1", image159))
+			r.Advance(time.Minute)
+			r.did(r.deletePod(nil))
+			r.did(r.ask(preview3))
+		},
+		excuseLastReadyForgotten: func(r *run) {
+			r.create(image141)
+			r.SetImageFault(image159, simulator.ImageFault{NeverReady: true})
+			r.did(r.ask(image159))
+			r.Advance(time.Minute)
+			r.recreate(image122, time.Minute)
+			r.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)
+		},
+		excuseRequestCounts: func(r *run) {
+			r.create(imagePreview2)
+			r.SetUnschedulable(true)
+			r.annotate("demo", chroma.AnnotationAllowProductChange, chroma.AnnotationTrue)
+			r.did(r.ask(image159))
+			r.Advance(10 * time.Second)
+			r.recreate(image159, time.Minute) // Without the permission.
+			r.SetUnschedulable(false)
+		},
+		excuseStalePod: func(r *run) {
+			r.create(image159)
+			r.FreezeCaches(kindPod)
+			r.HoldNextDecision(20 * time.Second)
+			r.did(r.deletePod(nil))
+		},
+		excuseStalePVC: func(r *run) {
+			finalizers := func(names ...string) {
+				r.must(r.Edit(kindPVC, namespace, "demo-1", simulator.ManagerEdit, func(pvc *unstructured.Unstructured) { pvc.SetFinalizers(names) }))
+			}
+			r.create(image159)
+			finalizers("example.org/backup")
+			r.FreezeCaches(kindPVC)
+			r.did(r.deletePVC(nil))
+			r.did(r.deletePod(nil))
+			r.Advance(time.Minute)
+			finalizers()
+		},
+		excuseStaleNode: func(r *run) {
+			r.create(image158)
+			r.FreezeCaches(kindNamed("Node"))
+			r.SetNodeLost("node-1", true)
+			r.reach(func() bool { return r.away("node-1") })
+			r.did(r.ask(image159))
+		},
+		excuseNameTaken: func(r *run) {
+			r.FreezeCaches(kindNamed("ConfigMap"))
+			r.createForeignConfig()
+			r.create(image159)
+		},
+	}
+}
+
+// TestEachExcuseIsNeeded fails when the function no longer has a limit. Then remove the excuse, and the limit from the documentation.
+func TestEachExcuseIsNeeded(t *testing.T) {
+	stories := map[string]func(*run){}
+	for e := range excuse(len(excuseNames)) {
+		if stories[e.String()] = limits()[e]; limits()[e] == nil {
+			t.Fatalf("the excuse %s has no story", e)
+		}
+	}
+	for name, story := range sample.Cases(stories) {
+		t.Run(name, func(t *testing.T) {
+			r := newRun(t, 1, realFunction)
+			story(r)
+			r.Advance(time.Minute)
+			r.check(t)
+			if diff := cmp.Diff([]excuse{excuse(slices.Index(excuseNames[:], name))}, r.excuses()); diff != "" {
+				t.Errorf("excuses: -want, +got:\n%s\n%s", diff, r.story())
+			}
+		})
+	}
+}
+
+// excuses that the checks have needed so far, other than for a version record that is too low.
+func (r *run) excuses() []excuse {
+	var used []excuse
+	for e := range excuse(len(excuseNames)) {
+		if r.counts[e.counter()] > 0 {
+			used = append(used, e)
+		}
+	}
+	return used
+}
+
+// createForeignConfig with the name that the Chroma needs.
+func (r *run) createForeignConfig() {
+	config := &unstructured.Unstructured{Object: map[string]any{
+		"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "demo-config", "namespace": namespace}, "data": map[string]any{"mine": "yes"},
+	}}
+	r.must(r.Apply(config))
+	r.oracle.foreign[r.Get(config.GroupVersionKind(), namespace, "demo-config").GetUID()] = true
+}
