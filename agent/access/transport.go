@@ -41,7 +41,7 @@ func (c serverConnection) Write(part []byte) (int, error) {
 	if err != nil {
 		<-c.closed
 	}
-	return n, err //nolint:wrapcheck // It is the error of the connection.
+	return n, err
 }
 
 func (c serverConnection) Close() error {

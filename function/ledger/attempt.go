@@ -11,13 +11,13 @@ import (
 type AttemptState string
 
 const (
-	// NoAttempt: every recorded version may have opened the data.
+	// NoAttempt means that every recorded version may have opened the data.
 	NoAttempt AttemptState = ""
-	// Recorded: the version is in the record, and no Pod has it. The status has the attempt.
+	// Recorded means that the version is in the record, and no Pod has it. The status has the attempt.
 	Recorded AttemptState = "Recorded"
-	// Sent: the function has sent the Pod to Crossplane, and has not seen it yet. The status has the attempt.
+	// Sent means that the function has sent the Pod to Crossplane, and has not seen it yet. The status has the attempt.
 	Sent AttemptState = "Sent"
-	// Waiting: the Pod exists, and no server has started in it. Only the Pod has the attempt, so that it ends if the Pod vanishes.
+	// Waiting means that the Pod exists, and no server has started in it. Only the Pod has the attempt, so that it ends if the Pod vanishes.
 	Waiting AttemptState = "Waiting"
 )
 

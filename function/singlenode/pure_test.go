@@ -11,8 +11,6 @@ import (
 	"testing"
 )
 
-const module = "github.com/function-chroma/function-chroma/"
-
 // sources of a folder and those below it, without tests.
 func sources(t *testing.T, folder string) map[string]*ast.File {
 	t.Helper()

@@ -37,7 +37,7 @@ func TestAllow(t *testing.T) {
 			Reason: "The XChroma has the current version record, and cannot be read.", State: "claim-backed-blocked", Args: args("downgrade", "demo", "--yes"), Fault: fixture.Forbid("/xchromas"),
 			Code: exit.Error,
 		},
-		"NoRecord":   {Reason: "A Chroma without data needs no permission.", State: "no-status", Args: args("downgrade", "demo", "--yes")},
+		"NoRecord": {Reason: "A Chroma without data needs no permission.", State: "no-status", Args: args("downgrade", "demo", "--yes")},
 		"RecordOnlyOnPVC": {
 			Reason: "The status was lost. The function still reads the record on the PVC, and the plugin follows it.", State: "blocked-downgrade",
 			Args: args("downgrade", "demo", "--yes"), Writes: 1, Before: func(s *fixture.Server) {

@@ -32,7 +32,7 @@ func MaskValue(value string) string {
 
 var (
 	// quotation is the part of a parser's error that repeats text of the file.
-	quotation = regexp.MustCompile("(?s)(invalid map key|[uU]nsupported map key|invalid Yaml document separator|cannot decode !!\\w+|cannot unmarshal number|anchor)[: ].*")
+	quotation = regexp.MustCompile(`(?s)(invalid map key|[uU]nsupported map key|invalid Yaml document separator|cannot decode !!\w+|cannot unmarshal number|anchor)[: ].*`)
 	alias     = regexp.MustCompile(`unknown anchor '(.*)' referenced`)
 )
 

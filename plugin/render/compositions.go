@@ -59,12 +59,12 @@ func (s *scene) addComposition(o manifest.Object) error {
 		return fmt.Errorf("%s: Composition %s, step %s: %w", o.Source, o.GetName(), step.Name, err)
 	}
 	if step.Input["claims"] != nil {
-		s.warn(o, "input.claims", "claims is the old name of pvcs. Rename the field.")
+		s.warnf(o, "input.claims", "claims is the old name of pvcs. Rename the field.")
 	}
 	kind, added := pipeline.For(o.Unstructured), composition{name: o.GetName(), source: o.Source, labels: o.GetLabels(), input: step.Input}
 	// -f and --composition can name the same file.
 	others := slices.DeleteFunc(s.compositions[kind], func(c composition) bool { return c.name == added.name && reflect.DeepEqual(c.input, added.input) })
-	s.compositions[kind] = append(others, added) //nolint:gocritic // others is the same slice.
+	s.compositions[kind] = append(others, added)
 	return nil
 }
 

@@ -149,13 +149,13 @@ func (s *scene) read(f *Files, names []string) ([]manifest.Object, error) {
 		if o.GroupVersionKind().Group != manifest.GroupKustomize {
 			return false
 		}
-		s.warn(o, "", "only Kustomize reads this file, so the other files count without its changes. To check the result: kustomize build %s | kubectl chroma lint -f -",
+		s.warnf(o, "", "only Kustomize reads this file, so the other files count without its changes. To check the result: kustomize build %s | kubectl chroma lint -f -",
 			finding.Quote(filepath.Dir(o.Source)))
 		return true
 	}), err
 }
 
-func (s *scene) warn(about manifest.Object, field, format string, args ...any) {
+func (s *scene) warnf(about manifest.Object, field, format string, args ...any) {
 	s.findings = append(s.findings, findingsOf(about, []manifest.Problem{{Field: field, Warning: true, Message: fmt.Sprintf(format, args...)}})...)
 }
 
@@ -165,7 +165,7 @@ func (s *scene) detectClaims() {
 	for _, o := range s.composites {
 		if field := fieldOfClaims(o.Unstructured); !s.claims && o.GetKind() == chroma.Kind && field != "" {
 			s.claims = true
-			s.warn(o, "spec."+field, "only a claim has this field, so all Chromas count as claims. If your cluster has claims, add --claims. "+
+			s.warnf(o, "spec."+field, "only a claim has this field, so all Chromas count as claims. If your cluster has claims, add --claims. "+
 				"If not, Crossplane's fields belong in spec.crossplane.")
 		}
 	}
@@ -183,7 +183,7 @@ func (s *scene) warnOfDuplicates() {
 		if source, found := first[at]; !found {
 			first[at] = o.Source
 		} else if o.GetName() != "" && o.GetGenerateName() == "" {
-			s.warn(o, "metadata.name", "%s already has this object, and kubectl applies one over the other. Remove or rename one of them.", source)
+			s.warnf(o, "metadata.name", "%s already has this object, and kubectl applies one over the other. Remove or rename one of them.", source)
 		}
 	}
 }

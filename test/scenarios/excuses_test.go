@@ -55,8 +55,8 @@ func (e excuse) counter() string { return "excuse: " + e.String() }
 
 func (o *oracle) count(e excuse) { o.counts[e.counter()]++ }
 
-// violateUnless an excuse applies.
-func (o *oracle) violateUnless(e excuse, applies bool, broken rule, format string, args ...any) {
+// violateUnlessf an excuse applies.
+func (o *oracle) violateUnlessf(e excuse, applies bool, broken rule, format string, args ...any) {
 	if applies {
 		o.count(e)
 		return

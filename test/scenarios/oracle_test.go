@@ -243,7 +243,7 @@ func (o *oracle) changed(c store.Change) {
 	if c.Before != nil && o.foreign[c.Before.GetUID()] && (c.Actor == "crossplane" || (c.Actor == "provider-kubernetes" && c.Key.GVK.Kind != "Object")) {
 		// Crossplane creates with a server-side apply, which takes what has come to a name since the function was asked.
 		unseen := c.Actor == "crossplane" && !o.seen.theirs[c.Before.GetUID()] || o.seen.isStale(c.Key.GVK)
-		o.violateUnless(excuseNameTaken, unseen, ruleOthersUntouched, "%s wrote to %s, which belongs to another user", c.Actor, c.Key)
+		o.violateUnlessf(excuseNameTaken, unseen, ruleOthersUntouched, "%s wrote to %s, which belongs to another user", c.Actor, c.Key)
 		delete(o.foreign, c.Before.GetUID()) // The name was free as far as any user could see, and what is applied to it is ours.
 	}
 	opened := false
@@ -282,12 +282,12 @@ func (o *oracle) podChanged(c store.Change) {
 		o.wakes(c)
 		o.opens(c)
 		if o.seen.ending != "" {
-			o.violateUnless(excuseStalePod, o.seen.isStale(kindPod), ruleOneServer, "a Pod was composed before Pod %s had ended", o.seen.ending)
+			o.violateUnlessf(excuseStalePod, o.seen.isStale(kindPod), ruleOneServer, "a Pod was composed before Pod %s had ended", o.seen.ending)
 		}
 		// One that was kept, and has gone before the write, is created again: a resourceVersion does not stop that, and a UID
 		// would make Crossplane write forever.
 		if o.seen.doomed != "" && o.seen.read().pod.pod == "" {
-			o.violateUnless(excuseStalePVC, o.seen.isStale(kindPVC), rulePVCKept, "a Pod was composed on PVC %s, which is on its way out", o.seen.doomed)
+			o.violateUnlessf(excuseStalePVC, o.seen.isStale(kindPVC), rulePVCKept, "a Pod was composed on PVC %s, which is on its way out", o.seen.doomed)
 		}
 		o.noteComposedPod(c.After)
 		o.checkRecovery(o.composedPods[c.After.GetUID()])
@@ -302,7 +302,7 @@ func (o *oracle) podChanged(c store.Change) {
 func (o *oracle) podWritten(c store.Change) {
 	taken := c.Before.GetLabels()[labelComposite] == "" && c.After.GetLabels()[labelComposite] != ""
 	if o.seen.ending == c.Before.GetUID() && taken {
-		o.violateUnless(excuseStalePod, o.seen.isStale(kindPod), ruleOneServer, "a Pod was composed onto Pod %s, which is ending", o.seen.ending)
+		o.violateUnlessf(excuseStalePod, o.seen.isStale(kindPod), ruleOneServer, "a Pod was composed onto Pod %s, which is ending", o.seen.ending)
 		return // It was composed again: no image starts in a Pod that ends.
 	}
 	if c.After.GetAnnotations()[chroma.AnnotationWantedImage] != c.Before.GetAnnotations()[chroma.AnnotationWantedImage] {
@@ -360,7 +360,7 @@ func (o *oracle) statusChanged(c store.Change) {
 	}
 	o.pinned[c.After.GetUID()] = uid
 	if before == "" && o.seen.doomed == types.UID(uid) && o.seen.manifest != uid {
-		o.violateUnless(excuseStalePVC, o.seen.isStale(kindPVC), rulePVCKept, "PVC %s was taken although it is on its way out", uid)
+		o.violateUnlessf(excuseStalePVC, o.seen.isStale(kindPVC), rulePVCKept, "PVC %s was taken although it is on its way out", uid)
 	}
 }
 
@@ -409,7 +409,7 @@ func (o *oracle) stopped(c store.Change) {
 		o.violatef(ruleRefusalStopsNothing, "a Pod was stopped for %s before that was recorded in both places", wanted)
 	}
 	if o.seen.away[pod.Spec.NodeName] {
-		o.violateUnless(excuseStaleNode, o.seen.isStale(kindNamed("Node")), ruleOneServer, "a Pod was stopped on node %s, which does not answer", pod.Spec.NodeName)
+		o.violateUnlessf(excuseStaleNode, o.seen.isStale(kindNamed("Node")), ruleOneServer, "a Pod was stopped on node %s, which does not answer", pod.Spec.NodeName)
 	}
 }
 

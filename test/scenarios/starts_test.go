@@ -154,7 +154,7 @@ func (d dataState) compatible(version compatibility.Version, permissions compati
 // checkBackup is rule 12: no server starts without the data of its backup.
 func (o *oracle) checkBackup(pvc types.UID, volume *simulator.Volume, composed *composedPod) {
 	if composed.needsBackup && o.historyOf(pvc).openings == 0 && !volume.Filled {
-		o.violateUnless(excusePVCReplaced, composed.pvc != pvc && composed.staleCache,
+		o.violateUnlessf(excusePVCReplaced, composed.pvc != pvc && composed.staleCache,
 			ruleBackupFirst, "%s started without the data of the backup", composed.container.image)
 	}
 }

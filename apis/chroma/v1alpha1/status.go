@@ -41,6 +41,7 @@ type ChromaStatus struct {
 	DataAhead []Product `json:"dataAhead,omitempty"`
 	// DataAttempt is set while a version is recorded whose Pod does not exist yet. The version does not count if it never starts.
 	// +optional
+	// +structType=atomic
 	DataAttempt *DataAttempt `json:"dataAttempt,omitempty"`
 	// DataBefore has dataAttempt as text.
 	//
@@ -170,7 +171,6 @@ type ChromaStatus struct {
 }
 
 // DataAttempt to start a server with a version that is recorded. Its other fields are the version record without that version.
-// +structType=atomic
 type DataAttempt struct {
 	// State is Recorded, or Sent after the function has sent the Pod to Crossplane.
 	State string `json:"state"`

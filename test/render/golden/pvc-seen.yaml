@@ -46,6 +46,9 @@ status:
     type: Ready
   dataAhead:
   - chroma
+  dataAttempt:
+    record: c2b5f9e0-7a3e-4f7c-bb0d-5e2b1f6d9c03/0
+    state: Recorded
   dataBefore: '{"dataRecord":"c2b5f9e0-7a3e-4f7c-bb0d-5e2b1f6d9c03/0","dataSchema":1}'
   dataProduct: chroma
   dataRecord: c2b5f9e0-7a3e-4f7c-bb0d-5e2b1f6d9c03/2
