@@ -21,6 +21,7 @@ func TestKubectlCommandsOfDocs(t *testing.T) {
 	}
 	s := start(t)
 	s.load(t, "ready")
+	s.defineKindsOfInstallation(t)
 	t.Chdir("../..")
 	pages, err := filepath.Glob("docs/*.md")
 	if err != nil {
@@ -28,9 +29,8 @@ func TestKubectlCommandsOfDocs(t *testing.T) {
 	}
 	// The rest needs a kubelet, or changes a file on this machine.
 	command := regexp.MustCompile(`(?m)^ {4,}(kubectl (?:annotate|apply|create|delete|get|label|patch) (?:-f - <<END(?s:.*?)\n {4}END$|[^|>\n]*))`)
-	// The kinds belong to the Prometheus Operator, the snapshot controller, Crossplane's package manager and the provider.
-	// A dry run creates no namespace for the next command.
-	expected := regexp.MustCompile(`(?i)podmonitor|prometheusrule|"VolumeSnapshot"|resource type "(imageconfig|clusterproviderconfig)"|NotFound|namespaces "apps" not found`)
+	// The kinds belong to the Prometheus Operator and the snapshot controller. A dry run creates no namespace for the next command.
+	expected := regexp.MustCompile(`(?i)podmonitor|prometheusrule|"VolumeSnapshot"|NotFound|namespaces "apps" not found`)
 	examples, ran := strings.NewReplacer("NAMESPACE", namespace, "NAME", "demo", "SIZE", "20Gi", "VERSION", "v0.1.0", "backup.env", "/dev/null"), 0
 	for _, page := range append(pages, "README.md") {
 		text, err := os.ReadFile(page)

@@ -235,12 +235,7 @@ func TestPoliciesForSettings(t *testing.T) {
 // TestInstallKeepsPullSecrets needs the API server's record of who has written a field.
 func TestInstallKeepsPullSecrets(t *testing.T) {
 	s := start(t)
-	s.define(t,
-		open("pkg.crossplane.io", "v1beta1", "DeploymentRuntimeConfig", "deploymentruntimeconfigs", extv1.ClusterScoped),
-		open("pkg.crossplane.io", "v1beta1", "ImageConfig", "imageconfigs", extv1.ClusterScoped),
-		open("apiextensions.crossplane.io", "v1alpha1", "ManagedResourceActivationPolicy", "managedresourceactivationpolicies", extv1.ClusterScoped),
-		open("kubernetes.m.crossplane.io", "v1alpha1", "ClusterProviderConfig", "clusterproviderconfigs", extv1.ClusterScoped),
-	)
+	s.defineKindsOfInstallation(t)
 	const name = "configuration-chroma"
 	configurations := s.Resource(schema.GroupVersionResource{Group: "pkg.crossplane.io", Version: "v1", Resource: "configurations"})
 	for _, step := range []struct {
@@ -268,4 +263,15 @@ func TestInstallKeepsPullSecrets(t *testing.T) {
 			t.Errorf("%s: want exit code %d and %s, got %v after:\n%s", step.name, step.code, step.want, secrets, got)
 		}
 	}
+}
+
+// defineKindsOfInstallation that Crossplane and the provider would define.
+func (s *server) defineKindsOfInstallation(t *testing.T) {
+	t.Helper()
+	s.define(t,
+		open("pkg.crossplane.io", "v1beta1", "DeploymentRuntimeConfig", "deploymentruntimeconfigs", extv1.ClusterScoped),
+		open("pkg.crossplane.io", "v1beta1", "ImageConfig", "imageconfigs", extv1.ClusterScoped),
+		open("apiextensions.crossplane.io", "v1alpha1", "ManagedResourceActivationPolicy", "managedresourceactivationpolicies", extv1.ClusterScoped),
+		open("kubernetes.m.crossplane.io", "v1alpha1", "ClusterProviderConfig", "clusterproviderconfigs", extv1.ClusterScoped),
+	)
 }
