@@ -543,3 +543,18 @@ func TestFleetUsageErrors(t *testing.T) {
 		}
 	}
 }
+
+func TestRepeatedSelector(t *testing.T) {
+	for command, want := range map[string]string{"check": "c=d", "plan": "a=b,c=d", "apply": "a=b,c=d"} {
+		server, query := fixture.Serve(t), ""
+		server.Fault = func(_ http.ResponseWriter, r *http.Request) bool {
+			if selector := r.URL.Query().Get("labelSelector"); selector != "" {
+				query = selector
+			}
+			return false
+		}
+		if got := fixture.Run(t, server, "", "upgrade", command, "--image=1.5.9", "-l", "a=b", "-l", "c=d"); query != want {
+			t.Errorf("%s: want %s, got %q and:\n%s", command, want, query, got)
+		}
+	}
+}

@@ -73,6 +73,7 @@ others, and then exits with 3.`,
 	flags.BoolVar(&o.backup, "backup", false, "back up first, and stop if the backup fails")
 	flags.BoolVar(&o.force, "force-conflicts", false, "change an image that a controller writes")
 	o.selection.addFlags(flags, "upgrade")
+	o.selection.joinSelectors(flags)
 	flags.IntVar(&o.parallel, "parallel", 1, "upgrades at a time, after the first")
 	factory.OutputFlag(flags, &o.output)
 	o.AddFlags(flags)

@@ -63,6 +63,7 @@ Without a name, the command prints a table of all Chromas of the namespace, or o
 		},
 	}
 	o.selection.addFlags(command.Flags(), "preview")
+	o.selection.joinSelectors(command.Flags())
 	command.Flags().StringVar(&o.image, "image", "", "the new image, or only its version, like 1.5.10")
 	_ = command.MarkFlagRequired("image")
 	command.Flags().BoolVar(&o.trace, "trace", false, "also print each reconciliation")

@@ -36,10 +36,15 @@ type selection struct {
 func (s *selection) addFlags(flags *pflag.FlagSet, verb string) {
 	flags.BoolVar(&s.all, "all", false, verb+" all Chromas of the namespace")
 	factory.AllNamespacesFlag(flags, &s.allNamespaces)
-	flags.VarP(&selectorFlag{text: &s.selector}, "selector", "l", verb+" only Chromas with these labels")
+	flags.StringVarP(&s.selector, "selector", "l", "", verb+" only Chromas with these labels")
 }
 
-// A selectorFlag that is repeated needs all of its labels. In kubectl only the last one counts, which would select more Chromas.
+// joinSelectors lets a repeated --selector need all of its labels. In check, the last one counts, as in earlier releases.
+func (s *selection) joinSelectors(flags *pflag.FlagSet) {
+	flags.Lookup("selector").Value = &selectorFlag{text: &s.selector}
+}
+
+// A selectorFlag joins its values. In kubectl only the last one counts, which would upgrade more Chromas.
 type selectorFlag struct {
 	text  *string
 	parts []string
