@@ -250,7 +250,7 @@ func TestRender(t *testing.T) {
 		"BadNamespace":  {reason: "The text would change the manifests.", with: Parameters{Namespace: "a: b"}, err: `namespace "a: b"`},
 		"BadRegistry":   {reason: "An address has no scheme.", with: Parameters{Registry: "https://example.org"}, err: "without a scheme"},
 		"BadVersion":    {reason: "The text would change the manifests.", with: Parameters{Version: "v1\nkind: Secret"}, err: "write a tag"},
-		"BadPullSecret": {reason: "No Secret has this name.", with: Parameters{PullSecrets: []string{"A"}}, err: `pull secret "A"`},
+		"BadPullSecret": {reason: "No Secret has this name.", with: Parameters{PullSecrets: []string{"A"}}, err: "pull secret 1 is not the name of a Secret"},
 		"BadInput":      {reason: "The function would not start.", with: Parameters{Input: map[string]any{"image": "a"}}, err: `unknown field "image"`},
 		"OpenShiftUser": {
 			reason: "OpenShift would refuse the user.",

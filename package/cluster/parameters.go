@@ -108,9 +108,9 @@ func (p Parameters) validate() error {
 	if !regexp.MustCompile(`^(\w[\w.-]*(@sha256:[0-9a-f]+)?)?$`).MatchString(p.Version) {
 		return fmt.Errorf("cannot install version %q: write a tag like v0.1.0", p.Version)
 	}
-	for _, name := range p.PullSecrets {
-		if problems := validation.IsDNS1123Subdomain(name); len(problems) > 0 {
-			return fmt.Errorf("cannot use the pull secret %q: %s", name, strings.Join(problems, ", "))
+	for i, name := range p.PullSecrets {
+		if len(validation.IsDNS1123Subdomain(name)) > 0 { // The text can be the content of the Secret.
+			return fmt.Errorf("pull secret %d is not the name of a Secret: use lowercase letters, digits, hyphens and dots", i+1)
 		}
 	}
 	if _, err := settings.Parse(p.Input, settings.Environment{}); err != nil {
@@ -136,7 +136,7 @@ func validateSettings(parsed settings.Settings) error {
 			return errors.New("images.default is no image: write an address like registry.example.com/chroma:1.5.9")
 		}
 		if _, refused := image.Resolve(images.Default, "", images.Allowed); !refused.None() {
-			return fmt.Errorf("no Chroma could start with images.default (%s): give it an exact version, and list its repository in images.allowed and images.products", refused.Reason)
+			return fmt.Errorf("the function would refuse images.default (%s): give it an exact version, and list its repository in images.allowed and images.products", refused.Reason)
 		}
 	}
 	return nil

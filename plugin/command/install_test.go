@@ -39,6 +39,7 @@ func TestInstallPrints(t *testing.T) {
 		"DefaultNotAllowed":  {reason: "No Chroma without an image would start.", args: []string{"--input", "-"}, stdin: "images: {default: example.org/chroma:1.5.9}", code: exit.Usage, want: []string{"ImageNotAllowed", "images.allowed"}},
 		"PasswordInImage":    {reason: "No output has a secret.", args: []string{"--input", "-"}, stdin: "images: {default: 'https://u:SECRET@example.org/chroma:1.5.9'}", code: exit.Usage, want: []string{"images.default is no image"}, not: "SECRET"},
 		"PasswordInRegistry": {reason: "No output has a secret.", args: []string{"--registry", "u:SECRET@example.org/team"}, code: exit.Usage, want: []string{"pull secret"}, not: "SECRET"},
+		"PasswordAsSecret":   {reason: "No output has a secret.", args: []string{"--pull-secret", "user:SECRET"}, code: exit.Usage, want: []string{"pull secret 1 is not the name"}, not: "SECRET"},
 		"NoInput":            {reason: "The error names the file.", args: []string{"--input", "missing.yaml"}, code: exit.Usage, want: []string{"cannot read --input missing.yaml"}},
 		"Claims":             {reason: "Clusters with claims have a package of their own.", args: []string{"--version", "v0.1.0", "--claims"}, want: []string{"configuration-chroma-claims:v0.1.0"}},
 		"Namespace":          {reason: "Crossplane can run elsewhere.", args: []string{"--crossplane-namespace", "platform"}, want: []string{"namespace: platform"}, not: "crossplane-system"},

@@ -143,15 +143,16 @@ func TestRepeatedKeysHaveLinesOfFile(t *testing.T) {
 
 func TestMaskValue(t *testing.T) {
 	for value, want := range map[string]string{
-		"https://me:hunter2@otel:4317":      "https://***@otel:4317",
-		`postgres://me:hun"t/e r@2@db/name`: "postgres://***@db/name",
-		"me:hunter2@db":                     "***@db",
-		"http://s3/?signature=hunter2":      "http://s3/?***",
-		"host=db password='hunter 2'":       "host=db password=***",
-		"me:hunter2@chroma:1@sha256:ab":     "***@chroma:1@sha256:ab",
-		"chroma:1@sha256:ab":                "chroma:1@sha256:ab",
-		"@daily":                            "@daily",
-		"http://[fd00::5]:8333/a":           "http://[fd00::5]:8333/a",
+		`{"auths":{"r":{"auth":"c2VjcmV0"}}}`: `{"auths":***`,
+		"https://me:hunter2@otel:4317":        "https://***@otel:4317",
+		`postgres://me:hun"t/e r@2@db/name`:   "postgres://***@db/name",
+		"me:hunter2@db":                       "***@db",
+		"http://s3/?signature=hunter2":        "http://s3/?***",
+		"host=db password='hunter 2'":         "host=db password=***",
+		"me:hunter2@chroma:1@sha256:ab":       "***@chroma:1@sha256:ab",
+		"chroma:1@sha256:ab":                  "chroma:1@sha256:ab",
+		"@daily":                              "@daily",
+		"http://[fd00::5]:8333/a":             "http://[fd00::5]:8333/a",
 	} {
 		if got := MaskValue(value); got != want {
 			t.Errorf("%s: want %s, got %s", value, want, got)
