@@ -35,7 +35,7 @@ func main() {
 		cli.Prepare.TerminationLog = "/dev/termination-log"
 		for _, argument := range os.Args {
 			if folder, found := strings.CutPrefix(argument, "--folder="); found {
-				_, _ = lockVolume(context.Background(), folder, os.Stdout) // Only the end of this process ends the wait, and the lock.
+				_, _ = lockVolume(context.Background(), folder, os.Stdout) // It only waits, and fails only with its context.
 			}
 		}
 		parser.FatalIfErrorf(cli.Prepare.report(os.Stdout, cli.Prepare.Request().Failed(err.Error())))

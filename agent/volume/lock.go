@@ -24,7 +24,7 @@ const untilUnlocked = 50 * time.Millisecond
 func Lock(ctx context.Context, folder string, waiting func()) (unlock func(), err error) {
 	file, err := os.Open(folder)
 	if err != nil {
-		return func() {}, nil //nolint:nilerr // The caller fails with a better message.
+		return func() {}, nil // The caller fails with a better message.
 	}
 	for errors.Is(unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB), unix.EWOULDBLOCK) || databaseInUse(folder) {
 		waiting()

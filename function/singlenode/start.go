@@ -32,7 +32,8 @@ func (a assessment) start() podPlan {
 		return plan
 	}
 	plan.next = &next
-	if a.isFirstServer() { // The steps before its Pod do not say any more that the Chroma has waited.
+	// Right after a hibernation, the guard still knows that a user may have filled the new PVC. After the next steps, it would not.
+	if a.isFirstServer() {
 		if plan = a.guard(plan); !plan.server.None() {
 			return plan
 		}

@@ -56,8 +56,9 @@ func ttlOfEnd(now time.Time, pod *corev1.Pod) time.Duration {
 	return ttlSlowStop
 }
 
-// getsAllEvents says whether Crossplane's circuit breaker is certainly closed. Only Pods on a node cause enough events to open it. Hundreds
-// of new Chromas can then wait for an event, instead of keeping Crossplane busy with reconciliations that change nothing.
+// getsAllEvents says whether Crossplane's circuit breaker is very likely closed: a Chroma that never had a node has caused few events.
+// Hundreds of new Chromas can then wait for an event, instead of keeping Crossplane busy with reconciliations that change nothing.
+// If the breaker is open after all, a change waits for at most a minute.
 func (w world) getsAllEvents() bool {
 	return w.chroma.Status.Node == "" && (w.pod == nil || w.pod.Spec.NodeName == "") && w.Condition("Responsive").Status != metav1.ConditionFalse
 }
