@@ -19,6 +19,7 @@ const (
 	CommandBackup    = "backup"
 	CommandRestore   = "restore"
 	CommandSnapshots = "snapshots"
+	CommandGateway   = "gateway"
 )
 
 // Prepare a volume for the next server.
@@ -70,6 +71,8 @@ type Watch struct {
 	Certificate string `help:"Folder with the certificate of the proxy. Without it, the proxy does not use TLS."`
 	// History is a pointer, because a user can choose 0.
 	History *time.Duration `help:"How long the log keeps old states. Default: 48h."`
+	// LimitedTokens have a Secret of their own, which an older agent does not read. It would let them open the whole server.
+	LimitedTokens string `help:"Folder with the tokens for one tenant or database."`
 }
 
 func (w *Watch) flags() (string, []flag) {
@@ -82,6 +85,27 @@ func (w *Watch) flags() (string, []flag) {
 		optional(text("tokens", &w.Tokens)),
 		optional(text("certificate", &w.Certificate)),
 		duration("history", &w.History),
+		optional(text("limited-tokens", &w.LimitedTokens)),
+	}
+}
+
+// Gateway holds the requests of clients while the server restarts.
+type Gateway struct {
+	Server      string         `help:"URL of the server." required:""`
+	HoldTimeout *time.Duration `help:"How long a request waits for the server. Default: 60s."`
+	// Tokens is empty if the server is open to everyone.
+	Tokens        string `help:"Folder with the tokens of clients. The gateway holds only requests with a valid token."`
+	LimitedTokens string `help:"Folder with the tokens for one tenant or database."`
+	Certificate   string `help:"Folder with the certificate that the gateway and the server share. Without it, neither uses TLS."`
+}
+
+func (g *Gateway) flags() (string, []flag) {
+	return CommandGateway, []flag{
+		text("server", &g.Server),
+		duration("hold-timeout", &g.HoldTimeout),
+		optional(text("tokens", &g.Tokens)),
+		optional(text("limited-tokens", &g.LimitedTokens)),
+		optional(text("certificate", &g.Certificate)),
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/compatibility"
 )
 
-// A Command is a pointer to Prepare, Watch, Backup, Restore or Snapshots.
+// A Command is a pointer to Prepare, Watch, Gateway, Backup, Restore or Snapshots.
 type Command interface {
 	// flags returns the name of the command, and its flags in the order in which they are written.
 	flags() (string, []flag)

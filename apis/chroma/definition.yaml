@@ -218,6 +218,22 @@ spec:
                         or an ipBlock, like podSelector: {matchLabels: {app: api}}'
                       rule: self.all(peer, has(peer.podSelector) || has(peer.namespaceSelector)
                         || has(peer.ipBlock))
+                  limitedTokensSecret:
+                    description: |-
+                      LimitedTokensSecret has the tokens for one tenant or database: the key is the client's name, the value is YAML with token, tenant,
+                      and optionally database and readOnly. The Secret need not exist. Default: <name>-limited-tokens. Another name restarts the server.
+                    properties:
+                      name:
+                        description: Name of the Secret.
+                        maxLength: 253
+                        type: string
+                        x-kubernetes-validations:
+                        - message: 'name must be the name of a Secret: lowercase letters,
+                            digits, hyphens and dots'
+                          rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                    required:
+                    - name
+                    type: object
                   tlsSecret:
                     description: TLSSecret of type kubernetes.io/tls, for example
                       from cert-manager. With it, the server accepts only TLS.
@@ -252,6 +268,12 @@ spec:
                 required:
                 - tokensSecret
                 type: object
+                x-kubernetes-validations:
+                - fieldPath: .limitedTokensSecret
+                  message: 'limitedTokensSecret must be another Secret than tokensSecret,
+                    whose tokens open the whole server: choose another name'
+                  rule: '!has(self.limitedTokensSecret) || self.limitedTokensSecret.name
+                    != self.tokensSecret.name'
               affinity:
                 description: Affinity of the Pod. The Pods of backups get its nodeAffinity.
                 properties:

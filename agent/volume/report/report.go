@@ -12,7 +12,7 @@ const (
 	Port = 8001
 	// PortBackups of the agent needs TLS and the token for backups.
 	PortBackups = 8003
-	// PathVolume answers GET with a Volume.
+	// PathVolume answers GET with a Volume. Where limited tokens exist, its names need a token for the whole server.
 	PathVolume = "/volume"
 	// PathCheck takes POST: the next start of the Pod compares every vector. The answer has no body.
 	PathCheck = "/check"
@@ -68,6 +68,8 @@ type Volume struct {
 	// Product and Version of the server.
 	Product chroma.Product `json:"product,omitempty"`
 	Version string         `json:"version,omitempty"`
+	// OnlyTotals says that the names of collections are left out, because the caller has no token for the whole server.
+	OnlyTotals bool `json:"onlyTotals,omitempty"`
 }
 
 // A CompactEstimate says what a request to compact would do. Sizes are in bytes.

@@ -15,6 +15,11 @@ import (
 func (in *Access) DeepCopyInto(out *Access) {
 	*out = *in
 	out.TokensSecret = in.TokensSecret
+	if in.LimitedTokensSecret != nil {
+		in, out := &in.LimitedTokensSecret, &out.LimitedTokensSecret
+		*out = new(SecretReference)
+		**out = **in
+	}
 	if in.TLSSecret != nil {
 		in, out := &in.TLSSecret, &out.TLSSecret
 		*out = new(SecretReference)

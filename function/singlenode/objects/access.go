@@ -20,13 +20,14 @@ const (
 	// hiddenPort of a server behind the agent. It listens on localhost only.
 	hiddenPort = "8002"
 
-	tokensPath, certificatePath = "/tokens", "/certificate"
+	tokensPath, limitedTokensPath, certificatePath = "/tokens", "/limited-tokens", "/certificate"
 )
 
 // The volumes of the agent with the Secrets in spec.access.
 const (
-	VolumeTokens      = "tokens"
-	VolumeCertificate = "certificate"
+	VolumeTokens        = "tokens"
+	VolumeLimitedTokens = "limited-tokens"
+	VolumeCertificate   = "certificate"
 )
 
 // hide a server from everything but the agent in its Pod. The variables precede the configuration file.
@@ -42,6 +43,13 @@ func WithAccess(pod *applycorev1.PodApplyConfiguration, access chroma.Access) *a
 	proxy := arguments.Watch{Folder: DataPath, Server: "http://127.0.0.1:" + hiddenPort, Tokens: tokensPath}
 	pod.Spec.WithVolumes(secretVolume(VolumeTokens, access.TokensSecret))
 	mounts := []*applycorev1.VolumeMountApplyConfiguration{applycorev1.VolumeMount().WithName(VolumeTokens).WithMountPath(tokensPath).WithReadOnly(true)}
+	if limited := access.LimitedTokensSecretName(pod.Labels[chroma.LabelChroma]); limited != "" {
+		proxy.LimitedTokens = limitedTokensPath
+		volume := secretVolume(VolumeLimitedTokens, chroma.SecretReference{Name: limited})
+		volume.Secret.WithOptional(true) // The first limited token then needs no restart.
+		pod.Spec.WithVolumes(volume)
+		mounts = append(mounts, applycorev1.VolumeMount().WithName(VolumeLimitedTokens).WithMountPath(limitedTokensPath).WithReadOnly(true))
+	}
 	if access.TLSSecret != nil {
 		proxy.Certificate = certificatePath
 		pod.Spec.WithVolumes(secretVolume(VolumeCertificate, *access.TLSSecret))

@@ -30,6 +30,7 @@ type userSet struct {
 	Affinity          *corev1.Affinity          `json:"affinity,omitempty"`
 	ServiceAccount    chroma.ServiceAccountName `json:"serviceAccount,omitempty"`
 	PullSecrets       []chroma.SecretReference  `json:"pullSecrets,omitempty"`
+	LimitedTokens     *chroma.SecretReference   `json:"limitedTokens,omitempty"`
 }
 
 // UserHash of what a user set of the Pod. Only another hash replaces the Pod, not a newer version of the function.
@@ -49,7 +50,7 @@ func UserHash(spec *chroma.ChromaSpec, image string) string {
 		set.Config = c
 	}
 	if spec.Access != nil {
-		set.Tokens = spec.Access.TokensSecret.Name
+		set.Tokens, set.LimitedTokens = spec.Access.TokensSecret.Name, spec.Access.LimitedTokensSecret
 		if spec.Access.TLSSecret != nil {
 			set.Certificate = spec.Access.TLSSecret.Name
 		}
