@@ -73,9 +73,9 @@ spec:
         properties:
           spec:
             description: |-
-              ChromaSpec is the desired state. In mode distributed, the API server refuses access, affinity, backup, hibernate, imagePullSecrets,
-              podMetadata, serviceAccountName, telemetry, storage.history, storage.keepLog, storage.metadata and storage.source. The other fields of a
-              single-node Chroma have no effect there, and the condition FieldsIgnored lists them.
+              ChromaSpec is the desired state. In mode distributed, the API server refuses access, affinity, backup, gateway, hibernate,
+              imagePullSecrets, podMetadata, serviceAccountName, telemetry, storage.history, storage.keepLog, storage.metadata and storage.source. The other
+              fields of a single-node Chroma have no effect there, and the condition FieldsIgnored lists them.
             properties:
               access:
                 description: Access lets only clients with a token reach the server.
@@ -5567,6 +5567,144 @@ spec:
                 - postgres
                 - version
                 type: object
+              gateway:
+                description: Gateway holds the requests of clients while the server
+                  restarts. Adding, changing or removing it does not restart the server.
+                properties:
+                  holdTimeout:
+                    description: 'HoldTimeout is how long a request waits for the
+                      server, from 1s to 10m. After that, the client gets 503. Default:
+                      60s.'
+                    maxLength: 64
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: holdTimeout must be a duration from 1s to 10m with
+                        the units m or s, like 60s
+                      rule: type(self) == string && self.matches(r'^([0-9]{1,4}([.][0-9]{1,3})?[hms]){1,3}$')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('10m')
+                  podMetadata:
+                    description: PodMetadata has labels and annotations for the Pods
+                      of the gateway. They do not get those in spec.podMetadata.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: Annotations to add. The keys of chroma.chromadotnet.org
+                          and crossplane.io are reserved.
+                        maxProperties: 64
+                        type: object
+                        x-kubernetes-map-type: atomic
+                        x-kubernetes-validations:
+                        - message: an annotation key is a name of at most 63 letters,
+                            digits and - _ . that begins and ends with a letter or
+                            digit, optionally after a lowercase domain and a slash,
+                            like karpenter.sh/do-not-disrupt
+                          rule: self.all(key, key.matches(r'^([^/]{1,253}/)?[^/]{1,63}$')
+                            && key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]$'))
+                        - message: 'the annotations of chroma.chromadotnet.org and
+                            crossplane.io are reserved for the function and Crossplane:
+                            remove them'
+                          rule: self.all(key, !key.matches(r'^([^/]*[.])?(chroma[.]chromadotnet[.]org|crossplane[.]io)/'))
+                      labels:
+                        additionalProperties:
+                          description: A LabelValue has at most 63 letters, digits
+                            and characters of -_.
+                          maxLength: 63
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 'a label value has only letters, digits and -
+                              _ . and begins and ends with a letter or digit: put
+                              other text into an annotation'
+                            rule: self.matches(r'^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$')
+                        description: |-
+                          Labels to add. The keys of chroma.chromadotnet.org and crossplane.io are reserved, as are app.kubernetes.io/name, instance, component
+                          and managed-by.
+                        maxProperties: 64
+                        type: object
+                        x-kubernetes-map-type: atomic
+                        x-kubernetes-validations:
+                        - message: a label key is a name of at most 63 letters, digits
+                            and - _ . that begins and ends with a letter or digit,
+                            optionally after a lowercase domain and a slash, like
+                            example.org/team
+                          rule: self.all(key, key.matches(r'^([^/]{1,253}/)?[^/]{1,63}$')
+                            && key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]$'))
+                        - message: 'the labels of chroma.chromadotnet.org and crossplane.io
+                            are reserved for the function and Crossplane: remove them'
+                          rule: self.all(key, !key.matches(r'^([^/]*[.])?(chroma[.]chromadotnet[.]org|crossplane[.]io)/'))
+                        - message: 'the function sets the labels app.kubernetes.io/name,
+                            instance, component and managed-by: remove them, or use
+                            app.kubernetes.io/part-of'
+                          rule: self.all(key, !key.matches(r'^app[.]kubernetes[.]io/(name|instance|component|managed-by)$'))
+                    type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .labels
+                      message: 'Kubernetes finds the Pods of a Job by the labels job-name,
+                        controller-uid and those of batch.kubernetes.io: remove them'
+                      rule: '!has(self.labels) || self.labels.all(key, !key.matches(r''^(batch[.]kubernetes[.]io/|(job-name|controller-uid)$)''))'
+                    - fieldPath: .annotations
+                      message: 'annotations for AppArmor, seccomp and static Pods
+                        would change how the Pod is secured: remove them'
+                      rule: '!has(self.annotations) || self.annotations.all(key, !key.matches(r''^([^/]*[.]security[.](alpha|beta)[.]kubernetes[.]io/|kubernetes[.]io/config[.])''))'
+                  replicas:
+                    default: 2
+                    description: Replicas is the number of Pods, from 1 to 8. With
+                      1, requests fail while this Pod is evicted.
+                    format: int32
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: 'replicas must be from 1 to 8: to run without a gateway,
+                        remove spec.gateway'
+                      rule: self >= 1 && self <= 8
+                  resources:
+                    description: |-
+                      Resources of the gateway's container. If cpu or memory is not named, it requests 50m and 64Mi. Its limits are 256Mi, and the
+                      CPU limit of the server.
+                    properties:
+                      limits:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          maxLength: 64
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          x-kubernetes-int-or-string: true
+                        description: Limits are the most that the container can use.
+                        maxProperties: 32
+                        type: object
+                      requests:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          maxLength: 64
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          x-kubernetes-int-or-string: true
+                        description: Requests are what the scheduler reserves.
+                        maxProperties: 32
+                        type: object
+                    type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .requests
+                      message: 'requests must be quantities of at least 0, like cpu:
+                        500m or memory: 2Gi'
+                      rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
+                        && quantity(string(self.requests[name])).compareTo(quantity(''0''))
+                        >= 0)'
+                    - fieldPath: .limits
+                      message: 'limits must be quantities of at least 0, like cpu:
+                        500m or memory: 2Gi'
+                      rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
+                        && quantity(string(self.limits[name])).compareTo(quantity(''0''))
+                        >= 0)'
+                    - fieldPath: .requests
+                      message: 'requests must not be above limits: lower the request
+                        or raise the limit'
+                      rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
+                        !(name in self.limits) || !isQuantity(string(self.requests[name]))
+                        || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
+                        <= 0)'
+                type: object
               hibernate:
                 description: Hibernate stops the server of a single-node Chroma. The
                   volume, the Service and the version record stay.
@@ -6176,6 +6314,11 @@ spec:
                 Postgres and the bucket'
               reason: FieldValueForbidden
               rule: self.mode != 'distributed' || !has(self.backup)
+            - fieldPath: .gateway
+              message: 'gateway is only for mode single-node: remove it, and run several
+                replicas of the frontend'
+              reason: FieldValueForbidden
+              rule: self.mode != 'distributed' || !has(self.gateway)
             - fieldPath: .hibernate
               message: 'hibernate is only for mode single-node: remove it'
               reason: FieldValueForbidden

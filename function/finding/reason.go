@@ -115,6 +115,23 @@ const (
 	BackupRepositoryDamaged Reason = "BackupRepositoryDamaged"
 )
 
+// GatewayReady says whether clients reach a single-node Chroma through its gateway. It appears with the first gateway in the spec.
+const GatewayReady ConditionType = "GatewayReady"
+
+// Reasons of GatewayReady.
+const (
+	GatewayAvailable   Reason = "GatewayAvailable"
+	GatewayStarting    Reason = "GatewayStarting"
+	GatewayDegraded    Reason = "GatewayDegraded"
+	GatewayUnavailable Reason = "GatewayUnavailable"
+	GatewayPodsRefused Reason = "GatewayPodsRefused"
+	GatewayRefused     Reason = "GatewayRefused"
+	GatewayNeedsAgent  Reason = "GatewayNeedsAgent"
+	GatewayNeedsSecret Reason = "GatewayNeedsSecret"
+	GatewayStopping    Reason = "GatewayStopping"
+	GatewayDisabled    Reason = "GatewayDisabled"
+)
+
 // Reasons of ServerReady for a server that is stopped or waits for its data.
 const (
 	Hibernated        Reason = "Hibernated"

@@ -174,8 +174,11 @@ type BackupFailure struct {
 
 // BackupName of the CronJob, of the Service through which it reads the data, and of the Secret that users should create. The name of a
 // CronJob has at most 52 characters, so a long name ends with a hash.
-func BackupName(chroma string) string {
-	const longest, suffix, hash = 52, "-backup", 9
+func BackupName(chroma string) string { return shortened(chroma, "-backup", 52) }
+
+// shortened is the name of a Chroma with a suffix. If that is too long, a hash replaces the end of the Chroma's name.
+func shortened(chroma, suffix string, longest int) string {
+	const hash = 9
 	if len(chroma)+len(suffix) <= longest {
 		return chroma + suffix
 	}

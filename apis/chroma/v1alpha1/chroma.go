@@ -66,15 +66,16 @@ type Chroma struct {
 	Status ChromaStatus `json:"status,omitempty"`
 }
 
-// ChromaSpec is the desired state. In mode distributed, the API server refuses access, affinity, backup, hibernate, imagePullSecrets,
-// podMetadata, serviceAccountName, telemetry, storage.history, storage.keepLog, storage.metadata and storage.source. The other fields of a
-// single-node Chroma have no effect there, and the condition FieldsIgnored lists them.
+// ChromaSpec is the desired state. In mode distributed, the API server refuses access, affinity, backup, gateway, hibernate,
+// imagePullSecrets, podMetadata, serviceAccountName, telemetry, storage.history, storage.keepLog, storage.metadata and storage.source. The other
+// fields of a single-node Chroma have no effect there, and the condition FieldsIgnored lists them.
 //
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'single-node' || (has(self.storage) && has(self.storage.size))`,message="a single-node Chroma needs storage.size: set the size of its volume, for example storage: {size: 10Gi}",fieldPath=`.storage`,reason=FieldValueRequired
 // +kubebuilder:validation:XValidation:rule=`self.mode == 'distributed' || !has(self.distributed)`,message="distributed is only for mode distributed: remove it, or create another Chroma with mode: distributed",fieldPath=`.distributed`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || has(self.distributed)`,message="mode distributed needs distributed: set its version, postgres and objectStorage",fieldPath=`.distributed`,reason=FieldValueRequired
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.access)`,message="access is only for mode single-node: remove it, and put a proxy that checks tokens in front of the frontend",fieldPath=`.access`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.backup)`,message="backup is only for mode single-node: remove it, and back up Postgres and the bucket",fieldPath=`.backup`,reason=FieldValueForbidden
+// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.gateway)`,message="gateway is only for mode single-node: remove it, and run several replicas of the frontend",fieldPath=`.gateway`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.hibernate) || !self.hibernate`,message="hibernate is only for mode single-node: remove it",fieldPath=`.hibernate`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.telemetry)`,message="telemetry is only for mode single-node: remove it, and create a Service otel-collector in the namespace of this Chroma",fieldPath=`.telemetry`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.podMetadata)`,message="podMetadata is only for mode single-node: remove it",fieldPath=`.podMetadata`,reason=FieldValueForbidden
@@ -170,6 +171,10 @@ type ChromaSpec struct {
 	// Access lets only clients with a token reach the server. Without it, everyone who can reach the Service can read and change the data.
 	// +optional
 	Access *Access `json:"access,omitempty"`
+
+	// Gateway holds the requests of clients while the server restarts. Adding, changing or removing it does not restart the server.
+	// +optional
+	Gateway *Gateway `json:"gateway,omitempty"`
 
 	// Backup saves the data of a single-node Chroma on a schedule.
 	// +optional

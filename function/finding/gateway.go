@@ -1,0 +1,34 @@
+package finding
+
+// Gateway is the part of the table for the gateway of a single-node Chroma.
+//
+// <gateway> is its Deployment, and <service> the Service for clients.
+func Gateway() []Entry {
+	pods := do("To see why", "kubectl describe pods -n <namespace> -l "+gatewayPods)
+	log := do("To read the log", "kubectl logs -n <namespace> -l "+gatewayPods+" --prefix --tail=20")
+	edit := do("To correct spec.gateway", "kubectl edit chroma <name> -n <namespace>")
+	return []Entry{
+		good(GatewayAvailable, on(GatewayReady), "Service <service> leads to the gateway, which holds requests for up to <hold-timeout> while the server restarts."),
+		waiting(GatewayStarting, on(GatewayReady), "The gateway is starting. It gets clients after it has reached the server.", pods, log).
+			because("A Service that leads to the server changes only when a Pod of the gateway is ready."),
+		problem(GatewayDegraded, on(GatewayReady), "The gateway holds requests, but not all Pods of Deployment <gateway> are ready and up to date.", pods, log),
+		problem(GatewayUnavailable, on(GatewayReady), "No Pod of Deployment <gateway> is ready.", pods, log,
+			do("To let clients reach the server directly", "kubectl patch chroma <name> -n <namespace> --type=merge -p", `{"spec":{"gateway":null}}`)).
+			because("A Pod of the gateway is ready after it has reached the server. A NetworkPolicy or a service mesh can prevent this."),
+		problem(GatewayPodsRefused, on(GatewayReady), "The API server refuses the Pods of Deployment <gateway>.",
+			do("Correct the cause, like a quota. To change spec.gateway", "kubectl edit chroma <name> -n <namespace>")),
+		problem(GatewayRefused, on(GatewayReady), "The API server refused the gateway's Deployment, PodDisruptionBudget or Service.",
+			do("To see why", "kubectl events -n <events> --for=<xr>"),
+			do("Correct the cause. To check the permissions of Crossplane", "kubectl chroma check <name> -n <namespace>"), edit),
+		problem(GatewayNeedsAgent, on(GatewayReady), "The gateway needs the image of the agent. An existing gateway keeps its image.",
+			advise("Set agent.mode and agent.image in the Input of the Composition, or remove spec.gateway.")),
+		problem(GatewayNeedsSecret, on(GatewayReady), "New Pods of the gateway cannot start: Secret <secret> in spec.access does not exist.",
+			do("Create the Secret, or correct its name", "kubectl edit chroma <name> -n <namespace>")),
+		waiting(GatewayStopping, on(GatewayReady), "spec.gateway is not set. The gateway stops after Service <service> leads to the server.", pods).
+			because("Its Pods first finish their requests."),
+		good(GatewayDisabled, on(GatewayReady), "spec.gateway is not set, so requests fail while the server restarts."),
+	}
+}
+
+// gatewayPods selects the Pods of the gateway of a Chroma.
+const gatewayPods = "chroma.chromadotnet.org/chroma=<name>,app.kubernetes.io/component=gateway"
