@@ -26,10 +26,10 @@ func (w Watch) history() http.Handler {
 	counter := newCounter(func(ctx context.Context, period volume.Period, found func(report.Activity) error) error {
 		return volume.CountWrites(ctx, w.Folder, period, found)
 	})
-	if w.Tokens == "" {
+	if w.tokens == nil {
 		return counter
 	}
-	return access.ProtectHistory(w.Tokens, counter)
+	return access.ProtectHistory(w.tokens, counter)
 }
 
 // A counter runs one count at a time: the agent has little memory and CPU time, and may also be the proxy.

@@ -65,7 +65,7 @@ func (m volumeMetrics) Collect(out chan<- prometheus.Metric) {
 	info := prometheus.NewDesc("chroma_info", "Version of the server.", []string{"product", "version"}, nil)
 	found, err := m.get()
 	if err != nil {
-		out <- prometheus.NewInvalidMetric(info, err)
+		out <- prometheus.NewInvalidMetric(info, errHidden)
 		return
 	}
 	out <- prometheus.MustNewConstMetric(info, prometheus.GaugeValue, 1, string(found.Product), found.Version)

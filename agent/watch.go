@@ -41,6 +41,8 @@ type Watch struct {
 	state    *sync.Mutex
 	requests requests
 	volume   *described
+	// tokens is nil without the proxy.
+	tokens *access.Tokens
 }
 
 // Run until the Pod ends. Other failures than of the proxy are only logged: a container that fails makes the Pod unready.
@@ -63,6 +65,7 @@ func (w Watch) Run(ctx context.Context, out io.Writer) error {
 	clients := sync.WaitGroup{}
 	defer clients.Wait()
 	if w.Tokens != "" {
+		w.tokens = access.NewTokens(w.Tokens, w.LimitedTokens, log)
 		if err := w.protect(ctx, out, &clients); err != nil {
 			return err // Nobody can reach the server until the agent runs again.
 		}
@@ -88,9 +91,12 @@ func (w Watch) protect(ctx context.Context, out io.Writer, clients *sync.WaitGro
 	if err != nil {
 		return fmt.Errorf("cannot serve clients: %w", err)
 	}
-	proxy := access.New(server, w.Tokens, access.Log(slog.New(slog.NewJSONHandler(out, nil))), w.requests.observe)
+	owners := func(ctx context.Context, id string, found func(id, tenant, database string)) error {
+		return volume.Owners(ctx, w.Folder, id, found)
+	}
+	proxy := access.New(server, w.tokens, owners, access.Log(slog.New(slog.NewJSONHandler(out, nil))), w.requests.observe)
 	clients.Go(func() {
-		if err := access.Serve(ctx, listener, w.Certificate, proxy); err != nil {
+		if err := (access.Server{Certificate: w.Certificate}).Serve(ctx, listener, proxy); err != nil {
 			fmt.Fprintln(out, err)
 		}
 	})
@@ -130,11 +136,19 @@ func (w Watch) locked(change func() error) error {
 	return change()
 }
 
+// errHidden replaces an error that could name a collection.
+var errHidden = errors.New("cannot read the volume: kubectl chroma status shows why")
+
 // forPlugin serves the plugin and Prometheus.
 func (w Watch) forPlugin() http.Handler {
 	routes := http.NewServeMux()
-	routes.HandleFunc("GET "+report.PathVolume, func(response http.ResponseWriter, _ *http.Request) {
+	routes.HandleFunc("GET "+report.PathVolume, func(response http.ResponseWriter, request *http.Request) {
 		found, err := w.volume.get()
+		if w.tokens != nil && w.tokens.HidesNames(request.Header) {
+			if found = found.Totals(); err != nil {
+				err = errHidden
+			}
+		}
 		if err != nil {
 			http.Error(response, err.Error(), http.StatusInternalServerError)
 			return

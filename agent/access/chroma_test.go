@@ -117,8 +117,8 @@ func TestRoutes(t *testing.T) {
 			want[strings.ToUpper(method)+" "+path] = operation.OperationID
 		}
 	}
-	for _, route := range routesOfChroma() {
-		got[route.method+" "+strings.Join(route.segments, "/")] = route.operation
+	for _, route := range parseRoutes(routes) {
+		got[route.method+" "+strings.Join(route.segments, "/")] = route.name
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-Chroma, +table:\n%s", diff)

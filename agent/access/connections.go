@@ -12,7 +12,7 @@ import (
 const (
 	// mostUnauthenticated are the connections on which no client has sent a valid token yet. Each can take 0.3 MB of the 256 MB that the agent has.
 	mostUnauthenticated = 400
-	// mostAuthenticated are the other connections.
+	// mostAuthenticated are the other connections, unless a Server has another limit.
 	mostAuthenticated = 1000
 	// shortest is how long a client has at least to send its token.
 	shortest = 500 * time.Millisecond
@@ -24,6 +24,9 @@ type connections struct {
 	mutex           sync.Mutex
 	unauthenticated []opened
 	authenticated   map[net.Conn]bool
+	// most authenticated connections.
+	most       int
+	lastClosed time.Time
 }
 
 // An opened connection.
@@ -45,7 +48,15 @@ func (c *connections) changed(connection net.Conn, state http.ConnState) {
 		defer c.mutex.Unlock()
 		delete(c.authenticated, connection)
 		c.remove(connection)
+		c.lastClosed = time.Now()
 	}
+}
+
+// noneFor says whether no connection has been open for some time.
+func (c *connections) noneFor(duration time.Duration) bool {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return len(c.authenticated)+len(c.unauthenticated) == 0 && time.Since(c.lastClosed) > duration
 }
 
 // add an unauthenticated connection. It must wait if the oldest one had too little time.
@@ -75,7 +86,7 @@ func (c *connections) admit(connection net.Conn) bool {
 	if c.authenticated[connection] {
 		return true
 	}
-	if len(c.authenticated) == mostAuthenticated {
+	if len(c.authenticated) == c.most {
 		return false
 	}
 	c.authenticated[connection] = true

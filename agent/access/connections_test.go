@@ -60,7 +60,7 @@ func TestManyConnections(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ctx, stop := context.WithCancel(t.Context())
 				listener, ended := make(pipeListener), make(chan error)
-				go func() { ended <- Serve(ctx, listener, "", New(&url.URL{}, tokens)) }()
+				go func() { ended <- Server{}.Serve(ctx, listener, New(&url.URL{}, tokensIn(tokens), nil)) }()
 				defer func() { stop(); <-ended }()
 				began, others := time.Now(), atomic.Int64{}
 				for range test.others {

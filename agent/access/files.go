@@ -1,23 +1,15 @@
 package access
 
 import (
-	"crypto/sha256"
-	"crypto/subtle"
 	"crypto/tls"
+	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"time"
-
-	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
-
-// authorization is the other header in which Chroma's clients send a token.
-const authorization = "Authorization"
 
 // outdated is the age at which files are read again. The kubelet needs about a minute to update them anyway.
 const outdated = time.Second
@@ -48,71 +40,47 @@ func (r *reloaded[T]) get() (T, error) {
 	return r.value, err
 }
 
-// certificates returns the certificate of a folder with the files of a Secret of type kubernetes.io/tls. The tokens need reloaded anyway, so it
+// Certificates returns the certificate of a folder with the files of a Secret of type kubernetes.io/tls. The tokens need reloaded anyway, so it
 // is simpler than the certwatcher of controller-runtime.
-func certificates(folder string) func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-	files := newReloaded(func() (*tls.Certificate, error) {
+func Certificates(folder string) func() (*tls.Certificate, error) {
+	return newReloaded(func() (*tls.Certificate, error) {
 		pair, err := tls.LoadX509KeyPair(filepath.Join(folder, "tls.crt"), filepath.Join(folder, "tls.key"))
 		if err != nil {
 			return nil, fmt.Errorf("cannot read the certificate: %w", err)
 		}
 		return &pair, nil
-	})
-	return func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return files.get() }
+	}).get
 }
 
-// A client has a token.
-type client struct {
-	name     string
-	readOnly bool
+// A mountedSecret is a folder that the kubelet updates. Without a folder, it is empty.
+type mountedSecret struct {
+	folder string
+	// version is the folder to which the kubelet's link led when data was read. Empty: there is no such link.
+	version string
+	data    map[string][]byte
 }
 
-// A tokenSet has the clients by the hash of their token, so that all comparisons take the same time.
-type tokenSet map[[sha256.Size]byte]client
+var errUpdated = errors.New("the kubelet is updating the Secret")
 
-// readTokens of a mounted Secret. An empty token would let everybody in.
-func readTokens(folder string) (tokenSet, error) {
+// updated returns the current files, all of one version. It does not read a thousand files again if the version is the same.
+func (s mountedSecret) updated() (_ mountedSecret, changed bool, _ error) {
+	currentVersion := func() string {
+		version, _ := os.Readlink(filepath.Join(s.folder, "..data"))
+		return version
+	}
+	if s.folder == "" || s.version != "" && s.version == currentVersion() {
+		return s, false, nil
+	}
+	next := mountedSecret{folder: s.folder, version: currentVersion(), data: map[string][]byte{}}
+	folder := filepath.Join(s.folder, next.version)
 	files, err := os.ReadDir(folder)
-	if err != nil {
-		return nil, err
-	}
-	tokens := tokenSet{}
 	for _, file := range files {
-		name := file.Name()
-		if strings.HasPrefix(name, "..") { // The kubelet's own.
-			continue
+		if err == nil && !strings.HasPrefix(file.Name(), "..") { // These are the kubelet's own.
+			next.data[file.Name()], err = os.ReadFile(filepath.Join(folder, file.Name()))
 		}
-		text, err := os.ReadFile(filepath.Join(folder, name))
-		if err != nil {
-			return nil, err
-		}
-		token := strings.TrimSpace(string(text))
-		hash := hashOf(token)
-		if other, twice := tokens[hash]; token == "" || twice && other.readOnly {
-			continue
-		}
-		tokens[hash] = client{name: name, readOnly: strings.HasPrefix(name, v1alpha1.ReaderPrefix)}
 	}
-	return tokens, nil
+	if err == nil && next.version != currentVersion() {
+		err = errUpdated
+	}
+	return next, true, err
 }
-
-// client that sent a request. A request with several tokens has none.
-func (t tokenSet) client(header http.Header) (found client, ok bool) {
-	values := slices.Concat(header.Values(authorization), header.Values(v1alpha1.TokenHeader))
-	if len(values) != 1 {
-		return client{}, false
-	}
-	token := values[0]
-	if scheme, rest, _ := strings.Cut(token, " "); strings.EqualFold(scheme, "Bearer") {
-		token = rest
-	}
-	given := hashOf(token)
-	for hash, client := range t {
-		if subtle.ConstantTimeCompare(hash[:], given[:]) == 1 {
-			found, ok = client, true
-		}
-	}
-	return found, ok
-}
-
-func hashOf(token string) [sha256.Size]byte { return sha256.Sum256([]byte(token)) }

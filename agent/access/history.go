@@ -4,30 +4,22 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
-	"maps"
 	"net/http"
 )
 
-// HistoryToken derives a token that opens only the history, which has no data. The agent's port has no TLS, so the plugin sends this
-// token. It does not reveal the client's token, and the proxy refuses it.
-func HistoryToken(token string) string { return historyToken(hashOf(token)) }
-
-func historyToken(hash [sha256.Size]byte) string {
+// HistoryToken derives a token that opens only the history and the names of collections, but no data. The agent's port has no TLS, so the
+// plugin sends this token. It does not reveal the client's token, and the proxy refuses it.
+func HistoryToken(token string) string {
+	hash := hashOf(token)
 	mac := hmac.New(sha256.New, hash[:])
 	mac.Write([]byte("history"))
 	return hex.EncodeToString(mac.Sum(nil))
 }
 
 // ProtectHistory lets only clients with a token for the whole server through, because the history names the collections of all tenants.
-// The folder has the tokens.
-func ProtectHistory(folder string, history http.Handler) http.Handler {
-	accepted := newReloaded(func() (tokenSet, error) {
-		tokens, err := readTokens(folder)
-		return tokens.forHistory(), err
-	})
+func ProtectHistory(tokens *Tokens, history http.Handler) http.Handler {
 	return http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
-		tokens, _ := accepted.get() // Without tokens, every client is refused.
-		if _, found := tokens.client(request.Header); !found {
+		if !tokens.current().seesAllNames(request.Header) {
 			response.Header().Set("WWW-Authenticate", "Bearer")
 			http.Error(response, "the history needs a token for the whole server", http.StatusUnauthorized)
 			return
@@ -36,11 +28,14 @@ func ProtectHistory(folder string, history http.Handler) http.Handler {
 	})
 }
 
-// forHistory returns the tokens that can read all tenants, and the tokens that derive from them. Full and read-only tokens both can.
-func (t tokenSet) forHistory() tokenSet {
-	out := maps.Clone(t)
-	for hash, client := range t {
-		out[hashOf(historyToken(hash))] = client
-	}
-	return out
+// HidesNames says whether a caller of the agent's port gets only totals. Without limited tokens, no tenant is kept from the others.
+func (t *Tokens) HidesNames(header http.Header) bool {
+	tokens, err := t.files.get()
+	return err != nil || tokens.anyLimited && !tokens.seesAllNames(header)
+}
+
+func (t tokenSet) seesAllNames(header http.Header) bool {
+	hash, sent := tokenIn(header)
+	client, known := t.clients[hash]
+	return sent && (known && !client.Limited() || t.derived[hash])
 }

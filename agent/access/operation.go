@@ -2,36 +2,98 @@ package access
 
 import (
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
+
+	"github.com/function-chroma/function-chroma/agent/access/token"
+)
+
+// An Effect of an operation on the data.
+type Effect string
+
+// The effects.
+const (
+	// Reads changes nothing.
+	Reads Effect = "reads"
+	// Writes changes nothing until the server has the whole body.
+	Writes Effect = "writes"
+	// Deletes what a GET of the same path returns.
+	Deletes Effect = "deletes"
+	// Changes can do anything, even without a body.
+	Changes Effect = "changes"
+)
+
+// A reach is the data that an operation reads or changes.
+type reach string
+
+const (
+	reachNothing    reach = "nothing"
+	reachServer     reach = "server"
+	reachTenantName reach = "tenant-name"
+	reachTenant     reach = "tenant"
+	reachDatabase   reach = "database"
+	// reachCollection is the collection with the ID in the path. Chroma does not check that it is in the database of the path.
+	reachCollection reach = "collection"
 )
 
 // An operation of Chroma's API.
 type operation struct {
 	// name in Chroma's OpenAPI document.
-	name string
-	// reads says that it changes nothing.
-	reads bool
+	name   string
+	effect Effect
+	reach  reach
 }
 
-// operationOf a request, and the collection in its path. A route that is not known counts as a change. Chroma compares the path as the client
-// sent it, without decoding it. So the path here must be the escaped one.
-func operationOf(routes []route, method, path string) (found operation, collection string) {
+// A call of an operation, with the parameters in its path.
+type call struct {
+	operation
+
+	scope token.Scope
+	// collection is an ID or a name, still escaped.
+	collection string
+}
+
+// EffectOf a request.
+func EffectOf(request *http.Request) Effect {
+	return callOf(request.Method, request.URL.EscapedPath()).effect
+}
+
+// callOf a request. A route that is not known can change all data. Chroma compares the path as the client sent it, and decodes only the
+// parameters. So the path here must be the escaped one.
+func callOf(method, path string) call {
 	if method == http.MethodHead {
 		method = http.MethodGet
 	}
 	segments := strings.Split(path, "/")
-	for _, route := range routes {
-		if route.method != method || !route.matches(segments) {
-			continue
+	for i := range routesOfChroma {
+		if route := &routesOfChroma[i]; route.method == method && route.matches(segments) {
+			return route.call(segments)
 		}
-		if i := slices.Index(route.segments, "{collection_id}"); i >= 0 {
-			collection = segments[i]
-		}
-		reads := method == http.MethodGet || slices.Contains([]string{"collection_get", "collection_query", "collection_search"}, route.operation)
-		return operation{name: route.operation, reads: reads}, collection
 	}
-	return operation{name: "unknown"}, ""
+	return call{operation: operation{name: "unknown", effect: Changes, reach: reachServer}}
+}
+
+func (r *route) matches(path []string) bool {
+	return slices.EqualFunc(r.segments, path, func(wanted, segment string) bool {
+		return wanted == segment || strings.HasPrefix(wanted, "{") && segment != ""
+	})
+}
+
+// call of the route with a path that matches. A parameter that cannot be decoded is empty, and no token has such a name.
+func (r *route) call(path []string) call {
+	found := call{operation: r.operation}
+	for i, parameter := range r.segments {
+		switch parameter {
+		case "{tenant}", "{tenant_name}":
+			found.scope.Tenant, _ = url.PathUnescape(path[i])
+		case "{database}":
+			found.scope.Database, _ = url.PathUnescape(path[i])
+		case "{collection_id}":
+			found.collection = path[i]
+		}
+	}
+	return found
 }
 
 // canonical says whether all readers of a path agree on its segments.
@@ -41,69 +103,9 @@ func canonical(path string) bool {
 	}
 	for segment := range strings.SplitSeq(strings.ToLower(path[1:]), "/") {
 		dots := strings.ReplaceAll(segment, "%2e", ".")
-		if segment == "" && path != "/" || dots == "." || dots == ".." || strings.Contains(segment, "%2f") || strings.Contains(segment, "%5c") {
+		if segment == "" && path != "/" && path != "/docs/" || dots == "." || dots == ".." || strings.Contains(segment, "%2f") || strings.Contains(segment, "%5c") {
 			return false
 		}
 	}
 	return true
-}
-
-type route struct {
-	method    string
-	segments  []string
-	operation string
-}
-
-func (r route) matches(path []string) bool {
-	return slices.EqualFunc(r.segments, path, func(wanted, segment string) bool {
-		return wanted == segment || strings.HasPrefix(wanted, "{") && segment != ""
-	})
-}
-
-// routes of Chroma's API. A test compares them with the OpenAPI document of a real server.
-const routes = `
-GET    /api/v2/auth/identity                                                                                  get_user_identity
-GET    /api/v2/collections/{crn}                                                                              get_collection_by_crn
-GET    /api/v2/healthcheck                                                                                    healthcheck
-GET    /api/v2/heartbeat                                                                                      heartbeat
-GET    /api/v2/pre-flight-checks                                                                              pre_flight_checks
-POST   /api/v2/reset                                                                                          reset
-POST   /api/v2/tenants                                                                                        create_tenant
-GET    /api/v2/tenants/{tenant_name}                                                                          get_tenant
-PATCH  /api/v2/tenants/{tenant_name}                                                                          update_tenant
-GET    /api/v2/tenants/{tenant}/databases                                                                     list_databases
-POST   /api/v2/tenants/{tenant}/databases                                                                     create_database
-GET    /api/v2/tenants/{tenant}/databases/{database}                                                          get_database
-DELETE /api/v2/tenants/{tenant}/databases/{database}                                                          delete_database
-GET    /api/v2/tenants/{tenant}/databases/{database}/collections                                              list_collections
-POST   /api/v2/tenants/{tenant}/databases/{database}/collections                                              create_collection
-GET    /api/v2/tenants/{tenant}/databases/{database}/collections/by-id/{collection_id}                        get_collection_by_id
-GET    /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}                              get_collection
-PUT    /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}                              update_collection
-DELETE /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}                              delete_collection
-POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/add                          collection_add
-POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/attached_functions/{name}/detach detach_function
-GET    /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/count                        collection_count
-POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/delete                       collection_delete
-POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/fork                         fork_collection
-GET    /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/fork_count                   fork_count
-POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/functions/attach             attach_function
-GET    /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/functions/{function_name}    get_attached_function
-POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/get                          collection_get
-GET    /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/indexing_status              indexing_status
-POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/query                        collection_query
-POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/search                       collection_search
-POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/update                       collection_update
-POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/upsert                       collection_upsert
-GET    /api/v2/tenants/{tenant}/databases/{database}/collections_count                                        count_collections
-GET    /api/v2/version                                                                                        version
-`
-
-func routesOfChroma() []route {
-	var out []route
-	for line := range strings.Lines(strings.TrimSpace(routes)) {
-		fields := strings.Fields(line)
-		out = append(out, route{method: fields[0], segments: strings.Split(fields[1], "/"), operation: fields[2]})
-	}
-	return out
 }

@@ -10,33 +10,34 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestOperationOf(t *testing.T) {
+func TestCallOf(t *testing.T) {
 	for name, test := range map[string]struct {
 		method, path string
-		want         operation
+		name         string
+		effect       Effect
 		collection   string
 	}{
-		"Query":          {"POST", collection + "/query", operation{"collection_query", true}, "c1"},
-		"Search":         {"POST", collection + "/search", operation{"collection_search", true}, "c1"},
-		"Get":            {"POST", collection + "/get", operation{"collection_get", true}, "c1"},
-		"Count":          {"GET", collection + "/count", operation{"collection_count", true}, "c1"},
-		"Head":           {"HEAD", collection + "/count", operation{"collection_count", true}, "c1"},
-		"Add":            {"POST", collection + "/add", operation{"collection_add", false}, "c1"},
-		"DeleteRecords":  {"POST", collection + "/delete", operation{"collection_delete", false}, "c1"},
-		"CreateIfAbsent": {"POST", database + "/collections", operation{"create_collection", false}, ""},
-		"Databases":      {"GET", "/api/v2/tenants/t/databases", operation{"list_databases", true}, ""},
-		"Reset":          {"POST", "/api/v2/reset", operation{"reset", false}, ""},
-		"V1":             {"POST", "/api/v1/collections/c1/query", operation{"unknown", false}, ""},
-		"AnotherCase":    {"POST", collection + "/Query", operation{"unknown", false}, ""},
-		"EncodedLiteral": {"POST", collection + "/%71uery", operation{"unknown", false}, ""},
-		"SlashAtTheEnd":  {"POST", collection + "/query/", operation{"unknown", false}, ""},
-		"NoCollection":   {"POST", database + "/collections//query", operation{"unknown", false}, ""},
-		"UnknownGet":     {"GET", "/api/v2/delete-everything", operation{"unknown", false}, ""},
+		"Query":          {"POST", collection + "/query", "collection_query", Reads, "c1"},
+		"Search":         {"POST", collection + "/search", "collection_search", Reads, "c1"},
+		"Get":            {"POST", collection + "/get", "collection_get", Reads, "c1"},
+		"Count":          {"GET", collection + "/count", "collection_count", Reads, "c1"},
+		"Head":           {"HEAD", collection + "/count", "collection_count", Reads, "c1"},
+		"Add":            {"POST", collection + "/add", "collection_add", Writes, "c1"},
+		"DeleteRecords":  {"POST", collection + "/delete", "collection_delete", Writes, "c1"},
+		"CreateIfAbsent": {"POST", database + "/collections", "create_collection", Writes, ""},
+		"Databases":      {"GET", "/api/v2/tenants/t/databases", "list_databases", Reads, ""},
+		"Reset":          {"POST", "/api/v2/reset", "reset", Changes, ""},
+		"V1":             {"POST", "/api/v1/collections/c1/query", "unknown", Changes, ""},
+		"AnotherCase":    {"POST", collection + "/Query", "unknown", Changes, ""},
+		"EncodedLiteral": {"POST", collection + "/%71uery", "unknown", Changes, ""},
+		"SlashAtTheEnd":  {"POST", collection + "/query/", "unknown", Changes, ""},
+		"NoCollection":   {"POST", database + "/collections//query", "unknown", Changes, ""},
+		"UnknownGet":     {"GET", "/api/v2/delete-everything", "unknown", Changes, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, collection := operationOf(routesOfChroma(), test.method, test.path)
-			if diff := cmp.Diff(test.want, got, cmp.AllowUnexported(operation{})); diff != "" || collection != test.collection {
-				t.Errorf("operationOf(%s %s): collection %q, want %q; -want, +got:\n%s", test.method, test.path, collection, test.collection, diff)
+			got := callOf(test.method, test.path)
+			if diff := cmp.Diff([]any{test.name, test.effect, test.collection}, []any{got.name, got.effect, got.collection}); diff != "" {
+				t.Errorf("callOf(%s %s): -want, +got:\n%s", test.method, test.path, diff)
 			}
 		})
 	}
@@ -59,14 +60,13 @@ func FuzzReads(f *testing.F) {
 	for _, seed := range []string{"/query", "/query/../add", "%2fadd/query", "/Query", "/query?x=/add", "/get;/add", "/%61dd", "/./query"} {
 		f.Add(http.MethodPost, collection+seed)
 	}
-	table := routesOfChroma()
 	f.Fuzz(func(t *testing.T, method, path string) {
 		parsed, err := url.ParseRequestURI(path)
 		if err != nil {
 			return
 		}
 		escaped := parsed.EscapedPath()
-		if found, _ := operationOf(table, method, escaped); !found.reads || !canonical(escaped) || method == http.MethodGet || method == http.MethodHead {
+		if callOf(method, escaped).effect != Reads || !canonical(escaped) || method == http.MethodGet || method == http.MethodHead {
 			return
 		}
 		lenient, err := url.PathUnescape(escaped)
@@ -74,6 +74,9 @@ func FuzzReads(f *testing.F) {
 			t.Fatal(err)
 		}
 		segments := strings.Split(strings.ToLower(lenient), "/")
+		if len(segments) == 11 && segments[9] == "conditional" && segments[10] == "get" {
+			segments = slices.Delete(segments, 9, 10)
+		}
 		last := segments[len(segments)-1]
 		if method != http.MethodPost || len(segments) != 10 || !slices.Contains([]string{"get", "query", "search"}, last) {
 			t.Errorf("%s %s must count as a change", method, path)

@@ -1,187 +1,115 @@
 // Package access is the proxy in front of a Chroma server. Chroma 1.x has no authentication: the server listens on localhost only, and the
-// proxy lets clients with a token through.
+// proxy lets clients with a token through, to the data that their token opens. The gateway uses its server, its gate and its transport.
 package access
 
 import (
-	"context"
-	"crypto/tls"
-	"errors"
+	"bytes"
+	"encoding/json"
 	"fmt"
-	"log/slog"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httputil"
 	"net/url"
-	"sync"
-	"time"
+	"regexp"
+	"strconv"
 
+	"github.com/function-chroma/function-chroma/agent/access/token"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
-// A Request of a client, as observers see it. It has no data and no token.
-type Request struct {
-	// Client is the key of its token in the Secret. Empty: the request had no valid token.
-	Client string
-	// Collection is the ID or name in the path. Empty: the operation concerns no collection, or the request had no valid token.
-	Collection string
-	// Operation has the name in Chroma's OpenAPI document, like collection_query. It is "unknown" for other requests.
-	Operation string
-	Status    int
-	Duration  time.Duration
-}
-
-// Log each request.
-func Log(logger *slog.Logger) func(Request) {
-	return func(r Request) {
-		logger.Info("request",
-			slog.String("client", r.Client), slog.String("collection", r.Collection), slog.String("operation", r.Operation),
-			slog.Int("status", r.Status), slog.Duration("duration", r.Duration))
+// New returns a proxy for a server. It tells the observers about each request.
+func New(server *url.URL, tokens *Tokens, find FindOwners, observers ...func(Request)) http.Handler {
+	failed := func(response http.ResponseWriter, _ error) {
+		Refuse(response, http.StatusBadGateway, "The Chroma server does not answer. It may be starting.")
 	}
-}
-
-// heartbeat is the path of the kubelet's probes, which have no token. Without a token, a request must have no body: sending it slowly would
-// keep the server busy.
-const heartbeat = "/api/v2/heartbeat"
-
-// statusLeft is the status in the log when a client disconnects before the response. nginx uses the same.
-const statusLeft = 499
-
-// slowest is how long a client can take to send its headers, or the rest of a refused request.
-const slowest = 10 * time.Second
-
-// Serve clients through a proxy until the context ends, and then finish open requests, as the server does. With the folder of a certificate,
-// the proxy accepts only TLS.
-func Serve(ctx context.Context, listener net.Listener, certificate string, proxy http.Handler) error {
-	limited := &connections{authenticated: map[net.Conn]bool{}}
-	server := &http.Server{
-		Handler: proxy, ReadHeaderTimeout: slowest, IdleTimeout: 5 * time.Minute, MaxHeaderBytes: 4 << 10,
-		ConnState: limited.changed, ConnContext: limited.remember,
-		Protocols: &http.Protocols{}, // HTTP/2 lets a client take much more memory for each connection.
-	}
-	server.Protocols.SetHTTP1(true)
-	finished := make(chan error, 1)
-	context.AfterFunc(ctx, func() { finished <- server.Shutdown(context.WithoutCancel(ctx)) })
-	serve := server.Serve
-	if certificate != "" {
-		server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: certificates(certificate)}
-		serve = func(listener net.Listener) error { return server.ServeTLS(listener, "", "") }
-	}
-	if err := serve(listener); !errors.Is(err, http.ErrServerClosed) {
-		return err
-	}
-	return <-finished
-}
-
-// New returns a proxy for a server. It accepts the tokens in a folder, and tells the observers about each request.
-func New(server *url.URL, tokens string, observers ...func(Request)) http.Handler {
-	forward := &httputil.ReverseProxy{
-		Rewrite: func(request *httputil.ProxyRequest) {
-			request.SetURL(server)
-			// With a key for idempotency, http.Transport would send a write again after a lost connection. Chroma does not read the key.
-			for _, header := range []string{authorization, v1alpha1.TokenHeader, "Upgrade", "Connection", "Expect", "Idempotency-Key", "X-Idempotency-Key"} {
-				request.Out.Header.Del(header)
-			}
-			if request.Out.Body != nil {
-				request.Out.Body = &clientBody{ReadCloser: request.Out.Body}
-			}
-		},
-		Transport:  newTransport(),
-		BufferPool: &buffers{},
-		ErrorHandler: func(response http.ResponseWriter, request *http.Request, err error) {
-			if request.Context().Err() != nil || errors.Is(err, errLeft) {
-				response.WriteHeader(statusLeft)
-				return
-			}
-			refuse(response, http.StatusBadGateway, "InternalError", "The Chroma server does not answer. It may be starting.")
-		},
-	}
-	p := proxy{forward: forward, routes: routesOfChroma(), tokens: newReloaded(func() (tokenSet, error) { return readTokens(tokens) })}
-	return http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
-		if request.URL.EscapedPath() == heartbeat && request.Method == http.MethodGet && request.ContentLength == 0 {
-			forward.ServeHTTP(response, request)
-			return
-		}
-		began, recorder, seen := time.Now(), &recorder{ResponseWriter: response}, Request{}
-		defer func() { // If the client disconnects, the handler panics.
-			seen.Status, seen.Duration = recorder.status, time.Since(began)
-			for _, observe := range observers {
-				observe(seen)
-			}
-		}()
-		p.serve(recorder, request, &seen)
-		_ = http.NewResponseController(response).Flush() // The client need not wait for the observers.
-	})
+	p := proxy{forward: NewForwarder(server, NewTransport(&net.Dialer{}), failed, authorization, v1alpha1.TokenHeader), owners: &owners{find: find}}
+	return gate{tokens: tokens, observers: observers, admitted: p.serve, anonymous: p.forward}
 }
 
 type proxy struct {
-	forward http.Handler
-	routes  []route
-	tokens  *reloaded[tokenSet]
+	forward *httputil.ReverseProxy
+	owners  *owners
 }
 
-// serve a request, and describe it.
-func (p proxy) serve(response http.ResponseWriter, request *http.Request, seen *Request) {
-	path := request.URL.EscapedPath()
-	operation, collection := operationOf(p.routes, request.Method, path)
-	tokens, _ := p.tokens.get() // Without tokens, every client is refused.
-	client, found := tokens.client(request.Header)
-	seen.Client, seen.Operation = client.name, operation.name
-	if found { // Otherwise, everybody could fill the log with long names.
-		seen.Collection = collection
-	}
-	// Browsers send no token when they ask whether a page may call the server. Chroma answers this itself.
-	preflight := request.Method == http.MethodOptions && request.Header.Get("Access-Control-Request-Method") != "" && request.ContentLength == 0
-	switch {
-	case !canonical(path):
-		refuse(response, http.StatusBadRequest, "InvalidArgumentError", "The path must not have empty segments, dots or encoded slashes.")
-	case preflight:
-		p.forward.ServeHTTP(response, request)
-	case !found:
-		response.Header().Set("WWW-Authenticate", "Bearer")
-		refuse(response, http.StatusUnauthorized, "AuthorizationError",
-			"This Chroma needs a valid token: send one header, Authorization: Bearer <token> or X-Chroma-Token: <token>.")
-	case !admitted(request):
-		response.Header().Set("Connection", "close")
-		refuse(response, http.StatusServiceUnavailable, "InternalError", "The server has too many connections. Close idle ones.")
-	case client.readOnly && !operation.reads:
-		refuse(response, http.StatusForbidden, "AuthorizationError", "The token of "+client.name+" is read-only: it cannot change anything.")
+// serve a client with a valid token.
+func (p proxy) serve(response http.ResponseWriter, request *http.Request, client token.Client, called call) {
+	switch permission, message := permit(client, called); {
+	case permission == forbidden:
+		Refuse(response, http.StatusForbidden, message)
+	case permission == allowedIfOwned:
+		p.serveIfOwned(response, request, client, called.collection)
+	case permission == allowedIfExisting:
+		p.serveExisting(response, request, client)
+	case called.name == "get_user_identity" && client.Limited():
+		p.replacing(http.StatusOK, http.StatusOK, identityOf(client)).ServeHTTP(response, request)
+	case called.name == "delete_database", called.name == "reset":
+		defer p.owners.forget(called.scope)
+		fallthrough
 	default:
 		p.forward.ServeHTTP(response, request)
 	}
 }
 
-// refuse a request with an error that Chroma's client libraries show.
-func refuse(response http.ResponseWriter, status int, kind, message string) {
-	// The server still reads the rest of a small request. A slow client must not hold the connection.
-	_ = http.NewResponseController(response).SetReadDeadline(time.Now().Add(slowest))
-	response.Header().Set("Content-Type", "application/json")
-	response.WriteHeader(status)
-	fmt.Fprintf(response, `{"error":%q,"message":%q}`, kind, message)
-}
-
-// A recorder keeps the status of a response.
-type recorder struct {
-	http.ResponseWriter
-
-	status int
-}
-
-func (r *recorder) WriteHeader(status int) {
-	r.status = status
-	r.ResponseWriter.WriteHeader(status)
-}
-
-// Unwrap is for http.ResponseController.
-func (r *recorder) Unwrap() http.ResponseWriter { return r.ResponseWriter }
-
-// buffers for copying responses.
-type buffers struct{ sync.Pool }
-
-func (b *buffers) Get() []byte {
-	if buffer, ok := b.Pool.Get().([]byte); ok {
-		return buffer
+// serveIfOwned gives the same answer for a collection of others as for one that does not exist.
+func (p proxy) serveIfOwned(response http.ResponseWriter, request *http.Request, client token.Client, id string) {
+	switch owner, exists, err := p.owners.of(request.Context(), id); {
+	case err != nil:
+		Refuse(response, http.StatusServiceUnavailable, "The agent cannot read which database has this collection. Try again, or run kubectl chroma status.")
+	case !exists || !client.Contains(owner):
+		Refuse(response, http.StatusNotFound, fmt.Sprintf("Collection [%s] does not exist.", id))
+	default:
+		p.forward.ServeHTTP(response, request)
 	}
-	return make([]byte, 32<<10)
 }
 
-func (b *buffers) Put(buffer []byte) { b.Pool.Put(buffer) } //nolint:staticcheck // A slice header is small.
+// largestCreation of a collection that the proxy reads. Its schema has a few kilobytes.
+const largestCreation = 128 << 10
+
+// collectionName is wider than Chroma's rule, but no such name can be another part of a path.
+var collectionName = regexp.MustCompile(`^[a-zA-Z0-9][a-zA-Z0-9._-]*$`)
+
+// serveExisting turns get_or_create into a GET. The server never sees the body, so it cannot create or change a collection.
+func (p proxy) serveExisting(response http.ResponseWriter, request *http.Request, client token.Client) {
+	var creation struct {
+		Name        string `json:"name"`
+		GetOrCreate bool   `json:"get_or_create"` //nolint:tagliatelle // It is Chroma's name.
+	}
+	body, err := io.ReadAll(http.MaxBytesReader(response, request.Body, largestCreation))
+	if err != nil || json.Unmarshal(body, &creation) != nil || !creation.GetOrCreate || !collectionName.MatchString(creation.Name) {
+		Refuse(response, http.StatusForbidden, readOnly(client))
+		return
+	}
+	get := request.Clone(request.Context())
+	get.Method, get.Body, get.ContentLength, get.TransferEncoding = http.MethodGet, http.NoBody, 0, nil
+	get.URL = &url.URL{Path: request.URL.Path + "/" + creation.Name, RawPath: request.URL.EscapedPath() + "/" + creation.Name}
+	get.Header.Del("Expect")
+	missing := errorBody(http.StatusForbidden, fmt.Sprintf("Collection [%s] does not exist. %s", creation.Name, readOnly(client)))
+	p.replacing(http.StatusNotFound, http.StatusForbidden, missing).ServeHTTP(response, get)
+}
+
+// replacing forwards a request, and replaces a response with one status. The server's headers for browsers stay.
+func (p proxy) replacing(status, with int, body []byte) http.Handler {
+	forward := *p.forward
+	forward.ModifyResponse = func(response *http.Response) error {
+		if response.StatusCode != status {
+			return nil
+		}
+		_, _ = io.Copy(io.Discard, response.Body) // The connection can then be used again.
+		_ = response.Body.Close()
+		response.StatusCode, response.Body, response.ContentLength = with, io.NopCloser(bytes.NewReader(body)), int64(len(body))
+		response.Header.Set("Content-Length", strconv.Itoa(len(body)))
+		return nil
+	}
+	return &forward
+}
+
+// identityOf a limited client, in the form of Chroma.
+func identityOf(client token.Client) []byte {
+	databases := []string{}
+	if client.Database != "" {
+		databases = append(databases, client.Database)
+	}
+	body, _ := json.Marshal(map[string]any{"user_id": client.Name, "tenant": client.Tenant, "databases": databases}) //nolint:errchkjson // Strings always encode.
+	return body
+}

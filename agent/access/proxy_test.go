@@ -14,7 +14,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
@@ -190,7 +189,7 @@ func serveWith(t testing.TB, chroma, tokens, certificate string, observers ...fu
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { listener.Close() })
-	go Serve(t.Context(), listener, certificate, New(target, tokens, observers...))
+	go Server{Certificate: certificate}.Serve(t.Context(), listener, New(target, tokensIn(tokens), nil, observers...))
 	return listener.Addr().String()
 }
 
@@ -258,34 +257,4 @@ func TestLogHasNoToken(t *testing.T) {
 	}
 }
 
-func TestRotatedToken(t *testing.T) {
-	folder := secret(t, map[string]string{"app": "old"})
-	tokens := newReloaded(func() (tokenSet, error) { return readTokens(folder) })
-	if _, known := must(t, tokens)[hashOf("old")]; !known {
-		t.Fatal("want the old token")
-	}
-	if err := os.WriteFile(filepath.Join(folder, "app"), []byte("new"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	tokens.last = tokens.last.Add(-outdated)
-	got := must(t, tokens)
-	if diff := cmp.Diff(tokenSet{hashOf("new"): {name: "app"}}, got, cmp.AllowUnexported(client{})); diff != "" {
-		t.Errorf("-want, +got:\n%s", diff)
-	}
-	if err := os.RemoveAll(folder); err != nil { // As while the kubelet updates the files.
-		t.Fatal(err)
-	}
-	tokens.last = time.Time{}
-	if diff := cmp.Diff(got, must(t, tokens), cmp.AllowUnexported(client{})); diff != "" {
-		t.Errorf("The last tokens must stay: -want, +got:\n%s", diff)
-	}
-}
-
-func must[T any](t *testing.T, files *reloaded[T]) T {
-	t.Helper()
-	value, err := files.get()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return value
-}
+func tokensIn(folder string) *Tokens { return NewTokens(folder, "", func(error) {}) }

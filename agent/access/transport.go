@@ -7,24 +7,57 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httputil"
+	"net/url"
+	"slices"
 	"sync"
+	"time"
 )
 
-// errLeft says that a client disconnected before it had sent its request.
-var errLeft = errors.New("the client disconnected")
+// ErrLeft says that a client disconnected before it had sent its request.
+var ErrLeft = errors.New("the client disconnected")
 
-// newTransport to the server. It never uses a proxy from the environment, and leaves compression to the client.
-func newTransport() *http.Transport {
-	return &http.Transport{DialContext: dial, MaxIdleConnsPerHost: 256, DisableCompression: true}
+// statusLeft is the status in the log when a client disconnects before the response. nginx uses the same.
+const statusLeft = 499
+
+// NewForwarder to a server. It removes some headers, and answers a failed request with a function.
+func NewForwarder(server *url.URL, transport http.RoundTripper, failed func(http.ResponseWriter, error), without ...string) *httputil.ReverseProxy {
+	// With a key for idempotency, http.Transport would send a write again after a lost connection. Chroma does not read the key.
+	without = slices.Concat(without, []string{"Upgrade", "Connection", "Idempotency-Key", "X-Idempotency-Key"})
+	return &httputil.ReverseProxy{
+		Rewrite: func(request *httputil.ProxyRequest) {
+			request.SetURL(server)
+			for _, header := range without {
+				request.Out.Header.Del(header)
+			}
+			if request.Out.Body != nil {
+				request.Out.Body = &clientBody{ReadCloser: request.Out.Body}
+			}
+		},
+		Transport:  transport,
+		BufferPool: &buffers{},
+		ErrorHandler: func(response http.ResponseWriter, request *http.Request, err error) {
+			if request.Context().Err() != nil || errors.Is(err, ErrLeft) {
+				response.WriteHeader(statusLeft)
+				return
+			}
+			failed(response, err)
+		},
+	}
 }
 
-func dial(ctx context.Context, network, address string) (net.Conn, error) {
-	dialed, err := (&net.Dialer{}).DialContext(ctx, network, address)
-	if err != nil {
-		return nil, fmt.Errorf("cannot connect to the server: %w", err)
+// NewTransport to the server. It never uses a proxy from the environment, and leaves compression to the client. After Expect: 100-continue,
+// it reads the body only when the server asks for it. So the sender knows that a stopping server has not got a write.
+func NewTransport(dialer *net.Dialer) *http.Transport {
+	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
+		dialed, err := dialer.DialContext(ctx, network, address)
+		if err != nil {
+			return nil, fmt.Errorf("cannot connect to the server: %w", err)
+		}
+		closed := make(chan struct{})
+		return serverConnection{Conn: dialed, closed: closed, markClosed: sync.OnceFunc(func() { close(closed) })}, nil
 	}
-	closed := make(chan struct{})
-	return serverConnection{Conn: dialed, closed: closed, markClosed: sync.OnceFunc(func() { close(closed) })}, nil
+	return &http.Transport{DialContext: dial, MaxIdleConnsPerHost: 256, DisableCompression: true, ExpectContinueTimeout: time.Minute}
 }
 
 // A serverConnection reports a failed write only after the response was read. Chroma answers a request that is too large, and closes the
@@ -63,7 +96,19 @@ func (b *clientBody) Read(part []byte) (int, error) {
 	}
 	n, err := b.ReadCloser.Read(part)
 	if b.ended = errors.Is(err, io.EOF); err != nil && !b.ended {
-		err = errors.Join(errLeft, err)
+		err = errors.Join(ErrLeft, err)
 	}
 	return n, err
 }
+
+// buffers for copying responses.
+type buffers struct{ sync.Pool }
+
+func (b *buffers) Get() []byte {
+	if buffer, ok := b.Pool.Get().([]byte); ok {
+		return buffer
+	}
+	return make([]byte, 32<<10)
+}
+
+func (b *buffers) Put(buffer []byte) { b.Pool.Put(buffer) } //nolint:staticcheck // A slice header is small.

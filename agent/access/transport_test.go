@@ -63,7 +63,7 @@ func TestTransport(t *testing.T) {
 					}
 				}
 			})
-			transport := newTransport()
+			transport := NewTransport(&net.Dialer{})
 			defer transport.CloseIdleConnections()
 			for range 2 {
 				request, err := http.NewRequestWithContext(t.Context(), test.method, "http://"+address, strings.NewReader(strings.Repeat(" ", test.size)))
@@ -145,8 +145,8 @@ func TestClientBodyStaysAtItsEnd(t *testing.T) {
 	if _, err := body.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
 		t.Errorf("want io.EOF, got %v", err)
 	}
-	if _, err := (&clientBody{ReadCloser: body.ReadCloser}).Read(make([]byte, 1)); !errors.Is(err, errLeft) {
-		t.Errorf("before the end: want %v, got %v", errLeft, err)
+	if _, err := (&clientBody{ReadCloser: body.ReadCloser}).Read(make([]byte, 1)); !errors.Is(err, ErrLeft) {
+		t.Errorf("before the end: want %v, got %v", ErrLeft, err)
 	}
 }
 

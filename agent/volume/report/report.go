@@ -72,6 +72,25 @@ type Volume struct {
 	OnlyTotals bool `json:"onlyTotals,omitempty"`
 }
 
+// Totals of a volume are its numbers and states, without the names of collections, and without messages, which can have them.
+func (v Volume) Totals() Volume {
+	v.OnlyTotals = true
+	if v.NotCompacted != "" {
+		v.NotCompacted = "A token for the whole server shows why the agent does not compact the log."
+	}
+	if v.Compact != nil {
+		v.Compact = &CompactEstimate{Frees: v.Compact.Frees, Needs: v.Compact.Needs, Database: v.Compact.Database}
+	}
+	if v.Prepared != nil {
+		v.Prepared = v.Prepared.DeepCopy()
+		v.Prepared.Collections, v.Prepared.Message = nil, ""
+		if v.Prepared.Compact != nil {
+			v.Prepared.Compact.Message = ""
+		}
+	}
+	return v
+}
+
 // A CompactEstimate says what a request to compact would do. Sizes are in bytes.
 type CompactEstimate struct {
 	// Frees this space.

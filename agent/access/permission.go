@@ -1,0 +1,68 @@
+package access
+
+import (
+	"fmt"
+
+	"github.com/function-chroma/function-chroma/agent/access/token"
+)
+
+// A permission says what the proxy does with a call.
+type permission int
+
+const (
+	forbidden permission = iota
+	allowed
+	// allowedIfOwned needs the owner of the collection.
+	allowedIfOwned
+	// allowedIfExisting lets get_or_create return a collection, but not create one.
+	allowedIfExisting
+)
+
+// permit decides a call of a client. The message is for a forbidden call, and depends on no data of the server.
+func permit(client token.Client, called call) (_ permission, message string) {
+	switch {
+	case !opens(client.Scope, called):
+		return forbidden, outOfScope(client, called)
+	case client.ReadOnly && called.name == "create_collection":
+		return allowedIfExisting, ""
+	case client.ReadOnly && called.effect != Reads:
+		return forbidden, readOnly(client)
+	case client.Limited() && called.reach == reachCollection:
+		return allowedIfOwned, ""
+	}
+	return allowed, ""
+}
+
+// opens says whether a scope has all that the path of a call names.
+func opens(scope token.Scope, called call) bool {
+	switch called.reach {
+	case reachNothing:
+		return true
+	case reachTenantName:
+		return !scope.Limited() || scope.Tenant == called.scope.Tenant
+	case reachTenant:
+		return scope.Contains(token.Scope{Tenant: called.scope.Tenant})
+	case reachDatabase, reachCollection:
+		return scope.Contains(called.scope)
+	case reachServer:
+	}
+	return !scope.Limited()
+}
+
+func outOfScope(client token.Client, called call) string {
+	fix := "Pass the tenant and the database to your client."
+	switch {
+	case called.reach == reachServer:
+		fix = "This operation needs a token for the whole server."
+	case called.reach == reachTenant && called.scope.Tenant == client.Tenant:
+		fix = "This operation needs a token for the whole tenant."
+	}
+	return fmt.Sprintf("The token of %s opens only %s. %s", client.Name, client.Scope, fix)
+}
+
+func readOnly(client token.Client) string {
+	if client.Limited() {
+		return fmt.Sprintf("The token of %s is read-only: it cannot change anything in %s.", client.Name, client.Scope)
+	}
+	return "The token of " + client.Name + " is read-only: it cannot change anything."
+}

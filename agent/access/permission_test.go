@@ -1,0 +1,52 @@
+package access
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/function-chroma/function-chroma/agent/access/token"
+)
+
+// FuzzPermit looks for a request that the proxy forwards, although a server that decodes the whole path would leave the token's scope.
+func FuzzPermit(f *testing.F) {
+	for _, seed := range []string{
+		collection + "/query", collection + "/../../../x/collections", "/api/v2/tenants/%74/databases/%64", "/api/v2/tenants/t%2f..%2fu", "/docs/..",
+		database + "/collections/by-id/count", database + "/collections/by-id/c1", "/api/v2/tenants/t/databases", "/api/v2/collections/t:d:c",
+	} {
+		for _, method := range []string{"GET", "POST", "PUT", "DELETE"} {
+			f.Add(method, seed, true, false)
+			f.Add(method, seed, false, true)
+		}
+	}
+	f.Fuzz(func(t *testing.T, method, target string, oneDatabase, readOnly bool) {
+		parsed, err := url.ParseRequestURI(target)
+		if err != nil || !canonical(parsed.EscapedPath()) {
+			return
+		}
+		client := token.Client{Scope: token.Scope{Tenant: "t"}, ReadOnly: readOnly}
+		prefix := "/api/v2/tenants/t/"
+		if oneDatabase {
+			client.Database, prefix = "d", database+"/"
+		}
+		got, _ := permit(client, callOf(method, parsed.EscapedPath()))
+		if got == forbidden {
+			return
+		}
+		path, gets := parsed.Path, method == "GET" || method == "HEAD"
+		segments := strings.Split(path, "/")
+		withoutData := strings.HasPrefix(path+"/", "/docs/") || slices.Contains([]string{
+			"/api/v2", "/api/v2/auth/identity", "/api/v2/healthcheck", Heartbeat, "/api/v2/pre-flight-checks", "/api/v2/version", "/openapi.json",
+			"/api/v2/tenants/t", database,
+		}, path)
+		switch {
+		case slices.Contains(segments, ".."), !strings.HasPrefix(path, prefix) && (!gets || !withoutData):
+			t.Errorf("%s %s leaves the scope", method, target)
+		case (len(segments) > 9 || method == "PUT") && got != allowedIfOwned:
+			t.Errorf("%s %s has the ID of a collection, whose owner is not checked", method, target)
+		case readOnly && !gets && got != allowedIfExisting && (method != "POST" || !slices.Contains([]string{"get", "query", "search"}, segments[len(segments)-1])):
+			t.Errorf("%s %s is a change", method, target)
+		}
+	})
+}

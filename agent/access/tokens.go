@@ -1,0 +1,101 @@
+package access
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/function-chroma/function-chroma/agent/access/token"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+)
+
+// authorization is the other header in which Chroma's clients send a token.
+const authorization = "Authorization"
+
+// Tokens in two mounted Secrets.
+type Tokens struct {
+	files *reloaded[tokenSet]
+}
+
+// NewTokens reads the folders with the tokens for the whole server, and with the limited ones, when they change. The second can be empty.
+// It logs each entry that it does not accept.
+func NewTokens(wholeFolder, limitedFolder string, log func(error)) *Tokens {
+	whole, limited, last := mountedSecret{folder: wholeFolder}, mountedSecret{folder: limitedFolder}, tokenSet{}
+	return &Tokens{files: newReloaded(func() (tokenSet, error) {
+		// A token that is in both Secrets is limited. So if one cannot be read, the other does not change either.
+		nextLimited, limitedChanged, err := limited.updated()
+		if err != nil {
+			return tokenSet{}, err
+		}
+		nextWhole, wholeChanged, err := whole.updated()
+		if err != nil || !wholeChanged && !limitedChanged {
+			return last, err
+		}
+		whole, limited = nextWhole, nextLimited
+		next := newTokenSet(token.Clients(whole.data, limited.data))
+		for _, problem := range next.problems {
+			if !slices.Contains(last.problems, problem) {
+				log(fmt.Errorf("cannot accept %s", problem))
+			}
+		}
+		last = next
+		return next, nil
+	})}
+}
+
+// current tokens. If they were never readable, every client is refused.
+func (t *Tokens) current() tokenSet {
+	tokens, _ := t.files.get()
+	return tokens
+}
+
+type hash = [sha256.Size]byte
+
+// A tokenSet has the clients by the hash of their token, so that the time of a lookup says nothing about a token.
+type tokenSet struct {
+	clients map[hash]token.Client
+	// derived has the HistoryToken of each token for the whole server.
+	derived    map[hash]bool
+	anyLimited bool
+	problems   []string
+}
+
+func newTokenSet(clients []token.Client) tokenSet {
+	set := tokenSet{clients: make(map[hash]token.Client, len(clients)), derived: map[hash]bool{}}
+	for _, client := range clients {
+		set.anyLimited = set.anyLimited || client.InLimitedSecret
+		if client.Problem != "" {
+			set.problems = append(set.problems, fmt.Sprintf("the token of %s: %s", client.Name, client.Problem))
+			continue
+		}
+		set.clients[hashOf(client.Token)] = client
+		if !client.Limited() {
+			set.derived[hashOf(HistoryToken(client.Token))] = true
+		}
+	}
+	return set
+}
+
+// client that sent a request.
+func (t tokenSet) client(header http.Header) (token.Client, bool) {
+	hash, sent := tokenIn(header)
+	client, known := t.clients[hash]
+	return client, sent && known
+}
+
+// tokenIn a request. A request with several tokens has none.
+func tokenIn(header http.Header) (hash, bool) {
+	values := slices.Concat(header.Values(authorization), header.Values(v1alpha1.TokenHeader))
+	if len(values) != 1 {
+		return hash{}, false
+	}
+	text := values[0]
+	if scheme, rest, _ := strings.Cut(text, " "); strings.EqualFold(scheme, "Bearer") {
+		text = rest
+	}
+	return hashOf(text), true
+}
+
+func hashOf(token string) hash { return sha256.Sum256([]byte(token)) }
