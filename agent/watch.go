@@ -70,11 +70,11 @@ func (w Watch) Run(ctx context.Context, out io.Writer) error {
 			return err // Nobody can reach the server until the agent runs again.
 		}
 	}
-	go w.serve(ctx, log, w.Address, w.forPlugin(), nil)
+	go serve(ctx, log, w.Address, w.forPlugin(), nil)
 	if backups, config, err := w.forBackups(); err != nil {
 		log(err)
 	} else {
-		go w.serve(ctx, log, w.Backups, backups, config)
+		go serve(ctx, log, w.Backups, backups, config)
 	}
 	go w.rebuild(ctx, log)
 	w.keep(ctx, log)
@@ -166,7 +166,8 @@ func (w Watch) forPlugin() http.Handler {
 	return routes
 }
 
-func (w Watch) serve(ctx context.Context, log func(error), address string, handler http.Handler, secure *tls.Config) {
+// serve a port that is not for clients.
+func serve(ctx context.Context, log func(error), address string, handler http.Handler, secure *tls.Config) {
 	server := &http.Server{
 		Handler: handler, TLSConfig: secure, ReadTimeout: 10 * time.Second, WriteTimeout: time.Minute, MaxHeaderBytes: 4 << 10,
 		BaseContext: func(net.Listener) context.Context { return ctx },

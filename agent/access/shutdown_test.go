@@ -1,13 +1,17 @@
 package access
 
 import (
+	"bufio"
 	"context"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"testing"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 // TestShutdownFinishesRequests as the server does: both get SIGTERM at the same time.
@@ -60,5 +64,42 @@ func TestShutdownFinishesRequests(t *testing.T) {
 	}
 	if err := <-ended; err != nil {
 		t.Errorf("Serve(...): %v", err)
+	}
+}
+
+// TestDrainClosesNoIdleConnection on which a request could be on its way. It tells the client with the next response instead.
+func TestDrainClosesNoIdleConnection(t *testing.T) {
+	t.Parallel()
+	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	ended := make(chan error, 1)
+	go func() { ended <- Server{Drain: time.Hour}.Serve(ctx, listener, http.NotFoundHandler()) }()
+	connection, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", listener.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer connection.Close()
+	responses := bufio.NewReader(connection)
+	closes := func() bool {
+		io.WriteString(connection, "HEAD / HTTP/1.1\r\nHost: a\r\n\r\n")
+		response, err := http.ReadResponse(responses, &http.Request{Method: http.MethodHead})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer response.Body.Close()
+		return response.Close
+	}
+	before := closes()
+	stop()
+	time.Sleep(unrouted + time.Second)
+	if diff := cmp.Diff([]bool{false, true}, []bool{before, closes()}); diff != "" {
+		t.Errorf("the response closes the connection: -want, +got:\n%s", diff)
+	}
+	if err := <-ended; err != nil { // Without clients, it does not wait for the hour.
+		t.Error(err)
 	}
 }

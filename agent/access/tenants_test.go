@@ -125,14 +125,23 @@ func (s *shared) fill() {
 	}
 }
 
-// content of a place, and the databases of its tenant.
-func (s *shared) content(p place) []string {
+// content of a place.
+func (s *shared) content(p place) []any {
 	s.Helper()
-	return []string{
-		s.send(s.direct, "", "GET", p.path(), "").Body,
-		s.send(s.direct, "", "GET", p.path()+"/collections", "").Body,
-		s.send(s.direct, "", "POST", p.path()+"/collections/"+s.ids[p]+"/get", `{"include":["documents","embeddings"]}`).Body,
+	return []any{
+		s.decoded(s.send(s.direct, "", "GET", p.path(), "").Body),
+		s.decoded(s.send(s.direct, "", "GET", p.path()+"/collections", "").Body),
+		s.decoded(s.send(s.direct, "", "POST", p.path()+"/collections/"+s.ids[p]+"/get", `{"include":["documents","embeddings"]}`).Body),
 	}
+}
+
+// decoded JSON can be compared. Chroma writes maps in any order.
+func (s *shared) decoded(text string) (value any) {
+	s.Helper()
+	if err := json.Unmarshal([]byte(text), &value); err != nil {
+		s.Fatalf("want JSON, got %q", text)
+	}
+	return value
 }
 
 // TestEveryRouteWithEveryToken has its own lists of operations, so that it does not repeat a mistake in the table of the proxy.
@@ -186,7 +195,7 @@ func TestEveryRouteWithEveryToken(t *testing.T) {
 			}
 			return 0
 		}
-		before := map[place][]string{}
+		before := map[place][]any{}
 		for p := range s.ids {
 			if !may.writes || !slices.Contains(may.places, p) {
 				before[p] = s.content(p)
@@ -286,11 +295,7 @@ func TestAnswersOfTheProxy(t *testing.T) {
 		"NoJSON":         {"reader", "POST", collections, `{"name":"items","get_or_create":true`, 403, readOnly},
 	} {
 		got := s.send(s.proxy, test.token, test.method, test.path, test.body)
-		var wanted, found any // Chroma writes maps in any order.
-		if json.Unmarshal([]byte(test.want), &wanted) != nil || json.Unmarshal([]byte(got.Body), &found) != nil {
-			t.Fatalf("%s: want JSON, got %+v", name, got)
-		}
-		if diff := cmp.Diff([]any{test.status, wanted}, []any{got.Status, found}); diff != "" {
+		if diff := cmp.Diff([]any{test.status, s.decoded(test.want)}, []any{got.Status, s.decoded(got.Body)}); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", name, diff)
 		}
 	}

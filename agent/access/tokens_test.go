@@ -28,7 +28,10 @@ func TestTokensFollowTheSecrets(t *testing.T) {
 	}{
 		{"Start", func() {}, "the whole server"},
 		{"InBoth", func() { mounted.Secret(t, limited, map[string]string{"shop": "{token: one, tenant: a}"}) }, `tenant "a"`},
-		{"LimitedUnreadable", func() { os.Remove(filepath.Join(limited, "..data")); os.Symlink("gone", filepath.Join(limited, "..data")) }, `tenant "a"`},
+		{"LimitedUnreadable", func() {
+			os.Remove(filepath.Join(limited, "..data"))
+			os.Symlink("gone", filepath.Join(limited, "..data"))
+		}, `tenant "a"`},
 		{"Mistyped", func() { mounted.Secret(t, limited, map[string]string{"shop": "{token: one, tenant: a, db: b}"}) }, "nothing"},
 		{"OtherSecretChanges", func() { mounted.Secret(t, whole, map[string]string{"app": "two"}) }, "nothing"},
 		{"Corrected", func() { mounted.Secret(t, limited, map[string]string{"shop": "{token: one, tenant: a, database: b}"}) }, `tenant "a", database "b"`},

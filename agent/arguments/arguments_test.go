@@ -50,6 +50,10 @@ func TestWrittenAsReleased(t *testing.T) {
 			&Restore{Folder: "/data", Of: "demo", Snapshot: "s", Before: new(time.Date(2026, 1, 2, 3, 4, 5, 6, time.FixedZone("", 3600)))},
 			"restore --folder=/data --of=demo --snapshot=s --before=2026-01-02T02:04:05Z",
 		},
+		"Gateway": {
+			&Gateway{Server: "https://demo-server.apps.svc:8000", HoldTimeout: new(time.Minute), Tokens: "/tokens", LimitedTokens: "/limited", Certificate: "/tls"},
+			"gateway --server=https://demo-server.apps.svc:8000 --hold-timeout=1m0s --tokens=/tokens --limited-tokens=/limited --certificate=/tls",
+		},
 		"Snapshots": {&Snapshots{Of: "apps/demo"}, "snapshots --of=apps/demo"},
 	}
 	for name, tc := range cases {

@@ -2,6 +2,7 @@ package server
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,6 +39,8 @@ type Options struct {
 	// Mounts is a shell script that runs in a mount namespace of the server's own before it starts, with the folder of
 	// the data as $1. It needs root and a Linux that permits it.
 	Mounts string
+	// Port of the server, like that of an earlier one: by default a free port.
+	Port int
 	// Timeout is how long the server may take until it answers: by default StartTimeout.
 	Timeout time.Duration
 }
@@ -82,6 +85,7 @@ func run(ctx context.Context, program Program, options Options) (*Server, error)
 	if err != nil {
 		return nil, err
 	}
+	port = cmp.Or(options.Port, port)
 	config, err := writeConfig(program, options, port)
 	if err != nil {
 		return nil, err

@@ -1,0 +1,121 @@
+package gateway
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"net/http"
+	"sync/atomic"
+)
+
+// A budget limits the sum of what requests take.
+type budget struct {
+	most int64
+	used atomic.Int64
+}
+
+func (b *budget) take(amount int64) bool {
+	for {
+		used := b.used.Load()
+		if used+amount > b.most {
+			return false
+		}
+		if b.used.CompareAndSwap(used, used+amount) {
+			return true
+		}
+	}
+}
+
+func (b *budget) give(amount int64) { b.used.Add(-amount) }
+
+// largestPart of a body. A client that announces a large body and stalls takes only what it has sent.
+const largestPart = 64 << 10
+
+// A body of a request, in memory. Go notices that a client has left only after its body was read.
+type body struct {
+	parts [][]byte
+	// size of the parts, and what they take of the budget.
+	size, taken int64
+	// rest did not fit into the budget. Nil: the parts are the whole body.
+	rest io.Reader
+}
+
+// readBody as far as it fits. The caller gives back what it has taken, also after an error.
+func readBody(request *http.Request, memory *budget) (read body, err error) {
+	for request.Body != nil && read.size != request.ContentLength {
+		size := min(largestPart, max(4<<10, read.size)) // Most bodies are small.
+		if request.ContentLength > 0 {
+			size = min(largestPart, request.ContentLength-read.size)
+		}
+		if !memory.take(size) {
+			read.rest = request.Body
+			break
+		}
+		read.taken += size
+		part := make([]byte, size)
+		n, err := fill(part, request.Body)
+		read.parts, read.size = append(read.parts, part[:n]), read.size+int64(n)
+		if err == io.EOF { //nolint:errorlint // A wrapped one is that of a client that left.
+			break
+		}
+		if err != nil {
+			return read, err
+		}
+	}
+	return read, nil
+}
+
+// fill a part. Unlike io.ReadFull, it does not confuse the end of a body with a connection that ended too early.
+func fill(part []byte, from io.Reader) (filled int, err error) {
+	for n := 0; filled < len(part) && err == nil; filled += n {
+		n, err = from.Read(part[filled:])
+	}
+	return filled, err //nolint:wrapcheck // The caller compares it.
+}
+
+// reader of the body from its start. For one part, it is a type that http.Transport sends together with the headers.
+func (b body) reader() io.Reader {
+	readers := make([]io.Reader, 0, len(b.parts)+1)
+	for _, part := range b.parts {
+		readers = append(readers, bytes.NewReader(part))
+	}
+	if b.rest != nil {
+		readers = append(readers, b.rest)
+	}
+	if len(readers) == 1 {
+		return readers[0]
+	}
+	return io.MultiReader(readers...)
+}
+
+// The states of an offer.
+const (
+	offered int32 = iota
+	accepted
+	withdrawn
+)
+
+var errWithdrawn = errors.New("the server did not ask for the body")
+
+// An offer is a body that is either read or withdrawn, never both. So a write is only sent again if none of its bytes has left.
+type offer struct {
+	body  io.Reader
+	state atomic.Int32
+	// abort the request that waits for the server to ask for the body.
+	abort func()
+}
+
+func (o *offer) Read(part []byte) (int, error) {
+	if o.state.CompareAndSwap(offered, accepted); o.state.Load() == withdrawn {
+		return 0, errWithdrawn
+	}
+	return o.body.Read(part) //nolint:wrapcheck // It is the error of the client.
+}
+
+// withdraw the body, unless it is too late.
+func (o *offer) withdraw() bool {
+	if o.state.CompareAndSwap(offered, withdrawn) {
+		o.abort()
+	}
+	return o.state.Load() == withdrawn
+}

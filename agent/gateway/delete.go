@@ -1,0 +1,78 @@
+package gateway
+
+import (
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/function-chroma/function-chroma/agent/access"
+)
+
+// largestDescription of a collection that the gateway reads.
+const largestDescription = 1 << 20
+
+// A target is what the path of a deletion names at one time.
+type target struct {
+	// known is false if the server did not say.
+	known bool
+	// id is empty if nothing has the name.
+	id string
+}
+
+// delete a collection or a database. The request has no body, so 100 Continue cannot show whether the server got it. Its target shows it
+// instead: if the name still has the same ID after a lost answer, the deletion had no effect.
+func (h *holder) delete(e *exchange) (*http.Response, error) {
+	before, err := h.targetOf(e)
+	if err != nil {
+		return nil, err
+	}
+	for range mostUnanswered {
+		response, err := h.deliver(e)
+		if !errors.Is(err, errLostWrite) || !before.known {
+			return response, err
+		}
+		switch after, err := h.targetOf(e); {
+		case err != nil, !after.known:
+			return nil, errLostWrite
+		case after == before:
+		case before.id == "":
+			return nil, errLostWrite // Another client has created it since.
+		default:
+			return deleted(e.request), nil
+		}
+	}
+	return nil, errUnanswered
+}
+
+// targetOf a deletion, read with the client's own token.
+func (h *holder) targetOf(deletion *exchange) (target, error) {
+	get := &exchange{request: deletion.request.WithContext(deletion.request.Context()), effect: access.Reads, arrived: deletion.arrived}
+	get.request.Method = http.MethodGet
+	response, err := h.deliver(get)
+	if deletion.held += get.held; errors.Is(err, errUnanswered) {
+		return target{}, nil // A damaged collection may still be deleted.
+	}
+	if err != nil {
+		return target{}, err
+	}
+	defer response.Body.Close()
+	var found struct {
+		ID string `json:"id"`
+	}
+	text, err := io.ReadAll(io.LimitReader(response.Body, largestDescription))
+	if err != nil || json.Unmarshal(text, &found) != nil {
+		return target{}, nil //nolint:nilerr // The deletion is then sent only once.
+	}
+	return target{known: response.StatusCode == http.StatusOK && found.ID != "" || response.StatusCode == http.StatusNotFound, id: found.ID}, nil
+}
+
+// deleted is Chroma's answer to a deletion.
+func deleted(request *http.Request) *http.Response {
+	const text = "{}"
+	return &http.Response{
+		StatusCode: http.StatusOK, Request: request, Header: http.Header{"Content-Type": {"application/json"}},
+		Body: io.NopCloser(strings.NewReader(text)), ContentLength: int64(len(text)),
+	}
+}

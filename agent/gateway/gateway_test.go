@@ -1,0 +1,304 @@
+package gateway
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/test/mounted"
+	"github.com/function-chroma/function-chroma/test/server"
+)
+
+const collection = "/api/v2/tenants/t/databases/d/collections/c1"
+
+// started is a gateway that accepts the token "valid".
+type started struct {
+	*Gateway
+
+	t   *testing.T
+	url string
+}
+
+func tokens(t *testing.T) *access.Tokens {
+	t.Helper()
+	folder := t.TempDir()
+	mounted.Secret(t, folder, map[string]string{"app": "valid"})
+	return access.NewTokens(folder, "", func(err error) { t.Error(err) })
+}
+
+func start(t *testing.T, address string, timeout time.Duration) started {
+	t.Helper()
+	gateway := New(t.Context(), Options{Server: &url.URL{Scheme: "http", Host: address}, HoldTimeout: timeout, Tokens: tokens(t), Log: slog.New(slog.DiscardHandler)})
+	listener := listen(t, "127.0.0.1:0")
+	go access.Server{MostConnections: MostConnections}.Serve(t.Context(), listener, gateway)
+	return started{Gateway: gateway, t: t, url: "http://" + listener.Addr().String()}
+}
+
+func listen(t *testing.T, address string) net.Listener {
+	t.Helper()
+	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { listener.Close() })
+	return listener
+}
+
+type answer struct {
+	Status              int
+	RetryAfter, Message string
+}
+
+func (s started) send(ctx context.Context, token, method, path string, body io.Reader) answer {
+	request, err := http.NewRequestWithContext(ctx, method, s.url+path, body)
+	if err != nil {
+		return answer{Message: err.Error()}
+	}
+	request.Header.Set("X-Chroma-Token", token)
+	response, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
+	if err != nil {
+		return answer{Message: err.Error()}
+	}
+	defer response.Body.Close()
+	got := answer{Status: response.StatusCode, RetryAfter: response.Header.Get("Retry-After")}
+	json.NewDecoder(response.Body).Decode(&got)
+	return got
+}
+
+// await a line of the metrics.
+func (s started) await(line string) {
+	s.t.Helper()
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
+		response := httptest.NewRecorder()
+		s.Metrics().ServeHTTP(response, httptest.NewRequestWithContext(s.t.Context(), http.MethodGet, "/", nil))
+		if strings.Contains(response.Body.String(), "\n"+line+"\n") {
+			return
+		}
+		if time.Now().After(deadline) {
+			s.t.Fatalf("timed out waiting for %s in:\n%s", line, response.Body)
+		}
+	}
+}
+
+// TestLostConnections has a server that fails at a chosen moment, which no real server can do.
+func TestLostConnections(t *testing.T) {
+	const (
+		lostWrite = "The Chroma server got this write, but did not answer. Check whether it took effect before you send it again."
+		lostRead  = "The Chroma server got this request, but did not answer. Its log may say why."
+	)
+	type want struct {
+		answer
+
+		// Got is what the server read of each request.
+		Got []string
+	}
+	ok, lost := answer{Status: 200}, answer{Status: 502, Message: lostWrite}
+	for name, test := range map[string]struct {
+		method, path, body string
+		// steps of the server, one for each request. Before it reads the body, it "closes", is "silent", or "refuses" as the agent does. After
+		// that, it "drops" the connection, "fails" as the agent does, or answers with a status and an ID.
+		steps string
+		want  want
+	}{
+		"WriteBeforeContinue":    {"POST", "/add", "{}", "closes 200", want{ok, []string{"POST", "POST{}"}}},
+		"WriteToOldAddress":      {"POST", "/add", "{}", "silent 200", want{ok, []string{"POST", "POST{}"}}},
+		"WriteToAgentAlone":      {"POST", "/add", "{}", "refuses refuses refuses refuses 200", want{ok, []string{"POST", "POST", "POST", "POST", "POST{}"}}},
+		"WriteAfterContinue":     {"POST", "/add", "{}", "drops", want{lost, []string{"POST{}"}}},
+		"WriteLostBehindAgent":   {"POST", "/add", "{}", "fails", want{lost, []string{"POST{}"}}},
+		"ErrorOfServer":          {"POST", "/add", "{}", "503", want{answer{Status: 503}, []string{"POST{}"}}},
+		"UnknownRoute":           {"POST", "/new", "{}", "closes", want{lost, []string{"POST"}}},
+		"WriteWithoutBody":       {"POST", "/add", "", "closes", want{lost, []string{"POST"}}},
+		"Query":                  {"POST", "/query", "{}", "drops fails 200", want{ok, []string{"POST{}", "POST{}", "POST{}"}}},
+		"QueryThatCrashes":       {"POST", "/query", "{}", "drops drops drops", want{answer{Status: 502, Message: lostRead}, []string{"POST{}", "POST{}", "POST{}"}}},
+		"Deletion":               {"DELETE", "", "", "200a 200", want{ok, []string{"GET", "DELETE"}}},
+		"DeletionWithoutEffect":  {"DELETE", "", "", "200a drops 200a 200", want{ok, []string{"GET", "DELETE", "GET", "DELETE"}}},
+		"DeletionWithEffect":     {"DELETE", "", "", "200a drops 404", want{ok, []string{"GET", "DELETE", "GET"}}},
+		"DeletedAndCreatedAgain": {"DELETE", "", "", "200a fails 200b", want{ok, []string{"GET", "DELETE", "GET"}}},
+		"CreatedMeanwhile":       {"DELETE", "", "", "404 drops 200b", want{lost, []string{"GET", "DELETE", "GET"}}},
+		"DeletionOfUnknown":      {"DELETE", "", "", "500 drops", want{lost, []string{"GET", "DELETE"}}},
+		"EffectUnknown":          {"DELETE", "", "", "200a drops 500", want{lost, []string{"GET", "DELETE", "GET"}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			steps, got := make(chan string, 10), make(chan string, 10)
+			for step := range strings.FieldsSeq(test.steps + " 500 500") {
+				steps <- step
+			}
+			listener := listen(t, "127.0.0.1:0")
+			go func() {
+				for connection, err := listener.Accept(); err == nil; connection, err = listener.Accept() {
+					go play(connection, steps, got)
+				}
+			}()
+			result := want{answer: start(t, listener.Addr().String(), time.Minute).send(t.Context(), "valid", test.method, collection+test.path, strings.NewReader(test.body))}
+			for len(got) > 0 {
+				result.Got = append(result.Got, <-got)
+			}
+			if diff := cmp.Diff(test.want, result, cmp.AllowUnexported(want{})); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
+			}
+		})
+	}
+}
+
+// play the next step for the request on a connection.
+func play(connection net.Conn, steps <-chan string, got chan<- string) {
+	defer connection.Close()
+	request, err := http.ReadRequest(bufio.NewReader(connection))
+	if err != nil {
+		return
+	}
+	respond := func(status, id string) {
+		fmt.Fprintf(connection, "HTTP/1.1 %s \r\nConnection: close\r\n\r\n{\"id\":%q}", status, id)
+	}
+	if request.URL.Path == access.Heartbeat {
+		respond("200", "")
+		return
+	}
+	step, body := <-steps, []byte{}
+	if step == "silent" { // Until the gateway gives up, and without asking for the body.
+		body, _ = io.ReadAll(request.Body)
+	} else if step != "closes" && step != "refuses" {
+		if request.Header.Get("Expect") != "" {
+			io.WriteString(connection, "HTTP/1.1 100 Continue\r\n\r\n")
+		}
+		body, _ = io.ReadAll(request.Body)
+	}
+	got <- request.Method + string(body)
+	switch step {
+	case "closes", "silent", "drops":
+	case "refuses", "fails":
+		respond("502", "")
+	default:
+		respond(step[:3], step[3:])
+	}
+}
+
+func TestWithoutServer(t *testing.T) {
+	s := start(t, server.FreeAddress(t), 300*time.Millisecond)
+	unavailable := func(message string) answer { return answer{Status: 503, RetryAfter: "5", Message: message} }
+	timeout := unavailable("The Chroma server did not answer within 300ms. The request changed nothing. Try again later.")
+	for name, test := range map[string]struct {
+		token, method, path string
+		want                answer
+	}{
+		"Write":     {"valid", "POST", collection + "/add", timeout},
+		"Deletion":  {"valid", "DELETE", collection, timeout},
+		"Heartbeat": {"valid", "GET", access.Heartbeat, timeout},
+		"Probe":     {"", "GET", access.Heartbeat, unavailable("The Chroma server does not answer. The gateway holds only requests with a token.")},
+		"WrongToken": {
+			"wrong", "GET", collection,
+			answer{Status: 401, Message: "This Chroma needs a valid token: send one header, Authorization: Bearer <token> or X-Chroma-Token: <token>."},
+		},
+	} {
+		if diff := cmp.Diff(test.want, s.send(t.Context(), test.token, test.method, test.path, nil)); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
+	}
+	s.await(`chroma_gateway_hold_duration_seconds_count{result="timeout"} 3`)
+	ready := httptest.NewRecorder()
+	if s.Ready(ready, nil); ready.Code != http.StatusServiceUnavailable {
+		t.Errorf("a gateway that never reached the server must not be ready, got %d", ready.Code)
+	}
+}
+
+// counting is a server that counts the writes and their bytes.
+func counting(t *testing.T, address string) (writes, size *atomic.Int64) {
+	t.Helper()
+	writes, size = &atomic.Int64{}, &atomic.Int64{}
+	go http.Serve(listen(t, address), http.HandlerFunc(func(_ http.ResponseWriter, request *http.Request) {
+		if request.Method == http.MethodPost {
+			n, _ := io.Copy(io.Discard, request.Body)
+			writes.Add(1)
+			size.Add(n)
+		}
+	}))
+	return writes, size
+}
+
+type zeros struct{}
+
+func (zeros) Read(part []byte) (int, error) { clear(part); return len(part), nil }
+
+func TestLimitsOfHeldRequests(t *testing.T) {
+	full := answer{
+		Status: 503, RetryAfter: "5",
+		Message: "The Chroma server does not answer, and the gateway holds at most 1000 requests and 96 MiB. The request changed nothing. Try again later.",
+	}
+	for name, test := range map[string]struct{ requests, size int64 }{"Number": {MostHeld, 100}, "Size": {3, MostBytes / 3}} {
+		t.Run(name, func(t *testing.T) {
+			address := server.FreeAddress(t)
+			s, clients := start(t, address, time.Minute), sync.WaitGroup{}
+			add := func(size int64) answer {
+				return s.send(t.Context(), "valid", "POST", collection+"/add", io.LimitReader(zeros{}, size))
+			}
+			for i := range test.requests {
+				clients.Go(func() {
+					if got := add(test.size - 1); got.Status != http.StatusOK {
+						t.Errorf("a held request got %+v", got)
+					}
+				})
+				if i%100 == 99 || i == test.requests-1 { // At most 400 connections can be without a token.
+					s.await(fmt.Sprint("chroma_gateway_held_requests ", i+1))
+				}
+			}
+			if diff := cmp.Diff(full, add(100)); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
+			}
+			writes, size := counting(t, address)
+			clients.Wait()
+			if got := add(MostBytes + 1); got.Status != http.StatusOK {
+				t.Errorf("a body that is too large to hold must be passed on, got %+v", got)
+			}
+			if diff := cmp.Diff([]int64{test.requests + 1, test.requests*(test.size-1) + MostBytes + 1}, []int64{writes.Load(), size.Load()}); diff != "" {
+				t.Errorf("writes and bytes: -want, +got:\n%s", diff)
+			}
+			s.await("chroma_gateway_held_bytes 0")
+			s.await(fmt.Sprint(`chroma_gateway_hold_duration_seconds_count{result="sent"} `, test.requests))
+		})
+	}
+}
+
+func TestRequestOfLeftClientIsDropped(t *testing.T) {
+	address := server.FreeAddress(t)
+	s := start(t, address, time.Minute)
+	ctx, leave := context.WithCancel(t.Context())
+	for _, body := range []io.Reader{strings.NewReader("{}"), strings.NewReader(strings.Repeat(" ", 5<<20)), io.LimitReader(zeros{}, 100)} {
+		go s.send(ctx, "valid", "POST", collection+"/add", body)
+	}
+	s.await("chroma_gateway_held_requests 3")
+	leave()
+	s.await(`chroma_gateway_hold_duration_seconds_count{result="left"} 3`)
+	writes, _ := counting(t, address)
+	if got := s.send(t.Context(), "valid", "POST", collection+"/add", strings.NewReader("{}")); got.Status != http.StatusOK || writes.Load() != 1 {
+		t.Errorf("want only the next write, got %d and %+v", writes.Load(), got)
+	}
+}
+
+func TestHibernatedAnswersAtOnce(t *testing.T) {
+	hibernated := httptest.NewServer(http.HandlerFunc(Hibernated))
+	defer hibernated.Close()
+	s := start(t, hibernated.Listener.Addr().String(), time.Hour)
+	want := answer{Status: 503, RetryAfter: "5", Message: "This Chroma is hibernated. To start it, remove spec.hibernate."}
+	for _, request := range [][3]string{{"POST", "/add", "{}"}, {"POST", "/query", "{}"}, {"DELETE", "", ""}} {
+		if diff := cmp.Diff(want, s.send(t.Context(), "valid", request[0], collection+request[1], strings.NewReader(request[2]))); diff != "" {
+			t.Errorf("%v: -want, +got:\n%s", request, diff)
+		}
+	}
+	s.await("chroma_gateway_server_up 0")
+}

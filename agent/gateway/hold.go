@@ -1,0 +1,104 @@
+package gateway
+
+import (
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/access"
+)
+
+// Why a request gets no answer from the server.
+var (
+	errTimeout    = errors.New("the server was away for too long")
+	errFull       = errors.New("the gateway holds too much")
+	errAnonymous  = errors.New("a request without a token is not held")
+	errUnanswered = errors.New("the server did not answer")
+	errLostWrite  = errors.New("the server did not answer a write")
+)
+
+const (
+	// mostUnanswered attempts of one request. It may be the request that makes the server crash.
+	mostUnanswered = 3
+	// untilNextAttempt keeps a request from spinning if the server answers only probes.
+	untilNextAttempt = 50 * time.Millisecond
+)
+
+// A holder sends requests to the server, and holds them while it is away.
+type holder struct {
+	transport http.RoundTripper
+	server    *presence
+	timeout   time.Duration
+	// requests that are held, and the bytes of all bodies in memory.
+	requests, bytes budget
+	metrics         metrics
+}
+
+func (h *holder) RoundTrip(request *http.Request) (response *http.Response, err error) {
+	content, err := readBody(request, &h.bytes)
+	defer h.bytes.give(content.taken)
+	if err != nil {
+		return nil, err
+	}
+	e := &exchange{request: request, effect: access.EffectOf(request), body: content, arrived: time.Now()}
+	if e.effect == access.Deletes && content.rest == nil {
+		response, err = h.delete(e)
+	} else {
+		response, err = h.deliver(e)
+	}
+	h.metrics.observe(e.held, err)
+	return response, err
+}
+
+// deliver a request as soon as the server is there.
+func (h *holder) deliver(e *exchange) (*http.Response, error) {
+	for lost := 0; ; time.Sleep(untilNextAttempt) {
+		if err := h.hold(e); err != nil {
+			return nil, err
+		}
+		response, result, err := e.send(h.transport)
+		switch {
+		case result == answered:
+			return response, nil
+		case e.request.Context().Err() != nil, errors.Is(err, access.ErrLeft):
+			return nil, access.ErrLeft
+		}
+		h.server.lose()
+		if result == unanswered {
+			lost++
+		}
+		switch {
+		case lost > 0 && e.effect != access.Reads && !e.repeatable():
+			return nil, errLostWrite
+		case lost > 0 && !e.repeatable(), lost == mostUnanswered:
+			return nil, errUnanswered
+		case time.Since(e.arrived) > h.timeout:
+			return nil, errTimeout
+		}
+	}
+}
+
+// hold a request while the server is away.
+func (h *holder) hold(e *exchange) error {
+	back, ctx := h.server.away(), e.request.Context()
+	switch {
+	case back == nil:
+		return nil
+	case access.Anonymous(ctx):
+		return errAnonymous
+	case e.body.rest != nil, !h.requests.take(1):
+		return errFull
+	}
+	defer h.requests.give(1)
+	defer func(began time.Time) { e.held += time.Since(began) }(time.Now())
+	select {
+	case <-back:
+		if ctx.Err() == nil {
+			return nil
+		}
+	case <-time.After(h.timeout - time.Since(e.arrived)):
+		return errTimeout
+	case <-ctx.Done():
+	}
+	return access.ErrLeft
+}

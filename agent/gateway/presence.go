@@ -1,0 +1,157 @@
+package gateway
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/url"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/access"
+)
+
+const (
+	// untilProbe is the time between two probes while the server is away, and untilCheck while it answers.
+	untilProbe, untilCheck = 100 * time.Millisecond, 5 * time.Second
+	// longestProbe is long, because a busy server must not count as away.
+	longestProbe = 30 * time.Second
+	// mostProbes at a time. They overlap, so that one to an old address does not delay the next.
+	mostProbes = int(longestDial/untilProbe) + 1
+	// untilLogged is the time between two lines in the log while the server is away.
+	untilLogged = 30 * time.Second
+)
+
+// errNoServer is the answer of the agent when it runs without the server.
+var errNoServer = errors.New("the agent in the server's Pod gets no answer from the server")
+
+// A probe returns the status of the server's heartbeat.
+type probe func(context.Context) (status int, err error)
+
+func heartbeatOf(server *url.URL, transport http.RoundTripper) probe {
+	return func(ctx context.Context) (int, error) {
+		ctx, cancel := context.WithTimeout(ctx, longestProbe)
+		defer cancel()
+		request := &http.Request{Method: http.MethodGet, URL: server.ResolveReference(&url.URL{Path: access.Heartbeat}), Header: http.Header{}}
+		response, err := transport.RoundTrip(request.WithContext(ctx))
+		if err != nil {
+			return 0, err //nolint:wrapcheck // The log says what was tried.
+		}
+		defer response.Body.Close()
+		switch response.StatusCode {
+		case http.StatusOK, http.StatusServiceUnavailable: // Or hibernated.
+			return response.StatusCode, nil
+		case http.StatusBadGateway:
+			return 0, errNoServer
+		}
+		return 0, fmt.Errorf("the heartbeat has the status %d: the server may need TLS", response.StatusCode)
+	}
+}
+
+// The presence of the server. One goroutine looks for it, so that a thousand held requests cost nothing.
+type presence struct {
+	probe probe
+	// forget the connections to the server. After a failure, all can be to a Pod that no longer exists.
+	forget func()
+	log    *slog.Logger
+
+	mutex sync.Mutex
+	// back is closed when the server answers again. Nil: it answers.
+	back chan struct{}
+	lost chan struct{}
+	// reached says that a probe has ever succeeded, and up that the last one had the status 200.
+	reached, up atomic.Bool
+}
+
+func newPresence(probe probe, forget func(), log *slog.Logger) *presence {
+	return &presence{probe: probe, forget: forget, log: log, back: make(chan struct{}), lost: make(chan struct{}, 1)}
+}
+
+// away returns nil while the server answers, and otherwise a channel that is closed when it is back.
+func (p *presence) away() <-chan struct{} {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	return p.back
+}
+
+// lose the server after a failure.
+func (p *presence) lose() {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if p.back == nil {
+		p.back = make(chan struct{})
+		p.lost <- struct{}{}
+	}
+}
+
+func (p *presence) watch(ctx context.Context) {
+	for p.search(ctx) {
+		p.forget()
+		p.reached.Store(true)
+		p.mutex.Lock()
+		close(p.back)
+		p.back = nil
+		p.mutex.Unlock()
+		p.checkUntilLost(ctx)
+	}
+}
+
+// search until a probe succeeds. It fails only with its context.
+func (p *presence) search(ctx context.Context) bool {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	type result struct {
+		status int
+		err    error
+	}
+	results, running := make(chan result, mostProbes), 0
+	began, next, logged := time.Now(), time.NewTimer(0), time.Time{}
+	for {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-next.C:
+			if next.Reset(untilProbe); running < mostProbes {
+				running++
+				go func() { status, err := p.probe(ctx); results <- result{status, err} }()
+			}
+		case found := <-results:
+			running--
+			if p.up.Store(found.status == http.StatusOK); found.err == nil {
+				if !logged.IsZero() {
+					p.log.InfoContext(ctx, "the server answers", slog.Int("status", found.status), slog.Duration("after", time.Since(began)))
+				}
+				return true
+			}
+			if time.Since(logged) > untilLogged {
+				logged = time.Now()
+				p.log.WarnContext(ctx, "the server does not answer", slog.String("error", found.err.Error()))
+			}
+		}
+	}
+}
+
+// checkUntilLost notices a lost server also while no client sends a request.
+func (p *presence) checkUntilLost(ctx context.Context) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-p.lost:
+			return
+		case <-time.After(untilCheck):
+			go func() {
+				if status, err := p.probe(ctx); ctx.Err() == nil {
+					if p.up.Store(status == http.StatusOK); err != nil {
+						p.lose()
+					}
+				}
+			}()
+		}
+	}
+}

@@ -1,0 +1,142 @@
+package gateway
+
+import (
+	"context"
+	"database/sql"
+	"net"
+	"net/http"
+	"net/url"
+	"path/filepath"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	_ "modernc.org/sqlite"
+
+	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/server/client"
+)
+
+// withoutRetry sends the token. http.Transport would repeat a GET by itself, but the clients send none.
+type withoutRetry struct{ http.RoundTripper }
+
+func (w withoutRetry) RoundTrip(request *http.Request) (*http.Response, error) {
+	request = request.Clone(request.Context())
+	request.GetBody = nil
+	request.Header.Set("X-Chroma-Token", "valid")
+	return w.RoundTripper.RoundTrip(request)
+}
+
+// TestRestartsFailNoRequest stops a real server as the kubelet does, while clients query, write, and create and delete collections.
+func TestRestartsFailNoRequest(t *testing.T) {
+	restarts := 10
+	if testing.Short() {
+		restarts = 2
+	}
+	for name, withAgent := range map[string]bool{"Direct": false, "BehindAgent": true} {
+		t.Run(name, func(t *testing.T) {
+			folder, program, hidden := t.TempDir(), server.Require(t, "1.5.9"), server.FreeAddress(t)
+			address := hidden
+			if withAgent {
+				address = server.FreeAddress(t)
+			}
+			pods := 0
+			startPod := func() (stop func()) {
+				pods++
+				ctx, stopAgent := context.WithCancel(t.Context())
+				agent := sync.WaitGroup{}
+				if withAgent {
+					listener, proxy := listen(t, address), access.New(&url.URL{Scheme: "http", Host: hidden}, tokens(t), nil)
+					agent.Go(func() { access.Server{}.Serve(ctx, listener, proxy) })
+				}
+				_, text, _ := net.SplitHostPort(hidden)
+				port, _ := strconv.Atoi(text)
+				chroma := server.Start(t, program, server.Options{Volume: folder, Port: port})
+				return func() {
+					if pods%2 == 0 { // Either container can get its signal first.
+						stopAgent()
+					}
+					server.StopClean(t, chroma)
+					stopAgent()
+					agent.Wait()
+				}
+			}
+			stop := startPod()
+			s := start(t, address, time.Minute)
+			chroma := client.NewVia(s.url, &http.Client{Transport: withoutRetry{&http.Transport{MaxIdleConnsPerHost: 10}}})
+			items, err := chroma.CreateCollection(t.Context(), client.Collection{Name: "items"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			var written atomic.Int64
+			var done atomic.Bool
+			add := func() error {
+				return chroma.Add(t.Context(), items.ID, client.Records{IDs: []string{strconv.FormatInt(written.Add(1), 10)}, Embeddings: [][]float32{{1, 2}}})
+			}
+			query := func() error {
+				_, err := chroma.Query(t.Context(), items.ID, client.Query{Embeddings: [][]float32{{1, 2}}, Results: 1, Include: []string{"distances"}})
+				return err
+			}
+			createAndDelete := func() error {
+				if _, err := chroma.CreateCollection(t.Context(), client.Collection{Name: "short-lived"}); err != nil {
+					return err
+				}
+				return chroma.DeleteCollection(t.Context(), "short-lived")
+			}
+			if err := add(); err != nil {
+				t.Fatal(err)
+			}
+			clients := sync.WaitGroup{}
+			defer func() { done.Store(true); clients.Wait() }()
+			for _, work := range []func() error{add, add, query, query, createAndDelete} {
+				clients.Go(func() {
+					for !done.Load() {
+						if err := work(); err != nil {
+							t.Error(err)
+							return
+						}
+					}
+				})
+			}
+			awaitWrites := func() {
+				for before := written.Load(); written.Load() < before+10 && !t.Failed(); {
+					time.Sleep(time.Millisecond)
+				}
+			}
+			for range restarts {
+				awaitWrites()
+				stop()
+				stop = startPod()
+			}
+			awaitWrites()
+			done.Store(true)
+			clients.Wait()
+			records, err := chroma.Count(t.Context(), items.ID)
+			if err != nil {
+				t.Fatal(err)
+			}
+			stop()
+			if diff := cmp.Diff([]int64{written.Load(), written.Load()}, []int64{int64(records), entriesOfLog(t, folder)}); diff != "" {
+				t.Errorf("records, and writes that the server got: -want, +got:\n%s", diff)
+			}
+		})
+	}
+}
+
+// entriesOfLog that the server has ever written. It ignores a second add of a record, but logs it.
+func entriesOfLog(t *testing.T, folder string) (entries int64) {
+	t.Helper()
+	database, err := sql.Open("sqlite", filepath.Join(folder, "chroma.sqlite3"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer database.Close()
+	if err := database.QueryRowContext(t.Context(), `SELECT max(seq_id) FROM embeddings_queue`).Scan(&entries); err != nil {
+		t.Fatal(err)
+	}
+	return entries
+}

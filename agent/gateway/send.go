@@ -1,0 +1,83 @@
+package gateway
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptrace"
+	"sync/atomic"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/access"
+)
+
+// longestContinue is how long the server can take to ask for a body. After that, the gateway offers it on another connection.
+const longestContinue = 5 * time.Second
+
+// An outcome of one attempt to send a request.
+type outcome int
+
+const (
+	answered outcome = iota
+	// notSent: the server cannot have acted on the request.
+	notSent
+	// unanswered: the server may have acted on it.
+	unanswered
+)
+
+// An exchange is a request on its way through the gateway.
+type exchange struct {
+	request *http.Request
+	effect  access.Effect
+	body    body
+	arrived time.Time
+	// held is how long it has waited for the server.
+	held time.Duration
+}
+
+// repeatable says whether the server can get the request twice without harm.
+func (e *exchange) repeatable() bool {
+	safe := e.request.Method == http.MethodGet || e.request.Method == http.MethodHead || e.request.Method == http.MethodOptions
+	return (safe || e.effect == access.Reads) && e.body.rest == nil
+}
+
+// send a request once. A stopping server closes its idle connections, and a request can be on its way then. Once the server has asked for the
+// body with 100 Continue, it finishes the request before it stops.
+func (e *exchange) send(transport http.RoundTripper) (*http.Response, outcome, error) {
+	connected, content := &atomic.Bool{}, &offer{body: e.body.reader()}
+	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
+	ctx := httptrace.WithClientTrace(e.request.Context(), trace)
+	hasBody := e.body.size > 0 || e.body.rest != nil
+	asks := hasBody && !e.repeatable() && (e.effect == access.Writes || e.effect == access.Reads)
+	if asks {
+		ctx, content.abort = context.WithCancel(ctx) // Otherwise, it ends with the client's request.
+		patience := time.AfterFunc(time.Hour, func() { content.withdraw() })
+		defer patience.Stop()
+		trace.Wait100Continue = func() { patience.Reset(longestContinue) }
+	}
+	request := e.request.WithContext(ctx)
+	switch {
+	case asks:
+		request.Body, request.Header = io.NopCloser(content), request.Header.Clone()
+		request.Header.Set("Expect", "100-continue")
+	case hasBody:
+		request.Body = io.NopCloser(content.body)
+	default:
+		request.Body = nil
+	}
+	if e.body.rest == nil {
+		request.ContentLength, request.TransferEncoding = e.body.size, nil
+	}
+	response, err := transport.RoundTrip(request)
+	if err == nil && response.StatusCode != http.StatusBadGateway { // Only the server's agent has this status.
+		return response, answered, nil
+	}
+	if err == nil {
+		err = errors.Join(errNoServer, response.Body.Close())
+	}
+	if asks && content.withdraw() || !connected.Load() {
+		return nil, notSent, err
+	}
+	return nil, unanswered, err
+}
