@@ -12,10 +12,15 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/mounted"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
@@ -23,11 +28,15 @@ import (
 // token of the only client.
 const token = "0123456789abcdef"
 
-type withToken struct{ http.RoundTripper }
+type withToken struct {
+	http.RoundTripper
+
+	token string
+}
 
 func (w withToken) RoundTrip(request *http.Request) (*http.Response, error) {
 	request = request.Clone(request.Context())
-	request.Header.Set("Authorization", "Bearer "+token)
+	request.Header.Set("Authorization", "Bearer "+w.token)
 	return w.RoundTripper.RoundTrip(request)
 }
 
@@ -39,12 +48,22 @@ func protect(t testing.TB, volume, chroma string) (url string, process int) {
 		t.Fatal(err)
 	}
 	address := server.FreeAddress(t)
-	watch := agent(t, "watch", "--folder="+volume, "--address=127.0.0.1:0", "--server="+chroma, "--tokens="+tokens, "--proxy="+address)
-	if err := watch.Start(); err != nil {
+	return "http://" + address, background(t, "watch", "--folder="+volume, "--address=127.0.0.1:0", "--server="+chroma, "--tokens="+tokens, "--proxy="+address)
+}
+
+// background runs the agent until the test ends, and returns its process ID.
+func background(t testing.TB, arguments ...string) int {
+	t.Helper()
+	command := agent(t, arguments...)
+	if err := command.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { watch.Process.Kill(); watch.Wait() })
-	return "http://" + address, watch.Process.Pid
+	t.Cleanup(func() { command.Process.Kill(); command.Wait() })
+	return command.Process.Pid
+}
+
+func clientWith(url, token string) *client.Client {
+	return client.NewVia(url, &http.Client{Transport: withToken{transport(), token}})
 }
 
 func transport() *http.Transport { return &http.Transport{MaxIdleConnsPerHost: 100} }
@@ -56,12 +75,40 @@ func TestWatchProtectsServer(t *testing.T) {
 	for deadline := time.Now().Add(time.Minute); client.New(url).Heartbeat(t.Context()) != nil && time.Now().Before(deadline); {
 		time.Sleep(10 * time.Millisecond)
 	}
-	if _, err := client.NewVia(url, &http.Client{Transport: withToken{transport()}}).Collections(t.Context()); err != nil {
+	if _, err := clientWith(url, token).Collections(t.Context()); err != nil {
 		t.Errorf("with the token: %v", err)
 	}
 	refused := &client.Error{}
 	if _, err := client.New(url).Collections(t.Context()); !errors.As(err, &refused) || refused.Status != http.StatusUnauthorized {
 		t.Errorf("without a token: want 401, got %v", err)
+	}
+}
+
+func TestNamesOfCollectionsNeedAToken(t *testing.T) {
+	tokens, limited := t.TempDir(), t.TempDir()
+	mounted.Secret(t, tokens, map[string]string{"app": token})
+	mounted.Secret(t, limited, map[string]string{"shop": "{token: limited, tenant: acme}"})
+	found := report.Volume{
+		Records: 7, NotCompacted: "NAME", Compact: &report.CompactEstimate{Frees: 1, Folders: []string{"NAME"}},
+		Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIndexRebuilt, Collections: []string{"NAME"}, Message: "NAME", Compact: &v1alpha1.CompactResult{Message: "NAME"}},
+	}
+	for _, failure := range []error{nil, errors.New("NAME")} {
+		w := Watch{tokens: access.NewTokens(tokens, limited, nil), requests: newRequests(), volume: &described{read: func() (report.Volume, error) { return found, failure }}}
+		for _, test := range []struct {
+			path, token string
+			names       int
+		}{{report.PathVolume, "", 0}, {report.PathVolume, "limited", 0}, {report.PathMetrics, "", 0}, {report.PathVolume, access.HistoryToken(token), 5}} {
+			request, response := httptest.NewRequestWithContext(t.Context(), http.MethodGet, test.path, nil), httptest.NewRecorder()
+			request.Header.Set(v1alpha1.TokenHeader, test.token)
+			w.forPlugin().ServeHTTP(response, request)
+			if failure != nil {
+				test.names = min(test.names, 1)
+			}
+			hasTotals := strings.Contains(response.Body.String(), `"records":7`) || strings.Contains(response.Body.String(), "chroma_records 7")
+			if strings.Count(response.Body.String(), "NAME") != test.names || hasTotals != (failure == nil) {
+				t.Errorf("%s with %q: want %d names, got %s", test.path, test.token, test.names, response.Body)
+			}
+		}
 	}
 }
 
@@ -72,7 +119,7 @@ func BenchmarkQuery(b *testing.B) {
 	chroma := server.Start(b, server.Require(b, version), server.Options{Volume: folder})
 	direct := client.NewVia(chroma.URL, &http.Client{Transport: transport()})
 	url, process := protect(b, folder, chroma.URL)
-	proxied := client.NewVia(url, &http.Client{Transport: withToken{transport()}})
+	proxied := clientWith(url, token)
 	collection, err := direct.CreateCollection(b.Context(), client.Collection{Name: "documents"})
 	if err != nil {
 		b.Fatal(err)

@@ -1,10 +1,8 @@
 package access
 
 import (
-	"crypto/x509"
 	_ "embed"
 	"encoding/json"
-	"encoding/pem"
 	"errors"
 	"net"
 	"net/http"
@@ -18,6 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/test/mounted"
 	"github.com/function-chroma/function-chroma/test/server"
 )
 
@@ -82,15 +81,7 @@ func certificate(t testing.TB) string {
 	t.Helper()
 	server := httptest.NewTLSServer(nil)
 	defer server.Close()
-	pair := server.TLS.Certificates[0]
-	key, err := x509.MarshalPKCS8PrivateKey(pair.PrivateKey)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return secret(t, map[string]string{
-		"tls.crt": string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: pair.Certificate[0]})),
-		"tls.key": string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})),
-	})
+	return mounted.Certificate(t, server.TLS.Certificates[0])
 }
 
 // TestRoutes fails when a new version of Chroma has other routes. A new route counts as a change until it is in the table.

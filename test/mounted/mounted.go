@@ -2,6 +2,9 @@
 package mounted
 
 import (
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
 	"errors"
 	"os"
 	"path/filepath"
@@ -23,4 +26,19 @@ func Secret(tb testing.TB, folder string, data map[string]string) {
 	if err := errors.Join(err, os.Symlink(filepath.Base(version), next), os.Rename(next, filepath.Join(folder, "..data"))); err != nil {
 		tb.Fatal(err)
 	}
+}
+
+// Certificate returns a folder like that of a Secret of type kubernetes.io/tls.
+func Certificate(tb testing.TB, pair tls.Certificate) string {
+	tb.Helper()
+	key, err := x509.MarshalPKCS8PrivateKey(pair.PrivateKey)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	folder := tb.TempDir()
+	Secret(tb, folder, map[string]string{
+		"tls.crt": string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: pair.Certificate[0]})),
+		"tls.key": string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})),
+	})
+	return folder
 }
