@@ -28,6 +28,7 @@ func TestLint(t *testing.T) {
 		args   []string
 		code   exit.Code
 		want   []string
+		not    string
 	}{
 		"Fine":            {reason: "Nothing is wrong.", file: head + "spec: {storage: {size: 1Gi}}\n", want: []string{"No problems found"}},
 		"Rule":            {reason: "A rule of the API is told with field and way out.", file: head + "spec: {image: 'docker.io/chromadb/chroma:latest', storage: {size: 1Gi}}\n", code: exit.Refused, want: []string{"error: standard input: Chroma default/demo: spec.image", "1.5.9"}},
@@ -39,7 +40,9 @@ func TestLint(t *testing.T) {
 		"History":         {reason: "The error says what to write.", file: head + "spec: {storage: {size: 1Gi, history: 2d}}\n", code: exit.Refused, want: []string{"spec.storage.history", "like 48h"}},
 		"ShortHistory":    {reason: "Seconds that no backup covers are a warning.", file: head + "spec: {storage: {size: 1Gi}, backup: {schedule: '@weekly', repositorySecret: {name: a}}}\n", want: []string{"warning: ", "HistoryTooShort"}},
 		"Compact":         {reason: "The function would ignore the request.", file: strings.Replace(head, "name: demo", "name: demo, annotations: {chroma.chromadotnet.org/compact: a b}", 1) + "spec: {storage: {size: 1Gi}}\n", code: exit.Refused, want: []string{"CompactInvalid", "at most 63"}},
-		"ReservedKey":     {reason: "The Service selects by this label.", file: head + "spec: {storage: {size: 1Gi}, podMetadata: {labels: {app.kubernetes.io/component: db}}}\n", code: exit.Refused, want: []string{"spec.podMetadata.labels", "the function sets the labels"}},
+		"ReservedKey":     {reason: "The Service selects by this label.", file: head + "spec: {storage: {size: 1Gi}, podMetadata: {labels: {a: b, app.kubernetes.io/component: db}}}\n", code: exit.Refused, want: []string{"spec.podMetadata.labels[app.kubernetes.io/component]", "the function sets the labels"}, not: "[a]"},
+		"InvalidKey":      {reason: "The key is named.", file: head + "spec: {storage: {size: 1Gi, metadata: {annotations: {a: b, c d: e}}}}\n", code: exit.Refused, want: []string{"spec.storage.metadata.annotations[c d]"}, not: "[a]"},
+		"PullSecret":      {reason: "The error shows the form.", file: head + "spec: {storage: {size: 1Gi}, imagePullSecrets: [registry]}\n", code: exit.Refused, want: []string{"spec.imagePullSecrets[0]", "{name: NAME}"}},
 		"Affinity":        {reason: "The API server would refuse the Pod.", file: head + "spec: {storage: {size: 1Gi}, affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: ''}]}}}\n", code: exit.Refused, want: []string{"InvalidSpec", "topologyKey"}},
 		"BackupResources": {reason: "The API server would refuse the CronJob.", file: head + "spec: {storage: {size: 1Gi}, backup: {schedule: '@daily', repositorySecret: {name: a}, resources: {limits: {disk: 1Gi}}}}\n", code: exit.Refused, want: []string{"spec.backup.resources.limits[disk]", "ephemeral-storage"}},
 		"LongAnnotation":  {reason: "The API server would refuse the PVC.", file: head + "spec: {storage: {size: 1Gi, metadata: {annotations: {a: " + strings.Repeat("a", 256<<10) + "}}}}\n", code: exit.Refused, want: []string{"spec.storage.metadata.annotations", "Too long"}},
@@ -56,6 +59,9 @@ func TestLint(t *testing.T) {
 				args = append(args, "-f", "-")
 			}
 			got := fixture.Run(t, nil, tc.file, args...)
+			if tc.not != "" && strings.Contains(got.Out+got.Err, tc.not) {
+				t.Errorf("\n%s\nwant no %q, got:\n%s", tc.reason, tc.not, got)
+			}
 			for _, want := range tc.want {
 				if got.Code != tc.code || !strings.Contains(got.Out+got.Err, want) {
 					t.Errorf("\n%s\nwant exit code %d and %q, got:\n%s", tc.reason, tc.code, want, got)

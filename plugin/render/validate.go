@@ -2,9 +2,12 @@ package render
 
 import (
 	"fmt"
+	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -89,9 +92,36 @@ func (s *scene) problemsOfComposite(object manifest.Object) ([]manifest.Problem,
 		if !named(problem) {
 			problem.Field = ""
 		}
-		out = append(out, manifest.Problem{Field: problem.Field, Message: messageOf(problem)})
+		for _, place := range placesOf(problem, sent, s.validators[kind]) {
+			out = append(out, manifest.Problem{Field: place, Message: messageOf(problem)})
+		}
 	}
 	return out, nil
+}
+
+var (
+	metadataField = regexp.MustCompile(`^spec\..*\.(labels|annotations)$`)
+	secretField   = regexp.MustCompile(`Secret(s\[\d+\])?$`)
+)
+
+// placesOf a problem: its field, or the keys in it. A rule about labels or annotations names no key, so each key is tried alone.
+func placesOf(problem *field.Error, object *unstructured.Unstructured, validator *validation.Validator) []string {
+	if problem.Type != field.ErrorTypeInvalid || !metadataField.MatchString(problem.Field) {
+		return []string{problem.Field}
+	}
+	path, trial := strings.Split(problem.Field, "."), object.DeepCopy().Object
+	all, _, _ := unstructured.NestedMap(trial, path...)
+	var out []string
+	for _, key := range slices.Sorted(maps.Keys(all)) {
+		_ = unstructured.SetNestedMap(trial, map[string]any{key: all[key]}, path...) // The path exists.
+		if slices.ContainsFunc(validator.Validate(trial, nil), func(e *field.Error) bool { return e.Field == problem.Field && e.Detail == problem.Detail }) {
+			out = append(out, fmt.Sprintf("%s[%s]", problem.Field, key))
+		}
+	}
+	if len(out) == 0 {
+		return []string{problem.Field}
+	}
+	return out
 }
 
 // causes of a refusal. The API server also reports what follows from a cause: several errors about the type of one field, and
@@ -129,8 +159,11 @@ func messageOf(problem *field.Error) string {
 		return shown.ErrorBody()
 	}
 	text := strings.TrimPrefix(problem.Detail, problem.Field+" in body ")
-	if strings.Contains(text, "string: ") {
+	switch {
+	case strings.Contains(text, "string: "):
 		text += ". Put the value in quotes."
+	case strings.Contains(text, "object: ") && secretField.MatchString(problem.Field):
+		text += ". Name the Secret like this: {name: NAME}"
 	}
 	return text
 }
