@@ -63,6 +63,9 @@ For a running single-node server, the command creates a collection, writes to it
 not notice a server that cannot write. With --deep, the command also searches each collection, which finds damaged indexes.
 This loads all indexes into the memory of the server.
 
+With spec.gateway, these requests go directly to the server. The command also sends a request through each Pod of the gateway,
+and checks that the Service for clients leads only to these Pods.
+
 For a distributed Chroma, it checks the CPUs of the nodes, and prints what the function has found about Postgres and the bucket.`,
 		Example: `  kubectl chroma check demo            # permissions, function, server
   kubectl chroma check demo --deep     # search each collection too
@@ -126,7 +129,9 @@ func (c *checker) running(ctx context.Context, argument string) error {
 	}
 	c.needs(ctx, v.Object)
 	c.addMore(ctx, v.XR, v.Input())
-	if c.server, err = live.Authorize(ctx, client, v.Pod); err != nil {
+	c.server, err = live.Authorize(ctx, client, v.Pod)
+	c.gateway(ctx, v)
+	if err != nil {
 		c.addf("Access", skipped, "the server was not checked: %v", err)
 		return nil
 	}

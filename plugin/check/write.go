@@ -14,9 +14,16 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
-// tenant of the server, through the API server's proxy. Clients use this tenant by default.
+// defaultTenant is the path of the tenant that clients use by default.
+const defaultTenant = "/api/v2/tenants/default_tenant"
+
+// tenant of the server, through the API server's proxy. It avoids a gateway, which would hold the requests to a server that has stopped.
 func tenant(v *live.View) string {
-	return fmt.Sprintf("/api/v1/namespaces/%s/services/%s:%s:8000/proxy/api/v2/tenants/default_tenant", v.Namespace(), live.AccessOf(v.Pod).Scheme(), chroma.ServiceName(v.Name()))
+	service := chroma.ServiceName(v.Name())
+	if v.LeadsToGateway() {
+		service = chroma.ServerServiceName(v.Name())
+	}
+	return fmt.Sprintf("/api/v1/namespaces/%s/services/%s:%s:8000/proxy%s", v.Namespace(), live.AccessOf(v.Pod).Scheme(), service, defaultTenant)
 }
 
 // writes to the server through the API server's proxy, and deletes what it has written.

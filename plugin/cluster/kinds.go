@@ -49,6 +49,9 @@ func PriorityClass() schema.GroupVersionKind {
 // CronJob of Kubernetes.
 func CronJob() schema.GroupVersionKind { return kind("batch", "v1", "CronJob") }
 
+// EndpointSlice of Kubernetes.
+func EndpointSlice() schema.GroupVersionKind { return kind("discovery.k8s.io", "v1", "EndpointSlice") }
+
 // Object of provider-kubernetes.
 func Object() schema.GroupVersionKind {
 	return kind("kubernetes.m.crossplane.io", "v1alpha1", "Object")

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 )
@@ -36,7 +37,8 @@ func (v *View) Below(object *unstructured.Unstructured) []*unstructured.Unstruct
 	for _, one := range v.below {
 		labels := one.GetLabels()
 		isPod := isWorkload(object.GetKind()) && (labels[chart.LabelApp] == object.GetName() || labels["batch.kubernetes.io/job-name"] == object.GetName())
-		if isPod || one.GetKind() == kind && one.GetName() == name {
+		isGateway := object == v.Observed[chroma.RoleGateway] && labels[labelComponent] == chroma.ComponentGateway
+		if isPod || isGateway || one.GetKind() == kind && one.GetName() == name {
 			out = append(out, one)
 		}
 	}

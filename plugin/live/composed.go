@@ -95,10 +95,12 @@ func (v *View) roleOf(object *unstructured.Unstructured) string {
 	switch name := v.Name(); {
 	case v.Distributed() && object.GetKind() != cluster.Object().Kind:
 		return chart.RoleOf(object.GetKind(), object.GetName())
+	case v.SingleNode() && object.GetName() == chroma.GatewayName(name):
+		return map[string]string{"Deployment": chroma.RoleGateway, "PodDisruptionBudget": chroma.RoleGatewayBudget}[object.GetKind()]
 	case v.SingleNode():
 		return map[string]string{
 			chroma.PodName(name): chroma.RolePod, chroma.ConfigName(name): chroma.RoleConfig, chroma.ServiceName(name): chroma.RoleService,
-			chroma.PVCObjectName(name): chroma.RolePVC, chroma.LedgerObjectName(name): chroma.RoleLedger,
+			chroma.PVCObjectName(name): chroma.RolePVC, chroma.LedgerObjectName(name): chroma.RoleLedger, chroma.ServerServiceName(name): chroma.RoleServerService,
 			chroma.FormerPVCObjectName(name): chroma.FormerRolePVC, chroma.FormerLedgerObjectName(name): chroma.FormerRoleLedger,
 		}[object.GetName()]
 	}

@@ -250,6 +250,11 @@ func (v *View) read(ctx context.Context, client *cluster.Client) error {
 		group.Go(func() { v.note(v.readEvents(ctx, client)) })
 	}
 	group.Wait()
+	if !v.glance && v.Gateway() != nil {
+		var err error
+		v.below, err = v.GatewayPods(ctx, client)
+		v.note(err)
+	}
 	v.Pod = v.Observed[chroma.RolePod]
 	if v.Pod == nil && v.SingleNode() {
 		// A Pod that the function deletes is not composed any more, but can still stop.

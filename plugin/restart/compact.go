@@ -39,7 +39,7 @@ func NewCompact(f factory.Factory) *cobra.Command {
 		Short: "Give space back, and erase deleted data of a single-node Chroma",
 		Long: `Restart the server of a single-node Chroma. Before the next server starts, the agent builds the indexes without their deleted
 vectors, cleans the full-text index and shrinks the database. The history ends. Before you confirm, the command prints the space
-that it frees and the expected downtime.
+that it frees, the expected downtime, and whether requests wait or fail.
 
 Earlier backups keep the deleted data until spec.backup.keep removes them. The free blocks of the disk are not overwritten.
 The folders *.damaged and lost-* can have deleted vectors too. While they exist, the erasure is incomplete, and the command exits with 4.

@@ -24,8 +24,8 @@ const (
 	compactIndexed = 5 << 20
 	// compactCopied is the bytes of the remaining database that the agent cleans and copies in a second.
 	compactCopied = 30 << 20
-	// compactRestart is the time in which one Pod stops and the next one starts.
-	compactRestart = 5 * time.Second
+	// restartTime is the time in which one Pod stops and the next one starts.
+	restartTime = 5 * time.Second
 )
 
 const whatRemains = "Earlier backups keep the deleted data until spec.backup.keep removes them. The free blocks of the disk are not overwritten."
@@ -77,8 +77,9 @@ func explainCompact(v *live.View, volume report.Volume, removeFolders bool) stri
 	lines := []string{"The agent is too old to give an estimate, so the freed space, the downtime and the folders *.damaged and lost-* are unknown. " +
 		"The restart brings the agent of the installed function."}
 	var folders []string
+	var downtime time.Duration
 	if estimate := volume.Compact; estimate != nil {
-		downtime := compactRestart + time.Duration(volume.VectorSize/compactIndexed+estimate.Database/compactCopied)*time.Second
+		downtime = restartTime + time.Duration(volume.VectorSize/compactIndexed+estimate.Database/compactCopied)*time.Second
 		lines[0], folders = fmt.Sprintf("This frees about %s. The server is down for about %s.", size(estimate.Frees), duration.HumanDuration(downtime)), estimate.Folders
 	}
 	history := "The history ends"
@@ -90,7 +91,7 @@ func explainCompact(v *live.View, volume report.Volume, removeFolders bool) stri
 	} else {
 		history += ", and this Chroma has no spec.backup: you cannot go back to an earlier time."
 	}
-	lines = append(lines, history, whatRemains)
+	lines = append(lines, v.ClientsDuring(downtime).Message, history, whatRemains)
 	switch {
 	case len(folders) == 0:
 	case removeFolders:

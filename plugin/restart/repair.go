@@ -83,12 +83,12 @@ func (o *options) askDowntime(ctx context.Context, v *live.View) (string, error)
 	volume, err := live.AskAgent(ctx, o.Cluster, v.Pod)
 	if failed, answered := errors.AsType[cluster.ServerError](err); answered && failed.Code == http.StatusInternalServerError {
 		return fmt.Sprintf("The agent cannot read the volume (%v), so the downtime is unknown. No request is answered while the agent checks the "+
-			"database and all vectors.", failed), nil
+			"database and all vectors.\n%s", failed, v.ClientsDuring(0).Message), nil
 	}
 	if err != nil {
 		return "", fmt.Errorf("%w\nNothing was changed. To see the log of the agent: kubectl logs -n %s %s -c %s", err, v.Namespace(), v.Pod.GetName(), objects.Watch)
 	}
-	return explain(*volume), nil
+	return explain(*volume) + "\n" + v.ClientsDuring(restartTime+timeFor(*volume, compared)).Message, nil
 }
 
 // damagedDatabase is the failure of a repair. Only the Pod after the deleted one has its result.
@@ -114,11 +114,14 @@ const (
 	indexed  = 3 << 20
 )
 
-// explain how long requests wait, and what a restart does not repair.
+// timeFor all vectors of a volume, at a speed in bytes a second.
+func timeFor(volume report.Volume, speed int64) time.Duration {
+	return time.Duration(1+volume.VectorSize/speed) * time.Second
+}
+
+// explain how long the server is down, and what a restart does not repair.
 func explain(volume report.Volume) string {
-	seconds := func(speed int64) string {
-		return duration.HumanDuration(time.Duration(1+volume.VectorSize/speed) * time.Second)
-	}
+	seconds := func(speed int64) string { return duration.HumanDuration(timeFor(volume, speed)) }
 	text := fmt.Sprintf("No request is answered for about %s, while the agent compares all vectors. It checks the database too, which takes longer with many "+
 		"documents. If it finds damaged indexes, it builds them again before the server starts. This takes up to %s more.", seconds(compared), seconds(indexed))
 	if volume.Prepared == nil {

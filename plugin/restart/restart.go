@@ -40,7 +40,8 @@ func NewWith(f factory.Factory, instead Instead) *cobra.Command {
 		Use:   "restart NAME",
 		Short: "Restart the server of a single-node Chroma",
 		Long: `Restart the server of a single-node Chroma: delete its Pod, so that the function creates it again. The server is down
-until then. If the function would not create the Pod again, for example during an incident, the command refuses.
+until then: requests fail, or wait in the gateway. If the function would not create the Pod again, for example during an
+incident, the command refuses.
 
 To restart a component of a distributed Chroma, use kubectl rollout restart.`,
 		Example: `  kubectl chroma restart demo --wait`,
@@ -104,7 +105,7 @@ func (o *options) server(ctx context.Context, v *live.View) (change.Action, erro
 		return refuse(exit.Refused, "the function would not start the server of %s again, so nothing was deleted: %s", name, answer.Condition(string(finding.ServerReady)).Message)
 	}
 	return change.Action{
-		UID: v.Pod.GetUID(), Chroma: v.Object,
+		UID: v.Pod.GetUID(), Chroma: v.Object, Explanation: v.ClientsDuring(0).Message,
 		Question: fmt.Sprintf("Restart the server of %s? It is not available until the next Pod is ready.", name),
 		Write:    func(ctx context.Context) error { return o.Delete(ctx, v.Pod) },
 	}, nil

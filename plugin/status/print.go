@@ -51,6 +51,7 @@ func (p printer) body(s v1.Status) string {
 	p.version(s)
 	p.volume(s.Volume)
 	p.pod(s)
+	p.gateway(s.Gateway)
 	p.components(s)
 	p.clusters(s)
 	if p.verbose {
@@ -212,6 +213,28 @@ func (p printer) pod(s v1.Status) {
 		p.line("Restarts", p.palette.Warn(strconv.FormatInt(s.Pod.Restarts, 10)))
 	}
 	p.line("Age", p.age(s.Pod.Created))
+}
+
+func (p printer) gateway(gateway *v1.Gateway) {
+	if gateway == nil {
+		return
+	}
+	paint := p.palette.Good
+	switch {
+	case gateway.Ready == 0 && gateway.InUse:
+		paint = p.palette.Bad
+	case gateway.Ready < gateway.Wanted:
+		paint = p.palette.Warn
+	}
+	service := p.palette.Warn("leads to the server")
+	if gateway.InUse {
+		service = "leads to the gateway"
+	}
+	p.section("Gateway")
+	p.line("Deployment", gateway.Name)
+	p.line("Pods", paint(fmt.Sprintf("%d/%d ready", gateway.Ready, gateway.Wanted)))
+	p.line("Service", service)
+	p.line("Holds", "requests for up to "+duration.HumanDuration(gateway.HoldTimeout()))
 }
 
 func (p printer) components(s v1.Status) {

@@ -162,6 +162,9 @@ func (o *applyOptions) action(ctx context.Context, v *live.View, check v1.Upgrad
 	if check.From != "" && check.WayBack != "" {
 		action.Explanation += "\nGoing back later: " + check.WayBack
 	}
+	if live.IsServing(v.Pod) {
+		action.Explanation += "\n" + v.ClientsDuring(0).Message
+	}
 	if files := strings.Join(writers[change.File], " and "); files != "" {
 		action.Notes = append(action.Notes, fmt.Sprintf("the image comes from a file (%s). Change it there too, or the next apply restores the old image", files))
 	}

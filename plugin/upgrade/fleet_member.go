@@ -126,6 +126,7 @@ func (f *fleet) reassess(ctx context.Context, m *member) *live.View {
 
 // assess a member from its object. It changes nothing in the cluster.
 func (f *fleet) assess(ctx context.Context, m *member, object *unstructured.Unstructured) *live.View {
+	m.Clients = nil
 	if reason, message := f.exclusion(m, object); reason != "" {
 		m.set(v1.UpgradeSkipped, reason, message)
 		return nil
@@ -202,6 +203,7 @@ func (f *fleet) try(ctx context.Context, m *member, v *live.View) {
 		return
 	}
 	m.Notes = slices.DeleteFunc(slices.Concat(action.Notes, f.cautions(v, check), []string{note}), func(note string) bool { return note == "" })
+	m.Clients = new(v.ClientsDuring(0))
 	m.set(v1.UpgradePending, "", "")
 }
 

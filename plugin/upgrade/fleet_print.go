@@ -56,12 +56,20 @@ func short(image string) string {
 	return path.Base(tagged)
 }
 
+// outcomeOf the requests during a restart, for a table.
+func outcomeOf(clients *v1.Clients) string {
+	if clients == nil {
+		return "-"
+	}
+	return map[v1.ClientOutcome]string{v1.ClientsWait: "wait", v1.ClientsTimeOut: "time out", v1.ClientsFail: "fail", v1.ClientsUnknown: "unknown"}[clients.Outcome]
+}
+
 func (o *planOptions) printFleet(list v1.UpgradePlanList) error {
 	streams, palette := o.factory.Streams, o.factory.Palette()
 	if o.output != "" {
 		return terminal.Document(streams.Out, o.output, list)
 	}
-	rows, notes := [][]terminal.Cell{terminal.Plain("NAMESPACE", "NAME", "FROM", "TO", "RESULT", "DOWNTIME")}, remarks{}
+	rows, notes := [][]terminal.Cell{terminal.Plain("NAMESPACE", "NAME", "FROM", "TO", "RESULT", "DOWNTIME", "CLIENTS")}, remarks{}
 	for _, plan := range list.Items {
 		result, paint, downtime := "can be upgraded", palette.Good, "-"
 		switch {
@@ -76,7 +84,7 @@ func (o *planOptions) printFleet(list v1.UpgradePlanList) error {
 		case plan.Replaced:
 			downtime = fmt.Sprintf("%.0fs", max(*plan.Up-*plan.Down, 1))
 		}
-		row := terminal.Plain(plan.Namespace, plan.Name, short(plan.From), short(plan.To), result, downtime)
+		row := terminal.Plain(plan.Namespace, plan.Name, short(plan.From), short(plan.To), result, downtime, outcomeOf(plan.Clients))
 		row[4].Paint = paint
 		rows = append(rows, row)
 		name := plan.Namespace + "/" + plan.Name
@@ -133,9 +141,9 @@ func (f *fleet) printNotes() {
 
 // printTable of the members. Paint has the colors of some states.
 func (f *fleet) printTable(to io.Writer, paint map[v1.UpgradeState]func(string) string) error {
-	rows := [][]terminal.Cell{terminal.Plain("NAMESPACE", "NAME", "FROM", "TO", "STATE", "REASON")}
+	rows := [][]terminal.Cell{terminal.Plain("NAMESPACE", "NAME", "FROM", "TO", "STATE", "REASON", "CLIENTS")}
 	for _, m := range f.members {
-		row := terminal.Plain(m.Namespace, m.Name, short(m.From), short(m.To), string(m.State), terminal.Dash(m.Reason))
+		row := terminal.Plain(m.Namespace, m.Name, short(m.From), short(m.To), string(m.State), terminal.Dash(m.Reason), outcomeOf(m.Clients))
 		row[4].Paint = paint[m.State]
 		rows = append(rows, row)
 	}

@@ -37,7 +37,8 @@ func newPlan(f factory.Factory) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "plan [NAME] --image IMAGE",
 		Short: "Preview an upgrade: its downtime, and how to go back",
-		Long: `Preview an upgrade: its downtime, the new version record, how this change was tested, and how to go back.
+		Long: `Preview an upgrade: its downtime, whether requests wait or fail, the new version record, how this change was tested, and
+how to go back.
 
 The command copies the objects into a simulated cluster and changes the image there. The real cluster does not change. The
 downtime does not include the time to pull the image and migrate the data.
@@ -134,7 +135,7 @@ func (o *planOptions) simulate(ctx context.Context, client *cluster.Client, view
 // withResult adds what happened in the simulated cluster to a plan.
 func withResult(plan v1.UpgradePlan, view *live.View, verdict change.Verdict, run *preview.Simulation, start time.Time) (v1.UpgradePlan, error) {
 	plan.Steps = trace.Of(run.Steps, start)
-	plan.Down, plan.Up = outage(run.Steps, start)
+	plan.Down, plan.Up = outage(run.Steps, chroma.PodName(view.Name()), start)
 	plan.Replaced = plan.Down != nil
 	xr := run.Get(view.XR.GroupVersionKind(), view.XR.GetNamespace(), view.XR.GetName())
 	composite := &chroma.Chroma{}
@@ -145,6 +146,9 @@ func withResult(plan v1.UpgradePlan, view *live.View, verdict change.Verdict, ru
 	if blocked := live.ConditionOf(xr, string(finding.UpgradeBlocked)); blocked.Status == "True" && !isAboutSize(blocked.Reason) {
 		plan.Refused, plan.Message = blocked.Reason, blocked.Message
 		return plan, nil
+	}
+	if plan.Up != nil {
+		plan.Clients = new(view.ClientsDuring(time.Duration((*plan.Up - *plan.Down) * float64(time.Second))))
 	}
 	if plan.Replaced && plan.Up == nil {
 		plan.Message = live.ConditionOf(xr, string(finding.ServerReady)).Message
@@ -179,8 +183,8 @@ func compare(view *live.View, verdict change.Verdict, upgraded chroma.ChromaStat
 	}
 }
 
-// outage from the deletion of the Pod until the next one is ready, in seconds since the start.
-func outage(steps []preview.Step, start time.Time) (down, up *float64) {
+// outage from the deletion of the server's Pod until the next one is ready, in seconds since the start.
+func outage(steps []preview.Step, name string, start time.Time) (down, up *float64) {
 	for _, step := range steps {
 		at := trace.Seconds(step.At, start)
 		if step.Pass != nil {
@@ -192,7 +196,7 @@ func outage(steps []preview.Step, start time.Time) (down, up *float64) {
 			continue
 		}
 		pod := step.Change.After
-		if down != nil && step.Change.Key.GVK == cluster.Pod() && pod != nil && pod.GetDeletionTimestamp() == nil && live.ConditionOf(pod, "Ready").Status == "True" {
+		if down != nil && step.Change.Key.GVK == cluster.Pod() && pod != nil && pod.GetName() == name && pod.GetDeletionTimestamp() == nil && live.ConditionOf(pod, "Ready").Status == "True" {
 			return down, &at
 		}
 	}

@@ -35,9 +35,13 @@ func (o *planOptions) print(plan v1.UpgradePlan) error {
 		stops = fmt.Sprintf("The server stops %s. There is no server for about %.0f seconds, plus the time to pull the image and migrate the data.", soon(*plan.Down), max(*plan.Up-*plan.Down, 1))
 		starts = plan.Runs
 	}
+	clients := ""
+	if plan.Clients != nil {
+		clients = plan.Clients.Message
+	}
 	text := fmt.Sprintf("%s  %s\n", palette.Strong(fmt.Sprintf("%s %s/%s", chroma.Kind, plan.Namespace, plan.Name)), verdict) +
 		palette.Fields(
-			"Runs", plan.From, "Wanted", plan.To, "Why", plan.Message, "Record", recorded, "Stops", stops, "Starts", starts,
+			"Runs", plan.From, "Wanted", plan.To, "Why", plan.Message, "Record", recorded, "Stops", stops, "Clients", clients, "Starts", starts,
 			"Tests", plan.Trial, "Going back", plan.WayBack, "Notes", strings.Join(plan.Notes, "\n"),
 		) + palette.Steps(plan.NextSteps, terminal.DefaultWidth)
 	if _, err := fmt.Fprint(streams.Out, text); err != nil || !o.trace {

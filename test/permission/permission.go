@@ -42,7 +42,7 @@ func reading() []Rule {
 		need("get", groupChroma, "chromas"), like("get", groupChroma, "xchromas"), like("get", "", "pods"),
 		like("get", "", "persistentvolumeclaims"), like("get", "", "configmaps"), like("get", "", "services"), like("get", groupProvider, "objects"),
 		like("get", groupCrossplane, "compositionrevisions"), like("get", groupCrossplane, "compositions"), like("get", groupPackages, "functions"),
-		like("get", groupPackages, "functionrevisions"),
+		like("get", groupPackages, "functionrevisions"), like("get", "apps", "deployments"), like("get", "policy", "poddisruptionbudgets"),
 	}
 }
 
@@ -125,6 +125,7 @@ func Commands() []Command {
 		{"check", append(deciding(),
 			like("create", "authorization.k8s.io", "subjectaccessreviews"), like("list", "storage.k8s.io", "storageclasses"), like("list", "", "nodes"),
 			like("get", "", "services/proxy"), like("create", "", "services/proxy"), like("delete", "", "services/proxy"), like("get", "", "secrets"),
+			like("get", "", "pods/proxy"), like("list", "discovery.k8s.io", "endpointslices"),
 		)},
 		{"compact", decided(append(withAgent(deciding()), patch), "list pods", "get nodes")},
 		{"completion", []Rule{

@@ -56,6 +56,8 @@ type Status struct {
 	Volume *Volume `json:"volume,omitempty"`
 	// The Pod of a single-node Chroma.
 	Pod *Pod `json:"pod,omitempty"`
+	// The gateway of a single-node Chroma.
+	Gateway *Gateway `json:"gateway,omitempty"`
 	// The components of a distributed Chroma.
 	Components []Component `json:"components,omitempty"`
 	// The clusters of a ValdOperatorRelease.

@@ -88,6 +88,8 @@ type UpgradePlan struct {
 	Down *float64 `json:"down,omitempty"`
 	// When the new server is ready, in seconds after the change. Missing if it does not become ready.
 	Up *float64 `json:"up,omitempty"`
+	// Whether requests wait or fail between down and up. Missing if the server is not replaced, or does not become ready.
+	Clients *Clients `json:"clients,omitempty"`
 	// The image that runs after the upgrade.
 	Runs string `json:"runs,omitempty"`
 	// How this change was tested.
@@ -159,6 +161,8 @@ type UpgradeResult struct {
 	To string `json:"to,omitempty"`
 	// Pending, Started, Upgraded, Current, Skipped, Refused, Unknown or Failed. [Upgrade many Chromas](upgrade.md#upgrade-many-chromas) explains them.
 	State UpgradeState `json:"state"`
+	// Whether requests wait or fail while the server restarts. Missing if this command does not restart the server.
+	Clients *Clients `json:"clients,omitempty"`
 	// Why the Chroma has this state, in one word.
 	Reason string `json:"reason,omitempty"`
 	// Why the Chroma has this state, and what to do.

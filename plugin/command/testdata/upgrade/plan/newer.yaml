@@ -1,4 +1,7 @@
 apiVersion: plugin.chroma.chromadotnet.org/v1
+clients:
+  message: Requests fail during the restart. With spec.gateway, they would wait.
+  outcome: Fail
 down: 0
 from: docker.io/chromadb/chroma:1.5.9
 kind: UpgradePlan
