@@ -1,12 +1,16 @@
 package access
 
 import (
+	"context"
+	"fmt"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/function-chroma/function-chroma/agent/access/token"
+	"github.com/function-chroma/function-chroma/test/mounted"
 )
 
 // FuzzPermit looks for a request that the proxy forwards, although a server that decodes the whole path would leave the token's scope.
@@ -49,4 +53,34 @@ func FuzzPermit(f *testing.F) {
 			t.Errorf("%s %s is a change", method, target)
 		}
 	})
+}
+
+// BenchmarkOwner measures all that the proxy decides for a query of a limited token, with 10,000 collections and 1,000 tokens.
+func BenchmarkOwner(b *testing.B) {
+	entries, paths := map[string]string{}, make([]string, 10_000)
+	for i := range 1000 {
+		entries[strconv.Itoa(i)] = fmt.Sprintf("{token: token-%d, tenant: t, database: d}", i)
+	}
+	whole, limited := b.TempDir(), b.TempDir()
+	mounted.Secret(b, whole, nil)
+	mounted.Secret(b, limited, entries)
+	tokens, header := NewTokens(whole, limited, nil), withToken("token-500")
+	known := &owners{find: func(_ context.Context, _ string, found func(id, tenant, database string)) error {
+		for i := range paths {
+			id := fmt.Sprintf("%036d", i)
+			paths[i] = database + "/collections/" + id + "/query"
+			found(id, "t", "d")
+		}
+		return nil
+	}}
+	known.of(b.Context(), "")
+	tokens.current()
+	for i := 0; b.Loop(); i++ {
+		client, _ := tokens.current().client(header)
+		called := callOf("POST", paths[i%len(paths)])
+		got, _ := permit(client, called)
+		if owner, _, _ := known.of(b.Context(), called.collection); got != allowedIfOwned || !client.Contains(owner) {
+			b.Fatal("want the query to be allowed")
+		}
+	}
 }
