@@ -74,7 +74,7 @@ func (v *Volume) available(ctx context.Context, c *Check) func(add func(id strin
 // indexedVectors adds the vectors of an intact index.
 func (c *Check) indexedVectors(add func(id string, vector []byte) error) error {
 	for id, r := range c.records {
-		if !c.vectors.Has(r.element) {
+		if !r.inIndex {
 			continue
 		}
 		if err := add(id, c.vectors.Read(r.element)); err != nil {

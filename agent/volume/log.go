@@ -52,6 +52,8 @@ type record struct {
 	updated int64
 	// element of the record in the index on disk.
 	element hnsw.Element
+	// inIndex says whether the element has its whole vector.
+	inIndex bool
 	// exists says whether the tables have the record after the server has applied the whole log.
 	exists bool
 	// addedAgain says that the server has ignored an addition, because the record is older than the log.
@@ -90,7 +92,7 @@ func (v *Volume) readRecords(ctx context.Context, c *Check) error {
 		for id, label := range c.index.Labels {
 			r := &unused[0]
 			c.records[id], unused, r.element = r, unused[1:], c.vectors.OfLabel(label)
-			if c.vectors.Has(r.element) {
+			if r.inIndex = c.vectors.Has(r.element); r.inIndex {
 				r.index = write{last: 1, vector: 1}
 			}
 		}
@@ -166,6 +168,9 @@ func (c *Check) replay(e *entry) {
 	case e.operation == opDelete:
 		r.stale = false
 	case e.number == r.log.vector, e.number == r.updated:
+		if !r.inIndex && c.vectors.HasShort(r.element, e.vector) {
+			r.inIndex, r.index = true, write{last: 1, vector: 1}
+		}
 		r.stale = r.element != 0 && !c.vectors.Equal(r.element, e.vector) && !(c.wasCosine && c.index.Vectors(true).Equal(r.element, e.vector))
 	}
 }

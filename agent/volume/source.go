@@ -39,16 +39,15 @@ func (a asideIndex) has(id string, r *record) bool {
 
 // sourceOf the present vector of a record that the log alone does not restore.
 func (c *Check) sourceOf(id string, r *record) source {
-	inIndex := c.vectors.Has(r.element)
 	switch {
 	case r.stored == 0:
 		return sourceNone
 	case r.updated != 0:
 		return sourceUpdate
 	// The server ignores the addition of an existing record. But an index that lacks the record takes its vector.
-	case (!inIndex || r.addedAgain) && c.asideWith(id, r) != nil:
+	case (!r.inIndex || r.addedAgain) && c.asideWith(id, r) != nil:
 		return sourceAside
-	case inIndex:
+	case r.inIndex:
 		return sourceIndex
 	}
 	return sourceNone

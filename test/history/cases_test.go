@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
@@ -158,25 +159,47 @@ func TestForgottenSpaceIsNoDamage(t *testing.T) {
 	}
 }
 
+// addOnAxis creates a collection, and adds vectors with these first values in one request.
+func (s *served) addOnAxis(name, space string, values ...float64) {
+	collection, err := s.client().CreateCollection(s.t.Context(), client.Collection{
+		Name: name, Configuration: fmt.Appendf(nil, `{"hnsw":{"space":%q,"sync_threshold":2}}`, space),
+	})
+	must(s.t, err)
+	var ids, vectors []string
+	for i, value := range values {
+		ids = append(ids, fmt.Sprint(i))
+		vectors = append(vectors, base64.StdEncoding.EncodeToString(hnsw.Encode([]float32{float32(value), 0})))
+	}
+	must(s.t, s.client().Call(s.t.Context(), http.MethodPost, docs.path(collection.ID)+"/add", map[string]any{"ids": ids, "embeddings": vectors}, nil))
+}
+
 func TestOddVectorsAreNoDamage(t *testing.T) {
 	t.Parallel()
 	h := &history{t: t, folder: t.TempDir(), version: "1.5.8", keepLog: true}
 	h.prepare(h.folder)
 	s := h.serveWithAgent(h.folder)
 	for _, space := range []string{"l2", "cosine", "ip"} {
-		collection, err := s.client().CreateCollection(t.Context(), client.Collection{
-			Name: "in-" + space, Configuration: fmt.Appendf(nil, `{"hnsw":{"space":%q,"sync_threshold":3}}`, space),
-		})
-		must(t, err)
-		// One request for each, because the server links the records of a request in parallel, so that each run would have another graph.
-		for i, value := range []float64{1e-30, 1, math.NaN(), math.Inf(1), math.Inf(-1), 3e38, 1e-25, 1e-44, 0} {
-			vector := base64.StdEncoding.EncodeToString(hnsw.Encode([]float32{float32(value), 0}))
-			record := map[string]any{"ids": []string{fmt.Sprint(i)}, "embeddings": []string{vector}}
-			must(t, s.client().Call(t.Context(), http.MethodPost, docs.path(collection.ID)+"/add", record, nil))
-		}
+		s.addOnAxis("in-"+space, space, 1e-30, 1, math.NaN(), math.Inf(1), math.Inf(-1), 3e38, 1e-25, 1e-44, 0)
 	}
 	s.stop()
 	if status := h.prepare(h.folder); status.State != v1alpha1.VolumeIntact {
 		t.Errorf("want intact data, got %+v", status)
+	}
+}
+
+// TestZeroLengthIsDamageOnlyIfWrong: the server stores the length 0 for very short vectors, and the unused rest of the file can be zeros too.
+func TestZeroLengthIsDamageOnlyIfWrong(t *testing.T) {
+	t.Parallel()
+	h := &history{t: t, folder: t.TempDir(), version: "1.5.9", keepLog: true}
+	h.prepare(h.folder)
+	s := h.serveWithAgent(h.folder)
+	s.addOnAxis("short", "cosine", 1e-30, -1e-30)
+	s.addOnAxis("lost", "cosine", 1, -1)
+	s.stop()
+	for _, segment := range h.segments() {
+		must(t, os.WriteFile(filepath.Join(h.folder, segment, "length.bin"), make([]byte, 400), 0o600))
+	}
+	if status := h.prepare(h.folder); status.State != v1alpha1.VolumeIndexRebuilt || !slices.Equal(status.Collections, []string{"lost"}) {
+		t.Errorf("want a new index only for the lost lengths, got %+v", status)
 	}
 }

@@ -63,6 +63,21 @@ func (v Vectors) Has(element Element) bool {
 	return !zeros(page) || math.Abs(squareOf(values)-1) > 1e-3
 }
 
+// HasShort says whether an element is this vector, whose length is 0 for the server. The server adds 1e-30 to the length before it divides.
+// So a vector of just that length looks like one whose length is lost, and only the log can tell them apart.
+func (v Vectors) HasShort(element Element, vector []byte) bool {
+	values, factor := v.stored(element)
+	if values == nil || factor != 0 || len(values) != len(vector) {
+		return false
+	}
+	for i := range len(values) / 4 {
+		if !(math.Abs(float64(float(values, i))-1e30*float64(float(vector, i))) <= 1e-5) {
+			return false
+		}
+	}
+	return true
+}
+
 // Read a vector that the index Has, in the encoding of the log.
 func (v Vectors) Read(element Element) []byte {
 	values, factor := v.stored(element)
