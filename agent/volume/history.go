@@ -2,6 +2,7 @@ package volume
 
 import (
 	"context"
+	"strings"
 	"time"
 )
 
@@ -22,11 +23,11 @@ CREATE TRIGGER IF NOT EXISTS function_chroma_collection_deleted AFTER DELETE ON 
 	DELETE FROM function_chroma_collections WHERE id = old.id;
 END`
 
-// hasHistorySchema says whether the tables and the triggers exist. A migration of Chroma can drop the triggers.
-func (v *Volume) hasHistorySchema(ctx context.Context) (bool, error) {
-	const objects = 5
-	count, err := v.number(ctx, `SELECT count(*) FROM sqlite_master WHERE name GLOB 'function_chroma_*'`)
-	return count >= objects, err
+// hasSchema says whether all tables and triggers of a schema exist. A migration of Chroma can drop the triggers.
+func (v *Volume) hasSchema(ctx context.Context, schema string) (bool, error) {
+	const beforeName = "IF NOT EXISTS "
+	count, err := v.number(ctx, `SELECT count(*) FROM sqlite_master WHERE instr(?, ? || name || ' ')`, schema, beforeName)
+	return int(count) == strings.Count(schema, beforeName), err
 }
 
 // beginHistory at a second, unless it already begins later.

@@ -16,7 +16,7 @@ const longLog = 20_000
 
 // Keep the log of a running server, unless the volume is almost full. `chroma vacuum` and a reset of the server let it delete the log,
 // so call Keep regularly. It returns ErrEmpty until a new server has created its tables.
-// A Keeper also compacts the log.
+// It also keeps new records from inheriting deleted data. A Keeper also compacts the log.
 func Keep(ctx context.Context, folder string) error { return keep(ctx, folder, round{}) }
 
 // keep the log after a round of its compaction.
@@ -49,11 +49,14 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 	if err != nil {
 		return err
 	}
+	if unknown == nil {
+		err = v.preventReuseBesideServer(ctx, next)
+	}
 	if next.Doubt = v.doubt(ctx, next, unknown); !changed && next.Doubt == before.Doubt {
-		return nil
+		return err
 	}
 	next.Changed = next.Changed || !bytes.Equal(status, next.message())
-	return writeState(folder, next)
+	return errors.Join(err, writeState(folder, next))
 }
 
 // doubt says why the data of a running server is not protected. The files decide, once the server has opened them.
@@ -119,7 +122,7 @@ func (v *Volume) followDisk(ctx context.Context, next *state, history reserve) (
 		}
 		next.WholeLog, changed = next.LogComplete, true
 	}
-	if hasSchema, err := v.hasHistorySchema(ctx); err != nil {
+	if hasSchema, err := v.hasSchema(ctx, historySchema); err != nil {
 		return false, err
 	} else if next.WholeLog && !hasSchema {
 		if err := v.besideServer(ctx, func() error { return v.continueHistory(ctx) }); err != nil {

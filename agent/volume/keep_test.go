@@ -79,6 +79,9 @@ func TestKeep(t *testing.T) {
 		must(t, err)
 		kept, err := v.keepsLog(t.Context())
 		must(t, err)
+		if guarded, err := v.hasSchema(t.Context(), reuseSchema); err != nil || !guarded {
+			t.Errorf("%s: want the triggers against the reuse of rows: %v", step.name, err)
+		}
 		must(t, v.Close())
 		s, err := readState(folder)
 		must(t, err)

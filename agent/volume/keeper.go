@@ -162,7 +162,7 @@ func (k *Keeper) open(ctx context.Context) error {
 	}
 	// Chroma 1.x may be migrating a folder of 0.x, or the server may have been reset.
 	migrations, err := read(ctx, v.database)
-	if complete, failed := v.hasHistorySchema(ctx); err != nil || failed != nil || !complete || len(migrations.Formats()) == 0 {
+	if complete, failed := v.hasSchema(ctx, historySchema); err != nil || failed != nil || !complete || len(migrations.Formats()) == 0 {
 		return errors.Join(errOutdated, err, failed)
 	}
 	// In WAL mode, a power failure can then undo the last compactions, but only whole ones. A sync would keep the server waiting.

@@ -127,6 +127,9 @@ func prepareEmpty(ctx context.Context, folder string, options Options, next stat
 func (v *Volume) protect(ctx context.Context, options Options, before state, starts int, next *state) v1alpha1.VolumeStatus {
 	if err := v.checkMigrations(ctx); err != nil || !options.chroma() {
 		next.OnlyInLog = before.onlyInLog()
+		if err == nil {
+			err = v.allowReuse(ctx)
+		}
 		if err != nil {
 			return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: err.Error()}
 		}
@@ -141,6 +144,10 @@ func (v *Volume) protect(ctx context.Context, options Options, before state, sta
 			return v1alpha1.VolumeStatus{State: v1alpha1.VolumeDatabaseDamaged, Message: err.Error()}
 		}
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: err.Error()}
+	}
+	// After a failure, the agent beside the server tries again, and logs the error. Lists that stay are out of reach until the next start.
+	if v.preventReuse(ctx) == nil && !found.Full {
+		_ = v.removeLeftLists(ctx)
 	}
 	next.LogComplete, next.OnlyInLog, next.Checked = found.logComplete(), found.OnlyInLog, time.Now()
 	next.WholeLog, next.CompactionFailure = next.LogComplete && found.WholeLog, found.CompactionFailure

@@ -142,7 +142,7 @@ func (t recordTables) removeOrphans(ctx context.Context) error {
 		`DELETE FROM collection_metadata WHERE collection_id NOT IN (SELECT id FROM collections)`,
 		`DELETE FROM function_chroma_collections WHERE id NOT IN (SELECT id FROM collections)`,
 		`DELETE FROM embeddings_queue WHERE substr(topic, -36) NOT IN (SELECT id FROM collections)`,
-		`DELETE FROM embeddings WHERE segment_id NOT IN (SELECT id FROM segments)`,
+		`DELETE FROM embeddings WHERE segment_id NOT IN (SELECT id FROM segments) AND segment_id != ` + placeholderSegment,
 		`DELETE FROM embedding_metadata WHERE id NOT IN (SELECT id FROM embeddings)`,
 	}
 	if t.hasLists {
@@ -153,15 +153,20 @@ func (t recordTables) removeOrphans(ctx context.Context) error {
 			return err
 		}
 	}
-	var documents []int64
-	err := t.each(ctx, func(columns scanner) error {
-		documents = append(documents, 0)
-		return columns.Scan(&documents[len(documents)-1])
-	}, `SELECT id FROM embedding_fulltext_search_content WHERE id NOT IN (SELECT id FROM embeddings)`)
+	documents, err := t.orphanedRows(ctx, "embedding_fulltext_search_content")
 	for _, row := range documents {
 		if err == nil {
 			err = t.unindexDocument(ctx, row)
 		}
 	}
 	return err
+}
+
+// orphanedRows have data in a table, but no record.
+func (v *Volume) orphanedRows(ctx context.Context, table string) (rows []int64, err error) {
+	err = v.each(ctx, func(columns scanner) error {
+		rows = append(rows, 0)
+		return columns.Scan(&rows[len(rows)-1])
+	}, `SELECT DISTINCT id FROM `+table+` WHERE id NOT IN (SELECT id FROM embeddings)`)
+	return rows, err
 }

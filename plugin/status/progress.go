@@ -38,6 +38,8 @@ func work(progress *v1.Progress) string {
 		step, total = "building the index", number(progress.Total, "record")
 	case report.StepCompleteHistory:
 		step, total = "completing the history", number(progress.Total, "collection")
+	case report.StepRemoveLists:
+		step, total = "removing the lists of deleted collections", number(progress.Total, "record")
 	case report.StepRewind:
 		step, total = "undoing the later writes", number(progress.Total, "record")
 	case report.StepCompactLog:

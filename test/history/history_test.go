@@ -171,7 +171,7 @@ func play(t *testing.T, seed uint64) *history {
 			s = h.serveWithAgent(h.folder)
 		}
 		t.Log("serve", h.version)
-		w.chroma, w.lists = s.client(), hasLists(h.version)
+		w.chroma, w.lists, w.guarded = s.client(), hasLists(h.version), withAgent
 		w.write()
 		if withAgent && random.IntN(3) > 0 {
 			must(t, compact(t.Context(), h.folder, 0))

@@ -156,6 +156,7 @@ func (l *timeline) run(with agent) {
 		s.want("after the start", l.writer.journal.contents())
 	}
 	l.writer.chroma, l.writer.lists = s.client(), hasLists(l.version)
+	l.writer.guarded = with == agentNow || with == agentWithoutLog
 	history, stop := pick(l.Rand, 0, 0, time.Second, 2*time.Second, time.Hour, time.Hour), func() {}
 	if with == agentNow && l.writer.oneIn(2) {
 		l.t.Log("compact during the writes, with a history of", history)

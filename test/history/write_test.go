@@ -32,6 +32,8 @@ type writer struct {
 	plain bool
 	// lists in metadata need Chroma 1.5.
 	lists bool
+	// guarded says that today's agent keeps new records from inheriting the lists of a deleted collection.
+	guarded bool
 }
 
 func pick[T any](random *rand.Rand, all ...T) T { return all[random.IntN(len(all))] }
@@ -54,7 +56,9 @@ func (w *writer) changes(count int) {
 		w.change(pick(w.Rand, w.places()...))
 	}
 	if p := pick(w.Rand, w.places()...); len(w.model) > 1 && w.oneIn(4) {
-		w.deleteLists(p)
+		if !w.guarded {
+			w.deleteLists(p)
+		}
 		w.drop(p)
 	}
 }
@@ -82,7 +86,7 @@ func (w *writer) create() {
 	w.journal.add(began, request{place: p, verb: "create"})
 }
 
-// deleteLists deletes the records with lists. Chroma 1.5 keeps the lists of a deleted collection, and gives them to the next new records.
+// deleteLists deletes the records with lists. Alone, Chroma 1.5 gives the lists of a deleted collection to the next new records.
 func (w *writer) deleteLists(p place) {
 	r := request{place: p, verb: "delete"}
 	for id, record := range w.journal.contents()[p] {

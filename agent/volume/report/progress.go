@@ -28,6 +28,8 @@ const (
 	StepBuildIndex Step = "BuildIndex"
 	// StepCompleteHistory counts the collections whose log is compared with their records.
 	StepCompleteHistory Step = "CompleteHistory"
+	// StepRemoveLists counts the records of deleted collections whose lists Chroma has left.
+	StepRemoveLists Step = "RemoveLists"
 	// StepRewind counts the records of one collection that go back to an earlier time.
 	StepRewind Step = "Rewind"
 	// StepCompactLog counts collections.
