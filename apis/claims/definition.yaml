@@ -5658,8 +5658,8 @@ spec:
                       rule: self >= 1 && self <= 8
                   resources:
                     description: |-
-                      Resources of the gateway's container. If cpu or memory is not named, it requests 50m and 64Mi. Its limits are 256Mi, and the
-                      CPU limit of the server.
+                      Resources of the gateway's container. If cpu or memory is not named, it requests 50m and 64Mi. Its memory limit is 256Mi. If the
+                      server has a CPU limit, the gateway has the same, but at most 1 CPU.
                     properties:
                       limits:
                         additionalProperties:

@@ -7,6 +7,7 @@ package admission
 
 import (
 	"maps"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	quota "k8s.io/apiserver/pkg/quota/v1"
@@ -41,6 +42,19 @@ func (r Rules) Judge(template corev1.PodTemplateSpec, replaced *corev1.Pod) Refu
 		}
 	}
 	return Refusal{}
+}
+
+// Beside returns the rules as they are once Pods with these templates exist.
+func (r Rules) Beside(awaited ...corev1.PodTemplateSpec) Rules {
+	pods := make([]corev1.Pod, 0, len(awaited))
+	for _, template := range awaited {
+		pods = append(pods, r.WithDefaults(corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}))
+	}
+	r.Quotas = slices.Clone(r.Quotas)
+	for i := range r.Quotas {
+		r.Quotas[i].Status.Used = quota.Add(r.Quotas[i].Status.Used, Used(r.Quotas[i], pods))
+	}
+	return r
 }
 
 // Affords says whether the rules allow a Pod that is larger than needed. The surplus may take a quarter of what a quota has left beside the

@@ -11,13 +11,17 @@ func Gateway() []Entry {
 		good(GatewayAvailable, on(GatewayReady), "Service <service> leads to the gateway, which holds requests for up to <hold-timeout> while the server restarts."),
 		waiting(GatewayStarting, on(GatewayReady), "The gateway is starting. It gets clients after it has reached the server.", pods, log).
 			because("A Service that leads to the server changes only when a Pod of the gateway is ready."),
+		waiting(GatewayBudgetPending, on(GatewayReady), "The gateway holds requests. It gets its PodDisruptionBudget while the server is ready. If this lasts, Crossplane lacks a permission.",
+			do("To check the permissions", "kubectl chroma check <name> -n <namespace>")).
+			because("The ClusterRole of an earlier release does not permit PodDisruptionBudgets. Each change of this Chroma then takes minutes."),
+		problem(GatewayInvalid, on(GatewayReady), "The function ignores the invalid spec.gateway, and leaves an existing gateway unchanged.", edit),
 		problem(GatewayDegraded, on(GatewayReady), "The gateway holds requests, but not all Pods of Deployment <gateway> are ready and up to date.", pods, log),
 		problem(GatewayUnavailable, on(GatewayReady), "No Pod of Deployment <gateway> is ready.", pods, log,
 			do("To let clients reach the server directly", "kubectl patch chroma <name> -n <namespace> --type=merge -p", `{"spec":{"gateway":null}}`)).
 			because("A Pod of the gateway is ready after it has reached the server. A NetworkPolicy or a service mesh can prevent this."),
 		problem(GatewayPodsRefused, on(GatewayReady), "The API server refuses the Pods of Deployment <gateway>.",
 			do("Correct the cause, like a quota. To change spec.gateway", "kubectl edit chroma <name> -n <namespace>")),
-		problem(GatewayRefused, on(GatewayReady), "The API server refused the gateway's Deployment, PodDisruptionBudget or Service.",
+		problem(GatewayRefused, on(GatewayReady), "The API server refused an object of the gateway, or its change to a Service or the NetworkPolicy.",
 			do("To see why", "kubectl events -n <events> --for=<xr>"),
 			do("Correct the cause. To check the permissions of Crossplane", "kubectl chroma check <name> -n <namespace>"), edit),
 		problem(GatewayNeedsAgent, on(GatewayReady), "The gateway needs the image of the agent. An existing gateway keeps its image.",

@@ -120,16 +120,18 @@ const GatewayReady ConditionType = "GatewayReady"
 
 // Reasons of GatewayReady.
 const (
-	GatewayAvailable   Reason = "GatewayAvailable"
-	GatewayStarting    Reason = "GatewayStarting"
-	GatewayDegraded    Reason = "GatewayDegraded"
-	GatewayUnavailable Reason = "GatewayUnavailable"
-	GatewayPodsRefused Reason = "GatewayPodsRefused"
-	GatewayRefused     Reason = "GatewayRefused"
-	GatewayNeedsAgent  Reason = "GatewayNeedsAgent"
-	GatewayNeedsSecret Reason = "GatewayNeedsSecret"
-	GatewayStopping    Reason = "GatewayStopping"
-	GatewayDisabled    Reason = "GatewayDisabled"
+	GatewayAvailable     Reason = "GatewayAvailable"
+	GatewayStarting      Reason = "GatewayStarting"
+	GatewayDegraded      Reason = "GatewayDegraded"
+	GatewayUnavailable   Reason = "GatewayUnavailable"
+	GatewayPodsRefused   Reason = "GatewayPodsRefused"
+	GatewayInvalid       Reason = "GatewayInvalid"
+	GatewayBudgetPending Reason = "GatewayBudgetPending"
+	GatewayRefused       Reason = "GatewayRefused"
+	GatewayNeedsAgent    Reason = "GatewayNeedsAgent"
+	GatewayNeedsSecret   Reason = "GatewayNeedsSecret"
+	GatewayStopping      Reason = "GatewayStopping"
+	GatewayDisabled      Reason = "GatewayDisabled"
 )
 
 // Reasons of ServerReady for a server that is stopped or waits for its data.

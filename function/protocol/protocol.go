@@ -28,6 +28,8 @@ type Input struct {
 	Owner Owner
 	// Labels of all composed resources. A label that a user removes or changes is restored on kept objects, too.
 	Labels map[string]string
+	// OwnLabels, by role, take the place of Labels.
+	OwnLabels map[string]map[string]string
 	// Observed composed resources by role, those of this decider only: other steps of the pipeline compose too.
 	Observed map[string]*unstructured.Unstructured
 	// Names answers, by role, who has the name of a resource that is not observed.
@@ -185,8 +187,12 @@ func (s State) kept(resource Resource) (any, error) {
 		}
 	}
 	object := &unstructured.Unstructured{Object: intent}
-	if len(s.Labels) > 0 {
-		object.SetLabels(labels.Merge(object.GetLabels(), s.Labels))
+	ours, own := s.OwnLabels[resource.Role]
+	if !own {
+		ours = s.Labels
+	}
+	if len(ours) > 0 {
+		object.SetLabels(labels.Merge(object.GetLabels(), ours))
 	}
 	return object.Object, nil
 }

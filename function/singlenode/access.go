@@ -65,14 +65,18 @@ func (w world) accessState() finding.Finding {
 	return finding.Finding{}
 }
 
-// endpoint for clients. The Pod decides its scheme, because the function can hold back a change of the spec.
-func (w world) endpoint() string {
-	endpoint, access := chroma.Endpoint(w.chroma.GetName(), w.chroma.GetNamespace()), w.chroma.Spec.Access
-	secure := access != nil && access.TLSSecret != nil
+// servedAccess is that of the Pod if there is one, because the function can hold back a change of the spec.
+func (w world) servedAccess() *chroma.Access {
 	if w.pod != nil {
-		secure = slices.ContainsFunc(w.pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == objects.VolumeCertificate })
+		return objects.AccessOf(w.pod)
 	}
-	if secure {
+	return w.chroma.Spec.Access
+}
+
+// endpoint for clients.
+func (w world) endpoint() string {
+	endpoint := chroma.Endpoint(w.chroma.GetName(), w.chroma.GetNamespace())
+	if access := w.servedAccess(); access != nil && access.TLSSecret != nil {
 		return strings.Replace(endpoint, "http:", "https:", 1)
 	}
 	return endpoint
@@ -85,5 +89,8 @@ func (w world) restrictsClients() bool {
 // networkPolicy for the peers that the spec allows.
 func (a assessment) networkPolicy(decision) protocol.Resource {
 	manifest := objects.NetworkPolicy(a.chroma.GetName(), a.chroma.GetNamespace(), a.chroma.Spec.Access.AllowFrom)
+	if a.gatewayMayRun() {
+		manifest = objects.CoverGateway(manifest)
+	}
 	return protocol.Resource{Policy: protocol.Apply, Manifest: manifest, Ready: true}
 }

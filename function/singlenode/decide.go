@@ -10,6 +10,7 @@
 // backup.go, backupresults.go and restore.go: how are backups made and restored? former.go: what becomes of the first release's Objects?
 // history.go and times.go: are history and at valid and enough? compact.go and compactresults.go: what becomes of a request to compact?
 // metadata.go: which labels and annotations of the user change? family.go: does the server listen on IPv6?
+// gateway.go and gatewaystate.go: do clients reach the server through a gateway?
 package singlenode
 
 import (
@@ -58,14 +59,15 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 
 // A decision says what changes in this reconciliation.
 type decision struct {
-	pod  podPlan
-	size sizePlan
+	pod     podPlan
+	size    sizePlan
+	gateway gatewayPlan
 	// record with the version of the next Pod.
 	record record
 }
 
 func (a assessment) decide() decision {
-	d := decision{pod: a.podPlan(), size: a.planSize(), record: a.record}
+	d := decision{pod: a.podPlan(), size: a.planSize(), gateway: a.planGateway(), record: a.record}
 	if d.pod.next != nil {
 		d.record = d.record.raised(*d.pod.next)
 	}
@@ -74,6 +76,12 @@ func (a assessment) decide() decision {
 
 // result of a decision: the resources, the status and the conditions.
 func (a assessment) result(d decision) (reconcile.Result, error) {
+	questions := a.questions()
+	if a.asksForBudget(d) {
+		maps.Copy(questions, a.nameQuestions(true))
+	} else {
+		a = a.withoutLateAnswers()
+	}
 	plan, err := a.Plan(a.desiredResources(d))
 	if err != nil {
 		return reconcile.Result{}, err
@@ -84,11 +92,16 @@ func (a assessment) result(d decision) (reconcile.Result, error) {
 	}
 	volume, backups := a.volumeStatus(), a.backupResults()
 	// A conflict or a refused write comes before the state of the Pod: without the Service, clients cannot reach the Pod.
-	server := finding.First(a.writeFinding(finding.ServerReady, plan.Retries), d.pod.server)
+	_, ofServer := a.splitRetries(d.gateway, plan.Retries)
+	server := finding.First(a.writeFinding(finding.ServerReady, ofServer), d.pod.server)
 	conditions := conditionsOf(a.facts(), server, a.upgradeFinding(d.pod, d.size), a.dataFinding(volume, without))
 	backup := finding.First(a.writeFinding(finding.BackupReady, plan.Retries), a.backupFinding(volume, backups))
 	if !backup.None() {
 		conditions = append(conditions, a.backupCondition(backup))
+	}
+	gateway := a.gatewayFinding(d, plan.Retries)
+	if !gateway.None() {
+		conditions = append(conditions, a.gatewayCondition(gateway))
 	}
 	compacts := a.compacts.with(d.pod.compact.ends)
 	conditions = slices.Concat(conditions, a.historyConditions(volume), a.compactConditions(compacts, d.pod.compact))
@@ -99,18 +112,22 @@ func (a assessment) result(d decision) (reconcile.Result, error) {
 	}
 	slices.SortFunc(plan.Retries, func(x, y chroma.Retry) int { return cmp.Compare(x.Role, y.Role) })
 	status := a.status(d, server, plan.Retries)
+	ready := server.Reason == finding.PodReady
+	if ready && a.withheldByGateway(d.gateway) {
+		ready, status.Phase = false, phaseOf(gateway, a.chroma.Status.Phase != chroma.PhaseCreating)
+	}
 	status.Volume = volume
 	backups.writeStatus(status)
 	compacts.writeStatus(status)
 	status.Restored = a.restoreMessage()
 	events := append(a.Events(conditions), a.restoreEvents(status.Restored)...)
-	questions := a.questions()
+	maps.Copy(questions, d.gateway.questions)
 	maps.Copy(questions, d.pod.questions)
 	maps.Copy(questions, d.size.questions)
-	ttl := min(d.pod.ttl, cmp.Or(plan.Again, ttlSettled), a.unwatchedTTL(d.size, backup))
+	ttl := min(d.pod.ttl, cmp.Or(plan.Again, ttlSettled), a.unwatchedTTL(d.size, backup, gateway))
 	return reconcile.Result{
 		Resources: plan.Resources, Requirements: questions, Status: status,
-		Conditions: conditions, Events: events, Ready: server.Reason == finding.PodReady, TTL: a.adjustedTTL(server.Reason, ttl),
+		Conditions: conditions, Events: events, Ready: ready, TTL: a.adjustedTTL(server.Reason, ttl),
 	}, nil
 }
 

@@ -3,8 +3,10 @@ package singlenode
 import (
 	"errors"
 
+	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -47,6 +49,13 @@ type world struct {
 	// backupJob makes the backups, in its Pods.
 	backupJob *batchv1.CronJob
 	backups   []corev1.Pod
+	// gateway is the composed Deployment. Its Pods are asked for only while some start or stop.
+	gateway     *appsv1.Deployment
+	gatewayPods []corev1.Pod
+	policy      *networkingv1.NetworkPolicy
+	// liveGateway and liveService are also those that the function is about to adopt, but none that is being deleted.
+	liveGateway *appsv1.Deployment
+	liveService *corev1.Service
 	// namesPod: the composite names the Pod among its resources.
 	namesPod     bool
 	storageClass *storagev1.StorageClass
@@ -67,13 +76,12 @@ func observe(request reconcile.Request) (world, error) {
 	w.namesPod = namesPod(request.XR, chroma.PodName(request.Name))
 
 	w.Owner = protocol.OwnerOf(request, chroma.LabelChroma, request.Name)
-	observed := w.observedResources(request)
+	observed, gatewayLabels := w.observedResources(request), objects.GatewayLabels(request.Name)
 	w.State = protocol.Observe(protocol.Input{
 		Owner: w.Owner, Labels: objects.Labels(request.Name), Observed: observed, Names: request.Required, Now: request.Now,
 		Conditions: w.chroma.Status.Conditions, Retries: w.chroma.Status.Retries,
+		OwnLabels: map[string]map[string]string{chroma.RoleGateway: gatewayLabels, chroma.RoleGatewayBudget: gatewayLabels},
 	})
-
-	w.wantedResources = w.findWantedResources()
 
 	pod := observed[chroma.RolePod]
 	if found := request.Required[chroma.RolePod].Object(); pod == nil && found != nil && w.Owner.ObstacleOf(found) != protocol.HeldByAnother {
@@ -87,6 +95,8 @@ func observe(request reconcile.Request) (world, error) {
 	for _, err := range []error{
 		decode(pod, &w.pod),
 		decode(observed[chroma.RoleService], &w.service),
+		decode(observed[chroma.RoleNetworkPolicy], &w.policy),
+		decode(observed[chroma.RoleGateway], &w.gateway),
 		decode(pvc, &w.pvc),
 		decode(observed[chroma.RoleBackup], &w.backupJob),
 		decode(request.Required[askNode].Object(), &w.node),
@@ -96,12 +106,37 @@ func observe(request reconcile.Request) (world, error) {
 			return world{}, err
 		}
 	}
-	var errs [4]error
+	var errs [5]error
 	w.rules.Quotas, errs[0] = reconcile.DecodeAll[corev1.ResourceQuota](request.Required[askQuotas].Objects)
 	w.rules.Limits, errs[1] = reconcile.DecodeAll[corev1.LimitRange](request.Required[askLimitRanges].Objects)
 	w.neighbours, errs[2] = reconcile.DecodeAll[corev1.Pod](request.Required[askNeighbours].Objects)
 	w.backups, errs[3] = reconcile.DecodeAll[corev1.Pod](request.Required[askBackups].Objects)
+	errs[4] = w.observeGateway()
+	w.wantedResources = w.findWantedResources()
 	return w, errors.Join(errs[:]...)
+}
+
+// observeGateway reads the answers that only a Chroma with a gateway asks for.
+func (w *world) observeGateway() error {
+	var errs [3]error
+	if w.readsGatewayPods() {
+		w.gatewayPods, errs[0] = reconcile.DecodeAll[corev1.Pod](w.answers[askGatewayPods].Objects)
+	}
+	if w.wantsGateway() {
+		errs[1], errs[2] = decode(w.live(chroma.RoleGateway), &w.liveGateway), decode(w.live(chroma.RoleService), &w.liveService)
+	}
+	return errors.Join(errs[:]...)
+}
+
+// live object of a role: the observed one, or one that the function adopts. Nil: there is none, or it is being deleted.
+func (w world) live(role string) *unstructured.Unstructured {
+	switch {
+	case w.Observed[role] == nil && w.Owner.ObstacleIn(w.answers[role]) == protocol.None:
+		return w.answers[role].Object()
+	case w.Observed[role] != nil && w.Observed[role].GetDeletionTimestamp() == nil:
+		return w.Observed[role]
+	}
+	return nil
 }
 
 // readIntent of the function when it created the Pod, and who has changed the image since.

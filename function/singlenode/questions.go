@@ -1,6 +1,8 @@
 package singlenode
 
 import (
+	"maps"
+
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 )
@@ -24,7 +26,8 @@ const AskRepository = "repository-secret"
 // questions of every reconciliation: the PVC itself, since an Object's copy can be ten minutes old.
 func (w world) questions() map[string]reconcile.Requirement {
 	namespace := w.chroma.GetNamespace()
-	questions := w.nameQuestions()
+	questions := w.nameQuestions(false)
+	maps.Copy(questions, w.askForGateway())
 	questions[askPVC] = reconcile.Requirement{APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: namespace, Name: chroma.PVCName(w.chroma.GetName())}
 	if backup := w.chroma.Spec.Backup; backup != nil {
 		questions[askBackups] = askForBackups(w.chroma)
@@ -51,10 +54,12 @@ func (w world) answered(questions map[string]reconcile.Requirement) bool {
 // name is read.
 func ReadOfAnswers() map[string][]string {
 	return map[string][]string{
-		askNeighbours:  {"apiVersion", "kind", "metadata.name", "metadata.namespace", "metadata.uid", "spec.volumes", "status.phase"},
-		askTokens:      {"apiVersion", "kind", "metadata.name"},
-		askCertificate: {"apiVersion", "kind", "metadata.name"},
-		AskRepository:  {"apiVersion", "kind", "metadata.name"},
+		askNeighbours:         {"apiVersion", "kind", "metadata.name", "metadata.namespace", "metadata.uid", "spec.volumes", "status.phase"},
+		askTokens:             {"apiVersion", "kind", "metadata.name"},
+		askCertificate:        {"apiVersion", "kind", "metadata.name"},
+		askGatewayTokens:      {"apiVersion", "kind", "metadata.name"},
+		askGatewayCertificate: {"apiVersion", "kind", "metadata.name"},
+		AskRepository:         {"apiVersion", "kind", "metadata.name"},
 	}
 }
 

@@ -1,6 +1,7 @@
 package singlenode
 
 import (
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -18,6 +19,8 @@ type composed struct {
 	role, apiVersion, kind string
 	// name for the name of a Chroma.
 	name func(chroma string) string
+	// asksLate who has the name: only if the decision says so. Until then, the resource is not created.
+	asksLate bool
 	// wanted says whether the resource should exist. Otherwise it is deleted. Nil: always.
 	wanted func(world) bool
 	// content identifies what the user wants of it. After a refusal, other content is tried at once. Nil: a refusal is ignored.
@@ -52,13 +55,17 @@ func composedResources() []composed {
 		content:   func(a assessment) string { return objects.Hash(a.config) },
 		condition: finding.ServerReady, refusal: finding.ConfigRefused,
 	}, {
-		role: chroma.RoleService, apiVersion: "v1", kind: "Service", name: chroma.ServiceName, build: assessment.clientService,
-		content:   func(a assessment) string { return objects.Hash(a.chroma.Spec.Service) },
+		role: chroma.RoleService, apiVersion: "v1", kind: "Service", name: chroma.ServiceName, build: assessment.serviceForClients,
+		content: func(a assessment) string {
+			return withGateway(objects.Hash(a.chroma.Spec.Service), a.wantsGateway() && a.gatewayWorks())
+		},
 		condition: finding.ServerReady, refusal: finding.ServiceRefused,
 	}, {
 		role: chroma.RoleNetworkPolicy, apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", name: chroma.NetworkPolicyName,
 		wanted: world.restrictsClients, build: assessment.networkPolicy,
-		content:   func(a assessment) string { return objects.Hash(a.chroma.Spec.Access.AllowFrom) },
+		content: func(a assessment) string {
+			return withGateway(objects.Hash(a.chroma.Spec.Access.AllowFrom), a.gatewayMayRun())
+		},
 		condition: finding.ServerReady, refusal: finding.NetworkPolicyRefused,
 	}, {
 		role: chroma.RoleBackup, apiVersion: "batch/v1", kind: "CronJob", name: chroma.BackupName,
@@ -68,6 +75,20 @@ func composedResources() []composed {
 		role: chroma.RoleBackupService, apiVersion: "v1", kind: "Service", name: chroma.BackupName,
 		wanted: world.hasBackups, build: assessment.backupService, content: assessment.backupSchedule,
 		condition: finding.BackupReady, refusal: finding.BackupRefused,
+	}, {
+		role: chroma.RoleServerService, apiVersion: "v1", kind: "Service", name: chroma.ServerServiceName,
+		wanted: world.keepsServerService, build: assessment.serverService,
+		content:   func(a assessment) string { return objects.Hash(a.hibernates()) },
+		condition: finding.GatewayReady, refusal: finding.GatewayRefused,
+	}, {
+		role: chroma.RoleGateway, apiVersion: "apps/v1", kind: "Deployment", name: chroma.GatewayName,
+		wanted: world.keepsGateway, build: assessment.gatewayDeployment, content: assessment.gatewayContent,
+		condition: finding.GatewayReady, refusal: finding.GatewayRefused,
+	}, {
+		role: chroma.RoleGatewayBudget, apiVersion: "policy/v1", kind: "PodDisruptionBudget", name: chroma.GatewayName, asksLate: true,
+		wanted: world.keepsGateway, build: assessment.gatewayBudget,
+		content:   func(assessment) string { return chroma.ComponentGateway },
+		condition: finding.GatewayReady, refusal: finding.GatewayRefused,
 	}, {
 		role: chroma.FormerRolePVC, apiVersion: objectVersion, kind: object, name: chroma.FormerPVCObjectName,
 		wanted: world.hasFormerPVCObject, build: assessment.formerPVCObject,
@@ -96,14 +117,24 @@ func (w world) findWantedResources() []composed {
 func (w world) wants(c composed) bool { return c.wanted == nil || c.wanted(w) }
 
 // nameQuestions ask who has the names of the resources that are not observed. Server-side apply would take over the objects of others.
-func (w world) nameQuestions() map[string]reconcile.Requirement {
+func (w world) nameQuestions(late bool) map[string]reconcile.Requirement {
 	questions := map[string]reconcile.Requirement{}
 	for _, c := range w.wantedResources {
-		if w.Observed[c.role] == nil {
+		if w.Observed[c.role] == nil && c.asksLate == late {
 			questions[c.role] = reconcile.Requirement{APIVersion: c.apiVersion, Kind: c.kind, Namespace: w.chroma.GetNamespace(), Name: c.name(w.chroma.GetName())}
 		}
 	}
 	return questions
+}
+
+// withoutLateAnswers forgets the answers to the late questions of an earlier reconciliation. Crossplane 2.4 still sends them.
+func (a assessment) withoutLateAnswers() assessment {
+	for role := range a.nameQuestions(true) {
+		a.answers = maps.Clone(a.answers)
+		delete(a.answers, role)
+	}
+	a.Names = a.answers
+	return a
 }
 
 // contents of the wanted resources, by role.

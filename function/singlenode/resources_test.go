@@ -16,7 +16,7 @@ import (
 
 func TestRowsOfResourcesTakeEffect(t *testing.T) {
 	for _, row := range composedResources() {
-		if !slices.Contains([]finding.ConditionType{"", finding.ServerReady, finding.BackupReady}, row.condition) {
+		if !slices.Contains([]finding.ConditionType{"", finding.ServerReady, finding.BackupReady, finding.GatewayReady}, row.condition) {
 			t.Errorf("%s: the function reports no conflict or refusal in the condition %s", row.role, row.condition)
 		}
 		if row.refusal != "" && (row.content == nil || row.condition == "") {

@@ -144,7 +144,10 @@ func (a assessment) configMap(d decision) protocol.Resource {
 	return out
 }
 
-func (a assessment) clientService(decision) protocol.Resource {
+func (a assessment) serviceForClients(d decision) protocol.Resource {
 	manifest := objects.Service(a.chroma.GetName(), a.chroma.GetNamespace(), a.chroma.Spec.Service, a.service)
+	if d.gateway.hasClients {
+		manifest = objects.ToGateway(manifest)
+	}
 	return protocol.Resource{Policy: protocol.Apply, Manifest: manifest, Ready: true}
 }

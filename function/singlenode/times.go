@@ -26,6 +26,14 @@ func withoutUnreadableTimes(xr *unstructured.Unstructured) (readable *unstructur
 	}
 	remove(invalidAt, func(text string) error { return new(time.Time).UnmarshalText([]byte(text)) }, "spec", "storage", "source", "backup", "at")
 	remove(invalidHistory, func(text string) error { _, err := time.ParseDuration(text); return err }, "spec", "storage", "history") //nolint:wrapcheck // Only nil counts.
+	// Only the gateway depends on this value, so it gets one that GatewayReady reports.
+	if hold, _, _ := unstructured.NestedFieldNoCopy(xr.Object, "spec", "gateway", "holdTimeout"); hold != nil {
+		text, _ := hold.(string)
+		if _, err := time.ParseDuration(text); err != nil {
+			xr = xr.DeepCopy()
+			_ = unstructured.SetNestedField(xr.Object, "0s", "spec", "gateway", "holdTimeout") // The field exists.
+		}
+	}
 	return xr, problem
 }
 

@@ -35,13 +35,13 @@ const (
 	quickStop = 5 * time.Second
 )
 
-// unwatchedTTL is short while the function waits for the PVC, a Service or a Secret. Crossplane does not watch them.
-func (a assessment) unwatchedTTL(size sizePlan, backup finding.Finding) time.Duration {
+// unwatchedTTL is short while the function waits for the PVC, a Service, a Secret or the gateway's Pods. Crossplane does not watch them.
+func (a assessment) unwatchedTTL(size sizePlan, backup, gateway finding.Finding) time.Duration {
 	writesPVC := (a.pvcDiffers(size) || a.hasFormerOwner()) && a.Obstacle(chroma.RolePVC) == protocol.None
 	switch {
 	case writesPVC, a.Obstacle(chroma.RoleService) == protocol.Deleting:
 		return ttlChanging
-	case backup.Reason == finding.BackupNeedsSecret, backup.Reason == finding.BackupNeedsAccount:
+	case backup.Reason == finding.BackupNeedsSecret, backup.Reason == finding.BackupNeedsAccount, !gateway.None() && gateway.Level() != finding.Good:
 		return ttlWaiting
 	}
 	return ttlSettled

@@ -70,9 +70,9 @@ spec:
     kind: Chroma
   matchConstraints:
     resourceRules:
-    - apiGroups: ["", apps, batch, networking.k8s.io, rbac.authorization.k8s.io, kubernetes.m.crossplane.io]
+    - apiGroups: ["", apps, batch, networking.k8s.io, policy, rbac.authorization.k8s.io, kubernetes.m.crossplane.io]
       apiVersions: ["*"]
-      resources: [configmaps, cronjobs, deployments, jobs, networkpolicies, objects, pods, rolebindings, roles, serviceaccounts, services, statefulsets]
+      resources: [configmaps, cronjobs, deployments, jobs, networkpolicies, objects, poddisruptionbudgets, pods, rolebindings, roles, serviceaccounts, services, statefulsets]
       operations: [CREATE, UPDATE]
     # The API server evaluates the policy once for each Chroma in the namespace. Without this selector, 300 Chromas add 13 ms to
     # each write of Crossplane.
@@ -143,7 +143,7 @@ spec:
   # Their parts with a ServiceAccount and metadata.
   - name: parts
     expression: >-
-      variables.objects.map(o, [dyn(o.spec), o.spec.?backup.orValue({}), o.spec.?storage.?source.?backup.orValue({})])
+      variables.objects.map(o, [dyn(o.spec), o.spec.?backup.orValue({}), o.spec.?storage.?source.?backup.orValue({}), o.spec.?gateway.orValue({})])
   # Their terms of anti-affinity that can select Pods of other namespaces.
   - name: terms
     expression: >-
@@ -166,7 +166,7 @@ spec:
       + '. An administrator can instead grant you the verb update on the resource ' + request.resource.resource + '/podsettings.'
   - name: unchanged
     expression: >-
-      [0, 1, 2].all(i, ['serviceAccountName', 'podMetadata'].all(field, !(field in variables.parts[0][i])
+      [0, 1, 2, 3].all(i, ['serviceAccountName', 'podMetadata'].all(field, !(field in variables.parts[0][i])
       || field in variables.parts[1][i] && variables.parts[0][i][field] == variables.parts[1][i][field]))
   validations:
   - expression: variables.unchanged || variables.permitted

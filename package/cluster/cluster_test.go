@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -170,8 +171,9 @@ func TestClusterRole(t *testing.T) {
 			}
 		}
 	}
-	// The simulated Chromas have no agent, and so no backups.
+	// The simulated Chromas have no agent, and so no backups and no gateway.
 	want.compose(batchv1.SchemeGroupVersion.WithKind("CronJob"))
+	want.compose(policyv1.SchemeGroupVersion.WithKind("PodDisruptionBudget"))
 	// What the Vald operator's part composes and asks for.
 	want.compose(valdv1.GroupVersion().WithKind(valdv1.KindValdRelease))
 	want.require(corev1.SchemeGroupVersion.WithKind("Node"))

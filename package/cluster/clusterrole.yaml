@@ -41,6 +41,11 @@ rules:
   - networkpolicies
   - networkpolicies/status
   verbs: [get, list, watch, create, update, patch, delete]
+- apiGroups: [policy]
+  resources:
+  - poddisruptionbudgets
+  - poddisruptionbudgets/status
+  verbs: [get, list, watch, create, update, patch, delete]
 - apiGroups: [rbac.authorization.k8s.io]
   resources:
   - rolebindings

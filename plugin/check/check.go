@@ -162,7 +162,8 @@ func (c *checker) planned(ctx context.Context) error {
 // needs of any Chroma.
 func (c *checker) needs(ctx context.Context, object *unstructured.Unstructured) {
 	distributed := live.Text(object, "spec", "mode") == string(chroma.ModeDistributed)
-	c.permissions(ctx, distributed)
+	_, gateway, _ := unstructured.NestedFieldNoCopy(object.Object, "spec", "gateway")
+	c.permissions(ctx, distributed, gateway)
 	if !distributed {
 		c.kubernetes(ctx)
 		c.storageClass(ctx, live.Text(object, "spec", "storage", "storageClass"))

@@ -27,8 +27,10 @@ func problemsOfComposed(object manifest.Object) []manifest.Problem {
 	if _, err := time.LoadLocation(zone); err != nil {
 		errs = append(errs, field.Invalid(field.NewPath("spec", "backup", "timeZone"), zone, "unknown time zone: use a name like Europe/Rome"))
 	}
-	resources := as[chroma.Resources](store.At[map[string]any](object.Unstructured, "spec", "backup", "resources"))
-	errs = append(errs, singlenode.ValidateResources(resources, field.NewPath("spec", "backup", "resources"))...)
+	for _, part := range []string{"backup", "gateway"} {
+		resources := as[chroma.Resources](store.At[map[string]any](object.Unstructured, "spec", part, "resources"))
+		errs = append(errs, singlenode.ValidateResources(resources, field.NewPath("spec", part, "resources"))...)
+	}
 	errs = append(errs, oversizedAnnotations(object)...)
 	index := 0
 	for peer := range store.Items(object.Unstructured, "spec", "access", "allowFrom") {
@@ -49,7 +51,7 @@ func problemsOfComposed(object manifest.Object) []manifest.Problem {
 // oversizedAnnotations of a Pod or the PVC.
 func oversizedAnnotations(object manifest.Object) field.ErrorList {
 	var errs field.ErrorList
-	for _, path := range [][]string{{"podMetadata"}, {"storage", "metadata"}, {"backup", "podMetadata"}, {"storage", "source", "backup", "podMetadata"}} {
+	for _, path := range [][]string{{"podMetadata"}, {"storage", "metadata"}, {"backup", "podMetadata"}, {"gateway", "podMetadata"}, {"storage", "source", "backup", "podMetadata"}} {
 		metadata := as[chroma.Metadata](store.At[map[string]any](object.Unstructured, append([]string{"spec"}, path...)...))
 		if apivalidation.ValidateAnnotationsSize(metadata.Annotations) != nil {
 			errs = append(errs, field.TooLong(field.NewPath("spec", path...).Child("annotations"), "", apivalidation.TotalAnnotationSizeLimitB))

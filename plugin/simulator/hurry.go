@@ -6,6 +6,7 @@ import (
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
@@ -42,7 +43,10 @@ func (c *Cluster) reconcileNow(key store.Key) (done bool) {
 	defer func() { c.config.Reconciled = reconciled }()
 	c.config.Reconciled = func(r *Reconciliation) {
 		status, _, _ := Condition(c.store.Peek(key), conditionReady)
-		done = status == statusTrue && r.Err == nil && !slices.ContainsFunc(r.Writes, func(w Write) bool { return w.Key != key })
+		_, gateway, _ := Condition(c.store.Peek(key), string(finding.GatewayReady))
+		// A ready server does not wait for its gateway.
+		waits := gateway != "" && finding.Lookup(finding.Reason(gateway)).Level == finding.Waiting
+		done = status == statusTrue && !waits && r.Err == nil && !slices.ContainsFunc(r.Writes, func(w Write) bool { return w.Key != key })
 		reconciled(r)
 	}
 	task := Task{ActorCrossplane, key}

@@ -10,10 +10,12 @@ import (
 
 // Kinds that the controllers know.
 
-func kindNamespace() schema.GroupVersionKind { return store.Kind("v1", "Namespace") }
-func kindNode() schema.GroupVersionKind      { return store.Kind("v1", "Node") }
-func kindPod() schema.GroupVersionKind       { return store.Kind("v1", "Pod") }
-func kindPVC() schema.GroupVersionKind       { return store.Kind("v1", "PersistentVolumeClaim") }
+func kindNamespace() schema.GroupVersionKind  { return store.Kind("v1", "Namespace") }
+func kindNode() schema.GroupVersionKind       { return store.Kind("v1", "Node") }
+func kindPod() schema.GroupVersionKind        { return store.Kind("v1", "Pod") }
+func kindService() schema.GroupVersionKind    { return store.Kind("v1", "Service") }
+func kindDeployment() schema.GroupVersionKind { return store.Kind("apps/v1", "Deployment") }
+func kindPVC() schema.GroupVersionKind        { return store.Kind("v1", "PersistentVolumeClaim") }
 func kindStorageClass() schema.GroupVersionKind {
 	return store.Kind("storage.k8s.io/v1", "StorageClass")
 }
@@ -25,7 +27,7 @@ func kindProviderConfig(kind string) schema.GroupVersionKind {
 }
 
 func workloads() []schema.GroupVersionKind {
-	return []schema.GroupVersionKind{store.Kind("apps/v1", "Deployment"), store.Kind("apps/v1", "StatefulSet"), store.Kind("batch/v1", kindJob)}
+	return []schema.GroupVersionKind{kindDeployment(), store.Kind("apps/v1", "StatefulSet"), store.Kind("batch/v1", kindJob)}
 }
 
 const (

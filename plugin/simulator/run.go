@@ -147,7 +147,7 @@ func (c *Cluster) Restore(objects []*unstructured.Unstructured) {
 	clear(c.tracked)
 	clear(c.queue.tasks)
 	c.store.Restore(objects)
-	c.ReconcileAll(ActorCrossplane, ActorClaims, ActorScheduler, ActorKubelet, ActorProvider, ActorBinder, ActorQuotas)
+	c.ReconcileAll(ActorCrossplane, ActorClaims, ActorScheduler, ActorKubelet, ActorProvider, ActorBinder, ActorQuotas, ActorWorkloads)
 	c.Wake(ActorCollector, store.Key{})
 }
 

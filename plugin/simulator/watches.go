@@ -62,6 +62,9 @@ func (c *Cluster) changed(change store.Change) {
 			c.Wake(ActorQuotas, store.KeyOf(quota))
 		}
 	}
+	if key.GVK == kindPod() || key.GVK == kindService() {
+		c.wakeGateway(change)
+	}
 	for _, watch := range c.watches {
 		watch(change)
 	}

@@ -18,7 +18,11 @@ func (c *Cluster) rollOut(key store.Key) {
 	workload := c.draftOf(live, ActorWorkloads, managerControllers)
 	generation, task := live.GetGeneration(), Task{ActorWorkloads, key}
 	if key.GVK.Kind != kindJob && store.At[int64](live, "status", "observedGeneration") != generation {
-		workload.object.Object["status"] = map[string]any{"observedGeneration": generation}
+		status := map[string]any{"observedGeneration": generation}
+		if available := store.At[int64](live, "status", "availableReplicas"); available > 0 && isGateway(live) {
+			status["availableReplicas"] = available // Its old Pods stay until the new ones are ready.
+		}
+		workload.object.Object["status"] = status
 		_ = workload.updateStatus()
 		c.Later(task, rolloutTime)
 		return
@@ -38,7 +42,7 @@ func (c *Cluster) rollOut(key store.Key) {
 	default:
 		status["conditions"] = []any{map[string]any{"type": "Available", "status": statusTrue}}
 	}
-	if store.Same(status, live.Object["status"]) {
+	if store.Same(status, live.Object["status"]) || isGateway(live) && !c.reachesServer(live) {
 		return
 	}
 	var changed time.Time

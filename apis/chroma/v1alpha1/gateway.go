@@ -22,8 +22,8 @@ type Gateway struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule=`type(self) == string && self.matches(r'^([0-9]{1,4}([.][0-9]{1,3})?[hms]){1,3}$') && duration(self) >= duration('1s') && duration(self) <= duration('10m')`,message="holdTimeout must be a duration from 1s to 10m with the units m or s, like 60s"
 	HoldTimeout *metav1.Duration `json:"holdTimeout,omitempty"`
-	// Resources of the gateway's container. If cpu or memory is not named, it requests 50m and 64Mi. Its limits are 256Mi, and the
-	// CPU limit of the server.
+	// Resources of the gateway's container. If cpu or memory is not named, it requests 50m and 64Mi. Its memory limit is 256Mi. If the
+	// server has a CPU limit, the gateway has the same, but at most 1 CPU.
 	// +optional
 	Resources *Resources `json:"resources,omitempty"`
 	// PodMetadata has labels and annotations for the Pods of the gateway. They do not get those in spec.podMetadata.
@@ -71,4 +71,7 @@ const (
 	DefaultHoldTimeout = time.Minute
 	// DefaultGatewayReplicas let one Pod serve while the other one is evicted.
 	DefaultGatewayReplicas = 2
+	// MostGatewayReplicas and LongestHoldTimeout are what the API server accepts.
+	MostGatewayReplicas = 8
+	LongestHoldTimeout  = 10 * time.Minute
 )

@@ -40,32 +40,58 @@ func hide(server *applycorev1.ContainerApplyConfiguration) {
 
 // WithAccess makes the agent in a Pod the proxy in front of the server. It has the server's usual port, so the Service and the probes reach it.
 func WithAccess(pod *applycorev1.PodApplyConfiguration, access chroma.Access) *applycorev1.PodApplyConfiguration {
-	proxy := arguments.Watch{Folder: DataPath, Server: "http://127.0.0.1:" + hiddenPort, Tokens: tokensPath}
-	pod.Spec.WithVolumes(secretVolume(VolumeTokens, access.TokensSecret))
-	mounts := []*applycorev1.VolumeMountApplyConfiguration{applycorev1.VolumeMount().WithName(VolumeTokens).WithMountPath(tokensPath).WithReadOnly(true)}
-	if limited := access.LimitedTokensSecretName(pod.Labels[chroma.LabelChroma]); limited != "" {
-		proxy.LimitedTokens = limitedTokensPath
-		volume := secretVolume(VolumeLimitedTokens, chroma.SecretReference{Name: limited})
-		volume.Secret.WithOptional(true) // The first limited token then needs no restart.
-		pod.Spec.WithVolumes(volume)
-		mounts = append(mounts, applycorev1.VolumeMount().WithName(VolumeLimitedTokens).WithMountPath(limitedTokensPath).WithReadOnly(true))
+	for i := range pod.Spec.Containers {
+		if container := &pod.Spec.Containers[i]; *container.Name == Watch {
+			folders := mountAccess(pod.Spec, container, pod.Labels[chroma.LabelChroma], access)
+			container.Args = arguments.Write(&arguments.Watch{
+				Folder: DataPath, Server: "http://127.0.0.1:" + hiddenPort,
+				Tokens: folders.tokens, LimitedTokens: folders.limitedTokens, Certificate: folders.certificate,
+			})
+		}
 	}
 	if access.TLSSecret != nil {
-		proxy.Certificate = certificatePath
-		pod.Spec.WithVolumes(secretVolume(VolumeCertificate, *access.TLSSecret))
-		mounts = append(mounts, applycorev1.VolumeMount().WithName(VolumeCertificate).WithMountPath(certificatePath).WithReadOnly(true))
 		server := &pod.Spec.Containers[0]
 		for _, probe := range []*applycorev1.ProbeApplyConfiguration{server.StartupProbe, server.ReadinessProbe, server.LivenessProbe} {
 			probe.HTTPGet.WithScheme(corev1.URISchemeHTTPS)
 		}
 	}
-	for i := range pod.Spec.Containers {
-		if container := &pod.Spec.Containers[i]; *container.Name == Watch {
-			container.Args = arguments.Write(&proxy)
-			container.WithVolumeMounts(mounts...)
+	return pod
+}
+
+// accessFolders are where a container finds the Secrets of spec.access. Empty: it has no such Secret.
+type accessFolders struct{ tokens, limitedTokens, certificate string }
+
+// mountAccess gives a container of a Chroma the Secrets of spec.access.
+func mountAccess(pod *applycorev1.PodSpecApplyConfiguration, container *applycorev1.ContainerApplyConfiguration, name string, access chroma.Access) accessFolders {
+	mount := func(volume *applycorev1.VolumeApplyConfiguration, path string) string {
+		pod.WithVolumes(volume)
+		container.WithVolumeMounts(applycorev1.VolumeMount().WithName(*volume.Name).WithMountPath(path).WithReadOnly(true))
+		return path
+	}
+	folders := accessFolders{tokens: mount(secretVolume(VolumeTokens, access.TokensSecret), tokensPath)}
+	if limited := access.LimitedTokensSecretName(name); limited != "" {
+		volume := secretVolume(VolumeLimitedTokens, chroma.SecretReference{Name: limited})
+		volume.Secret.WithOptional(true) // The first limited token then needs no restart.
+		folders.limitedTokens = mount(volume, limitedTokensPath)
+	}
+	if access.TLSSecret != nil {
+		folders.certificate = mount(secretVolume(VolumeCertificate, *access.TLSSecret), certificatePath)
+	}
+	return folders
+}
+
+// AccessOf a Pod has the Secrets that it mounts. Nil: its server is open to everyone.
+func AccessOf(pod *corev1.Pod) *chroma.Access {
+	secrets := map[string]*chroma.SecretReference{}
+	for _, volume := range pod.Spec.Volumes {
+		if volume.Secret != nil {
+			secrets[volume.Name] = &chroma.SecretReference{Name: volume.Secret.SecretName}
 		}
 	}
-	return pod
+	if secrets[VolumeTokens] == nil {
+		return nil
+	}
+	return &chroma.Access{TokensSecret: *secrets[VolumeTokens], LimitedTokensSecret: secrets[VolumeLimitedTokens], TLSSecret: secrets[VolumeCertificate]}
 }
 
 // ReportsOnlyAtStart says whether a Pod has the proxy, but no container that reports a changed status of the volume.
@@ -82,10 +108,7 @@ func secretVolume(name string, secret chroma.SecretReference) *applycorev1.Volum
 // NetworkPolicy that lets only some peers reach the port for clients. The ports of the agent stay open for backups, Prometheus, and the plugin,
 // which comes from the API server: no NetworkPolicy can name its address.
 func NetworkPolicy(name, namespace string, allowFrom []networkingv1.NetworkPolicyPeer) *applynetworkingv1.NetworkPolicyApplyConfiguration {
-	port := func(number int) *applynetworkingv1.NetworkPolicyPortApplyConfiguration {
-		return applynetworkingv1.NetworkPolicyPort().WithProtocol(corev1.ProtocolTCP).WithPort(intstr.FromInt(number))
-	}
-	clients := applynetworkingv1.NetworkPolicyIngressRule().WithPorts(port(Port))
+	clients := applynetworkingv1.NetworkPolicyIngressRule().WithPorts(policyPort(Port))
 	for _, peer := range allowFrom {
 		clients.WithFrom(reconcile.Convert[applynetworkingv1.NetworkPolicyPeerApplyConfiguration](peer))
 	}
@@ -93,5 +116,9 @@ func NetworkPolicy(name, namespace string, allowFrom []networkingv1.NetworkPolic
 		applynetworkingv1.NetworkPolicySpec().
 			WithPodSelector(applymetav1.LabelSelector().WithMatchLabels(Selector(name))).
 			WithPolicyTypes(networkingv1.PolicyTypeIngress).
-			WithIngress(clients, applynetworkingv1.NetworkPolicyIngressRule().WithPorts(port(agentPort), port(report.PortBackups))))
+			WithIngress(clients, applynetworkingv1.NetworkPolicyIngressRule().WithPorts(policyPort(agentPort), policyPort(report.PortBackups))))
+}
+
+func policyPort(number int) *applynetworkingv1.NetworkPolicyPortApplyConfiguration {
+	return applynetworkingv1.NetworkPolicyPort().WithProtocol(corev1.ProtocolTCP).WithPort(intstr.FromInt(number))
 }

@@ -37,10 +37,17 @@ func TestWithAccess(t *testing.T) {
 		}},
 		"Agent": {
 			reason: "The agent listens on the usual port.", got: watch.Args,
-			want: []string{"watch", "--folder=/data", "--server=http://127.0.0.1:8002", "--tokens=/tokens", "--certificate=/certificate"},
+			want: []string{"watch", "--folder=/data", "--server=http://127.0.0.1:8002", "--tokens=/tokens", "--certificate=/certificate", "--limited-tokens=/limited-tokens"},
 		},
-		"Mounts":  {reason: "The server needs no tokens.", got: []int{len(server.VolumeMounts), len(watch.VolumeMounts)}, want: []int{3, 4}},
-		"Secrets": {reason: "Without them, the Pod does not start.", got: []*bool{pod.Spec.Volumes[3].Secret.Optional, pod.Spec.Volumes[4].Secret.Optional}, want: []*bool{nil, nil}},
+		"Mounts": {reason: "The server needs no tokens.", got: []int{len(server.VolumeMounts), len(watch.VolumeMounts)}, want: []int{3, 5}},
+		"Secrets": {
+			reason: "The Pod starts without limited tokens, but not without the other Secrets.", want: []*bool{nil, new(true), nil},
+			got: []*bool{pod.Spec.Volumes[3].Secret.Optional, pod.Spec.Volumes[4].Secret.Optional, pod.Spec.Volumes[5].Secret.Optional},
+		},
+		"Read": {
+			reason: "The gateway mounts the same Secrets.", got: AccessOf(pod),
+			want: &chroma.Access{TokensSecret: access.TokensSecret, TLSSecret: access.TLSSecret, LimitedTokensSecret: &chroma.SecretReference{Name: "demo-limited-tokens"}},
+		},
 		"Probes": {
 			reason: "The probes go through the agent.", want: []corev1.URIScheme{"HTTPS", "HTTPS", "HTTPS"},
 			got: []corev1.URIScheme{server.StartupProbe.HTTPGet.Scheme, server.ReadinessProbe.HTTPGet.Scheme, server.LivenessProbe.HTTPGet.Scheme},

@@ -14,7 +14,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/arguments"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/settings"
 )
 
@@ -38,7 +37,7 @@ const (
 // BackupLabels of the Pods that make backups. The Service of the server must not select them.
 func BackupLabels(name string) map[string]string {
 	labels := Labels(name)
-	labels["app.kubernetes.io/component"] = chroma.ComponentBackup
+	labels[labelComponent] = chroma.ComponentBackup
 	return labels
 }
 
@@ -92,18 +91,9 @@ func (b Backups) CronJob() *applybatchv1.CronJobApplyConfiguration {
 			applycorev1.Volume().WithName(volumeTmp).WithEmptyDir(applycorev1.EmptyDirVolumeSource()),
 			repositoryVolume(spec.RepositorySecret.Name),
 		)
-	if len(b.Of.Spec.NodeSelector) > 0 {
-		pod.WithNodeSelector(b.Of.Spec.NodeSelector)
-	}
-	for _, toleration := range b.Of.Spec.Tolerations {
-		pod.WithTolerations(reconcile.Convert[applycorev1.TolerationApplyConfiguration](toleration))
-	}
+	onNodesOf(pod, b.Of.Spec)
 	for _, secret := range b.Server.Spec.ImagePullSecrets {
 		addPullSecret(pod, secret.Name)
-	}
-	// Rules about other Pods are meant for the server. They could keep a backup from all nodes.
-	if affinity := b.Of.Spec.Affinity; affinity != nil && affinity.NodeAffinity != nil {
-		pod.WithAffinity(reconcile.Convert[applycorev1.AffinityApplyConfiguration](corev1.Affinity{NodeAffinity: affinity.NodeAffinity}))
 	}
 	if spec.ServiceAccountName != "" {
 		pod.WithServiceAccountName(string(spec.ServiceAccountName))
@@ -156,9 +146,14 @@ func (b Backups) container() *applycorev1.ContainerApplyConfiguration {
 		WithVolumeMounts(applycorev1.VolumeMount().WithName(volumeTmp).WithMountPath("/tmp")), b.Of.Spec.Backup.RepositorySecret.Name)
 }
 
-// backupResources are the defaults, except for each resource that the user names. A default limit could be below the user's request.
 func backupResources(server, own *chroma.Resources) *applycorev1.ResourceRequirementsApplyConfiguration {
 	requests, limits := defaultBackupResources(ptr.Deref(server, chroma.Resources{}))
+	return withOwnResources(chroma.Resources{Requests: requests, Limits: limits}, own)
+}
+
+// withOwnResources are the defaults, except for each resource that the user names. A default limit could be below the user's request.
+func withOwnResources(defaults chroma.Resources, own *chroma.Resources) *applycorev1.ResourceRequirementsApplyConfiguration {
+	requests, limits := defaults.Requests, defaults.Limits
 	if own != nil {
 		for _, named := range []corev1.ResourceList{own.Requests, own.Limits} {
 			for name := range named {

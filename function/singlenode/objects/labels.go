@@ -5,13 +5,18 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
+const (
+	labelComponent  = "app.kubernetes.io/component"
+	componentServer = "server"
+)
+
 // Labels of every object of a Chroma.
 func Labels(name string) map[string]string {
 	return map[string]string{
 		chroma.LabelChroma:             name,
 		"app.kubernetes.io/name":       "chroma",
 		"app.kubernetes.io/instance":   name,
-		"app.kubernetes.io/component":  "server",
+		labelComponent:                 componentServer,
 		"app.kubernetes.io/managed-by": "function-chroma",
 	}
 }
@@ -26,5 +31,5 @@ func PVCLabels(name string) map[string]string {
 
 // Selector of the Pods behind the Service.
 func Selector(name string) map[string]string {
-	return map[string]string{chroma.LabelChroma: name, "app.kubernetes.io/component": "server"}
+	return map[string]string{chroma.LabelChroma: name, labelComponent: componentServer}
 }

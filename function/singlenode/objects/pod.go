@@ -81,6 +81,19 @@ func Pod(of *chroma.Chroma, image string, product chroma.Product, security setti
 		WithSpec(spec)
 }
 
+// onNodesOf lets another Pod run where the server can. Rules about other Pods are meant for the server: they could keep this Pod from all nodes.
+func onNodesOf(pod *applycorev1.PodSpecApplyConfiguration, server chroma.ChromaSpec) {
+	if len(server.NodeSelector) > 0 {
+		pod.WithNodeSelector(server.NodeSelector)
+	}
+	for _, toleration := range server.Tolerations {
+		pod.WithTolerations(reconcile.Convert[applycorev1.TolerationApplyConfiguration](toleration))
+	}
+	if affinity := server.Affinity; affinity != nil && affinity.NodeAffinity != nil {
+		pod.WithAffinity(reconcile.Convert[applycorev1.AffinityApplyConfiguration](corev1.Affinity{NodeAffinity: affinity.NodeAffinity}))
+	}
+}
+
 // affinityOf a spec. An empty one is the same as none.
 func affinityOf(spec *chroma.ChromaSpec) *corev1.Affinity {
 	if spec.Affinity == nil || *spec.Affinity == (corev1.Affinity{}) {
@@ -134,11 +147,12 @@ func resources(requests, limits corev1.ResourceList) *applycorev1.ResourceRequir
 }
 
 func probe(period, failures int32) *applycorev1.ProbeApplyConfiguration {
-	return applycorev1.Probe().
-		WithHTTPGet(applycorev1.HTTPGetAction().WithPath(heartbeat).WithPort(intstr.FromString(PortName))).
-		WithPeriodSeconds(period).
-		WithTimeoutSeconds(5).
-		WithFailureThreshold(failures)
+	return timed(period, failures).WithHTTPGet(applycorev1.HTTPGetAction().WithPath(heartbeat).WithPort(intstr.FromString(PortName)))
+}
+
+// timed is a probe without its action.
+func timed(period, failures int32) *applycorev1.ProbeApplyConfiguration {
+	return applycorev1.Probe().WithPeriodSeconds(period).WithTimeoutSeconds(5).WithFailureThreshold(failures)
 }
 
 func podSecurity(security settings.Security) *applycorev1.PodSecurityContextApplyConfiguration {

@@ -226,6 +226,7 @@ spec:
     - --folder=/data
     - --server=http://127.0.0.1:8002
     - --tokens=/tokens
+    - --limited-tokens=/limited-tokens
     command:
     - /agent
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
@@ -257,6 +258,9 @@ spec:
       name: tmp
     - mountPath: /tokens
       name: tokens
+      readOnly: true
+    - mountPath: /limited-tokens
+      name: limited-tokens
       readOnly: true
   - args:
     - watch
@@ -345,6 +349,10 @@ spec:
   - name: tokens
     secret:
       secretName: demo-tokens
+  - name: limited-tokens
+    secret:
+      optional: true
+      secretName: protected-limited-tokens
 ---
 apiVersion: v1
 kind: Service

@@ -1,0 +1,478 @@
+apiVersion: v1
+data:
+  config.yaml: |
+    persist_path: /data
+    port: 8000
+    stdout_tracing: true
+kind: ConfigMap
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: config
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: patient
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: patient
+    crossplane.io/composite: patient
+  name: patient-config
+  namespace: default
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: gateway
+  labels:
+    app.kubernetes.io/component: gateway
+    app.kubernetes.io/instance: patient
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: patient
+    crossplane.io/composite: patient
+  name: patient-gateway
+  namespace: default
+spec:
+  replicas: 2
+  revisionHistoryLimit: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: gateway
+      chroma.chromadotnet.org/chroma: patient
+  strategy:
+    rollingUpdate:
+      maxSurge: 1
+      maxUnavailable: 0
+    type: RollingUpdate
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: gateway
+        app.kubernetes.io/instance: patient
+        app.kubernetes.io/managed-by: function-chroma
+        app.kubernetes.io/name: chroma
+        chroma.chromadotnet.org/chroma: patient
+    spec:
+      automountServiceAccountToken: false
+      containers:
+      - args:
+        - gateway
+        - --server=http://patient-server.default.svc:8000
+        - --hold-timeout=1m0s
+        command:
+        - /agent
+        image: ghcr.io/function-chroma/function-chroma:v0.1.0
+        livenessProbe:
+          failureThreshold: 6
+          periodSeconds: 10
+          tcpSocket:
+            port: agent
+          timeoutSeconds: 5
+        name: gateway
+        ports:
+        - containerPort: 8000
+          name: http
+          protocol: TCP
+        - containerPort: 8001
+          name: agent
+          protocol: TCP
+        - containerPort: 8004
+          name: hibernated
+          protocol: TCP
+        readinessProbe:
+          failureThreshold: 5
+          httpGet:
+            path: /ready
+            port: agent
+          periodSeconds: 2
+          timeoutSeconds: 5
+        resources:
+          limits:
+            memory: 256Mi
+          requests:
+            cpu: 50m
+            memory: 64Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      terminationGracePeriodSeconds: 120
+      topologySpreadConstraints:
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/component: gateway
+            chroma.chromadotnet.org/chroma: patient
+        matchLabelKeys:
+        - pod-template-hash
+        maxSkew: 1
+        topologyKey: kubernetes.io/hostname
+        whenUnsatisfiable: ScheduleAnyway
+---
+apiVersion: kubernetes.m.crossplane.io/v1alpha1
+kind: Object
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: pvc
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: patient
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: patient
+    crossplane.io/composite: patient
+  name: patient-pvc
+  namespace: default
+spec:
+  forProvider:
+    manifest:
+      apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        annotations:
+          argocd.argoproj.io/compare-options: IgnoreExtraneous
+          argocd.argoproj.io/sync-options: Prune=false,Delete=false
+          chroma.chromadotnet.org/created-for: 538453d7-0000-4000-8000-000000000007/2026-01-01T00:00:00Z
+        labels:
+          app.kubernetes.io/component: server
+          app.kubernetes.io/instance: patient
+          app.kubernetes.io/managed-by: chroma-operator
+          app.kubernetes.io/name: chroma
+          chroma.chromadotnet.org/chroma: patient
+        name: patient-1
+        namespace: default
+        uid: 6a99b44c-0000-4000-8000-00000000000c
+      spec:
+        accessModes:
+        - ReadWriteOnce
+        resources:
+          requests:
+            storage: 10Gi
+        storageClassName: standard
+  managementPolicies:
+  - Observe
+  - Create
+  - Update
+  providerConfigRef:
+    kind: ClusterProviderConfig
+    name: default
+---
+apiVersion: kubernetes.m.crossplane.io/v1alpha1
+kind: Object
+metadata:
+  annotations:
+    chroma.chromadotnet.org/reconcile-request: "44"
+    crossplane.io/composition-resource-name: version-record
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: patient
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: patient
+    crossplane.io/composite: patient
+  name: patient-version-record
+  namespace: default
+spec:
+  forProvider:
+    manifest:
+      apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        annotations:
+          chroma.chromadotnet.org/data-ahead: ""
+          chroma.chromadotnet.org/data-incidents-settled: ""
+          chroma.chromadotnet.org/data-product: chroma
+          chroma.chromadotnet.org/data-record: 6a99b44c-0000-4000-8000-00000000000c/3
+          chroma.chromadotnet.org/data-schema: "1"
+          chroma.chromadotnet.org/data-version: 1.5.9
+          chroma.chromadotnet.org/data-version-unknown: ""
+          chroma.chromadotnet.org/data-versions: chroma=1.5.9
+          chroma.chromadotnet.org/recovery-image: docker.io/chromadb/chroma:1.5.9
+        name: patient-1
+        namespace: default
+        uid: 6a99b44c-0000-4000-8000-00000000000c
+  managementPolicies:
+  - Observe
+  - Create
+  - Update
+  providerConfigRef:
+    kind: ClusterProviderConfig
+    name: default
+---
+apiVersion: v1
+kind: Pod
+metadata:
+  annotations:
+    chroma.chromadotnet.org/config: |
+      persist_path: /data
+      port: 8000
+      stdout_tracing: true
+    chroma.chromadotnet.org/data-before: '{"dataRecord":"6a99b44c-0000-4000-8000-00000000000c/0","dataSchema":1}'
+    chroma.chromadotnet.org/user-hash: 5e2577c98c4aa079
+    chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
+    chroma.chromadotnet.org/wanted-product: chroma
+    crossplane.io/composition-resource-name: pod
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: patient
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: patient
+    crossplane.io/composite: patient
+  name: patient-1
+  namespace: default
+spec:
+  automountServiceAccountToken: false
+  containers:
+  - args:
+    - run
+    - /config.yaml
+    image: docker.io/chromadb/chroma:1.5.9
+    imagePullPolicy: IfNotPresent
+    livenessProbe:
+      failureThreshold: 6
+      httpGet:
+        path: /api/v2/heartbeat
+        port: http
+      periodSeconds: 10
+      timeoutSeconds: 5
+    name: chroma
+    ports:
+    - containerPort: 8000
+      name: http
+      protocol: TCP
+    readinessProbe:
+      failureThreshold: 3
+      httpGet:
+        path: /api/v2/heartbeat
+        port: http
+      periodSeconds: 5
+      timeoutSeconds: 5
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    startupProbe:
+      failureThreshold: 600
+      httpGet:
+        path: /api/v2/heartbeat
+        port: http
+      periodSeconds: 1
+      timeoutSeconds: 5
+    terminationMessagePath: /dev/termination-log
+    terminationMessagePolicy: File
+    volumeMounts:
+    - mountPath: /data
+      name: data
+    - mountPath: /config.yaml
+      name: config
+      readOnly: true
+      subPath: config.yaml
+    - mountPath: /tmp
+      name: tmp
+  - args:
+    - watch
+    - --folder=/data
+    command:
+    - /agent
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    imagePullPolicy: IfNotPresent
+    name: watch
+    ports:
+    - containerPort: 8001
+      name: agent
+      protocol: TCP
+    resources:
+      limits:
+        cpu: 100m
+        memory: 64Mi
+      requests:
+        cpu: 100m
+        memory: 64Mi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    terminationMessagePath: /dev/termination-log
+    terminationMessagePolicy: File
+    volumeMounts:
+    - mountPath: /data
+      name: data
+    - mountPath: /tmp
+      name: tmp
+  dnsPolicy: ClusterFirst
+  enableServiceLinks: false
+  initContainers:
+  - args:
+    - prepare
+    - --folder=/data
+    - --pvc=6a99b44c-0000-4000-8000-00000000000c
+    - --version=chroma=1.5.9
+    command:
+    - /agent
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    name: prepare
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /data
+      name: data
+    - mountPath: /tmp
+      name: tmp
+  restartPolicy: Always
+  schedulerName: default-scheduler
+  securityContext:
+    fsGroup: 1000
+    fsGroupChangePolicy: OnRootMismatch
+    runAsGroup: 1000
+    runAsNonRoot: true
+    runAsUser: 1000
+    seccompProfile:
+      type: RuntimeDefault
+  terminationGracePeriodSeconds: 30
+  tolerations:
+  - effect: NoExecute
+    key: node.kubernetes.io/not-ready
+    operator: Exists
+    tolerationSeconds: 300
+  - effect: NoExecute
+    key: node.kubernetes.io/unreachable
+    operator: Exists
+    tolerationSeconds: 300
+  volumes:
+  - name: data
+    persistentVolumeClaim:
+      claimName: patient-1
+  - configMap:
+      name: patient-config
+    name: config
+  - emptyDir: {}
+    name: tmp
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: gateway-budget
+  labels:
+    app.kubernetes.io/component: gateway
+    app.kubernetes.io/instance: patient
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: patient
+    crossplane.io/composite: patient
+  name: patient-gateway
+  namespace: default
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: gateway
+      chroma.chromadotnet.org/chroma: patient
+  unhealthyPodEvictionPolicy: AlwaysAllow
+---
+apiVersion: v1
+kind: Service
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: service
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: patient
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: patient
+    crossplane.io/composite: patient
+  name: patient-rw
+  namespace: default
+spec:
+  internalTrafficPolicy: Cluster
+  ports:
+  - name: http
+    port: 8000
+    protocol: TCP
+    targetPort: http
+  selector:
+    app.kubernetes.io/component: gateway
+    chroma.chromadotnet.org/chroma: patient
+  sessionAffinity: None
+  type: ClusterIP
+---
+apiVersion: v1
+kind: Service
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: server-service
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: patient
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: patient
+    crossplane.io/composite: patient
+  name: patient-server
+  namespace: default
+spec:
+  internalTrafficPolicy: Cluster
+  ports:
+  - name: http
+    port: 8000
+    protocol: TCP
+    targetPort: http
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/component: server
+    chroma.chromadotnet.org/chroma: patient
+  sessionAffinity: None
+  type: ClusterIP
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  annotations:
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    chroma.chromadotnet.org/created-for: 538453d7-0000-4000-8000-000000000007/2026-01-01T00:00:00Z
+    chroma.chromadotnet.org/data-ahead: ""
+    chroma.chromadotnet.org/data-incidents-settled: ""
+    chroma.chromadotnet.org/data-product: chroma
+    chroma.chromadotnet.org/data-record: 6a99b44c-0000-4000-8000-00000000000c/3
+    chroma.chromadotnet.org/data-schema: "1"
+    chroma.chromadotnet.org/data-version: 1.5.9
+    chroma.chromadotnet.org/data-version-unknown: ""
+    chroma.chromadotnet.org/data-versions: chroma=1.5.9
+    chroma.chromadotnet.org/recovery-image: docker.io/chromadb/chroma:1.5.9
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: patient
+    app.kubernetes.io/managed-by: chroma-operator
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: patient
+  name: patient-1
+  namespace: default
+spec:
+  accessModes:
+  - ReadWriteOnce
+  resources:
+    requests:
+      storage: 10Gi
+  storageClassName: standard
+  volumeMode: Filesystem
