@@ -40,9 +40,9 @@ type gate struct {
 	// tokens is nil if the server is open to everyone.
 	tokens    *Tokens
 	observers []func(Request)
-	// admitted serves a client, anonymous a request that needs no token and has none.
-	admitted  func(http.ResponseWriter, *http.Request, token.Client, call)
-	anonymous http.Handler
+	// authenticated serves a client, anonymous a request that needs no token and has none.
+	authenticated func(http.ResponseWriter, *http.Request, token.Client, call)
+	anonymous     http.Handler
 }
 
 type anonymous struct{}
@@ -52,7 +52,7 @@ type anonymous struct{}
 func Authenticate(tokens *Tokens, next http.Handler, observers ...func(Request)) http.Handler {
 	return gate{
 		tokens: tokens, observers: observers,
-		admitted: func(response http.ResponseWriter, request *http.Request, _ token.Client, _ call) {
+		authenticated: func(response http.ResponseWriter, request *http.Request, _ token.Client, _ call) {
 			next.ServeHTTP(response, request)
 		},
 		anonymous: http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
@@ -101,11 +101,11 @@ func (g gate) serve(response http.ResponseWriter, request *http.Request, isProbe
 	case !found:
 		response.Header().Set("WWW-Authenticate", "Bearer")
 		Refuse(response, http.StatusUnauthorized, "This Chroma needs a valid token: send one header, Authorization: Bearer <token> or X-Chroma-Token: <token>.")
-	case !isProbe && !admitted(request):
+	case !admitted(request):
 		response.Header().Set("Connection", "close")
 		Refuse(response, http.StatusServiceUnavailable, "The server has too many connections. Close idle ones.")
 	default:
-		g.admitted(response, request, client, called)
+		g.authenticated(response, request, client, called)
 	}
 }
 

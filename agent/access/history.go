@@ -28,7 +28,7 @@ func ProtectHistory(tokens *Tokens, history http.Handler) http.Handler {
 	})
 }
 
-// HidesNames says whether a caller of the agent's port gets only totals. Without limited tokens, no tenant is kept from the others.
+// HidesNames says whether a caller of the agent's port gets only totals. Names are secret only where limited tokens exist.
 func (t *Tokens) HidesNames(header http.Header) bool {
 	tokens, err := t.files.get()
 	return err != nil || tokens.anyLimited && !tokens.seesAllNames(header)

@@ -20,8 +20,8 @@ const (
 	Writes Effect = "writes"
 	// Deletes what a GET of the same path returns.
 	Deletes Effect = "deletes"
-	// Changes can do anything, even without a body.
-	Changes Effect = "changes"
+	// Anything can change, even before the server has read a body.
+	Anything Effect = "any"
 )
 
 // A reach is the data that an operation reads or changes.
@@ -71,7 +71,7 @@ func callOf(method, path string) call {
 			return route.call(segments)
 		}
 	}
-	return call{operation: operation{name: "unknown", effect: Changes, reach: reachServer}}
+	return call{operation: operation{name: "unknown", effect: Anything, reach: reachServer}}
 }
 
 func (r *route) matches(path []string) bool {

@@ -26,13 +26,13 @@ func TestCallOf(t *testing.T) {
 		"DeleteRecords":  {"POST", collection + "/delete", "collection_delete", Writes, "c1"},
 		"CreateIfAbsent": {"POST", database + "/collections", "create_collection", Writes, ""},
 		"Databases":      {"GET", "/api/v2/tenants/t/databases", "list_databases", Reads, ""},
-		"Reset":          {"POST", "/api/v2/reset", "reset", Changes, ""},
-		"V1":             {"POST", "/api/v1/collections/c1/query", "unknown", Changes, ""},
-		"AnotherCase":    {"POST", collection + "/Query", "unknown", Changes, ""},
-		"EncodedLiteral": {"POST", collection + "/%71uery", "unknown", Changes, ""},
-		"SlashAtTheEnd":  {"POST", collection + "/query/", "unknown", Changes, ""},
-		"NoCollection":   {"POST", database + "/collections//query", "unknown", Changes, ""},
-		"UnknownGet":     {"GET", "/api/v2/delete-everything", "unknown", Changes, ""},
+		"Reset":          {"POST", "/api/v2/reset", "reset", Anything, ""},
+		"V1":             {"POST", "/api/v1/collections/c1/query", "unknown", Anything, ""},
+		"AnotherCase":    {"POST", collection + "/Query", "unknown", Anything, ""},
+		"EncodedLiteral": {"POST", collection + "/%71uery", "unknown", Anything, ""},
+		"SlashAtTheEnd":  {"POST", collection + "/query/", "unknown", Anything, ""},
+		"NoCollection":   {"POST", database + "/collections//query", "unknown", Anything, ""},
+		"UnknownGet":     {"GET", "/api/v2/delete-everything", "unknown", Anything, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := callOf(test.method, test.path)

@@ -20,18 +20,27 @@ type FindOwners func(ctx context.Context, id string, found func(id, tenant, data
 type owners struct {
 	find FindOwners
 	// reading lets one request at a time read the database. The others do not wait for it if their owner is known.
-	reading sync.Mutex
+	reading chan struct{}
 	mutex   sync.RWMutex
 	known   map[string]unique.Handle[token.Scope]
 }
 
+func newOwners(find FindOwners) *owners { return &owners{find: find, reading: make(chan struct{}, 1)} }
+
+// idLength of a UUID with hyphens.
+const idLength = 36
+
 // of a collection. Chroma reads several forms of an ID, but only the form that it returns has an owner here.
 func (o *owners) of(ctx context.Context, id string) (owner token.Scope, exists bool, err error) {
-	if owner, exists = o.remembered(id); exists {
-		return owner, true, nil
+	if owner, exists = o.remembered(id); exists || len(id) != idLength {
+		return owner, exists, nil
 	}
-	o.reading.Lock()
-	defer o.reading.Unlock()
+	select {
+	case o.reading <- struct{}{}:
+		defer func() { <-o.reading }()
+	case <-ctx.Done():
+		return token.Scope{}, false, ErrLeft
+	}
 	if o.known == nil { // One query for all is much faster than one for each.
 		if err := o.read(ctx, ""); err != nil {
 			return token.Scope{}, false, err
@@ -66,8 +75,8 @@ func (o *owners) read(ctx context.Context, id string) error {
 
 // forget the collections in a scope. Chroma still answers for the collections of a deleted database, and a new one can get its name.
 func (o *owners) forget(scope token.Scope) {
-	o.reading.Lock()
-	defer o.reading.Unlock()
+	o.reading <- struct{}{} // A read that began before the deletion must end first.
+	defer func() { <-o.reading }()
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
 	maps.DeleteFunc(o.known, func(_ string, owner unique.Handle[token.Scope]) bool { return scope.Contains(owner.Value()) })

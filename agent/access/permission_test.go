@@ -65,15 +65,15 @@ func BenchmarkOwner(b *testing.B) {
 	mounted.Secret(b, whole, nil)
 	mounted.Secret(b, limited, entries)
 	tokens, header := NewTokens(whole, limited, nil), withToken("token-500")
-	known := &owners{find: func(_ context.Context, _ string, found func(id, tenant, database string)) error {
+	known := newOwners(func(_ context.Context, _ string, found func(id, tenant, database string)) error {
 		for i := range paths {
 			id := fmt.Sprintf("%036d", i)
 			paths[i] = database + "/collections/" + id + "/query"
 			found(id, "t", "d")
 		}
 		return nil
-	}}
-	known.of(b.Context(), "")
+	})
+	known.read(b.Context(), "")
 	tokens.current()
 	for i := 0; b.Loop(); i++ {
 		client, _ := tokens.current().client(header)

@@ -5,6 +5,7 @@ package access
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -18,13 +19,19 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
+// HeaderUnchanged in a response with the status 502 says that the request has changed nothing. A gateway can send it again.
+const HeaderUnchanged = "X-Chroma-Unchanged"
+
 // New returns a proxy for a server. It tells the observers about each request.
 func New(server *url.URL, tokens *Tokens, find FindOwners, observers ...func(Request)) http.Handler {
-	failed := func(response http.ResponseWriter, _ error) {
+	failed := func(response http.ResponseWriter, err error) {
+		if errors.Is(err, errNotConnected) {
+			response.Header().Set(HeaderUnchanged, "true")
+		}
 		Refuse(response, http.StatusBadGateway, "The Chroma server does not answer. It may be starting.")
 	}
-	p := proxy{forward: NewForwarder(server, NewTransport(&net.Dialer{}), failed, authorization, v1alpha1.TokenHeader), owners: &owners{find: find}}
-	return gate{tokens: tokens, observers: observers, admitted: p.serve, anonymous: p.forward}
+	p := proxy{forward: NewForwarder(server, NewTransport(&net.Dialer{}), failed, authorization, v1alpha1.TokenHeader), owners: newOwners(find)}
+	return gate{tokens: tokens, observers: observers, authenticated: p.serve, anonymous: p.forward}
 }
 
 type proxy struct {
@@ -85,11 +92,16 @@ func (p proxy) serveExisting(response http.ResponseWriter, request *http.Request
 	get.URL = &url.URL{Path: request.URL.Path + "/" + creation.Name, RawPath: request.URL.EscapedPath() + "/" + creation.Name}
 	get.Header.Del("Expect")
 	missing := errorBody(http.StatusForbidden, fmt.Sprintf("Collection [%s] does not exist. %s", creation.Name, readOnly(client)))
-	p.replacing(http.StatusNotFound, http.StatusForbidden, missing).ServeHTTP(response, get)
+	forward := p.replacing(http.StatusNotFound, http.StatusForbidden, missing)
+	forward.ErrorHandler = func(response http.ResponseWriter, request *http.Request, err error) {
+		response.Header().Set(HeaderUnchanged, "true") // To a gateway, this request is a write whose body was read.
+		p.forward.ErrorHandler(response, request, err)
+	}
+	forward.ServeHTTP(response, get)
 }
 
 // replacing forwards a request, and replaces a response with one status. The server's headers for browsers stay.
-func (p proxy) replacing(status, with int, body []byte) http.Handler {
+func (p proxy) replacing(status, with int, body []byte) *httputil.ReverseProxy {
 	forward := *p.forward
 	forward.ModifyResponse = func(response *http.Response) error {
 		if response.StatusCode != status {

@@ -10,7 +10,7 @@ get_collection_by_crn      reads   server      GET    /api/v2/collections/{crn}
 healthcheck                reads   nothing     GET    /api/v2/healthcheck
 heartbeat                  reads   nothing     GET    /api/v2/heartbeat
 pre_flight_checks          reads   nothing     GET    /api/v2/pre-flight-checks
-reset                      changes server      POST   /api/v2/reset
+reset                      any     server      POST   /api/v2/reset
 create_tenant              writes  server      POST   /api/v2/tenants
 get_tenant                 reads   tenant-name GET    /api/v2/tenants/{tenant_name}
 update_tenant              writes  server      PATCH  /api/v2/tenants/{tenant_name}

@@ -13,8 +13,8 @@ import (
 const (
 	// slowest is how long a client can take to send its headers, or the rest of a refused request.
 	slowest = 10 * time.Second
-	// unrouted is the time without a connection after which the nodes probably send no more clients to a Pod that stops.
-	unrouted = 5 * time.Second
+	// untilUnrouted is how long a stopping Pod waits for new connections. The nodes need some time to remove it from their Services.
+	untilUnrouted = 5 * time.Second
 )
 
 // A Server for clients.
@@ -41,7 +41,7 @@ func (s Server) Serve(ctx context.Context, listener net.Listener, handler http.H
 	server.Protocols.SetHTTP1(true)
 	finished := make(chan error, 1)
 	context.AfterFunc(ctx, func() {
-		for began := time.Now(); time.Since(began) < s.Drain && (time.Since(began) < unrouted || !limited.noneFor(unrouted)); {
+		for began := time.Now(); time.Since(began) < s.Drain && (time.Since(began) < untilUnrouted || !limited.noneFor(untilUnrouted)); {
 			time.Sleep(50 * time.Millisecond)
 		}
 		finished <- server.Shutdown(context.WithoutCancel(ctx))

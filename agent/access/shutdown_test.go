@@ -95,7 +95,7 @@ func TestDrainClosesNoIdleConnection(t *testing.T) {
 	}
 	before := closes()
 	stop()
-	time.Sleep(unrouted + time.Second)
+	time.Sleep(untilUnrouted + time.Second)
 	if diff := cmp.Diff([]bool{false, true}, []bool{before, closes()}); diff != "" {
 		t.Errorf("the response closes the connection: -want, +got:\n%s", diff)
 	}

@@ -17,6 +17,8 @@ import (
 // ErrLeft says that a client disconnected before it had sent its request.
 var ErrLeft = errors.New("the client disconnected")
 
+var errNotConnected = errors.New("cannot connect to the server")
+
 // statusLeft is the status in the log when a client disconnects before the response. nginx uses the same.
 const statusLeft = 499
 
@@ -52,7 +54,7 @@ func NewTransport(dialer *net.Dialer) *http.Transport {
 	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
 		dialed, err := dialer.DialContext(ctx, network, address)
 		if err != nil {
-			return nil, fmt.Errorf("cannot connect to the server: %w", err)
+			return nil, fmt.Errorf("%w: %w", errNotConnected, err)
 		}
 		closed := make(chan struct{})
 		return serverConnection{Conn: dialed, closed: closed, markClosed: sync.OnceFunc(func() { close(closed) })}, nil

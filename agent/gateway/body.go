@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"sync/atomic"
+	"time"
 )
 
 // A budget limits the sum of what requests take.
@@ -28,6 +29,33 @@ func (b *budget) take(amount int64) bool {
 
 func (b *budget) give(amount int64) { b.used.Add(-amount) }
 
+// longestStall of a client in the middle of a body. Meanwhile, its part of the budget is missing for others.
+const longestStall = 30 * time.Second
+
+// endingStalls ends a request whose client sends no more of its body.
+func endingStalls(next http.Handler, longest time.Duration) http.Handler {
+	return http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
+		if request.ContentLength != 0 {
+			request = request.WithContext(request.Context()) // The server needs its own body afterwards.
+			request.Body = timedBody{ReadCloser: request.Body, connection: http.NewResponseController(response), longest: longest}
+		}
+		next.ServeHTTP(response, request)
+	})
+}
+
+// A timedBody sets a deadline for each read. Go removes it at the end of the body.
+type timedBody struct {
+	io.ReadCloser
+
+	connection *http.ResponseController
+	longest    time.Duration
+}
+
+func (b timedBody) Read(part []byte) (int, error) {
+	_ = b.connection.SetReadDeadline(time.Now().Add(b.longest)) // The read fails too.
+	return b.ReadCloser.Read(part)                              //nolint:wrapcheck // It is the error of the client.
+}
+
 // largestPart of a body. A client that announces a large body and stalls takes only what it has sent.
 const largestPart = 64 << 10
 
@@ -47,7 +75,7 @@ func readBody(request *http.Request, memory *budget) (read body, err error) {
 		if request.ContentLength > 0 {
 			size = min(largestPart, request.ContentLength-read.size)
 		}
-		if !memory.take(size) {
+		if read.size >= largestBody || !memory.take(size) {
 			read.rest = request.Body
 			break
 		}
@@ -55,7 +83,7 @@ func readBody(request *http.Request, memory *budget) (read body, err error) {
 		part := make([]byte, size)
 		n, err := fill(part, request.Body)
 		read.parts, read.size = append(read.parts, part[:n]), read.size+int64(n)
-		if err == io.EOF { //nolint:errorlint // A wrapped one is that of a client that left.
+		if err == io.EOF { //nolint:errorlint // The error of a client that disconnects can wrap io.EOF.
 			break
 		}
 		if err != nil {

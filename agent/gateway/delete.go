@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"github.com/function-chroma/function-chroma/agent/access"
@@ -22,9 +23,9 @@ type target struct {
 }
 
 // delete a collection or a database. The request has no body, so 100 Continue cannot show whether the server got it. Its target shows it
-// instead: if the name still has the same ID after a lost answer, the deletion had no effect.
+// instead: if the next server has the same ID under the name, the deletion had no effect.
 func (h *holder) delete(e *exchange) (*http.Response, error) {
-	before, err := h.targetOf(e)
+	before, err := h.targetOf(e, e.request.URL)
 	if err != nil {
 		return nil, err
 	}
@@ -33,12 +34,12 @@ func (h *holder) delete(e *exchange) (*http.Response, error) {
 		if !errors.Is(err, errLostWrite) || !before.known {
 			return response, err
 		}
-		switch after, err := h.targetOf(e); {
+		switch after, err := h.targetOf(e, e.request.URL); {
 		case err != nil, !after.known:
 			return nil, errLostWrite
-		case after == before:
-		case before.id == "":
-			return nil, errLostWrite // Another client has created it since.
+		case after == before && e.server.Err() != nil:
+		case after == before, before.id == "", h.renamed(e, before.id): // The same server may still be deleting, or another client has interfered.
+			return nil, errLostWrite
 		default:
 			return deleted(e.request), nil
 		}
@@ -46,10 +47,20 @@ func (h *holder) delete(e *exchange) (*http.Response, error) {
 	return nil, errUnanswered
 }
 
-// targetOf a deletion, read with the client's own token.
-func (h *holder) targetOf(deletion *exchange) (target, error) {
+// renamed says whether a collection may exist under another name. A database cannot be renamed.
+func (h *holder) renamed(deletion *exchange, id string) bool {
+	const segmentsOfDatabase = 6
+	if strings.Count(deletion.request.URL.EscapedPath(), "/") == segmentsOfDatabase {
+		return false
+	}
+	found, err := h.targetOf(deletion, deletion.request.URL.JoinPath("..", "by-id", url.PathEscape(id)))
+	return err != nil || found != target{known: true}
+}
+
+// targetOf a deletion at an address, read with the client's own token.
+func (h *holder) targetOf(deletion *exchange, address *url.URL) (target, error) {
 	get := &exchange{request: deletion.request.WithContext(deletion.request.Context()), effect: access.Reads, arrived: deletion.arrived}
-	get.request.Method = http.MethodGet
+	get.request.Method, get.request.URL = http.MethodGet, address
 	response, err := h.deliver(get)
 	if deletion.held += get.held; errors.Is(err, errUnanswered) {
 		return target{}, nil // A damaged collection may still be deleted.

@@ -21,17 +21,19 @@ const (
 	MostHeld = 1000
 	// MostBytes of the bodies that are in memory. A body that does not fit is passed on, but cannot be held.
 	MostBytes = 96 << 20
+	// largestBody in memory leaves room for others. Chroma accepts 40 MiB by default.
+	largestBody = MostBytes / 2
 	// MostConnections of clients with a token.
 	MostConnections = 1500
-	// mostToServer are the connections to the server. Its agent accepts 1,000 from all gateways.
+	// mostToServer are the requests that the server works on. Its agent accepts 1,000 connections from all gateways.
 	mostToServer = 100
 )
 
 // The address of a Pod that no longer exists neither answers nor refuses.
 const (
 	longestDial = 2 * time.Second
-	// longestSilence is how long the server's kernel can take to acknowledge data. A busy server still does that at once.
-	longestSilence = 10 * time.Second
+	// longestSilence is how long the server can take no data. A server that hangs for longer fails its liveness probe.
+	longestSilence = 70 * time.Second
 )
 
 // Options of a gateway.
@@ -58,20 +60,23 @@ func New(ctx context.Context, options Options) *Gateway {
 	newTransport := func() *http.Transport {
 		return access.NewTransport(&net.Dialer{
 			Timeout: longestDial, Control: limitSilence,
-			KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: longestSilence / 2, Interval: time.Second, Count: 5},
+			KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: 5 * time.Second, Interval: 5 * time.Second},
 		})
 	}
 	requests, probes := newTransport(), newTransport()
-	requests.MaxConnsPerHost, probes.DisableKeepAlives = mostToServer, true
+	requests.MaxIdleConnsPerHost, probes.DisableKeepAlives = mostToServer, true
 	if options.Certificate != "" {
 		trusted := sameCertificate(options.Certificate)
 		for _, transport := range []*http.Transport{requests, probes} {
-			transport.TLSClientConfig, transport.TLSHandshakeTimeout = trusted, longestSilence
+			transport.TLSClientConfig, transport.TLSHandshakeTimeout = trusted, longestProbe
 		}
 	}
 	server := newPresence(heartbeatOf(options.Server, probes), requests.CloseIdleConnections, options.Log)
 	go server.watch(ctx)
-	h := &holder{transport: requests, server: server, timeout: options.HoldTimeout, requests: budget{most: MostHeld}, bytes: budget{most: MostBytes}}
+	h := &holder{
+		transport: requests, server: server, timeout: options.HoldTimeout,
+		requests: budget{most: MostHeld}, bytes: budget{most: MostBytes}, sending: make(chan struct{}, mostToServer),
+	}
 	h.metrics = newMetrics(h)
 	log := access.Log(options.Log)
 	// The server's agent logs the other requests.
@@ -80,7 +85,7 @@ func New(ctx context.Context, options Options) *Gateway {
 			log(seen)
 		}
 	}
-	forward := access.NewForwarder(options.Server, h, h.refuse, "Expect")
+	forward := endingStalls(access.NewForwarder(options.Server, h, h.refuse, "Expect"), longestStall)
 	return &Gateway{Handler: access.Authenticate(options.Tokens, forward, logRefused), server: server, metrics: h.metrics}
 }
 
@@ -97,7 +102,7 @@ func (h *holder) refuse(response http.ResponseWriter, err error) {
 		access.Refuse(response, http.StatusServiceUnavailable, "The Chroma server does not answer. The gateway holds only requests with a token.")
 	case errors.Is(err, errLostWrite):
 		h.metrics.lostWrites.Inc()
-		access.Refuse(response, http.StatusBadGateway, "The Chroma server got this write, but did not answer. Check whether it took effect before you send it again.")
+		access.Refuse(response, http.StatusBadGateway, "The Chroma server may have got this write, but did not answer. Check whether it took effect before you send it again.")
 	default:
 		access.Refuse(response, http.StatusBadGateway, "The Chroma server got this request, but did not answer. Its log may say why.")
 	}

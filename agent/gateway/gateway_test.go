@@ -37,7 +37,7 @@ type started struct {
 func tokens(t *testing.T) *access.Tokens {
 	t.Helper()
 	folder := t.TempDir()
-	mounted.Secret(t, folder, map[string]string{"app": "valid"})
+	mounted.Secret(t, folder, map[string]string{"app": "valid", "reader.app": "reader"})
 	return access.NewTokens(folder, "", func(err error) { t.Error(err) })
 }
 
@@ -98,7 +98,7 @@ func (s started) await(line string) {
 // TestLostConnections has a server that fails at a chosen moment, which no real server can do.
 func TestLostConnections(t *testing.T) {
 	const (
-		lostWrite = "The Chroma server got this write, but did not answer. Check whether it took effect before you send it again."
+		lostWrite = "The Chroma server may have got this write, but did not answer. Check whether it took effect before you send it again."
 		lostRead  = "The Chroma server got this request, but did not answer. Its log may say why."
 	)
 	type want struct {
@@ -112,26 +112,31 @@ func TestLostConnections(t *testing.T) {
 		method, path, body string
 		// steps of the server, one for each request. Before it reads the body, it "closes", is "silent", or "refuses" as the agent does. After
 		// that, it "drops" the connection, "fails" as the agent does, or answers with a status and an ID.
+		// It can also be "unchanged", which the agent says, "ends" for some probes, or "vanishes" for them without closing the connection.
 		steps string
 		want  want
 	}{
-		"WriteBeforeContinue":    {"POST", "/add", "{}", "closes 200", want{ok, []string{"POST", "POST{}"}}},
-		"WriteToOldAddress":      {"POST", "/add", "{}", "silent 200", want{ok, []string{"POST", "POST{}"}}},
-		"WriteToAgentAlone":      {"POST", "/add", "{}", "refuses refuses refuses refuses 200", want{ok, []string{"POST", "POST", "POST", "POST", "POST{}"}}},
-		"WriteAfterContinue":     {"POST", "/add", "{}", "drops", want{lost, []string{"POST{}"}}},
-		"WriteLostBehindAgent":   {"POST", "/add", "{}", "fails", want{lost, []string{"POST{}"}}},
-		"ErrorOfServer":          {"POST", "/add", "{}", "503", want{answer{Status: 503}, []string{"POST{}"}}},
-		"UnknownRoute":           {"POST", "/new", "{}", "closes", want{lost, []string{"POST"}}},
-		"WriteWithoutBody":       {"POST", "/add", "", "closes", want{lost, []string{"POST"}}},
-		"Query":                  {"POST", "/query", "{}", "drops fails 200", want{ok, []string{"POST{}", "POST{}", "POST{}"}}},
-		"QueryThatCrashes":       {"POST", "/query", "{}", "drops drops drops", want{answer{Status: 502, Message: lostRead}, []string{"POST{}", "POST{}", "POST{}"}}},
-		"Deletion":               {"DELETE", "", "", "200a 200", want{ok, []string{"GET", "DELETE"}}},
-		"DeletionWithoutEffect":  {"DELETE", "", "", "200a drops 200a 200", want{ok, []string{"GET", "DELETE", "GET", "DELETE"}}},
-		"DeletionWithEffect":     {"DELETE", "", "", "200a drops 404", want{ok, []string{"GET", "DELETE", "GET"}}},
-		"DeletedAndCreatedAgain": {"DELETE", "", "", "200a fails 200b", want{ok, []string{"GET", "DELETE", "GET"}}},
-		"CreatedMeanwhile":       {"DELETE", "", "", "404 drops 200b", want{lost, []string{"GET", "DELETE", "GET"}}},
-		"DeletionOfUnknown":      {"DELETE", "", "", "500 drops", want{lost, []string{"GET", "DELETE"}}},
-		"EffectUnknown":          {"DELETE", "", "", "200a drops 500", want{lost, []string{"GET", "DELETE", "GET"}}},
+		"WriteBeforeContinue":     {"POST", "/add", "{}", "closes 200", want{ok, []string{"POST", "POST{}"}}},
+		"WriteToOldAddress":       {"POST", "/add", "{}", "silent 200", want{ok, []string{"POST", "POST{}"}}},
+		"WriteToAgentAlone":       {"POST", "/add", "{}", "refuses refuses refuses refuses 200", want{ok, []string{"POST", "POST", "POST", "POST", "POST{}"}}},
+		"WriteAfterContinue":      {"POST", "/add", "{}", "drops", want{lost, []string{"POST{}"}}},
+		"WriteLostBehindAgent":    {"POST", "/add", "{}", "fails", want{lost, []string{"POST{}"}}},
+		"ErrorOfServer":           {"POST", "/add", "{}", "503", want{answer{Status: 503}, []string{"POST{}"}}},
+		"UnknownRoute":            {"POST", "/new", "{}", "closes", want{lost, []string{"POST"}}},
+		"WriteWithoutBody":        {"POST", "/add", "", "closes", want{lost, []string{"POST"}}},
+		"Query":                   {"POST", "/query", "{}", "drops fails 200", want{ok, []string{"POST{}", "POST{}", "POST{}"}}},
+		"QueryThatCrashes":        {"POST", "/query", "{}", "drops drops drops", want{answer{Status: 502, Message: lostRead}, []string{"POST{}", "POST{}", "POST{}"}}},
+		"Deletion":                {"DELETE", "", "", "200a 200", want{ok, []string{"GET", "DELETE"}}},
+		"DeletionWithoutEffect":   {"DELETE", "", "", "200a ends 200a 200", want{ok, []string{"GET", "DELETE", "GET", "DELETE"}}},
+		"DeletionWithEffect":      {"DELETE", "", "", "200a ends 404 404", want{ok, []string{"GET", "DELETE", "GET", "GET"}}},
+		"SameServerMayBeDeleting": {"DELETE", "", "", "200a drops 200a", want{lost, []string{"GET", "DELETE", "GET"}}},
+		"RenamedMeanwhile":        {"DELETE", "", "", "200a ends 404 200a", want{lost, []string{"GET", "DELETE", "GET", "GET"}}},
+		"AgentChangedNothing":     {"POST", "/new", "{}", "unchanged 200", want{ok, []string{"POST{}", "POST{}"}}},
+		"QueryToOldAddress":       {"POST", "/query", "{}", "vanishes 200", want{ok, []string{"POST{}", "POST{}"}}},
+		"DeletedAndCreatedAgain":  {"DELETE", "", "", "200a fails 200b 404", want{ok, []string{"GET", "DELETE", "GET", "GET"}}},
+		"CreatedMeanwhile":        {"DELETE", "", "", "404 drops 200b", want{lost, []string{"GET", "DELETE", "GET"}}},
+		"DeletionOfUnknown":       {"DELETE", "", "", "500 drops", want{lost, []string{"GET", "DELETE"}}},
+		"EffectUnknown":           {"DELETE", "", "", "200a drops 500", want{lost, []string{"GET", "DELETE", "GET"}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -139,10 +144,10 @@ func TestLostConnections(t *testing.T) {
 			for step := range strings.FieldsSeq(test.steps + " 500 500") {
 				steps <- step
 			}
-			listener := listen(t, "127.0.0.1:0")
+			listener, failingProbes := listen(t, "127.0.0.1:0"), &atomic.Int64{}
 			go func() {
 				for connection, err := listener.Accept(); err == nil; connection, err = listener.Accept() {
-					go play(connection, steps, got)
+					go play(connection, steps, got, failingProbes)
 				}
 			}()
 			result := want{answer: start(t, listener.Addr().String(), time.Minute).send(t.Context(), "valid", test.method, collection+test.path, strings.NewReader(test.body))}
@@ -157,7 +162,7 @@ func TestLostConnections(t *testing.T) {
 }
 
 // play the next step for the request on a connection.
-func play(connection net.Conn, steps <-chan string, got chan<- string) {
+func play(connection net.Conn, steps <-chan string, got chan<- string, failingProbes *atomic.Int64) {
 	defer connection.Close()
 	request, err := http.ReadRequest(bufio.NewReader(connection))
 	if err != nil {
@@ -167,7 +172,9 @@ func play(connection net.Conn, steps <-chan string, got chan<- string) {
 		fmt.Fprintf(connection, "HTTP/1.1 %s \r\nConnection: close\r\n\r\n{\"id\":%q}", status, id)
 	}
 	if request.URL.Path == access.Heartbeat {
-		respond("200", "")
+		if failingProbes.Add(-1) < 0 {
+			respond("200", "")
+		}
 		return
 	}
 	step, body := <-steps, []byte{}
@@ -182,6 +189,13 @@ func play(connection net.Conn, steps <-chan string, got chan<- string) {
 	got <- request.Method + string(body)
 	switch step {
 	case "closes", "silent", "drops":
+	case "ends":
+		failingProbes.Store(2)
+	case "vanishes":
+		failingProbes.Store(2)
+		io.Copy(io.Discard, connection)
+	case "unchanged":
+		respond("502 \r\n"+access.HeaderUnchanged+": true", "")
 	case "refuses", "fails":
 		respond("502", "")
 	default:
@@ -287,6 +301,51 @@ func TestRequestOfLeftClientIsDropped(t *testing.T) {
 	writes, _ := counting(t, address)
 	if got := s.send(t.Context(), "valid", "POST", collection+"/add", strings.NewReader("{}")); got.Status != http.StatusOK || writes.Load() != 1 {
 		t.Errorf("want only the next write, got %d and %+v", writes.Load(), got)
+	}
+}
+
+func TestBusyServerHoldsRequests(t *testing.T) {
+	arrived, finish := make(chan bool, mostToServer), make(chan bool)
+	busy := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, request *http.Request) {
+		if request.URL.Path != access.Heartbeat {
+			arrived <- true
+			<-finish
+		}
+	}))
+	defer busy.Close()
+	defer close(finish)
+	s := start(t, busy.Listener.Addr().String(), 300*time.Millisecond)
+	s.await("chroma_gateway_server_up 1")
+	for range mostToServer {
+		go s.send(t.Context(), "valid", "GET", collection, nil)
+		<-arrived
+	}
+	want := answer{Status: 503, RetryAfter: "5", Message: "The Chroma server did not answer within 300ms. The request changed nothing. Try again later."}
+	if diff := cmp.Diff(want, s.send(t.Context(), "valid", "GET", collection, nil)); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}
+
+func TestStalledBodyEnds(t *testing.T) {
+	const longest = 500 * time.Millisecond
+	type result struct{ Read, Left bool }
+	results := make(chan result, 1)
+	front := httptest.NewServer(endingStalls(http.HandlerFunc(func(_ http.ResponseWriter, request *http.Request) {
+		_, err := readBody(request, &budget{most: MostBytes})
+		time.Sleep(2 * longest) // The deadline must not end a request that is held.
+		results <- result{Read: err == nil, Left: request.Context().Err() != nil}
+	}), longest))
+	defer front.Close()
+	for body, want := range map[string]result{"{}": {Read: true}, "{": {Left: true}} {
+		connection, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", front.Listener.Addr().String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		io.WriteString(connection, "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n"+body)
+		if diff := cmp.Diff(want, <-results); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", body, diff)
+		}
+		connection.Close()
 	}
 }
 

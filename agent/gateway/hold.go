@@ -31,7 +31,9 @@ type holder struct {
 	timeout   time.Duration
 	// requests that are held, and the bytes of all bodies in memory.
 	requests, bytes budget
-	metrics         metrics
+	// sending has an element for each request that waits for the first line of its response.
+	sending chan struct{}
+	metrics metrics
 }
 
 func (h *holder) RoundTrip(request *http.Request) (response *http.Response, err error) {
@@ -56,14 +58,16 @@ func (h *holder) deliver(e *exchange) (*http.Response, error) {
 		if err := h.hold(e); err != nil {
 			return nil, err
 		}
+		e.server = h.server.current()
 		response, result, err := e.send(h.transport)
+		<-h.sending
 		switch {
 		case result == answered:
 			return response, nil
 		case e.request.Context().Err() != nil, errors.Is(err, access.ErrLeft):
 			return nil, access.ErrLeft
 		}
-		h.server.lose()
+		h.server.markAway()
 		if result == unanswered {
 			lost++
 		}
@@ -78,27 +82,40 @@ func (h *holder) deliver(e *exchange) (*http.Response, error) {
 	}
 }
 
-// hold a request while the server is away.
+// hold a request while the server is away or has enough to do. Without an error, the request has an element in sending.
 func (h *holder) hold(e *exchange) error {
-	back, ctx := h.server.away(), e.request.Context()
+	ctx := e.request.Context()
+	if h.server.away() == nil {
+		select {
+		case h.sending <- struct{}{}:
+			return nil
+		default:
+		}
+	}
 	switch {
-	case back == nil:
-		return nil
 	case access.Anonymous(ctx):
 		return errAnonymous
-	case e.body.rest != nil, !h.requests.take(1):
+	case e.body.rest != nil && h.server.away() != nil, !h.requests.take(1):
 		return errFull
 	}
 	defer h.requests.give(1)
 	defer func(began time.Time) { e.held += time.Since(began) }(time.Now())
-	select {
-	case <-back:
-		if ctx.Err() == nil {
-			return nil
+	for timeout := time.After(h.timeout - time.Since(e.arrived)); ctx.Err() == nil; {
+		back, turn := h.server.away(), h.sending
+		if back != nil {
+			turn = nil
 		}
-	case <-time.After(h.timeout - time.Since(e.arrived)):
-		return errTimeout
-	case <-ctx.Done():
+		select {
+		case turn <- struct{}{}:
+			if h.server.away() == nil && ctx.Err() == nil {
+				return nil
+			}
+			<-h.sending
+		case <-back:
+		case <-timeout:
+			return errTimeout
+		case <-ctx.Done():
+		}
 	}
 	return access.ErrLeft
 }

@@ -33,7 +33,7 @@ func newMetrics(of *holder) metrics {
 			Buckets: []float64{.1, .5, 1, 2.5, 5, 10, 20, 30, 60, 120, 300, 600},
 		}, []string{"result"}),
 		lostWrites: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "chroma_gateway_lost_writes_total", Help: "Writes that the server got, but did not answer. Their clients got the status 502.",
+			Name: "chroma_gateway_lost_writes_total", Help: "Writes that the server may have got, but did not answer. Their clients got the status 502.",
 		}),
 	}
 	for _, result := range []string{resultSent, resultTimeout, resultFull, resultLeft} {

@@ -62,12 +62,16 @@ type presence struct {
 	// back is closed when the server answers again. Nil: it answers.
 	back chan struct{}
 	lost chan struct{}
+	life context.Context //nolint:containedctx // It is a signal, for context.AfterFunc.
+	end  context.CancelFunc
 	// reached says that a probe has ever succeeded, and up that the last one had the status 200.
 	reached, up atomic.Bool
 }
 
 func newPresence(probe probe, forget func(), log *slog.Logger) *presence {
-	return &presence{probe: probe, forget: forget, log: log, back: make(chan struct{}), lost: make(chan struct{}, 1)}
+	p := &presence{probe: probe, forget: forget, log: log, back: make(chan struct{}), lost: make(chan struct{}, 1)}
+	p.life, p.end = context.WithCancel(context.Background())
+	return p
 }
 
 // away returns nil while the server answers, and otherwise a channel that is closed when it is back.
@@ -77,8 +81,15 @@ func (p *presence) away() <-chan struct{} {
 	return p.back
 }
 
-// lose the server after a failure.
-func (p *presence) lose() {
+// current ends when a server answers after a probe has failed. An open request is then probably at a Pod that no longer exists.
+func (p *presence) current() context.Context {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	return p.life
+}
+
+// markAway holds all requests until a probe succeeds.
+func (p *presence) markAway() {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if p.back == nil {
@@ -88,18 +99,25 @@ func (p *presence) lose() {
 }
 
 func (p *presence) watch(ctx context.Context) {
-	for p.search(ctx) {
+	for wasAway := false; ; wasAway = p.checkUntilLost(ctx) {
+		wasAway = p.search(ctx) || wasAway
+		if ctx.Err() != nil {
+			return
+		}
 		p.forget()
 		p.reached.Store(true)
 		p.mutex.Lock()
+		if wasAway {
+			p.end()
+			p.life, p.end = context.WithCancel(ctx)
+		}
 		close(p.back)
 		p.back = nil
 		p.mutex.Unlock()
-		p.checkUntilLost(ctx)
 	}
 }
 
-// search until a probe succeeds. It fails only with its context.
+// search until a probe succeeds or the context ends, and say whether a probe has failed.
 func (p *presence) search(ctx context.Context) bool {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -112,7 +130,7 @@ func (p *presence) search(ctx context.Context) bool {
 	for {
 		select {
 		case <-ctx.Done():
-			return false
+			return true
 		case <-next.C:
 			if next.Reset(untilProbe); running < mostProbes {
 				running++
@@ -124,7 +142,7 @@ func (p *presence) search(ctx context.Context) bool {
 				if !logged.IsZero() {
 					p.log.InfoContext(ctx, "the server answers", slog.Int("status", found.status), slog.Duration("after", time.Since(began)))
 				}
-				return true
+				return !logged.IsZero()
 			}
 			if time.Since(logged) > untilLogged {
 				logged = time.Now()
@@ -134,21 +152,23 @@ func (p *presence) search(ctx context.Context) bool {
 	}
 }
 
-// checkUntilLost notices a lost server also while no client sends a request.
-func (p *presence) checkUntilLost(ctx context.Context) {
+// checkUntilLost notices a lost server also while no client sends a request. It says whether its probe has failed.
+func (p *presence) checkUntilLost(ctx context.Context) bool {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	failed := atomic.Bool{}
 	for {
 		select {
 		case <-ctx.Done():
-			return
+			return false
 		case <-p.lost:
-			return
+			return failed.Load()
 		case <-time.After(untilCheck):
 			go func() {
 				if status, err := p.probe(ctx); ctx.Err() == nil {
 					if p.up.Store(status == http.StatusOK); err != nil {
-						p.lose()
+						failed.Store(true)
+						p.markAway()
 					}
 				}
 			}()

@@ -22,12 +22,16 @@ import (
 )
 
 // withoutRetry sends the token. http.Transport would repeat a GET by itself, but the clients send none.
-type withoutRetry struct{ http.RoundTripper }
+type withoutRetry struct {
+	http.RoundTripper
+
+	token string
+}
 
 func (w withoutRetry) RoundTrip(request *http.Request) (*http.Response, error) {
 	request = request.Clone(request.Context())
 	request.GetBody = nil
-	request.Header.Set("X-Chroma-Token", "valid")
+	request.Header.Set("X-Chroma-Token", w.token)
 	return w.RoundTripper.RoundTrip(request)
 }
 
@@ -67,7 +71,8 @@ func TestRestartsFailNoRequest(t *testing.T) {
 			}
 			stop := startPod()
 			s := start(t, address, time.Minute)
-			chroma := client.NewVia(s.url, &http.Client{Transport: withoutRetry{&http.Transport{MaxIdleConnsPerHost: 10}}})
+			chroma := client.NewVia(s.url, &http.Client{Transport: withoutRetry{&http.Transport{MaxIdleConnsPerHost: 10}, "valid"}})
+			reader := client.NewVia(s.url, &http.Client{Transport: withoutRetry{&http.Transport{}, "reader"}})
 			items, err := chroma.CreateCollection(t.Context(), client.Collection{Name: "items"})
 			if err != nil {
 				t.Fatal(err)
@@ -87,12 +92,16 @@ func TestRestartsFailNoRequest(t *testing.T) {
 				}
 				return chroma.DeleteCollection(t.Context(), "short-lived")
 			}
+			open := func() error {
+				const collections = "/tenants/default_tenant/databases/default_database/collections"
+				return reader.Call(t.Context(), http.MethodPost, collections, map[string]any{"name": "items", "get_or_create": true}, nil)
+			}
 			if err := add(); err != nil {
 				t.Fatal(err)
 			}
 			clients := sync.WaitGroup{}
 			defer func() { done.Store(true); clients.Wait() }()
-			for _, work := range []func() error{add, add, query, query, createAndDelete} {
+			for _, work := range []func() error{add, add, query, query, open, createAndDelete} {
 				clients.Go(func() {
 					for !done.Load() {
 						if err := work(); err != nil {

@@ -34,6 +34,8 @@ type exchange struct {
 	arrived time.Time
 	// held is how long it has waited for the server.
 	held time.Duration
+	// server is the life of the server to which it was last sent.
+	server context.Context //nolint:containedctx // It is a signal.
 }
 
 // repeatable says whether the server can get the request twice without harm.
@@ -47,11 +49,14 @@ func (e *exchange) repeatable() bool {
 func (e *exchange) send(transport http.RoundTripper) (*http.Response, outcome, error) {
 	connected, content := &atomic.Bool{}, &offer{body: e.body.reader()}
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
-	ctx := httptrace.WithClientTrace(e.request.Context(), trace)
+	var ctx context.Context // The response needs it, so only a failure or the end of the client's request ends it.
+	ctx, content.abort = context.WithCancel(httptrace.WithClientTrace(e.request.Context(), trace))
 	hasBody := e.body.size > 0 || e.body.rest != nil
 	asks := hasBody && !e.repeatable() && (e.effect == access.Writes || e.effect == access.Reads)
+	if e.repeatable() {
+		defer context.AfterFunc(e.server, content.abort)()
+	}
 	if asks {
-		ctx, content.abort = context.WithCancel(ctx) // Otherwise, it ends with the client's request.
 		patience := time.AfterFunc(time.Hour, func() { content.withdraw() })
 		defer patience.Stop()
 		trace.Wait100Continue = func() { patience.Reset(longestContinue) }
@@ -73,10 +78,12 @@ func (e *exchange) send(transport http.RoundTripper) (*http.Response, outcome, e
 	if err == nil && response.StatusCode != http.StatusBadGateway { // Only the server's agent has this status.
 		return response, answered, nil
 	}
+	unchanged := !connected.Load()
 	if err == nil {
+		unchanged = response.Header.Get(access.HeaderUnchanged) != "" && e.body.rest == nil
 		err = errors.Join(errNoServer, response.Body.Close())
 	}
-	if asks && content.withdraw() || !connected.Load() {
+	if asks && content.withdraw() || unchanged {
 		return nil, notSent, err
 	}
 	return nil, unanswered, err

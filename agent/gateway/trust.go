@@ -21,7 +21,7 @@ import (
 // After a renewal, two kubelets update their files at different times. So it also trusts the earlier certificates of the folder, and another
 // valid certificate for the same name.
 func sameCertificate(folder string) *tls.Config {
-	current, had := access.Certificates(folder), sync.Map{}
+	current, earlier := access.Certificates(folder), sync.Map{}
 	return &tls.Config{
 		MinVersion: tls.VersionTLS12, InsecureSkipVerify: true, //nolint:gosec // VerifyConnection replaces the check.
 		VerifyConnection: func(state tls.ConnectionState) error {
@@ -29,8 +29,8 @@ func sameCertificate(folder string) *tls.Config {
 			if err != nil {
 				return err
 			}
-			had.Store(string(own.Leaf.Raw), true)
-			if _, same := had.Load(string(state.PeerCertificates[0].Raw)); same {
+			earlier.Store(string(own.Leaf.Raw), true)
+			if _, same := earlier.Load(string(state.PeerCertificates[0].Raw)); same {
 				return nil
 			}
 			if err := verifyRenewal(folder, own, state.PeerCertificates); err != nil {
