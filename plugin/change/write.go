@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -77,6 +78,11 @@ func (o *Options) Apply(ctx context.Context, object *unstructured.Unstructured, 
 
 // write to an object, or only say so in a dry run of the client.
 func (o *Options) write(object *unstructured.Unstructured, done, detail string, do func(dryRun bool) error) error {
+	return o.Write(o.Streams.Out, object, done, detail, do)
+}
+
+// Write is for a change whose fields must not be printed. The log gets a line with the detail.
+func (o *Options) Write(log io.Writer, object *unstructured.Unstructured, done, detail string, do func(dryRun bool) error) error {
 	if o.DryRun == client {
 		done = "would be " + done
 	} else if err := do(o.DryRun == server); err != nil {
@@ -90,7 +96,7 @@ func (o *Options) write(object *unstructured.Unstructured, done, detail string, 
 	if o.DryRun == server {
 		done += " (server dry run)"
 	}
-	_, err := fmt.Fprintf(o.Streams.Out, "%s %s%s\n", Name(object), done, detail)
+	_, err := fmt.Fprintf(log, "%s %s%s\n", Name(object), done, detail)
 	return err
 }
 

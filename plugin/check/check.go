@@ -129,6 +129,7 @@ func (c *checker) running(ctx context.Context, argument string) error {
 	}
 	c.needs(ctx, v.Object)
 	c.addMore(ctx, v.XR, v.Input())
+	c.tokens(ctx, v)
 	c.server, err = live.Authorize(ctx, client, v.Pod)
 	c.gateway(ctx, v)
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/token"
 )
 
 // complete arguments and flags of all commands with names from the cluster.
@@ -48,6 +49,9 @@ func complete(root *cobra.Command, f factory.Factory) {
 		}
 		if command.ValidArgsFunction == nil && len(command.ValidArgs) == 0 {
 			command.ValidArgsFunction = func(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+				if len(args) == 1 && command.Name() == "revoke" {
+					return clients(f)(c, args, typed)
+				}
 				if len(args) > 0 {
 					return nil, cobra.ShellCompDirectiveNoFileComp
 				}
@@ -67,6 +71,18 @@ func complete(root *cobra.Command, f factory.Factory) {
 	_ = root.RegisterFlagCompletionFunc("namespace", objects(f, corev1.SchemeGroupVersion.WithKind("Namespace"), name))
 }
 
+// patienceOfCompletion keeps a shell responsive.
+const patienceOfCompletion = 2 * time.Second
+
+// clients of the Chroma in the first argument.
+func clients(f factory.Factory) cobra.CompletionFunc {
+	return func(command *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+		ctx, cancel := context.WithTimeout(command.Context(), patienceOfCompletion)
+		defer cancel()
+		return slices.DeleteFunc(token.Clients(ctx, f, args[0]), func(name string) bool { return !strings.HasPrefix(name, typed) }), cobra.ShellCompDirectiveNoFileComp
+	}
+}
+
 // objects of a kind complete to their text, unless it is empty. An error completes nothing.
 func objects(f factory.Factory, kind schema.GroupVersionKind, text func(*unstructured.Unstructured) string) cobra.CompletionFunc {
 	return func(command *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
@@ -78,7 +94,7 @@ func objects(f factory.Factory, kind schema.GroupVersionKind, text func(*unstruc
 		if kind.Kind == "Namespace" {
 			namespace = ""
 		}
-		ctx, cancel := context.WithTimeout(command.Context(), 2*time.Second)
+		ctx, cancel := context.WithTimeout(command.Context(), patienceOfCompletion)
 		defer cancel()
 		found, _ := client.List(ctx, kind, namespace, "")
 		var out []string

@@ -25,6 +25,8 @@ func TestCompletionFromTheCluster(t *testing.T) {
 		"Declare":      {reason: "So where it is ended.", state: "incident", args: []string{"incident", "declare", "d"}, want: "demo\tincident efbtlcny-4\n"},
 		"NoIncident":   {reason: "What has none is not completed.", args: []string{"incident", "show", ""}, want: ":4\n"},
 		"IncidentList": {reason: "A list takes no name.", state: "incident", args: []string{"incident", "list", ""}, want: ":4\n"},
+		"Client":       {reason: "The clients of the Chroma.", state: "tokens", args: []string{"token", "revoke", "demo", "a"}, want: "acme\nadmin\n:4\n"},
+		"NewClient":    {reason: "A new client has a new name.", state: "tokens", args: []string{"token", "create", "demo", ""}, want: ":4\n"},
 		"Done":         {reason: "A second name is not completed.", args: []string{"status", "demo", ""}, want: ":4\n"},
 	}
 	for name, tc := range cases {

@@ -125,7 +125,11 @@ same permissions as the real change.
 - ` + "`check`" + ` writes to the server through its Service, and deletes what it has written. It reaches the Pods of a gateway through ` + "`pods/proxy`" + `.
 - ` + "`status`, `report`, `history`, `repair` and `compact`" + ` ask the agent in the Pod of a server, through ` + "`pods/proxy`" + `.
 - With ` + "`spec.access`, `check` and `history`" + ` read a token from its Secret. Without this permission, ` + "`history`" + ` fails.
+- ` + "`status`, `check` and `report`" + ` read the Secrets with the tokens to find invalid entries. Where limited tokens exist, the agent shows only totals without a token.
+- ` + "`token create` and `token revoke`" + ` ask the Pods through ` + "`pods/proxy`. With `spec.access.allowFrom`, they need `pods/portforward`" + ` instead.
+  They patch an annotation of the Pods, so that the kubelet updates the tokens at once.
 - ` + "`status`" + ` reads the progress of a check or a restore from the log of the agent, through ` + "`pods/log`" + `.
+- ` + "`compact` needs `cronjobs` only with `spec.backup`." + `
 - ` + "`delete --wait`" + ` of a distributed Chroma also lists its Objects.
 - ` + "`restore` uses its optional permissions only with `--at`, to start a backup and to list the backups." + `
 - ` + "`restart --wait`, `repair`, `compact`, `restore --wait` and `upgrade apply --wait`" + ` also need the permissions of ` + "`status`" + `.

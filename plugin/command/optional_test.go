@@ -24,6 +24,7 @@ func alternatives() map[string]string {
 		"backup list list chromas":         "only without a name", //nolint:dupword // The command is backup list.
 		"delete list objects":              "only with --wait, and only a distributed Chroma has them",
 		"version list functions":           "not with --client",
+		"compact get cronjobs":             "only with spec.backup",
 		"check get serviceaccounts":        "what cannot be checked is told, and is not passed",
 	}
 }
@@ -38,15 +39,15 @@ func TestOptionalPermissionsAreOptional(t *testing.T) {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {
-			objects, args := fixture.Load(t, tc.State), append(slices.Clone(tc.Args), "-n", "default")
-			whole := fixture.Serve(t, objects...)
+			args := append(slices.Clone(tc.Args), "-n", "default")
+			whole := fixture.Serve(t, fixture.Load(t, tc.State)...)
 			want := fixture.Run(t, whole, "", args...)
 			for _, rule := range optional(t, tc.Command) {
 				isAsked := func(request string) bool { return needs(request, rule) }
 				if !slices.ContainsFunc(whole.Requests(), isAsked) {
 					continue
 				}
-				server := fixture.Serve(t, objects...)
+				server := fixture.Serve(t, fixture.Load(t, tc.State)...)
 				server.Fault = func(w http.ResponseWriter, r *http.Request) bool {
 					return isAsked(r.Method+" "+r.URL.Path) && fixture.Forbid("/")(w, r)
 				}

@@ -99,8 +99,9 @@ func TestCommandsNeedOnlyTheirPermissions(t *testing.T) {
 }
 
 func TestCompletionNeedsOnlyItsPermissions(t *testing.T) {
-	for _, words := range [][]string{{"status", ""}, {"status", "vor/"}, {"volume", "adopt", ""}, {"upgrade", "check", "demo", "--image", ""}, {"status", "--namespace", ""}} {
-		server := fixture.Serve(t, fixture.Load(t, "ready")...)
+	for _, words := range [][]string{{"status", ""}, {"status", "vor/"}, {"volume", "adopt", ""}, {"upgrade", "check", "demo", "--image", ""}, {"status", "--namespace", ""},
+		{"token", "revoke", "demo", ""}} {
+		server := fixture.Serve(t, fixture.Load(t, "tokens")...)
 		fixture.Run(t, nil, "", append([]string{"__complete", "--server", server.URL}, words...)...)
 		if len(server.Requests()) == 0 {
 			t.Errorf("%v: no request was made", words)

@@ -27,6 +27,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/restart"
 	"github.com/function-chroma/function-chroma/plugin/root"
 	"github.com/function-chroma/function-chroma/plugin/status"
+	"github.com/function-chroma/function-chroma/plugin/token"
 	"github.com/function-chroma/function-chroma/plugin/upgrade"
 	"github.com/function-chroma/function-chroma/plugin/version"
 	"github.com/function-chroma/function-chroma/plugin/volume"
@@ -54,7 +55,7 @@ func New(streams genericiooptions.IOStreams, getenv func(string) string, now fun
 	}
 	group("See what is running", status.New(f), explain.New(f), check.New(f), history.New(f), portforward.New(f), report.New(f))
 	group("Change a Chroma", upgrade.New(f), restart.New(f), restart.NewRepair(f), restart.NewCompact(f), backup.NewHibernate(f), backup.NewWake(f), deletion.New(f))
-	group("Protect its data", backup.New(f), backup.NewRestore(f), allow.New(f), incident.New(f), volume.New(f))
+	group("Protect its data", backup.New(f), backup.NewRestore(f), allow.New(f), incident.New(f), volume.New(f), token.New(f))
 	group("Without a cluster", lint.New(f), render.New(f))
 	group("Set up", install.New(f), version.New(f), completion.New(streams, plugin), newOptions(plugin))
 	plugin.SetHelpCommand(newHelp(plugin))

@@ -2,11 +2,7 @@ package live
 
 import (
 	"context"
-	"encoding/base64"
 	"fmt"
-	"maps"
-	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -21,7 +17,9 @@ import (
 type Access struct {
 	// Tokens is the Secret with the tokens. Empty: the server is open to everyone.
 	Tokens string
-	TLS    bool
+	// LimitedTokens is the Secret with the tokens for one tenant or database. Empty: the server accepts no such token.
+	LimitedTokens string
+	TLS           bool
 }
 
 // AccessOf a Pod.
@@ -34,6 +32,8 @@ func AccessOf(pod *unstructured.Unstructured) Access {
 		switch volume["name"] {
 		case objects.VolumeTokens:
 			out.Tokens, _, _ = unstructured.NestedString(volume, "secret", "secretName")
+		case objects.VolumeLimitedTokens:
+			out.LimitedTokens, _, _ = unstructured.NestedString(volume, "secret", "secretName")
 		case objects.VolumeCertificate:
 			out.TLS = true
 		}
@@ -70,23 +70,15 @@ func authorize(ctx context.Context, client *cluster.Client, pod *unstructured.Un
 	return client.WithHeader(chroma.TokenHeader, derive(token)), nil
 }
 
-// Token for the server in a Pod, and its key in the Secret. A token that may change data is preferred.
+// Token for the whole server in a Pod, and its key in the Secret. A token that may change data is preferred.
 func Token(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) (key, token string, err error) {
-	name := AccessOf(pod).Tokens
-	secret, err := client.Get(ctx, cluster.Secret(), pod.GetNamespace(), name)
-	if err != nil {
+	secrets := AccessOf(pod)
+	clients, err := secrets.Clients(ctx, client, pod.GetNamespace())
+	switch chosen, found := Administrator(clients); {
+	case found:
+		return chosen.Name, chosen.Token, nil
+	case err != nil:
 		return "", "", fmt.Errorf("cannot read a token: %w", err)
 	}
-	data, _, _ := unstructured.NestedStringMap(secret.Object, "data")
-	clients := slices.Sorted(maps.Keys(data))
-	if len(clients) == 0 {
-		return "", "", fmt.Errorf("cannot find a token in Secret %s", name)
-	}
-	writer := slices.IndexFunc(clients, func(client string) bool { return !strings.HasPrefix(client, chroma.ReaderPrefix) })
-	key = clients[max(0, writer)]
-	text, err := base64.StdEncoding.DecodeString(data[key])
-	if err != nil {
-		return "", "", fmt.Errorf("cannot read a token: %w", err)
-	}
-	return key, strings.TrimSpace(string(text)), nil
+	return "", "", fmt.Errorf("cannot find a token in Secret %s", secrets.Tokens)
 }

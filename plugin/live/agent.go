@@ -2,6 +2,7 @@ package live
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -29,6 +30,9 @@ func (v *View) ReadVolume(ctx context.Context, client *cluster.Client) {
 	volume, err := AskAgent(ctx, client, v.Pod)
 	if apierrors.IsForbidden(err) {
 		v.note(err)
+	}
+	if volume != nil && volume.OnlyTotals {
+		v.note(fmt.Errorf("the agent shows only totals: the names of collections need a token for the whole server, from Secret %s", AccessOf(v.Pod).Tokens))
 	}
 	v.Volume = volume
 }
@@ -63,8 +67,21 @@ func IsServing(pod *unstructured.Unstructured) bool {
 	})
 }
 
-// AskAgent of a Pod about the volume.
+// AskAgent of a Pod about the volume. If the agent wants a token for the names, and the user cannot read one, the answer has only totals.
 func AskAgent(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) (*report.Volume, error) {
+	volume, err := askAgent(ctx, client, pod)
+	_, failed := errors.AsType[cluster.ServerError](err) // The agent hides the text of its errors too.
+	if !failed && (err != nil || !volume.OnlyTotals) || AccessOf(pod).LimitedTokens == "" {
+		return volume, err
+	}
+	authorized, noToken := AuthorizeHistory(ctx, client, pod)
+	if noToken != nil {
+		return volume, err
+	}
+	return askAgent(ctx, authorized, pod)
+}
+
+func askAgent(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) (*report.Volume, error) {
 	volume := &report.Volume{}
 	if err := client.Call(ctx, http.MethodGet, agentPath(pod, report.PathVolume), nil, volume); err != nil {
 		return nil, fmt.Errorf("cannot ask the agent of Pod %s about the volume: %w", pod.GetName(), err)

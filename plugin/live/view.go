@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/function-chroma/function-chroma/agent/access/token"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/composition"
@@ -52,6 +53,8 @@ type View struct {
 	SecretAssumed bool
 	// Volume as the agent sees it. Nil until ReadVolume has an answer.
 	Volume *report.Volume
+	// Clients of the server, with their tokens. Empty until ReadClients has read them.
+	Clients []token.Client
 	// Progress of the agent before the server starts. Nil until ReadProgress has found it.
 	Progress *report.Progress
 

@@ -15,7 +15,7 @@ var (
 	userInValue = regexp.MustCompile(`(?s)^(\s*[\w+.:-]*://)?.+@`)
 	digest      = regexp.MustCompile(`@sha\d+:\w*$`)
 	query       = regexp.MustCompile(`(://[^\s"?]*\?)[^\s"]+`)
-	password    = regexp.MustCompile(`(?is)((?:password|pwd)\s*=|"auths"\s*:).+`)
+	password    = regexp.MustCompile(`(?is)((?:password|pwd)\s*=|"auths"\s*:|\btoken:\s|"token"\s*:).+`)
 )
 
 // MaskCredentials hides the user information and the queries of the URLs in a message.
@@ -23,7 +23,8 @@ func MaskCredentials(message string) string {
 	return query.ReplaceAllString(userInText.ReplaceAllString(message, "${1}"+mask+"@"), "${1}"+mask)
 }
 
-// MaskValue hides the credentials in the value of one field: an address with or without a scheme, a connection string, or Docker's logins.
+// MaskValue hides the credentials in the value of one field: an address with or without a scheme, a connection string, Docker's logins,
+// or a limited token.
 func MaskValue(value string) string {
 	ofImage := digest.FindString(value)
 	value = userInValue.ReplaceAllString(value[:len(value)-len(ofImage)], "${1}"+mask+"@")

@@ -4,18 +4,12 @@ package portforward
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/portforward"
-	"k8s.io/client-go/transport/spdy"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
@@ -109,30 +103,12 @@ func podOf(ctx context.Context, client *cluster.Client, object *unstructured.Uns
 }
 
 func (o *options) forward(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) error {
-	address, _, err := rest.DefaultServerUrlFor(client.Config())
-	if err != nil {
-		return err
-	}
-	address = address.JoinPath("api", "v1", "namespaces", pod.GetNamespace(), "pods", pod.GetName(), "portforward")
-	transport, upgrader, err := spdy.RoundTripperFor(client.Config())
-	if err != nil {
-		return err
-	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	ready, ended := make(chan struct{}), make(chan error, 1)
-	forwarder, err := portforward.NewOnAddresses(spdy.NewDialer(upgrader, &http.Client{Transport: transport}, http.MethodPost, address),
-		[]string{o.address}, []string{strconv.Itoa(o.port) + ":" + strconv.Itoa(serverPort)}, ctx.Done(), ready, o.factory.Streams.Out, o.factory.Streams.ErrOut)
-	if err != nil {
-		return exit.With(exit.Usage, err)
-	}
-	go func() { ended <- forwarder.ForwardPorts() }()
-	select {
-	case err = <-ended:
-	case <-ready:
+	streams := o.factory.Streams
+	_, ended, err := client.Forward(ctx, cluster.Forwarding{Pod: pod, Address: o.address, Local: o.port, Remote: serverPort, Out: streams.Out, ErrOut: streams.ErrOut})
+	if err == nil {
 		err = <-ended
-	case <-time.After(client.Patience()):
-		return exit.Errorf(exit.TimedOut, "no answer within %s", client.Patience())
 	}
 	if ctx.Err() != nil {
 		return nil

@@ -37,7 +37,9 @@ func (s *scene) problems(object manifest.Object) ([]v1.Finding, error) {
 			problems = append(problems, *doubt)
 		}
 	case len(problems) == 0:
-		problems = problemsOfOther(object)
+		if problems = problemsOfOther(object); len(problems) == 0 {
+			problems = s.problemsOfLimitedTokens(object)
+		}
 	}
 	return findingsOf(object, problems), nil
 }

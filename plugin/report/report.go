@@ -52,6 +52,7 @@ messages, names and addresses are unchanged.`,
 				return err
 			}
 			view.ReadVolume(command.Context(), client)
+			view.ReadClients(command.Context(), client)
 			if name == "" {
 				name = fmt.Sprintf("chroma-report-%s-%s.zip", namespace, of.Name)
 			}

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/function-chroma/function-chroma/agent/access/token"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
@@ -28,7 +29,7 @@ type secrets struct {
 func (c *collector) secrets(ctx context.Context) secrets {
 	out := secrets{}
 	if !c.view.Distributed() || c.view.Chroma.Spec.Distributed == nil {
-		return out
+		return tokensOf(c.view.Clients)
 	}
 	spec := c.view.Chroma.Spec.Distributed
 	add := func(name string, keys ...string) {
@@ -46,7 +47,24 @@ func (c *collector) secrets(ctx context.Context) secrets {
 	// The user name is no secret, and often an ordinary word.
 	add(spec.Postgres.CredentialsSecret.Name, "password")
 	add(spec.ObjectStorage.S3.CredentialsSecret.Name, "accessKeyId", "secretAccessKey")
-	slices.SortFunc(out.values, func(a, b string) int { return len(b) - len(a) })
+	slices.SortFunc(out.values, longestFirst)
+	return out
+}
+
+func longestFirst(a, b string) int { return len(b) - len(a) }
+
+// shortestToken that is replaced. A shorter one is a part of ordinary words.
+const shortestToken = 8
+
+// tokensOf clients. The agent logs no token, but a client can send its token in the wrong place, like the name of a collection.
+func tokensOf(clients []token.Client) secrets {
+	out := secrets{}
+	for _, client := range clients {
+		if len(client.Token) >= shortestToken {
+			out.values = append(out.values, client.Token, url.PathEscape(client.Token))
+		}
+	}
+	slices.SortFunc(out.values, longestFirst)
 	return out
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/function-chroma/function-chroma/agent/access/token"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/function/finding"
@@ -127,8 +128,11 @@ func chromaPart(v *live.View, out *v1.Status) {
 	switch {
 	case v.Pod != nil:
 		out.Access = "open to everyone who can reach the Service"
-		if tokens := live.AccessOf(v.Pod).Tokens; tokens != "" {
-			out.Access = "only clients with a token in Secret " + tokens
+		if access := live.AccessOf(v.Pod); access.Tokens != "" {
+			out.Access, out.InvalidClients = "only clients with a token in Secret "+access.Tokens, v.InvalidClients()
+			if slices.ContainsFunc(v.Clients, func(c token.Client) bool { return c.InLimitedSecret }) {
+				out.Access += " or " + access.LimitedTokens
+			}
 		}
 		out.Pod, out.Image.Running = podOf(v.Pod)
 		out.Pod.Progress = progressOf(v.Progress)

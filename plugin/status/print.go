@@ -46,6 +46,11 @@ func (p printer) body(s v1.Status) string {
 	p.line("Mode", s.Mode)
 	p.line("Endpoint", s.Endpoint)
 	p.line("Access", s.Access)
+	for _, client := range s.InvalidClients {
+		for _, line := range terminal.Wrap("ignored: client "+client.Name+" in Secret "+client.Secret+": "+client.Problem, p.width-labelWidth-3) {
+			p.line("", p.palette.Warn(line))
+		}
+	}
 	p.line("Composite", s.Composite)
 	p.line("Age", p.age(s.Created))
 	p.version(s)

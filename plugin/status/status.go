@@ -170,6 +170,7 @@ func (o *Options) one(ctx context.Context) (v1.Status, error) {
 		return v1.Status{}, o.absent(ctx, err)
 	}
 	view.ReadVolume(ctx, o.client)
+	view.ReadClients(ctx, o.client)
 	view.ReadProgress(ctx, o.client)
 	return modelOf(view), nil
 }

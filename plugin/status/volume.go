@@ -33,7 +33,7 @@ func volumeOf(volume *report.Volume, status *chroma.VolumeStatus, memoryLimit in
 	out := &v1.Volume{
 		Size: volume.Size, Free: volume.Free, Collections: volume.Collections, Records: volume.Records,
 		LogSize: volume.LogSize, LogKept: volume.LogKept, FreePages: volume.FreePages,
-		HistorySince: live.Timestamp(volume.HistorySince), NotCompacted: volume.NotCompacted,
+		HistorySince: live.Timestamp(volume.HistorySince), NotCompacted: volume.NotCompacted, OnlyTotals: volume.OnlyTotals,
 		IndexMemory: volume.IndexMemory, MemoryLimit: memoryLimit,
 		NearMemoryLimit: memoryLimit > 0 && volume.IndexMemory > 0 && float64(volume.IndexMemory+serverMemory) > nearLimit*float64(memoryLimit),
 	}
@@ -146,16 +146,19 @@ func (p printer) indexes(volume v1.Volume) string {
 	default:
 		log = p.palette.Warn("log not kept")
 	}
-	affected := strings.Join(volume.Affected, ", ") + "; "
+	affected := "; "
+	if len(volume.Affected) > 0 {
+		affected = ": " + strings.Join(volume.Affected, ", ") + affected
+	}
 	switch chroma.VolumeState(volume.State) {
 	case chroma.VolumeEmpty, chroma.VolumeIntact:
 		return p.palette.Good("intact") + ", " + log
 	case chroma.VolumeIndexRebuilt:
-		return p.palette.Good("rebuilt") + ": " + affected + log
+		return p.palette.Good("rebuilt") + affected + log
 	case chroma.VolumeIndexDamaged:
-		return p.palette.Bad("damaged") + ": " + affected + p.palette.Warn("log incomplete")
+		return p.palette.Bad("damaged") + affected + p.palette.Warn("log incomplete")
 	case chroma.VolumeIndexNotBuilt:
-		return p.palette.Bad("not built") + ": " + affected + log
+		return p.palette.Bad("not built") + affected + log
 	case chroma.VolumeLogIncomplete:
 		return p.palette.Good("intact") + ", " + p.palette.Warn("log incomplete")
 	default:

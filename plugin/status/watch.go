@@ -63,6 +63,7 @@ func (o *Options) follow(ctx context.Context, failure Failure) error {
 		done := failed != nil || ready && !isPending
 		if done {
 			view.ReadVolume(ctx, o.client)
+			view.ReadClients(ctx, o.client)
 			last = modelOf(view)
 		}
 		line := last.Headline

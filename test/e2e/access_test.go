@@ -4,14 +4,18 @@ package e2e
 
 import (
 	"crypto/x509"
+	"encoding/json"
 	"encoding/pem"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/test/server/client"
@@ -30,7 +34,10 @@ func (w withToken) RoundTrip(request *http.Request) (*http.Response, error) {
 	return w.RoundTripper.RoundTrip(request)
 }
 
-// TestAccess protects a Chroma that has data with two lines of YAML, and then adds TLS.
+// wholeToken opens the whole server.
+const wholeToken = "T0ken.s3cret~5b2e"
+
+// TestAccess protects a Chroma that has data with two lines of YAML, and then adds TLS. In both states, a tenant gets a token.
 func TestAccess(t *testing.T) {
 	s := newScene(t, 1)
 	if s.node == nil {
@@ -40,7 +47,6 @@ func TestAccess(t *testing.T) {
 	s.waitReady("demo", "1.5.9")
 	s.write("demo")
 
-	const token = "T0ken.s3cret~5b2e"
 	protect := func(access map[string]any, createSecret func()) {
 		t.Helper()
 		before := s.pod("demo").UID
@@ -59,17 +65,15 @@ func TestAccess(t *testing.T) {
 	// request the collections as a client with a token, and return the status.
 	request := func(scheme, token string) int {
 		t.Helper()
-		address := fmt.Sprintf("%s/api/v1/namespaces/%s/services/%s:demo-rw:8000/proxy", strings.TrimSuffix(s.config.Host, "/"), s.namespace, scheme)
 		answer := &client.Error{Status: http.StatusOK}
-		via := &http.Client{Transport: withToken{s.http.Transport, token}, Timeout: 30 * time.Second}
-		if found, err := client.NewVia(address, via).Collections(t.Context()); err != nil && !errors.As(err, &answer) || err == nil && len(found) != 1 {
+		if found, err := s.clientWithToken(scheme, token).Collections(t.Context()); err != nil && !errors.As(err, &answer) || err == nil && len(found) != 1 {
 			t.Fatalf("cannot read the collections: %v, %v", found, err)
 		}
 		return answer.Status
 	}
 	check := func(scheme string) {
 		t.Helper()
-		if got := request(scheme, token); got != http.StatusOK {
+		if got := request(scheme, wholeToken); got != http.StatusOK {
 			t.Errorf("%s with the token: want 200, got %d", scheme, got)
 		}
 		if got := request(scheme, "wrong"); got != http.StatusUnauthorized {
@@ -87,21 +91,86 @@ func TestAccess(t *testing.T) {
 	}
 
 	access := map[string]any{"tokensSecret": map[string]any{"name": "demo-tokens"}}
-	protect(access, func() { s.kubectl("create", "secret", "generic", "demo-tokens", "--from-literal=app="+token) })
+	protect(access, func() { s.kubectl("create", "secret", "generic", "demo-tokens", "--from-literal=app="+wholeToken) })
 	check("http")
+	s.useLimitedToken("http", "acme")
 
 	access["tlsSecret"] = map[string]any{"name": "demo-tls"}
 	access["allowFrom"] = []any{map[string]any{"podSelector": map[string]any{}}}
 	protect(access, func() { s.apply(tlsSecret(t, "demo-tls")) })
 	check("https")
+	s.useLimitedToken("https", "team") // With allowFrom, the plugin forwards a port.
 	if got := s.kubectl("get", "networkpolicy", "demo-access", "-o", "jsonpath={.spec.ingress[0].from}"); got != `[{"podSelector":{}}]` {
 		t.Errorf("want the peers in the NetworkPolicy, got %s", got)
 	}
 
 	log := s.kubectl("logs", "demo-1", "-c", "watch")
-	if !strings.Contains(log, `"client":"app"`) || strings.Contains(log, token) {
+	if !strings.Contains(log, `"client":"app"`) || strings.Contains(log, wholeToken) {
 		t.Errorf("want the client but not its token in the log:\n%s", log)
 	}
+}
+
+// useLimitedToken creates a token for a database of a tenant, uses it as an application would, and revokes it.
+func (s *scene) useLimitedToken(scheme, tenant string) {
+	s.Helper()
+	pod, name := s.pod("demo").UID, tenant+"-chroma"
+	created := s.chromaCommand(fine, "token", "create", "demo", tenant, "--tenant", tenant, "--database", "my shop", "--secret", name)
+	s.logf("%s", created)
+	secret := corev1.Secret{}
+	if err := json.Unmarshal([]byte(s.kubectl("get", "secret", name, "-o", "json")), &secret); err != nil {
+		s.Fatal(err)
+	}
+	variable := func(name string) string { return string(secret.Data["CHROMA_"+name]) }
+	if secure := scheme == "https"; variable("SSL") != strconv.FormatBool(secure) || (len(secret.Data["ca.crt"]) > 0) != secure {
+		s.Errorf("%s: got CHROMA_SSL=%s and ca.crt %q", scheme, variable("SSL"), secret.Data["ca.crt"])
+	}
+	server := s.clientWithToken(scheme, variable("TOKEN"))
+	own := server.In(variable("TENANT"), variable("DATABASE"))
+	collection, err := own.CreateCollection(s.Context(), client.Collection{Name: "orders"})
+	if err == nil {
+		_, err = own.Count(s.Context(), collection.ID)
+	}
+	if err != nil {
+		s.Fatalf("the token does not work in its database: %v", err)
+	}
+	books, err := s.clientWithToken(scheme, wholeToken).Collections(s.Context())
+	if err != nil {
+		s.Fatal(err)
+	}
+	refused := func(what string, want int, err error) {
+		s.Helper()
+		if answer, _ := errors.AsType[*client.Error](err); answer == nil || answer.Status != want {
+			s.Errorf("%s: want %d, got %v", what, want, err)
+		}
+	}
+	_, err = server.Collections(s.Context())
+	refused("another tenant", http.StatusForbidden, err)
+	_, err = own.Count(s.Context(), books[0].ID)
+	refused("the ID of another tenant's collection", http.StatusNotFound, err)
+
+	listed, status := s.chromaCommand(fine, "token", "list", "demo"), s.chromaCommand(fine, "status", "demo", "-o", "json")
+	s.says(strings.Join(strings.Fields(listed), " "), "app * * no demo-tokens", tenant+" "+tenant+" my shop no demo-limited-tokens")
+	s.says(s.kubectl("get", "--raw", fmt.Sprintf("/api/v1/namespaces/%s/pods/demo-1:%d/proxy%s", s.namespace, report.Port, report.PathVolume)), "onlyTotals")
+	if !strings.Contains(status, `"records"`) || strings.Contains(status, "onlyTotals") {
+		s.Errorf("status must get the whole answer of the agent:\n%s", status)
+	}
+	revoked := s.chromaCommand(fine, "token", "revoke", "demo", tenant, "--yes")
+	s.logf("%s", revoked)
+	s.says(revoked, "kubectl delete secret -n "+s.namespace+" "+name)
+	_, err = own.Collections(s.Context())
+	refused("a revoked token", http.StatusUnauthorized, err)
+	if output := created + listed + status + revoked; strings.Contains(output, variable("TOKEN")) || strings.Contains(output, wholeToken) {
+		s.Errorf("the output has a token:\n%s", output)
+	}
+	if s.pod("demo").UID != pod {
+		s.Error("a token restarted the server")
+	}
+}
+
+// clientWithToken reaches the Service of the Chroma demo through the API server.
+func (s *scene) clientWithToken(scheme, token string) *client.Client {
+	address := fmt.Sprintf("%s/api/v1/namespaces/%s/services/%s:demo-rw:8000/proxy", strings.TrimSuffix(s.config.Host, "/"), s.namespace, scheme)
+	return client.NewVia(address, &http.Client{Transport: withToken{s.http.Transport, token}, Timeout: 30 * time.Second})
 }
 
 func tlsSecret(t *testing.T, name string) map[string]any {

@@ -3,6 +3,7 @@ package fakeapi
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -78,7 +79,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	s.lock.Lock()
 	s.requests = append(s.requests, r.Method+" "+r.URL.Path)
 	s.lock.Unlock()
-	if s.Fault != nil && s.Fault(w, r) || s.agent(w, r) {
+	if s.Fault != nil && s.Fault(w, r) || s.agent(w, r) || s.proxy(w, r) {
 		return
 	}
 	where, err := Parse(r.URL.Path)
@@ -186,6 +187,10 @@ func (s *Server) write(w http.ResponseWriter, r *http.Request, where Location, b
 			Fail(w, apierrors.NewInvalid(object.GroupVersionKind().GroupKind(), where.Name, field.ErrorList{
 				field.Invalid(field.NewPath("metadata", "uid"), object.GetUID(), "field is immutable"),
 			}))
+			return
+		}
+		if object.GetResourceVersion() != s.objects[i].GetResourceVersion() {
+			Fail(w, apierrors.NewConflict(where.Resource.GroupResource(), where.Name, errors.New("the object has been modified")))
 			return
 		}
 		if !dry {

@@ -58,6 +58,17 @@ func withAgent(rules []Rule) []Rule {
 	return append(rules, need("get", "", "pods/proxy"), like("get", "", "secrets"), like("get", "networking.k8s.io", "networkpolicies"), like("get", "batch", "cronjobs"))
 }
 
+// readingTokens of a Chroma with spec.access.
+func readingTokens() []Rule {
+	return append(reading(), need("get", "", "secrets"), like("get", "networking.k8s.io", "networkpolicies"), like("get", "batch", "cronjobs"))
+}
+
+// changingTokens adds the Pods that must confirm the change.
+func changingTokens() []Rule {
+	return firm(append(readingTokens(), need("patch", "", "secrets"), need("list", "", "pods"), need("get", "", "pods/proxy"),
+		like("patch", "", "pods"), like("create", "", "pods/portforward")), getXChromas)
+}
+
 // view adds the events.
 func view() []Rule { return append(deciding(), like("list", "", "events"), compositeEvents()) }
 
@@ -130,6 +141,7 @@ func Commands() []Command {
 		{"compact", decided(append(withAgent(deciding()), patch), "list pods", "get nodes")},
 		{"completion", []Rule{
 			like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("list", "", "persistentvolumeclaims"), like("list", "", "namespaces"),
+			like("get", groupChroma, "chromas"), like("get", "", "secrets"),
 		}},
 		{"delete", firm(append(reading(), patch, need("delete", groupChroma, "chromas"), like("list", groupProvider, "objects")), getPVCs, getXChromas)},
 		{"explain", both(view(), parts())},
@@ -144,11 +156,14 @@ func Commands() []Command {
 		{"port-forward", []Rule{need("get", groupChroma, "chromas"), need("list", "", "pods"), need("create", "", "pods/portforward")}},
 		{"render", nil},
 		{"report", both(append(view(), like("get", "", "pods/log"), like("get", groupPackages, "deploymentruntimeconfigs"), like("get", "", "secrets"), like("get", "", "pods/proxy")), parts())},
-		{"repair", append(restarting(), need("get", "", "pods/proxy"), need("create", "", "pods/proxy"))},
+		{"repair", append(restarting(), like("get", "", "secrets"), need("get", "", "pods/proxy"), need("create", "", "pods/proxy"))},
 		{"restart", restarting()},
 		{"restore", firm(append(reading(), need("create", groupChroma, "chromas"), like("get", "batch", "cronjobs"), like("create", "batch", "jobs"),
 			like("get", "batch", "jobs"), like("list", "", "pods"), like("get", "", "pods/log")), getPVCs)},
-		{"status", both(append(view(), like("get", "", "pods/proxy"), like("get", "", "pods/log"), like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases")), parts())},
+		{"status", both(append(view(), like("get", "", "secrets"), like("get", "", "pods/proxy"), like("get", "", "pods/log"), like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases")), parts())},
+		{"token create", firm(append(changingTokens(), need("create", "", "secrets"), need("create", "", "pods/proxy")), "get pods")},
+		{"token list", readingTokens()},
+		{"token revoke", append(changingTokens(), like("list", "", "secrets"))},
 		{"upgrade apply", decided(append(deciding(), patch, need("create", "", "pods"), like("get", "batch", "cronjobs"), like("create", "batch", "jobs"), like("get", "batch", "jobs"),
 			like("list", groupChroma, "chromas")))},
 		{"upgrade check", both(decided(deciding()), []Rule{like("list", groupChroma, "chromas")})},

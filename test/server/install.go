@@ -83,12 +83,46 @@ func JavaScriptClient(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return fetchPackages(ctx, cache, "client-3.5.0", []npmPackage{
+	return fetchPackages(ctx, cache, "client-3.5.0", clientPackages())
+}
+
+// LangChain is JavaScriptClient with LangChain's store for Chroma. It has only the packages that the store loads.
+func LangChain(ctx context.Context) (string, error) {
+	cache, err := cacheFolder()
+	if err != nil {
+		return "", err
+	}
+	return fetchPackages(ctx, cache, "langchain-1.1.29", append(clientPackages(), []npmPackage{
+		{Name: "@langchain/community", Version: "1.1.29",
+			Integrity: "sha512-eJbE0IARueEg+Lljk7SIGGeiSnu5u0mcT0MPIF7UG6jYPNXOpSebwiXsS3aIKOyJZSj0DlmBPv7q0hkLrxDtHA=="},
+		{Name: "@langchain/core", Version: "1.5.1",
+			Integrity: "sha512-vPtTZGYxzpJBDJ4BHkPJZpC4+ceAFl+Fs1YCXy2VQiUsPRvNEJmXIE/sJLza5MroKRltPLMfJ/qIsSPHqUBr1w=="},
+		{Name: "@cfworker/json-schema", Version: "4.1.8",
+			Integrity: "sha512-VwbbNDbsYFimYnp9xSdm37HwWj8EAomlWWdPB37wzxUF6CREMB5jXvJB2+/EwLiOVmbyotefzWekLWCwVhMM8Q=="},
+		{Name: "eventemitter3", Version: "4.0.7",
+			Integrity: "sha512-8guHBZCwKnFhYdHr2ysuRWErTwhoN2X8XELRlrRwpmfeY2jjuUN4taQMsULKUVo1K4DvZl+0pgfyoysHxvmvEw=="},
+		{Name: "langsmith", Version: "0.14.0",
+			Integrity: "sha512-GpOpjx2rfsfKD6A4nnWfG9kxYbLlx9//catR1eCUwW/nMQxj4Mq2OQL7NJO9MQ5ZcGnvgsnUZdxBZLd2JJC1qA=="},
+		{Name: "p-finally", Version: "1.0.0",
+			Integrity: "sha512-LICb2p9CB7FS+0eR1oqWnHhp0FljGLZCWBE9aix0Uye9W8LTQPwMTYVGWQWIw9RdQiDg4+epXQODwIYJtSJaow=="},
+		{Name: "p-queue", Version: "6.6.2",
+			Integrity: "sha512-RwFpb72c/BhQLEXIZ5K2e+AhgNVmIejGlTgiB9MzZ0e93GRvqZ7uSi0dvRF7/XIXDeNkra2fNHBxTyPDGySpjQ=="},
+		{Name: "p-timeout", Version: "3.2.0",
+			Integrity: "sha512-rhIwUycgwwKcP9yTOOFK/AKsAopjjCakVqLHePO3CC6Mir1Z99xT+R63jZxAT5lFZLa2inS5h+ZS2GvR99/FBg=="},
+		{Name: "uuid", Version: "14.0.3",
+			Integrity: "sha512-Sc5u1VVln93y1Xnz4R+CunOZc7R9LUcTmhj7Rc7Eg3HVcf7rVn2FOoa812fe0W8p3jD7xeoGSYbfqCGGH2B6xw=="},
+		{Name: "zod", Version: "4.6.7",
+			Integrity: "sha512-g8W2D2kU6a8untc053fX1uVBKzM7yqAxW/3zwk83+6RyF2+SKOuV+c0wBDhUwzV1PaGapmZH+rmcUzPf+3CGwg=="},
+	}...))
+}
+
+func clientPackages() []npmPackage {
+	return []npmPackage{
 		{Name: "chromadb", Version: "3.5.0",
 			Integrity: "sha512-A68f2RQjY3R95Pzy0j3ykOu6fi+WWCN1tjbvzrZXZoYQ1d7ZjgWr1FyzitZCeaz/0qmc8y2LEK7QmlxloOAs9Q=="},
 		{Name: "semver", Version: "7.7.1",
 			Integrity: "sha512-hlq8tAfn0m/61p4BVRcPzIGr6LKiMwo4VM6dGi6pt4qcRkmNzTcWq6eCEjEh+qXjkMDvPlOFFSGwQjoEa6gyMA=="},
-	})
+	}
 }
 
 func fetchBinding(ctx context.Context, cache string, binding Binding) (string, error) {

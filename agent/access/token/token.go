@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
 
@@ -70,6 +71,8 @@ func Clients(whole, limited map[string][]byte) []Client {
 		client := Client{Name: name, Token: strings.TrimSpace(string(whole[name])), ReadOnly: strings.HasPrefix(name, v1alpha1.ReaderPrefix)}
 		if client.Token == "" {
 			client.Problem = "the token is empty"
+		} else if strings.ContainsAny(client.Token, "\r\n") { // No header can carry it.
+			client.Problem = "the token has several lines: an entry with a tenant belongs in the Secret of limited tokens"
 		}
 		clients = append(clients, client)
 	}
@@ -152,6 +155,8 @@ func CheckName(name string) error {
 		return errors.New("is empty")
 	case name == "." || name == "..":
 		return errors.New("must not be . or ..") //nolint:revive,staticcheck // The dots are names.
+	case !utf8.ValidString(name):
+		return errors.New("must be UTF-8")
 	case strings.ContainsAny(name, `/\`), strings.ContainsFunc(name, unicode.IsControl), name != strings.TrimSpace(name):
 		return errors.New("must not have slashes, control characters, or spaces at its ends")
 	}

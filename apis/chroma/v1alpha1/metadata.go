@@ -81,6 +81,8 @@ const (
 	AnnotationRestoresAs = Group + "/restores-as"
 	// AnnotationUserHash is the hash of what the user set. Another hash replaces the Pod.
 	AnnotationUserHash = Group + "/user-hash"
+	// AnnotationTokensChanged is the time when kubectl chroma token changed a token. A new value makes the kubelet update the Secrets in the Pod.
+	AnnotationTokensChanged = Group + "/tokens-changed"
 )
 
 // Labels.

@@ -42,6 +42,8 @@ type Status struct {
 	Endpoint string `json:"endpoint,omitempty"`
 	// Who can use the server of a single-node Chroma.
 	Access string `json:"access,omitempty"`
+	// The entries in the Secrets with tokens that the agent ignores. Missing if the user cannot read the Secrets.
+	InvalidClients []Client `json:"invalidClients,omitempty"`
 	// The images of a single-node Chroma, or the versions of a distributed Chroma.
 	Image Image `json:"image"`
 	// The data of a single-node Chroma.
@@ -177,6 +179,8 @@ type Volume struct {
 	State string `json:"state,omitempty"`
 	// The names of the collections that this state is about.
 	Affected []string `json:"affected,omitempty"`
+	// Whether the names of collections are left out, because limited tokens exist and the user cannot read a token for the whole server.
+	OnlyTotals bool `json:"onlyTotals,omitempty"`
 	// Whether the volume had no data before the server started.
 	WasEmpty bool `json:"wasEmpty,omitempty"`
 	// Whether SQLite's WAL mode does not work on the volume, as on NFS.

@@ -1,0 +1,80 @@
+package live
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/function-chroma/function-chroma/agent/access/token"
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/cluster"
+)
+
+// SecretData of a Secret. Nil: there is no name, or the Secret does not exist.
+func SecretData(ctx context.Context, client *cluster.Client, namespace, name string) (map[string][]byte, error) {
+	if name == "" {
+		return nil, nil
+	}
+	object, err := client.Find(ctx, cluster.Secret(), namespace, name)
+	if object == nil {
+		return nil, err
+	}
+	secret := &corev1.Secret{}
+	if err := reconcile.Decode(object, secret); err != nil {
+		return nil, fmt.Errorf("cannot read Secret %s: %w", name, err)
+	}
+	return secret.Data, nil
+}
+
+// Clients in both Secrets. If only the Secret with the limited tokens cannot be read, the other clients come with the error.
+func (a Access) Clients(ctx context.Context, client *cluster.Client, namespace string) ([]token.Client, error) {
+	whole, err := SecretData(ctx, client, namespace, a.Tokens)
+	if err != nil {
+		return nil, err
+	}
+	limited, err := SecretData(ctx, client, namespace, a.LimitedTokens)
+	return token.Clients(whole, limited), err
+}
+
+// SecretOf a client.
+func (a Access) SecretOf(client token.Client) string {
+	if client.InLimitedSecret {
+		return a.LimitedTokens
+	}
+	return a.Tokens
+}
+
+// Describe a client without its token.
+func (a Access) Describe(client token.Client) v1.Client {
+	return v1.Client{
+		Name: client.Name, Secret: a.SecretOf(client), Tenant: client.Tenant, Database: client.Database, ReadOnly: client.ReadOnly, Problem: client.Problem,
+	}
+}
+
+// ReadClients of the server in the Pod. Many users cannot read Secrets: Clients then stays empty, without a note.
+func (v *View) ReadClients(ctx context.Context, client *cluster.Client) {
+	v.Clients, _ = AccessOf(v.Pod).Clients(ctx, client, v.Namespace())
+}
+
+// InvalidClients are the entries that the agent ignores.
+func (v *View) InvalidClients() []v1.Client {
+	var out []v1.Client
+	for _, client := range v.Clients {
+		if client.Problem != "" {
+			out = append(out, AccessOf(v.Pod).Describe(client))
+		}
+	}
+	return out
+}
+
+// Administrator is the client whose token the plugin uses. It is for the whole server, and can change data if any such client can.
+func Administrator(clients []token.Client) (token.Client, bool) {
+	usable := slices.DeleteFunc(slices.Clone(clients), func(c token.Client) bool { return c.InLimitedSecret || c.Problem != "" })
+	if len(usable) == 0 {
+		return token.Client{}, false
+	}
+	return usable[max(0, slices.IndexFunc(usable, func(c token.Client) bool { return !c.ReadOnly }))], true
+}

@@ -1,0 +1,122 @@
+package token
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"maps"
+	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/function-chroma/function-chroma/agent/access/token"
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/plugin/exit"
+	"github.com/function-chroma/function-chroma/plugin/live"
+)
+
+// The keys of an application's Secret. Chroma's clients know only the names for the tenant and the database, with the same meaning. The token is
+// not in CHROMA_API_KEY, which the Python client sends to Chroma Cloud. That client also fails if a CHROMA_SERVER_* differs from its arguments.
+const (
+	keyHost     = "CHROMA_HOST"
+	keyPort     = "CHROMA_PORT"
+	keySSL      = "CHROMA_SSL"
+	keyTenant   = "CHROMA_TENANT"
+	keyDatabase = "CHROMA_DATABASE"
+	keyToken    = "CHROMA_TOKEN"
+	keyCA       = "ca.crt"
+)
+
+const (
+	// labelTokenOf names the Chroma for which the plugin wrote an application's Secret.
+	labelTokenOf = chroma.Group + "/token-of"
+	// annotationClient names the client. A name of a client can be too long for a label.
+	annotationClient = chroma.Group + "/client"
+)
+
+// home is the database with which a client starts. Chroma's clients have the same defaults.
+func home(scope token.Scope) token.Scope {
+	return token.Scope{Tenant: cmp.Or(scope.Tenant, "default_tenant"), Database: cmp.Or(scope.Database, "default_database")}
+}
+
+// An application gets all that it needs to connect in one Secret.
+type application struct {
+	keyring
+
+	secret string
+	// authority of the server's certificate. Nil: there is no TLS, or the clients' own list of CAs must have it.
+	authority []byte
+}
+
+func (k keyring) newApplication(ctx context.Context, secret string) (*application, error) {
+	out, tls := &application{keyring: k, secret: secret}, k.view.Chroma.Spec.Access.TLSSecret
+	if secret == k.access.Tokens || secret == k.access.LimitedTokens || tls != nil && secret == tls.Name {
+		return nil, exit.Errorf(exit.Usage, "--secret %s is a Secret of spec.access, which an application must not get. Choose another name", secret)
+	}
+	if tls == nil {
+		return out, nil
+	}
+	data, err := live.SecretData(ctx, k.cluster, k.view.Namespace(), tls.Name)
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("cannot read the CA for --secret: %w", err)
+	case data == nil:
+		return nil, exit.Errorf(exit.Refused, "Secret %s of spec.access.tlsSecret has no certificate yet, so the CA for --secret is unknown. Create the certificate first", tls.Name)
+	}
+	out.authority = authorityIn(data)
+	return out, nil
+}
+
+// authorityIn the data of a TLS Secret. A self-signed certificate is its own CA.
+func authorityIn(data map[string][]byte) []byte {
+	if len(data[keyCA]) > 0 {
+		return data[keyCA]
+	}
+	first, _ := pem.Decode(data[corev1.TLSCertKey])
+	if first == nil {
+		return nil
+	}
+	if certificate, err := x509.ParseCertificate(first.Bytes); err != nil || !bytes.Equal(certificate.RawIssuer, certificate.RawSubject) {
+		return nil
+	}
+	return pem.EncodeToMemory(first)
+}
+
+// holder is the client whose token an existing Secret has. It is an error if the plugin did not write the Secret for this Chroma.
+func (a application) holder(secret *corev1.Secret) (string, error) {
+	if secret.Labels[labelTokenOf] != a.view.Name() {
+		return "", exit.Errorf(exit.Refused, "Secret %s exists, and token create did not write it for this Chroma. Choose another name for --secret", secret.Name)
+	}
+	return secret.Annotations[annotationClient], nil
+}
+
+// edit of the Secret for a client. Keys that the user has added stay.
+func (a application) edit(secret *corev1.Secret, client token.Client) edit {
+	start := home(client.Scope)
+	data := map[string][]byte{
+		keyHost: []byte(chroma.ServiceName(a.view.Name()) + "." + a.view.Namespace() + ".svc"), keyPort: []byte(strconv.Itoa(objects.Port)),
+		keySSL: []byte(strconv.FormatBool(a.access.TLS)), keyTenant: []byte(start.Tenant), keyDatabase: []byte(start.Database),
+		keyToken: []byte(client.Token), keyCA: a.authority,
+	}
+	maps.DeleteFunc(data, func(key string, value []byte) bool { return bytes.Equal(value, secret.Data[key]) })
+	return edit{
+		data: data, labels: map[string]string{labelTokenOf: a.view.Name()}, annotations: map[string]string{annotationClient: client.Name},
+		summary: "the address and the token for client " + client.Name,
+	}
+}
+
+// usage tells the user how the application gets the Secret.
+func (a application) usage() string {
+	text := fmt.Sprintf("next: give the variables to the container of your application: envFrom: [{secretRef: {name: %s}}]", a.secret)
+	switch {
+	case a.authority != nil:
+		text += "\nMount the key " + keyCA + " of this Secret as a file, and let the client trust it."
+	case a.access.TLS:
+		text += "\nThe TLS Secret has no " + keyCA + ", so the client must already trust the CA of the certificate."
+	}
+	return text
+}

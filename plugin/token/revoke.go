@@ -1,0 +1,207 @@
+package token
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/function-chroma/function-chroma/agent/access/token"
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/cluster"
+	"github.com/function-chroma/function-chroma/plugin/exit"
+	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/live"
+)
+
+func newRevoke(f factory.Factory) *cobra.Command {
+	o := &change.Options{Factory: f}
+	command := &cobra.Command{
+		Use:   "revoke NAME CLIENT",
+		Short: "Revoke the token of a client",
+		Long: `Revoke the token of a client, and wait until the server and its gateway refuse it. The command removes each entry with
+this token from both Secrets of spec.access, also under another name.
+
+The data of the client stays. So does the Secret that token create --secret wrote: the command prints how to delete it.`,
+		Example: `  kubectl chroma token revoke demo shop
+
+  # In a script
+  kubectl chroma token revoke demo shop --yes`,
+		Args: factory.Arguments(2, 2, "the name of a Chroma and the name of a client"),
+		RunE: func(command *cobra.Command, args []string) error {
+			return o.Chroma(command.Context(), args[0], func(ctx context.Context, v *live.View) (change.Action, error) {
+				return decideRevocation(ctx, o, v, args[1])
+			})
+		},
+	}
+	o.AddFlags(command.Flags())
+	addTimeoutFlag(command.Flags(), &o.Timeout)
+	return command
+}
+
+// Clients of the Chroma that an argument names, for the completion. After an error, there are none.
+func Clients(ctx context.Context, f factory.Factory, argument string) []string {
+	client, object, err := live.Object(ctx, f, argument)
+	v := &live.View{Object: object, Chroma: &chroma.Chroma{}}
+	if err != nil || reconcile.Decode(object, v.Chroma) != nil {
+		return nil
+	}
+	k, _ := readKeyring(ctx, client, v)
+	return slices.Compact(clientNames(k.clients))
+}
+
+func clientNames(clients []token.Client) []string {
+	names := make([]string, 0, len(clients))
+	for _, client := range clients {
+		names = append(names, client.Name)
+	}
+	return names
+}
+
+// A revocation of the token of a client. A name that is in both Secrets has two tokens.
+type revocation struct {
+	keyring
+
+	editor editor
+	name   string
+	tokens []string
+}
+
+func newRevocation(k keyring, e editor, name string) revocation {
+	r := revocation{keyring: k, editor: e, name: name}
+	for _, client := range k.clients {
+		if client.Name == name && client.Token != "" {
+			r.tokens = append(r.tokens, client.Token)
+		}
+	}
+	return r
+}
+
+// among some clients, those that are removed.
+func (r revocation) among(clients []token.Client) []token.Client {
+	return slices.DeleteFunc(slices.Clone(clients), func(c token.Client) bool { return c.Name != r.name && !slices.Contains(r.tokens, c.Token) })
+}
+
+func decideRevocation(ctx context.Context, o *change.Options, v *live.View, name string) (change.Action, error) {
+	k, err := readKeyring(ctx, o.Cluster, v)
+	if err != nil {
+		return change.Action{}, err
+	}
+	r := newRevocation(k, editor{Options: o, namespace: v.Namespace(), log: o.Streams.Out}, name)
+	removed := r.among(k.clients)
+	switch reader := chroma.ReaderPrefix + name; {
+	case len(removed) > 0:
+	case slices.Contains(clientNames(k.clients), reader):
+		return change.Action{}, exit.Errorf(exit.Error, "%s has no client %q. To revoke the read-only client: %s %s", change.Name(v.Object), name, k.command("token revoke"), reader)
+	default:
+		return change.Action{}, exit.Errorf(exit.Error, "%s has no client %q. To list the clients: %s", change.Name(v.Object), name, k.command("token list"))
+	}
+	action := change.Action{Notes: k.otherSecrets(), Question: fmt.Sprintf("Revoke the token of client %s? Its requests then fail.", name), Write: r.run}
+	if others := slices.DeleteFunc(clientNames(removed), func(other string) bool { return other == name }); len(others) > 0 {
+		action.Explanation = "These clients have the same token, and are removed too: " + strings.Join(others, ", ")
+	}
+	for _, secret := range r.secrets() {
+		notes, err := r.editor.otherWriters(ctx, secret)
+		if err != nil {
+			return change.Action{}, err
+		}
+		action.Notes = append(action.Notes, notes...)
+	}
+	_, had := live.Administrator(k.clients)
+	if _, has := live.Administrator(slices.DeleteFunc(slices.Clone(k.clients), func(c token.Client) bool { return slices.Contains(removed, c) })); had && !has {
+		action.Notes = append(action.Notes, "no token for the whole server remains: check, history and token create --tenant need one")
+	}
+	return action, nil
+}
+
+// secrets that have the token. The Secret for the whole server is first: a limited entry narrows the same token there.
+func (r revocation) secrets() []string {
+	removed := r.among(r.clients)
+	return slices.DeleteFunc([]string{r.access.Tokens, r.access.LimitedTokens}, func(secret string) bool {
+		return !slices.ContainsFunc(removed, func(c token.Client) bool { return r.access.SecretOf(c) == secret })
+	})
+}
+
+// betweenSecrets keeps the kubelet from combining the old Secret for the whole server with the new Secret of limited tokens. No answer of
+// the proxy shows when the first change has arrived.
+const betweenSecrets = 5 * time.Second
+
+func (r revocation) run(ctx context.Context) error {
+	for i, secret := range r.secrets() {
+		if i > 0 && !r.editor.Dry() {
+			select {
+			case <-ctx.Done():
+			case <-time.After(betweenSecrets):
+			}
+		}
+		err := r.editor.update(ctx, secret, r.remove)
+		if err != nil && i > 0 {
+			left := slices.DeleteFunc(r.among(r.clients), func(c token.Client) bool { return !c.InLimitedSecret })
+			return fmt.Errorf("%w\nSecret %s still has the token. To finish: %s %s", err, secret, r.command("token revoke"), left[0].Name)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if r.editor.Dry() {
+		return nil
+	}
+	if err := r.wait(ctx); err != nil {
+		return fmt.Errorf("%w\nThe Secrets no longer have the token. The kubelet usually updates the Pods within two minutes", err)
+	}
+	r.tellLeftovers(ctx)
+	return nil
+}
+
+// remove the entries from one of the Secrets.
+func (r revocation) remove(secret *corev1.Secret, _ bool) (edit, error) {
+	data := map[string][]byte{}
+	for _, client := range r.among(r.clientsIn(secret)) {
+		data[client.Name] = nil
+	}
+	return edit{data: data, summary: "removed " + strings.Join(slices.Sorted(maps.Keys(data)), ", ")}, nil
+}
+
+// wait until each ready Pod refuses the tokens. A Pod that starts later reads the new Secrets.
+func (r revocation) wait(ctx context.Context) error {
+	// No header can carry a line break, so such a token has never worked.
+	tokens := slices.DeleteFunc(slices.Clone(r.tokens), func(text string) bool { return strings.ContainsFunc(text, unicode.IsControl) })
+	reminder := &reminder{cluster: r.cluster, log: r.editor.Streams.ErrOut}
+	return r.editor.Watch(ctx, r.editor.Timeout, "the token to be refused", func(ctx context.Context) (string, bool, error) {
+		pods, err := r.serving(ctx)
+		if err != nil {
+			return "", false, err
+		}
+		if open := slices.IndexFunc(pods, func(pod *unstructured.Unstructured) bool { return isServer(pod) && live.AccessOf(pod).Tokens == "" }); open >= 0 {
+			return "waiting for Pod " + pods[open].GetName() + " to be replaced: it is open to everyone", false, nil
+		}
+		lagging, err := r.lagging(ctx, pods, false, tokens...)
+		reminder.remind(ctx, lagging)
+		return "waiting for the change to reach " + namesOf(lagging), err == nil && len(lagging) == 0, err
+	})
+}
+
+// tellLeftovers that the user may want to delete.
+func (r revocation) tellLeftovers(ctx context.Context) {
+	log, namespace := r.editor.Streams.ErrOut, r.view.Namespace()
+	fmt.Fprintf(log, "The token of client %s no longer works. Its data stays.\n", r.name)
+	secrets, err := r.cluster.List(ctx, cluster.Secret(), namespace, labels.FormatLabels(labels.Set{labelTokenOf: r.view.Name()}))
+	if err != nil {
+		fmt.Fprintf(log, "note: if token create --secret wrote a Secret for this client, that Secret stays: %v\n", err)
+	}
+	for _, secret := range secrets {
+		if slices.Contains(clientNames(r.among(r.clients)), secret.GetAnnotations()[annotationClient]) {
+			fmt.Fprintf(log, "next: the Secret of the application stays. To delete it: kubectl delete secret -n %s %s\n", namespace, secret.GetName())
+		}
+	}
+}

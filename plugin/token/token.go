@@ -1,0 +1,94 @@
+// Package token is kubectl chroma token: the clients of a single-node Chroma with spec.access.
+package token
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/function-chroma/function-chroma/agent/access/token"
+	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/cluster"
+	"github.com/function-chroma/function-chroma/plugin/exit"
+	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/live"
+)
+
+// New command with its subcommands.
+func New(f factory.Factory) *cobra.Command {
+	return factory.Group(&cobra.Command{
+		Use:   "token COMMAND",
+		Short: "Create, list and revoke the tokens of clients",
+		Long: `Create, list and revoke the tokens of a single-node Chroma with spec.access. A token opens the whole server, one tenant
+or one database, and can be read-only. No change of a token restarts the server.`,
+		Example: `  kubectl chroma token create demo shop --tenant acme --secret shop-chroma
+  kubectl chroma token list demo
+  kubectl chroma token revoke demo shop`,
+	}, newCreate(f), newList(f), newRevoke(f))
+}
+
+// addTimeoutFlag to a command that waits for the kubelet, which needs up to two minutes to update a Secret in a Pod.
+func addTimeoutFlag(flags *pflag.FlagSet, timeout *time.Duration) {
+	flags.DurationVar(timeout, "timeout", 3*time.Minute, "how long to wait for the Pods; 0 means no limit")
+}
+
+// A keyring has the clients in the Secrets that the spec of a Chroma names.
+type keyring struct {
+	cluster *cluster.Client
+	view    *live.View
+	access  live.Access
+	clients []token.Client
+}
+
+func readKeyring(ctx context.Context, client *cluster.Client, v *live.View) (keyring, error) {
+	name, spec := change.Name(v.Object), v.Chroma.Spec.Access
+	switch {
+	case !v.SingleNode():
+		return keyring{}, exit.Errorf(exit.Usage, "%s is distributed, and only a single-node Chroma has tokens", name)
+	case spec == nil:
+		return keyring{}, exit.Errorf(exit.Refused, `%s has no spec.access, so it is open to everyone and has no tokens. Name a Secret for them:
+  kubectl patch chroma %[2]s --type=merge -p '{"spec":{"access":{"tokensSecret":{"name":"%[3]s-tokens"}}}}'
+Then create the first token. The server restarts once, and refuses all clients without a token:
+  kubectl chroma token create %[2]s admin`, name, change.Arguments(v.Object), v.Name())
+	}
+	access := live.Access{Tokens: spec.TokensSecret.Name, LimitedTokens: spec.LimitedTokensSecretName(v.Name()), TLS: spec.TLSSecret != nil}
+	clients, err := access.Clients(ctx, client, v.Namespace())
+	return keyring{cluster: client, view: v, access: access, clients: clients}, err
+}
+
+// clientsIn one of the two Secrets.
+func (k keyring) clientsIn(secret *corev1.Secret) []token.Client {
+	if secret.Name == k.access.LimitedTokens {
+		return token.Clients(nil, secret.Data)
+	}
+	return token.Clients(secret.Data, nil)
+}
+
+// command of the plugin about the Chroma, for a message.
+func (k keyring) command(words string) string {
+	return "kubectl chroma " + words + " " + change.Arguments(k.view.Object)
+}
+
+// otherSecrets notes the Secrets that the Pod still uses instead of those in the spec. The function can hold back a change of the spec.
+func (k keyring) otherSecrets() []string {
+	var notes []string
+	running := live.AccessOf(k.view.Pod)
+	for _, name := range []string{running.Tokens, running.LimitedTokens} {
+		if name != "" && name != k.access.Tokens && name != k.access.LimitedTokens {
+			notes = append(notes, fmt.Sprintf("the server still accepts the tokens in Secret %s, which spec.access does not name. To see why: %s", name, k.command("status")))
+		}
+	}
+	return notes
+}
+
+// permissions of a client, as a part of a sentence.
+func permissions(client token.Client) string {
+	if client.ReadOnly {
+		return "read-only access to " + client.Scope.String()
+	}
+	return "access to " + client.Scope.String()
+}
