@@ -16,7 +16,7 @@ data:
       return {status = health, message = (c.reason or "Unknown") .. ": " .. (c.message or "")}
     end
     local synced, server, upgrade = condition("Synced"), condition("ServerReady"), condition("UpgradeBlocked")
-    local data, backup = condition("DataIntact"), condition("BackupReady")
+    local data, backup, gateway = condition("DataIntact"), condition("BackupReady"), condition("GatewayReady")
     local unreconciled = {status = "Progressing", message = "Crossplane has not reconciled the latest change yet."}
 
     if (obj.metadata.annotations or {})["crossplane.io/paused"] == "true" then
@@ -34,15 +34,19 @@ data:
         if check.status == "False" then return because("Degraded", check) end
       end
     end
-    if status.phase == "Failed" or server.reason == "PodNotReady" then return because("Degraded", server) end
+    -- Clients cannot reach a ready server behind a gateway without Pods.
+    local cause = (server.status == "True" and gateway.type ~= nil) and gateway or server
+    if status.phase == "Failed" or server.reason == "PodNotReady" then return because("Degraded", cause) end
     local waits = {Observing = true, VersionRecordPending = true, WaitingForChecks = true}
     if upgrade.status == "True" and not waits[upgrade.reason or ""] then return because("Degraded", upgrade) end
-    if status.phase ~= "Ready" and status.phase ~= "Hibernated" then return because("Progressing", server) end
+    if status.phase ~= "Ready" and status.phase ~= "Hibernated" then return because("Progressing", cause) end
     if waits[upgrade.reason or ""] then return because("Progressing", upgrade) end
 
     -- Without the log, nothing is lost yet.
     if data.status == "False" and data.reason ~= "LogIncomplete" then return because("Degraded", data) end
     if backup.status == "False" then return because("Degraded", backup) end
+    if gateway.status == "False" then return because("Degraded", gateway) end
+    if gateway.reason == "GatewayStarting" or gateway.reason == "GatewayBudgetPending" then return because("Progressing", gateway) end
     -- Some versions are never checked, so this must not fail a sync.
     if data.reason == "NotChecked" then return because("Healthy", data) end
     -- A hibernated Chroma is healthy too: Suspended would hold back the next sync wave.

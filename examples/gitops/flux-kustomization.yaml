@@ -30,9 +30,10 @@ spec:
         status.conditions.exists(c, c.type in ['PostgresReady', 'ObjectStorageReady'] && c.status == 'False') ||
       status.?phase.orValue('') in ['Ready', 'Hibernated'] &&
         !status.conditions.exists(c, c.type == 'UpgradeBlocked' && c.reason in ['Observing', 'VersionRecordPending', 'WaitingForChecks']) &&
-        status.conditions.exists(c, c.type in ['BackupReady', 'DataIntact'] && c.status == 'False' && c.reason != 'LogIncomplete')
+        status.conditions.exists(c, c.type in ['BackupReady', 'DataIntact', 'GatewayReady'] && c.status == 'False' && c.reason != 'LogIncomplete')
     current: &current |
       status.?phase.orValue('') in ['Ready', 'Hibernated'] &&
+      !status.conditions.exists(c, c.type == 'GatewayReady' && c.reason in ['GatewayStarting', 'GatewayBudgetPending']) &&
       status.conditions.exists(c, c.type == 'UpgradeBlocked' && !(c.reason in ['Observing', 'VersionRecordPending', 'WaitingForChecks']))
   # Only for the claim variant.
   - apiVersion: chroma.chromadotnet.org/v1alpha1

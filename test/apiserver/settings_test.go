@@ -129,6 +129,8 @@ func TestPoliciesForSettings(t *testing.T) {
 		{"Account", "tenant", "storage: {size: 1Gi}, serviceAccountName: a", needsPods},
 		{"Metadata", "tenant", "storage: {size: 1Gi}, podMetadata: {annotations: {a: b}}", needsPods},
 		{"Backup", "tenant", "storage: {size: 1Gi}, backup: {schedule: '@daily', repositorySecret: {name: a}, podMetadata: {labels: {a: b}}}", needsPods},
+		{"Gateway", "tenant", "storage: {size: 1Gi}, gateway: {podMetadata: {labels: {a: b}}}", needsPods},
+		{"PlainGateway", "tenant", "storage: {size: 1Gi}, gateway: {}", ""},
 		{"Restore", "tenant", "storage: {size: 1Gi, " + source + "}", needsPods},
 		{"Namespaces", "tenant", required("podAntiAffinity", "namespaces: [a]"), needsPods},
 		{"AllNamespaces", "tenant", required("podAntiAffinity", "namespaceSelector: {}"), needsPods},

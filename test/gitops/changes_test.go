@@ -110,6 +110,7 @@ func TestChangeIsProgressingUntilItsEnd(t *testing.T) {
 			{"upgrade", repository + "1.5.9", image, healthy},
 			{"refused downgrade", repository + "1.5.8", image, degraded},
 			{"revert", repository + "1.5.9", image, healthy},
+			{"gateway", map[string]any{}, []string{"gateway"}, healthy},
 			{"hibernation", true, []string{"hibernate"}, healthy},
 			{"wake", false, []string{"hibernate"}, healthy},
 		}},
@@ -145,6 +146,13 @@ func TestHealthAfterFailures(t *testing.T) {
 				status: {phase: Failed, containerStatuses: [{name: backup, state: {terminated: {message: wrong password}}}]}}`)
 			pod.SetLabels(objects.BackupLabels("demo"))
 			must(w.t, w.Apply(pod))
+		}},
+		"Gateway": {want: both(degraded, "GatewayDegraded"), play: func(w *world) {
+			w.edit(map[string]any{"replicas": int64(1)}, "gateway")
+			must(w.t, w.Settle(steps))
+			w.SetUnschedulable(true)
+			w.edit(int64(2), "gateway", "replicas")
+			w.Advance(5 * time.Minute)
 		}},
 		"NoRepository": {want: both(degraded, "BackupNeedsSecret"), play: func(w *world) {
 			must(w.t, w.Delete(cluster.Secret(), simulator.Namespace, "secret", metav1.DeletePropagationBackground))

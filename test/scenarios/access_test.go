@@ -3,10 +3,13 @@ package scenarios
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/types/known/structpb"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -74,6 +77,40 @@ func TestAccessReplacesPodOnce(t *testing.T) {
 	w.settle()
 	if policy() != nil || protected(w.pod("demo")) {
 		t.Error("without spec.access, everyone can reach the server")
+	}
+}
+
+// TestPodWithoutLimitedTokensStays: an earlier release created it. Only the next Pod gets the volume, and a gateway restarts no server.
+func TestPodWithoutLimitedTokensStays(t *testing.T) {
+	w := newWorld(t, nil)
+	w.addSecret(tokensSecret)
+	w.alter = func(rsp *fnv1.RunFunctionResponse) {
+		spec := fieldAt(rsp.GetDesired().GetResources()[chroma.RolePod].GetResource(), "spec").GetFields()
+		lists := []*structpb.Value{spec["volumes"]}
+		for _, container := range spec["containers"].GetListValue().GetValues() {
+			lists = append(lists, container.GetStructValue().GetFields()["volumeMounts"], container.GetStructValue().GetFields()["args"])
+		}
+		for _, value := range lists {
+			if list := value.GetListValue(); list != nil {
+				list.Values = slices.DeleteFunc(list.Values, func(item *structpb.Value) bool { return strings.Contains(item.String(), objects.VolumeLimitedTokens) })
+			}
+		}
+	}
+	w.settleWith(image159, withAccess)
+	first := w.pod("demo").GetUID()
+	w.alter = nil
+	type pod struct {
+		Stayed bool
+		Secret *chroma.SecretReference
+	}
+	var got []pod
+	named := func(c *chroma.Chroma) { c.Spec.Access.LimitedTokensSecret = &chroma.SecretReference{Name: "teams"} }
+	for _, changes := range [][]func(*chroma.Chroma){{withAccess}, {withAccess, withGateway}, {withAccess, named}} {
+		w.settleWith(image159, changes...)
+		got = append(got, pod{w.pod("demo").GetUID() == first, objects.AccessOf(w.pod("demo")).LimitedTokensSecret})
+	}
+	if diff := cmp.Diff([]pod{{Stayed: true}, {Stayed: true}, {Secret: &chroma.SecretReference{Name: "teams"}}}, got); diff != "" {
+		t.Errorf("with this release, with a gateway, and with another Secret: -want, +got:\n%s", diff)
 	}
 }
 

@@ -98,6 +98,9 @@ func disturbances() []action {
 		{8, action{"spec: hibernate", (*run).switchHibernation}},
 		{8, action{"spec: backup", (*run).switchBackup}},
 		{12, action{"spec: access", (*run).switchAccess}},
+		{8, action{"spec: allowFrom", (*run).switchAllowFrom}},
+		{16, action{"spec: gateway", (*run).switchGateway}},
+		{8, action{"gateway that does not work", (*run).breakGateway}},
 		{8, action{"Secret with the tokens deleted, or created again", (*run).switchSecret}},
 		{12, action{restoredBackup, (*run).restoreBackup}},
 		{11, action{"priority class deleted, or made again", (*run).switchClass}},
@@ -403,7 +406,7 @@ func (r *run) staleCaches(t *choice) bool {
 func (r *run) refuse(t *choice) bool {
 	r.Refuse(&faults.Refusal{
 		Actor: pick(t, []string{"crossplane", "crossplane", "provider-kubernetes"}),
-		Kind:  pick(t, []string{"Pod", "ConfigMap", "Service", "Object", "PersistentVolumeClaim", "Chroma", "XChroma"}),
+		Kind:  pick(t, []string{"Pod", "ConfigMap", "Service", "Deployment", "Object", "PersistentVolumeClaim", "Chroma", "XChroma"}),
 		Code:  pick(t, []int{403, 409, 409, 409, 422}), Message: "refused by the test", Times: t.between(1, 3),
 	})
 	return true
@@ -480,6 +483,7 @@ func (r *run) heal(*choice) bool {
 	r.InterruptWrites(nil)
 	r.SetCrossplaneDown(false)
 	r.SetUnschedulable(false)
+	r.SetStuck(kindDeployment, namespace, "demo-gateway", false)
 	for _, image := range append(images(), agentImage) {
 		r.SetImageFault(image, simulator.ImageFault{})
 	}

@@ -637,6 +637,33 @@ func mutants() map[string]mutant {
 				r.Advance(time.Minute)
 			},
 		},
+		"SwitchBeforeGatewayIsAvailable": {
+			reason: "Clients would reach no Pod.", breaks: ruleGatewayFirst, agent: true,
+			story: func(r *run) {
+				r.create(image159)
+				r.did(r.switchGateway(nil))
+				r.Advance(time.Minute)
+			},
+			observe: func(w *seen) {
+				if gateway := w.Observed[chroma.RoleGateway]; gateway != nil {
+					_ = unstructured.SetNestedField(gateway.Object, int64(1), "status", "availableReplicas")
+				}
+			},
+		},
+		"GatewayOutsideThePolicy": {
+			reason: "Everyone could connect to the gateway.", breaks: ruleGatewayPolicy, agent: true,
+			story: func(r *run) {
+				r.did(r.createSecret())
+				r.create(image159)
+				r.did(r.switchAllowFrom(nil) && r.switchGateway(nil))
+				r.Advance(time.Minute)
+			},
+			answer: func(w *seen, a *reconcile.Result) {
+				if w.Observed[chroma.RoleGateway] != nil {
+					send(a, chroma.RoleNetworkPolicy, objects.NetworkPolicy("demo", namespace, w.chroma.Spec.Access.AllowFrom))
+				}
+			},
+		},
 		"OpenTheServer": {
 			reason: "Clients need a token, and the new server asks for none.", breaks: ruleAccess, agent: true,
 			story: func(r *run) {

@@ -239,6 +239,8 @@ func (o *oracle) changed(c store.Change) {
 	case "PersistentVolumeClaim":
 		o.notePVC(c)
 		o.pvcChanged(c)
+	case kindService.Kind, kindPolicy.Kind, kindDeployment.Kind:
+		o.gatewayChanged(c)
 	case "Object":
 		o.objectChanged(c)
 	case kindChroma.Kind, kindXChroma.Kind:

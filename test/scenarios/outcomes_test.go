@@ -55,7 +55,7 @@ func outcomes() []string {
 		answered(chroma.VolumeIndexNotBuilt), answered(chroma.VolumeLogIncomplete), answered(chroma.VolumeNotChecked),
 		startChecked, createdAnew, createdAgain, backAgain, upgraded, downgraded, productChanged, imageRefused, pvcAdopted, pvcAccepted, pvcWasLost, pvcTerminating,
 		pvcGrown, orphanTaken, incidentRaised, incidentEnded, writeRefused, nameConflict, predecessor, nodeAwaited, newerRecord, rivalConflict, rivalReady,
-		endedInConflict, endedInCrash, endedInFailure,
+		gatewaySwitched, endedInConflict, endedInCrash, endedInFailure,
 	}
 }
 

@@ -22,7 +22,6 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
 	k8sruntime "k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -370,6 +369,7 @@ func (r *run) rest(t fataler, c *choice) {
 		r.oracle.violatef(ruleSteady, "a settled system was written to:\n%s", strings.Join(r.written, "\n"))
 	}
 	r.checkMetadata()
+	r.checkGateway()
 	r.check(t)
 }
 
@@ -445,7 +445,7 @@ func (w *world) reachable() bool {
 	config := decode[corev1.ConfigMap](w.t, w.Get(kindNamed("ConfigMap"), namespace, "demo-config"))
 	return service != nil && config != nil &&
 		slices.ContainsFunc(service.Spec.Ports, func(port corev1.ServicePort) bool { return port.Name == "http" && port.Port == 8000 }) &&
-		labels.SelectorFromSet(service.Spec.Selector).Matches(labels.Set(w.pod("demo").GetLabels())) &&
+		w.leadsToServer(service) &&
 		strings.Contains(config.Data["config.yaml"], "persist_path: /data")
 }
 

@@ -25,6 +25,8 @@ const (
 	ruleBackupFirst
 	ruleAccess
 	ruleCompactOnce
+	ruleGatewayFirst
+	ruleGatewayPolicy
 )
 
 // A violation of a rule.

@@ -38,6 +38,7 @@ func undertakings() []action {
 		{restoredPVC, (*run).restorePVC},
 		{restoredBackup, (*run).restoreBackup},
 		{"access control switched", (*run).controlAccess},
+		{"gateway switched", (*run).switchGateway},
 		{brokenAgent, (*run).startWithoutAgent},
 		{hibernated, (*run).hibernate},
 		{mistypedTag, (*run).mistype},
