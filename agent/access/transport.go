@@ -2,6 +2,7 @@ package access
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -51,15 +52,41 @@ func NewForwarder(server *url.URL, transport http.RoundTripper, failed func(http
 // NewTransport to the server. It never uses a proxy from the environment, and leaves compression to the client. After Expect: 100-continue,
 // it reads the body only when the server asks for it. So the sender knows that a stopping server has not got a write.
 func NewTransport(dialer *net.Dialer) *http.Transport {
-	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
+	transport := &http.Transport{MaxIdleConnsPerHost: 256, DisableCompression: true, ExpectContinueTimeout: time.Minute}
+	transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+		return newServerConnection(dialer.DialContext(ctx, network, address))
+	}
+	// TLS must be inside the serverConnection: it writes when it is closed, and that write would wait for the close.
+	transport.DialTLSContext = func(ctx context.Context, network, address string) (net.Conn, error) {
 		dialed, err := dialer.DialContext(ctx, network, address)
 		if err != nil {
-			return nil, fmt.Errorf("%w: %w", errNotConnected, err)
+			return newServerConnection(nil, err)
 		}
-		closed := make(chan struct{})
-		return serverConnection{Conn: dialed, closed: closed, markClosed: sync.OnceFunc(func() { close(closed) })}, nil
+		return newServerConnection(handshake(ctx, dialed, address, transport))
 	}
-	return &http.Transport{DialContext: dial, MaxIdleConnsPerHost: 256, DisableCompression: true, ExpectContinueTimeout: time.Minute}
+	return transport
+}
+
+// handshake with the TLSClientConfig and the TLSHandshakeTimeout of a transport.
+func handshake(ctx context.Context, dialed net.Conn, address string, of *http.Transport) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, of.TLSHandshakeTimeout)
+	defer cancel()
+	config := of.TLSClientConfig.Clone()
+	config.ServerName, _, _ = net.SplitHostPort(address)
+	secured := tls.Client(dialed, config)
+	if err := secured.HandshakeContext(ctx); err != nil {
+		_ = dialed.Close()
+		return nil, fmt.Errorf("TLS: %w", err)
+	}
+	return secured, nil
+}
+
+func newServerConnection(dialed net.Conn, err error) (net.Conn, error) {
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", errNotConnected, err)
+	}
+	closed := make(chan struct{})
+	return serverConnection{Conn: dialed, closed: closed, markClosed: sync.OnceFunc(func() { close(closed) })}, nil
 }
 
 // A serverConnection reports a failed write only after the response was read. Chroma answers a request that is too large, and closes the

@@ -2,14 +2,17 @@ package access
 
 import (
 	"bufio"
+	"crypto/tls"
 	"errors"
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/iotest"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 )
@@ -199,4 +202,30 @@ func listen(t *testing.T, serve func(net.Conn)) (address string) {
 		}
 	}()
 	return listener.Addr().String()
+}
+
+// TestResetConnectionEndsRequest: a stopping server resets a connection with an unread request. TLS then writes once more when it is closed.
+func TestResetConnectionEndsRequest(t *testing.T) {
+	server := httptest.NewTLSServer(http.HandlerFunc(func(response http.ResponseWriter, _ *http.Request) {
+		secured, _, _ := http.NewResponseController(response).Hijack()
+		connection := secured.(*tls.Conn).NetConn().(*net.TCPConn)
+		connection.SetLinger(0)
+		connection.Close()
+	}))
+	defer server.Close()
+	transport, ended := NewTransport(&net.Dialer{}), make(chan error, 1)
+	transport.TLSClientConfig, transport.TLSHandshakeTimeout = server.Client().Transport.(*http.Transport).TLSClientConfig, time.Minute
+	go func() {
+		request, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, server.URL, nil)
+		_, err := transport.RoundTrip(request) //nolint:bodyclose // There is no response.
+		ended <- err
+	}()
+	select {
+	case err := <-ended:
+		if err == nil || errors.Is(err, errNotConnected) {
+			t.Errorf("want the error of a lost connection, got %v", err)
+		}
+	case <-time.After(20 * time.Second):
+		t.Error("the request hangs")
+	}
 }
