@@ -3,6 +3,7 @@ package token
 import (
 	"crypto/rand"
 	"encoding/hex"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -13,8 +14,11 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/exit"
 )
 
-// shortestName of a tenant or a database that Chroma accepts, in bytes.
-const shortestName = 3
+// shortestTenant that Chroma accepts, in bytes.
+const shortestTenant = 3
+
+// databaseName is Chroma's rule. Chroma would refuse another name only after the tenant was created.
+var databaseName = regexp.MustCompile(`^[a-zA-Z0-9][a-zA-Z0-9._-]{1,510}[a-zA-Z0-9]$`)
 
 // checkFlags of create. An empty value is an error: an unset variable of a script must not widen a token, or print it.
 func checkFlags(flags *pflag.FlagSet) error {
@@ -27,8 +31,10 @@ func checkFlags(flags *pflag.FlagSet) error {
 		case !flags.Changed(flag):
 		case err != nil:
 			return exit.Errorf(exit.Usage, "--%s %w", flag, err)
-		case len(name) < shortestName:
-			return exit.Errorf(exit.Usage, "--%s %q is too short: Chroma needs at least %d characters", flag, name, shortestName)
+		case flag == "database" && !databaseName.MatchString(name):
+			return exit.Errorf(exit.Usage, "--database %q: Chroma needs 3 to 512 letters, digits and characters of ._-, with a letter or digit at both ends", name)
+		case len(name) < shortestTenant:
+			return exit.Errorf(exit.Usage, "--tenant %q is too short: Chroma needs at least %d characters", name, shortestTenant)
 		}
 	}
 	if name := flags.Lookup("secret").Value.String(); flags.Changed("secret") && len(validation.IsDNS1123Subdomain(name)) > 0 {

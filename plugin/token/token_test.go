@@ -148,8 +148,8 @@ func TestCreate(t *testing.T) {
 		"FirstLimited":  {line: "app --tenant acme", change: without("Secret", limited), want: token.Client{Name: "app", Scope: acme, InLimitedSecret: true}},
 		"Claim":         {state: "claim-backed-tokens", line: "app --tenant acme", want: token.Client{Name: "app", Scope: acme, InLimitedSecret: true}},
 		"Database": {
-			line: "app --tenant true --database {x:1} --read-only",
-			want: token.Client{Name: "app", Scope: token.Scope{Tenant: "true", Database: "{x:1}"}, ReadOnly: true, InLimitedSecret: true},
+			line: "app --tenant {x:1} --database true --read-only",
+			want: token.Client{Name: "app", Scope: token.Scope{Tenant: "{x:1}", Database: "true"}, ReadOnly: true, InLimitedSecret: true},
 		},
 	}
 	for name, tc := range cases {
@@ -189,7 +189,8 @@ func TestRefusalChangesNothing(t *testing.T) {
 		"EmptySecret":    {line: "create app --secret=", code: exit.Usage, want: "is no name for a Secret"},
 		"OnlyDatabase":   {line: "create app --database shop", code: exit.Usage, want: "--database needs --tenant"},
 		"Slash":          {line: "create app --tenant acme/shop", code: exit.Usage, want: "--tenant must not have slashes"},
-		"Short":          {line: "create app --tenant acme --database db", code: exit.Usage, want: "at least 3 characters"},
+		"Short":          {line: "create app --tenant it", code: exit.Usage, want: "at least 3 characters"},
+		"DatabaseName":   {line: "create app --tenant acme --database", more: []string{"my shop"}, code: exit.Usage, want: "3 to 512 letters"},
 		"ClientName":     {line: "create a/b", code: exit.Usage, want: "is no name for a client"},
 		"EmptyClient":    {line: "create --read-only", more: []string{""}, code: exit.Usage, want: "is no name for a client"},
 		"Distributed":    {state: "distributed-ready", line: "create app", code: exit.Usage, want: "only a single-node Chroma has tokens"},

@@ -114,7 +114,7 @@ func TestAccess(t *testing.T) {
 func (s *scene) useLimitedToken(scheme, tenant string) {
 	s.Helper()
 	pod, name := s.pod("demo").UID, tenant+"-chroma"
-	created := s.chromaCommand(fine, "token", "create", "demo", tenant, "--tenant", tenant, "--database", "my shop", "--secret", name)
+	created := s.chromaCommand(fine, "token", "create", "demo", tenant, "--tenant", tenant, "--database", "shop", "--secret", name)
 	s.logf("%s", created)
 	secret := corev1.Secret{}
 	if err := json.Unmarshal([]byte(s.kubectl("get", "secret", name, "-o", "json")), &secret); err != nil {
@@ -149,7 +149,7 @@ func (s *scene) useLimitedToken(scheme, tenant string) {
 	refused("the ID of another tenant's collection", http.StatusNotFound, err)
 
 	listed, status := s.chromaCommand(fine, "token", "list", "demo"), s.chromaCommand(fine, "status", "demo", "-o", "json")
-	s.says(strings.Join(strings.Fields(listed), " "), "app * * no demo-tokens", tenant+" "+tenant+" my shop no demo-limited-tokens")
+	s.says(strings.Join(strings.Fields(listed), " "), "app * * no demo-tokens", tenant+" "+tenant+" shop no demo-limited-tokens")
 	s.says(s.kubectl("get", "--raw", fmt.Sprintf("/api/v1/namespaces/%s/pods/demo-1:%d/proxy%s", s.namespace, report.Port, report.PathVolume)), "onlyTotals")
 	if !strings.Contains(status, `"records"`) || strings.Contains(status, "onlyTotals") {
 		s.Errorf("status must get the whole answer of the agent:\n%s", status)
