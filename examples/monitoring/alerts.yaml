@@ -18,6 +18,16 @@ spec:
             summary: "Chroma {{ $labels.namespace }}/{{ $labels.chroma }} is down"
             description: "See the cause: kubectl chroma explain {{ $labels.chroma }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromadown
+        - alert: ChromaGatewayFailedRequests
+          # A client that left has given up itself. A hibernated Chroma holds no requests.
+          expr: |
+            sum by (namespace, chroma) (increase(chroma_gateway_hold_duration_seconds_count{result=~"timeout|full"}[10m]))
+              + sum by (namespace, chroma) (increase(chroma_gateway_lost_writes_total[10m])) != 0
+          labels: {severity: warning}
+          annotations:
+            summary: "The gateway of Chroma {{ $labels.namespace }}/{{ $labels.chroma }} has given up requests"
+            description: "See why the server was away: kubectl chroma status {{ $labels.chroma }} -n {{ $labels.namespace }}"
+            runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromagatewayfailedrequests
         - alert: ChromaDataDamaged
           # With LogIncomplete, the data is intact.
           expr: kube_chroma_status_condition{type="DataIntact", status="False", reason!="LogIncomplete"} == 0

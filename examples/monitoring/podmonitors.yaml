@@ -1,4 +1,4 @@
-# Where Prometheus reads the metrics of all Chromas, and of the function. Both need no token.
+# Where Prometheus reads the metrics of all servers, of their gateways, and of the function. None needs a token.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -14,6 +14,26 @@ spec:
     - port: agent
       # At each scrape, the agent counts the records.
       interval: 1m
+      relabelings:
+        - sourceLabels: [__meta_kubernetes_pod_label_chroma_chromadotnet_org_chroma]
+          targetLabel: chroma
+---
+# A job of its own, so that "up" of the job above is only about servers.
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: chroma-gateway
+spec:
+  namespaceSelector:
+    any: true
+  selector:
+    matchLabels:
+      app.kubernetes.io/managed-by: function-chroma
+      app.kubernetes.io/component: gateway
+  podMetricsEndpoints:
+    - port: agent
+      # A restart takes only seconds.
+      interval: 15s
       relabelings:
         - sourceLabels: [__meta_kubernetes_pod_label_chroma_chromadotnet_org_chroma]
           targetLabel: chroma

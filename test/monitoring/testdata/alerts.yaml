@@ -23,6 +23,50 @@ tests:
               summary: "Chroma apps/demo is down"
               description: "See the cause: kubectl chroma explain demo -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromadown
+  - name: ChromaGatewayFailedRequests
+    interval: 1m
+    input_series:
+      - series: 'chroma_gateway_hold_duration_seconds_count{namespace="apps", chroma="slow", pod="slow-gateway-a", result="timeout"}'
+        values: 0x2 1x20
+      - series: 'chroma_gateway_lost_writes_total{namespace="apps", chroma="slow", pod="slow-gateway-a"}'
+        values: 0x23
+      - series: 'chroma_gateway_hold_duration_seconds_count{namespace="apps", chroma="busy", pod="busy-gateway-a", result="full"}'
+        values: 0x2 1x20
+      - series: 'chroma_gateway_lost_writes_total{namespace="apps", chroma="busy", pod="busy-gateway-a"}'
+        values: 0x23
+      - series: 'chroma_gateway_hold_duration_seconds_count{namespace="apps", chroma="killed", pod="killed-gateway-a", result="timeout"}'
+        values: 0x23
+      - series: 'chroma_gateway_lost_writes_total{namespace="apps", chroma="killed", pod="killed-gateway-a"}'
+        values: 0x2 1x20
+      - series: 'chroma_gateway_hold_duration_seconds_count{namespace="apps", chroma="fine", pod="fine-gateway-a", result="sent"}'
+        values: 0x2 1x20
+      - series: 'chroma_gateway_hold_duration_seconds_count{namespace="apps", chroma="fine", pod="fine-gateway-a", result="left"}'
+        values: 0x2 1x20
+      - series: 'chroma_gateway_hold_duration_seconds_count{namespace="apps", chroma="fine", pod="fine-gateway-a", result="timeout"}'
+        values: 0x23
+      - series: 'chroma_gateway_lost_writes_total{namespace="apps", chroma="fine", pod="fine-gateway-a"}'
+        values: 0x23
+    alert_rule_test:
+      - {eval_time: 2m, alertname: ChromaGatewayFailedRequests}
+      - eval_time: 3m
+        alertname: ChromaGatewayFailedRequests
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: apps, chroma: slow}
+            exp_annotations:
+              summary: "The gateway of Chroma apps/slow has given up requests"
+              description: "See why the server was away: kubectl chroma status slow -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromagatewayfailedrequests
+          - exp_labels: {severity: warning, namespace: apps, chroma: busy}
+            exp_annotations:
+              summary: "The gateway of Chroma apps/busy has given up requests"
+              description: "See why the server was away: kubectl chroma status busy -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromagatewayfailedrequests
+          - exp_labels: {severity: warning, namespace: apps, chroma: killed}
+            exp_annotations:
+              summary: "The gateway of Chroma apps/killed has given up requests"
+              description: "See why the server was away: kubectl chroma status killed -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromagatewayfailedrequests
+      - {eval_time: 14m, alertname: ChromaGatewayFailedRequests}
   - name: ChromaDataDamaged
     interval: 1m
     input_series:
