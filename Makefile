@@ -207,7 +207,7 @@ e2e: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Run the tests on a new, real cluster. 
 # The cluster tests of CI: one for each kind of guarantee, without the slow tests.
 E2E_CI := TestLeavesNothing TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \
   TestRefusals TestWebhook TestDistributedObjects TestVald TestPlan TestPluginClaimVariant TestFaults TestRestoredPVC \
-  TestDamagedIndexIsRebuilt TestServerStartsWithoutAgent TestMistypedTag TestBackup TestAccess TestMonitoring TestHistory TestChart
+  TestDamagedIndexIsRebuilt TestServerStartsWithoutAgent TestMistypedTag TestBackup TestAccess TestMonitoring TestHistory TestChart TestGateway
 
 .PHONY: e2e-tools
 e2e-tools: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Build the tools for the cluster tests. The first time is slow: see docs/figures.md.
@@ -215,7 +215,7 @@ e2e-tools: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Build the tools for the cluster 
 .PHONY: e2e-ci
 e2e-ci: ## Run the cluster tests that CI runs.
 	@for test in $(E2E_CI); do grep -rq "^func $$test(" test/e2e || { echo "E2E_CI names $$test, which does not exist"; exit 1; }; done
-	@$(MAKE) e2e RUN="^($$(echo $(E2E_CI) | tr ' ' '|'))\$$"
+	@E2E_RESTARTS=3 $(MAKE) e2e RUN="^($$(echo $(E2E_CI) | tr ' ' '|'))\$$"
 
 .PHONY: e2e-soak
 e2e-soak: ## Kill each component ten times during upgrades.

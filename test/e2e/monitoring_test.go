@@ -31,21 +31,25 @@ func TestMonitoring(t *testing.T) {
 	if _, err := exec.LookPath("prometheus"); err != nil || s.node == nil {
 		t.Skip("the test runs Debian's package prometheus on its own node")
 	}
-	// The panels also show a backup, requests with tokens, a memory limit, a refused change and a ValdOperatorRelease.
+	// The panels also show a backup, requests with tokens, a gateway, a memory limit, a refused change and a ValdOperatorRelease.
 	s.startStore()
 	s.createBackupSecret()
-	s.kubectl("create", "secret", "generic", "demo-tokens", "--from-literal=app=T0ken.s3cret~5b2e")
+	const token = "T0ken.s3cret~5b2e"
+	s.kubectl("create", "secret", "generic", "demo-tokens", "--from-literal=app="+token)
 	s.apply(manifest("demo", "1.5.0", nil))
 	s.waitReady("demo", "1.5.0")
 	monitored := func(version string) map[string]any {
 		return manifest("demo", version, func(spec map[string]any) {
 			spec["access"] = map[string]any{"tokensSecret": map[string]any{"name": "demo-tokens"}}
+			spec["gateway"] = map[string]any{"replicas": 1}
 			spec["backup"] = map[string]any{"schedule": "0 3 1 1 *", "repositorySecret": map[string]any{"name": "demo-backup"}}
 			spec["resources"] = map[string]any{"requests": map[string]any{"cpu": "20m", "memory": "64Mi"}, "limits": map[string]any{"memory": "1Gi"}}
 		})
 	}
 	s.apply(monitored("1.5.9"))
 	s.waitReady("demo", "1.5.9")
+	s.waitGateway("demo")
+	app := s.newApplication("demo", token, nil)
 	s.waitCondition("demo", "BackupReady", "Unknown", "BackupPending")
 	s.kubectl("create", "job", "--from=cronjob/demo-backup", "now")
 	s.apply(monitored("1.5.0"))
@@ -54,12 +58,29 @@ func TestMonitoring(t *testing.T) {
 	s.apply(search)
 
 	s.startPrometheus()
-	left, data := s.queries(), regexp.MustCompile("=> [^N]") // A quantile without requests is NaN.
-	s.wait("data for each query", 2*time.Minute, func() (string, bool) {
+	// The waiting time needs a restart, after which Prometheus no longer has the address of the server.
+	isWaitingTime := func(query string) bool { return strings.Contains(query, "chroma_gateway_hold_duration_seconds_bucket") }
+	app.waitForData(slices.DeleteFunc(s.queries(), isWaitingTime))
+	app.underLoad("a restart", func() {
+		old := s.pod("demo").UID
+		s.evict(s.pod("demo").Name)
+		s.wait("a new server", patience, func() (string, bool) {
+			pod := s.pod("demo")
+			return "none", pod != nil && pod.UID != old && podReady(pod)
+		})
+	})
+	app.waitForData(slices.DeleteFunc(s.queries(), func(query string) bool { return !isWaitingTime(query) }))
+}
+
+// waitForData of each query.
+func (a *application) waitForData(left []string) {
+	a.Helper()
+	data := regexp.MustCompile("=> [^N]") // A quantile without requests is NaN.
+	a.wait("data for each query", 2*time.Minute, func() (string, bool) {
 		time.Sleep(time.Second)
-		_, _ = s.server("demo").Collections(t.Context()) // The proxy refuses and counts the request.
+		a.ask(a.token, time.Second) // The proxy counts the request.
 		left = slices.DeleteFunc(left, func(query string) bool {
-			found, _ := s.node.Inside(t.Context(), "promtool", "query", "instant", "http://"+prometheus, query).Output()
+			found, _ := a.node.Inside(a.Context(), "promtool", "query", "instant", "http://"+prometheus, query).Output()
 			return data.Match(found)
 		})
 		return strings.Join(left, "\n"), len(left) == 0
@@ -97,7 +118,7 @@ func (s *scene) startPrometheus() {
 // podJobs scrape the Pods that the PodMonitors select. Debian's Prometheus cannot ask Kubernetes for Pods.
 func (s *scene) podJobs() (jobs []any) {
 	s.Helper()
-	monitors := [2]struct {
+	monitors := [3]struct {
 		Metadata struct{ Name string }
 		Spec     struct {
 			Selector            struct{ MatchLabels map[string]string }
@@ -110,7 +131,7 @@ func (s *scene) podJobs() (jobs []any) {
 			}
 		}
 	}{}
-	s.readExample("podmonitors.yaml", &monitors[0], &monitors[1])
+	s.readExample("podmonitors.yaml", &monitors[0], &monitors[1], &monitors[2])
 	for _, monitor := range monitors {
 		endpoint, pods := monitor.Spec.PodMetricsEndpoints[0], corev1.PodList{}
 		found := s.kubectl("get", "pods", "-A", "-l", labels.FormatLabels(monitor.Spec.Selector.MatchLabels), "-o", "json")
@@ -152,7 +173,7 @@ func (s *scene) queries() (found []string) {
 	}
 	s.readExample("alerts.yaml", &rules)
 	s.readExample("dashboard.json", &dashboard)
-	healthy := strings.NewReplacer("> 0.82", "> 0", "> 0.8", "> 0", "== 0", ">= 0", `, status="False"`, "", " offset 15m", "")
+	healthy := strings.NewReplacer("> 0.82", "> 0", "> 0.8", "> 0", "== 0", ">= 0", "!= 0", ">= 0", `, status="False"`, "", " offset 15m", "")
 	for _, rule := range rules.Spec.Groups[0].Rules {
 		found = append(found, healthy.Replace(rule.Expr))
 	}

@@ -32,6 +32,7 @@ func kindOf(group, version, resource, name string) kind {
 var (
 	kindNamespace     = kindOf("", "v1", "namespaces", "Namespace")
 	kindPod           = kindOf("", "v1", "pods", "Pod")
+	kindService       = kindOf("", "v1", "services", "Service")
 	kindPVC           = kindOf("", "v1", "persistentvolumeclaims", "PersistentVolumeClaim")
 	kindVolume        = kindOf("", "v1", "persistentvolumes", "PersistentVolume")
 	kindDeployment    = kindOf("apps", "v1", "deployments", "Deployment")
