@@ -108,7 +108,9 @@ func (v *View) askAbout(ctx context.Context, client *cluster.Client, change func
 			return nil, fmt.Errorf("the function cannot decide: %w", err)
 		}
 		if agent.Unavailable() && !agent.Disabled { // Only the function in the cluster can say that it has no agent.
-			result.Conditions = slices.DeleteFunc(result.Conditions, func(c reconcile.Condition) bool { return c.Reason == finding.RestoreNeedsAgent })
+			result.Conditions = slices.DeleteFunc(result.Conditions, func(c reconcile.Condition) bool {
+				return c.Reason == finding.RestoreNeedsAgent || c.Reason == finding.GatewayNeedsAgent
+			})
 		}
 		if about == onlyImage && result.Image != nil {
 			return answerOf(result)

@@ -49,6 +49,7 @@ func factsOf(v *live.View) finding.Facts {
 		facts["current"] = v.Chroma.Status.Version
 	default:
 		facts["pod"], facts["pvc"], facts["node"] = chroma.PodName(v.Name()), chroma.PVCName(v.Name()), v.Chroma.Status.Node
+		facts["gateway"], facts["service"] = chroma.GatewayName(v.Name()), chroma.ServiceName(v.Name())
 		facts["incident"] = v.Chroma.Status.DataVersionUnknownIncident
 		facts["running"] = v.Chroma.Status.Image
 		if v.PVC != nil {

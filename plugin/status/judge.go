@@ -26,12 +26,19 @@ type situation struct {
 	// incident: the version of the data is unknown.
 	incident bool
 	// behind: Crossplane has not reconciled the latest change. The table does not know.
-	behind     bool
+	behind bool
+	// cutOff: the server is ready, but the Chroma is not, because its Service leads to a gateway without a ready Pod.
+	cutOff     bool
 	conditions []v1.Condition
 }
 
 func (s situation) condition(kind finding.ConditionType) v1.Condition {
 	return live.Find(s.conditions, string(kind))
+}
+
+// isCutOff by the conditions of one reconciliation.
+func isCutOff(conditions []v1.Condition) bool {
+	return live.Find(conditions, string(finding.ServerReady)).Status == statusTrue && live.Find(conditions, "Ready").Status == statusFalse
 }
 
 // A rule applies when its condition has one of the statuses, and when its function says so. Both are optional.
@@ -61,6 +68,7 @@ func rules() []rule {
 		{reason: finding.ObjectReplaced, when: func(s situation) bool { return s.replaced }},
 		{reason: finding.NotSynced, condition: synced, statuses: isFalse},
 		{condition: finding.ServerReady, statuses: isFalse},
+		{condition: finding.GatewayReady, statuses: isOpen, when: func(s situation) bool { return s.cutOff }},
 		{condition: finding.WaitingClusterCreate, statuses: isOpen},
 		{condition: finding.WaitingCreateVrs, statuses: isOpen},
 		{condition: finding.ValdCompleted, statuses: isOpen},
@@ -78,6 +86,7 @@ func rules() []rule {
 			return s.condition(finding.DataIntact).Reason != string(finding.LogIncomplete)
 		}},
 		{condition: finding.UpgradeBlocked, statuses: isTrue, serves: true},
+		{condition: finding.GatewayReady, statuses: isFalse, serves: true},
 		{condition: finding.SwitchPending, statuses: isTrue, serves: true},
 		{condition: finding.FieldsIgnored, statuses: isTrue, serves: true},
 	}

@@ -20,7 +20,7 @@ func summary(object *unstructured.Unstructured, machinery finding.Reason) v1.Sum
 	}
 	attention, _ := situation{
 		deleting: object.GetDeletionTimestamp() != nil, paused: object.GetAnnotations()[annotationPaused] == "true", machinery: machinery,
-		incident: out.Incident != "", conditions: live.Conditions(object),
+		incident: out.Incident != "", cutOff: isCutOff(live.Conditions(object)), conditions: live.Conditions(object),
 	}.attention()
 	out.Attention = attention.Reason
 	return out

@@ -61,7 +61,7 @@ func TestGateway(t *testing.T) {
 		g.unnoticedByServer("removing the gateway", func() {
 			g.gateway = nil
 			g.applySpec()
-			g.waitCondition(g.name, "GatewayReady", "False", "GatewayDisabled")
+			g.waitCondition(g.name, "GatewayReady", "Unknown", "GatewayDisabled")
 			g.waitPodsGone(g.gatewayPods(g.name))
 		})
 		g.hasEachWriteOnce()
