@@ -41,6 +41,9 @@ func TestGateway(t *testing.T) {
 	}
 	t.Run("TokensAndTLS", func(t *testing.T) {
 		g := newGuarded(newScene(t, 1))
+		if _, err := g.pluginProgram(t.Context()); err != nil { // The build would compete with the clients.
+			t.Fatal(err)
+		}
 		g.unnoticedByServer("adding the gateway", func() {
 			g.gateway = map[string]any{}
 			g.applySpec()
@@ -131,7 +134,10 @@ func (g *guarded) upgrade() {
 	g.applySpec()
 }
 
-func (g *guarded) compact() { g.says(g.chromaCommand(fine, "compact", g.name, "--yes"), requestsWait) }
+func (g *guarded) compact() {
+	g.says(g.chromaCommand(fine, "compact", g.name, "--yes"), requestsWait)
+	g.compactions++
+}
 
 // unnoticedByServer makes a change under load that must not restart the server.
 func (g *guarded) unnoticedByServer(what string, change func()) {
@@ -227,8 +233,7 @@ func (g *guarded) hibernateAndWake() {
 	g.says(g.shown(fine, "check", g.name), "there is no ready server")
 	g.says(g.shown(unhealthy, "status", g.name), "2/2 ready")
 	if len(held) > 0 {
-		g.Errorf("without a server, the gateway has answered %d", <-held)
-		g.FailNow()
+		g.Fatalf("without a server, the gateway has answered %d", <-held)
 	}
 	g.kubectl("uncordon", node)
 	if status := <-held; status != http.StatusOK {
@@ -266,7 +271,7 @@ func (a *application) loggedWrites() (last int) {
 	if err := database.QueryRowContext(a.Context(), "SELECT max(seq_id) FROM embeddings_queue").Scan(&last); err != nil {
 		a.Fatal(err)
 	}
-	return last
+	return last - a.compactions
 }
 
 // noticesRepeatedWrite shows that loggedWrites would find a write that arrives twice.

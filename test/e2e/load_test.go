@@ -59,6 +59,9 @@ type application struct {
 	// names is the number of records and collections that were named so far.
 	names atomic.Int64
 
+	// compactions so far. Each one appends an entry without an effect to the log.
+	compactions int
+
 	lock sync.Mutex
 	// acknowledged has the IDs of the records. Each one had a request of its own.
 	acknowledged []string
@@ -92,7 +95,7 @@ func (s *scene) newApplication(name, token string, config *tls.Config) *applicat
 func (a *application) connect(token string, keepAlive bool) *http.Client {
 	transport := a.node.Transport()
 	transport.TLSClientConfig, transport.DisableKeepAlives = a.tls.Clone(), !keepAlive
-	return &http.Client{Transport: once{transport, token}, Timeout: 2 * patience}
+	return &http.Client{Transport: once{transport, token}, Timeout: patience}
 }
 
 func (a *application) addRecord(ctx context.Context, server *client.Client) error {
