@@ -130,6 +130,7 @@ same permissions as the real change.
   They patch an annotation of the Pods, so that the kubelet updates the tokens at once.
 - ` + "`status`" + ` reads the progress of a check or a restore from the log of the agent, through ` + "`pods/log`" + `.
 - ` + "`compact` needs `cronjobs` only with `spec.backup`." + `
+- With ` + "`spec.gateway`" + `, ` + "`restart`, `repair`, `compact` and `upgrade`" + ` need to get ` + "`deployments`" + `.
 - ` + "`delete --wait`" + ` of a distributed Chroma also lists its Objects.
 - ` + "`restore` uses its optional permissions only with `--at`, to start a backup and to list the backups." + `
 - ` + "`restart --wait`, `repair`, `compact`, `restore --wait` and `upgrade apply --wait`" + ` also need the permissions of ` + "`status`" + `.

@@ -48,7 +48,6 @@ func TestCommandsSayWhetherRequestsWait(t *testing.T) {
 	large := func(s *fixture.Server) { s.Agent.VectorSize = 4 << 30 }
 	cases := map[string]struct {
 		change func(*fixture.Server)
-		fault  fixture.Fault
 		args   []string
 		want   string
 	}{
@@ -65,7 +64,7 @@ func TestCommandsSayWhetherRequestsWait(t *testing.T) {
 		"NoReadyPod":  {change: withField("Deployment", "demo-gateway", nil, "status", "readyReplicas"), args: compact, want: "Requests fail, because no Pod of the gateway is ready"},
 		"NotInUse":    {change: withField("Service", "demo-rw", "server", "spec", "selector", "app.kubernetes.io/component"), args: compact, want: "does not lead to the gateway yet"},
 		"Removed":     {change: withField("Chroma", "demo", nil, "spec", "gateway"), args: compact, want: "the gateway is being removed"},
-		"Unreadable":  {fault: fixture.Forbid("/deployments/"), args: compact, want: "is missing, or cannot be read"},
+		"Deleted":     {change: func(s *fixture.Server) { s.Edit("Deployment", "demo-gateway", nil) }, args: compact, want: "is missing, or cannot be read"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -74,7 +73,6 @@ func TestCommandsSayWhetherRequestsWait(t *testing.T) {
 			if tc.change != nil {
 				tc.change(server)
 			}
-			server.Fault = tc.fault
 			got := fixture.Run(t, server, "", append(slices.Clone(tc.args), "-n", "default")...)
 			if got.Code != exit.Fine || !strings.Contains(strings.Join(strings.Fields(got.Out+got.Err), " "), tc.want) {
 				t.Errorf("want %q, got:\n%s", tc.want, got)
@@ -107,6 +105,7 @@ func TestCheckOfGateway(t *testing.T) {
 		"Bypassed":   {reason: "Some clients reach the server directly.", endpoints: append([]string{"demo-1"}, pods...), want: "passed failed passed passed passed"},
 		"Holds":      {reason: "A Pod cannot reach the server.", endpoints: pods, fault: fixture.Hang(pods[0] + ":8000"), want: "passed passed failed passed passed"},
 		"Forbidden":  {reason: "The user may not reach Pods.", endpoints: pods, fault: fixture.Forbid("/pods/http:"), want: "passed passed skipped skipped passed"},
+		"Unlisted":   {reason: "The user may not list endpoints.", fault: fixture.Forbid("/endpointslices"), want: "passed skipped passed passed passed"},
 		"Unready": {
 			reason: "A Pod gets no clients.", endpoints: pods[1:], change: withField("Pod", pods[0], nil, "status", "conditions"), want: "passed passed warning passed passed",
 		},
@@ -137,6 +136,9 @@ func TestCheckOfGateway(t *testing.T) {
 			got, list := fixture.Run(t, server, "", "check", "demo", "-n", "default", "-o", "json"), v1.CheckList{}
 			if err := json.Unmarshal([]byte(got.Out), &list); err != nil {
 				t.Fatal(got)
+			}
+			for _, request := range beyond(t, "check", server.Requests()) {
+				t.Errorf("check asks for %q, which the table of permissions does not name", request)
 			}
 			var results []string
 			for _, check := range list.Items {

@@ -25,6 +25,7 @@ func alternatives() map[string]string {
 		"delete list objects":              "only with --wait, and only a distributed Chroma has them",
 		"version list functions":           "not with --client",
 		"compact get cronjobs":             "only with spec.backup",
+		"restart get deployments":          "only with spec.gateway",
 		"check get serviceaccounts":        "what cannot be checked is told, and is not passed",
 	}
 }

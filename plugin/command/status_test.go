@@ -22,8 +22,12 @@ func TestStatusOfEveryState(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			server := fixture.Serve(t, fixture.Load(t, name)...)
 			fixture.Golden(t, "status/"+name+".txt", fixture.Run(t, server, "", "status", fixture.Argument(name), "-n", fixture.Namespace(name)).String())
-			if requests := server.Requests(); len(requests) > 14 {
-				t.Errorf("status of one Chroma takes at most 14 requests, and took %d:\n%s", len(requests), strings.Join(requests, "\n"))
+			most := 14
+			if server.Has("Deployment", "demo-gateway") {
+				most += 3 // Its Deployment, PodDisruptionBudget and Service.
+			}
+			if requests := server.Requests(); len(requests) > most {
+				t.Errorf("status of this Chroma takes at most %d requests, and took %d:\n%s", most, len(requests), strings.Join(requests, "\n"))
 			}
 			fixture.Golden(t, "status/"+name+".table.txt", fixture.Run(t, server, "", "status", "-A").String())
 		})

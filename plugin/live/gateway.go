@@ -16,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/arguments"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 )
@@ -48,7 +49,7 @@ func (v *View) LeadsToGateway() bool {
 
 // GatewayPods by name, also those that stop.
 func (v *View) GatewayPods(ctx context.Context, client *cluster.Client) ([]*unstructured.Unstructured, error) {
-	selector := labels.Set{chroma.LabelChroma: v.Name(), labelComponent: chroma.ComponentGateway}
+	selector := labels.Set(objects.GatewaySelector(v.Name()))
 	pods, err := v.ask(ctx, client, cluster.Pod(), v.Namespace(), "", selector.String())
 	slices.SortFunc(pods, func(a, b *unstructured.Unstructured) int { return strings.Compare(a.GetName(), b.GetName()) })
 	return pods, err
