@@ -113,7 +113,7 @@ func (a assessment) result(d decision) (reconcile.Result, error) {
 	slices.SortFunc(plan.Retries, func(x, y chroma.Retry) int { return cmp.Compare(x.Role, y.Role) })
 	status := a.status(d, server, plan.Retries)
 	ready := server.Reason == finding.PodReady
-	if ready && a.withheldByGateway(d.gateway) {
+	if ready && a.leadsToUnreadyGateway(d.gateway) {
 		ready, status.Phase = false, phaseOf(gateway, a.chroma.Status.Phase != chroma.PhaseCreating)
 	}
 	status.Volume = volume

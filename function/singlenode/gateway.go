@@ -29,8 +29,8 @@ const (
 type gatewayPlan struct {
 	// deployment to apply. Nil: it is unchanged.
 	deployment *objects.Gateway
-	// hasClients lets the Service for clients lead to the gateway.
-	hasClients bool
+	// getsClients lets the Service for clients lead to the gateway.
+	getsClients bool
 	// obstacle keeps the gateway from getting the Pods that the spec wants.
 	obstacle  finding.Finding
 	questions map[string]reconcile.Requirement
@@ -103,13 +103,15 @@ func (a assessment) planGateway() gatewayPlan {
 	blocked := !plan.obstacle.None() || a.cannotWrite(chroma.RoleGateway) || a.cannotWrite(chroma.RoleServerService)
 	isNew := a.chroma.Status.Image == ""
 	switch leads := objects.LeadsToGateway(a.liveService); {
+	case a.gatewayHasOtherAccess():
+		plan.getsClients = leads && (a.pod == nil || !isReady(a.pod))
 	case a.gatewayWorks():
-		plan.hasClients = leads || a.policyAdmitsGateway()
+		plan.getsClients = leads || a.policyAdmitsGateway()
 	case blocked: // Clients reach the server directly, which checks their tokens itself.
 	case a.liveService == nil:
-		plan.hasClients = isNew && a.pod == nil
+		plan.getsClients = isNew && a.pod == nil
 	default:
-		plan.hasClients = leads && (isNew || a.liveGateway != nil)
+		plan.getsClients = leads && (isNew || a.liveGateway != nil)
 	}
 	return plan
 }
@@ -137,12 +139,20 @@ func (a assessment) planDeployment() gatewayPlan {
 		return plan
 	}
 	plan.obstacle = finding.First(plan.obstacle, a.missingGatewaySecret(), replicaFailure(a.gateway))
-	if more := gateway.Spec.ReplicasOrDefault() - running; more > 0 {
+	// Stopping Pods still count for a quota, so a rollout to larger Pods needs room for all of them.
+	more, grows := gateway.Spec.ReplicasOrDefault()-running, a.liveGateway != nil && gateway.NeedsMoreThan(a.liveGateway)
+	if grows {
+		more = gateway.Spec.ReplicasOrDefault()
+	}
+	if more > 0 {
 		plan.questions = a.askForRules()
 		refusal := a.predictedGatewayRefusal(gateway, more)
 		// A quota may not count a new Pod of the server yet.
 		uncounted := len(a.rules.Quotas) > 0 && a.pod != nil && !isReady(a.pod) && a.Now.Sub(a.pod.CreationTimestamp.Time) < recountTime
 		if plan.obstacle = finding.First(plan.obstacle, refusal); !refusal.None() || uncounted || !a.answered(plan.questions) {
+			if grows { // A Pod that waits for room would take that of the server at its next restart.
+				return plan
+			}
 			gateway.Spec.Replicas = &running
 		}
 	}
@@ -177,7 +187,7 @@ func (a assessment) predictedGatewayRefusal(gateway *objects.Gateway, more int32
 	}
 	detail := refusal.Message
 	if refusal.Kind == "ResourceQuota" {
-		detail += ". A quota needs room for the server, the replicas, and one more Pod for rollouts."
+		detail += ". A quota needs room for the server, the replicas, and one more Pod for rollouts. Larger Pods need it beside the old ones."
 	}
 	return finding.Finding{Reason: finding.GatewayPodsRefused, Detail: detail}
 }
@@ -193,13 +203,33 @@ func (w world) gatewayWorks() bool {
 	return w.gateway != nil && w.gateway.GetDeletionTimestamp() == nil && w.gateway.Status.AvailableReplicas > 0 && w.Observed[chroma.RoleServerService] != nil
 }
 
+// gatewayHasOtherAccess says whether the gateway has other Secrets than the server, so that it refuses valid tokens or cannot connect.
+func (w world) gatewayHasOtherAccess() bool {
+	if w.gateway == nil {
+		return false
+	}
+	pods := slices.DeleteFunc(slices.Clone(w.gatewayPods), func(pod corev1.Pod) bool { return !isReady(&pod) || pod.GetDeletionTimestamp() != nil })
+	if len(pods) == 0 { // They are only read during a rollout.
+		pods = []corev1.Pod{{Spec: w.gateway.Spec.Template.Spec}}
+	}
+	return !slices.ContainsFunc(pods, func(pod corev1.Pod) bool { return w.secretsOf(objects.AccessOf(&pod)) == w.secretsOf(w.servedAccess()) })
+}
+
+// secretsOf an access by name. Without access, all are empty.
+func (w world) secretsOf(access *chroma.Access) [3]string {
+	if access == nil {
+		return [3]string{}
+	}
+	return [3]string{access.TokensSecret.Name, access.LimitedTokensSecretName(w.chroma.GetName()), ptr.Deref(access.TLSSecret, chroma.SecretReference{}).Name}
+}
+
 func (w world) policyAdmitsGateway() bool {
 	return !w.restrictsClients() || objects.CoversGateway(w.policy)
 }
 
 // lacksBudget says whether the PodDisruptionBudget is all that a gateway with clients still needs.
 func (a assessment) lacksBudget(plan gatewayPlan) bool {
-	return a.Observed[chroma.RoleGatewayBudget] == nil && plan.hasClients && a.gatewayWorks() && objects.LeadsToGateway(a.service)
+	return a.Observed[chroma.RoleGatewayBudget] == nil && plan.getsClients && a.gatewayWorks() && objects.LeadsToGateway(a.service)
 }
 
 // asksForBudget says whether this reconciliation asks who has the name of the PodDisruptionBudget. With the ClusterRole of an earlier release,

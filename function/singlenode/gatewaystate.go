@@ -10,6 +10,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/ptr"
 
@@ -36,10 +37,24 @@ func (w world) invalidGateway() finding.Finding {
 		problem = fmt.Sprintf("spec.gateway.podMetadata: the key %q is reserved for the function and Crossplane", reserved[0])
 	case len(resources) > 0:
 		problem = resources.ToAggregate().Error()
+	case w.serverAvoidsGateway():
+		problem = "spec.affinity.podAntiAffinity also selects the Pods of the gateway, which could keep the server from its node: " +
+			"add app.kubernetes.io/component: server to its labelSelector"
 	default:
 		return finding.Finding{}
 	}
 	return finding.Finding{Reason: finding.GatewayInvalid, Detail: problem}
+}
+
+// serverAvoidsGateway says whether the scheduler must keep the server away from the Pods of its gateway.
+func (w world) serverAvoidsGateway() bool {
+	rules := ptr.Deref(ptr.Deref(w.chroma.Spec.Affinity, corev1.Affinity{}).PodAntiAffinity, corev1.PodAntiAffinity{})
+	gateway := labels.Merge(w.chroma.Spec.Gateway.PodMetadata.OrEmpty().LabelSet(), objects.GatewayLabels(w.chroma.GetName()))
+	return slices.ContainsFunc(rules.RequiredDuringSchedulingIgnoredDuringExecution, func(term corev1.PodAffinityTerm) bool {
+		selector, err := metav1.LabelSelectorAsSelector(term.LabelSelector)
+		here := len(term.Namespaces) == 0 || term.NamespaceSelector != nil || slices.Contains(term.Namespaces, w.chroma.GetNamespace())
+		return err == nil && here && selector.Matches(gateway) && !slices.Contains(term.MatchLabelKeys, labelComponent)
+	})
 }
 
 func (w world) missingGatewaySecret() finding.Finding {
@@ -85,7 +100,7 @@ func rolledOut(deployment *appsv1.Deployment) bool {
 // then stay unchanged, so the server is still ready.
 func (a assessment) splitRetries(plan gatewayPlan, retries []chroma.Retry) (ofGateway, others []chroma.Retry) {
 	switches := map[string]bool{
-		chroma.RoleService:       a.service != nil && objects.LeadsToGateway(a.service) != plan.hasClients,
+		chroma.RoleService:       a.service != nil && objects.LeadsToGateway(a.service) != plan.getsClients,
 		chroma.RoleNetworkPolicy: a.policy != nil && objects.CoversGateway(a.policy) != a.gatewayMayRun(),
 	}
 	for _, retry := range retries {
@@ -121,7 +136,7 @@ func (a assessment) gatewayFinding(d decision, retries []chroma.Retry) finding.F
 
 // rolloutFinding about the Pods of the gateway. An available gateway stays so while a Pod is replaced in the usual time.
 func (a assessment) rolloutFinding(d decision) finding.Finding {
-	serves := a.gatewayWorks() && d.gateway.hasClients && objects.LeadsToGateway(a.service)
+	serves := a.gatewayWorks() && d.gateway.getsClients && objects.LeadsToGateway(a.service)
 	available := finding.New(finding.GatewayAvailable, finding.Facts{"hold-timeout": a.chroma.Spec.Gateway.HoldTimeoutOrDefault().String()})
 	if a.gateway == nil || rolledOut(a.gateway) {
 		if serves {
@@ -163,9 +178,9 @@ func (a assessment) gatewayTrouble(server finding.Finding) string {
 	return ""
 }
 
-// withheldByGateway says whether the Service for clients leads to a gateway that has no ready Pod.
-func (a assessment) withheldByGateway(plan gatewayPlan) bool {
-	return (plan.hasClients || a.gateway != nil && objects.LeadsToGateway(a.service)) && !a.gatewayWorks()
+// leadsToUnreadyGateway says whether the Service for clients leads to a gateway that has no ready Pod.
+func (a assessment) leadsToUnreadyGateway(plan gatewayPlan) bool {
+	return (plan.getsClients || a.gateway != nil && objects.LeadsToGateway(a.service)) && !a.gatewayWorks()
 }
 
 // gatewayCondition for what was found about the gateway.

@@ -146,7 +146,7 @@ func (a assessment) configMap(d decision) protocol.Resource {
 
 func (a assessment) serviceForClients(d decision) protocol.Resource {
 	manifest := objects.Service(a.chroma.GetName(), a.chroma.GetNamespace(), a.chroma.Spec.Service, a.service)
-	if d.gateway.hasClients {
+	if d.gateway.getsClients {
 		manifest = objects.ToGateway(manifest)
 	}
 	return protocol.Resource{Policy: protocol.Apply, Manifest: manifest, Ready: true}

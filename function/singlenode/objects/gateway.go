@@ -1,6 +1,7 @@
 package objects
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -147,13 +148,24 @@ func smaller(a, b resource.Quantity) resource.Quantity {
 	return b
 }
 
+// NeedsMoreThan says whether the Pods request or limit more of some resource than those of a Deployment.
+func (g Gateway) NeedsMoreThan(deployment *appsv1.Deployment) bool {
+	wanted, had := *reconcile.Convert[corev1.ResourceRequirements](g.container().Resources), gatewayContainer(deployment).Resources
+	exceeds := func(a, b corev1.ResourceList) bool {
+		return slices.ContainsFunc(slices.Collect(maps.Keys(a)), func(name corev1.ResourceName) bool { return b.Name(name, "").Cmp(a[name]) < 0 })
+	}
+	return exceeds(wanted.Requests, had.Requests) || exceeds(wanted.Limits, had.Limits)
+}
+
 // GatewayImage in a Deployment. Empty: it has no container of the gateway.
-func GatewayImage(deployment *appsv1.Deployment) string {
+func GatewayImage(deployment *appsv1.Deployment) string { return gatewayContainer(deployment).Image }
+
+func gatewayContainer(deployment *appsv1.Deployment) corev1.Container {
 	containers := deployment.Spec.Template.Spec.Containers
 	if i := slices.IndexFunc(containers, func(c corev1.Container) bool { return c.Name == chroma.ComponentGateway }); i >= 0 {
-		return containers[i].Image
+		return containers[i]
 	}
-	return ""
+	return corev1.Container{}
 }
 
 // GatewayBudget lets a drain evict one Pod of the gateway at a time. A Pod that is not ready holds up no drain.
