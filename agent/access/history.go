@@ -31,11 +31,11 @@ func ProtectHistory(tokens *Tokens, history http.Handler) http.Handler {
 // HidesNames says whether a caller of the agent's port gets only totals. Names are secret only where limited tokens exist.
 func (t *Tokens) HidesNames(header http.Header) bool {
 	tokens, err := t.files.get()
-	return err != nil || tokens.anyLimited && !tokens.seesAllNames(header)
+	return err != nil || len(tokens.limited) > 0 && !tokens.seesAllNames(header)
 }
 
 func (t tokenSet) seesAllNames(header http.Header) bool {
-	hash, sent := tokenIn(header)
+	hash, sent := t.tokenIn(header)
 	client, known := t.clients[hash]
 	return sent && (known && !client.Limited() || t.derived[hash])
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/function-chroma/function-chroma/agent/access/token"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -40,6 +41,7 @@ func NewTokens(wholeFolder, limitedFolder string, log func(error)) *Tokens {
 				log(fmt.Errorf("cannot accept %s", problem))
 			}
 		}
+		next.delayed = next.delaysAfter(last, time.Now())
 		last = next
 		return next, nil
 	})}
@@ -57,15 +59,38 @@ type hash = [sha256.Size]byte
 type tokenSet struct {
 	clients map[hash]token.Client
 	// derived has the HistoryToken of each token for the whole server.
-	derived    map[hash]bool
-	anyLimited bool
-	problems   []string
+	derived map[hash]bool
+	// limited has each token in the Secret of limited tokens, also of an entry that is not accepted.
+	limited map[hash]bool
+	// delayed tokens were limited, and open the whole server only from a later time.
+	delayed  map[hash]time.Time
+	problems []string
+}
+
+// untilBothUpdated is how long the kubelet can take between its updates of two Secrets.
+const untilBothUpdated = 3 * time.Minute
+
+// delaysAfter an earlier set. If a user removes a token from both Secrets, the limited entry can disappear first.
+func (t tokenSet) delaysAfter(earlier tokenSet, now time.Time) map[hash]time.Time {
+	delayed := map[hash]time.Time{}
+	for hash, client := range t.clients {
+		until := earlier.delayed[hash]
+		if earlier.limited[hash] {
+			until = now.Add(untilBothUpdated)
+		}
+		if !client.Limited() && until.After(now) {
+			delayed[hash], delayed[hashOf(HistoryToken(client.Token))] = until, until
+		}
+	}
+	return delayed
 }
 
 func newTokenSet(clients []token.Client) tokenSet {
-	set := tokenSet{clients: make(map[hash]token.Client, len(clients)), derived: map[hash]bool{}}
+	set := tokenSet{clients: make(map[hash]token.Client, len(clients)), derived: map[hash]bool{}, limited: map[hash]bool{}}
 	for _, client := range clients {
-		set.anyLimited = set.anyLimited || client.InLimitedSecret
+		if client.InLimitedSecret {
+			set.limited[hashOf(client.Token)] = true
+		}
 		if client.Problem != "" {
 			set.problems = append(set.problems, fmt.Sprintf("the token of %s: %s", client.Name, client.Problem))
 			continue
@@ -80,13 +105,13 @@ func newTokenSet(clients []token.Client) tokenSet {
 
 // client that sent a request.
 func (t tokenSet) client(header http.Header) (token.Client, bool) {
-	hash, sent := tokenIn(header)
+	hash, sent := t.tokenIn(header)
 	client, known := t.clients[hash]
 	return client, sent && known
 }
 
-// tokenIn a request. A request with several tokens has none.
-func tokenIn(header http.Header) (hash, bool) {
+// tokenIn a request. A request with several tokens or with a delayed one has none.
+func (t tokenSet) tokenIn(header http.Header) (hash, bool) {
 	values := slices.Concat(header.Values(authorization), header.Values(v1alpha1.TokenHeader))
 	if len(values) != 1 {
 		return hash{}, false
@@ -95,7 +120,8 @@ func tokenIn(header http.Header) (hash, bool) {
 	if scheme, rest, _ := strings.Cut(text, " "); strings.EqualFold(scheme, "Bearer") {
 		text = rest
 	}
-	return hashOf(text), true
+	found := hashOf(text)
+	return found, time.Now().After(t.delayed[found])
 }
 
 func hashOf(token string) hash { return sha256.Sum256([]byte(token)) }

@@ -36,6 +36,11 @@ func TestTokensFollowTheSecrets(t *testing.T) {
 		{"OtherSecretChanges", func() { mounted.Secret(t, whole, map[string]string{"app": "two"}) }, "nothing"},
 		{"Corrected", func() { mounted.Secret(t, limited, map[string]string{"shop": "{token: one, tenant: a, database: b}"}) }, `tenant "a", database "b"`},
 		{"Revoked", func() { mounted.Secret(t, limited, nil) }, "nothing"},
+		{"LimitedAgain", func() { mounted.Secret(t, limited, map[string]string{"shop": "{token: one, tenant: a}"}) }, `tenant "a"`},
+		{"InBothAgain", func() { mounted.Secret(t, whole, map[string]string{"copy": "one"}) }, `tenant "a"`},
+		{"LimitedEntryDisappearsFirst", func() { mounted.Secret(t, limited, nil) }, "nothing"},
+		{"AnotherChange", func() { mounted.Secret(t, whole, map[string]string{"copy": "one", "app": "two"}) }, "nothing"},
+		{"MinutesLater", func() { tokens.current().delayed[hashOf("one")] = time.Now().Add(-time.Second) }, "the whole server"},
 	} {
 		step.change()
 		tokens.files.last = time.Time{}
@@ -50,6 +55,7 @@ func TestTokensFollowTheSecrets(t *testing.T) {
 	want := []string{
 		"cannot accept the token of app: the client shop has the same token",
 		"cannot accept the token of shop: the value has an unknown field: use only token, tenant, database and readOnly",
+		"cannot accept the token of copy: the client shop has the same token",
 	}
 	if diff := cmp.Diff(want, logged); diff != "" {
 		t.Errorf("each problem is logged once: -want, +got:\n%s", diff)

@@ -76,7 +76,7 @@ type creation struct {
 	options *createOptions
 	editor  editor
 	client  token.Client
-	missing []container
+	missing []parent
 	// application is nil without --secret.
 	application *application
 	// replaced is the client whose token the application's Secret has now, if any.

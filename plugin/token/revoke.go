@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 	"unicode"
 
 	"github.com/spf13/cobra"
@@ -132,18 +131,8 @@ func (r revocation) secrets() []string {
 	})
 }
 
-// betweenSecrets keeps the kubelet from combining the old Secret for the whole server with the new Secret of limited tokens. No answer of
-// the proxy shows when the first change has arrived.
-const betweenSecrets = 5 * time.Second
-
 func (r revocation) run(ctx context.Context) error {
 	for i, secret := range r.secrets() {
-		if i > 0 && !r.editor.Dry() {
-			select {
-			case <-ctx.Done():
-			case <-time.After(betweenSecrets):
-			}
-		}
 		err := r.editor.update(ctx, secret, r.remove)
 		if err != nil && i > 0 {
 			left := slices.DeleteFunc(r.among(r.clients), func(c token.Client) bool { return !c.InLimitedSecret })

@@ -13,24 +13,24 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
-// A container of collections is a tenant or a database.
-type container struct {
+// A parent of collections is a tenant or a database.
+type parent struct {
 	kind, name string
-	// parent is the path that creates it.
-	parent string
+	// listPath is the path that creates it.
+	listPath string
 }
 
-func (c container) path() string   { return c.parent + "/" + url.PathEscape(c.name) }
-func (c container) String() string { return fmt.Sprintf("%s %q", c.kind, c.name) }
+func (c parent) path() string   { return c.listPath + "/" + url.PathEscape(c.name) }
+func (c parent) String() string { return fmt.Sprintf("%s %q", c.kind, c.name) }
 
 // missing tenant and database of a client. A token for a tenant gets a database too, because the Python client does not connect without one.
-func (k keyring) missing(ctx context.Context, scope token.Scope) ([]container, error) {
+func (k keyring) missing(ctx context.Context, scope token.Scope) ([]parent, error) {
 	administrator, found := live.Administrator(k.clients)
 	if !found {
 		return nil, k.needsAdministrator()
 	}
-	tenant := container{kind: "tenant", name: scope.Tenant, parent: "/tenants"}
-	all := []container{tenant, {kind: "database", name: home(scope).Database, parent: tenant.path() + "/databases"}}
+	tenant := parent{kind: "tenant", name: scope.Tenant, listPath: "/tenants"}
+	all := []parent{tenant, {kind: "database", name: home(scope).Database, listPath: tenant.path() + "/databases"}}
 	for i, one := range all {
 		switch err := k.call(ctx, k.view.Pod, administrator.Token, http.MethodGet, one.path(), nil); statusOf(err) {
 		case http.StatusOK:
@@ -53,15 +53,15 @@ func (k keyring) needsAdministrator() error {
 		"Create one first: %s admin", k.access.Tokens, k.command("token create"))
 }
 
-// createAll containers. Chroma has no dry run.
-func (k keyring) createAll(ctx context.Context, o *change.Options, log io.Writer, containers []container) error {
+// createAll parents. Chroma has no dry run.
+func (k keyring) createAll(ctx context.Context, o *change.Options, log io.Writer, parents []parent) error {
 	administrator, _ := live.Administrator(k.clients)
-	for _, one := range containers {
+	for _, one := range parents {
 		if o.Dry() {
 			fmt.Fprintf(log, "%s would be created\n", one)
 			continue
 		}
-		switch err := k.call(ctx, k.view.Pod, administrator.Token, http.MethodPost, one.parent, map[string]string{"name": one.name}); statusOf(err) {
+		switch err := k.call(ctx, k.view.Pod, administrator.Token, http.MethodPost, one.listPath, map[string]string{"name": one.name}); statusOf(err) {
 		case http.StatusOK:
 			fmt.Fprintf(log, "%s created\n", one)
 		case http.StatusConflict: // Another command was faster.

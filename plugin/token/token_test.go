@@ -364,13 +364,13 @@ func TestWaitsForEachReadyPod(t *testing.T) {
 	}
 }
 
-func TestRevokeNeverWidensToken(t *testing.T) {
+// TestRevokeRemovesWiderEntryFirst in case it is interrupted. The agent handles changes that reach it in another order.
+func TestRevokeRemovesWiderEntryFirst(t *testing.T) {
 	s := serve(t, "tokens", setKey(whole, "copy", "s3cret-shop\n"), setKey(whole, "reader.copy", "s3cret-shop"))
 	want := clients(s)
 	var writes []string
-	var times []time.Time
 	s.Fault = fixture.Writing(func(_ http.ResponseWriter, r *http.Request) bool {
-		writes, times = append(writes, r.URL.Path[strings.LastIndex(r.URL.Path, "/")+1:]), append(times, time.Now())
+		writes = append(writes, r.URL.Path[strings.LastIndex(r.URL.Path, "/")+1:])
 		return false
 	})
 	expect(t, run(t, s, "revoke shop -y"), exit.Fine, "removed too: copy, reader.copy")
@@ -379,9 +379,6 @@ func TestRevokeNeverWidensToken(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, clients(s)) + cmp.Diff([]string{whole, limited}, writes); diff != "" {
 		t.Fatalf("-want, +got:\n%s", diff)
-	}
-	if gap := times[1].Sub(times[0]); gap < time.Second {
-		t.Errorf("the kubelet had %s for the first Secret", gap)
 	}
 }
 
