@@ -87,11 +87,13 @@ func (v *Volume) preventReuseBesideServer(ctx context.Context, s state) error {
 
 // allowReuse before another product opens the data, which may not accept a record without a collection.
 func (v *Volume) allowReuse(ctx context.Context) error {
-	if complete, err := v.hasSchema(ctx, reuseSchema); err != nil || !complete {
+	// A migration can have dropped a trigger.
+	if prevented, err := v.has(ctx, "function_chroma_leftovers", "id"); err != nil || !prevented {
 		return err
 	}
 	return errors.Join(v.removeLeftLists(ctx), v.transaction(ctx, func() error {
-		return v.exec(ctx, `DROP TRIGGER function_chroma_record_deleted; DROP TRIGGER function_chroma_lists_left; DROP TABLE function_chroma_leftovers; `+removePlaceholder)
+		return v.exec(ctx, `DROP TRIGGER IF EXISTS function_chroma_record_deleted; DROP TRIGGER IF EXISTS function_chroma_lists_left;
+			DROP TABLE function_chroma_leftovers; `+removePlaceholder)
 	}))
 }
 
