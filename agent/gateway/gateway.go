@@ -97,9 +97,9 @@ func (h *holder) refuse(response http.ResponseWriter, err error) {
 		access.Refuse(response, http.StatusServiceUnavailable, fmt.Sprintf("The Chroma server did not answer within %s.", h.timeout)+notSent)
 	case errors.Is(err, errFull):
 		access.Refuse(response, http.StatusServiceUnavailable,
-			fmt.Sprintf("The Chroma server does not answer, and the gateway holds at most %d requests and %d MiB.", MostHeld, MostBytes>>20)+notSent)
+			fmt.Sprintf("The Chroma server is away or busy, and the gateway holds at most %d requests and %d MiB.", MostHeld, MostBytes>>20)+notSent)
 	case errors.Is(err, errAnonymous):
-		access.Refuse(response, http.StatusServiceUnavailable, "The Chroma server does not answer. The gateway holds only requests with a token.")
+		access.Refuse(response, http.StatusServiceUnavailable, "The Chroma server is away or busy. The gateway holds only requests with a token.")
 	case errors.Is(err, errLostWrite):
 		h.metrics.lostWrites.Inc()
 		access.Refuse(response, http.StatusBadGateway, "The Chroma server may have got this write, but did not answer. Check whether it took effect before you send it again.")

@@ -214,7 +214,7 @@ func TestWithoutServer(t *testing.T) {
 		"Write":     {"valid", "POST", collection + "/add", timeout},
 		"Deletion":  {"valid", "DELETE", collection, timeout},
 		"Heartbeat": {"valid", "GET", access.Heartbeat, timeout},
-		"Probe":     {"", "GET", access.Heartbeat, unavailable("The Chroma server does not answer. The gateway holds only requests with a token.")},
+		"Probe":     {"", "GET", access.Heartbeat, unavailable("The Chroma server is away or busy. The gateway holds only requests with a token.")},
 		"WrongToken": {
 			"wrong", "GET", collection,
 			answer{Status: 401, Message: "This Chroma needs a valid token: send one header, Authorization: Bearer <token> or X-Chroma-Token: <token>."},
@@ -252,7 +252,7 @@ func (zeros) Read(part []byte) (int, error) { clear(part); return len(part), nil
 func TestLimitsOfHeldRequests(t *testing.T) {
 	full := answer{
 		Status: 503, RetryAfter: "5",
-		Message: "The Chroma server does not answer, and the gateway holds at most 1000 requests and 96 MiB. The request changed nothing. Try again later.",
+		Message: "The Chroma server is away or busy, and the gateway holds at most 1000 requests and 96 MiB. The request changed nothing. Try again later.",
 	}
 	for name, test := range map[string]struct{ requests, size int64 }{"Number": {MostHeld, 100}, "Size": {3, MostBytes / 3}} {
 		t.Run(name, func(t *testing.T) {

@@ -34,7 +34,7 @@ type exchange struct {
 	arrived time.Time
 	// held is how long it has waited for the server.
 	held time.Duration
-	// server is the life of the server to which it was last sent.
+	// server ends when another server replaces the one to which the request was last sent.
 	server context.Context //nolint:containedctx // It is a signal.
 }
 

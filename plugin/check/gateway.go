@@ -123,6 +123,8 @@ func (c *checker) gatewayPod(ctx context.Context, v *live.View, pod *unstructure
 		c.addf(name, passed, "%s passes requests on to the server", pod.GetName())
 	case ctx.Err() != nil, apierrors.IsForbidden(err):
 		c.addf(name, skipped, "%s: %v", pod.GetName(), err)
+	case exit.CodeOf(err) == exit.TimedOut && v.Chroma.Spec.Access != nil && len(v.Chroma.Spec.Access.AllowFrom) > 0:
+		c.addf(name, skipped, "%s is ready, but spec.access.allowFrom probably blocks the request from the API server", pod.GetName())
 	case exit.CodeOf(err) == exit.TimedOut:
 		c.addf(name, failed, "%s does not answer, although the server is ready. A NetworkPolicy can block the way from the API server, or to the server. %s", pod.GetName(), log)
 	default:
