@@ -117,7 +117,7 @@ func parseLimited(name string, value []byte) Client {
 	client := Client{Name: name, InLimitedSecret: true}
 	fields, decoder := map[string]string{}, yaml.NewDecoder(bytes.NewReader(value))
 	if decoder.Decode(&fields) != nil || !errors.Is(decoder.Decode(&yaml.Node{}), io.EOF) { // The errors quote the value.
-		client.Problem = "the value must be one YAML mapping, like {token: TOKEN, tenant: acme, database: shop}"
+		client.Problem = "the value must be one YAML mapping with one text for each field, like {token: TOKEN, tenant: acme, database: shop}"
 		return client
 	}
 	client.Token, client.Scope = strings.TrimSpace(fields[fieldToken]), Scope{Tenant: fields[fieldTenant], Database: fields[fieldDatabase]}
@@ -125,6 +125,9 @@ func parseLimited(name string, value []byte) Client {
 	client.Problem = problemOf(fields)
 	return client
 }
+
+// ProblemVariable is that of an entry in which a tool can still replace the token.
+const ProblemVariable = "the field token begins with $, like a variable that was not replaced"
 
 func problemOf(fields map[string]string) string {
 	for field := range fields {
@@ -134,6 +137,9 @@ func problemOf(fields map[string]string) string {
 	}
 	if token := strings.TrimSpace(fields[fieldToken]); token == "" || strings.ContainsFunc(token, unicode.IsSpace) {
 		return "the field token is empty or has a space"
+	}
+	if strings.HasPrefix(fields[fieldToken], "$") { // Everybody could guess it.
+		return ProblemVariable
 	}
 	if readOnly, set := fields[fieldReadOnly]; set && readOnly != "true" && readOnly != "false" {
 		return "the field readOnly must be true or false"
@@ -153,6 +159,8 @@ func CheckName(name string) error {
 	switch {
 	case name == "":
 		return errors.New("is empty")
+	case name == "*":
+		return errors.New("takes no wildcard: without a database, a token opens the whole tenant")
 	case name == "." || name == "..":
 		return errors.New("must not be . or ..") //nolint:revive,staticcheck // The dots are names.
 	case !utf8.ValidString(name):

@@ -17,7 +17,7 @@ func data(texts map[string]string) map[string][]byte {
 
 func TestLimitedEntry(t *testing.T) {
 	const (
-		noMapping = "the value must be one YAML mapping, like {token: TOKEN, tenant: acme, database: shop}"
+		noMapping = "the value must be one YAML mapping with one text for each field, like {token: TOKEN, tenant: acme, database: shop}"
 		noToken   = "the field token is empty or has a space"
 		noName    = " must not have slashes, control characters, or spaces at its ends"
 	)
@@ -42,6 +42,8 @@ func TestLimitedEntry(t *testing.T) {
 		"MistypedField":  {value: "{token: t, tenant: acme, readonly: true}", problem: "the value has an unknown field: use only token, tenant, database and readOnly"},
 		"NoToken":        {value: "{tenant: acme}", problem: noToken},
 		"SpaceInToken":   {value: "{token: a b, tenant: acme}", problem: noToken},
+		"Variable":       {value: "token: ${TOKEN}\ntenant: acme", problem: ProblemVariable},
+		"Wildcard":       {value: "{token: t, tenant: acme, database: '*'}", problem: "the field database takes no wildcard: without a database, a token opens the whole tenant"},
 		"NoTenant":       {value: "{token: t}", problem: "the field tenant is empty"},
 		"EmptyDatabase":  {value: "{token: t, tenant: acme, database: ''}", problem: "the field database is empty"},
 		"NullDatabase":   {value: "token: t\ntenant: acme\ndatabase:\n", problem: "the field database is empty"},
