@@ -95,8 +95,10 @@ func readBody(request *http.Request, memory *budget) (read body, err error) {
 
 // fill a part. Unlike io.ReadFull, it does not confuse the end of a body with a connection that ended too early.
 func fill(part []byte, from io.Reader) (filled int, err error) {
-	for n := 0; filled < len(part) && err == nil; filled += n {
+	for filled < len(part) && err == nil {
+		var n int
 		n, err = from.Read(part[filled:])
+		filled += n
 	}
 	return filled, err //nolint:wrapcheck // The caller compares it.
 }

@@ -97,7 +97,8 @@ func (h *holder) refuse(response http.ResponseWriter, err error) {
 		access.Refuse(response, http.StatusServiceUnavailable, fmt.Sprintf("The Chroma server did not answer within %s.", h.timeout)+notSent)
 	case errors.Is(err, errFull):
 		access.Refuse(response, http.StatusServiceUnavailable,
-			fmt.Sprintf("The Chroma server is away or busy, and the gateway holds at most %d requests and %d MiB.", MostHeld, MostBytes>>20)+notSent)
+			fmt.Sprintf("The Chroma server is away or busy, and the gateway holds at most %d requests and %d MiB, and no body above %d MiB.",
+				MostHeld, MostBytes>>20, largestBody>>20)+notSent)
 	case errors.Is(err, errAnonymous):
 		access.Refuse(response, http.StatusServiceUnavailable, "The Chroma server is away or busy. The gateway holds only requests with a token.")
 	case errors.Is(err, errLostWrite):

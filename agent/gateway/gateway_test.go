@@ -96,7 +96,10 @@ func (s started) await(line string) {
 }
 
 // TestLostConnections has a server that fails at a chosen moment, which no real server can do.
+//
+//nolint:dupword // Steps repeat.
 func TestLostConnections(t *testing.T) {
+	t.Parallel()
 	const (
 		lostWrite = "The Chroma server may have got this write, but did not answer. Check whether it took effect before you send it again."
 		lostRead  = "The Chroma server got this request, but did not answer. Its log may say why."
@@ -252,7 +255,7 @@ func (zeros) Read(part []byte) (int, error) { clear(part); return len(part), nil
 func TestLimitsOfHeldRequests(t *testing.T) {
 	full := answer{
 		Status: 503, RetryAfter: "5",
-		Message: "The Chroma server is away or busy, and the gateway holds at most 1000 requests and 96 MiB. The request changed nothing. Try again later.",
+		Message: "The Chroma server is away or busy, and the gateway holds at most 1000 requests and 96 MiB, and no body above 48 MiB. The request changed nothing. Try again later.",
 	}
 	for name, test := range map[string]struct{ requests, size int64 }{"Number": {MostHeld, 100}, "Size": {3, MostBytes / 3}} {
 		t.Run(name, func(t *testing.T) {

@@ -58,7 +58,7 @@ func (h *holder) deliver(e *exchange) (*http.Response, error) {
 		if err := h.hold(e); err != nil {
 			return nil, err
 		}
-		e.server = h.server.current()
+		e.server = h.server.current() //nolint:fatcontext // It is replaced, not nested.
 		response, result, err := e.send(h.transport)
 		<-h.sending
 		switch {

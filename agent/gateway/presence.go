@@ -109,7 +109,7 @@ func (p *presence) watch(ctx context.Context) {
 		p.mutex.Lock()
 		if wasAway {
 			p.end()
-			p.life, p.end = context.WithCancel(ctx)
+			p.life, p.end = context.WithCancel(ctx) //nolint:fatcontext // It is replaced, not nested.
 		}
 		close(p.back)
 		p.back = nil

@@ -26,7 +26,8 @@ const gatewayStartTime = 2 * time.Minute
 
 // invalidGateway says what the API server would refuse of the gateway's Pods, and of requests that did not pass it.
 func (w world) invalidGateway() finding.Finding {
-	spec, problem := w.chroma.Spec.Gateway, ""
+	var problem string
+	spec := w.chroma.Spec.Gateway
 	resources := ValidateResources(ptr.Deref(spec.Resources, chroma.Resources{}), field.NewPath("spec", "gateway", "resources"))
 	switch replicas, hold, reserved := spec.ReplicasOrDefault(), spec.HoldTimeoutOrDefault(), spec.PodMetadata.OrEmpty().ReservedKeys(); {
 	case replicas < 1, replicas > chroma.MostGatewayReplicas:

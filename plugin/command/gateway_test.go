@@ -90,6 +90,7 @@ func TestPlanComparesDowntimeWithHoldTimeout(t *testing.T) {
 	}
 }
 
+//nolint:dupword // Results repeat.
 func TestCheckOfGateway(t *testing.T) {
 	pods := gatewayPods(t)
 	cases := map[string]struct {

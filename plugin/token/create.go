@@ -89,7 +89,8 @@ func (o *createOptions) decide(ctx context.Context, v *live.View, wanted token.C
 		return change.Action{}, err
 	}
 	c := &creation{keyring: k, options: o, editor: editor{Options: &o.Options, namespace: v.Namespace(), log: o.Streams.ErrOut}}
-	action, exists := change.Action{Write: c.run}, false
+	var exists bool
+	action := change.Action{Write: c.run}
 	if c.client, exists, err = k.resume(k.clients, wanted); err != nil {
 		return change.Action{}, err
 	}
