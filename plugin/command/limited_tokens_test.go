@@ -100,6 +100,20 @@ func TestReportHasNoTokens(t *testing.T) {
 	}
 }
 
+func TestLintWarnsOfTokensWithoutAccess(t *testing.T) {
+	for metadata, want := range map[string]string{
+		"name: demo-limited-tokens":                   "the Chroma has no spec.access",
+		"name: demo-limited-tokens, namespace: other": "No problems found",
+		"name: demo-tokens":                           "No problems found",
+		"generateName: demo-":                         "No problems found",
+	} {
+		file := head + "spec: {storage: {size: 1Gi}}\n---\napiVersion: v1\nkind: Secret\nmetadata: {" + metadata + "}\nstringData: {app: s3cret}\n"
+		if got := fixture.Run(t, nil, file, "lint", "-f", "-"); got.Code != exit.Fine || !strings.Contains(got.Shown, want) {
+			t.Errorf("%s: want %q, got:\n%s", metadata, want, got)
+		}
+	}
+}
+
 func TestLintChecksLimitedTokens(t *testing.T) {
 	const protected = "spec: {storage: {size: 1Gi}, access: {tokensSecret: {name: demo-tokens}%s}}\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: %s}\n%s\n"
 	cases := map[string]struct {

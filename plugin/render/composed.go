@@ -7,6 +7,7 @@ import (
 
 	"github.com/robfig/cron/v3"
 	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	apivalidation "k8s.io/apimachinery/pkg/api/validation"
 	metav1validation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -15,6 +16,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/singlenode"
+	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
@@ -45,7 +47,17 @@ func problemsOfComposed(object manifest.Object) []manifest.Problem {
 			problems = append(problems, problem)
 		}
 	}
-	return problems
+	return append(problems, smallGateway(object)...)
+}
+
+// smallGateway can be killed while it holds requests, which then fail.
+func smallGateway(object manifest.Object) []manifest.Problem {
+	resources := as[chroma.Resources](store.At[map[string]any](object.Unstructured, "spec", "gateway", "resources"))
+	if limit := resources.Limits.Memory(); limit.Sign() <= 0 || limit.Cmp(resource.MustParse(objects.GatewayMemory)) >= 0 {
+		return nil
+	}
+	message := "the gateway can run out of memory while it holds requests: set at least " + objects.GatewayMemory
+	return []manifest.Problem{{Field: "spec.gateway.resources.limits[memory]", Message: message, Warning: true}}
 }
 
 // oversizedAnnotations of a Pod or the PVC.

@@ -2,7 +2,6 @@ package render
 
 import (
 	"maps"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -13,21 +12,50 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
+// secretUse is what a Chroma does with a Secret. If several Chromas name it, the last use in this list counts.
+type secretUse int
+
+const (
+	notForTokens secretUse = iota
+	// withoutAccess: it would have the limited tokens, if the Chroma had spec.access.
+	withoutAccess
+	forWholeServer
+	forLimitedTokens
+)
+
+func (s *scene) useOf(secret manifest.Object) secretUse {
+	use := notForTokens
+	for _, of := range s.composites {
+		if of.GroupVersionKind().Group != chroma.Group || of.GetNamespace() != secret.GetNamespace() {
+			continue
+		}
+		fields := store.At[map[string]any](of.Unstructured, "spec", "access")
+		switch access, name := as[chroma.Access](fields), secret.GetName(); {
+		case name == access.LimitedTokensSecretName(of.GetName()) && fields == nil:
+			use = max(use, withoutAccess)
+		case name == access.LimitedTokensSecretName(of.GetName()):
+			use = forLimitedTokens
+		case name == access.TokensSecret.Name:
+			use = max(use, forWholeServer)
+		}
+	}
+	return use
+}
+
 // problemsOfLimitedTokens in a Secret that a Chroma of the files uses for tokens. They never show a value.
 func (s *scene) problemsOfLimitedTokens(object manifest.Object) []manifest.Problem {
-	if object.GetAPIVersion()+" "+object.GetKind() != "v1 Secret" {
+	if object.GetAPIVersion()+" "+object.GetKind() != "v1 Secret" || object.GetName() == "" {
 		return nil
 	}
-	usedAs := func(name func(access chroma.Access, of string) string) bool {
-		return slices.ContainsFunc(s.composites, func(of manifest.Object) bool {
-			access := store.At[map[string]any](of.Unstructured, "spec", "access")
-			return access != nil && of.GetNamespace() == object.GetNamespace() && name(as[chroma.Access](access), of.GetName()) == object.GetName()
-		})
-	}
-	limited := usedAs(chroma.Access.LimitedTokensSecretName)
-	if !limited && !usedAs(func(access chroma.Access, _ string) string { return access.TokensSecret.Name }) {
+	use := s.useOf(object)
+	switch use {
+	case notForTokens:
 		return nil
+	case withoutAccess:
+		return []manifest.Problem{{Message: "these tokens limit nobody: the Chroma has no spec.access, so it asks no client for a token", Warning: true}}
+	case forWholeServer, forLimitedTokens:
 	}
+	limited := use == forLimitedTokens
 	secret, data := as[corev1.Secret](object.Object), map[string][]byte{}
 	maps.Copy(data, secret.Data)
 	for key, value := range secret.StringData {

@@ -128,11 +128,14 @@ func (g Gateway) container() *applycorev1.ContainerApplyConfiguration {
 		WithLivenessProbe(timed(10, 6).WithTCPSocket(applycorev1.TCPSocketAction().WithPort(agent)))
 }
 
-// defaultGatewayResources have enough memory for all held requests. The CPU is limited only if that of the server is: a quota may demand it.
+// GatewayMemory is enough for all requests that a Pod of the gateway holds.
+const GatewayMemory = "256Mi"
+
+// defaultGatewayResources limit the CPU only if that of the server is limited: a quota may demand it.
 func defaultGatewayResources(server *chroma.Resources) chroma.Resources {
 	out := chroma.Resources{
 		Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("64Mi")},
-		Limits:   corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("256Mi")},
+		Limits:   corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(GatewayMemory)},
 	}
 	if limit, limited := ptr.Deref(server, chroma.Resources{}).Limits[corev1.ResourceCPU]; limited {
 		out.Limits[corev1.ResourceCPU] = smaller(limit, resource.MustParse("1"))
