@@ -55,9 +55,12 @@ module = $$(cd $(1) && go mod download $(2) && go list -m -f '{{.Dir}}' $(2))
 help: ## Show all commands.
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
 
+# Packages start in this order. At the end, test/scenarios would leave a core idle for minutes.
+PACKAGES := ./agent/... ./function/... ./test/scenarios ./...
+
 .PHONY: test
 test: ## Run the tests that need no cluster. SHORT= runs them in full, and concurrent code with the race detector.
-	go test $(SHORT:%=% -p 4) -timeout 30m $$(go list ./... $(if $(RACE),| grep -vxF "$$(go list $(ONLY_RACE:%=./%))"))
+	go test $(SHORT:%=% -p 4) -timeout 30m $$(go list $(PACKAGES) $(if $(RACE),| grep -vxF "$$(go list $(ONLY_RACE:%=./%))"))
 	@$(if $(SHORT)$(HAS_CC),,echo 'Without the race detector: it needs a C compiler.')
 	$(if $(RACE),CGO_ENABLED=1 go test -race -timeout 30m $(CONCURRENT:%=./%))
 
@@ -206,7 +209,7 @@ e2e: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Run the tests on a new, real cluster. 
 
 # The cluster tests of CI: one for each kind of guarantee, without the slow tests.
 E2E_CI := TestLeavesNothing TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \
-  TestRefusals TestWebhook TestDistributedObjects TestVald TestPlan TestPluginClaimVariant TestFaults TestRestoredPVC \
+  TestRefusals TestWebhook TestDistributedObjects TestVald TestPlan TestPluginClaimVariant TestRestoredPVC \
   TestDamagedIndexIsRebuilt TestServerStartsWithoutAgent TestMistypedTag TestBackup TestAccess TestMonitoring TestHistory TestChart TestGateway
 
 .PHONY: e2e-tools

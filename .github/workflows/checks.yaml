@@ -17,6 +17,21 @@ jobs:
     # As root, so that the cluster tests can start a node.
     - run: sudo --preserve-env=PATH .ci/run
 
+  # What is too slow for .ci/run.
+  slow:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [release-test, sim SIM_ACTIONS=50000 SIM_LEAST=1, e2e RUN=TestFaults]
+    steps:
+    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with: {persist-credentials: false}
+    - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+      with: {go-version: '1.26', check-latest: true}
+    - run: sudo --preserve-env=PATH GOFLAGS=-buildvcs=false make ${{ matrix.target }}
+
   # The commands of the README, with kind.
   readme:
     runs-on: ubuntu-24.04
