@@ -52,7 +52,7 @@ func (s *scene) problemsOfLimitedTokens(object manifest.Object) []manifest.Probl
 	case notForTokens:
 		return nil
 	case withoutAccess:
-		return []manifest.Problem{{Message: "these tokens limit nobody: the Chroma has no spec.access, so it asks no client for a token", Warning: true}}
+		return []manifest.Problem{{Message: "these tokens limit nobody: the Chroma has no spec.access, so every client gets in. Set spec.access.tokensSecret", Warning: true}}
 	case forWholeServer, forLimitedTokens:
 	}
 	limited := use == forLimitedTokens
