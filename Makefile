@@ -15,12 +15,6 @@ VERSION ?= v0.1.0
 REGISTRY ?= ghcr.io/function-chroma
 # CROSSPLANE of the cluster tests: 2.3 or 2.4.
 export CROSSPLANE := 2.3
-# PLATFORMS of the plugin.
-PLATFORMS ?= linux_amd64 linux_arm64 darwin_amd64 darwin_arm64 windows_amd64 windows_arm64
-# Tools of a release.
-CYCLONEDX := github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0
-COSIGN := github.com/sigstore/cosign/v2/cmd/cosign@v2.6.6
-GOVULNCHECK := golang.org/x/vuln/cmd/govulncheck@v1.11.0
 ACTIONLINT := github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 # FUZZTIME of each fuzz target, BENCHTIME of each benchmark.
 FUZZTIME ?= 10s
@@ -53,7 +47,7 @@ module = $$(cd $(1) && go mod download $(2) && go list -m -f '{{.Dir}}' $(2))
 
 .PHONY: help
 help: ## Show all commands.
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 # Packages start in this order. At the end, test/scenarios would leave a core idle for minutes.
 PACKAGES := ./agent/... ./function/... ./test/scenarios ./...
@@ -128,18 +122,9 @@ render-test: $(BIN)/crossplane $(BIN)/crossplane-core $(BIN)/function ## Render 
 	  PROVIDER_KUBERNETES_CRDS=$(call module,test/tools/provider-kubernetes,github.com/crossplane-contrib/provider-kubernetes)/package/crds \
 	  UPDATE=$(UPDATE) go test -count=1 -v ./test/render
 
-.PHONY: package
-package: $(BIN)/crossplane ## Build the Crossplane packages and the Helm chart of VERSION for REGISTRY into dist/.
-	go run ./package/build -crossplane $(BIN)/crossplane -output dist -version $(VERSION) -registry $(REGISTRY)
-	@sha256sum dist/*.xpkg 2>/dev/null || shasum -a 256 dist/*.xpkg
-
 .PHONY: package-test
 package-test: $(BIN)/crossplane $(BIN)/helm ## Check the Helm chart, and that the packages are reproducible and can be pushed.
 	CROSSPLANE_CLI=$(BIN)/crossplane HELM=$(BIN)/helm go test -count=1 -v -run 'TestBuildAndPush|TestChart' ./package/build
-
-.PHONY: push
-push: $(BIN)/crossplane ## Push the packages and the chart in dist/ to REGISTRY. Run make package first.
-	go run ./package/build -crossplane $(BIN)/crossplane -output dist -version $(VERSION) -registry $(REGISTRY) -push
 
 .PHONY: plugin-apiserver
 plugin-apiserver: $(BIN)/etcd $(BIN)/kube-apiserver $(BIN)/kubectl ## Test the plugin with a real API server.
@@ -149,43 +134,12 @@ plugin-apiserver: $(BIN)/etcd $(BIN)/kube-apiserver $(BIN)/kubectl ## Test the p
 plugin-scale: $(BIN)/etcd $(BIN)/kube-apiserver ## Measure the time and memory of a table of 5,000 Chromas.
 	PLUGIN_SCALE=5000 E2E_BIN=$(BIN) go test -count=1 -v -run TestScale ./test/apiserver
 
-.PHONY: plugin-release
-plugin-release: ## Build the plugin of VERSION for all PLATFORMS into dist/plugin, with the Krew manifest.
-	GOFLAGS="$(RELEASE_GOFLAGS)" PLATFORMS='$(PLATFORMS)' package/plugin.sh $(VERSION)
-
-.PHONY: sbom
-sbom: ## Write the Go modules in the packages into dist/sbom*.json, in the format of CycloneDX.
-	@mkdir -p dist
-	GOFLAGS= go run $(CYCLONEDX) mod -json -licenses -noserial -notimestamp -output dist/sbom.json .
-	GOFLAGS= go run $(CYCLONEDX) mod -json -licenses -noserial -notimestamp -output dist/sbom-restic.json package/restic
-
-# The documentation is for the version that this file sets.
-.PHONY: release
-release: ## Build everything that a release has into dist/. This pushes nothing.
-	@grep -qx 'VERSION ?= $(VERSION)' Makefile || { echo 'cannot release $(VERSION): set VERSION in the Makefile, and run go test ./docs'; exit 1; }
-	$(MAKE) package plugin-release sbom
-	package/notes.sh $(VERSION) $(REGISTRY) > dist/notes.md
-
-.PHONY: release-test
-release-test: ## Build a release for one platform, and check its files.
-	$(MAKE) release PLATFORMS=linux_amd64
-	DIST=$(CURDIR)/dist go test -count=1 -v -run TestReleaseIsComplete ./package/build
+include package/release.mk
 
 .PHONY: record-release
 record-release: $(BIN)/restic ## Record what COMMIT offers and stores, for the tests in test/releases. It needs Linux and root.
 	go run ./test/releases/record -commit '$(COMMIT)' -restic $(abspath $(BIN)/restic)
 	E2E_RECORD='$(COMMIT)' $(MAKE) e2e RUN=TestUpgradeFromRelease
-
-.PHONY: sign
-sign: ## Sign the pushed packages and the checksums with cosign. It needs the identity of the GitHub workflow.
-	for package in function-chroma configuration-chroma configuration-chroma-claims charts/function-chroma; do \
-	  go run $(COSIGN) sign --yes --recursive "$(REGISTRY)/$$package:$(VERSION)"; \
-	done
-	go run $(COSIGN) sign-blob --yes --bundle dist/plugin/checksums.txt.bundle dist/plugin/checksums.txt
-
-.PHONY: vulnerabilities
-vulnerabilities: ## Look for known vulnerabilities in the code that the programs call.
-	go run $(GOVULNCHECK) ./function ./agent ./plugin
 
 .PHONY: chart-parity
 chart-parity: $(BIN)/chart-render ## Compare distributed Chroma with its Helm chart: CHART=<checkout of Chroma> VERSION=93652ec.

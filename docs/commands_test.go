@@ -68,9 +68,13 @@ func TestPluginCommandsRun(t *testing.T) {
 // TestMakeTargetsExist looks up the targets that the pages name.
 func TestMakeTargetsExist(t *testing.T) {
 	t.Chdir("..")
-	makefile, err := os.ReadFile("Makefile")
-	if err != nil {
-		t.Fatal(err)
+	var makefile []byte
+	for _, path := range []string{"Makefile", "package/release.mk"} {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		makefile = append(makefile, text...)
 	}
 	target := regexp.MustCompile("(?m)(?:^ {4}|`|=\\S+ )make ([a-z][a-z0-9-]*)")
 	for path, text := range pages(t) {

@@ -37,7 +37,7 @@ func TestKrewReadsManifest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	makefile, err := os.ReadFile("../../Makefile")
+	makefile, err := os.ReadFile("../release.mk")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,7 +57,7 @@ func TestKrewReadsManifest(t *testing.T) {
 	for _, p := range spec.Platforms {
 		platform := p.Selector.MatchLabels["os"] + "_" + p.Selector.MatchLabels["arch"]
 		if !strings.Contains(string(makefile), " "+platform) {
-			t.Errorf("the Makefile does not build for %s", platform)
+			t.Errorf("release.mk does not build for %s", platform)
 		}
 		if p.SHA256 != "SHA256_"+platform || !strings.HasSuffix(p.URI, "/VERSION/kubectl-chroma_"+platform+".tar.gz") || p.Bin == "" {
 			t.Errorf("%s: %+v", platform, p)

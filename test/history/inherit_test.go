@@ -13,8 +13,8 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // The tenants of a volume all use the same names for their database, their collection and their records.
@@ -157,7 +157,7 @@ func TestChromaAloneLeaksLists(t *testing.T) {
 
 func TestNewRecordsInheritNothing(t *testing.T) {
 	t.Parallel()
-	for name, start := range sample.Cases(map[string]func(n *tenants) *served{
+	for name, start := range map[string]func(n *tenants) *served{
 		"NewVolume": func(n *tenants) *served {
 			n.prepare(n.folder)
 			return n.serveWithAgent(n.folder)
@@ -197,8 +197,11 @@ func TestNewRecordsInheritNothing(t *testing.T) {
 			"id INTEGER PRIMARY KEY, segment_id, embedding_id, seq_id, created_at DEFAULT CURRENT_TIMESTAMP, UNIQUE (segment_id, embedding_id)")),
 		"MigrationReplacesColumn": migrated(`ALTER TABLE embeddings ADD COLUMN later INTEGER; UPDATE embeddings SET later = seq_id;
 			ALTER TABLE embeddings DROP COLUMN seq_id; ALTER TABLE embeddings RENAME COLUMN later TO seq_id`),
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "NewVolume" {
+				skip.Slow(t)
+			}
 			t.Parallel()
 			n := newTenants(t, "1.5.9", true)
 			if found := n.leaks(start(n)); len(found) > 0 {
@@ -210,7 +213,7 @@ func TestNewRecordsInheritNothing(t *testing.T) {
 
 // TestDowngradeLeaksNoLists: Chroma 1.4 does not know lists, so its records would show them only after the next upgrade.
 func TestDowngradeLeaksNoLists(t *testing.T) {
-	sample.Test(t)
+	skip.Slow(t)
 	t.Parallel()
 	n := newTenants(t, "1.5.9", true).used()
 	s := n.serve(n.folder)
@@ -250,7 +253,7 @@ func TestPrepareRemovesLeftLists(t *testing.T) {
 
 // TestDocumentsOfChroma04AreNotInherited: Chroma 0.4 leaves deleted documents in the full-text index.
 func TestDocumentsOfChroma04AreNotInherited(t *testing.T) {
-	sample.Test(t)
+	skip.Slow(t)
 	t.Parallel()
 	for _, withAgent := range []bool{false, true} {
 		n := newTenants(t, "1.5.9", true)
@@ -269,7 +272,7 @@ func TestDocumentsOfChroma04AreNotInherited(t *testing.T) {
 }
 
 func TestOtherProductGetsNoPlaceholder(t *testing.T) {
-	sample.Test(t)
+	skip.Slow(t)
 	t.Parallel()
 	n := newTenants(t, "1.5.9", true).used()
 	wanted, err := compatibility.ParseVersion(v1alpha1.ProductVecturaDB, "1.0.0-preview.9")

@@ -41,7 +41,7 @@ func gnuOnly(line string) string {
 
 // TestScriptsRunOnMacOS leaves out .ci/run, which is only for Debian.
 func TestScriptsRunOnMacOS(t *testing.T) {
-	for _, file := range tracked(t, "Makefile", "*.sh") {
+	for _, file := range tracked(t, "Makefile", "*.mk", "*.sh") {
 		for i, line := range strings.Split(read(t, root(t), file), "\n") {
 			if found := gnuOnly(line); found != "" {
 				t.Errorf("%s:%d: macOS does not have %q", file, i+1, found)

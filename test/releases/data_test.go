@@ -18,9 +18,9 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // restic that test/tools/build.sh builds, or that RESTIC names.
@@ -215,7 +215,7 @@ func backUp(t *testing.T, pod, job agent, stored data, then answers) {
 
 func TestBackupsContinueInOldRepository(t *testing.T) {
 	t.Parallel()
-	sample.Test(t)
+	skip.Slow(t)
 	eachWithData(t, func(t *testing.T, _ string, stored data, then answers) {
 		now := agentOf(t, current(t), restic(t))
 		backUp(t, now, now, stored, then)
@@ -225,7 +225,7 @@ func TestBackupsContinueInOldRepository(t *testing.T) {
 // After an upgrade, a Pod keeps its agent, and gets Jobs from the current function. When the Pod is replaced, a Job can still be running.
 func TestOldAndCurrentAgentWorkTogether(t *testing.T) {
 	t.Parallel()
-	sample.Test(t)
+	skip.Slow(t)
 	eachWithData(t, func(t *testing.T, release string, _ data, _ answers) {
 		now, restic := current(t), restic(t)
 		source, err := filepath.EvalSymlinks(t.TempDir())
