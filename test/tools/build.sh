@@ -23,31 +23,35 @@ case ${CROSSPLANE:-2.3} in
   *) say "CROSSPLANE is $CROSSPLANE: set it to 2.3 or 2.4"; exit 2 ;;
 esac
 
-# take_packaged TOOL copies the tool from conda-forge if PACKAGED is set. It fails if the tool has to be built.
-# Kubernetes, etcd and Helm take a quarter of an hour to build. conda-forge has them, in older versions than the pins.
+# GitHub's runners have conda.
+conda=$(command -v micromamba || command -v conda || true)
+
+# take_packaged TOOL takes the tool from conda-forge. It fails if the tool has to be built. KUBERNETES and HELM_VERSION ask for another
+# version than the pinned one. PACKAGED accepts a similar version, because Kubernetes and Helm take a quarter of an hour to build.
 take_packaged() {
-  local packages
+  local names asked version
   case $1 in
     kube-apiserver | kube-controller-manager | kube-proxy | kube-scheduler | kubectl | kubelet)
-      packages=(kubernetes-server=1.34.3 kubernetes-node=1.34.3 kubernetes-client=1.34.3)
+      names=(kubernetes-server kubernetes-node kubernetes-client) asked=${KUBERNETES:-} version=${KUBERNETES:-1.34.3}
       ;;
-    helm) packages=(kubernetes-helm=3.15.1) ;;
-    etcd) packages=(etcd=3.4.16) ;;
+    helm) names=(kubernetes-helm) asked=${HELM_VERSION:-} version=${HELM_VERSION:-4.2.0} ;;
     *) return 1 ;;
   esac
-  [ -n "${PACKAGED:-}" ] && command -v micromamba >/dev/null || return 1
-  local prefix=$folder/.${packages[0]%=*}
-  if [ "$(cat "$prefix.key" 2>/dev/null)" != "${packages[*]}" ]; then
-    say "installing ${packages[*]}"
+  [ -n "$asked${PACKAGED:-}" ] || return 1
+  local prefix=$folder/.${names[0]}-$version
+  if [ ! -e "$prefix.done" ]; then
+    say "installing ${names[0]} $version"
     rm -rf "$prefix"
-    if ! micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge "${packages[@]}" >&2; then
+    if [ -z "$conda" ] || ! "$conda" create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge "${names[@]/%/=$version}" >&2; then
+      # A test of one version must not pass with another.
+      [ -z "$asked" ] || { say "cannot install $1 $asked: install micromamba or conda, and name a version that conda-forge has"; exit 1; }
       PACKAGED=''
       return 1
     fi
-    printf '%s\n' "${packages[*]}" >"$prefix.key"
+    touch "$prefix.done"
   fi
   rm -f "$folder/$1.key"
-  [ "$prefix/bin/$1" -ef "$folder/$1" ] || ln -f "$prefix/bin/$1" "$folder/$1"
+  [ "$prefix/bin/$1" -ef "$folder/$1" ] || ln -f "$prefix/bin/$1" "$folder/$1" || exit
 }
 
 # sources MODULE prints what a module's programs are built from. The folder of all the modules has no code of its own.
@@ -57,6 +61,9 @@ sources() {
 }
 
 for tool in "$@"; do
+  if take_packaged "$tool"; then
+    continue
+  fi
   module=$here package='' flags='-s -w' variables='' tags=''
   case $tool in
     crossplane-core)
@@ -119,10 +126,7 @@ for tool in "$@"; do
       module=$here/csi
       package=github.com/kubernetes-csi/external-snapshotter/v8/cmd/$tool
       ;;
-    etcd)
-      module=$here/kubernetes
-      package=go.etcd.io/etcd/server/v3
-      ;;
+    etcd) package=go.etcd.io/etcd/server/v3 ;;
     kube-apiserver | kube-controller-manager | kube-proxy | kube-scheduler | kubectl | kubelet)
       module=$here/kubernetes
       package=k8s.io/kubernetes/cmd/$tool
@@ -138,9 +142,6 @@ for tool in "$@"; do
   key=$({ go version; printf '%s\n' "$package" "$flags $variables${tags:+ $tags}"; sources "$module"; } |
     { sha256sum 2>/dev/null || shasum -a 256; } | cut -d' ' -f1)
   if [ -x "$folder/$tool" ] && [ "$(cat "$folder/$tool.key" 2>/dev/null)" = "$key" ]; then
-    continue
-  fi
-  if take_packaged "$tool"; then
     continue
   fi
   say "building $tool (takes minutes when the Go cache is empty)"

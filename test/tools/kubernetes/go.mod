@@ -3,7 +3,6 @@ module github.com/function-chroma/function-chroma/test/tools/kubernetes
 go 1.25.0
 
 tool (
-	go.etcd.io/etcd/server/v3
 	k8s.io/kubernetes/cmd/kube-apiserver
 	k8s.io/kubernetes/cmd/kube-controller-manager
 	k8s.io/kubernetes/cmd/kube-proxy
