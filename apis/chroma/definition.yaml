@@ -837,8 +837,14 @@ spec:
                           - type: integer
                           - type: string
                           maxLength: 64
-                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                           x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: 'must be a quantity of at least 0, like cpu:
+                              500m or memory: 2Gi'
+                            rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                              && !self.startsWith(''-'') && self.charAt(size(self)
+                              - 1) in ''0123456789.inumkMGTPE''.split('''')'
                         description: Limits are the most that the container can use.
                         maxProperties: 32
                         type: object
@@ -848,32 +854,18 @@ spec:
                           - type: integer
                           - type: string
                           maxLength: 64
-                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                           x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: 'must be a quantity of at least 0, like cpu:
+                              500m or memory: 2Gi'
+                            rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                              && !self.startsWith(''-'') && self.charAt(size(self)
+                              - 1) in ''0123456789.inumkMGTPE''.split('''')'
                         description: Requests are what the scheduler reserves.
                         maxProperties: 32
                         type: object
                     type: object
-                    x-kubernetes-validations:
-                    - fieldPath: .requests
-                      message: 'requests must be quantities of at least 0, like cpu:
-                        500m or memory: 2Gi'
-                      rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                        && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                        >= 0)'
-                    - fieldPath: .limits
-                      message: 'limits must be quantities of at least 0, like cpu:
-                        500m or memory: 2Gi'
-                      rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                        && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                        >= 0)'
-                    - fieldPath: .requests
-                      message: 'requests must not be above limits: lower the request
-                        or raise the limit'
-                      rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                        !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                        || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                        <= 0)'
                   schedule:
                     description: Schedule in the format of cron, like "0 3 * * *"
                       for each day at 3:00.
@@ -1412,8 +1404,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Limits are the most that the container can
                               use.
                             maxProperties: 32
@@ -1424,8 +1422,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Requests are what the scheduler reserves.
                             maxProperties: 32
                             type: object
@@ -1436,25 +1440,6 @@ spec:
                           rule: (!has(self.requests) || self.requests.all(name, name
                             in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
                             name in ['cpu', 'memory']))
-                        - fieldPath: .requests
-                          message: 'requests must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                            && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .limits
-                          message: 'limits must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                            && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .requests
-                          message: 'requests must not be above limits: lower the request
-                            or raise the limit'
-                          rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                            !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                            || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                            <= 0)'
                       tolerations:
                         description: Tolerations of the Pods. Not for workQueue.
                         items:
@@ -1965,8 +1950,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Limits are the most that the container can
                               use.
                             maxProperties: 32
@@ -1977,8 +1968,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Requests are what the scheduler reserves.
                             maxProperties: 32
                             type: object
@@ -1989,25 +1986,6 @@ spec:
                           rule: (!has(self.requests) || self.requests.all(name, name
                             in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
                             name in ['cpu', 'memory']))
-                        - fieldPath: .requests
-                          message: 'requests must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                            && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .limits
-                          message: 'limits must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                            && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .requests
-                          message: 'requests must not be above limits: lower the request
-                            or raise the limit'
-                          rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                            !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                            || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                            <= 0)'
                       tolerations:
                         description: Tolerations of the Pods. Not for workQueue.
                         items:
@@ -2529,8 +2507,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Limits are the most that the container can
                               use.
                             maxProperties: 32
@@ -2541,8 +2525,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Requests are what the scheduler reserves.
                             maxProperties: 32
                             type: object
@@ -2553,25 +2543,6 @@ spec:
                           rule: (!has(self.requests) || self.requests.all(name, name
                             in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
                             name in ['cpu', 'memory']))
-                        - fieldPath: .requests
-                          message: 'requests must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                            && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .limits
-                          message: 'limits must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                            && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .requests
-                          message: 'requests must not be above limits: lower the request
-                            or raise the limit'
-                          rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                            !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                            || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                            <= 0)'
                       tolerations:
                         description: Tolerations of the Pods. Not for workQueue.
                         items:
@@ -3088,8 +3059,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Limits are the most that the container can
                               use.
                             maxProperties: 32
@@ -3100,8 +3077,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Requests are what the scheduler reserves.
                             maxProperties: 32
                             type: object
@@ -3112,25 +3095,6 @@ spec:
                           rule: (!has(self.requests) || self.requests.all(name, name
                             in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
                             name in ['cpu', 'memory']))
-                        - fieldPath: .requests
-                          message: 'requests must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                            && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .limits
-                          message: 'limits must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                            && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .requests
-                          message: 'requests must not be above limits: lower the request
-                            or raise the limit'
-                          rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                            !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                            || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                            <= 0)'
                       tolerations:
                         description: Tolerations of the Pods. Not for workQueue.
                         items:
@@ -3656,8 +3620,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Limits are the most that the container can
                               use.
                             maxProperties: 32
@@ -3668,8 +3638,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Requests are what the scheduler reserves.
                             maxProperties: 32
                             type: object
@@ -3680,25 +3656,6 @@ spec:
                           rule: (!has(self.requests) || self.requests.all(name, name
                             in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
                             name in ['cpu', 'memory']))
-                        - fieldPath: .requests
-                          message: 'requests must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                            && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .limits
-                          message: 'limits must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                            && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .requests
-                          message: 'requests must not be above limits: lower the request
-                            or raise the limit'
-                          rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                            !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                            || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                            <= 0)'
                       tolerations:
                         description: Tolerations of the Pods. Not for workQueue.
                         items:
@@ -4335,8 +4292,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Limits are the most that the container can
                               use.
                             maxProperties: 32
@@ -4347,8 +4310,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Requests are what the scheduler reserves.
                             maxProperties: 32
                             type: object
@@ -4359,25 +4328,6 @@ spec:
                           rule: (!has(self.requests) || self.requests.all(name, name
                             in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
                             name in ['cpu', 'memory']))
-                        - fieldPath: .requests
-                          message: 'requests must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                            && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .limits
-                          message: 'limits must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                            && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .requests
-                          message: 'requests must not be above limits: lower the request
-                            or raise the limit'
-                          rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                            !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                            || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                            <= 0)'
                       tolerations:
                         description: Tolerations of the Pods. Not for workQueue.
                         items:
@@ -4889,8 +4839,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Limits are the most that the container can
                               use.
                             maxProperties: 32
@@ -4901,8 +4857,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Requests are what the scheduler reserves.
                             maxProperties: 32
                             type: object
@@ -4913,25 +4875,6 @@ spec:
                           rule: (!has(self.requests) || self.requests.all(name, name
                             in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
                             name in ['cpu', 'memory']))
-                        - fieldPath: .requests
-                          message: 'requests must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                            && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .limits
-                          message: 'limits must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                            && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .requests
-                          message: 'requests must not be above limits: lower the request
-                            or raise the limit'
-                          rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                            !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                            || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                            <= 0)'
                       tolerations:
                         description: Tolerations of the Pods. Not for workQueue.
                         items:
@@ -5463,8 +5406,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Limits are the most that the container can
                               use.
                             maxProperties: 32
@@ -5475,8 +5424,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Requests are what the scheduler reserves.
                             maxProperties: 32
                             type: object
@@ -5487,25 +5442,6 @@ spec:
                           rule: (!has(self.requests) || self.requests.all(name, name
                             in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
                             name in ['cpu', 'memory']))
-                        - fieldPath: .requests
-                          message: 'requests must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                            && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .limits
-                          message: 'limits must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                            && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .requests
-                          message: 'requests must not be above limits: lower the request
-                            or raise the limit'
-                          rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                            !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                            || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                            <= 0)'
                       tolerations:
                         description: Tolerations of the Pods. Not for workQueue.
                         items:
@@ -5659,8 +5595,14 @@ spec:
                           - type: integer
                           - type: string
                           maxLength: 64
-                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                           x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: 'must be a quantity of at least 0, like cpu:
+                              500m or memory: 2Gi'
+                            rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                              && !self.startsWith(''-'') && self.charAt(size(self)
+                              - 1) in ''0123456789.inumkMGTPE''.split('''')'
                         description: Limits are the most that the container can use.
                         maxProperties: 32
                         type: object
@@ -5670,32 +5612,18 @@ spec:
                           - type: integer
                           - type: string
                           maxLength: 64
-                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                           x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: 'must be a quantity of at least 0, like cpu:
+                              500m or memory: 2Gi'
+                            rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                              && !self.startsWith(''-'') && self.charAt(size(self)
+                              - 1) in ''0123456789.inumkMGTPE''.split('''')'
                         description: Requests are what the scheduler reserves.
                         maxProperties: 32
                         type: object
                     type: object
-                    x-kubernetes-validations:
-                    - fieldPath: .requests
-                      message: 'requests must be quantities of at least 0, like cpu:
-                        500m or memory: 2Gi'
-                      rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                        && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                        >= 0)'
-                    - fieldPath: .limits
-                      message: 'limits must be quantities of at least 0, like cpu:
-                        500m or memory: 2Gi'
-                      rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                        && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                        >= 0)'
-                    - fieldPath: .requests
-                      message: 'requests must not be above limits: lower the request
-                        or raise the limit'
-                      rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                        !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                        || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                        <= 0)'
                 type: object
               hibernate:
                 description: Hibernate stops the server of a single-node Chroma. The
@@ -5860,8 +5788,13 @@ spec:
                       - type: integer
                       - type: string
                       maxLength: 64
-                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                      pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                       x-kubernetes-int-or-string: true
+                      x-kubernetes-validations:
+                      - message: 'must be a quantity of at least 0, like cpu: 500m
+                          or memory: 2Gi'
+                        rule: 'type(self) in [int] ? self >= 0 : self != '''' && !self.startsWith(''-'')
+                          && self.charAt(size(self) - 1) in ''0123456789.inumkMGTPE''.split('''')'
                     description: Limits are the most that the container can use.
                     maxProperties: 32
                     type: object
@@ -5871,32 +5804,17 @@ spec:
                       - type: integer
                       - type: string
                       maxLength: 64
-                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                      pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                       x-kubernetes-int-or-string: true
+                      x-kubernetes-validations:
+                      - message: 'must be a quantity of at least 0, like cpu: 500m
+                          or memory: 2Gi'
+                        rule: 'type(self) in [int] ? self >= 0 : self != '''' && !self.startsWith(''-'')
+                          && self.charAt(size(self) - 1) in ''0123456789.inumkMGTPE''.split('''')'
                     description: Requests are what the scheduler reserves.
                     maxProperties: 32
                     type: object
                 type: object
-                x-kubernetes-validations:
-                - fieldPath: .requests
-                  message: 'requests must be quantities of at least 0, like cpu: 500m
-                    or memory: 2Gi'
-                  rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                    && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                    >= 0)'
-                - fieldPath: .limits
-                  message: 'limits must be quantities of at least 0, like cpu: 500m
-                    or memory: 2Gi'
-                  rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                    && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                    >= 0)'
-                - fieldPath: .requests
-                  message: 'requests must not be above limits: lower the request or
-                    raise the limit'
-                  rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                    !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                    || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                    <= 0)'
               service:
                 description: Service through which clients reach the server.
                 properties:
@@ -6034,11 +5952,12 @@ spec:
                       Size of the volume, like 10Gi. It is required in mode single-node, and must be above 0. It can grow if the StorageClass allows
                       expansion. It cannot shrink. If another tool enlarges the PVC, the PVC keeps that size.
                     maxLength: 64
-                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                    pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
                     - message: size must be a quantity above 0, like 10Gi
-                      rule: isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))
+                      rule: '!string(self).matches(''[eE][-+]?[0-9]{3}'') && isQuantity(string(self))
+                        && quantity(string(self)).isGreaterThan(quantity(''0''))'
                   source:
                     description: |-
                       Source fills the first volume from a backup before the server starts. It is ignored if the volume has data. Only its

@@ -845,8 +845,14 @@ spec:
                           - type: integer
                           - type: string
                           maxLength: 64
-                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                           x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: 'must be a quantity of at least 0, like cpu:
+                              500m or memory: 2Gi'
+                            rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                              && !self.startsWith(''-'') && self.charAt(size(self)
+                              - 1) in ''0123456789.inumkMGTPE''.split('''')'
                         description: Limits are the most that the container can use.
                         maxProperties: 32
                         type: object
@@ -856,32 +862,18 @@ spec:
                           - type: integer
                           - type: string
                           maxLength: 64
-                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                           x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: 'must be a quantity of at least 0, like cpu:
+                              500m or memory: 2Gi'
+                            rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                              && !self.startsWith(''-'') && self.charAt(size(self)
+                              - 1) in ''0123456789.inumkMGTPE''.split('''')'
                         description: Requests are what the scheduler reserves.
                         maxProperties: 32
                         type: object
                     type: object
-                    x-kubernetes-validations:
-                    - fieldPath: .requests
-                      message: 'requests must be quantities of at least 0, like cpu:
-                        500m or memory: 2Gi'
-                      rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                        && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                        >= 0)'
-                    - fieldPath: .limits
-                      message: 'limits must be quantities of at least 0, like cpu:
-                        500m or memory: 2Gi'
-                      rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                        && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                        >= 0)'
-                    - fieldPath: .requests
-                      message: 'requests must not be above limits: lower the request
-                        or raise the limit'
-                      rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                        !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                        || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                        <= 0)'
                   schedule:
                     description: Schedule in the format of cron, like "0 3 * * *"
                       for each day at 3:00.
@@ -1420,8 +1412,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Limits are the most that the container can
                               use.
                             maxProperties: 32
@@ -1432,8 +1430,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Requests are what the scheduler reserves.
                             maxProperties: 32
                             type: object
@@ -1444,25 +1448,6 @@ spec:
                           rule: (!has(self.requests) || self.requests.all(name, name
                             in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
                             name in ['cpu', 'memory']))
-                        - fieldPath: .requests
-                          message: 'requests must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                            && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .limits
-                          message: 'limits must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                            && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .requests
-                          message: 'requests must not be above limits: lower the request
-                            or raise the limit'
-                          rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                            !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                            || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                            <= 0)'
                       tolerations:
                         description: Tolerations of the Pods. Not for workQueue.
                         items:
@@ -1973,8 +1958,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Limits are the most that the container can
                               use.
                             maxProperties: 32
@@ -1985,8 +1976,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Requests are what the scheduler reserves.
                             maxProperties: 32
                             type: object
@@ -1997,25 +1994,6 @@ spec:
                           rule: (!has(self.requests) || self.requests.all(name, name
                             in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
                             name in ['cpu', 'memory']))
-                        - fieldPath: .requests
-                          message: 'requests must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                            && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .limits
-                          message: 'limits must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                            && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .requests
-                          message: 'requests must not be above limits: lower the request
-                            or raise the limit'
-                          rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                            !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                            || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                            <= 0)'
                       tolerations:
                         description: Tolerations of the Pods. Not for workQueue.
                         items:
@@ -2537,8 +2515,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Limits are the most that the container can
                               use.
                             maxProperties: 32
@@ -2549,8 +2533,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Requests are what the scheduler reserves.
                             maxProperties: 32
                             type: object
@@ -2561,25 +2551,6 @@ spec:
                           rule: (!has(self.requests) || self.requests.all(name, name
                             in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
                             name in ['cpu', 'memory']))
-                        - fieldPath: .requests
-                          message: 'requests must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                            && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .limits
-                          message: 'limits must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                            && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .requests
-                          message: 'requests must not be above limits: lower the request
-                            or raise the limit'
-                          rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                            !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                            || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                            <= 0)'
                       tolerations:
                         description: Tolerations of the Pods. Not for workQueue.
                         items:
@@ -3096,8 +3067,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Limits are the most that the container can
                               use.
                             maxProperties: 32
@@ -3108,8 +3085,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Requests are what the scheduler reserves.
                             maxProperties: 32
                             type: object
@@ -3120,25 +3103,6 @@ spec:
                           rule: (!has(self.requests) || self.requests.all(name, name
                             in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
                             name in ['cpu', 'memory']))
-                        - fieldPath: .requests
-                          message: 'requests must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                            && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .limits
-                          message: 'limits must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                            && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .requests
-                          message: 'requests must not be above limits: lower the request
-                            or raise the limit'
-                          rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                            !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                            || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                            <= 0)'
                       tolerations:
                         description: Tolerations of the Pods. Not for workQueue.
                         items:
@@ -3664,8 +3628,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Limits are the most that the container can
                               use.
                             maxProperties: 32
@@ -3676,8 +3646,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Requests are what the scheduler reserves.
                             maxProperties: 32
                             type: object
@@ -3688,25 +3664,6 @@ spec:
                           rule: (!has(self.requests) || self.requests.all(name, name
                             in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
                             name in ['cpu', 'memory']))
-                        - fieldPath: .requests
-                          message: 'requests must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                            && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .limits
-                          message: 'limits must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                            && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .requests
-                          message: 'requests must not be above limits: lower the request
-                            or raise the limit'
-                          rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                            !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                            || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                            <= 0)'
                       tolerations:
                         description: Tolerations of the Pods. Not for workQueue.
                         items:
@@ -4343,8 +4300,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Limits are the most that the container can
                               use.
                             maxProperties: 32
@@ -4355,8 +4318,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Requests are what the scheduler reserves.
                             maxProperties: 32
                             type: object
@@ -4367,25 +4336,6 @@ spec:
                           rule: (!has(self.requests) || self.requests.all(name, name
                             in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
                             name in ['cpu', 'memory']))
-                        - fieldPath: .requests
-                          message: 'requests must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                            && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .limits
-                          message: 'limits must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                            && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .requests
-                          message: 'requests must not be above limits: lower the request
-                            or raise the limit'
-                          rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                            !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                            || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                            <= 0)'
                       tolerations:
                         description: Tolerations of the Pods. Not for workQueue.
                         items:
@@ -4897,8 +4847,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Limits are the most that the container can
                               use.
                             maxProperties: 32
@@ -4909,8 +4865,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Requests are what the scheduler reserves.
                             maxProperties: 32
                             type: object
@@ -4921,25 +4883,6 @@ spec:
                           rule: (!has(self.requests) || self.requests.all(name, name
                             in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
                             name in ['cpu', 'memory']))
-                        - fieldPath: .requests
-                          message: 'requests must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                            && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .limits
-                          message: 'limits must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                            && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .requests
-                          message: 'requests must not be above limits: lower the request
-                            or raise the limit'
-                          rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                            !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                            || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                            <= 0)'
                       tolerations:
                         description: Tolerations of the Pods. Not for workQueue.
                         items:
@@ -5471,8 +5414,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Limits are the most that the container can
                               use.
                             maxProperties: 32
@@ -5483,8 +5432,14 @@ spec:
                               - type: integer
                               - type: string
                               maxLength: 64
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity of at least 0, like cpu:
+                                  500m or memory: 2Gi'
+                                rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                                  && !self.startsWith(''-'') && self.charAt(size(self)
+                                  - 1) in ''0123456789.inumkMGTPE''.split('''')'
                             description: Requests are what the scheduler reserves.
                             maxProperties: 32
                             type: object
@@ -5495,25 +5450,6 @@ spec:
                           rule: (!has(self.requests) || self.requests.all(name, name
                             in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
                             name in ['cpu', 'memory']))
-                        - fieldPath: .requests
-                          message: 'requests must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                            && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .limits
-                          message: 'limits must be quantities of at least 0, like
-                            cpu: 500m or memory: 2Gi'
-                          rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                            && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                            >= 0)'
-                        - fieldPath: .requests
-                          message: 'requests must not be above limits: lower the request
-                            or raise the limit'
-                          rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                            !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                            || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                            <= 0)'
                       tolerations:
                         description: Tolerations of the Pods. Not for workQueue.
                         items:
@@ -5667,8 +5603,14 @@ spec:
                           - type: integer
                           - type: string
                           maxLength: 64
-                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                           x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: 'must be a quantity of at least 0, like cpu:
+                              500m or memory: 2Gi'
+                            rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                              && !self.startsWith(''-'') && self.charAt(size(self)
+                              - 1) in ''0123456789.inumkMGTPE''.split('''')'
                         description: Limits are the most that the container can use.
                         maxProperties: 32
                         type: object
@@ -5678,32 +5620,18 @@ spec:
                           - type: integer
                           - type: string
                           maxLength: 64
-                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                           x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: 'must be a quantity of at least 0, like cpu:
+                              500m or memory: 2Gi'
+                            rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                              && !self.startsWith(''-'') && self.charAt(size(self)
+                              - 1) in ''0123456789.inumkMGTPE''.split('''')'
                         description: Requests are what the scheduler reserves.
                         maxProperties: 32
                         type: object
                     type: object
-                    x-kubernetes-validations:
-                    - fieldPath: .requests
-                      message: 'requests must be quantities of at least 0, like cpu:
-                        500m or memory: 2Gi'
-                      rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                        && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                        >= 0)'
-                    - fieldPath: .limits
-                      message: 'limits must be quantities of at least 0, like cpu:
-                        500m or memory: 2Gi'
-                      rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                        && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                        >= 0)'
-                    - fieldPath: .requests
-                      message: 'requests must not be above limits: lower the request
-                        or raise the limit'
-                      rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                        !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                        || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                        <= 0)'
                 type: object
               hibernate:
                 description: Hibernate stops the server of a single-node Chroma. The
@@ -5868,8 +5796,13 @@ spec:
                       - type: integer
                       - type: string
                       maxLength: 64
-                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                      pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                       x-kubernetes-int-or-string: true
+                      x-kubernetes-validations:
+                      - message: 'must be a quantity of at least 0, like cpu: 500m
+                          or memory: 2Gi'
+                        rule: 'type(self) in [int] ? self >= 0 : self != '''' && !self.startsWith(''-'')
+                          && self.charAt(size(self) - 1) in ''0123456789.inumkMGTPE''.split('''')'
                     description: Limits are the most that the container can use.
                     maxProperties: 32
                     type: object
@@ -5879,32 +5812,17 @@ spec:
                       - type: integer
                       - type: string
                       maxLength: 64
-                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                      pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                       x-kubernetes-int-or-string: true
+                      x-kubernetes-validations:
+                      - message: 'must be a quantity of at least 0, like cpu: 500m
+                          or memory: 2Gi'
+                        rule: 'type(self) in [int] ? self >= 0 : self != '''' && !self.startsWith(''-'')
+                          && self.charAt(size(self) - 1) in ''0123456789.inumkMGTPE''.split('''')'
                     description: Requests are what the scheduler reserves.
                     maxProperties: 32
                     type: object
                 type: object
-                x-kubernetes-validations:
-                - fieldPath: .requests
-                  message: 'requests must be quantities of at least 0, like cpu: 500m
-                    or memory: 2Gi'
-                  rule: '!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name]))
-                    && quantity(string(self.requests[name])).compareTo(quantity(''0''))
-                    >= 0)'
-                - fieldPath: .limits
-                  message: 'limits must be quantities of at least 0, like cpu: 500m
-                    or memory: 2Gi'
-                  rule: '!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name]))
-                    && quantity(string(self.limits[name])).compareTo(quantity(''0''))
-                    >= 0)'
-                - fieldPath: .requests
-                  message: 'requests must not be above limits: lower the request or
-                    raise the limit'
-                  rule: '!has(self.requests) || !has(self.limits) || self.requests.all(name,
-                    !(name in self.limits) || !isQuantity(string(self.requests[name]))
-                    || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name])))
-                    <= 0)'
               service:
                 description: Service through which clients reach the server.
                 properties:
@@ -6042,11 +5960,12 @@ spec:
                       Size of the volume, like 10Gi. It is required in mode single-node, and must be above 0. It can grow if the StorageClass allows
                       expansion. It cannot shrink. If another tool enlarges the PVC, the PVC keeps that size.
                     maxLength: 64
-                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                    pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
                     - message: size must be a quantity above 0, like 10Gi
-                      rule: isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))
+                      rule: '!string(self).matches(''[eE][-+]?[0-9]{3}'') && isQuantity(string(self))
+                        && quantity(string(self)).isGreaterThan(quantity(''0''))'
                   source:
                     description: |-
                       Source fills the first volume from a backup before the server starts. It is ignored if the volume has data. Only its

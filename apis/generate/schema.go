@@ -19,6 +19,15 @@ const (
 	maxQuantities     = int64(32)
 )
 
+// quantityPattern accepts only what Kubernetes can parse, unlike the pattern of controller-tools. It also limits the exponent to two
+// digits, because parsing 1e-999999999 takes hours.
+const quantityPattern = `^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$`
+
+// amountRule refuses a negative request or limit, and explains an unknown unit like GB. It reads only the first and the last
+// character: before Kubernetes 1.34, the cost estimate ignores maxLength here, and refuses a rule that parses the quantities of a map.
+// It even charges 3 MB for "type(self) == int". So the admission policy chroma-resources compares requests with limits.
+const amountRule = `type(self) in [int] ? self >= 0 : self != '' && !self.startsWith('-') && self.charAt(size(self) - 1) in '0123456789.inumkMGTPE'.split('')`
+
 // parsed types of the API.
 type parsed struct {
 	parser *crd.Parser
@@ -61,7 +70,7 @@ func (p parsed) find(path, kind string) (*extv1.CustomResourceDefinition, error)
 // definition would not fit into the annotation of a client-side kubectl apply, 256 KiB.
 func tidy(node *extv1.JSONSchemaProps) {
 	if isQuantity(node) {
-		node.MaxLength = new(maxQuantityLength)
+		node.MaxLength, node.Pattern = new(maxQuantityLength), quantityPattern
 	}
 	// The API server checks formats and types before the rules, and its own errors do not say what to write.
 	if node.Format == "date-time" && len(node.XValidations) > 0 {
@@ -84,6 +93,9 @@ func tidy(node *extv1.JSONSchemaProps) {
 		tidy(node.AdditionalProperties.Schema)
 		if isQuantity(node.AdditionalProperties.Schema) {
 			node.MaxProperties = new(maxQuantities)
+			node.AdditionalProperties.Schema.XValidations = extv1.ValidationRules{{
+				Rule: amountRule, Message: "must be a quantity of at least 0, like cpu: 500m or memory: 2Gi",
+			}}
 		}
 	}
 }

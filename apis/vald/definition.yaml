@@ -88,8 +88,9 @@ spec:
                                 x-kubernetes-validations:
                                 - message: must be a quantity that is not negative,
                                     like 8 or 3920m
-                                  rule: isQuantity(self) && quantity(self).compareTo(quantity('0'))
-                                    >= 0
+                                  rule: '!self.matches(''[eE][-+]?[0-9]{3}'') && isQuantity(self)
+                                    && quantity(self).compareTo(quantity(''0'')) >=
+                                    0'
                               memory:
                                 description: Memory of the machine, like 32Gi.
                                 maxLength: 63
@@ -98,8 +99,9 @@ spec:
                                 x-kubernetes-validations:
                                 - message: must be a quantity that is not negative,
                                     like 32Gi
-                                  rule: isQuantity(self) && quantity(self).compareTo(quantity('0'))
-                                    >= 0
+                                  rule: '!self.matches(''[eE][-+]?[0-9]{3}'') && isQuantity(self)
+                                    && quantity(self).compareTo(quantity(''0'')) >=
+                                    0'
                               name:
                                 default: ""
                                 description: Name of the machine type, for information.

@@ -58,8 +58,13 @@ spec:
                       - type: integer
                       - type: string
                       maxLength: 64
-                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                      pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                       x-kubernetes-int-or-string: true
+                      x-kubernetes-validations:
+                      - message: 'must be a quantity of at least 0, like cpu: 500m
+                          or memory: 2Gi'
+                        rule: 'type(self) in [int] ? self >= 0 : self != '''' && !self.startsWith(''-'')
+                          && self.charAt(size(self) - 1) in ''0123456789.inumkMGTPE''.split('''')'
                     description: Limits are the most that the agent can use.
                     maxProperties: 32
                     type: object
@@ -69,8 +74,13 @@ spec:
                       - type: integer
                       - type: string
                       maxLength: 64
-                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                      pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
                       x-kubernetes-int-or-string: true
+                      x-kubernetes-validations:
+                      - message: 'must be a quantity of at least 0, like cpu: 500m
+                          or memory: 2Gi'
+                        rule: 'type(self) in [int] ? self >= 0 : self != '''' && !self.startsWith(''-'')
+                          && self.charAt(size(self) - 1) in ''0123456789.inumkMGTPE''.split('''')'
                     description: Requests are what the scheduler reserves.
                     maxProperties: 32
                     type: object

@@ -201,7 +201,7 @@ type Storage struct {
 	// Size of the volume, like 10Gi. It is required in mode single-node, and must be above 0. It can grow if the StorageClass allows
 	// expansion. It cannot shrink. If another tool enlarges the PVC, the PVC keeps that size.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule=`isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))`,message="size must be a quantity above 0, like 10Gi"
+	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('[eE][-+]?[0-9]{3}') && isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))`,message="size must be a quantity above 0, like 10Gi"
 	Size *resource.Quantity `json:"size,omitempty"`
 
 	// StorageClass of the PVC. Empty: the default class of the cluster. It cannot change.
@@ -236,10 +236,6 @@ type Storage struct {
 }
 
 // Resources of a container, like CPU and memory.
-//
-// +kubebuilder:validation:XValidation:rule=`!has(self.requests) || self.requests.all(name, isQuantity(string(self.requests[name])) && quantity(string(self.requests[name])).compareTo(quantity('0')) >= 0)`,message="requests must be quantities of at least 0, like cpu: 500m or memory: 2Gi",fieldPath=`.requests`
-// +kubebuilder:validation:XValidation:rule=`!has(self.limits) || self.limits.all(name, isQuantity(string(self.limits[name])) && quantity(string(self.limits[name])).compareTo(quantity('0')) >= 0)`,message="limits must be quantities of at least 0, like cpu: 500m or memory: 2Gi",fieldPath=`.limits`
-// +kubebuilder:validation:XValidation:rule=`!has(self.requests) || !has(self.limits) || self.requests.all(name, !(name in self.limits) || !isQuantity(string(self.requests[name])) || !isQuantity(string(self.limits[name])) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name]))) <= 0)`,message="requests must not be above limits: lower the request or raise the limit",fieldPath=`.requests`
 type Resources struct {
 	// Requests are what the scheduler reserves.
 	// +optional

@@ -106,13 +106,13 @@ type MachineResource struct {
 	// CPU of the machine, like 8 or 3920m.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=63
-	// +kubebuilder:validation:XValidation:rule="isQuantity(self) && quantity(self).compareTo(quantity('0')) >= 0",message="must be a quantity that is not negative, like 8 or 3920m"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('[eE][-+]?[0-9]{3}') && isQuantity(self) && quantity(self).compareTo(quantity('0')) >= 0",message="must be a quantity that is not negative, like 8 or 3920m"
 	CPU string `json:"cpu"`
 
 	// Memory of the machine, like 32Gi.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=63
-	// +kubebuilder:validation:XValidation:rule="isQuantity(self) && quantity(self).compareTo(quantity('0')) >= 0",message="must be a quantity that is not negative, like 32Gi"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('[eE][-+]?[0-9]{3}') && isQuantity(self) && quantity(self).compareTo(quantity('0')) >= 0",message="must be a quantity that is not negative, like 32Gi"
 	Memory string `json:"memory"`
 
 	// Storage of the machine, for information.
