@@ -19,6 +19,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // withToken sends a token with each request.
@@ -39,9 +40,10 @@ const wholeToken = "T0ken.s3cret~5b2e"
 
 // TestAccess protects a Chroma that has data with two lines of YAML, and then adds TLS. In both states, a tenant gets a token.
 func TestAccess(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 1)
 	if s.node == nil {
-		t.Skip("the test connects to the Pod from the node")
+		skip.CannotRun(t, "the test connects to the Pod from the node")
 	}
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")

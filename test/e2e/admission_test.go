@@ -11,6 +11,7 @@ import (
 // TestRefusedReplacement asks for Pods that the API server refuses because of a LimitRange, a quota and an admission policy.
 // The server and its data stay each time.
 func TestRefusedReplacement(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 1)
 	with := func(memory string) map[string]any {
 		return manifest("demo", "1.5.9", func(spec map[string]any) {

@@ -22,6 +22,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // newIndexed is a scene with the Chroma "demo" and 1,500 records. Chroma writes an index to its files after 1,000 records.
@@ -29,7 +30,7 @@ func newIndexed(t *testing.T, volumes int) *scene {
 	t.Helper()
 	s := newScene(t, volumes)
 	if s.node == nil {
-		t.Skip("the test changes volumes, which it does only on its own node")
+		skip.CannotRun(t, "the test changes volumes, which it does only on its own node")
 	}
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
@@ -91,9 +92,10 @@ func TestServerStartsWithoutAgent(t *testing.T) {
 
 // TestCrashingAgentStopsNoServer while clients work.
 func TestCrashingAgentStopsNoServer(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 1)
 	if s.node == nil {
-		t.Skip("the test kills processes, which it does only on its own node")
+		skip.CannotRun(t, "the test kills processes, which it does only on its own node")
 	}
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
@@ -122,6 +124,7 @@ func TestCrashingAgentStopsNoServer(t *testing.T) {
 
 // TestDeletedLogIsReported while the server runs. `chroma vacuum` lets Chroma delete the log, too.
 func TestDeletedLogIsReported(t *testing.T) {
+	overlap(t)
 	s := newIndexed(t, 1)
 	s.waitCondition("demo", "DataIntact", "True", "Intact")
 	pod := s.pod("demo").UID
@@ -135,6 +138,7 @@ func TestDeletedLogIsReported(t *testing.T) {
 
 // TestDeletedLogIsReportedBesideProxy, which must not end for it.
 func TestDeletedLogIsReportedBesideProxy(t *testing.T) {
+	overlap(t)
 	s := newIndexed(t, 1)
 	open := s.pod("demo").UID
 	s.kubectl("create", "secret", "generic", "demo-tokens", "--from-literal=app=T0ken.s3cret~5b2e")
@@ -161,6 +165,7 @@ func TestDeletedLogIsReportedBesideProxy(t *testing.T) {
 
 // TestNewVolumeWithoutLogIsNotProtected from its first start on.
 func TestNewVolumeWithoutLogIsNotProtected(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 1)
 	s.apply(manifest("demo", "1.5.9", func(spec map[string]any) { spec["storage"] = map[string]any{"size": "1Gi", "keepLog": false} }))
 	s.waitReady("demo", "1.5.9")
@@ -236,10 +241,10 @@ func (s *scene) whileStopped(name string, do func()) {
 // folderOf a Chroma's volume, or, without a name, of a volume that no PVC uses.
 func (s *scene) folderOf(name string) string {
 	s.Helper()
-	volumes := strings.Fields(s.kubectl("get", "pv", "-o", `jsonpath={range .items[*]}{.metadata.name}={.spec.claimRef.name}{"\n"}{end}`))
+	volumes := strings.Fields(s.kubectl("get", "pv", "-o", `jsonpath={range .items[*]}{.metadata.name}={.spec.claimRef.namespace}/{.spec.claimRef.name}{"\n"}{end}`))
 	for _, line := range volumes {
 		volume, pvc, _ := strings.Cut(line, "=")
-		if strings.HasPrefix(volume, s.unique) && (name == "" && pvc == "" || name != "" && pvc == chroma.PVCName(name)) {
+		if name == "" && pvc == "/" && strings.HasPrefix(volume, s.unique) || name != "" && pvc == s.namespace+"/"+chroma.PVCName(name) {
 			return filepath.Join(s.node.Folder(), "volumes", volume)
 		}
 	}

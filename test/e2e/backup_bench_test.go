@@ -1,10 +1,9 @@
-//go:build e2e && linux
+//go:build e2e && linux && bench
 
 package e2e
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"testing"
 	"time"
@@ -12,12 +11,13 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/test/bulk"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestMeasureBackup prints how long a backup of 1 GB and its restore take in Pods with the default limits. It sets no limit for the times.
 func TestMeasureBackup(t *testing.T) {
-	if os.Getenv("E2E_BENCH") == "" || world.node == nil {
-		t.Skip("make bench-backup runs this measurement on its own node")
+	if world.node == nil {
+		skip.CannotRun(t, "make bench-backup runs this measurement on its own node")
 	}
 	s := newScene(t, 2)
 	s.startStore()

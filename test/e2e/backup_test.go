@@ -12,6 +12,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 const backupPassword = "Rest1c.s3cret~41d"
@@ -21,7 +22,7 @@ const backupPassword = "Rest1c.s3cret~41d"
 func TestBackup(t *testing.T) {
 	s := newSceneIn(t, "apps", 3)
 	if s.node == nil {
-		t.Skip("the store for the backups runs on the node")
+		skip.CannotRun(t, "the store for the backups runs on the node")
 	}
 	s.startStore()
 	folder := s.createBackupSecret()

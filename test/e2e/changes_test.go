@@ -14,6 +14,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // vectura is the image of VecturaDB. It contains Chroma: the test only checks which product may open the data.
@@ -21,6 +22,7 @@ const vectura = "ghcr.io/vecturadb/vecturadb:1.0.0-preview.3"
 
 // TestProductChange upgrades Chroma to VecturaDB, and goes back with the annotation that allows it.
 func TestProductChange(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 1)
 	s.apply(manifest("demo", "1.5.0", nil))
 	s.waitReady("demo", "1.5.0")
@@ -50,6 +52,7 @@ func TestProductChange(t *testing.T) {
 
 // TestDowngrade goes back to a version of the same data format with one annotation, which is not enough for another format.
 func TestDowngrade(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 1)
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
@@ -133,7 +136,7 @@ const otherTemplate = "v0.1.1"
 func TestFunctionTemplate(t *testing.T) {
 	s := newScene(t, 1)
 	if s.node == nil {
-		t.Skip("the test pushes another function to the registry of its own node")
+		skip.CannotRun(t, "the test pushes another function to the registry of its own node")
 	}
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")

@@ -37,6 +37,7 @@ func (s *scene) waitGone(name string) {
 
 // TestDeletion deletes a Chroma with each policy and propagation. Kubernetes keeps or deletes the PVC as the policy says.
 func TestDeletion(t *testing.T) {
+	overlap(t)
 	cases := map[string]struct {
 		reason string
 		policy chroma.PVCDeletionPolicy
@@ -131,6 +132,7 @@ func TestRetainRightBefore(t *testing.T) {
 
 // TestNamespaceDeletion deletes a namespace with a Chroma that the admission policy protects. The policy does not block the namespace.
 func TestNamespaceDeletion(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 1)
 	s.apply(manifest("demo", "1.5.9", policy(chroma.PVCDelete)))
 	s.waitReady("demo", "1.5.9")
@@ -164,6 +166,7 @@ func TestNamespaceDeletion(t *testing.T) {
 
 // TestAdoption creates a deleted Chroma again. It uses the retained PVC and its version record.
 func TestAdoption(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 1)
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")

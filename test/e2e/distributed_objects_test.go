@@ -22,6 +22,7 @@ import (
 
 // TestDistributedObjects applies every object of every version in a dry run, with the permissions of Crossplane.
 func TestDistributedObjects(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 0)
 	config := rest.CopyConfig(s.config)
 	config.Impersonate = rest.ImpersonationConfig{UserName: "system:serviceaccount:" + crossplaneNamespace + ":crossplane"}

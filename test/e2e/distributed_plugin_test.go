@@ -13,10 +13,12 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestPluginDistributed operates a distributed Chroma with the plugin only, from its creation to its deletion.
 func TestPluginDistributed(t *testing.T) {
+	overlap(t, &nodePorts)
 	s := newScene(t, 0)
 	s.standIns()
 	version := distributed.Versions()[0]
@@ -78,6 +80,7 @@ func TestPluginDistributed(t *testing.T) {
 
 // TestPluginVersions upgrades a distributed Chroma to the next version, and goes back.
 func TestPluginVersions(t *testing.T) {
+	overlap(t, &nodePorts)
 	s := newScene(t, 0)
 	s.standIns()
 	s.makeBucket()
@@ -108,7 +111,7 @@ func TestPluginVersions(t *testing.T) {
 func (s *scene) standIns() {
 	s.Helper()
 	if s.node == nil {
-		s.Skip("the test components, Postgres and the S3 server need the node of the tests")
+		skip.CannotRun(s, "the test components, Postgres and the S3 server need the node of the tests")
 	}
 	s.startPostgres()
 	s.startStore()

@@ -23,6 +23,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 	"github.com/function-chroma/function-chroma/test/e2e/images"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // specification of a distributed Chroma that fits on a small machine.
@@ -62,9 +63,10 @@ func (s *scene) distributedManifest(version string) map[string]any {
 // TestDistributed runs a distributed Chroma with test components on a real Postgres and S3 server. It tests the checks, the order of the
 // tiers, an update, the MemberLists and both repairs.
 func TestDistributed(t *testing.T) {
+	overlap(t, &nodePorts)
 	s := newScene(t, 0)
 	if s.node == nil {
-		t.Skip("the test components, Postgres and the S3 server need the node of the tests")
+		skip.CannotRun(t, "the test components, Postgres and the S3 server need the node of the tests")
 	}
 	s.startPostgres()
 	stopStore := s.startStore()

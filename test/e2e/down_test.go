@@ -10,6 +10,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // Labels of the Pods of the system's parts.
@@ -25,7 +26,7 @@ func TestDeletionWhileDown(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := newScene(t, 2)
 			if s.node == nil {
-				t.Skip("the test stops components, which it does only on its own node")
+				skip.CannotRun(t, "the test stops components, which it does only on its own node")
 			}
 			s.apply(manifest("kept", "1.5.9", nil))
 			s.apply(manifest("gone", "1.5.9", policy(chroma.PVCDelete)))
@@ -60,7 +61,7 @@ func TestDeletionWhileDown(t *testing.T) {
 func TestRetainWhileDown(t *testing.T) {
 	s := newScene(t, 1)
 	if s.node == nil {
-		t.Skip("the test stops components, which it does only on its own node")
+		skip.CannotRun(t, "the test stops components, which it does only on its own node")
 	}
 	s.apply(manifest("demo", "1.5.9", policy(chroma.PVCDelete)))
 	s.waitReady("demo", "1.5.9")

@@ -76,6 +76,7 @@ func TestManualEdits(t *testing.T) {
 
 // TestUnschedulable creates a Chroma that no node can run. Its condition has the scheduler's message.
 func TestUnschedulable(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 1)
 	s.apply(manifest("demo", "1.5.9", func(spec map[string]any) { spec["nodeSelector"] = map[string]any{"disk": "ssd"} }))
 	s.wait("message of the scheduler", patience, func() (string, bool) {

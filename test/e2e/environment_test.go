@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/client-go/dynamic"
@@ -37,6 +38,8 @@ type environment struct {
 	plugin      sync.Once
 	pluginPath  string
 	pluginError error
+	// sharesVolumes is set once tests overlap: a PVC can then take a volume that another test has created.
+	sharesVolumes atomic.Bool
 	// command runs kubectl and other clients.
 	command func(ctx context.Context, name string, arguments ...string) *exec.Cmd
 }
@@ -126,6 +129,10 @@ func (e *environment) close() error {
 	var err error
 	if e.pluginPath != "" {
 		err = os.RemoveAll(filepath.Dir(e.pluginPath))
+	}
+	if e.node != nil && e.sharesVolumes.Load() { // A kept cluster must have no free volumes for the next run.
+		_, deleted := e.run(context.Background(), nil, "kubectl", "delete", "persistentvolumes", "--all", "--wait=false")
+		err = errors.Join(err, deleted)
 	}
 	if e.node != nil {
 		err = errors.Join(err, e.node.Close())

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // rounds of the faults: one, or as many as E2E_ROUNDS says.
@@ -28,7 +29,7 @@ func rounds(t *testing.T) int {
 // never be older than the running version.
 func TestFaults(t *testing.T) {
 	if world.node == nil {
-		t.Skip("the test kills components, which it does only on its own node")
+		skip.CannotRun(t, "the test kills components, which it does only on its own node")
 	}
 	faults := []struct {
 		name string

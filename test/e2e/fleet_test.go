@@ -2,10 +2,13 @@
 
 package e2e
 
-import "testing"
+import (
+	"testing"
+)
 
 // TestFleet upgrades the Chromas with a label. An image that does not exist stops the command at the first Chroma.
 func TestFleet(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 3)
 	for name, tier := range map[string]string{"a": "test", "b": "test", "other": "production"} {
 		object := manifest(name, "1.5.0", nil)

@@ -28,6 +28,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestGateway restarts a server while clients query and write without retries. No request may fail, and no write may arrive twice.
@@ -37,7 +38,7 @@ func TestGateway(t *testing.T) {
 		t.Fatalf("E2E_RESTARTS must be a positive number, like 20, not %q", os.Getenv("E2E_RESTARTS"))
 	}
 	if world.node == nil {
-		t.Skip("the clients connect from the node, and the test reads the volume")
+		skip.CannotRun(t, "the clients connect from the node, and the test reads the volume")
 	}
 	t.Run("TokensAndTLS", func(t *testing.T) {
 		g := newGuarded(newScene(t, 1))

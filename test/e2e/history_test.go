@@ -23,6 +23,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // books in the Chroma of TestHistory. Chroma writes its index after 1,000 writes, and the agent compacts only the writes in an index.
@@ -59,9 +60,10 @@ func bookOf(i int) book {
 
 // TestHistory finds and undoes a mistake with the plugin. Then it shortens the history, and erases the deleted records.
 func TestHistory(t *testing.T) {
+	overlap(t, &nodePorts)
 	s := newScene(t, 2)
 	if s.node == nil {
-		t.Skip("the store for the backups runs on the node, and the test reads the volume")
+		skip.CannotRun(t, "the store for the backups runs on the node, and the test reads the volume")
 	}
 	s.startStore()
 	s.createBackupSecret()

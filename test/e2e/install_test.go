@@ -15,7 +15,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -99,29 +101,51 @@ func (e *environment) pushImages(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	all := map[string]images.Image{
+	programs := map[string]images.Image{
 		"pause:1":                              images.Program(pause, nil),
 		"coredns:1":                            images.Program(filepath.Join(e.binaries, "coredns"), func(c *v1.Config) { c.User = "" }),
 		"crossplane/crossplane:" + coreVersion: images.Crossplane(filepath.Join(e.binaries, "crossplane-core"), filepath.Join(core, "cluster")),
 	}
+	all := map[string]v1.Image{}
+	for tag, program := range programs {
+		if all[tag], err = program.Build(); err != nil {
+			return err
+		}
+	}
 	for _, version := range chromaVersions() {
-		if all["chromadb/chroma:"+version], err = images.Chroma(ctx, version); err != nil {
+		if all["chromadb/chroma:"+version], err = chromaImage(ctx, version); err != nil {
 			return err
 		}
 	}
 	all["chromadb/chroma:latest"] = all["chromadb/chroma:1.5.9"] // Its version cannot be told.
 	all[strings.TrimPrefix(vectura, "ghcr.io/")] = all["chromadb/chroma:1.5.9"]
-	for name, from := range all {
-		image, err := from.Build()
-		if err != nil {
-			return err
-		}
-		if err := images.Push(ctx, image, cluster.Registry+"/"+name, e.node.Transport()); err != nil {
+	for tag, image := range all {
+		if err := images.Push(ctx, image, cluster.Registry+"/"+tag, e.node.Transport()); err != nil {
 			return err
 		}
 	}
 	e.logf("pushed %d images", len(all))
 	return nil
+}
+
+// chromaImage is from the repository in E2E_CHROMA_IMAGES, like the official one. Without it, the image has the server of Chroma's npm package.
+func chromaImage(ctx context.Context, version string) (v1.Image, error) {
+	if repository := os.Getenv("E2E_CHROMA_IMAGES"); repository != "" {
+		tag, err := name.NewTag(repository + ":" + version)
+		if err != nil {
+			return nil, fmt.Errorf("cannot read E2E_CHROMA_IMAGES: %w", err)
+		}
+		image, err := remote.Image(tag, remote.WithContext(ctx))
+		if err != nil {
+			return nil, fmt.Errorf("cannot pull Chroma %s from E2E_CHROMA_IMAGES: %w", version, err)
+		}
+		return image, nil
+	}
+	packaged, err := images.Chroma(ctx, version)
+	if err != nil {
+		return nil, err
+	}
+	return packaged.Build()
 }
 
 // installCrossplane with its own chart.

@@ -10,6 +10,7 @@ package e2e
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"os"
 	"os/signal"
@@ -37,6 +38,11 @@ func run(m *testing.M) int {
 	}
 	// An interrupt now ends this process. The supervisor then stops the cluster.
 	cancel()
+	// overlap limits the tests itself. With Go's limit, tests that wait for a lock would keep the others from starting.
+	flag.Parse()
+	if err := flag.Set("test.parallel", "100"); err != nil {
+		panic(err)
+	}
 	code := m.Run()
 	if err := world.close(); err != nil {
 		fmt.Fprintln(os.Stderr, err)

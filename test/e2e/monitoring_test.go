@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // prometheus listens on this address of the node.
@@ -27,9 +28,10 @@ const prometheus = "127.0.0.1:9090"
 // TestMonitoring runs Prometheus and kube-state-metrics with the files in examples/monitoring. Each query of the dashboard and of the alerts
 // must return data. test/monitoring tests when the alerts fire.
 func TestMonitoring(t *testing.T) {
+	overlap(t, &nodePorts, &valdOperator)
 	s := newScene(t, 1)
 	if _, err := exec.LookPath("prometheus"); err != nil || s.node == nil {
-		t.Skip("the test runs Debian's package prometheus on its own node")
+		skip.CannotRun(t, "the test runs Debian's package prometheus on its own node")
 	}
 	// The panels also show a backup, requests with tokens, a gateway, a memory limit, a refused change and a ValdOperatorRelease.
 	s.startStore()

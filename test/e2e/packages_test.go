@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // olderRelease has definitions that lack some fields of the status.
@@ -25,7 +26,7 @@ const olderRelease = "v0.0.1"
 func TestPackagesBack(t *testing.T) {
 	s := newScene(t, 2)
 	if s.node == nil {
-		t.Skip("the test pushes other definitions to the registry of its own node")
+		skip.CannotRun(t, "the test pushes other definitions to the registry of its own node")
 	}
 	s.apply(manifest("demo", "1.5.0", nil))
 	s.waitReady("demo", "1.5.0")

@@ -10,12 +10,14 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestPlan compares `upgrade plan` with the upgrade: the audit log must have the predicted writes in the same order.
 func TestPlan(t *testing.T) {
 	if world.node == nil {
-		t.Skip("the test needs the audit log of its own node")
+		skip.CannotRun(t, "the test needs the audit log of its own node")
 	}
 	s := newSceneIn(t, auditedNamespace, 1)
 	s.apply(manifest("demo", "1.5.0", nil))

@@ -80,6 +80,7 @@ func (s *scene) says(output string, texts ...string) {
 
 // TestPlugin operates a Chroma with the plugin only, from its creation to its deletion.
 func TestPlugin(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 2)
 	s.apply(manifest("demo", "1.4.1", nil))
 	s.says(s.chromaCommand(fine, "status", "demo", "-w"), "demo  Ready", "1.4.1")
@@ -181,6 +182,7 @@ func (s *scene) settledNow(name, version string) {
 
 // TestInstall checks the manifests of kubectl chroma install with a server-side dry run.
 func TestInstall(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 0)
 	program, err := s.pluginProgram(t.Context())
 	if err != nil {

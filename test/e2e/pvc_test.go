@@ -12,6 +12,7 @@ import (
 // TestPVCDeleted deletes the PVC of a running server. The server continues until a user deletes its Pod. No server starts on an empty PVC
 // until a user confirms it.
 func TestPVCDeleted(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 2)
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
@@ -43,6 +44,7 @@ func TestPVCDeleted(t *testing.T) {
 
 // TestSecondPod mounts the PVC in another Pod while the server is replaced.
 func TestSecondPod(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 1)
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
@@ -71,6 +73,7 @@ func TestSecondPod(t *testing.T) {
 
 // TestObjectDeleted deletes the Objects that manage the PVC and the version record.
 func TestObjectDeleted(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 1)
 	s.apply(manifest("demo", "1.5.9", policy(chroma.PVCDelete)))
 	s.waitReady("demo", "1.5.9")

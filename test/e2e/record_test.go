@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // losePod deletes the Pod, as a drained node does, and waits until the Pod is gone.
@@ -19,6 +20,7 @@ func (s *scene) losePod(name string) {
 
 // TestRollbackLasts after a user removes the annotation that allowed it.
 func TestRollbackLasts(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 1)
 	s.apply(manifest("demo", "1.5.0", nil))
 	s.waitReady("demo", "1.5.0")
@@ -37,6 +39,7 @@ func TestRollbackLasts(t *testing.T) {
 
 // TestMistypedTag is corrected without an annotation.
 func TestMistypedTag(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 1)
 	s.apply(manifest("demo", "1.5.0", nil))
 	s.waitReady("demo", "1.5.0")
@@ -57,7 +60,7 @@ func TestMistypedTag(t *testing.T) {
 func TestRestoredPVC(t *testing.T) {
 	s := newScene(t, 1)
 	if s.node == nil {
-		t.Skip("your own cluster may delete the volume with its PVC")
+		skip.CannotRun(t, "your own cluster may delete the volume with its PVC")
 	}
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")

@@ -12,6 +12,7 @@ import (
 
 // TestRefusals makes each kind of refused change. The running server continues.
 func TestRefusals(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 1)
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
@@ -71,6 +72,7 @@ func TestRefusals(t *testing.T) {
 
 // TestQuota refuses the Pod until the quota is raised.
 func TestQuota(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 1)
 	quota := map[string]any{
 		"apiVersion": "v1", "kind": "ResourceQuota", "metadata": map[string]any{"name": "none"},
@@ -92,6 +94,7 @@ func TestQuota(t *testing.T) {
 
 // TestManualImage changes the image of the Pod manually, and restores it.
 func TestManualImage(t *testing.T) {
+	overlap(t)
 	s := newScene(t, 1)
 	s.apply(manifest("demo", "1.5.0", nil))
 	s.waitReady("demo", "1.5.0")
@@ -122,54 +125,5 @@ func TestManualImage(t *testing.T) {
 	s.chromaCommand(fine, "incident", "declare", "demo", "--version", "1.5.9", "--yes")
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
-	s.verify("demo")
-}
-
-// TestWebhook changes every image of a Chroma to a mirror with an admission policy, as many companies do.
-func TestWebhook(t *testing.T) {
-	s := newScene(t, 1)
-	if s.node == nil {
-		t.Skip("your own cluster may not serve MutatingAdmissionPolicy")
-	}
-	name := s.namespace
-	policy := map[string]any{
-		"apiVersion": "admissionregistration.k8s.io/v1beta1", "kind": "MutatingAdmissionPolicy", "metadata": map[string]any{"name": name},
-		"spec": map[string]any{
-			"reinvocationPolicy": "Never", "failurePolicy": "Fail",
-			"matchConstraints": map[string]any{
-				"namespaceSelector": map[string]any{"matchLabels": map[string]any{"kubernetes.io/metadata.name": s.namespace}},
-				"resourceRules": []any{map[string]any{
-					"apiGroups": []any{""}, "apiVersions": []any{"v1"}, "resources": []any{"pods"}, "operations": []any{"CREATE"},
-				}},
-			},
-			"mutations": []any{map[string]any{"patchType": "JSONPatch", "jsonPatch": map[string]any{
-				"expression": `[JSONPatch{op: "replace", path: "/spec/containers/0/image", value: object.spec.containers[0].image.replace("docker.io/", "mirror.example.org/")}]`,
-			}}},
-		},
-	}
-	binding := map[string]any{
-		"apiVersion": "admissionregistration.k8s.io/v1beta1", "kind": "MutatingAdmissionPolicyBinding", "metadata": map[string]any{"name": name},
-		"spec": map[string]any{"policyName": name},
-	}
-	s.applyGlobal(policy)
-	s.applyGlobal(binding)
-	t.Cleanup(func() {
-		if _, err := s.run(contextOf(t), nil, "kubectl", "delete", "mutatingadmissionpolicy,mutatingadmissionpolicybinding", name); err != nil {
-			t.Error(err)
-		}
-	})
-	mirrored := strings.Replace(image("1.5.9"), "docker.io", "mirror.example.org", 1)
-	// The API server applies a new policy some moments after its creation.
-	time.Sleep(2 * time.Second)
-	s.apply(manifest("demo", "1.5.9", nil))
-	s.wait("Ready with the mirrored image", 2*time.Minute, func() (string, bool) { return s.settled("demo", mirrored) })
-	uid, version := s.pod("demo").UID, s.pod("demo").ResourceVersion
-	time.Sleep(5 * time.Second)
-	if pod := s.pod("demo"); pod == nil || pod.UID != uid {
-		t.Errorf("the function replaces the Pod because of the changed image")
-	} else if pod.ResourceVersion != version {
-		s.logf("TestWebhook: the Pod changed meanwhile, from %s to %s", version, pod.ResourceVersion)
-	}
-	s.write("demo")
 	s.verify("demo")
 }

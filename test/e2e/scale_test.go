@@ -22,8 +22,8 @@ import (
 // TestScale creates ever more Chromas with unschedulable Pods, each number in a namespace of its own, and prints the time, CPU and memory.
 // Crossplane must stay within the memory limit of its chart, and the steady state must have no writes.
 func TestScale(t *testing.T) {
-	// The only parallel test runs last. Deleting its Chromas keeps provider-kubernetes busy for minutes, and a later test would time out.
-	t.Parallel()
+	// Deleting its Chromas keeps provider-kubernetes busy for minutes, and a later test would time out.
+	runLast(t)
 	counts, set := os.LookupEnv("E2E_SCALE")
 	if !set {
 		counts = "10,100,300"

@@ -18,6 +18,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // The services that a distributed Chroma needs, with their credentials.
@@ -80,7 +81,7 @@ func (s *scene) startPostgres() {
 	s.Helper()
 	found, err := filepath.Glob("/usr/lib/postgresql/*/bin/initdb")
 	if err != nil || len(found) == 0 {
-		s.Skip("PostgreSQL is missing: install Debian's package postgresql")
+		skip.CannotRun(s, "PostgreSQL is missing: install Debian's package postgresql")
 	}
 	binaries := filepath.Dir(found[len(found)-1])
 	// In its own IPC namespace, the kernel removes its shared memory when it ends.

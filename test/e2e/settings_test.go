@@ -14,6 +14,7 @@ import (
 
 // TestSettings changes the labels and annotations of a running server, and lets another tool enlarge its PVC.
 func TestSettings(t *testing.T) {
+	overlap(t)
 	const key = "example.org/team"
 	s := newScene(t, 1)
 	s.kubectl("create", "serviceaccount", "chroma")

@@ -13,6 +13,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 	"github.com/function-chroma/function-chroma/test/e2e/images"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestExample applies the example in the README.
@@ -45,7 +46,7 @@ func TestExample(t *testing.T) {
 func TestImageSize(t *testing.T) {
 	s := newScene(t, 0)
 	if s.node == nil {
-		t.Skip("the test reads the registry of its own node")
+		skip.CannotRun(t, "the test reads the registry of its own node")
 	}
 	size, err := images.Size(t.Context(), cluster.Registry+"/function-chroma:"+release, s.node.Transport())
 	if err != nil {
@@ -112,7 +113,7 @@ func TestDataStays(t *testing.T) {
 func TestNodeRestart(t *testing.T) {
 	s := newScene(t, 1)
 	if s.node == nil {
-		t.Skip("the test restarts the node, which it does only on its own node")
+		skip.CannotRun(t, "the test restarts the node, which it does only on its own node")
 	}
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestVolumeSnapshot runs the commands of docs/backup.md during constant writes. The new Chroma has every write that was acknowledged before
@@ -21,7 +22,7 @@ import (
 func TestVolumeSnapshot(t *testing.T) {
 	s := newScene(t, 0)
 	if s.node == nil {
-		t.Skip("the test starts a CSI driver, which it does only on its own node")
+		skip.CannotRun(t, "the test starts a CSI driver, which it does only on its own node")
 	}
 	s.startCSI()
 	commands := s.documented("backup.md", "Volume snapshots")

@@ -8,6 +8,7 @@ import (
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestValdDelivery moves Vald to a second cluster and back. The old Vald stays until the new one is deployed and the command in the status
@@ -15,7 +16,7 @@ import (
 func TestValdDelivery(t *testing.T) {
 	s := newScene(t, 0)
 	if s.node == nil {
-		t.Skip("your own cluster has no second API server")
+		skip.CannotRun(t, "your own cluster has no second API server")
 	}
 	s.installValdRelease(s.config.Host)
 	s.kubectl("create", "role", "vald", "--verb=get,create,patch,update,delete", "--resource=valdreleases.vald.vdaas.org")

@@ -20,6 +20,7 @@ import (
 
 // TestPluginVald runs every command that supports ValdOperatorReleases.
 func TestPluginVald(t *testing.T) {
+	overlap(t, &valdOperator)
 	s := newScene(t, 0)
 	s.installValdRelease(s.config.Host)
 	search := s.valdManifest()

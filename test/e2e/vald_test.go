@@ -25,6 +25,7 @@ var (
 // TestVald generates a ValdRelease for each cluster, with the schema of Vald's definition. The function restores deleted and edited ValdReleases,
 // deletes those of removed clusters, and never changes those of other owners.
 func TestVald(t *testing.T) {
+	overlap(t, &valdOperator)
 	s := newScene(t, 0)
 	s.installValdRelease(s.config.Host)
 	search := s.valdManifest()

@@ -43,6 +43,9 @@ func (s *scene) makeVolumes(count int) {
 		if _, err := s.client.Resource(kindVolume.resource).Create(s.Context(), volume, metav1.CreateOptions{}); err != nil {
 			s.Fatalf("cannot create a volume: %v", err)
 		}
+		if s.sharesVolumes.Load() {
+			continue
+		}
 		s.Cleanup(func() {
 			ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 			defer cancel()

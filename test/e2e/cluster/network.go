@@ -43,31 +43,34 @@ func prepareNetwork(ctx context.Context) error {
 
 // DialContext opens a connection from the node's network, which has the IP addresses of Services and Pods. Names do not work.
 func (c *Cluster) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
-	type result struct {
-		conn net.Conn
-		err  error
-	}
-	done := make(chan result, 1)
-	go func() {
-		// The thread stays locked, so it ends with the goroutine. Another goroutine must not use the node's network.
-		runtime.LockOSThread()
-		conn, err := dialFrom(ctx, c.init, network, address)
-		done <- result{conn, err}
-	}()
-	r := <-done
-	return r.conn, r.err
+	return inNetworkOf(c.init, func() (net.Conn, error) { return (&net.Dialer{}).DialContext(ctx, network, address) })
 }
 
-func dialFrom(ctx context.Context, pid int, network, address string) (net.Conn, error) {
+// Listen on a free port of the node's loopback address, which the API server can reach.
+func (c *Cluster) Listen(ctx context.Context) (net.Listener, error) {
+	return inNetworkOf(c.init, func() (net.Listener, error) { return (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0") })
+}
+
+// inNetworkOf a process, open a socket. The socket stays in that network.
+func inNetworkOf[T any](pid int, open func() (T, error)) (socket T, err error) {
 	namespace, err := os.Open(fmt.Sprintf("/proc/%d/ns/net", pid))
 	if err != nil {
-		return nil, fmt.Errorf("cannot find the node's network: %w", err)
+		return socket, fmt.Errorf("cannot find the node's network: %w", err)
 	}
 	defer namespace.Close()
-	if err := unix.Setns(int(namespace.Fd()), unix.CLONE_NEWNET); err != nil {
-		return nil, fmt.Errorf("cannot enter the node's network: %w", err)
-	}
-	return (&net.Dialer{}).DialContext(ctx, network, address)
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		// The thread stays locked, so it ends with the goroutine. Another goroutine must not use the node's network.
+		runtime.LockOSThread()
+		if err = unix.Setns(int(namespace.Fd()), unix.CLONE_NEWNET); err != nil {
+			err = fmt.Errorf("cannot enter the node's network: %w", err)
+			return
+		}
+		socket, err = open()
+	}()
+	<-done
+	return socket, err
 }
 
 // Transport of HTTP clients in the node's network.

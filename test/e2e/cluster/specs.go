@@ -2,7 +2,9 @@
 
 package cluster
 
-import "path/filepath"
+import (
+	"path/filepath"
+)
 
 // Names of the components.
 const (
@@ -58,8 +60,6 @@ func specs(options Options) []spec {
 			"--proxy-client-cert-file=" + pki("front-proxy-client.crt"), "--proxy-client-key-file=" + pki("front-proxy-client.key"),
 			"--allow-privileged=true", "--event-ttl=1h",
 			"--audit-policy-file=" + in("audit.yaml"), "--audit-log-path=" + in("log/audit.log"),
-			// A test changes images with a MutatingAdmissionPolicy, as mutating webhooks do.
-			"--feature-gates=MutatingAdmissionPolicy=true", "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
 		}, common...)},
 		{name: controllerManager, program: binary(controllerManager), arguments: []string{
 			"--kubeconfig=" + pki("controller-manager.kubeconfig"), "--bind-address=127.0.0.1", "--use-service-account-credentials=true",
