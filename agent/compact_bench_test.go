@@ -21,6 +21,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // A subject of a benchmark is a server with one collection.
@@ -135,7 +136,7 @@ func (s *subject) watch(cpu float64) *exec.Cmd {
 	for file, limit := range limits {
 		group := filepath.Dir("/sys/fs/cgroup/" + file)
 		if err := os.MkdirAll(group, 0o750); err != nil {
-			s.Skipf("needs root for the limits of a container: %v", err)
+			skip.CannotRun(s, "needs root for the limits of a container: %v", err)
 		}
 		s.must(os.WriteFile("/sys/fs/cgroup/"+file, []byte(limit), 0o600))
 		s.must(os.WriteFile(group+"/cgroup.procs", []byte(strconv.Itoa(command.Process.Pid)), 0o600))

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func TestFailedBackupLeavesServerAlone(t *testing.T) {
@@ -228,7 +229,7 @@ func smallVolume(t testing.TB) string {
 	t.Helper()
 	folder := t.TempDir()
 	if output, err := exec.CommandContext(t.Context(), "mount", "-t", "tmpfs", "-o", "size=64k", "tmpfs", folder).CombinedOutput(); err != nil {
-		t.Skipf("cannot mount a small volume: %s", output)
+		skip.CannotRun(t, "cannot mount a small volume: %s", output)
 	}
 	t.Cleanup(func() { _ = exec.Command("umount", folder).Run() }) //nolint:noctx // The context of the test has ended.
 	return folder

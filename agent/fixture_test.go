@@ -14,7 +14,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
@@ -41,7 +40,6 @@ type fixture struct {
 
 func start(t testing.TB, records int) fixture {
 	t.Helper()
-	sample.Test(t)
 	program(t, "restic", "RESTIC")
 	f := fixture{TB: t, backups: server.FreeAddress(t), store: startStore(t), folder: t.TempDir(), password: filepath.Join(t.TempDir(), "password")}
 	f.knows(password)

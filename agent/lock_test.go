@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // waiting starts an init container of the next Pod, and returns when it says that it waits. The channel gets its end.
@@ -100,7 +101,7 @@ func TestInitContainersWaitForEachOther(t *testing.T) {
 // closed its database.
 func TestWatchKeepsItsLockUntilServerHasEnded(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		t.Skip("needs the list of sockets of Linux")
+		skip.CannotRun(t, "needs the list of sockets of Linux")
 	}
 	folder, message := t.TempDir(), filepath.Join(t.TempDir(), "message")
 	if err := os.WriteFile(message, nil, 0o600); err != nil {

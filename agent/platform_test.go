@@ -24,6 +24,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestBackupAndRestoreNeedNoKeys in their Secret. As with EKS Pod Identity, the Pod has a token, for which a service gives it the keys.
@@ -58,7 +59,7 @@ func inNetwork(t *testing.T, script string) bool {
 	}
 	script = "set -e; ip link set lo up; " + script
 	if output, err := exec.CommandContext(t.Context(), "unshare", "--net", "sh", "-c", script).CombinedOutput(); err != nil {
-		t.Skipf("needs Linux with IPv6, root, and the program ip: %v: %s", err, output)
+		skip.CannotRun(t, "needs Linux with IPv6, root, and the program ip: %v: %s", err, output)
 	}
 	test := exec.CommandContext(t.Context(), "unshare", "--net", "sh", "-c", script+`; exec "$@"`, "sh", os.Args[0], "-test.run=^"+t.Name()+"$")
 	test.Env = append(os.Environ(), inside+"=1")

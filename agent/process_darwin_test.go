@@ -1,8 +1,12 @@
 package main
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/function-chroma/function-chroma/test/skip"
+)
 
 func adoptOrphans(t testing.TB) {
 	t.Helper()
-	t.Skip("needs Linux to wait for the children of a killed process")
+	skip.CannotRun(t, "needs Linux to wait for the children of a killed process")
 }

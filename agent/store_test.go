@@ -10,6 +10,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/backup"
 	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // program of a test: test/tools/build.sh builds it, or a variable names it.
@@ -23,10 +24,7 @@ func program(t testing.TB, name, variable string) string {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(path); err != nil {
-		if os.Getenv("CI") == "true" {
-			t.Fatalf("%s does not name %s", variable, name)
-		}
-		t.Skipf("There is no %[1]s here: run test/tools/build.sh .cache/bin %[1]s, or name it in %[2]s.", name, variable)
+		skip.CannotRun(t, "there is no %[1]s: run test/tools/build.sh .cache/bin %[1]s, or name it in %[2]s", name, variable)
 	}
 	return path
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/test/mounted"
 	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // release of Chroma that the function runs by default.
@@ -30,8 +31,8 @@ var script string
 func TestJavaScriptClient(t *testing.T) {
 	chroma := server.Start(t, server.Require(t, release), server.Options{Volume: t.TempDir()})
 	modules, err := server.JavaScriptClient(t.Context())
-	if errors.Is(err, server.ErrUnavailable) && os.Getenv("CI") != "true" {
-		t.Skip(err)
+	if errors.Is(err, server.ErrUnavailable) {
+		skip.CannotRun(t, "%v", err)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
@@ -135,7 +134,6 @@ func TestCopyCountsWritesInTheLog(t *testing.T) {
 }
 
 func TestOnlyRestorableCopyIsGood(t *testing.T) {
-	sample.Test(t)
 	t.Parallel()
 	folder, _ := documents(t, server.Require(t, testVersion), false)
 	copied := &bytes.Buffer{}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
@@ -36,7 +35,7 @@ func TestNULCharacterIsNoDamage(t *testing.T) {
 func TestDamagedDatabaseIsLeftAlone(t *testing.T) {
 	t.Parallel()
 	program := server.Require(t, testVersion)
-	for table := range sample.Cases(map[string]bool{"segments": true, "embedding_metadata": true, "embedding_fulltext_search_data": true}) {
+	for table := range map[string]bool{"segments": true, "embedding_metadata": true, "embedding_fulltext_search_data": true} {
 		t.Run(table, func(t *testing.T) {
 			folder, _ := documents(t, program, true)
 			v, err := Open(t.Context(), folder)

@@ -9,7 +9,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
@@ -96,7 +95,6 @@ func TestKeep(t *testing.T) {
 }
 
 func TestFullVolumeGetsNoLog(t *testing.T) {
-	sample.Test(t)
 	program := server.Require(t, testVersion)
 	folder, occupy := smallVolume(t)
 	data, want := documents(t, program, false)
@@ -123,7 +121,6 @@ func TestFullVolumeGetsNoLog(t *testing.T) {
 
 // TestInterruptionDistrustsLog: the server has deleted entries, and the agent is killed right after it has switched that off.
 func TestInterruptionDistrustsLog(t *testing.T) {
-	sample.Test(t)
 	data, _ := documents(t, server.Require(t, testVersion), false)
 	interrupted := map[string]func(v *Volume, before state) error{
 		"Watch": func(v *Volume, _ state) error { return Keep(t.Context(), v.folder) },

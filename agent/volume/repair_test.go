@@ -12,7 +12,6 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server"
 )
 
@@ -20,7 +19,7 @@ import (
 func TestFailedBuildLosesNothing(t *testing.T) {
 	t.Parallel()
 	program := server.Require(t, testVersion)
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		file   string
 		damage func([]byte) []byte
 		aside  bool
@@ -31,7 +30,7 @@ func TestFailedBuildLosesNothing(t *testing.T) {
 			return text
 		}, false},
 		"TornIndexIsSetAside": {"link_lists.bin", func(text []byte) []byte { return text[:10] }, true},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			data, want := documents(t, program, false)
@@ -66,7 +65,6 @@ func TestFailedBuildLosesNothing(t *testing.T) {
 
 // TestWarningSurvivesInterruption between the write into the log and the report.
 func TestWarningSurvivesInterruption(t *testing.T) {
-	sample.Test(t)
 	t.Parallel()
 	folder, _ := documents(t, server.Require(t, testVersion), false)
 	must(t, os.Chtimes(filepath.Join(indexOf(t, folder), "index_metadata.pickle"), time.Time{}, time.Now().Add(-time.Hour)))
@@ -83,7 +81,6 @@ func TestWarningSurvivesInterruption(t *testing.T) {
 
 // TestOldVectorsAreNotHidden: the log has only the last vectors, and shows that the index has older ones.
 func TestOldVectorsAreNotHidden(t *testing.T) {
-	sample.Test(t)
 	t.Parallel()
 	folder, _ := documents(t, server.Require(t, testVersion), true)
 	execute(t, folder, `DELETE FROM embeddings_queue WHERE seq_id <= 100`)

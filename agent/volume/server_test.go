@@ -22,7 +22,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
@@ -255,7 +254,6 @@ func compareContent(t *testing.T, program server.Program, folder string, want ma
 
 // TestDamagedIndexIsBuiltAgain kills the repair at random moments, and repeats it.
 func TestDamagedIndexIsBuiltAgain(t *testing.T) {
-	sample.Test(t)
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	names := []string{"intact"}
@@ -301,7 +299,6 @@ func TestDamagedIndexIsBuiltAgain(t *testing.T) {
 
 // TestDamageWithoutLogLosesNoDocuments: the server answers requests to a collection whose vectors are lost, and does not crash.
 func TestDamageWithoutLogLosesNoDocuments(t *testing.T) {
-	sample.Test(t)
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	folder, _, want := writeData(t, program, false, []string{"damaged", "intact"})
@@ -349,7 +346,6 @@ func TestDamageWithoutLogLosesNoDocuments(t *testing.T) {
 
 // TestBlockedIndexAnswersWithErrors: the server must neither build the index nor crash.
 func TestBlockedIndexAnswersWithErrors(t *testing.T) {
-	sample.Test(t)
 	t.Parallel()
 	versions := []string{testVersion, "1.1.1"}
 	if testing.Short() {
@@ -375,7 +371,6 @@ func TestBlockedIndexAnswersWithErrors(t *testing.T) {
 }
 
 func TestIntactIndexCompletesTheLog(t *testing.T) {
-	sample.Test(t)
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	folder, _, want := writeData(t, program, false, []string{"plain", "cosine"})
@@ -407,7 +402,6 @@ func TestIntactIndexCompletesTheLog(t *testing.T) {
 
 // TestCompletedLogRestoresIndex: the index is damaged, but it has the only copy of some vectors.
 func TestCompletedLogRestoresIndex(t *testing.T) {
-	sample.Test(t)
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	folder, want := documents(t, program, true)
@@ -435,7 +429,6 @@ func TestCompletedLogRestoresIndex(t *testing.T) {
 
 // TestIgnoredAdditionIsNotTrusted: Chroma ignores the addition of an existing record, but the log has its vector.
 func TestIgnoredAdditionIsNotTrusted(t *testing.T) {
-	sample.Test(t)
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	folder, want := documents(t, program, false)
@@ -476,7 +469,6 @@ func changeVectors(t *testing.T, index string, first int) {
 }
 
 func TestPrepare(t *testing.T) {
-	sample.Test(t)
 	program := server.Require(t, testVersion)
 	folder, _, want := writeData(t, program, false, []string{"first", "second"})
 	here, there := Host{Boot: "a", PVC: "1"}, Host{Boot: "b", PVC: "1"}

@@ -1,8 +1,12 @@
 package volume
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/function-chroma/function-chroma/test/skip"
+)
 
 func mountSmall(t *testing.T, _ string) {
 	t.Helper()
-	t.Skip("needs Linux to mount a small file system")
+	skip.CannotRun(t, "needs Linux to mount a small file system")
 }

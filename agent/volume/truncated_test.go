@@ -8,12 +8,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server"
 )
 
 func TestTruncatedDatabaseKeepsIndex(t *testing.T) {
-	sample.Test(t)
 	data, _ := documents(t, server.Require(t, testVersion), true)
 	info, err := os.Stat(filepath.Join(data, Database))
 	must(t, err)

@@ -7,14 +7,12 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
 
 // TestUnbuiltIndexKeepsLog: only the log has some vectors, until the memory limit is large enough to build the index.
 func TestUnbuiltIndexKeepsLog(t *testing.T) {
-	sample.Test(t)
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	data, _ := documents(t, program, true)

@@ -12,7 +12,6 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
@@ -97,7 +96,7 @@ func TestUnknownIndexIsLeftAlone(t *testing.T) {
 			must(t, os.Rename(filepath.Join(index, "index_metadata.pickle"), filepath.Join(index, "ids.bin")))
 		},
 	}
-	for name, change := range sample.Cases(cases) {
+	for name, change := range cases {
 		t.Run(name, func(t *testing.T) {
 			folder, _ := documents(t, program, true)
 			index := indexOf(t, folder)

@@ -13,7 +13,6 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/finding"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/wire"
 )
 
@@ -280,7 +279,6 @@ func (c *cluster) forbidden(role string) bool {
 
 // Meanwhile at least each second reconciliation writes the status.
 func TestRefusedRestartIsTriedAgain(t *testing.T) {
-	sample.Test(t)
 	cases := map[string]struct {
 		component string
 		fail      func(*cluster)

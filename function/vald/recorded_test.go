@@ -18,6 +18,7 @@ import (
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/vald/config"
+	"github.com/function-chroma/function-chroma/test/recordings"
 )
 
 // A recording of what the Vald Operator v1.8.0 built.
@@ -165,7 +166,7 @@ func isZero(value any) bool {
 
 // TestBuildEqualsRecordings holds Build against what the Vald Operator built.
 func TestBuildEqualsRecordings(t *testing.T) {
-	folders, err := filepath.Glob(filepath.Join(shared(t), "cases", "*"))
+	folders, err := filepath.Glob(filepath.Join(recordings.Folder(t), "vald", "cases", "*"))
 	if err != nil || len(folders) == 0 {
 		t.Fatalf("no recordings: %v", err)
 	}

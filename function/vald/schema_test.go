@@ -18,6 +18,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/vald/config"
 	"github.com/function-chroma/function-chroma/function/vald/release"
+	"github.com/function-chroma/function-chroma/test/recordings"
 	"github.com/function-chroma/function-chroma/test/valdrelease"
 )
 
@@ -73,7 +74,7 @@ func conforms(manifest map[string]any) error {
 
 func TestAPIServerAcceptsRecordedReleases(t *testing.T) {
 	server := newAPIServer(t)
-	folders, err := filepath.Glob(filepath.Join(shared(t), "cases", "*"))
+	folders, err := filepath.Glob(filepath.Join(recordings.Folder(t), "vald", "cases", "*"))
 	if err != nil || len(folders) == 0 {
 		t.Fatalf("no recordings: %v", err)
 	}
@@ -233,7 +234,7 @@ func FuzzBuild(f *testing.F) {
 	f.Fuzz(func(t *testing.T, raw []byte, perNode int64, ratio float64) {
 		var vor valdv1.ValdOperatorRelease
 		if err := json.Unmarshal(raw, &vor); err != nil {
-			t.Skip("no ValdOperatorRelease")
+			return
 		}
 		with := config.New()
 		with.NodePool.AgentPodsPerNode, with.PersistentVolume.BufferRatio = perNode, ratio

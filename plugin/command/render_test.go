@@ -9,11 +9,9 @@ import (
 
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/test/fixture"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 func TestRenderExamples(t *testing.T) {
-	sample.Test(t)
 	examples, err := filepath.Glob("../../examples/*.yaml")
 	if err != nil || len(examples) == 0 {
 		t.Fatalf("no examples: %v", err)

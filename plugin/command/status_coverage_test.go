@@ -8,7 +8,6 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/test/fixture"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // unseen are the reasons of the main conditions that no scenario shows, each with the explanation.
@@ -29,7 +28,6 @@ func unseen() map[finding.Reason]string {
 
 // TestEveryReasonHasAScenario finds reasons that users can meet and that no golden file shows.
 func TestEveryReasonHasAScenario(t *testing.T) {
-	sample.Test(t)
 	shown := []finding.ConditionType{
 		finding.ServerReady, finding.UpgradeBlocked, finding.WaitingClusterCreate, finding.WaitingCreateVrs, finding.ValdCompleted,
 	}

@@ -19,7 +19,6 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/fixture"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 const (
@@ -120,7 +119,7 @@ func (f fleet) apply(want outcome, args ...string) fixture.Result {
 }
 
 func TestFleetUpgradesOneFirstAndThenInParallel(t *testing.T) {
-	for variant, claims := range sample.Cases(map[string]bool{"Composites": false, "Claims": true}) {
+	for variant, claims := range map[string]bool{"Composites": false, "Claims": true} {
 		t.Run(variant, func(t *testing.T) {
 			names := []string{"one/a", "one/b", "two/a", "two/b"}
 			f := newFleet(t, claims, names...)
@@ -161,7 +160,7 @@ func TestFleetStopsAtFailureAndContinuesAfterFix(t *testing.T) {
 			})
 		}},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			f := newFleet(t, false, "one/a", "one/b")
 			f.CatchUp()
@@ -220,7 +219,7 @@ func TestFleetChecksAgain(t *testing.T) {
 			outcome{exit.Fine, []string{"one/a Upgraded", "one/b Upgraded", "one/c Upgraded"}, names},
 		},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			f := newFleet(t, false, names...)
 			f.once(func() bool { return f.isChanged(tc.during) }, func() { tc.do(f) })
@@ -275,7 +274,7 @@ func TestFleetChecksInterruptedUpgrade(t *testing.T) {
 			outcome{Code: exit.Unhealthy, States: []string{"one/a Failed CrashLoopBackOff", "one/b Pending"}},
 		},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			f := newFleet(t, false, "one/a", "one/b")
 			f.once(func() bool { return tc.interruptWhen(f, "one/a") }, func() { f.Server.Interrupt() })
@@ -292,10 +291,10 @@ func TestFleetChecksInterruptedUpgrade(t *testing.T) {
 // TestFleetWaitsBesideUnreadyServer: the new server of one/b ends, and is never ready again. The place of one/c stays free.
 func TestFleetWaitsBesideUnreadyServer(t *testing.T) {
 	const other = "ghcr.io/chroma-core/chroma:"
-	for name, trouble := range sample.Cases(map[string]func(fleet){
+	for name, trouble := range map[string]func(fleet){
 		"Restarts": func(f fleet) { f.CrashPod("one", "b-1", 1, false) },
 		"PodFails": func(f fleet) { f.EvictPod("one", "b-1", "Failed") },
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFleet(t, false, "one/a", "one/c", "one/d")
 			f.add("one/b", "kubectl-edit", "image: '"+other+"1.5.8'")
@@ -404,7 +403,7 @@ func TestFleetMeetsOtherChanges(t *testing.T) {
 			want: outcome{exit.Error, []string{"one/a Failed Error", "two/b Pending"}, nil},
 		},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			f := newFleet(t, false, both...)
 			f.CatchUp()
@@ -455,7 +454,6 @@ func mixedFleet(t *testing.T) fleet {
 }
 
 func TestMixedFleet(t *testing.T) {
-	sample.Test(t)
 	f := mixedFleet(t)
 	apply := []string{"upgrade", "apply", "--image", "1.5.9", "--check-registry=false"}
 	// Only the last command changes the cluster.

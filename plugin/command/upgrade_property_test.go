@@ -20,7 +20,6 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
 	"github.com/function-chroma/function-chroma/test/fixture"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 const vectura = "ghcr.io/vecturadb/vecturadb:"
@@ -160,7 +159,6 @@ func disagree(check v1.UpgradeCheck, function v1.Condition) string {
 
 // TestCheckGivesReasonOfFunction asks the plugin first, and then does it in the cluster.
 func TestCheckGivesReasonOfFunction(t *testing.T) {
-	sample.Test(t)
 	met := map[string]int{}
 	rapid.Check(t, func(rt *rapid.T) {
 		w := story(rt)

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/function-chroma/function-chroma/plugin/exit"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 const (
@@ -84,7 +85,7 @@ func TestReadFollowsLinkToFolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := os.Symlink(folder, link); err != nil {
-		t.Skip(err)
+		skip.CannotRun(t, "%v", err)
 	}
 	if objects, err := Read(nil, false, link); err != nil || len(objects) != 1 || objects[0].Source != filepath.Join(link, "one.yaml") {
 		t.Errorf("want one object, got %v, %v", objects, err)

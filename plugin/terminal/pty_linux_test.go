@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // pseudo is a terminal of 40 columns and 5 rows: what is written to it, and how a user sees it.
@@ -14,7 +16,7 @@ func pseudo(t *testing.T) (written, seen *os.File) {
 	t.Helper()
 	seen, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0)
 	if err != nil {
-		t.Skipf("this machine has no pseudo terminals: %v", err)
+		skip.CannotRun(t, "this machine has no pseudo terminals: %v", err)
 	}
 	t.Cleanup(func() { _ = seen.Close() })
 	fd := int(seen.Fd())

@@ -30,6 +30,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/fixture"
 	"github.com/function-chroma/function-chroma/test/mounted"
 	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 //go:embed application.mjs
@@ -49,8 +50,8 @@ tls.connect = (options, ...rest) => {
 func TestApplicationsNeedOnlyTheirSecret(t *testing.T) {
 	program := server.Require(t, "1.5.9")
 	modules, err := server.LangChain(t.Context())
-	if errors.Is(err, server.ErrUnavailable) && os.Getenv("CI") != "true" {
-		t.Skip(err)
+	if errors.Is(err, server.ErrUnavailable) {
+		skip.CannotRun(t, "%v", err)
 	}
 	if err != nil {
 		t.Fatal(err)

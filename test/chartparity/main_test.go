@@ -12,6 +12,8 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/test/chartparity/comparison"
+	"github.com/function-chroma/function-chroma/test/recordings"
+	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 func TestEditConfig(t *testing.T) {
@@ -61,16 +63,9 @@ func TestEditConfig(t *testing.T) {
 
 // TestRecorded takes what Helm printed for recorded Chromas, so that chart-parity judges by the real thing.
 func TestRecorded(t *testing.T) {
-	folder := os.Getenv("CHROMA_SHARED")
-	if folder == "" {
-		folder = filepath.Join("..", "..", "..", "shared")
-	}
-	cases, err := filepath.Glob(filepath.Join(folder, "chart", "*", "cases", "*"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(cases) == 0 {
-		t.Skip("the output of Helm for recorded Chromas is not here; set CHROMA_SHARED to its folder")
+	cases, err := filepath.Glob(filepath.Join(recordings.Folder(t), "chart", "*", "cases", "*"))
+	if err != nil || len(cases) == 0 {
+		t.Fatalf("no recorded output of Helm: %v", err)
 	}
 	for _, path := range cases {
 		t.Run(filepath.Base(filepath.Dir(filepath.Dir(path)))+"/"+filepath.Base(path), func(t *testing.T) {

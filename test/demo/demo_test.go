@@ -8,7 +8,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/plugin/terminal"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server"
 )
 
@@ -32,7 +31,6 @@ func (o *outputs) of(command string) string {
 
 // TestDemo plays the whole demo, and draws the picture of the README from its output.
 func TestDemo(t *testing.T) {
-	sample.Test(t)
 	server.Require(t, version)
 	t.Chdir("../..")
 	shown := &outputs{}

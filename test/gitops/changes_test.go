@@ -20,7 +20,6 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/workloads"
 )
 
@@ -116,7 +115,7 @@ func TestChangeIsProgressingUntilItsEnd(t *testing.T) {
 		}},
 		"Distributed": {distributed, []change{{"upgrade", "52ce844", []string{"distributed", "version"}, healthy}}},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, tc.manifest, false)
 			for _, c := range append([]change{{name: "creation", end: healthy}}, tc.changes...) {
@@ -171,7 +170,7 @@ func TestHealthAfterFailures(t *testing.T) {
 			w.edit(repository+"1.5.9", "image")
 		}},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		for variant, claims := range map[string]bool{"Composite": false, "Claim": true} {
 			t.Run(name+"/"+variant, func(t *testing.T) {
 				w := newWorld(t, singleNode, claims)
@@ -205,7 +204,7 @@ func TestChangeWithoutFunction(t *testing.T) {
 		"FunctionFails":        {stop: breakInput, want: verdict{degraded, progressing, "ReconcileError"}},
 		"FunctionFailsOfClaim": {claims: true, stop: breakInput, want: verdict{degraded, progressing, "FatalError"}},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, singleNode, tc.claims)
 			must(t, w.Settle(steps))

@@ -15,7 +15,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/test/fixture"
 	"github.com/function-chroma/function-chroma/test/releases"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // tools that judge the same objects.
@@ -104,7 +103,7 @@ func TestHealthOfScenarios(t *testing.T) {
 		"vald-not-deployed": both(degraded, "Failed"),
 	}
 	with := newTools(t)
-	for name, want := range sample.Cases(cases) {
+	for name, want := range cases {
 		t.Run(name, func(t *testing.T) {
 			if diff := gocmp.Diff(want, with.judge(t, fixture.Load(t, name), "demo")); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)

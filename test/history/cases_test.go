@@ -16,7 +16,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
 
@@ -52,7 +51,7 @@ func TestDataOfChroma0IsProtected(t *testing.T) {
 	for _, file := range files {
 		archives[filepath.Base(file)] = file
 	}
-	for name, archive := range sample.Cases(archives) {
+	for name, archive := range archives {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := adopt(t, archive)
@@ -72,13 +71,13 @@ func TestDataOfChroma0IsProtected(t *testing.T) {
 }
 
 func TestIndexOfChroma0Stays(t *testing.T) {
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		archive string
 		added   int
 	}{
 		"PickleOfPython":    {"0.6.3-added", 1},
 		"GapsWrittenByRust": {"0.6.3-readd", 1100},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := adopt(t, "testdata/"+tc.archive+".tar.gz")
@@ -95,7 +94,7 @@ func TestIndexOfChroma0Stays(t *testing.T) {
 
 // TestIndexThatWasSetAsideComesBack: the agent of 8ec12a0e took the index of Chroma 0.6 for damaged, and clients went on writing.
 func TestIndexThatWasSetAsideComesBack(t *testing.T) {
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		archive string
 		keepLog bool
 	}{
@@ -103,7 +102,7 @@ func TestIndexThatWasSetAsideComesBack(t *testing.T) {
 		"Gaps":           {"0.6.3-readd", true},
 		// The updates are lost with the log, so the old vectors of these records must not come back.
 		"LogDeleted": {"0.6.3-added", false},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := adopt(t, "testdata/"+tc.archive+".tar.gz")

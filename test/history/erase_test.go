@@ -24,7 +24,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
 
@@ -153,7 +152,7 @@ func (l leak) fill() {
 
 func TestErasureLeavesNoDeletedData(t *testing.T) {
 	t.Parallel()
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		version string
 		keepLog bool
 		// write the secrets, and make sure that the files have them.
@@ -184,7 +183,7 @@ func TestErasureLeavesNoDeletedData(t *testing.T) {
 			_, err := volume.Rewind(l.t.Context(), l.folder, volume.Moment{At: at})
 			must(l.t, err)
 		}},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			l := newLeak(t, tc.version, tc.keepLog)
@@ -216,7 +215,6 @@ func TestErasureLeavesNoDeletedData(t *testing.T) {
 
 func TestErasureRemovesFoldersOnlyOnRequest(t *testing.T) {
 	t.Parallel()
-	sample.Test(t)
 	l := newLeak(t, "1.5.9", true)
 	l.fill()
 	index := filepath.Join(l.folder, l.segments()["default_tenant/default_database/cosine"])
@@ -299,7 +297,6 @@ func eraseUntilKilled(t *testing.T, folder string, step int, later time.Duration
 
 func TestKilledErasureLosesNothing(t *testing.T) {
 	t.Parallel()
-	sample.Test(t)
 	l := newLeak(t, "1.5.9", true)
 	l.fill()
 	l.prepare(l.folder)

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // rules of the alerts.
@@ -55,11 +57,8 @@ func alerts(t *testing.T) (found rules) {
 func program(t *testing.T, name string) string {
 	t.Helper()
 	path, err := exec.LookPath(name)
-	if err != nil && os.Getenv("CI") == "" {
-		t.Skipf("there is no %s: apt-get install prometheus", name)
-	}
 	if err != nil {
-		t.Fatal(err)
+		skip.CannotRun(t, "there is no %s: apt-get install prometheus", name)
 	}
 	return path
 }

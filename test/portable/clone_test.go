@@ -7,13 +7,15 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // tracked files of the repository, relative to its root. A clone has only these.
 func tracked(t *testing.T, patterns ...string) []string {
 	t.Helper()
 	if _, err := os.Stat(filepath.Join(root(t), ".git")); err != nil {
-		t.Skip("needs a clone of the repository")
+		skip.CannotRun(t, "needs a clone of the repository")
 	}
 	// In CI, the clone can belong to another user.
 	list := exec.CommandContext(t.Context(), "git", append([]string{"-c", "safe.directory=" + root(t), "-C", root(t), "ls-files", "-z", "--"}, patterns...)...)
@@ -59,9 +61,7 @@ func run(t *testing.T, folder string, variables []string, words ...string) strin
 // TestPluginInstallsFromClone with the command in docs/install.md. The clone has the uncommitted changes too. With -trimpath in GOFLAGS,
 // as in CI, all packages come from the build cache.
 func TestPluginInstallsFromClone(t *testing.T) {
-	if testing.Short() {
-		t.Skip("It builds the plugin.")
-	}
+	skip.Slow(t)
 	clone, programs, home := filepath.Join(t.TempDir(), "another folder"), t.TempDir(), t.TempDir()
 	for _, file := range tracked(t) {
 		write(t, filepath.Join(clone, file), read(t, root(t), file))

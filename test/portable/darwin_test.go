@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"golang.org/x/tools/go/packages"
+
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // root of the module.
@@ -25,9 +27,7 @@ func root(t *testing.T) string {
 // TestCodeCompilesOnMacOS checks the types of all packages and tests. Compiling the dependencies for another system takes minutes, so
 // it reads only their declarations. Only the processor differs on an Intel Mac, and Linux checks the code for amd64.
 func TestCodeCompilesOnMacOS(t *testing.T) {
-	if testing.Short() {
-		t.Skip("It reads the sources of all dependencies.")
-	}
+	skip.Slow(t)
 	own := root(t) + string(filepath.Separator)
 	loaded, err := packages.Load(&packages.Config{
 		Context: t.Context(), Dir: own, Tests: true, Env: append(os.Environ(), "GOOS=darwin", "GOARCH=arm64", "CGO_ENABLED=0"),

@@ -20,7 +20,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 const tokensSecret = "demo-tokens"
@@ -121,13 +120,13 @@ func TestEndpointFollowsServingPod(t *testing.T) {
 		withAccess(c)
 		c.Spec.Access.TLSSecret = &chroma.SecretReference{Name: "demo-tls"}
 	}
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		from, to func(*chroma.Chroma)
 		want     []string
 	}{
 		"TLSAdded":   {from: withAccess, to: withTLS, want: []string{plain, secure}},
 		"TLSRemoved": {from: withTLS, want: []string{secure, plain}},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
 			w.addSecret("demo-tokens")
@@ -177,7 +176,7 @@ func TestNoServerIsOpen(t *testing.T) {
 			},
 		},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
 			w.apply(chromaOf("demo", image158, nil))

@@ -14,12 +14,11 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // TestPredictedRefusalKeepsRunningPod until the namespace allows the new Pod.
 func TestPredictedRefusalKeepsRunningPod(t *testing.T) {
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		rule   func(most string) *unstructured.Unstructured
 		memory string
 		says   []string
@@ -31,7 +30,7 @@ func TestPredictedRefusalKeepsRunningPod(t *testing.T) {
 		"LimitRange": {memoryRange, "2Gi", []string{
 			"maximum memory usage per Container is 1Gi, but limit is 2Gi", "kubectl describe limitrange/memory -n default",
 		}},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
 			w.apply(tc.rule("1Gi"), chromaOf("demo", image158, withMemory("1Gi")))

@@ -9,7 +9,6 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/previous"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 func TestForeignPVCIsUnchanged(t *testing.T) {
@@ -23,7 +22,7 @@ func TestForeignPVCIsUnchanged(t *testing.T) {
 		"OfAnother":     {reason: "Of another Chroma.", labels: map[string]any{chroma.LabelChroma: "other", chroma.LabelManagedBy: chroma.ManagedByOperator}},
 		"ByAnotherTool": {reason: "Made by something else.", labels: map[string]any{chroma.LabelChroma: "demo", chroma.LabelManagedBy: "Helm"}},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
 			w.apply(foreign(tc.labels, map[string]any{chroma.AnnotationDataVersion: "1.5.8"}))

@@ -12,7 +12,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // restart the server, and return how long it was not ready.
@@ -29,9 +28,9 @@ func (w *world) restart() time.Duration {
 func (w *world) hasAgent() bool { return len(w.pod("demo").Spec.InitContainers) > 0 }
 
 func TestServerStartsWithoutBrokenAgent(t *testing.T) {
-	for name, fault := range sample.Cases(map[string]simulator.ImageFault{
+	for name, fault := range map[string]simulator.ImageFault{
 		"NoImage": {Pull: true}, "PrepareCrashes": {Exits: true, ExitCode: 2},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)
 			w.SetImageFault(agentImage, fault)
@@ -151,13 +150,13 @@ func TestRunningPodGetsAgentWithNextStart(t *testing.T) {
 func TestRefusedAgentStartsServerAlone(t *testing.T) {
 	least := memoryRange("")
 	_ = unstructured.SetNestedSlice(least.Object, []any{map[string]any{"type": "Container", "min": map[string]any{"memory": "128Mi"}}}, "spec", "limits")
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		rule *unstructured.Unstructured
 		says string
 	}{
 		"Quota":      {memoryQuota("1Gi"), "exceeded quota"},
 		"LimitRange": {least, "minimum memory usage per Container is 128Mi"},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
 			w.apply(tc.rule, chromaOf("demo", image159, withMemory("1Gi")))
@@ -173,7 +172,7 @@ func TestRefusedAgentStartsServerAlone(t *testing.T) {
 }
 
 func TestDataIntact(t *testing.T) {
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		volume  simulator.Volume
 		emptied bool
 		keepLog bool
@@ -186,7 +185,7 @@ func TestDataIntact(t *testing.T) {
 		"LogIncomplete": {want: "False LogIncomplete"},
 		"Missing":       {emptied: true, keepLog: true, want: "False DataMissing"},
 		"NotChecked":    {volume: simulator.Volume{Unreadable: true}, keepLog: true, want: "Unknown NotChecked"},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
 			w.apply(chromaOf("demo", image159, func(c *chroma.Chroma) { c.Spec.Storage.KeepLog = &tc.keepLog }))
@@ -275,7 +274,7 @@ func TestClonedPVCStartsServer(t *testing.T) {
 		"SameVersion":  {wanted: image159, running: image159, blocked: finding.NotBlocked},
 		"OlderVersion": {wanted: image141, blocked: finding.DowngradeChangesFormat},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			w := clonedFrom(t, image159)
 			w.apply(chromaOf("demo", tc.wanted, nil))

@@ -9,7 +9,6 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // fromBackup returns an object as a backup tool creates it again: with another UID, without owners and status.
@@ -50,7 +49,7 @@ func TestRestoredPVCStartsServer(t *testing.T) {
 			w.Restore(objects)
 		}},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)
 			lost := w.pvc("demo").GetUID()

@@ -11,12 +11,11 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // TestChecksAllow verifies that the checks accept each start after a user's mistake, without an excuse.
 func TestChecksAllow(t *testing.T) {
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		reason string
 		story  func(*run)
 	}{
@@ -188,7 +187,7 @@ func TestChecksAllow(t *testing.T) {
 				r.did(r.acceptPVC(nil))
 			},
 		},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRun(t, 1, realFunction)
 			if found := r.live(tc.story); len(found) > 0 {

@@ -10,7 +10,6 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // newClaimBacked is a cluster in which a Chroma is the claim of a cluster-scoped XChroma.
@@ -67,10 +66,10 @@ func TestDeletedClaimKeepsPVC(t *testing.T) {
 }
 
 func TestNamesUpToSixtyCharactersWork(t *testing.T) {
-	for name, fresh := range sample.Cases(map[string]func(*testing.T) *world{
+	for name, fresh := range map[string]func(*testing.T) *world{
 		"Namespaced":  func(t *testing.T) *world { t.Helper(); return newWorld(t, nil) },
 		"ClaimBacked": newClaimBacked,
-	}) {
+	} {
 		for _, length := range []int{55, 60, 61} {
 			t.Run(name, func(t *testing.T) {
 				long := strings.Repeat("a", length)

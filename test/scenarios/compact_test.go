@@ -16,7 +16,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 func (w *world) demoVolume() *simulator.Volume { return w.Volume(w.pvc("demo").GetUID()) }
@@ -88,7 +87,7 @@ func TestCompactIsNeverRepeated(t *testing.T) {
 }
 
 func TestCompactResults(t *testing.T) {
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		volume        func(*simulator.Volume)
 		removeFolders string
 		want          finding.Reason
@@ -102,7 +101,7 @@ func TestCompactResults(t *testing.T) {
 			want: finding.CompactIncomplete, message: "kubectl chroma compact demo --remove-folders",
 		},
 		"FoldersRemoved": {volume: func(v *simulator.Volume) { v.Folders = 2 }, removeFolders: "a", want: finding.CompactErased},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)
 			tc.volume(w.demoVolume())
@@ -130,7 +129,7 @@ func agentWith(code int32, status *chroma.VolumeStatus) func(types.UID, []string
 
 func TestCompactEndsWithoutAnswer(t *testing.T) {
 	crashes := func(w *world) { w.Agent = agentWith(2, nil) }
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		before func(*world)
 		// pods in all, and whether the last one has the agent.
 		pods    int
@@ -185,7 +184,7 @@ func TestCompactEndsWithoutAnswer(t *testing.T) {
 			},
 			pods: 3, want: finding.CompactUnsupported, message: "runs without the agent",
 		},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)
 			tc.before(w)

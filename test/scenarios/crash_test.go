@@ -12,7 +12,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 func TestEditDuringReconciliationIsKept(t *testing.T) {
@@ -80,7 +79,7 @@ func (w *world) restoreStatus(status any) {
 }
 
 func TestPVCRecordOutranksRestoredStatus(t *testing.T) {
-	for name, lost := range sample.Cases(map[string]bool{"Older": false, "Lost": true}) {
+	for name, lost := range map[string]bool{"Older": false, "Lost": true} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image158)
 			before := w.Get(kindChroma, namespace, "demo").Object["status"]
@@ -179,7 +178,7 @@ func TestReasonsOfRefusedWrites(t *testing.T) {
 		"Service":   {reason: "A quota for Services.", kind: "services", want: finding.ServiceRefused},
 		"PVC":       {reason: "A quota for PVCs, which the provider reports.", kind: "persistentvolumeclaims", want: finding.PVCRefused},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
 			w.apply(&unstructured.Unstructured{Object: map[string]any{

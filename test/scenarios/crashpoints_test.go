@@ -10,7 +10,6 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // A deed that Crossplane crashes in.
@@ -99,7 +98,7 @@ func (d deed) begin(t *testing.T, n int) (*run, []int) {
 
 func TestCrashAfterEachWrite(t *testing.T) {
 	t.Parallel()
-	for name, d := range sample.Cases(deeds()) {
+	for name, d := range deeds() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			// After a request that changes nothing, a crash has the same effect as after the one before it.

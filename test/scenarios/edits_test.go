@@ -13,7 +13,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // ready is a world with the Chroma "demo" running an image.
@@ -168,7 +167,7 @@ func TestManualUpgradeIsRecorded(t *testing.T) {
 
 // TestManualUpgradeSurvivesLostPod if its image was ready. The spec still asks for the older one.
 func TestManualUpgradeSurvivesLostPod(t *testing.T) {
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		agent string
 		fault simulator.ImageFault
 		want  string
@@ -176,7 +175,7 @@ func TestManualUpgradeSurvivesLostPod(t *testing.T) {
 		"Ready":        {agent: "Enabled", want: image159},
 		"WithoutAgent": {agent: "Disabled", want: image159},
 		"Crashed":      {agent: "Disabled", fault: simulator.ImageFault{Exits: true, ExitCode: 1}, want: image158},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
 			w.setAgent(tc.agent)

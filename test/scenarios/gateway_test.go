@@ -22,7 +22,6 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 var (
@@ -309,7 +308,7 @@ func TestBlockedGatewayLeavesServerReady(t *testing.T) {
 			w.Refuse(&faults.Refusal{Actor: simulator.ActorCrossplane, Kind: kind, Name: name, Code: code, Message: "a policy forbids it"})
 		}
 	}
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		block func(*world)
 		spec  chroma.Gateway
 		want  finding.Reason
@@ -329,7 +328,7 @@ func TestBlockedGatewayLeavesServerReady(t *testing.T) {
 			spec: chroma.Gateway{Resources: &chroma.Resources{Limits: corev1.ResourceList{"ram": resource.MustParse("1Gi")}}},
 			want: finding.GatewayInvalid, text: "spec.gateway.resources.limits[ram]",
 		},
-	}) {
+	} {
 		for age, existed := range map[string]bool{"Running": true, "New": false} {
 			t.Run(name+"/"+age, func(t *testing.T) {
 				w := newWorld(t, nil)
@@ -401,7 +400,7 @@ func TestRefusedSwitchIsReportedForGateway(t *testing.T) {
 func TestGatewayReportsItsPods(t *testing.T) {
 	const broken = "registry.example.org/broken:v1"
 	failure := map[string]any{"type": "ReplicaFailure", "status": "True", "message": `pods "demo-gateway-x7k2p" is forbidden: violates PodSecurity`}
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		available int64
 		fault     simulator.ImageFault
 		condition map[string]any
@@ -412,7 +411,7 @@ func TestGatewayReportsItsPods(t *testing.T) {
 		"NoneReady":  {fault: simulator.ImageFault{NeverReady: true}, want: finding.GatewayUnavailable, text: "Pod demo-gateway-a has not reached the server"},
 		"Refused":    {condition: failure, want: finding.GatewayPodsRefused, text: "demo-gateway: violates PodSecurity"},
 		"NoProgress": {condition: map[string]any{"type": "Progressing", "status": "False"}, want: finding.GatewayUnavailable, text: "no progress"},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
 			w.settleWith(image159)

@@ -26,7 +26,6 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 const (
@@ -100,7 +99,6 @@ func newWorld(t *testing.T, change func(*simulator.Config)) *world {
 
 func build(t *testing.T, change func(*simulator.Config)) *world {
 	t.Helper()
-	sample.Test(t)
 	w := &world{t: t}
 	fn, err := composition.New(logging.NewNopLogger(), settings.Environment{FunctionRevision: functionRevision}, func() time.Time { return w.Now() })
 	if err != nil {

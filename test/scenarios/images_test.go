@@ -10,7 +10,6 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 const preview3 = "ghcr.io/vecturadb/vecturadb:1.0.0-preview.3"
@@ -123,7 +122,7 @@ func TestRefusedImageKeepsRunningPod(t *testing.T) {
 		"NoVersion":  {reason: "A tag that is no exact version.", image: "docker.io/chromadb/chroma:latest", want: finding.ImageWithoutVersion},
 		"NoPassage":  {reason: "No trial from this version.", image: preview3, want: finding.ProductChangeNotKnown},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image158)
 			before := w.pod("demo").GetUID()
@@ -138,7 +137,7 @@ func TestRefusedImageKeepsRunningPod(t *testing.T) {
 }
 
 func TestUselessDeclarationIsExplained(t *testing.T) {
-	for name, value := range sample.Cases(map[string]string{"Malformed": "1.5.9", "WrongCode": "1.5.9/0000", "NoVersion": "latest/"}) {
+	for name, value := range map[string]string{"Malformed": "1.5.9", "WrongCode": "1.5.9/0000", "NoVersion": "latest/"} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)
 			w.edit("docker.io/chromadb/chroma:latest")

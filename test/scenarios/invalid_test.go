@@ -13,7 +13,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // misselected is a spec whose Pod the API server would refuse: a label's key has no blanks.
@@ -46,13 +45,13 @@ func TestInvalidPodKeepsRunningPod(t *testing.T) {
 
 // TestInvalidSpecStartsLastReady when the Pod is lost.
 func TestInvalidSpecStartsLastReady(t *testing.T) {
-	for name, lose := range sample.Cases(map[string]func(*world){
+	for name, lose := range map[string]func(*world){
 		"PodDeleted": (*world).losePod,
 		"PodEvicted": func(w *world) {
 			w.EvictPod(namespace, "demo-1", "Failed")
 			w.settle()
 		},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image158)
 			before := w.pod("demo").GetUID()

@@ -13,7 +13,6 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 const (
@@ -203,7 +202,7 @@ func TestEachExcuseIsNeeded(t *testing.T) {
 			t.Fatalf("the excuse %s has no story", e)
 		}
 	}
-	for name, story := range sample.Cases(stories) {
+	for name, story := range stories {
 		t.Run(name, func(t *testing.T) {
 			r := newRun(t, 1, realFunction)
 			story(r)

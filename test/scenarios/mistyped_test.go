@@ -13,14 +13,13 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // TestMistypedTagLeavesNoTrace: no image of these names exists, so none of them has opened the data.
 func TestMistypedTagLeavesNoTrace(t *testing.T) {
 	const newer = chromas + ":1.5.90"
 	deletePod := func(w *world) { w.must(w.Delete(kindPod, namespace, "demo-1", metav1.DeletePropagationBackground)) }
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		mistyped []string
 		// agent that starts in no Pod.
 		agent simulator.ImageFault
@@ -46,7 +45,7 @@ func TestMistypedTagLeavesNoTrace(t *testing.T) {
 				t.Errorf("want the last image that was ready, got %q", got)
 			}
 		}},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)
 			w.SetImageFault(agentImage, tc.agent)
@@ -189,7 +188,7 @@ func TestImageChangeWhilePodGetsNode(t *testing.T) {
 		restarted := func(c corev1.ContainerStatus) bool { return c.RestartCount > 0 }
 		return slices.ContainsFunc(w.pod("demo").Status.ContainerStatuses, restarted) || runs(w) && !w.CrashPod(namespace, "demo-1", 137, false)
 	}
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		// before is the image of the data: that of a backup, or that of this Chroma.
 		before, next string
 		change       func(*chroma.Chroma)
@@ -201,7 +200,7 @@ func TestImageChangeWhilePodGetsNode(t *testing.T) {
 		"RestoredRunning": {preview3, image141, restored, runs},
 		"RestoredCrashed": {preview3, image141, restored, crashed},
 		"Running":         {image159, chromas + ":1.5.10", nil, runs},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, tc.before)
 			if tc.change != nil {
@@ -234,14 +233,14 @@ func TestImageChangeWhilePodGetsNode(t *testing.T) {
 func TestImageChangeBeforeUnseenStart(t *testing.T) {
 	drain := func(w *world) { w.must(w.Delete(kindPod, namespace, "demo-1", metav1.DeletePropagationBackground)) }
 	crash := func(w *world) { w.CrashPod(namespace, "demo-1", 137, false) }
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		agent, next string
 		end         func(*world)
 	}{
 		"Drained":             {"Enabled", chromas + ":1.5.10", drain},
 		"RolledBack":          {"Enabled", image159, drain},
 		"CrashedWithoutAgent": {"Disabled", chromas + ":1.5.10", crash},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)
 			w.setAgent(tc.agent)

@@ -30,7 +30,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // A mutant is the function with one mistake: in what it observes or in what it answers.
@@ -932,7 +931,7 @@ func (r *run) editAtFirstWrite(image string) {
 
 // TestHarnessFindsMutants lets each mutant live through its story, and asserts that the rule finds it.
 func TestHarnessFindsMutants(t *testing.T) {
-	for name, m := range sample.Cases(mutants()) {
+	for name, m := range mutants() {
 		t.Run(name, func(t *testing.T) {
 			found := newRun(t, 1, m.function).live(m.story)
 			if !found.include(m.breaks) {
@@ -944,7 +943,7 @@ func TestHarnessFindsMutants(t *testing.T) {
 
 // TestFunctionPassesScenarios is the other half: the mistakes are found, and not the stories.
 func TestFunctionPassesScenarios(t *testing.T) {
-	for name, m := range sample.Cases(mutants()) {
+	for name, m := range mutants() {
 		t.Run(name, func(t *testing.T) {
 			r := newRun(t, 1, realFunction)
 			if found := r.live(m.story); len(found) > 0 {

@@ -17,7 +17,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 func simulatorKindObject() schema.GroupVersionKind {
@@ -38,7 +37,7 @@ func TestPodReasons(t *testing.T) {
 		"Completed":    {reason: "A server that exits 0 has failed.", fault: simulator.ImageFault{Exits: true}, want: finding.Completed},
 		"NotReady":     {reason: "A server that does not answer.", fault: simulator.ImageFault{NeverReady: true}, want: finding.PodNotReady},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
 			w.SetImageFault(image159, tc.fault)
@@ -117,7 +116,7 @@ func TestPodOnLostNodeIsKept(t *testing.T) {
 }
 
 func TestRefusedPodIsRetried(t *testing.T) {
-	for name, code := range sample.Cases(map[string]int{"Quota403": 403, "Invalid422": 422}) {
+	for name, code := range map[string]int{"Quota403": 403, "Invalid422": 422} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image158)
 			w.Refuse(&faults.Refusal{Actor: "crossplane", Kind: "Pod", Code: code, Message: "exceeded quota: few"})
@@ -147,7 +146,7 @@ func TestNamesOfOthersAreNeverTouched(t *testing.T) {
 			"spec": map[string]any{"containers": []any{map[string]any{"name": "mine", "image": "busybox:1"}}}}},
 	}
 	cases["ObjectOfThePVC"], cases["ObjectOfTheRecord"] = observingObject("demo-pvc"), observingObject("demo-version-record")
-	for name, theirs := range sample.Cases(cases) {
+	for name, theirs := range cases {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
 			w.apply(theirs)

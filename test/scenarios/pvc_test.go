@@ -12,7 +12,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 func (w *world) deleteChroma(name string, propagation metav1.DeletionPropagation) {
@@ -26,9 +25,9 @@ func withPolicy(policy chroma.PVCDeletionPolicy) func(*chroma.Chroma) {
 }
 
 func TestDeletionPolicies(t *testing.T) {
-	for name, propagation := range sample.Cases(map[string]metav1.DeletionPropagation{
+	for name, propagation := range map[string]metav1.DeletionPropagation{
 		"Background": metav1.DeletePropagationBackground, "Foreground": metav1.DeletePropagationForeground,
-	}) {
+	} {
 		for _, policy := range []chroma.PVCDeletionPolicy{chroma.PVCRetain, chroma.PVCDelete} {
 			t.Run(name+string(policy), func(t *testing.T) {
 				w := newWorld(t, nil)
@@ -50,9 +49,9 @@ func TestDeletionPolicies(t *testing.T) {
 }
 
 func TestRetainedPVCSurvivesOutage(t *testing.T) {
-	for name, down := range sample.Cases(map[string]struct{ function, provider bool }{
+	for name, down := range map[string]struct{ function, provider bool }{
 		"OnlyTheFunction": {function: true}, "OnlyTheProvider": {provider: true}, "Both": {function: true, provider: true},
-	}) {
+	} {
 		for _, propagation := range []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationForeground} {
 			t.Run(name+string(propagation), func(t *testing.T) {
 				w := ready(t, image159)
@@ -139,7 +138,7 @@ func TestRecreatedChromaUsesRecoveryImage(t *testing.T) {
 
 func TestDeleteAndCreateAtOnce(t *testing.T) {
 	for _, policy := range []chroma.PVCDeletionPolicy{chroma.PVCRetain, chroma.PVCDelete} {
-		for name, down := range sample.Cases(map[string]bool{"ProviderUp": false, "ProviderDown": true}) {
+		for name, down := range map[string]bool{"ProviderUp": false, "ProviderDown": true} {
 			t.Run(string(policy)+name, func(t *testing.T) {
 				w := newWorld(t, nil)
 				w.apply(chromaOf("demo", image159, withPolicy(policy)))
@@ -192,7 +191,7 @@ func TestAdoptionNeedsBothLabels(t *testing.T) {
 		"Recorded": {reason: "A recorded PVC is taken over.", labels: labels,
 			annotations: map[string]any{chroma.AnnotationDataVersion: "1.5.8"}, server: finding.PodReady, blocked: finding.NotBlocked},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
 			w.apply(foreign(tc.labels, tc.annotations))

@@ -11,7 +11,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // TestChromaReadyWithServer: Crossplane alone would call it Ready once all that is composed is, and a Pod
@@ -42,7 +41,7 @@ func TestChromaReadyWithServer(t *testing.T) {
 		}, server: finding.PVCLost},
 		"Unknown": {reason: "The server runs, and nobody knows what.", after: func(w *world) { w.edit(chromas + ":latest") }, server: finding.PodReady},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
 			if tc.before != nil {
@@ -71,10 +70,10 @@ func TestChromaReadyWithServer(t *testing.T) {
 
 // TestReadyComesWithItsStatus: after kubectl wait --for=condition=Ready, kubectl get shows the phase and the image of the ready server.
 func TestReadyComesWithItsStatus(t *testing.T) {
-	for name, fresh := range sample.Cases(map[string]func(*testing.T) *world{
+	for name, fresh := range map[string]func(*testing.T) *world{
 		"Namespaced":  func(t *testing.T) *world { t.Helper(); return newWorld(t, nil) },
 		"ClaimBacked": newClaimBacked,
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := fresh(t)
 			for _, image := range []string{image158, image159} {

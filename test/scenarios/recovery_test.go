@@ -11,7 +11,6 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 const chromas = "docker.io/chromadb/chroma"
@@ -166,7 +165,7 @@ func TestChecksKeepDeclarationOfRestoredCluster(t *testing.T) {
 // TestServerRestartsWithDeclaredVersion: the image that ran has no version, and the spec asks for one that cannot read its data.
 func TestServerRestartsWithDeclaredVersion(t *testing.T) {
 	const mistyped = chromas + ":1.5.90"
-	for name, lose := range sample.Cases(map[string]func(*world){
+	for name, lose := range map[string]func(*world){
 		"PodDeleted": (*world).losePod,
 		"TagMistyped": func(w *world) {
 			w.SetImageFault(mistyped, simulator.ImageFault{Pull: true})
@@ -175,7 +174,7 @@ func TestServerRestartsWithDeclaredVersion(t *testing.T) {
 				w.settle()
 			}
 		},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image141)
 			w.edit(chromas + ":latest")

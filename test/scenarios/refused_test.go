@@ -12,7 +12,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // says tells which of some texts the message of a condition lacks.
@@ -35,7 +34,7 @@ func TestRefusalWithoutMessage(t *testing.T) {
 		"ConfigMap": {"ConfigMap", finding.ConfigRefused},
 		"Service":   {"Service", finding.ServiceRefused},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
 			w.Refuse(&faults.Refusal{Actor: simulator.ActorCrossplane, Kind: tc.kind, Code: 422, Message: "must be less than or equal to memory limit"})

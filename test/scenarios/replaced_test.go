@@ -10,7 +10,6 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/protocol"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // TestReplacedObjectIsTakenOver: a user deletes an object of ours and creates another one. Crossplane reconciles nothing until
@@ -32,7 +31,7 @@ func TestReplacedObjectIsTakenOver(t *testing.T) {
 			}}},
 		})},
 	}
-	for name, tc := range sample.Cases(cases) {
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)
 			data := w.pvc("demo").GetUID()

@@ -19,7 +19,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 func withBackup(c *chroma.Chroma) {
@@ -184,13 +183,13 @@ func TestOnlyTheFirstPodRestores(t *testing.T) {
 // TestRestoreRefusesOlderVersion than the one in the backup. Data that never had the agent shows only its format.
 func TestRestoreRefusesOlderVersion(t *testing.T) {
 	first, _ := compatibility.ParseVersion(chroma.ProductChroma, "1.5.0")
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		record  *versions.Record
 		running string
 	}{
 		"OfTheAgent": {running: image159},
 		"Format":     {record: &versions.Record{Highest: []compatibility.Version{first}, Starts: 1}},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)
 			volume := w.Volume(w.pvc("demo").GetUID())
@@ -271,10 +270,10 @@ func TestDeclaredVersionKeepsRestore(t *testing.T) {
 
 // TestDeclaredVersionIsNotOfBackup: the user declared the image of a Pod that never started, so the agent still judges the backup.
 func TestDeclaredVersionIsNotOfBackup(t *testing.T) {
-	for name, tc := range sample.Cases(map[string]struct{ edited, declared string }{
+	for name, tc := range map[string]struct{ edited, declared string }{
 		"OtherProduct":  {edited: preview3, declared: "1.0.0-preview.3"},
 		"TestedVersion": {edited: chromas + ":latest", declared: "1.5.9"},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image158)
 			w.BackUp(w.pvc("demo").GetUID(), "demo")

@@ -9,7 +9,6 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // TestManualEditsAreUndone on objects that a running server needs. The server keeps running, even while its spec is refused.
@@ -33,8 +32,8 @@ func TestManualEditsAreUndone(t *testing.T) {
 			config.Object["data"] = map[string]any{"config.yaml": "persist_path: /tmp"}
 		}},
 	}
-	for name, tc := range sample.Cases(cases) {
-		for state, image := range sample.Cases(map[string]string{"Settled": image159, "Refused": image158}) {
+	for name, tc := range cases {
+		for state, image := range map[string]string{"Settled": image159, "Refused": image158} {
 			t.Run(name+state, func(t *testing.T) {
 				w := ready(t, image159)
 				started := w.Get(config, namespace, "demo-config").Object["data"].(map[string]any)["config.yaml"]

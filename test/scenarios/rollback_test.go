@@ -15,7 +15,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // TestErasedVersionsKeepManualEdit: the agent's report is from before the edit, so it cannot replace the erased versions.
@@ -101,7 +100,7 @@ func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
 	deleteChroma := func(w *world) { w.deleteChroma("demo", metav1.DeletePropagationBackground) }
 	full := func(full bool) step { return func(w *world) { w.SetUnschedulable(full) } }
 	losePod := (*world).losePod
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		steps []step
 		// opened are the images that opened the data. The last image runs.
 		opened     []string
@@ -184,7 +183,7 @@ func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
 			steps:  []step{crash159, ask(image158), ask(image159), allowDowngrade, ask(image158), forbidDowngrade, setMissing158, losePod},
 			opened: []string{image158, image159, image158}, blocked: finding.Downgrade,
 		},
-	}) {
+	} {
 		for _, agent := range []string{"Enabled", "Disabled"} {
 			if tc.needsAgent && agent == "Disabled" {
 				continue

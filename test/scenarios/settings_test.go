@@ -17,7 +17,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // The keys of users in these tests.
@@ -67,12 +66,12 @@ func (w *world) wantPod(same *corev1.Pod) {
 }
 
 func TestMetadataRestartsNothing(t *testing.T) {
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		config func(*simulator.Config)
 		image  string
 	}{
 		"Settled": {image: image159}, "Claim": {config: claimBacked, image: image159}, "RefusedImage": {image: image158},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, tc.config)
 			w.apply(chromaOf("demo", image159, ofTeam("search")))
@@ -113,7 +112,7 @@ func (w *world) forbidTeam(kind, team string) {
 }
 
 func TestRefusedMetadataStopsNothing(t *testing.T) {
-	for name, kind := range sample.Cases(map[string]string{"Pod": "Pod", "PVC": "PersistentVolumeClaim"}) {
+	for name, kind := range map[string]string{"Pod": "Pod", "PVC": "PersistentVolumeClaim"} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
 			w.forbidTeam(kind, "unknown")
@@ -216,7 +215,7 @@ func TestLateServiceAccountCostsNoAgent(t *testing.T) {
 
 func TestIdentityEndsWithRestore(t *testing.T) {
 	identity := &chroma.PodMetadata{Metadata: metadataOf("backups")}
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		change func(*chroma.ChromaSpec)
 		// want the ServiceAccount and the team of each Pod.
 		want []string
@@ -229,7 +228,7 @@ func TestIdentityEndsWithRestore(t *testing.T) {
 			s.Backup.ServiceAccountName, s.Storage.Source.Backup.ServiceAccountName = "backup", "reader"
 		}, []string{"reader search", "chroma search"}},
 		"OnlyMetadata": {func(s *chroma.ChromaSpec) { s.Storage.Source.Backup.PodMetadata = identity }, []string{"chroma backups", "chroma search"}},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)
 			for _, account := range []string{"chroma", "backup", "reader"} {
@@ -329,7 +328,7 @@ func TestEnlargedPVCIsFine(t *testing.T) {
 }
 
 func TestServerListensOnFamilyOfService(t *testing.T) {
-	for name, tc := range sample.Cases(map[string]struct {
+	for name, tc := range map[string]struct {
 		reason        string
 		families      []any
 		late, running bool
@@ -343,7 +342,7 @@ func TestServerListensOnFamilyOfService(t *testing.T) {
 			reason: "The Pod of an earlier release listens on IPv4, and fails its probes.", families: []any{"IPv6"}, late: true, pods: 2, ipv6: true,
 		},
 		"Ready": {reason: "The proxy of a mesh can reach such a server.", families: []any{"IPv6"}, late: true, running: true, pods: 1},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
 			known := !tc.late

@@ -10,7 +10,6 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // Crossplane begins the next reconciliation before its cache has the conditions that the last one wrote.
@@ -61,10 +60,10 @@ func TestChangesTakeEffectWithinOneSecond(t *testing.T) {
 		{"config", func(spec *chroma.ChromaSpec) { spec.Config = &chroma.Config{CORSAllowOrigins: []string{"*"}} }, podStops, 46},
 		{"tolerations", func(spec *chroma.ChromaSpec) { spec.Tolerations = []corev1.Toleration{{Key: "database"}} }, podStops, 46},
 	}
-	for name, fresh := range sample.Cases(map[string]func(*testing.T) *world{
+	for name, fresh := range map[string]func(*testing.T) *world{
 		"Namespaced":  func(t *testing.T) *world { t.Helper(); return newWorld(t, nil) },
 		"ClaimBacked": newClaimBacked,
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := fresh(t)
 			w.apply(chromaOf("demo", image158, nil))

@@ -5,11 +5,13 @@ import (
 	"runtime"
 	"strconv"
 	"testing"
+
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func TestFreePortIsGivenToNoOtherProgram(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		t.Skip("only Linux is known to keep ports in TIME_WAIT from other programs")
+		skip.CannotRun(t, "only Linux is known to keep ports in TIME_WAIT from other programs")
 	}
 	listen := func(port int) int {
 		listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:"+strconv.Itoa(port))

@@ -21,7 +21,6 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
@@ -143,7 +142,7 @@ func configCases(t *testing.T, name string) map[string]configCase {
 // configuration says: a misspelt key would be ignored in silence.
 func TestAcceptedConfig(t *testing.T) {
 	program := server.Require(t, release)
-	for name, tc := range sample.Cases(configCases(t, "config-accepted.yaml")) {
+	for name, tc := range configCases(t, "config-accepted.yaml") {
 		t.Run(name, func(t *testing.T) {
 			text, err := json.Marshal(tc.Config)
 			if err != nil {
@@ -175,7 +174,7 @@ func TestAcceptedConfig(t *testing.T) {
 // TestRefusedConfig shows that a server fails with each configuration that the API refuses.
 func TestRefusedConfig(t *testing.T) {
 	program := server.Require(t, release)
-	for name, tc := range sample.Cases(configCases(t, "config-refused.yaml")) {
+	for name, tc := range configCases(t, "config-refused.yaml") {
 		t.Run(name, func(t *testing.T) {
 			options := rendered(t, chroma.ChromaSpec{})
 			options.Overlay = overlay(t, tc.Config)

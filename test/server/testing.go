@@ -3,18 +3,19 @@ package server
 import (
 	"context"
 	"errors"
-	"os"
 	"strconv"
 	"testing"
 	"time"
+
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // Require returns the server of a Chroma release. Where it cannot be had the test is skipped, in CI it fails.
 func Require(tb testing.TB, version string) Program {
 	tb.Helper()
 	program, err := Install(tb.Context(), version)
-	if errors.Is(err, ErrUnavailable) && os.Getenv("CI") != "true" {
-		tb.Skipf("needs Linux on amd64, Node, npm and, where glibc is older than %s, Debian's packages: %v", wantedLibc, err)
+	if errors.Is(err, ErrUnavailable) {
+		skip.CannotRun(tb, "needs Linux on amd64, Node, npm and, where glibc is older than %s, Debian's packages: %v", wantedLibc, err)
 	}
 	if err != nil {
 		tb.Fatal(err)

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/function/compatibility"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server"
 )
 
@@ -23,7 +22,6 @@ func require(t *testing.T, version string) Release {
 // TestBorders tries a server of each data format on data of each other one, and shows that the tables could not say
 // anything else without being caught.
 func TestBorders(t *testing.T) {
-	sample.Test(t)
 	// The newest server of A1, B and C: no package has one of A2.
 	versions := []string{"1.1.1", "1.4.1", "1.5.9"}
 	if testing.Short() {
@@ -38,7 +36,7 @@ func TestBorders(t *testing.T) {
 		}
 	}
 	data := map[string]*Data{}
-	for name, passage := range sample.Cases(passages) {
+	for name, passage := range passages {
 		from, to := passage[0], passage[1]
 		if data[from] == nil {
 			written, err := Write(t.Context(), require(t, from), t.TempDir())

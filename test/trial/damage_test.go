@@ -11,7 +11,6 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/function/compatibility"
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
 
@@ -20,7 +19,6 @@ import (
 // read the settings of collections where they are now. There is no server of 1.2.2, so one of 1.1.1 takes its place, on
 // data that no longer says what migrations it had.
 func TestSilentDamage(t *testing.T) {
-	sample.Test(t)
 	data, err := Write(t.Context(), require(t, "1.5.9"), t.TempDir())
 	if err != nil {
 		t.Fatal(err)
@@ -55,7 +53,6 @@ func TestSilentDamage(t *testing.T) {
 // TestRefusedWritesHappenLater shows that a write that an older server refuses on data of a newer one is not undone: it is
 // in the log, and the newer server applies it.
 func TestRefusedWritesHappenLater(t *testing.T) {
-	sample.Test(t)
 	newer, older := require(t, "1.5.9"), require(t, "1.4.1")
 	data, err := Write(t.Context(), newer, t.TempDir())
 	if err != nil {

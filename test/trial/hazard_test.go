@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // newest is the release of Chroma that hazards are shown with.
@@ -22,7 +22,7 @@ func requireMounts(t *testing.T) {
 	t.Helper()
 	output, err := exec.CommandContext(t.Context(), "unshare", "--mount", "sh", "-c", "mount -t tmpfs none /mnt").CombinedOutput()
 	if err != nil {
-		t.Skipf("needs root and the right to mount: %v: %s", err, output)
+		skip.CannotRun(t, "needs root and the right to mount: %v: %s", err, output)
 	}
 }
 
@@ -90,7 +90,6 @@ func wantStatus(t *testing.T, want int, err error, what string) {
 // fails the write, and keeps answering its probes. About one time in thirty they fit its memory all the same, so more of
 // them are written until it fails.
 func TestNoTemporaryFolder(t *testing.T) {
-	sample.Test(t)
 	requireMounts(t)
 	program := server.Require(t, newest)
 
@@ -119,7 +118,6 @@ func TestNoTemporaryFolder(t *testing.T) {
 
 // TestReadOnlyVolume shows that a volume that cannot be written is noticed at the start, not later.
 func TestReadOnlyVolume(t *testing.T) {
-	sample.Test(t)
 	requireMounts(t)
 	const readOnly = "mount --bind \"$1\" \"$1\"\nmount -o remount,bind,ro \"$1\""
 	program := server.Require(t, newest)
@@ -132,7 +130,6 @@ func TestReadOnlyVolume(t *testing.T) {
 
 // TestFullVolume shows that probes do not notice a full volume.
 func TestFullVolume(t *testing.T) {
-	sample.Test(t)
 	requireMounts(t)
 	running := server.Start(t, server.Require(t, newest), server.Options{
 		Volume: t.TempDir(), Mounts: `mount -t tmpfs -o size=3m tmpfs "$1"`,
@@ -166,7 +163,6 @@ func TestServiceLink(t *testing.T) {
 // index of its own that it writes over the other's, each time that 1,000 records have come together. All records stay
 // counted, and no request fails.
 func TestTwoServers(t *testing.T) {
-	sample.Test(t)
 	program := server.Require(t, newest)
 	folder, collection := filled(t, program)
 	servers := []*server.Server{
@@ -233,7 +229,6 @@ func unfindable(t *testing.T, chroma *client.Client, collection string, numbers 
 
 // TestKillDuringWrites shows that a server that is killed loses nothing it has acknowledged.
 func TestKillDuringWrites(t *testing.T) {
-	sample.Test(t)
 	program := server.Require(t, newest)
 	folder, collection := filled(t, program)
 	const runs, kept = 3, 15

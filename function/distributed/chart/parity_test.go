@@ -14,29 +14,17 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed/chart/v52ce844"
 	"github.com/function-chroma/function-chroma/function/distributed/chart/v93652ec"
 	"github.com/function-chroma/function-chroma/test/chartparity/comparison"
+	"github.com/function-chroma/function-chroma/test/recordings"
 )
 
 func known() []chart.Version {
 	return []chart.Version{v93652ec.Version(), v52ce844.Previous(), v52ce844.Version()}
 }
 
-// shared is the folder with the objects recorded from the real chart.
-func shared(t *testing.T) string {
-	t.Helper()
-	folder := os.Getenv("CHROMA_SHARED")
-	if folder == "" {
-		folder = filepath.Join("..", "..", "..", "..", "shared")
-	}
-	if _, err := os.Stat(filepath.Join(folder, "chart")); err != nil {
-		t.Skip("the objects recorded from the real chart are not here; set CHROMA_SHARED to their folder")
-	}
-	return folder
-}
-
 // TestRecorded compares all objects with those that Helm rendered from the real chart, for two sets of values: ours, and those of
 // the original operator.
 func TestRecorded(t *testing.T) {
-	folder := shared(t)
+	folder := recordings.Folder(t)
 	var differences []comparison.Accepted
 	text, err := os.ReadFile("differences.yaml")
 	if err != nil {

@@ -13,6 +13,8 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/credentials"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
+
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // Administrator of the stores of the tests.
@@ -58,7 +60,7 @@ func storeBinary(t *testing.T) string {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(built); err != nil {
-		missing(t, "There is no versitygw here: build it with test/tools/build.sh, or name it in "+variable+".")
+		skip.CannotRun(t, "There is no versitygw here: build it with test/tools/build.sh, or name it in "+variable+".")
 	}
 	return built
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed/checks"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/settings"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func TestBucket(t *testing.T) {
@@ -138,7 +139,7 @@ func TestReplicaIsAnotherBucket(t *testing.T) {
 func TestBucketAtIPv6Address(t *testing.T) {
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "[::1]:0")
 	if err != nil {
-		t.Skip("this machine has no IPv6")
+		skip.CannotRun(t, "this machine has no IPv6")
 	}
 	asked := make(chan string, 1)
 	store := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -75,15 +75,6 @@ func secrets() []string {
 // loopback is opened for the tests as an operator would open it.
 func loopback() settings.Checks { return settings.Checks{HostsAllowed: []string{"127.0.0.0/8"}} }
 
-// missing ends a test whose server cannot be had: nobody looks at skipped tests in CI.
-func missing(t *testing.T, why string) {
-	t.Helper()
-	if os.Getenv("CI") == "true" {
-		t.Fatal(why)
-	}
-	t.Skip(why)
-}
-
 // now is a clock that stands.
 func now() func() time.Time {
 	at := time.Now()

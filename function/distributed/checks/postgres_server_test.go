@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // A postgresServer is a real one, that this process has started.
@@ -64,7 +66,7 @@ func postgresBinaries(t *testing.T) string {
 	}
 	found, err := exec.LookPath("initdb")
 	if err != nil {
-		missing(t, "There is no PostgreSQL here: install Debian's package postgresql.")
+		skip.CannotRun(t, "There is no PostgreSQL here: install Debian's package postgresql.")
 	}
 	return filepath.Dir(found)
 }
@@ -127,7 +129,7 @@ func unprivileged(t *testing.T) account {
 		}
 		return account{credential: &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}}
 	}
-	missing(t, "There is no user besides root, as whom PostgreSQL does not run.")
+	skip.CannotRun(t, "There is no user besides root, as whom PostgreSQL does not run.")
 	return account{}
 }
 

@@ -228,7 +228,7 @@ func FuzzParse(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text []byte) {
 		var document map[string]any
 		if err := yaml.Unmarshal(text, &document); err != nil {
-			t.Skip("no document")
+			return
 		}
 		config, err := Parse(document, Environment{})
 		if err != nil {

@@ -6,13 +6,15 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestTemplateEqualsCheckout compares the values with a checkout of Vald, whose test data has the chart's template in rendered form.
 func TestTemplateEqualsCheckout(t *testing.T) {
 	checkout := os.Getenv("VALD_CHECKOUT")
 	if checkout == "" {
-		t.Skip("VALD_CHECKOUT is not set to a checkout of Vald: run make vald-parity")
+		skip.CannotRun(t, "VALD_CHECKOUT is not set to a checkout of Vald: run make vald-parity")
 	}
 	text, err := os.ReadFile(filepath.Join(checkout, "pkg", "operator", "vald", "service", "testdata", "vrs.yaml"))
 	if err != nil {

@@ -1,10 +1,6 @@
 package lifecycle
 
 import (
-	"os"
-	"path/filepath"
-	"testing"
-
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
@@ -38,18 +34,4 @@ func object() *valdv1.ValdOperatorRelease {
 			}},
 		},
 	}
-}
-
-// shared is the folder with recordings of the Vald Operator: beside the repository, or where CHROMA_SHARED says.
-func shared(t *testing.T) string {
-	t.Helper()
-	folder := os.Getenv("CHROMA_SHARED")
-	if folder == "" {
-		folder = filepath.Join("..", "..", "..", "..", "shared")
-	}
-	folder = filepath.Join(folder, "vald")
-	if _, err := os.Stat(folder); err != nil {
-		t.Skipf("the recordings of the Vald Operator are not here: %v", err)
-	}
-	return folder
 }

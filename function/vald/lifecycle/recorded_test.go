@@ -16,6 +16,7 @@ import (
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/test/recordings"
 )
 
 // A recorded condition, without its time.
@@ -37,7 +38,7 @@ func recordedConditions(answer reconcile.Result) []recordedCondition {
 // TestRecordedFailures compares the conditions with those of the Vald Operator. The documentation has 3 phases, the
 // operator counts 2.
 func TestRecordedFailures(t *testing.T) {
-	folders, err := filepath.Glob(filepath.Join(shared(t), "cases", "*", "expected-error.txt"))
+	folders, err := filepath.Glob(filepath.Join(recordings.Folder(t), "vald", "cases", "*", "expected-error.txt"))
 	if err != nil || len(folders) == 0 {
 		t.Fatalf("no recordings: %v", err)
 	}
@@ -101,7 +102,7 @@ func TestRecordedStories(t *testing.T) {
 			ValdReleases map[string]string   `json:"valdReleases"`
 		} `json:"reconciles"`
 	}
-	decode(t, filepath.Join(shared(t), "status-traces.yaml"), &stories)
+	decode(t, filepath.Join(recordings.Folder(t), "vald", "status-traces.yaml"), &stories)
 	changes := map[string]func(*crossplane){
 		"":                                       func(*crossplane) {},
 		"delete ValdRelease search-prod-green-a": func(c *crossplane) { c.remove("ValdRelease/search-prod-green-a") },
@@ -129,7 +130,7 @@ func TestRecordedStories(t *testing.T) {
 			for i, reconcile := range story.Reconciles {
 				change, ok := changes[reconcile.Change]
 				if !ok {
-					t.Skipf("this test cannot do %q", reconcile.Change)
+					t.Fatalf("this test cannot do %q", reconcile.Change)
 				}
 				change(c)
 				if reconcile.Change != "" {

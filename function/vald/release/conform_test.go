@@ -179,7 +179,7 @@ func FuzzConform(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text []byte) {
 		var value map[string]any
 		if err := json.Unmarshal(text, &value); err != nil {
-			t.Skip("no document")
+			return
 		}
 		once, err := Conform(value, nil)
 		if err != nil {

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/function-chroma/function-chroma/function/vald/release"
+	"github.com/function-chroma/function-chroma/test/skip"
 	"github.com/function-chroma/function-chroma/test/valdrelease"
 )
 
@@ -23,7 +24,7 @@ import (
 func TestSchemaEqualsCheckout(t *testing.T) {
 	checkout := os.Getenv("VALD_CHECKOUT")
 	if checkout == "" {
-		t.Skip("VALD_CHECKOUT is not set to a checkout of Vald: run make vald-parity")
+		skip.CannotRun(t, "VALD_CHECKOUT is not set to a checkout of Vald: run make vald-parity")
 	}
 	crd, err := os.ReadFile(filepath.Join(checkout, "charts", "operator", "helm", "crds", "valdrelease.yaml"))
 	if err != nil {

@@ -12,7 +12,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // sysdb template, whose command has the database and the bucket.
@@ -45,7 +44,7 @@ func TestOtherDataNeedsConfirmation(t *testing.T) {
 			command: "--from postgres:5432/sysdb,http://10.0.0.1:9000/chroma-storage --to 'postgres:5432/other,http://[fd00::5]:9000/chroma-storage'",
 		},
 	}
-	for of, tc := range sample.Cases(cases) {
+	for of, tc := range cases {
 		t.Run(of, func(t *testing.T) {
 			s := start(t)
 			s.create(newer)

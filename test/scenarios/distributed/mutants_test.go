@@ -13,7 +13,6 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // A mutant is the function with one mistake, and a story in which the oracle finds it.
@@ -379,7 +378,7 @@ func mutants() map[string]mutant {
 }
 
 func TestOracleFindsSeededMistakes(t *testing.T) {
-	for called, tc := range sample.Cases(mutants()) {
+	for called, tc := range mutants() {
 		t.Run(called, func(t *testing.T) {
 			t.Parallel()
 			if got := live(tc.mistake, stories()[tc.story]); !strings.Contains(got, tc.found) {
@@ -390,8 +389,7 @@ func TestOracleFindsSeededMistakes(t *testing.T) {
 }
 
 func TestStoriesHaveNoViolation(t *testing.T) {
-	sample.Test(t)
-	for called, story := range sample.Cases(stories()) {
+	for called, story := range stories() {
 		t.Run(called, func(t *testing.T) {
 			t.Parallel()
 			if got := live(mistake{}, story); got != "" {

@@ -13,13 +13,11 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 // start a system. A failed test prints its story.
 func start(t *testing.T) *system {
 	t.Helper()
-	sample.Test(t)
 	var s *system
 	s = newSystem(fatal{TB: t, of: func() string {
 		if s == nil {
@@ -242,10 +240,10 @@ func (s *system) updateWithoutLeader() {
 }
 
 func TestCommandFixesStuckRollout(t *testing.T) {
-	for workload, repository := range sample.Cases(map[string]string{
+	for workload, repository := range map[string]string{
 		"rust-log-service": "rust-log-service", "query-service": "query-service",
 		"compaction-service": "compactor-service", "garbage-collector": "garbage-collector-service",
-	}) {
+	} {
 		t.Run(workload, func(t *testing.T) {
 			s := start(t)
 			s.SetImageFault(imageOf(repository, older), simulator.ImageFault{Exits: true, ExitCode: 132})
