@@ -15,6 +15,9 @@ import (
 // The bindings of Chroma 1.0.21 and later are linked against this version of glibc.
 const wantedLibc = "2.39"
 
+// loaderName is the same in each distribution, in /lib64.
+const loaderName = "ld-linux-x86-64.so.2"
+
 // libcSuite is the release of Debian with a new enough glibc.
 const libcSuite = "trixie"
 
@@ -39,7 +42,7 @@ func libcLoader(ctx context.Context, cache string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return []string{filepath.Join(libraries, "ld-linux-x86-64.so.2"), "--library-path", libraries}, nil
+	return []string{filepath.Join(libraries, loaderName), "--library-path", libraries}, nil
 }
 
 // libcLibraries returns a folder with glibc of Debian's release trixie, its loader and the libraries of GCC.
@@ -109,7 +112,8 @@ func mirrorOf(sources, osRelease string) (string, error) {
 		}
 	}
 	if identity["ID"] != "debian" {
-		return "", fmt.Errorf("cannot get glibc %s for %q, only for Debian: %w", wantedLibc, identity["ID"], ErrUnavailable)
+		return "", fmt.Errorf("cannot run Chroma with the glibc of this %q: use Debian, or a system with glibc %s or later, like Ubuntu 24.04: %w",
+			identity["ID"], wantedLibc, ErrUnavailable)
 	}
 	for line := range strings.Lines(sources) {
 		fields := strings.Fields(line)

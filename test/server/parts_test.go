@@ -106,6 +106,31 @@ func TestMirrorOf(t *testing.T) {
 	}
 }
 
+func TestParseLibraries(t *testing.T) {
+	cases := map[string]struct {
+		list string
+		want map[string]string
+	}{
+		"OwnLoader": {
+			"\tlinux-vdso.so.1 (0x00007f346856b000)\n\tlibc.so.6 => /lib/x86_64-linux-gnu/libc.so.6 (0x00007f346801e000)\n" +
+				"\t/lib64/ld-linux-x86-64.so.2 (0x00007f346856d000)\n",
+			map[string]string{"libc.so.6": "/lib/x86_64-linux-gnu/libc.so.6", loaderName: "/lib64/ld-linux-x86-64.so.2"},
+		},
+		"LoaderInFolderWithSpace": {
+			"\t/lib64/ld-linux-x86-64.so.2 => /my cache/ld-linux-x86-64.so.2 (0x00007f346856d000)\n",
+			map[string]string{loaderName: "/my cache/ld-linux-x86-64.so.2"},
+		},
+		"Static": {"\tstatically linked\n", map[string]string{}},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			if diff := cmp.Diff(tc.want, parseLibraries(tc.list)); diff != "" {
+				t.Errorf("parseLibraries(...): -want, +got:\n%s", diff)
+			}
+		})
+	}
+}
+
 func TestBindingOf(t *testing.T) {
 	cases := map[string]struct {
 		reason string

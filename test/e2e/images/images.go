@@ -51,23 +51,22 @@ const chromaBinding = "app/binding"
 // Chroma behaves like the official image: the same entrypoint, arguments, configuration file and default user. The server is the real one,
 // from the npm package of the release.
 func Chroma(ctx context.Context, version string) (Image, error) {
-	files, err := server.Fetch(ctx, version)
+	dumbInit, err := exec.LookPath("dumb-init")
+	if err != nil {
+		return Image{}, fmt.Errorf("cannot make an image of Chroma: %w", err)
+	}
+	files, err := server.Fetch(ctx, version, dumbInit)
 	if err != nil {
 		return Image{}, err
 	}
 	base := Layer{
-		Files: map[string]string{"usr/lib/x86_64-linux-gnu": files.Libraries},
-		// Debian has its programs and libraries below /usr.
-		Links: map[string]string{
-			"lib": "usr/lib", "lib64": "usr/lib64", "bin": "usr/bin",
-			"usr/lib64/ld-linux-x86-64.so.2": "../lib/x86_64-linux-gnu/ld-linux-x86-64.so.2",
-		},
+		Files: map[string]string{"usr/bin/node": files.Node, "usr/bin/dumb-init": dumbInit},
+		// Depending on its distribution, the loader searches lib or lib64.
+		Links:   map[string]string{"bin": "usr/bin", "lib": "usr/lib", "lib64": "usr/lib", "usr/lib64": "lib"},
 		Folders: []string{"tmp", "data"},
 	}
-	for path, name := range map[string]string{"usr/bin/node": "node", "usr/bin/dumb-init": "dumb-init"} {
-		if base.Files[path], err = exec.LookPath(name); err != nil {
-			return Image{}, fmt.Errorf("cannot make an image of Chroma: %w", err)
-		}
+	for name, file := range files.Libraries {
+		base.Files["usr/lib/"+name] = file
 	}
 	return Image{
 		Layers: []Layer{base, {
