@@ -2,10 +2,11 @@
 
 # PLATFORMS of the plugin.
 PLATFORMS ?= linux_amd64 linux_arm64 darwin_amd64 darwin_arm64 windows_amd64 windows_arm64
-# Tools of a release.
+# Tools of a release. cosign v2.6.6 needs Go 1.27.
 CYCLONEDX := github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0
-COSIGN := github.com/sigstore/cosign/v2/cmd/cosign@v2.6.6
+COSIGN := github.com/sigstore/cosign/v2/cmd/cosign@v2.6.5
 GOVULNCHECK := golang.org/x/vuln/cmd/govulncheck@v1.11.0
+GH := gh
 
 .PHONY: package
 package: $(BIN)/crossplane ## Build the Crossplane packages and the Helm chart of VERSION for REGISTRY into dist/.
@@ -21,10 +22,10 @@ plugin-release: ## Build the plugin of VERSION for all PLATFORMS into dist/plugi
 	GOFLAGS="$(RELEASE_GOFLAGS)" PLATFORMS='$(PLATFORMS)' package/plugin.sh $(VERSION)
 
 .PHONY: sbom
-sbom: ## Write the Go modules in the packages into dist/sbom*.json, in the format of CycloneDX.
+sbom: $(BIN)/cyclonedx-gomod ## Write the Go modules in the packages into dist/sbom*.json, in the format of CycloneDX.
 	@mkdir -p dist
-	GOFLAGS= go run $(CYCLONEDX) mod -json -licenses -noserial -notimestamp -output dist/sbom.json .
-	GOFLAGS= go run $(CYCLONEDX) mod -json -licenses -noserial -notimestamp -output dist/sbom-restic.json package/restic
+	GOFLAGS= $(BIN)/cyclonedx-gomod mod -json -licenses -noserial -notimestamp -output dist/sbom.json .
+	GOFLAGS= $(BIN)/cyclonedx-gomod mod -json -licenses -noserial -notimestamp -output dist/sbom-restic.json package/restic
 
 # The documentation is for the version that the Makefile sets.
 .PHONY: release
@@ -34,17 +35,47 @@ release: ## Build everything that a release has into dist/. This pushes nothing.
 	package/notes.sh $(VERSION) $(REGISTRY) > dist/notes.md
 
 .PHONY: release-test
-release-test: ## Build a release for one platform, and check its files.
+release-test: ## Build a release with the plugin for one platform, and rehearse it.
 	$(MAKE) release PLATFORMS=linux_amd64
-	DIST=$(CURDIR)/dist go test -count=1 -v -run TestReleaseIsComplete ./package/build
+	$(MAKE) rehearse
 
-.PHONY: sign
-sign: ## Sign the pushed packages and the checksums with cosign. It needs the identity of the GitHub workflow.
-	for package in function-chroma configuration-chroma configuration-chroma-claims charts/function-chroma; do \
-	  go run $(COSIGN) sign --yes --recursive "$(REGISTRY)/$$package:$(VERSION)"; \
-	done
-	go run $(COSIGN) sign-blob --yes --bundle dist/plugin/checksums.txt.bundle dist/plugin/checksums.txt
+.PHONY: rehearse
+rehearse: $(BIN)/crossplane $(BIN)/cosign $(BIN)/govulncheck ## Check the files in dist/, and run each tool of a release with a local registry and key.
+	$(BIN)/govulncheck -h >/dev/null 2>&1
+	DIST=$(CURDIR)/dist COSIGN_PROGRAM=$(BIN)/cosign go test -vet=off -tags release -count=1 -v -run TestReleaseIsComplete ./package/build
 
 .PHONY: vulnerabilities
-vulnerabilities: ## Look for known vulnerabilities in the code that the programs call.
-	go run $(GOVULNCHECK) ./function ./agent ./plugin
+vulnerabilities: $(BIN)/govulncheck ## Look for known vulnerabilities in the code that the programs call.
+	$(BIN)/govulncheck ./function ./agent ./plugin
+
+.PHONY: pull
+pull: ## Pull the packages and the chart of VERSION from REGISTRY without credentials.
+	go run ./package/build -version $(VERSION) -registry $(REGISTRY) -pull
+
+.PHONY: sign
+sign: $(BIN)/cosign ## Sign the pushed packages with cosign. It needs the identity of the GitHub workflow.
+	for package in function-chroma configuration-chroma configuration-chroma-claims charts/function-chroma; do \
+	  $(BIN)/cosign sign --yes --recursive $(SIGN_FLAGS) "$(REGISTRY)/$$package:$(VERSION)"; \
+	done
+
+# The other steps of the workflow are targets too, so that make rehearse runs the same commands.
+.PHONY: sign-checksums login draft publish
+sign-checksums: $(BIN)/cosign
+	$(BIN)/cosign sign-blob --yes $(SIGN_FLAGS) --bundle dist/plugin/checksums.txt.bundle dist/plugin/checksums.txt
+
+# The password of the user LOGIN is on standard input.
+login: $(BIN)/cosign
+	$(BIN)/cosign login $(firstword $(subst /, ,$(REGISTRY))) --username '$(LOGIN)' --password-stdin
+
+draft:
+	$(GH) release create $(VERSION) --draft --verify-tag --notes-file dist/notes.md dist/plugin/* dist/sbom*.json
+
+publish:
+	$(GH) release edit $(VERSION) --draft=false
+
+# Go must not download a newer version of itself for a tool: on GitHub, setup-go forbids that.
+$(BIN)/cosign $(BIN)/cyclonedx-gomod $(BIN)/govulncheck: package/release.mk go.mod
+	GOTOOLCHAIN=$(firstword $(shell go env GOVERSION)) GOBIN=$(BIN) go install $(TOOL)
+$(BIN)/cosign: TOOL := $(COSIGN)
+$(BIN)/cyclonedx-gomod: TOOL := $(CYCLONEDX)
+$(BIN)/govulncheck: TOOL := $(GOVULNCHECK)

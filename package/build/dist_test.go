@@ -1,20 +1,98 @@
+//go:build release
+
 package main
 
 import (
 	"crypto/sha256"
 	"encoding/hex"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-containerregistry/pkg/name"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
+
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
-// TestReleaseIsComplete checks what `make release` wrote into the folder DIST. `make release-test` runs both.
+// TestReleaseIsComplete checks what `make release` wrote into the folder DIST, and publishes it to a registry of its own. `make release-test`
+// runs both.
 func TestReleaseIsComplete(t *testing.T) {
-	dist := os.Getenv("DIST")
-	if dist == "" {
-		t.Skip("DIST is not set to the files of a release: run make release-test")
+	dist, cosign := os.Getenv("DIST"), os.Getenv("COSIGN_PROGRAM")
+	if dist == "" || cosign == "" {
+		skip.CannotRun(t, "DIST and COSIGN_PROGRAM are not set: run make release-test")
 	}
+	t.Run("Files", func(t *testing.T) { wantFiles(t, dist) })
+	t.Run("Registry", func(t *testing.T) { rehearse(t, dist, cosign) })
+	t.Run("GitHub", func(t *testing.T) {
+		if _, err := exec.LookPath("gh"); err != nil {
+			skip.CannotRun(t, "there is no gh: install GitHub's CLI")
+		}
+		// With --help, gh checks the flags and changes nothing.
+		execute(t, "make", "draft", "publish", "GH=gh --help")
+	})
+}
+
+// execute a command in the root of the module. Its input is the password of the registry.
+func execute(t *testing.T, program string, arguments ...string) {
+	t.Helper()
+	command := exec.CommandContext(t.Context(), program, arguments...)
+	command.Dir, command.Stdin = root, strings.NewReader(registryPassword)
+	if output, err := command.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", command, err, output)
+	}
+}
+
+// rehearse the targets of the workflow. A key replaces the identity of the workflow, so nothing leaves the machine.
+func rehearse(t *testing.T, dist, cosign string) {
+	guarded, folder := startRegistry(t), t.TempDir()
+	r, key := release(t, guarded.host+"/team/function-chroma"), filepath.Join(folder, "cosign")
+	t.Setenv("DOCKER_CONFIG", folder)
+	t.Setenv("COSIGN_PASSWORD", "")
+	bundle := filepath.Join(dist, "plugin", "checksums.txt.bundle")
+	t.Cleanup(func() { os.Remove(bundle) })
+	variables := []string{"VERSION=" + r.Version, "REGISTRY=" + r.registry(), "LOGIN=" + registryUser, "SIGN_FLAGS=--key " + key + ".key --tlog-upload=false"}
+	execute(t, cosign, "generate-key-pair", "--output-key-prefix", key)
+	for _, target := range []string{"sign-checksums", "login", "push", "sign"} {
+		execute(t, "make", append(variables, target)...)
+	}
+	if _, err := os.Stat(bundle); err != nil {
+		t.Errorf("the checksums have no signature: %v", err)
+	}
+
+	guarded.private.Store(regexp.MustCompile("^$"))
+	execute(t, "make", append(variables, "pull")...)
+	wantPushed(t, r, "linux/amd64", "linux/arm64")
+	index, err := remote.Index(r.Function.Tag(r.Version), remote.WithContext(t.Context()))
+	must(t, err)
+	manifest, err := index.IndexManifest()
+	must(t, err)
+	signed, platforms := r.published(), []string(nil)
+	for _, image := range manifest.Manifests {
+		signed, platforms = append(signed, r.Function.Digest(image.Digest.String()).Name()), append(platforms, image.Platform.String())
+	}
+	slices.Sort(platforms)
+	if diff := cmp.Diff([]string{"linux/amd64", "linux/arm64"}, platforms); diff != "" {
+		t.Errorf("the platforms of the index: -want, +got:\n%s", diff)
+	}
+	for _, text := range signed {
+		reference, err := name.ParseReference(text)
+		must(t, err)
+		found, err := remote.Get(reference, remote.WithContext(t.Context()))
+		must(t, err)
+		// cosign verify would download Sigstore's keys.
+		if _, err := remote.Get(reference.Context().Tag("sha256-"+found.Digest.Hex+".sig"), remote.WithContext(t.Context())); err != nil {
+			t.Errorf("%s has no signature: %v", text, err)
+		}
+	}
+}
+
+func wantFiles(t *testing.T, dist string) {
 	read := func(name string) string {
 		text, err := os.ReadFile(filepath.Join(dist, name))
 		if err != nil {

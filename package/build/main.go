@@ -50,6 +50,7 @@ func run() error {
 	version := flag.String("version", "", "version of the release, like v0.1.0")
 	registry := flag.String("registry", "", "where the packages are pulled from, like registry.example.org/team")
 	push := flag.Bool("push", false, "push the packages in the output folder instead of building them")
+	anonymous := flag.Bool("pull", false, "pull the pushed packages without credentials instead of building them")
 	native := flag.Bool("native", false, "build for this machine's architecture only")
 	flag.Parse()
 
@@ -76,6 +77,10 @@ func run() error {
 
 	if *push {
 		return release.Push(ctx)
+	}
+
+	if *anonymous {
+		return release.Pull(ctx)
 	}
 
 	return release.Build(ctx)

@@ -1,3 +1,5 @@
+//go:build tools
+
 package main
 
 import (
@@ -8,26 +10,25 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/registry"
-	"github.com/google/go-containerregistry/pkg/v1/remote"
+
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // crossplaneVariable is the environment variable with the path of Crossplane's CLI. `make package-test` sets it.
 const crossplaneVariable = "CROSSPLANE_CLI"
 
-// compressedLimit of the runtime image in bytes: what a node downloads.
-const compressedLimit = 40 << 20
-
+// TestBuildAndPush builds only for this machine, because each platform compiles everything again. TestReleaseIsComplete has the others.
 func TestBuildAndPush(t *testing.T) {
 	crossplane := os.Getenv(crossplaneVariable)
 	if crossplane == "" {
-		t.Skipf("%s is not set to Crossplane's CLI: run make package-test", crossplaneVariable)
+		skip.CannotRun(t, "%s is not set to Crossplane's CLI: run make package-test", crossplaneVariable)
 	}
 
 	server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
@@ -36,7 +37,7 @@ func TestBuildAndPush(t *testing.T) {
 	host := strings.TrimPrefix(server.URL, "http://")
 
 	first := release(t, host+"/function-chroma")
-	first.Crossplane, first.Output, first.Architectures = crossplane, t.TempDir(), []string{"amd64", "arm64"}
+	first.Crossplane, first.Output, first.Architectures = crossplane, t.TempDir(), []string{runtime.GOARCH}
 
 	if err := first.Build(t.Context()); err != nil {
 		t.Fatal(err)
@@ -64,65 +65,7 @@ func TestBuildAndPush(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	index, err := remote.Index(first.Function.Tag(first.Version), remote.WithContext(t.Context()))
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	manifest, err := index.IndexManifest()
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	var platforms []string
-
-	for _, m := range manifest.Manifests {
-		platforms = append(platforms, m.Platform.String())
-
-		img, err := index.Image(m.Digest)
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		layers, err := img.Layers()
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		var size int64
-
-		for _, layer := range layers {
-			compressed, err := layer.Size()
-			if err != nil {
-				t.Fatal(err)
-			}
-
-			size += compressed
-		}
-
-		t.Logf("%s: %.1f MB compressed", m.Platform, float64(size)/(1<<20))
-
-		if size > compressedLimit {
-			t.Errorf("Push(...): the image for %s has %d bytes, want at most %d", m.Platform, size, compressedLimit)
-		}
-	}
-
-	slices.Sort(platforms)
-
-	if diff := cmp.Diff([]string{"linux/amd64", "linux/arm64"}, platforms); diff != "" {
-		t.Errorf("Push(...): -want platforms, +got platforms:\n%s", diff)
-	}
-
-	for _, c := range configurations() {
-		tag, err := name.NewTag(host+"/"+c.Name+":"+first.Version, name.StrictValidation)
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		if _, err := remote.Image(tag, remote.WithContext(t.Context())); err != nil {
-			t.Errorf("Push(...): cannot pull %s: %v", tag, err)
-		}
-	}
+	wantPushed(t, first, "linux/"+runtime.GOARCH)
 }
 
 // copyOf the given files and folders below a folder.
