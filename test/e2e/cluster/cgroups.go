@@ -127,11 +127,23 @@ func prepareCgroup(group string) error {
 	if !unified() {
 		return nil
 	}
+	// The kubelet refuses a cgroup that lacks a controller of the machine, and systemd never passes hugetlb on.
+	if err := passControllers(parent); err != nil {
+		return err
+	}
+	return passControllers(group)
+}
+
+// passControllers that the kubelet uses to the children of a cgroup of version 2.
+func passControllers(group string) error {
 	controllers, err := os.ReadFile(filepath.Join(group, "cgroup.controllers"))
 	if err != nil {
 		return fmt.Errorf("cannot read the controllers of a cgroup: %w", err)
 	}
 	for controller := range strings.FieldsSeq(string(controllers)) {
+		if !slices.Contains([]string{"cpu", "cpuset", "hugetlb", "memory", "pids"}, controller) {
+			continue
+		}
 		if err := os.WriteFile(filepath.Join(group, "cgroup.subtree_control"), []byte("+"+controller), 0o600); err != nil {
 			return fmt.Errorf("cannot pass the controller %s on: %w", controller, err)
 		}

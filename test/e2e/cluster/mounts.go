@@ -3,6 +3,7 @@
 package cluster
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -13,6 +14,11 @@ import (
 
 // prepareMounts gives the node its own /run, kubelet and containerd folders, and name resolution.
 func prepareMounts(folder string) error {
+	// On Ubuntu, this is a link into /run, whose target the node's own /run lacks.
+	resolver, err := filepath.EvalSymlinks("/etc/resolv.conf")
+	if err != nil {
+		return fmt.Errorf("cannot find the machine's name resolution: %w", err)
+	}
 	steps := []mount{
 		{target: "/", flags: unix.MS_REC | unix.MS_PRIVATE},
 		{source: "proc", target: "/proc", kind: "proc"},
@@ -29,6 +35,11 @@ func prepareMounts(folder string) error {
 	for _, step := range steps {
 		if err := step.do(); err != nil {
 			return err
+		}
+	}
+	if strings.HasPrefix(resolver, "/run/") {
+		if err := errors.Join(os.MkdirAll(filepath.Dir(resolver), 0o755), os.WriteFile(resolver, nil, 0o644)); err != nil {
+			return fmt.Errorf("cannot create the target of /etc/resolv.conf: %w", err)
 		}
 	}
 	contents := map[string]string{

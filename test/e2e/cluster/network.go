@@ -4,7 +4,6 @@ package cluster
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -15,6 +14,9 @@ import (
 
 	"golang.org/x/sys/unix"
 )
+
+// bridgeFilter is the setting that Services need to reach Pods on the same bridge.
+const bridgeFilter = "/proc/sys/net/bridge/bridge-nf-call-iptables"
 
 // prepareNetwork gives the node an interface with one address. The interface has no connection to other networks.
 func prepareNetwork(ctx context.Context) error {
@@ -33,9 +35,7 @@ func prepareNetwork(ctx context.Context) error {
 	if err := os.WriteFile("/proc/sys/net/ipv4/ip_forward", []byte("1"), 0o644); err != nil {
 		return fmt.Errorf("cannot forward between Pods: %w", err)
 	}
-	// If the kernel filters bridges, Services need this setting to reach Pods on the same bridge.
-	err := os.WriteFile("/proc/sys/net/bridge/bridge-nf-call-iptables", []byte("1"), 0o644)
-	if err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := os.WriteFile(bridgeFilter, []byte("1"), 0o644); err != nil {
 		return fmt.Errorf("cannot filter bridges: %w", err)
 	}
 	return nil

@@ -14,14 +14,35 @@ import (
 // policyFile decides whether Debian's packages can start services.
 const policyFile = "/usr/sbin/policy-rc.d"
 
-// Prepare the machine: install the missing Debian packages that a node needs, without starting their services.
+// Prepare the machine: install the missing packages and load the kernel module that a node needs.
 func Prepare(ctx context.Context) error {
 	if os.Getuid() != 0 {
 		return errors.New("cannot make a cluster: it needs root for its namespaces; run as root, or name a cluster of your own with E2E_CONTEXT")
 	}
-	packages := missing()
+	if err := install(ctx, missing()); err != nil {
+		return err
+	}
+	return filterBridges(ctx)
+}
+
+// filterBridges, or the answers of a Service do not reach a Pod on the same bridge. Docker no longer loads the module, so GitHub's runners lack it.
+func filterBridges(ctx context.Context) error {
+	if _, err := os.Stat(bridgeFilter); err == nil {
+		return nil
+	}
+	if output, err := exec.CommandContext(ctx, "modprobe", "br_netfilter").CombinedOutput(); err != nil {
+		return fmt.Errorf("cannot make a cluster: its Services need the kernel module br_netfilter: %w: %s", err, output)
+	}
+	return nil
+}
+
+// install packages of Debian or Ubuntu, without starting their services.
+func install(ctx context.Context, packages []string) error {
 	if len(packages) == 0 {
 		return nil
+	}
+	if _, err := exec.LookPath("apt-get"); err != nil {
+		return fmt.Errorf("cannot make a cluster: install what Debian has in the packages %v", packages)
 	}
 	if _, err := os.Stat(policyFile); errors.Is(err, fs.ErrNotExist) {
 		if err := os.WriteFile(policyFile, []byte("#!/bin/sh\nexit 101\n"), 0o755); err != nil {
@@ -31,10 +52,12 @@ func Prepare(ctx context.Context) error {
 	}
 	for _, arguments := range [][]string{
 		{"update", "-qq"},
-		append([]string{"install", "-y", "-qq", "--no-install-recommends"}, packages...),
+		// A new machine may still be installing its updates.
+		append([]string{"install", "-y", "-qq", "--no-install-recommends", "-o", "DPkg::Lock::Timeout=300"}, packages...),
 	} {
 		cmd := exec.CommandContext(ctx, "apt-get", arguments...)
-		cmd.Env = append(os.Environ(), "DEBIAN_FRONTEND=noninteractive")
+		// Ubuntu's needrestart would restart services of the machine.
+		cmd.Env = append(os.Environ(), "DEBIAN_FRONTEND=noninteractive", "NEEDRESTART_SUSPEND=1")
 		if output, err := cmd.CombinedOutput(); err != nil {
 			return fmt.Errorf("cannot run apt-get %v: %w: %s", arguments, err, output)
 		}
@@ -45,7 +68,7 @@ func Prepare(ctx context.Context) error {
 	return nil
 }
 
-// missing packages, found by their programs.
+// missing packages, found by their programs. Docker's package has containerd and runc, and apt would remove Docker to install them again.
 func missing() []string {
 	var out []string
 	for program, name := range map[string]string{
