@@ -49,9 +49,7 @@ func (s *scene) buildCommit(name string) build {
 	}
 	folder := s.TempDir()
 	out := build{source: filepath.Join(folder, "source"), version: fmt.Sprintf("v0.0.%d", number), plugin: filepath.Join(folder, "kubectl-chroma")}
-	if err := releases.Unpack(s.Context(), name, out.source); err != nil {
-		s.Fatal(err)
-	}
+	releases.Require(s.T, releases.Unpack(s.Context(), name, out.source))
 	builder := filepath.Join(folder, "build")
 	arguments := []string{
 		"-root", out.source, "-crossplane", filepath.Join(s.binaries, "crossplane"), "-output", filepath.Join(folder, "dist"),

@@ -12,71 +12,111 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/version"
+	"k8s.io/client-go/discovery"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/test/releases"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestUpgradeFromRelease installs each released commit, creates its objects, and upgrades to the current packages without a manual
 // step. E2E_RECORD=<commit> tests one commit, and records its objects in test/releases/testdata.
 func TestUpgradeFromRelease(t *testing.T) {
+	recording := strings.Fields(os.Getenv("E2E_RECORD"))
+	eachRelease(t, recording, func(t *testing.T, name string) {
+		s := &upgrade{scene: newScene(t, 4), early: isEarly(name)}
+		s.from = s.buildCommit(name)
+		current := s.currentBuild()
+		t.Cleanup(func() { s.installBuild(current) })
+		s.installBuild(s.from)
+		if s.early {
+			s.allowOwners()
+		} else {
+			s.createShared()
+		}
+		s.createSingleNode()
+		s.createDistributed()
+		s.createValds()
+		if len(recording) > 0 {
+			s.record(filepath.Join(recordings(), name))
+		}
+
+		before := s.running()
+		s.installBuild(current)
+		s.waitReconciled()
+		if diff := cmp.Diff(before, s.running()); diff != "" {
+			t.Errorf("the upgrade changed what runs: -before, +after:\n%s", diff)
+		}
+		s.checkProviderConfig()
+		s.checkSingleNode()
+		s.checkLostPVC()
+		s.checkDistributed()
+		s.checkValds()
+		if !s.early {
+			s.checkShared()
+		}
+	})
+}
+
+func recordings() string { return filepath.Join(world.root, "test", "releases", "testdata") }
+
+// isEarly says whether a release uses the provider's own ServiceAccount, and has neither limited tokens nor a gateway.
+func isEarly(name string) bool { return name == releases.A || name == releases.B }
+
+// eachRelease runs a test for some commits, or for all recorded releases that this cluster can install.
+func eachRelease(t *testing.T, commits []string, test func(t *testing.T, name string)) {
+	t.Helper()
 	if world.node == nil {
-		t.Skip("the test pushes earlier packages to the registry of its own node")
+		skip.CannotRun(t, "the test pushes earlier packages to the registry of its own node")
 	}
-	testdata := filepath.Join(world.root, "test", "releases", "testdata")
-	commits := strings.Fields(os.Getenv("E2E_RECORD"))
-	recording := len(commits) > 0
-	if !recording {
-		folders, err := os.ReadDir(testdata)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, folder := range folders {
-			if folder.IsDir() {
-				commits = append(commits, folder.Name())
-			}
-		}
+	if len(commits) == 0 {
+		commits = installableReleases(t)
 	}
 	for _, commit := range commits {
 		t.Run(commit, func(t *testing.T) {
 			name, err := releases.Name(t.Context(), commit)
-			if err != nil {
-				t.Fatal(err)
-			}
-			s := &upgrade{scene: newScene(t, 3)}
-			s.from = s.buildCommit(name)
-			current := s.currentBuild()
-			t.Cleanup(func() { s.installBuild(current) })
-			s.installBuild(s.from)
-			s.allowOwners()
-			s.createSingleNode()
-			s.createDistributed()
-			s.createValds()
-			if recording {
-				s.record(filepath.Join(testdata, name))
-			}
-
-			before := s.running()
-			s.installBuild(current)
-			s.waitReconciled()
-			if diff := cmp.Diff(before, s.running()); diff != "" {
-				t.Errorf("the upgrade changed what runs: -before, +after:\n%s", diff)
-			}
-			s.checkProviderConfig()
-			s.checkSingleNode()
-			s.checkLostPVC()
-			s.checkDistributed()
-			s.checkValds()
+			releases.Require(t, err)
+			test(t, name)
 		})
 	}
+}
+
+// installableReleases among the recorded ones. Before 1.34, an API server finds the rules in two of the definitions too expensive. No user can
+// have these releases on such a cluster.
+func installableReleases(t *testing.T) (names []string) {
+	t.Helper()
+	client, err := discovery.NewDiscoveryClientForConfig(world.config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	server, err := client.ServerVersion()
+	if err != nil {
+		t.Fatal(err)
+	}
+	refuses := version.MustParseGeneric(server.GitVersion).LessThan(version.MajorMinor(1, 34))
+	commits, _ := filepath.Glob(filepath.Join(recordings(), "*", "commit.txt"))
+	for _, commit := range commits {
+		name := filepath.Base(filepath.Dir(commit))
+		if refuses && (name == releases.B || name == releases.C) {
+			t.Logf("%s is left out: the API server %s refuses its definition of Chroma", name, server.GitVersion)
+			continue
+		}
+		names = append(names, name)
+	}
+	if len(names) == 0 {
+		t.Fatalf("%s has no release for the API server %s", recordings(), server.GitVersion)
+	}
+	return names
 }
 
 // An upgrade from a released commit.
 type upgrade struct {
 	*scene
-	from build
+	from  build
+	early bool
 	// single is the manifest of the Chroma with data, and delivered that of the Vald in another cluster.
 	single, delivered map[string]any
 	lostPVC           types.UID
@@ -101,8 +141,10 @@ func (s *upgrade) checkProviderConfig() {
 			`jsonpath={range .items[*]}{.spec.providerConfigRef.name} {.status.conditions[?(@.type=="Synced")].status} {end}`)
 		return seen, seen == "function-chroma True function-chroma True "
 	})
-	output, _ := s.tryKubectl("delete", "clusterproviderconfig", "default", "--dry-run=server")
-	s.says(output, "--keep-default")
+	if s.early {
+		output, _ := s.tryKubectl("delete", "clusterproviderconfig", "default", "--dry-run=server")
+		s.says(output, "--keep-default")
+	}
 }
 
 // createSingleNode creates the Chroma "single" with data, and the Chroma "lost", whose PVC is deleted.
@@ -219,7 +261,8 @@ func (s *upgrade) waitValds() {
 func (s *upgrade) record(folder string) {
 	s.Helper()
 	kinds := "chromas,valdoperatorreleases,valdreleases,objects.kubernetes.m.crossplane.io,providerconfigs.kubernetes.m.crossplane.io,memberlists," +
-		"pods,persistentvolumeclaims,configmaps,secrets,services,serviceaccounts,roles,rolebindings,deployments,statefulsets,jobs,cronjobs,compositions"
+		"pods,persistentvolumeclaims,configmaps,secrets,services,serviceaccounts,roles,rolebindings,deployments,statefulsets,jobs,cronjobs,compositions," +
+		"networkpolicies,poddisruptionbudgets"
 	list, err := s.command(s.Context(), "kubectl", "get", kinds, "-n", s.namespace, "-o", "json", "--show-managed-fields").Output()
 	if err == nil {
 		err = releases.WriteObjects(folder, list)
@@ -229,10 +272,11 @@ func (s *upgrade) record(folder string) {
 	}
 }
 
-// running objects by their identity and the number of changes to their spec.
+// running objects by their identity and the number of changes to their spec. A gateway gets the new agent with a rolling update.
 func (s *upgrade) running() []string {
 	s.Helper()
-	return strings.Split(s.kubectl("get", "pods,persistentvolumeclaims,deployments,statefulsets,jobs,valdreleases", "-o",
+	return strings.Split(s.kubectl("get", "pods,persistentvolumeclaims,deployments,statefulsets,jobs,valdreleases",
+		"-l", "app.kubernetes.io/component!="+chroma.ComponentGateway, "-o",
 		`jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.uid} {.metadata.generation} {.metadata.deletionTimestamp}{"\n"}{end}`), "\n")
 }
 

@@ -49,17 +49,20 @@ func TestPromptClaimVariant(t *testing.T) {
 	s.changeFiveTimes(kindXChroma)
 }
 
-// TestUpgradeClaimVariant from the first release, whose Object gave the PVC the XChroma as its owner.
+// TestUpgradeClaimVariant from each release. The Object of release A gave the PVC the XChroma as its owner.
 func TestUpgradeClaimVariant(t *testing.T) {
+	eachRelease(t, nil, upgradeClaimVariant)
+}
+
+func upgradeClaimVariant(t *testing.T, name string) {
 	s := newScene(t, 1)
-	if s.node == nil {
-		t.Skip("the test pushes earlier packages to the registry of its own node")
-	}
-	first, current := s.buildCommit("3e111a46"), s.currentBuild()
+	earlier, current := s.buildCommit(name), s.currentBuild()
 	s.useClaims()
 	t.Cleanup(func() { s.installBuild(current, "--claims") })
-	s.installBuild(first, "--claims")
-	s.allowOwners()
+	s.installBuild(earlier, "--claims")
+	if isEarly(name) {
+		s.allowOwners()
+	}
 	s.apply(manifest("demo", "1.5.9", policy(chroma.PVCDelete)))
 	s.waitReady("demo", "1.5.9")
 	s.write("demo")

@@ -6,9 +6,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -16,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/releases"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // scratch is a folder for all tests.
@@ -88,15 +91,22 @@ func (b backup) unpack(t *testing.T) string {
 }
 
 // firstRelease with an agent. It keeps the log, but has no history, and writes only vectors back into the log.
-const firstRelease = "8ec12a0e"
+const firstRelease = releases.B
 
-// firstAgent is built from git, unless FIRST_AGENT names the program.
-var firstAgent = sync.OnceValues(func() (string, error) {
-	if program := os.Getenv("FIRST_AGENT"); program != "" {
-		return program, nil
+// earlierAgents by release: one for each recording with data. Each is built from git when a test first needs it.
+var earlierAgents = sync.OnceValue(func() map[string]func() (string, error) {
+	all := map[string]func() (string, error){}
+	recordings, _ := filepath.Glob("../releases/testdata/*/data.tar.gz")
+	for _, recording := range recordings {
+		release := filepath.Base(filepath.Dir(recording))
+		all[release] = sync.OnceValues(func() (string, error) { return buildAgent(release) })
 	}
-	source, program := filepath.Join(scratch, firstRelease), filepath.Join(scratch, "agent")
-	if err := releases.Unpack(context.Background(), firstRelease, source); err != nil {
+	return all
+})
+
+func buildAgent(release string) (string, error) {
+	source, program := filepath.Join(scratch, release), filepath.Join(scratch, release+"-agent")
+	if err := releases.Unpack(context.Background(), release, source); err != nil {
 		return "", err
 	}
 	command := exec.CommandContext(context.Background(), "go", "build", "-C", source, "-buildvcs=false", "-ldflags=-s -w", "-o", program, "./agent")
@@ -104,25 +114,23 @@ var firstAgent = sync.OnceValues(func() (string, error) {
 		return "", fmt.Errorf("%w: %s", err, output)
 	}
 	return program, nil
-})
-
-// hasFirstAgent is false in a clone without the history of git.
-func hasFirstAgent(t *testing.T) bool {
-	t.Helper()
-	_, err := firstAgent()
-	if errors.Is(err, releases.ErrNoHistory) {
-		t.Log(err)
-		return false
-	}
-	must(t, err)
-	return true
 }
 
-// prepareWithFirstAgent on a PVC with this UID. On a new PVC, it checks every vector.
-func (h *history) prepareWithFirstAgent(folder, pvc string) (status v1alpha1.VolumeStatus) {
+// releasesWithAgent are sorted, so that a seed always picks the same one.
+func releasesWithAgent(t *testing.T) []string {
+	t.Helper()
+	all := slices.Sorted(maps.Keys(earlierAgents()))
+	if !slices.Contains(all, releases.B) || !slices.Contains(all, releases.C) {
+		t.Fatalf("want the recordings of the releases B and C, got %v", all)
+	}
+	return all
+}
+
+// prepareWithAgentOf a release, on a PVC with this UID. On a new PVC, it checks every vector.
+func (h *history) prepareWithAgentOf(release, folder, pvc string) (status v1alpha1.VolumeStatus) {
 	h.t.Helper()
-	program, err := firstAgent()
-	must(h.t, err)
+	program, err := earlierAgents()[release]()
+	releases.Require(h.t, err)
 	log := filepath.Join(h.t.TempDir(), "termination-log")
 	command := exec.CommandContext(h.t.Context(), program, "prepare", "--folder="+folder, "--pvc="+pvc, "--version=chroma="+h.version, "--termination-log="+log)
 	if output, err := command.CombinedOutput(); err != nil {
@@ -130,18 +138,21 @@ func (h *history) prepareWithFirstAgent(folder, pvc string) (status v1alpha1.Vol
 	}
 	message, err := os.ReadFile(log)
 	must(h.t, errors.Join(err, json.Unmarshal(message, &status)))
-	h.t.Logf("prepare with %s: %s", firstRelease, message)
+	h.t.Logf("prepare with %s: %s", release, message)
 	return status
 }
 
-// wantIntactForFirstAgent, which runs again after a rollback.
-func (h *history) wantIntactForFirstAgent(folder string) {
+// wantIntactForEarlierAgents, which run again after a rollback.
+func (h *history) wantIntactForEarlierAgents(folder string) {
 	h.t.Helper()
-	if !hasFirstAgent(h.t) {
-		return
-	}
-	if status := h.prepareWithFirstAgent(h.copyOf(folder), "other"); status.State != v1alpha1.VolumeIntact || status.Message != "" {
-		h.t.Fatalf("the agent of %s: want an intact volume, got %+v", firstRelease, status)
+	for _, release := range releasesWithAgent(h.t) {
+		h.t.Run(release, func(t *testing.T) {
+			skip.Slow(t) // It compiles the release.
+			back := history{t: t, version: h.version}
+			if status := back.prepareWithAgentOf(release, back.copyOf(folder), "other"); status.State != v1alpha1.VolumeIntact || status.Message != "" {
+				t.Errorf("want an intact volume, got %+v", status)
+			}
+		})
 	}
 }
 

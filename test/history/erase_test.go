@@ -194,7 +194,7 @@ func TestErasureLeavesNoDeletedData(t *testing.T) {
 			}
 			l.wantNoSecrets("after the erasure", l.folder)
 			if tc.keepLog {
-				l.wantIntactForFirstAgent(l.folder)
+				l.wantIntactForEarlierAgents(l.folder)
 			}
 			s := l.serveWithAgent(l.folder)
 			s.want("after the erasure", l.writer.journal.contents())

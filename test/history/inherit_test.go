@@ -157,7 +157,7 @@ func TestChromaAloneLeaksLists(t *testing.T) {
 
 func TestNewRecordsInheritNothing(t *testing.T) {
 	t.Parallel()
-	for name, start := range map[string]func(n *tenants) *served{
+	cases := map[string]func(n *tenants) *served{
 		"NewVolume": func(n *tenants) *served {
 			n.prepare(n.folder)
 			return n.serveWithAgent(n.folder)
@@ -171,15 +171,6 @@ func TestNewRecordsInheritNothing(t *testing.T) {
 		"MigrationAddsLists": func(n *tenants) *served {
 			n.version = "1.4.1"
 			n.used().version = "1.5.9"
-			return n.serve(n.folder)
-		},
-		"AfterFirstAgent": func(n *tenants) *served {
-			if !hasFirstAgent(n.t) {
-				n.t.Skip("needs the history of git")
-			}
-			if status := n.used().prepareWithFirstAgent(n.folder, "other"); status.State != v1alpha1.VolumeIntact {
-				n.t.Errorf("want intact data, got %+v", status)
-			}
 			return n.serve(n.folder)
 		},
 		"AfterRestore": func(n *tenants) *served {
@@ -197,7 +188,16 @@ func TestNewRecordsInheritNothing(t *testing.T) {
 			"id INTEGER PRIMARY KEY, segment_id, embedding_id, seq_id, created_at DEFAULT CURRENT_TIMESTAMP, UNIQUE (segment_id, embedding_id)")),
 		"MigrationReplacesColumn": migrated(`ALTER TABLE embeddings ADD COLUMN later INTEGER; UPDATE embeddings SET later = seq_id;
 			ALTER TABLE embeddings DROP COLUMN seq_id; ALTER TABLE embeddings RENAME COLUMN later TO seq_id`),
-	} {
+	}
+	for _, release := range releasesWithAgent(t) {
+		cases["AfterAgentOf"+release] = func(n *tenants) *served {
+			if status := n.used().prepareWithAgentOf(release, n.folder, "other"); status.State != v1alpha1.VolumeIntact {
+				n.t.Errorf("want intact data, got %+v", status)
+			}
+			return n.serve(n.folder)
+		}
+	}
+	for name, start := range cases {
 		t.Run(name, func(t *testing.T) {
 			if name != "NewVolume" {
 				skip.Slow(t)
@@ -231,6 +231,7 @@ func TestDowngradeLeaksNoLists(t *testing.T) {
 }
 
 func TestPrepareRemovesLeftLists(t *testing.T) {
+	skip.Slow(t)
 	t.Parallel()
 	n := newTenants(t, "1.5.9", true)
 	s := n.serve(n.folder)

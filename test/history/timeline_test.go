@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -18,18 +19,20 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestTimelines compacts, erases and restores volumes, and compares each result with what the clients wrote.
 func TestTimelines(t *testing.T) {
 	t.Parallel()
-	eachSeed(t, 7, func(t *testing.T, seed uint64) {
+	skip.Slow(t)
+	eachSeed(t, len(beginnings), func(t *testing.T, seed uint64) {
 		l := newTimeline(t, seed)
 		for _, agent := range beginnings[seed%uint64(len(beginnings))] {
 			l.run(agent)
 		}
 		for range 1 + l.IntN(2) {
-			l.run(pick(l.Rand, agentNow, agentNow, agentNow, agentNow, agentNow, agentWithoutLog, agentFirst))
+			l.run(pick(l.Rand, agentNow, agentNow, agentNow, agentNow, agentLater, agentWithoutLog, agentFirst))
 		}
 		l.run(agentNow)
 	})
@@ -102,6 +105,7 @@ type agent string
 const (
 	agentNone       agent = "no agent"
 	agentFirst      agent = "the agent of " + firstRelease
+	agentLater      agent = "the agent of a later release"
 	agentNow        agent = "the agent"
 	agentWithoutLog agent = "the agent with keepLog: false"
 	// chroma0 replaces the empty volume by a folder of Chroma 0.x.
@@ -109,7 +113,7 @@ const (
 )
 
 // beginnings of the timelines, in turn.
-var beginnings = [][]agent{{agentNow}, {agentNow}, {agentNone}, {agentNone, agentFirst}, {agentFirst}, {chroma0}, {agentWithoutLog}}
+var beginnings = [][]agent{{agentNow}, {agentNow}, {agentNone}, {agentNone, agentFirst}, {agentFirst}, {chroma0}, {agentWithoutLog}, {agentLater}}
 
 // A timeline is the life of a volume, and of the volumes that are restored from it.
 type timeline struct {
@@ -127,6 +131,8 @@ type timeline struct {
 	undated map[place]bool
 	// oldIndexes were written by Chroma 0.x. The first agent takes them for damaged.
 	oldIndexes bool
+	// release whose agent prepares the next start in place of today's.
+	release string
 }
 
 func newTimeline(t *testing.T, seed uint64) *timeline {
@@ -144,8 +150,11 @@ func (l *timeline) run(with agent) {
 		l.beginWithChroma0()
 		return
 	}
-	if with == agentFirst && (l.oldIndexes || !hasFirstAgent(l.t)) {
+	if with == agentFirst && l.oldIndexes {
 		with = agentNow
+	}
+	if l.release = ""; with == agentLater { // These releases have a history, so they must keep all promises of today's agent.
+		with, l.release = agentNow, pick(l.Rand, slices.DeleteFunc(releasesWithAgent(l.t), func(one string) bool { return one == firstRelease })...)
 	}
 	l.versions = l.versions[l.IntN(len(l.versions)):]
 	l.version, l.keepLog = l.versions[0], with != agentWithoutLog
@@ -220,7 +229,7 @@ func (l *timeline) start(with agent) *served {
 		l.promised = present
 		return l.serve(l.folder)
 	case agentFirst:
-		l.prepareWithFirstAgent(l.folder, "")
+		l.prepareWithAgentOf(firstRelease, l.folder, "")
 		l.promised = present
 		return l.serveWithAgent(l.folder)
 	default:
@@ -230,13 +239,21 @@ func (l *timeline) start(with agent) *served {
 
 func (l *timeline) startWithAgent(with agent, wasProtected, damaged bool) *served {
 	migrations, _ := volume.Read(l.t.Context(), l.folder)
-	if l.erase = (volume.Erasure{}); !migrations.Python() && l.writer.oneIn(3) {
+	if l.erase = (volume.Erasure{}); l.release == "" && !migrations.Python() && l.writer.oneIn(3) {
 		l.erase = volume.Erasure{Request: fmt.Sprint(l.Uint64()), RemoveFolders: true}
 	}
 	if !damaged && l.writer.oneIn(2) {
 		l.boots-- // On the same node, the check is quick.
 	}
-	status := l.prepare(l.folder)
+	var status v1alpha1.VolumeStatus
+	switch {
+	case l.release == "":
+		status = l.prepare(l.folder)
+	case damaged: // The program reads the real boot ID, so only another PVC makes it distrust the files.
+		status = l.prepareWithAgentOf(l.release, l.folder, strconv.FormatUint(l.Uint64(), 10))
+	default:
+		status = l.prepareWithAgentOf(l.release, l.folder, "")
+	}
 	if with == agentNow && !promises(status) {
 		l.t.Fatalf("want protected data, got %+v", status)
 	}
@@ -244,7 +261,7 @@ func (l *timeline) startWithAgent(with agent, wasProtected, damaged bool) *serve
 		l.t.Fatalf("want erased data, got %+v", status.Compact)
 	}
 	if l.oldIndexes = l.oldIndexes && l.erase.Request == ""; with == agentNow && wasProtected && !l.oldIndexes {
-		l.wantIntactForFirstAgent(l.folder)
+		l.wantIntactForEarlierAgents(l.folder)
 	}
 	s := l.serveWithAgent(l.folder)
 	if with == agentWithoutLog {

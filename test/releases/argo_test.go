@@ -26,7 +26,10 @@ func TestArgoCDSparesPVCAfterUpgrade(t *testing.T) {
 			t.Fatal(err)
 		}
 		r.settle()
-		want := []argo.Fate{{Pruned: true, Deleted: true, OutOfSync: true}, {}, {}}
+		want := []argo.Fate{{}, {}, {}}
+		if isEarly(t) {
+			want[0] = argo.Fate{Pruned: true, Deleted: true, OutOfSync: true}
+		}
 		if diff := cmp.Diff(want, append(got, argo.FateOf(pvc(), "single"))); diff != "" {
 			t.Errorf("before the upgrade, after it, and without the Chroma: -want, +got:\n%s", diff)
 		}

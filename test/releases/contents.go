@@ -72,6 +72,21 @@ func write(ctx context.Context, chroma *client.Client, round int) error {
 	return nil
 }
 
+// spoil records that the third round has added, and add others.
+func spoil(ctx context.Context, chroma *client.Client) error {
+	for _, p := range places() {
+		random, in := rand.New(rand.NewPCG(9, 9)), chroma.In(tenant, p.database)
+		found, err := in.Collection(ctx, p.name)
+		if err := errors.Join(err,
+			in.Delete(ctx, found.ID, client.Selection{IDs: records(random, 2*roundSize, 20).IDs}),
+			in.Upsert(ctx, found.ID, records(random, 3*roundSize-10, 20)),
+		); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func records(random *rand.Rand, first, count int) client.Records {
 	all, words := client.Records{}, []string{"apple", "pear", "crème brûlée", "Αθήνα"}
 	for i := first; i < first+count; i++ {

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"time"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
@@ -38,6 +39,30 @@ type answers struct {
 	Backups []recordedBackup `json:"backups"`
 	// Listed backups, by the name of their Chroma.
 	Listed map[string][]v1alpha1.BackupStatus `json:"listed"`
+	// Earlier contents are in no backup, but in the history of the last one. Release B has no history.
+	Earlier moment `json:"earlier"`
+}
+
+// A moment has the contents at the end of a second.
+type moment struct {
+	Second   string   `json:"second"`
+	Contents contents `json:"contents"`
+}
+
+// pass the moment: remember the contents, and then change them.
+func (m *moment) pass(ctx context.Context, chroma *client.Client) (err error) {
+	if m.Contents, err = read(ctx, chroma); err != nil {
+		return err
+	}
+	m.Second = endSecond()
+	return spoil(ctx, chroma)
+}
+
+// endSecond waits until the current second is over, and returns it.
+func endSecond() string {
+	second := time.Now().Truncate(time.Second)
+	time.Sleep(time.Until(second.Add(time.Second + 20*time.Millisecond))) // SQLite's clock can be a tick behind.
+	return second.UTC().Format(time.RFC3339)
 }
 
 type recordedBackup struct {
@@ -64,7 +89,10 @@ func (d data) record(ctx context.Context, with agent) error {
 			if round == 0 {
 				err = create(ctx, chroma)
 			}
-			if err := cmp.Or(err, write(ctx, chroma, round)); err != nil {
+			if err = cmp.Or(err, write(ctx, chroma, round)); err == nil && round == 2 {
+				err = recorded.Earlier.pass(ctx, chroma)
+			}
+			if err != nil {
 				return err
 			}
 			if recorded.Volume, err = read(ctx, chroma); err != nil {

@@ -2,7 +2,6 @@ package releases
 
 import (
 	"encoding/json"
-	"errors"
 	"net/http"
 	"os"
 	"os/exec"
@@ -30,8 +29,8 @@ func restic(t *testing.T) string {
 	if path == "" {
 		path = filepath.Join(current(t).source, ".cache", "bin", "restic")
 	}
-	if _, err := os.Stat(path); err != nil && os.Getenv("CI") != "true" {
-		t.Skip("There is no restic here: run test/tools/build.sh .cache/bin restic, or name it in RESTIC.")
+	if _, err := os.Stat(path); err != nil {
+		skip.CannotRun(t, "There is no restic here: run test/tools/build.sh .cache/bin restic, or name it in RESTIC")
 	}
 	return path
 }
@@ -146,6 +145,7 @@ func TestVolumeOpensWhole(t *testing.T) {
 
 func TestBackupsRestoreWhole(t *testing.T) {
 	t.Parallel()
+	skip.Slow(t)
 	eachWithData(t, func(t *testing.T, _ string, stored data, then answers) {
 		now := agentOf(t, current(t), restic(t))
 		for i, backup := range then.Backups {
@@ -231,10 +231,7 @@ func TestOldAndCurrentAgentWorkTogether(t *testing.T) {
 		source, err := filepath.EvalSymlinks(t.TempDir())
 		must(t, err)
 		old := tree{source: source, built: t.TempDir()}
-		if err = Unpack(t.Context(), release, source); errors.Is(err, ErrNoHistory) {
-			t.Skip(err)
-		}
-		must(t, err)
+		Require(t, Unpack(t.Context(), release, source))
 		must(t, old.build(t.Context(), programAgent))
 		for name, tc := range map[string]struct{ pod, job tree }{"OldPodOldJob": {old, old}, "OldPodNewJob": {old, now}, "NewPodOldJob": {now, old}} {
 			t.Run(name, func(t *testing.T) {

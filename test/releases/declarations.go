@@ -33,7 +33,7 @@ func (t tree) load(ctx context.Context, mode packages.LoadMode, patterns ...stri
 // declarations adds what the Go types tell: the library, the JSON documents, the exit codes, the annotations and the labels.
 func (t tree) declarations(ctx context.Context, to surface) error {
 	patterns := []string{"./apis/...", "./plugin/api/...", "./plugin/exit", "./function/..."}
-	if answers := "agent/volume/report"; t.has(answers) { // 8ec12a0e has it below function.
+	if answers := "agent/volume/report"; t.has(answers) { // Release B has it below function.
 		patterns = append(patterns, "./"+answers)
 	}
 	loaded, err := t.load(ctx, 0, patterns...)

@@ -60,6 +60,22 @@ func (t tree) agentMetrics(ctx context.Context, to surface, volume string) (err 
 	return scrape(ctx, to, programAgent, watching.url+"/metrics")
 }
 
+// gatewayMetrics adds the metrics of a gateway whose server is away.
+func (t tree) gatewayMetrics(ctx context.Context, to surface) (err error) {
+	addresses, err := freeAddresses(ctx, 4)
+	if err != nil {
+		return err
+	}
+	metrics := "http://" + addresses[0] + "/metrics"
+	stop, err := start(ctx, metrics, t.program(programAgent), "gateway", "--address="+addresses[0], "--proxy="+addresses[1], "--hibernated="+addresses[2],
+		"--server=http://"+addresses[3])
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, stop()) }()
+	return scrape(ctx, to, "gateway", metrics)
+}
+
 // scrape the metrics of a program, except those of the Go runtime and of the process: they depend on the platform.
 func scrape(ctx context.Context, to surface, program, url string) error {
 	_, text, err := call(ctx, http.MethodGet, url)

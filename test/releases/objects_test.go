@@ -50,9 +50,13 @@ func TestUpgradeDisturbsNothing(t *testing.T) {
 		"demo":      {[]string{"migratedVersion"}, "True Available"},
 		"search":    {[]string{"specHash"}, "True Available"},
 		"delivered": {[]string{"specHash"}, "True Available"},
+		"shared":    {[]string{"pvcUID"}, "True Available"},
 	}
 	forEachStored(t, func(t *testing.T, objects stored) {
 		for name, tc := range cases {
+			if name == "shared" && isEarly(t) { // It has limited tokens and a gateway.
+				continue
+			}
 			t.Run(name, func(t *testing.T) {
 				r := objects.restore(t, name)
 				r.settle()
@@ -94,7 +98,7 @@ func TestRetainTakesEffectAfterUpgrade(t *testing.T) {
 	}{
 		"AfterTheUpgrade": {reason: "The field manager of the earlier Object has set the owner.", settlesFirst: true},
 		"WithTheUpgrade":  {reason: "One commit can change the packages and the Chroma."},
-		"ObjectsDeleted":  {reason: "8ec12a0e deletes the Objects of 3e111a46. Their field managers stay.", deletedRoles: objectRoles(), settlesFirst: true},
+		"ObjectsDeleted":  {reason: "Release B deletes the Objects of release A. Their field managers stay.", deletedRoles: objectRoles(), settlesFirst: true},
 	}
 	forEachStored(t, func(t *testing.T, objects stored) {
 		for name, tc := range cases {

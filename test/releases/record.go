@@ -42,7 +42,7 @@ func Record(ctx context.Context, commit, testdata, restic string) (folder string
 		return "", err
 	}
 	// In these releases the example is a copy from Vald's documentation. The surface has its fields.
-	if name == "3e111a46" || name == "8ec12a0e" {
+	if name == A || name == B {
 		if err := os.Remove(filepath.Join(folder, folderExamples, "vald-single.yaml")); err != nil {
 			return "", err
 		}

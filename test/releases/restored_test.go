@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"path"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -46,6 +47,12 @@ func forEachStored(t *testing.T, test func(*testing.T, stored)) {
 			test(t, objects)
 		})
 	}
+}
+
+// isEarly says whether a test of forEachStored is for release A or B.
+func isEarly(t *testing.T) bool {
+	t.Helper()
+	return slices.Contains([]string{releases.A, releases.B}, path.Base(t.Name()))
 }
 
 // dropFieldRefVersions of a workload. The API server sets this default with each apply. The simulator does not, and would see a change.
@@ -203,7 +210,7 @@ func (r *restored) disturbances() []string {
 	return out
 }
 
-// contentOf an object. A Service of 3e111a46 begins to publish unready Pods, which interrupts no client.
+// contentOf an object. A Service of release A begins to publish unready Pods, which interrupts no client.
 func contentOf(object *unstructured.Unstructured) []any {
 	spec := maps.Clone(store.At[map[string]any](object, "spec"))
 	delete(spec, "publishNotReadyAddresses")

@@ -3,12 +3,10 @@ package releases
 import (
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
@@ -16,14 +14,8 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
-
-// endSecond waits until the current second is over, and returns it.
-func endSecond() string {
-	second := time.Now().Truncate(time.Second)
-	time.Sleep(time.Until(second.Add(time.Second + 20*time.Millisecond))) // SQLite's clock can be a tick behind.
-	return second.UTC().Format(time.RFC3339)
-}
 
 // unordered contents, because records that come back are last.
 func (c contents) unordered() map[string]any {
@@ -37,15 +29,22 @@ func (c contents) unordered() map[string]any {
 	return all
 }
 
-// spoil records that the third round has added, and add others.
-func spoil(t *testing.T, chroma *client.Client) {
-	t.Helper()
-	for _, p := range places() {
-		random, in := rand.New(rand.NewPCG(9, 9)), chroma.In(tenant, p.database)
-		found, err := in.Collection(t.Context(), p.name)
-		must(t, errors.Join(err,
-			in.Delete(t.Context(), found.ID, client.Selection{IDs: records(random, 2*roundSize, 20).IDs}),
-			in.Upsert(t.Context(), found.ID, records(random, 3*roundSize-10, 20))))
+// The history in the recorded backups was written by the agent of the release alone.
+func TestRecordedHistoryRestores(t *testing.T) {
+	t.Parallel()
+	skip.Slow(t)
+	for _, release := range slices.DeleteFunc(recorded(t, fileData), func(release string) bool { return release == B }) {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			stored, then := dataOf(t, release)
+			now, volume := agentOf(t, current(t), restic(t)), t.TempDir()
+			message, err := now.withRepository(t.Context(), stored.repository(), "restore", "--folder="+volume, "--of=apps/demo", "--at="+then.Earlier.Second)
+			must(t, err)
+			if strings.Contains(string(message), "Warning") {
+				t.Errorf("want no warning, got %s", message)
+			}
+			wantRewound(t, now, volume, then.Version, then.Earlier.Contents)
+		})
 	}
 }
 
@@ -78,7 +77,7 @@ func wantEarlierTime(t *testing.T, pod, job agent, adopted bool, stored data, th
 		want, err = read(ctx, chroma)
 		must(t, err)
 		at = endSecond()
-		spoil(t, chroma) //nolint:contextcheck // It has the context of the test.
+		must(t, spoil(ctx, chroma))
 		_, err = job.backup(ctx, stored.repository(), watching, arguments)
 		return err
 	}))
@@ -93,10 +92,16 @@ func wantEarlierTime(t *testing.T, pod, job agent, adopted bool, stored data, th
 	if want := fmt.Sprintf(`"empty" in the backup %.8s`, first.Snapshot); !strings.Contains(string(message), want) || strings.Contains(string(message), "Warning") {
 		t.Errorf("want %q and no warning, got %s", want, message)
 	}
-	if status, err := now.prepare(ctx, volume, then.Version); err != nil || status.State != v1alpha1.VolumeIndexRebuilt || status.Message != "" {
+	wantRewound(t, now, volume, then.Version, want)
+}
+
+// wantRewound checks a volume that was restored to an earlier time.
+func wantRewound(t *testing.T, now agent, volume, version string, want contents) {
+	t.Helper()
+	if status, err := now.prepare(t.Context(), volume, version); err != nil || status.State != v1alpha1.VolumeIndexRebuilt || status.Message != "" {
 		t.Errorf("want a restored volume without problems, got %+v: %v", status, err)
 	}
-	got, err := read(ctx, client.New(server.Start(t, server.Require(t, then.Version), server.Options{Volume: volume}).URL))
+	got, err := read(t.Context(), client.New(server.Start(t, server.Require(t, version), server.Options{Volume: volume}).URL))
 	must(t, err)
 	if diff := cmp.Diff(want.unordered(), got.unordered(), cmpopts.EquateEmpty(), cmpopts.EquateApprox(0, 1e-6)); diff != "" {
 		t.Errorf("what the server returns: -then, +now:\n%s", diff)

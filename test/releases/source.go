@@ -11,6 +11,13 @@ import (
 	"strings"
 )
 
+// The releases without a tag, as docs/earlier-releases.md names them.
+const (
+	A = "3e111a46"
+	B = "8ec12a0e"
+	C = "0951e6af"
+)
+
 // ErrNoHistory says that git does not have a commit, for example in a shallow clone or in a source archive.
 var ErrNoHistory = errors.New("git does not have the commit")
 

@@ -53,6 +53,9 @@ func (t tree) surface(ctx context.Context, volume string) (surface, error) {
 	if t.has(programAgent) {
 		extractors = append(extractors, t.routes, func(ctx context.Context, to surface) error { return t.agentMetrics(ctx, to, volume) })
 	}
+	if t.has("agent/gateway") {
+		extractors = append(extractors, t.gatewayMetrics)
+	}
 	for _, extract := range extractors {
 		if err := extract(ctx, found); err != nil {
 			return nil, err

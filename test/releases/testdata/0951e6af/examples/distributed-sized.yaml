@@ -1,0 +1,55 @@
+# A distributed Chroma on AWS, with resources and nodes for each component. The supported fields depend on the version.
+apiVersion: chroma.chromadotnet.org/v1alpha1
+kind: Chroma
+metadata:
+  name: vectors
+  namespace: default
+spec:
+  mode: distributed
+  distributed:
+    version: 52ce844
+    postgres:
+      host: sysdb.example.eu-west-1.rds.amazonaws.com
+      database: sysdb
+      sslMode: require
+      credentialsSecret:
+        name: chroma-postgres
+    objectStorage:
+      s3:
+        bucket: example-vectors
+        region: eu-west-1
+        credentialsSecret:
+          name: chroma-storage
+    frontend:
+      replicas: 3
+    logService:
+      replicas: 3
+      resources:
+        limits:
+          cpu: "1"
+          memory: 2Gi
+    queryService:
+      replicas: 6
+      resources:
+        requests:
+          cpu: "2"
+          memory: 8Gi
+        limits:
+          cpu: "4"
+          memory: 16Gi
+      nodeSelector:
+        pool: query
+      tolerations:
+        - key: dedicated
+          operator: Equal
+          value: query
+          effect: NoSchedule
+    compactionService:
+      replicas: 3
+      resources:
+        limits:
+          cpu: "2"
+          memory: 8Gi
+    fnConsumer:
+      nodeSelector:
+        pool: background
