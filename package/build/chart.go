@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
 	"github.com/function-chroma/function-chroma/package/cluster"
@@ -43,6 +44,8 @@ func (r Release) registry() string { return strings.TrimSuffix(r.Function.Name()
 func (r Release) chartMetadata() ([]byte, error) {
 	return json.Marshal(map[string]string{
 		"apiVersion": "v2", "name": cluster.Name, "version": r.Version, "appVersion": r.Version,
+		// Without -0, Helm would refuse the versions of managed clusters, like v1.30.3-gke.100.
+		"kubeVersion": ">=" + cluster.OldestKubernetes + ".0-0",
 		"description": "Runs Chroma and Vald with Crossplane, and protects their data.", "home": "https://github.com/function-chroma/function-chroma",
 	})
 }
@@ -68,6 +71,9 @@ func (r Release) buildChart() error {
 	if err := errors.Join(archive.Close(), compressed.Close()); err != nil {
 		return fmt.Errorf("cannot archive the chart: %w", err)
 	}
+	if err := os.MkdirAll(r.Output, 0o755); err != nil {
+		return fmt.Errorf("cannot create the output folder: %w", err)
+	}
 	return os.WriteFile(r.chartArchive(), content.Bytes(), 0o644)
 }
 
@@ -75,13 +81,15 @@ func (r Release) buildChart() error {
 func (r Release) chartFiles() (map[string]string, error) {
 	files, templatesErr := manifestTemplates()
 	deletions, deletionsErr := deletionRules()
+	takeovers, takeoversErr := takeoverRules()
 	metadata, metadataErr := r.chartMetadata()
 	schema, schemaErr := r.valuesSchema()
-	if err := errors.Join(templatesErr, deletionsErr, metadataErr, schemaErr); err != nil {
+	if err := errors.Join(templatesErr, deletionsErr, takeoversErr, metadataErr, schemaErr); err != nil {
 		return nil, err
 	}
 	files["Chart.yaml"], files["values.schema.json"] = string(metadata), string(schema)
-	blanks := strings.NewReplacer("${registry}", r.registry(), "${deletions}", deletions)
+	blanks := strings.NewReplacer("${registry}", r.registry(), "${deletions}", deletions, "${takeovers}", takeovers,
+		"${definitions}", strings.Join(setup.DefinitionNames(), ", "))
 	for folder, paths := range map[string][]string{
 		".":             {"LICENSE"},
 		"examples":      {"monitoring/alerts.yaml", "monitoring/dashboard.json", "monitoring/podmonitors.yaml"},
@@ -115,9 +123,8 @@ func manifestTemplates() (map[string]string, error) {
 		}
 		template := "templates/" + string(file)
 		switch file {
-		case cluster.ProviderConfig: // The hook post-install applies it.
-		case cluster.MemberList: // Helm leaves an existing definition in this folder to its owner, like Chroma's own chart.
-			out["crds/"+string(file)] = kept(text)
+		// The hook post-install creates these. Helm 4, Flux and Argo CD would overwrite another definition of MemberLists with one in crds/.
+		case cluster.ProviderConfig, cluster.MemberList:
 		case cluster.Earlier:
 			out[template] = "{{- if .Values.keepDefault }}\n" + text + "{{- end }}\n"
 		case cluster.OpenShift:
@@ -149,25 +156,37 @@ func kept(manifests string) string {
 
 // deletionRules let the hook post-delete delete exactly the objects of the installation.
 func deletionRules() (string, error) {
-	manifests, err := cluster.Render(cluster.Parameters{Version: "any"})
+	installation, err := installationWith(cluster.Parameters{Version: "any"})
+	return rulesFor(installation.Removable(), "get, delete"), err
+}
+
+// takeoverRules let the hook pre-install change the field managers of each object that the chart can have.
+func takeoverRules() (string, error) {
+	installation, err := installationWith(cluster.Parameters{Version: "any", OpenShiftProvider: true, KeepDefault: true})
+	return rulesFor(installation.Adoptable(), "get, patch"), err
+}
+
+func installationWith(parameters cluster.Parameters) (setup.Installation, error) {
+	manifests, err := cluster.Render(parameters)
 	if err != nil {
-		return "", err
+		return setup.Installation{}, err
 	}
-	installation, err := setup.New(nil, manifests, nil)
-	if err != nil {
-		return "", err
-	}
+	return setup.New(nil, manifests, nil)
+}
+
+// rulesFor a ClusterRole, one for each object.
+func rulesFor(objects []*unstructured.Unstructured, verbs string) string {
 	expressions := map[string]string{"Function": functionExpression, "Configuration": configurationExpression}
 	var rules []string
-	for _, object := range installation.Removable() {
+	for _, object := range objects {
 		resource, _ := meta.UnsafeGuessKindToResource(object.GroupVersionKind())
 		name, varies := expressions[object.GetKind()]
 		if !varies {
 			name = object.GetName()
 		}
-		rules = append(rules, fmt.Sprintf("- {apiGroups: [%q], resources: [%s], resourceNames: ['%s'], verbs: [get, delete]}", resource.Group, resource.Resource, name))
+		rules = append(rules, fmt.Sprintf("- {apiGroups: [%q], resources: [%s], resourceNames: ['%s'], verbs: [%s]}", resource.Group, resource.Resource, name, verbs))
 	}
-	return strings.Join(rules, "\n"), nil
+	return strings.Join(rules, "\n")
 }
 
 // valuesSchema with the schema of the Input.

@@ -1,3 +1,5 @@
+//go:build tools
+
 package main
 
 import (
@@ -22,6 +24,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/function-chroma/function-chroma/package/cluster"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // helm runs the program that the variable HELM names. `make package-test` sets it.
@@ -29,7 +32,7 @@ func helm(t *testing.T, stdin string, arguments ...string) ([]byte, error) {
 	t.Helper()
 	program := os.Getenv("HELM")
 	if program == "" {
-		t.Skip("HELM is not set to Helm: run make package-test")
+		skip.CannotRun(t, "HELM is not set to Helm: run make package-test")
 	}
 	cmd, said := exec.CommandContext(t.Context(), program, arguments...), &bytes.Buffer{}
 	cmd.Stdin, cmd.Stderr = strings.NewReader(stdin), said
@@ -57,14 +60,14 @@ func TestChartCanBePulled(t *testing.T) {
 }
 
 // template of the chart with some values, as Argo CD renders it: without a cluster. The objects are by kind and name.
-func template(t *testing.T, values string) (map[string]*unstructured.Unstructured, error) {
+func template(t *testing.T, values string, flags ...string) (map[string]*unstructured.Unstructured, error) {
 	t.Helper()
 	r := release(t, cluster.DefaultRegistry+"/function-chroma")
 	r.Output = t.TempDir()
 	if err := r.buildChart(); err != nil {
 		t.Fatal(err)
 	}
-	text, err := helm(t, values, "template", "chroma", r.chartArchive(), "--namespace", "release", "--include-crds", "--values", "-")
+	text, err := helm(t, values, append([]string{"template", "chroma", r.chartArchive(), "--namespace", "release", "--include-crds", "--values", "-"}, flags...)...)
 	if err != nil {
 		return nil, err
 	}
@@ -127,6 +130,8 @@ func TestChartEqualsPlugin(t *testing.T) {
 				return object.GetAnnotations()["helm.sh/hook"] != ""
 			})
 			want := byName(t, manifests.Before)
+			// Flux and Argo CD would overwrite another application's definition, also from crds/.
+			delete(want, "CustomResourceDefinition memberlists.chroma.cluster")
 			for _, object := range want { // No removal of the release deletes an object.
 				annotations := map[string]string{"helm.sh/resource-policy": "keep", "argocd.argoproj.io/sync-options": "Prune=false,Delete=false"}
 				maps.Copy(annotations, object.GetAnnotations())
@@ -164,6 +169,15 @@ func TestChartRefusesValues(t *testing.T) {
 	} {
 		if _, err := template(t, values); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: want an error with %q, got %v", values, want, err)
+		}
+	}
+}
+
+func TestChartNeedsKubernetesOfDocs(t *testing.T) {
+	for version, want := range map[string]bool{"v1.29.15": false, "v1.30.0": true, "v1.30.3-gke.100": true, "v1.30.0-eks-036c24b": true, "v1.35.4+k3s1": true} {
+		_, err := template(t, "{}", "--kube-version", version)
+		if want && err != nil || !want && (err == nil || !strings.Contains(err.Error(), "kubeVersion")) {
+			t.Errorf("%s: want that Helm accepts it: %t, got %v", version, want, err)
 		}
 	}
 }

@@ -52,6 +52,7 @@ func run() error {
 	push := flag.Bool("push", false, "push the packages in the output folder instead of building them")
 	anonymous := flag.Bool("pull", false, "pull the pushed packages without credentials instead of building them")
 	native := flag.Bool("native", false, "build for this machine's architecture only")
+	chart := flag.Bool("chart", false, "build only the Helm chart")
 	flag.Parse()
 
 	repository, err := name.NewRepository(*registry+"/function-chroma", name.StrictValidation)
@@ -81,6 +82,10 @@ func run() error {
 
 	if *anonymous {
 		return release.Pull(ctx)
+	}
+
+	if *chart {
+		return release.buildChart()
 	}
 
 	return release.Build(ctx)

@@ -21,6 +21,9 @@ var files embed.FS
 // Name is the value of the label app.kubernetes.io/name, and the name of the function's DeploymentRuntimeConfig.
 const Name = "function-chroma"
 
+// OldestKubernetes is the first version that has admission policies.
+const OldestKubernetes = "1.30"
+
 // AnnotationInput on the Function has the settings of the installation. Users of the plugin may read a Function, but not its environment.
 const AnnotationInput = "chroma.fn.crossplane.io/input"
 

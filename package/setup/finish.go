@@ -19,8 +19,12 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/exit"
 )
 
-// pause between two reads of the cluster.
-const pause = 500 * time.Millisecond
+const (
+	// pause between two reads of the cluster.
+	pause = 500 * time.Millisecond
+	// labelName is on each object that belongs to the installation alone.
+	labelName = "app.kubernetes.io/name"
+)
 
 // An Installation in a cluster.
 type Installation struct {
@@ -44,7 +48,7 @@ func packageKind(name string) schema.GroupVersionKind {
 
 // Finish applies the objects that need the provider as soon as the API server knows their kind. It returns when users can create Chromas.
 func (i Installation) Finish(ctx context.Context, apply func(context.Context, *unstructured.Unstructured) error) error {
-	left := i.After
+	left, definitions := i.After, &definitionWatch{Installation: i, tried: map[string]string{}}
 	return i.await(ctx, func() (string, error) {
 		for len(left) > 0 {
 			if err := apply(ctx, left[0]); apierrors.IsNotFound(err) {
@@ -54,7 +58,7 @@ func (i Installation) Finish(ctx context.Context, apply func(context.Context, *u
 			}
 			left = left[1:]
 		}
-		pending, err := i.pending(ctx)
+		pending, err := i.pending(ctx, definitions)
 		if err == nil && pending == "" && len(left) > 0 {
 			return "the kind " + left[0].GetKind(), nil
 		}
@@ -63,17 +67,26 @@ func (i Installation) Finish(ctx context.Context, apply func(context.Context, *u
 }
 
 // pending says what is not ready yet. Empty: everything is.
-func (i Installation) pending(ctx context.Context) (string, error) {
+func (i Installation) pending(ctx context.Context, definitions *definitionWatch) (string, error) {
 	var waiting []string
 	for _, wanted := range i.Before {
-		if kind := wanted.GroupVersionKind(); kind == cluster.Function() || kind == packageKind("Configuration") {
-			found, err := i.Client.Get(ctx, kind, "", wanted.GetName())
+		kind := wanted.GroupVersionKind()
+		if kind != cluster.Function() && kind != packageKind("Configuration") {
+			continue
+		}
+		found, err := i.Client.Get(ctx, kind, "", wanted.GetName())
+		if err != nil {
+			return "", err
+		}
+		if trouble := troubleOf(found); trouble != "" {
+			waiting = append(waiting, trouble)
+		} else if kind != cluster.Function() {
+			// A Configuration is healthy even if the API server refuses the CRDs of its definitions.
+			unapplied, err := definitions.pending(ctx, text(found, "status", "currentRevision"))
 			if err != nil {
 				return "", err
 			}
-			if trouble := troubleOf(found); trouble != "" {
-				waiting = append(waiting, trouble)
-			}
+			waiting = append(waiting, unapplied...)
 		}
 	}
 	providers, err := i.Client.List(ctx, packageKind("Provider"), "", "")
@@ -88,7 +101,7 @@ func (i Installation) pending(ctx context.Context) (string, error) {
 	}
 	for _, kind := range []schema.GroupVersionKind{cluster.Chroma(), cluster.ValdOperatorRelease(), cluster.Object()} {
 		// With this selector, a large cluster sends nothing.
-		if _, err := i.Client.List(ctx, kind, "", "app.kubernetes.io/name="+manifests.Name); apierrors.IsNotFound(err) {
+		if _, err := i.Client.List(ctx, kind, "", labelName+"="+manifests.Name); apierrors.IsNotFound(err) {
 			return "the kind " + kind.Kind, nil
 		} else if err != nil {
 			return "", err
@@ -141,7 +154,7 @@ func (i Installation) await(ctx context.Context, step func() (pending string, er
 		switch {
 		case err == nil && pending == "":
 			return nil
-		case apierrors.IsForbidden(err), apierrors.IsUnauthorized(err), apierrors.IsInvalid(err):
+		case apierrors.IsForbidden(err), apierrors.IsUnauthorized(err), apierrors.IsInvalid(err), exit.CodeOf(err) == exit.Refused:
 			return err
 		case err == nil:
 			last = pending

@@ -43,7 +43,7 @@ func (i Installation) Removable() []*unstructured.Unstructured {
 }
 
 func isOurs(object *unstructured.Unstructured) bool {
-	return object.GetLabels()["app.kubernetes.io/name"] == manifests.Name
+	return object.GetLabels()[labelName] == manifests.Name
 }
 
 // remove an object, and say what still exists. The provider needs its permissions until the ClusterProviderConfig is gone.

@@ -56,8 +56,8 @@ func NewWith(f factory.Factory, more More) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "check [NAME] [-f FILE]",
 		Short: "Check what a Chroma needs, and that its server can write",
-		Long: `Check what a Chroma needs: the permissions of Crossplane, the function, and the StorageClass. If Crossplane lacks a
-permission, reconciliation hangs silently.
+		Long: `Check what a Chroma needs: the definitions, the permissions of Crossplane, the function, and the StorageClass. If Crossplane
+lacks a permission, reconciliation hangs silently. If Crossplane has not applied a definition, a dry run shows why.
 
 For a running single-node server, the command creates a collection, writes to it and deletes it. The readiness probe does
 not notice a server that cannot write. With --deep, the command also searches each collection, which finds damaged indexes.
@@ -112,14 +112,24 @@ func (c *checker) addMore(ctx context.Context, xr *unstructured.Unstructured, in
 
 // running Chroma.
 func (c *checker) running(ctx context.Context, argument string) error {
-	client, v, err := live.Chroma(ctx, c.factory, argument)
+	client, object, err := live.Object(ctx, c.factory, argument)
+	c.client = client
+	if cluster.NoKind(err) {
+		c.definitions(ctx, err)
+		c.kubernetes(ctx)
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	v, err := live.Basis(ctx, client, object, c.factory.Now())
 	if err != nil {
 		return err
 	}
 	if c.deep && !v.SingleNode() {
 		return exit.Errorf(exit.Usage, "--deep is for single-node Chromas, and %s is distributed", argument)
 	}
-	c.client = client
+	c.definitions(ctx, nil)
 	c.function(v)
 	if !v.Replaced.None() {
 		c.addf("Objects", failed, "%s", v.Replaced.With(finding.Facts{"namespace": v.Namespace()}).Message())
@@ -153,6 +163,11 @@ func (c *checker) planned(ctx context.Context) error {
 	}
 	c.client = client
 	objects, err := manifest.Chromas(c.factory.Streams.In, namespace, c.filenames...)
+	if err == nil {
+		// Any name shows whether the kind exists.
+		_, reading := client.Find(ctx, cluster.Chroma(), namespace, "any")
+		c.definitions(ctx, reading)
+	}
 	for _, object := range objects {
 		c.needs(ctx, object)
 		c.addMore(ctx, object, nil)

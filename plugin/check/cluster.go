@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/function-chroma/function-chroma/function/finding"
+	manifests "github.com/function-chroma/function-chroma/package/cluster"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
@@ -36,7 +37,7 @@ func (c *checker) function(v *live.View) {
 
 // kubernetes has to be new enough for the admission policies.
 func (c *checker) kubernetes(ctx context.Context) {
-	const name, needed = "Kubernetes", "1.30"
+	const name, needed = "Kubernetes", manifests.OldestKubernetes
 	info := struct {
 		GitVersion string `json:"gitVersion"`
 	}{}

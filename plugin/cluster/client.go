@@ -63,6 +63,13 @@ func New(config *rest.Config) (*Client, error) {
 // Patience is the time limit of one request.
 func (c *Client) Patience() time.Duration { return c.patience }
 
+// WithPatience has another time limit for each request.
+func (c *Client) WithPatience(limit time.Duration) *Client {
+	out := *c
+	out.patience = limit
+	return &out
+}
+
 // WithHeader sends a header with each Call.
 func (c *Client) WithHeader(name, value string) *Client {
 	out := *c
@@ -96,7 +103,7 @@ func (c *Client) Find(ctx context.Context, kind schema.GroupVersionKind, namespa
 	switch {
 	case err == nil:
 		return object, nil
-	case apierrors.IsNotFound(err) && !noKind(err):
+	case apierrors.IsNotFound(err) && !NoKind(err):
 		return nil, nil
 	}
 	return nil, err
@@ -191,7 +198,7 @@ func (c *Client) explain(err error, verb string, kind schema.GroupVersionKind, n
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
 		return exit.Errorf(exit.TimedOut, "cannot %s %s: no answer within %s", verb, what, c.patience)
-	case meta.IsNoMatchError(err), noKind(err):
+	case meta.IsNoMatchError(err), NoKind(err):
 		return fmt.Errorf("cannot %s %s: the API server does not serve %s: %w", verb, what, kind.GroupVersion(), err)
 	case verb == "read" && apierrors.IsNotFound(err) && (kind == Chroma() || kind == ValdOperatorRelease()):
 		return fmt.Errorf("cannot read %s: %w. To list all: kubectl chroma status -A", what, err)
@@ -199,8 +206,8 @@ func (c *Client) explain(err error, verb string, kind schema.GroupVersionKind, n
 	return fmt.Errorf("cannot %s %s: %w", verb, what, err)
 }
 
-// noKind tells whether the server does not know the kind, rather than the object.
-func noKind(err error) bool {
+// NoKind tells whether the server does not know the kind, rather than the object.
+func NoKind(err error) bool {
 	var status apierrors.APIStatus
 	return errors.As(err, &status) && apierrors.IsNotFound(err) && (status.Status().Details == nil || status.Status().Details.Name == "")
 }

@@ -57,6 +57,16 @@ func Object() schema.GroupVersionKind {
 	return kind("kubernetes.m.crossplane.io", "v1alpha1", "Object")
 }
 
+// CustomResourceDefinition of Kubernetes.
+func CustomResourceDefinition() schema.GroupVersionKind {
+	return kind("apiextensions.k8s.io", "v1", "CustomResourceDefinition")
+}
+
+// CompositeResourceDefinition of Crossplane. Version 2 also serves the definitions with claims, and without a warning.
+func CompositeResourceDefinition() schema.GroupVersionKind {
+	return kind("apiextensions.crossplane.io", "v2", "CompositeResourceDefinition")
+}
+
 // Composition of Crossplane.
 func Composition() schema.GroupVersionKind {
 	return kind("apiextensions.crossplane.io", "v1", "Composition")

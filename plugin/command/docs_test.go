@@ -122,6 +122,8 @@ Without an optional permission, a command still works, and prints a note about w
 same permissions as the real change.
 
 - ` + "`upgrade apply`" + ` creates a Pod only in a dry run.
+- ` + "`check`" + ` patches ` + "`customresourcedefinitions`" + ` only in a dry run, to show why Crossplane has not applied a definition.
+  For a missing CRD, the dry run also needs ` + "`create`" + `.
 - ` + "`check`" + ` writes to the server through its Service, and deletes what it has written. It reaches the Pods of a gateway through ` + "`pods/proxy`" + `.
 - ` + "`status`, `report`, `history`, `repair` and `compact`" + ` ask the agent in the Pod of a server, through ` + "`pods/proxy`" + `.
 - With ` + "`spec.access`, `check` and `history`" + ` read a token from its Secret. Without this permission, ` + "`history`" + ` fails.

@@ -44,7 +44,8 @@ provider-kubernetes, the admission policies, the function's runtime settings, th
 configuration. With --version, the command also prints the function and the Configuration.
 
 With --apply, the command applies them, and overwrites the changes of other users in these objects. With --version, it then waits
-until you can create a Chroma. An existing provider-kubernetes keeps its settings. Repeat your flags for each upgrade.`,
+until you can create a Chroma, and fails if the API server refuses a definition. An existing provider-kubernetes keeps its settings,
+and an existing MemberList definition is unchanged. Repeat your flags for each upgrade.`,
 		Example: `  kubectl chroma install --version v0.1.0          # print the manifests
   kubectl chroma install --version v0.1.0 --apply  # apply them, and wait`,
 		Args: factory.Arguments(0, 0, "no arguments"),
@@ -169,11 +170,23 @@ func (o *options) write(ctx context.Context, installation setup.Installation) er
 	return nil
 }
 
+// applyOne object. A shared object is only created.
+func (o *options) applyOne(ctx context.Context, object *unstructured.Unstructured) error {
+	if !setup.Shared(object) || o.DryRun == "client" {
+		return o.Apply(ctx, object, true)
+	}
+	existed, err := setup.CreateMissing(ctx, o.Cluster, object, func() error { return o.Apply(ctx, object, false) })
+	if existed {
+		_, _ = fmt.Fprintf(o.Streams.Out, "%s exists, and is unchanged\n", change.Name(object))
+	}
+	return err
+}
+
 // applyAll objects, also after a refusal. The advice is for a kind or a namespace that does not exist.
 func (o *options) applyAll(ctx context.Context, objects []*unstructured.Unstructured, advice string) error {
 	var refused []error
 	for _, object := range objects {
-		switch err := o.Apply(ctx, object, true); {
+		switch err := o.applyOne(ctx, object); {
 		case err == nil:
 		case apierrors.IsNotFound(err) && o.Dry() && object.GetKind() == "ClusterProviderConfig":
 			_, _ = fmt.Fprintf(o.Streams.Out, "%s would be applied when provider-kubernetes runs\n", change.Name(object))

@@ -12,13 +12,14 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // newChartScene is a scene for a test that removes the chart. Its end installs the chart with the usual values.
 func newChartScene(t *testing.T, volumes int) *scene {
 	t.Helper()
 	if world.node == nil || chosenInstaller() != chartBesideProvider {
-		t.Skip("the test needs the chart beside another team's provider, on its own node")
+		skip.CannotRun(t, "the test needs the chart beside another team's provider, on its own node")
 	}
 	s := newScene(t, volumes)
 	t.Cleanup(func() {
@@ -31,13 +32,27 @@ func newChartScene(t *testing.T, volumes int) *scene {
 	return s
 }
 
+// uninstallChart and return the log of its Job, as docs/install.md says. Not every tool prints that log.
 func (s *scene) uninstallChart() string {
 	s.Helper()
-	output, err := s.run(s.Context(), nil, "helm", "uninstall", "function-chroma", "--namespace", crossplaneNamespace)
-	if err != nil {
+	if _, err := s.run(s.Context(), nil, "helm", "uninstall", "function-chroma", "--namespace", crossplaneNamespace); err != nil {
 		s.Fatal(err)
 	}
-	return output
+	return s.kubectl("logs", "-n", crossplaneNamespace, "job/function-chroma-delete")
+}
+
+// removeChart from a cluster without Chromas.
+func (s *scene) removeChart() {
+	s.Helper()
+	s.wait("the objects of earlier tests gone", 3*time.Minute, func() (string, bool) {
+		seen := s.kubectl("get", "chromas,valdoperatorreleases", "-A", "-o", "name")
+		return seen, seen == ""
+	})
+	s.says(s.uninstallChart(), "function-chroma was removed")
+	s.wait("everything removed", patience, func() (string, bool) {
+		seen := s.installedObjects() + s.kubectl("get", "functions.pkg.crossplane.io,xrd", "-o", "name")
+		return seen, seen == ""
+	})
 }
 
 // installedObjects with their UIDs.
@@ -104,17 +119,9 @@ func TestChartRemoval(t *testing.T) {
 	s.waitReady("demo", "1.5.9")
 	s.write("demo")
 	s.kubectl("delete", "chroma", "demo")
-	s.wait("the objects of earlier tests gone", 3*time.Minute, func() (string, bool) {
-		seen := s.kubectl("get", "chromas,valdoperatorreleases", "-A", "-o", "name")
-		return seen, seen == ""
-	})
-
-	s.says(s.uninstallChart(), "function-chroma was removed")
-	s.wait("everything removed", patience, func() (string, bool) {
-		seen := s.installedObjects() + s.kubectl("get", "functions.pkg.crossplane.io,xrd", "-o", "name")
-		return seen, seen == ""
-	})
+	s.removeChart()
 	s.checkNeighbour()
+	s.kubectl("get", "crd", "memberlists.chroma.cluster")
 
 	s.apply(map[string]any{
 		"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"name": "packages", "namespace": crossplaneNamespace},

@@ -137,6 +137,7 @@ func Commands() []Command {
 			like("create", "authorization.k8s.io", "subjectaccessreviews"), like("list", "storage.k8s.io", "storageclasses"), like("list", "", "nodes"),
 			like("get", "", "services/proxy"), like("create", "", "services/proxy"), like("delete", "", "services/proxy"), like("get", "", "secrets"),
 			like("get", "", "pods/proxy"), like("list", "discovery.k8s.io", "endpointslices"),
+			like("get", groupCrossplane, "compositeresourcedefinitions"), like("patch", "apiextensions.k8s.io", "customresourcedefinitions"),
 		)},
 		{"compact", decided(append(withAgent(deciding()), patch), "list pods", "get nodes")},
 		{"completion", []Rule{
@@ -190,5 +191,6 @@ func install() []Rule {
 		like("patch", "", "serviceaccounts"), like("patch", "", "secrets"), like("patch", "apiextensions.crossplane.io", "managedresourceactivationpolicies"),
 		like("get", groupPackages, "deploymentruntimeconfigs"), like("get", groupPackages, "functions"), like("get", groupPackages, "configurations"), like("list", groupPackages, "providers"),
 		like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("list", groupProvider, "objects"),
+		like("get", "apiextensions.k8s.io", "customresourcedefinitions"), like("get", groupCrossplane, "compositeresourcedefinitions"),
 	}
 }
