@@ -15,6 +15,7 @@ import (
 	vald "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/observe"
+	"github.com/function-chroma/function-chroma/function/quantity"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/respond"
 	"github.com/function-chroma/function-chroma/function/schema"
@@ -95,6 +96,9 @@ func (f *Function) Decide(ctx context.Context, request reconcile.Request) (recon
 	case gvk.Group == vald.Group && gvk.Kind == vald.Kind:
 		return f.decideVald(request)
 	case gvk.Group == chroma.Group && (gvk.Kind == chroma.Kind || gvk.Kind == chroma.KindXChroma):
+		if err := quantity.Check(request.XR.Object["spec"], "spec"); err != nil {
+			return reconcile.Result{}, fmt.Errorf("cannot read %s %q: %w", gvk.Kind, request.XR.GetName(), err)
+		}
 		if mode, _, _ := unstructured.NestedString(request.XR.Object, "spec", "mode"); mode == string(chroma.ModeDistributed) {
 			return distributed.Decide(request, f.check(ctx, request))
 		}

@@ -35,6 +35,13 @@ func TestMalformedRequestIsFatal(t *testing.T) {
 		"NoQuantity": {reason: "The API refuses it; offline nobody did.",
 			xr:   changed(func(xr map[string]any) { xr["spec"] = map[string]any{"storage": map[string]any{"size": "ten"}} }),
 			want: "spec.storage.size"},
+		"ExtremeQuantity": {reason: "Parsing it would take hours.",
+			xr: changed(func(xr map[string]any) {
+				xr["spec"] = map[string]any{"storage": map[string]any{"size": "1e-999999999"}}
+			}),
+			want: "spec.storage.size: a quantity can have at most"},
+		"ExtremeInput": {reason: "No API server validates an Input.", xr: requests.Example(), want: "agent.resources.limits.cpu: a quantity can have at most",
+			input: map[string]any{"agent": map[string]any{"resources": map[string]any{"limits": map[string]any{"cpu": "1e-999999999"}}}}},
 		"WrongType": {reason: "A list where an object belongs.",
 			xr:   changed(func(xr map[string]any) { xr["spec"] = map[string]any{"storage": []any{"10Gi"}} }),
 			want: "spec.storage"},

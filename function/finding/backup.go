@@ -21,6 +21,8 @@ func Backup() []Entry {
 			do("To see why", "kubectl get jobs,pods -n <namespace> -l "+backupPods)),
 		problem(BackupSuspended, on(BackupReady), "CronJob <cronjob> is suspended, so there are no scheduled backups.",
 			do("To resume them", "kubectl patch cronjob <cronjob> -n <namespace> -p", `{"spec":{"suspend":false}}`)),
+		problem(BackupInvalid, on(BackupReady), "The function ignores the invalid spec.backup, and leaves an existing CronJob unchanged.",
+			do("To correct spec.backup", "kubectl edit chroma <name> -n <namespace>")),
 		problem(BackupRefused, on(BackupReady), "The API server refused the CronJob or its Service.",
 			do("To see why", "kubectl events -n <events> --for=<xr>"),
 			do("To correct spec.backup", "kubectl edit chroma <name> -n <namespace>")),

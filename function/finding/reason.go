@@ -103,6 +103,7 @@ const (
 	BackupFailed     Reason = "BackupFailed"
 	BackupOverdue    Reason = "BackupOverdue"
 	BackupSuspended  Reason = "BackupSuspended"
+	BackupInvalid    Reason = "BackupInvalid"
 	BackupRefused    Reason = "BackupRefused"
 	BackupNeedsAgent Reason = "BackupNeedsAgent"
 	BackupNeedsLog   Reason = "BackupNeedsLog"

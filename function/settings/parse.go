@@ -15,6 +15,7 @@ import (
 	input "github.com/function-chroma/function-chroma/apis/input/v1beta1"
 	"github.com/function-chroma/function-chroma/function/distributed/checks/hosts"
 	"github.com/function-chroma/function-chroma/function/image"
+	"github.com/function-chroma/function-chroma/function/quantity"
 	"github.com/function-chroma/function-chroma/function/vald/config"
 )
 
@@ -51,7 +52,7 @@ func Parse(content map[string]any, environment Environment) (Settings, error) {
 	in := input.Input{}
 	if content = Overlay(environment.Input, content); content != nil {
 		raw, err := json.Marshal(content)
-		if err != nil {
+		if err = errors.Join(err, quantity.Check(content["agent"], "agent")); err != nil {
 			return Settings{}, fmt.Errorf("cannot read the Input: %w", err)
 		}
 		unknown, err := strictjson.UnmarshalStrict(raw, &in, strictjson.DisallowUnknownFields, strictjson.DisallowDuplicateFields)

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -54,12 +55,22 @@ func (a assessment) backupService(decision) protocol.Resource {
 	return protocol.Resource{Policy: protocol.Apply, Manifest: objects.BackupService(a.chroma.GetName(), a.chroma.GetNamespace()), Ready: true}
 }
 
-// backupCronJob follows the agent in the running Pod. While there is none, it is unchanged.
+// invalidBackup says what is wrong with the resources of the backups. The admission policy that refuses them can be missing.
+func (w world) invalidBackup() field.ErrorList {
+	resources := ptr.Deref(w.chroma.Spec.Backup, chroma.Backup{}).Resources
+	return ValidateResources(ptr.Deref(resources, chroma.Resources{}), field.NewPath("spec", "backup", "resources"))
+}
+
+// backupCronJob follows the agent in the running Pod. While there is none, or its resources would be invalid, it is unchanged.
 func (a assessment) backupCronJob(decision) protocol.Resource {
 	job := protocol.Resource{Ready: true}
 	observed := a.Observed[chroma.RoleBackup]
+	// The default resources of a backup are those of the server, so a refused change of these must not reach it.
+	canInherit := func() bool {
+		return observed == nil || len(ValidateResources(ptr.Deref(a.blueprint.spec.Resources, chroma.Resources{}), field.NewPath("spec", "resources"))) == 0
+	}
 	switch {
-	case a.pod != nil && hasAgent(a.pod):
+	case a.pod != nil && hasAgent(a.pod) && len(a.invalidBackup()) == 0 && canInherit():
 		job.Policy = protocol.Apply
 		job.Manifest = objects.Backups{
 			Of: a.blueprintChroma(), UID: string(a.Owner.UID), Server: a.pod, Product: a.record.Last, Security: a.settings.Security,
@@ -82,7 +93,9 @@ func (a assessment) backupFinding(volume *chroma.VolumeStatus, last backupResult
 		}
 		return finding.New(finding.BackupDisabled, nil)
 	}
-	switch {
+	switch invalid := a.invalidBackup(); {
+	case len(invalid) > 0:
+		return finding.Finding{Reason: finding.BackupInvalid, Detail: invalid.ToAggregate().Error()}
 	case a.answers[AskRepository].Absent():
 		return finding.New(finding.BackupNeedsSecret, finding.Facts{AskRepository: a.chroma.Spec.Backup.RepositorySecret.Name})
 	case a.chroma.Spec.Backup.ServiceAccountName != "" && a.answers[askBackupAccount].Absent():

@@ -1,6 +1,7 @@
 package singlenode
 
 import (
+	"encoding/json"
 	"errors"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -14,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/admission"
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/quantity"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
@@ -69,6 +71,10 @@ func observe(request reconcile.Request) (world, error) {
 	w.unreadable = unreadable
 	if err := reconcile.Decode(xr, w.chroma); err != nil {
 		return world{}, err
+	}
+	var last any
+	if json.Unmarshal([]byte(w.chroma.Status.LastReadySpec), &last) == nil && quantity.Check(last) != nil {
+		w.chroma.Status.LastReadySpec = "" // No schema checks this text, and the function never writes such a quantity.
 	}
 	w.chroma.SetName(request.Name)
 	w.chroma.SetNamespace(request.Namespace)

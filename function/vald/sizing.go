@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/function/quantity"
 	"github.com/function-chroma/function-chroma/function/vald/config"
 )
 
@@ -103,11 +104,11 @@ func wholeMegabytes(bytes float64) int64 {
 
 // roundedUp is a quantity in whole units. What is no quantity counts as 0.
 func roundedUp(text string) int64 {
-	quantity, err := resource.ParseQuantity(text)
+	amount, err := quantity.Parse(text)
 	if err != nil {
 		return 0
 	}
-	return quantity.Value()
+	return amount.Value()
 }
 
 // truncated to an integer, at the ends of its range.

@@ -192,6 +192,61 @@ spec:
   policyName: chroma-pod-settings
   validationActions: [Deny]
 ---
+# Refuses a request above its limit. The definition cannot have this rule: Kubernetes 1.30 to 1.33 overestimate its cost, and would refuse
+# the definition.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: chroma-resources
+  labels:
+    app.kubernetes.io/name: function-chroma
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+    - apiGroups: [chroma.chromadotnet.org]
+      apiVersions: ["*"]
+      resources: [chromas, xchromas]
+      operations: [CREATE, UPDATE]
+  matchConditions:
+  # Crossplane copies a claim that is older than this policy to its XChroma, where the function reports the mistake.
+  - name: not-crossplane
+    expression: >-
+      request.userInfo.username != 'system:serviceaccount:crossplane-system:crossplane'
+  variables:
+  # The fields resources of the new object and of the old one, with their paths.
+  - name: fields
+    expression: >-
+      [dyn(object), oldObject != null ? dyn(oldObject) : dyn({'spec': {}})].map(o,
+      ([{'path': dyn('spec'), 'value': o.spec}]
+      + ['backup', 'gateway'].filter(key, key in o.spec).map(key, {'path': dyn('spec.' + key), 'value': o.spec[key]})
+      + o.spec.?distributed.orValue({}).map(key, {'path': dyn('spec.distributed.' + key), 'value': o.spec.distributed[key]}))
+      .filter(part, type(part.value) == map && has(part.value.resources))
+      .map(part, {'path': part.path, 'requests': part.value.resources.?requests.orValue({}), 'limits': part.value.resources.?limits.orValue({})}))
+  # Only new and changed fields count, so that an older object can be updated and deleted. It can have an exponent that takes hours to parse.
+  - name: problems
+    expression: >-
+      variables.fields[0].filter(field, !(field in variables.fields[1])).map(field, field.requests.filter(name, name in field.limits
+      && [field.requests[name], field.limits[name]].all(q, !string(q).matches('[eE][-+]?[0-9]{3}') && isQuantity(string(q)))
+      && quantity(string(field.requests[name])).isGreaterThan(quantity(string(field.limits[name]))))
+      .map(name, field.path + '.resources.requests[' + name + ']: ' + string(field.requests[name]) + ' is above its limit ' + string(field.limits[name])))
+      .filter(problems, size(problems) > 0)
+  validations:
+  - expression: size(variables.problems) == 0
+    reason: Invalid
+    messageExpression: >-
+      string(variables.problems[0][0]) + ': lower the request or raise the limit'
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: chroma-resources
+  labels:
+    app.kubernetes.io/name: function-chroma
+spec:
+  policyName: chroma-resources
+  validationActions: [Deny]
+---
 # Argo CD can take a PVC for its own because of the label app.kubernetes.io/instance, and prune it. The function prevents that with
 # annotations, but it cannot reach a PVC whose Chroma was deleted with an earlier release. Argo CD can also prune an XChroma,
 # because Crossplane copies the labels of the claim. With the policy Delete, Kubernetes would then delete the PVC.

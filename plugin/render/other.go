@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"encoding/base64"
 	"fmt"
 	"maps"
@@ -14,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/client-go/kubernetes/scheme"
 
+	"github.com/function-chroma/function-chroma/function/quantity"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
@@ -35,6 +37,9 @@ func problemsOfOther(object manifest.Object) []manifest.Problem {
 		apivalidation.ValidateAnnotations(object.GetAnnotations(), metadata.Child("annotations")))
 	switch kind := object.GroupVersionKind(); {
 	case scheme.Scheme.Recognizes(kind):
+		if err := cmp.Or(quantity.Check(object.Object["spec"], "spec"), quantity.Check(object.Object["status"], "status")); err != nil {
+			return []manifest.Problem{{Message: err.Error()}}
+		}
 		return slices.Concat(problemsOf(append(errs, invalidNames(object)...)), problemsOfData(object))
 	case scheme.Scheme.IsVersionRegistered(kind.GroupVersion()):
 		// A later Kubernetes can have the kind.

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/definition/validation"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // maxObjectBytes is the largest request that etcd accepts by default.
@@ -98,7 +99,31 @@ func (s *scene) problemsOfComposite(object manifest.Object) ([]manifest.Problem,
 			out = append(out, manifest.Problem{Field: place, Message: messageOf(problem)})
 		}
 	}
-	return out, nil
+	if len(out) > 0 || object.GroupVersionKind().Group != chroma.Group {
+		return out, nil
+	}
+	return requestsAboveLimits(object), nil
+}
+
+// requestsAboveLimits are what the admission policy chroma-resources refuses. Call it only for a Chroma that its definition accepts.
+func requestsAboveLimits(object manifest.Object) []manifest.Problem {
+	parts := [][]string{{"spec"}, {"spec", "backup"}, {"spec", "gateway"}}
+	for _, component := range slices.Sorted(maps.Keys(store.At[map[string]any](object.Unstructured, "spec", "distributed"))) {
+		parts = append(parts, []string{"spec", "distributed", component})
+	}
+	var out []manifest.Problem
+	for _, part := range parts {
+		resources := as[chroma.Resources](store.At[map[string]any](object.Unstructured, append(part, "resources")...))
+		for _, name := range slices.Sorted(maps.Keys(resources.Limits)) {
+			if request, limit := resources.Requests[name], resources.Limits[name]; request.Cmp(limit) > 0 {
+				out = append(out, manifest.Problem{
+					Field:   fmt.Sprintf("%s.resources.requests[%s]", strings.Join(part, "."), name),
+					Message: fmt.Sprintf("%s is above its limit %s: lower the request or raise the limit", &request, &limit),
+				})
+			}
+		}
+	}
+	return out
 }
 
 var (
@@ -130,8 +155,9 @@ func placesOf(problem *field.Error, object *unstructured.Unstructured, validator
 // errors without a field. A regular expression is left out if another error explains the field.
 func causes(all field.ErrorList) field.ErrorList {
 	var out field.ErrorList
+	dotted := strings.NewReplacer("[", ".", "]", "").Replace // Only the rules write the key of a map in brackets.
 	for _, problem := range all {
-		if isPattern(problem) && slices.ContainsFunc(all, func(other *field.Error) bool { return other.Field == problem.Field && !isPattern(other) }) {
+		if isPattern(problem) && slices.ContainsFunc(all, func(other *field.Error) bool { return dotted(other.Field) == dotted(problem.Field) && !isPattern(other) }) {
 			continue
 		}
 		if named(problem) && !slices.ContainsFunc(out, func(known *field.Error) bool {
@@ -157,6 +183,9 @@ func messageOf(problem *field.Error) string {
 		shown := *problem
 		if value, isText := problem.BadValue.(string); isText {
 			shown.BadValue = manifest.MaskValue(value)
+		}
+		if isPattern(problem) && strings.Contains(problem.Detail, "[KMGTPE]i") {
+			shown.Detail = "must be a quantity, like 500m or 2Gi"
 		}
 		return shown.ErrorBody()
 	}

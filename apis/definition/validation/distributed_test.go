@@ -166,6 +166,6 @@ func TestComponents(t *testing.T) {
 		"AllowReset":         {reason: "The frontend has one more field.", spec: distributed("frontend: {allowReset: true}")},
 		"OtherResource":      {reason: "The chart would drop it.", spec: distributed("queryService: {resources: {requests: {ephemeral-storage: 1Gi}}}"), want: "only cpu and memory"},
 		"OtherLimit":         {reason: "The chart would drop it.", spec: distributed("sysdb: {resources: {limits: {example.com/gpu: 1}}}"), want: "only cpu and memory"},
-		"RequestAbove":       {reason: "The API refuses such a Pod.", spec: distributed("queryService: {resources: {requests: {cpu: 2}, limits: {cpu: 1}}}"), want: "requests must not be above limits"},
+		"NegativeRequest":    {reason: "The API refuses such a Pod.", spec: distributed("queryService: {resources: {requests: {cpu: -1}}}"), want: "must be a quantity of at least 0"},
 	})
 }

@@ -45,15 +45,21 @@ func TestResources(t *testing.T) {
 	const spec = "storage: {size: 1Gi}\nresources: "
 	const fix = "must be a quantity of at least 0"
 	checkRules(t, map[string]ruleCase{
-		"Documents":     {reason: "What the documents show.", spec: spec + "{requests: {cpu: 500m, memory: 2Gi}, limits: {memory: 4Gi}}"},
-		"Equal":         {reason: "A Pod of class Guaranteed.", spec: spec + `{requests: {cpu: "1"}, limits: {cpu: "1"}}`},
-		"Numbers":       {reason: "Whole numbers are quantities.", spec: spec + "{requests: {cpu: 1}, limits: {cpu: 2}}"},
-		"Zero":          {reason: "Kubernetes takes 0.", spec: spec + `{requests: {cpu: "0"}}`},
-		"LimitsOnly":    {reason: "Requests follow the limits then.", spec: spec + "{limits: {memory: 4Gi}}"},
-		"Extended":      {reason: "Other resources exist.", spec: spec + "{requests: {example.com/gpu: 1}, limits: {example.com/gpu: 1, ephemeral-storage: 1Gi}}"},
-		"Empty":         {reason: "Nothing set.", spec: spec + "{}"},
-		"Negative":      {reason: "There are no negative resources.", spec: spec + `{requests: {cpu: "-1"}}`, want: fix},
-		"NegativeLimit": {reason: "There are no negative resources.", spec: spec + `{limits: {cpu: "-1"}}`, want: fix},
-		"Word":          {reason: "No quantity.", spec: spec + "{requests: {cpu: much}}", want: fix},
+		"Documents":      {reason: "What the documents show.", spec: spec + "{requests: {cpu: 500m, memory: 2Gi}, limits: {memory: 4Gi}}"},
+		"Equal":          {reason: "A Pod of class Guaranteed.", spec: spec + `{requests: {cpu: "1"}, limits: {cpu: "1"}}`},
+		"Numbers":        {reason: "Whole numbers are quantities.", spec: spec + "{requests: {cpu: 1}, limits: {cpu: 2}}"},
+		"Zero":           {reason: "Kubernetes takes 0.", spec: spec + `{requests: {cpu: "0"}}`},
+		"LimitsOnly":     {reason: "Requests follow the limits then.", spec: spec + "{limits: {memory: 4Gi}}"},
+		"Extended":       {reason: "Other resources exist.", spec: spec + "{requests: {example.com/gpu: 1}, limits: {example.com/gpu: 1, ephemeral-storage: 1Gi}}"},
+		"Empty":          {reason: "Nothing set.", spec: spec + "{}"},
+		"Negative":       {reason: "There are no negative resources.", spec: spec + `{requests: {cpu: "-1"}}`, want: fix},
+		"NegativeLimit":  {reason: "There are no negative resources.", spec: spec + `{limits: {cpu: "-1"}}`, want: fix},
+		"NegativeNumber": {reason: "Numbers have a sign too.", spec: spec + "{requests: {cpu: -1}}", want: fix},
+		"Unit":           {reason: "Kubernetes has G and Gi.", spec: spec + "{requests: {memory: 2GB}}", want: fix},
+		"NoText":         {reason: "The rule reads the last character.", spec: spec + `{requests: {cpu: ""}}`, want: fix},
+		"Fraction":       {reason: "Kubernetes cannot parse this exponent.", spec: spec + `{requests: {cpu: "1e1.5"}}`, want: "should match"},
+		"Exponent":       {reason: "Parsing it would take hours.", spec: spec + `{requests: {cpu: "1e-999999999"}}`, want: "should match"},
+		"ExponentOfSize": {reason: "The rule runs although the pattern refuses it.", spec: `storage: {size: "1e-999999999"}`, want: "size must be a quantity"},
+		"Word":           {reason: "No quantity.", spec: spec + "{requests: {cpu: much}}", want: fix},
 	})
 }

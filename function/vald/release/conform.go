@@ -9,8 +9,9 @@ import (
 	"strconv"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/function-chroma/function-chroma/function/quantity"
 )
 
 // Conform reduces a document of a user to what counts in a ValdRelease: spec, and the labels and annotations of metadata.
@@ -224,11 +225,11 @@ func canonicalize(value any, path *field.Path) error {
 			if number, ok := amounts[name].(float64); ok {
 				text = strconv.FormatFloat(number, 'f', -1, 64)
 			}
-			quantity, err := resource.ParseQuantity(text)
+			amount, err := quantity.Parse(text)
 			if err != nil {
 				return mismatch(path.Child(key, name), "a quantity", amounts[name])
 			}
-			amounts[name] = quantity.String()
+			amounts[name] = amount.String()
 		}
 	}
 	return nil

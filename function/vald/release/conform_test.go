@@ -59,6 +59,7 @@ func TestWrongTypeNamesPath(t *testing.T) {
 		"Enum":           {"The API would refuse it later.", "{spec: {agent: {logging: {level: loud}}}}", `spec.agent.logging.level: must be one of debug, info, warn, error, fatal, not "loud"`},
 		"Minimum":        {"The API would refuse it later.", "{spec: {agent: {minReplicas: -1}}}", "spec.agent.minReplicas: must be at least 0, not -1"},
 		"Quantity":       {"Requests are quantities.", "{spec: {agent: {resources: {requests: {cpu: many}}}}}", `spec.agent.resources.requests.cpu: must be a quantity, not "many"`},
+		"Exponent":       {"Parsing it would take hours.", "{spec: {agent: {resources: {limits: {cpu: '1e-999999999'}}}}}", `spec.agent.resources.limits.cpu: must be a quantity, not "1e-999999999"`},
 		"QuantityType":   {"Requests are quantities.", "{spec: {agent: {resources: {limits: {cpu: true}}}}}", "spec.agent.resources.limits.cpu: must be a quantity, not true"},
 		"QuantityBelow":  {"Below resources at any depth.", "{spec: {agent: {initContainers: [{resources: {limits: {cpu: x}}}]}}}", `spec.agent.initContainers[0].resources.limits.cpu: must be a quantity, not "x"`},
 		"Metadata":       {"Of an object.", "{metadata: a}", `metadata: must be an object, not "a"`},
