@@ -1,3 +1,5 @@
+//go:build tools
+
 package apiserver
 
 import (
@@ -20,7 +22,8 @@ import (
 // TestPredictedRefusalsEqualAPIServer compares the function's predictions with what the API server says, for random quotas,
 // LimitRanges and Pods.
 func TestPredictedRefusalsEqualAPIServer(t *testing.T) {
-	s := start(t)
+	t.Parallel()
+	s := startWith(t, nil)
 	random, refused := rand.New(rand.NewPCG(1, 1)), 0
 	for round := range 40 {
 		namespace := fmt.Sprintf("round-%d", round)

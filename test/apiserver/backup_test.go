@@ -1,3 +1,5 @@
+//go:build tools
+
 package apiserver
 
 import (
@@ -11,6 +13,7 @@ import (
 
 // TestBackupObjectsAreValid: the API server accepts the CronJob, the Pod with the agent, and what the commands create.
 func TestBackupObjectsAreValid(t *testing.T) {
+	t.Parallel()
 	s := start(t)
 	s.load(t, "backup")
 	want(t, s.run(t, "backup", "create", "demo"), exit.Fine, "created")

@@ -1,3 +1,5 @@
+//go:build tools
+
 package apiserver
 
 import (
@@ -71,7 +73,10 @@ func managers(of *unstructured.Unstructured) []string {
 }
 
 // TestCommands runs what the fake API server cannot know.
+//
+//nolint:tparallel // Each case continues with the Chroma of the one before.
 func TestCommands(t *testing.T) {
+	t.Parallel()
 	s := start(t)
 	s.load(t, "ready")
 

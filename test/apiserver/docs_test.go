@@ -1,3 +1,5 @@
+//go:build tools
+
 package apiserver
 
 import (
@@ -12,18 +14,12 @@ import (
 // TestKubectlCommandsOfDocs runs the commands of kubectl in the pages. Changes are only tried. Objects may be missing, but no command, field or
 // kind is wrong.
 func TestKubectlCommandsOfDocs(t *testing.T) {
-	kubectl, err := filepath.Abs(filepath.Join(os.Getenv("E2E_BIN"), "kubectl"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := os.Stat(kubectl); err != nil {
-		t.Skip("there is no kubectl here: make plugin-apiserver builds it")
-	}
+	t.Parallel()
+	kubectl, cache := program(t, "kubectl"), t.TempDir()
 	s := start(t)
 	s.load(t, "ready")
 	s.defineKindsOfInstallation(t)
-	t.Chdir("../..")
-	pages, err := filepath.Glob("docs/*.md")
+	pages, err := filepath.Glob("../../docs/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +28,7 @@ func TestKubectlCommandsOfDocs(t *testing.T) {
 	// The kinds belong to the Prometheus Operator and the snapshot controller. A dry run creates no namespace for the next command.
 	expected := regexp.MustCompile(`(?i)podmonitor|prometheusrule|"VolumeSnapshot"|NotFound|namespaces "apps" not found`)
 	examples, ran := strings.NewReplacer("NAMESPACE", namespace, "NAME", "demo", "SIZE", "20Gi", "VERSION", "v0.1.0", "backup.env", "/dev/null"), 0
-	for _, page := range append(pages, "README.md") {
+	for _, page := range append(pages, "../../README.md") {
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)
@@ -44,7 +40,8 @@ func TestKubectlCommandsOfDocs(t *testing.T) {
 			}
 			line += strings.ReplaceAll("\n"+input, "\n    ", "\n")
 			shell := exec.CommandContext(t.Context(), "sh", "-c", strings.ReplaceAll(line, " -w", ""))
-			shell.Env = append(os.Environ(), "KUBECONFIG="+s.kubeconfig, "PATH="+filepath.Dir(kubectl)+":"+os.Getenv("PATH"))
+			shell.Dir = "../.."
+			shell.Env = append(os.Environ(), "KUBECACHEDIR="+cache, "KUBECONFIG="+s.kubeconfig, "PATH="+filepath.Dir(kubectl)+":"+os.Getenv("PATH"))
 			if output, err := shell.CombinedOutput(); (err != nil && !expected.Match(output)) || strings.Contains(string(output), "unknown field") {
 				t.Errorf("%s: %s\n%s", page, line, output)
 			}

@@ -1,3 +1,5 @@
+//go:build tools
+
 package apiserver
 
 import (
@@ -16,7 +18,8 @@ import (
 
 // TestGatewayObjectsAreValid for the longest name, in the order in which a gateway is added, hibernates and is removed.
 func TestGatewayObjectsAreValid(t *testing.T) {
-	s, name := start(t), strings.Repeat("a", 60)
+	t.Parallel()
+	s, name := startWith(t, nil), strings.Repeat("a", 60)
 	peers := []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{}}}
 	gateway := objects.Gateway{
 		Name: name, Namespace: namespace, Agent: settings.Agent{Image: "example.org/agent:v1.0.0"},

@@ -1,11 +1,13 @@
+//go:build tools
+
 package apiserver
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -15,10 +17,11 @@ import (
 
 // TestLintRefusesWhatKubectlRefuses, and nothing else but what the function or a limit refuses.
 func TestLintRefusesWhatKubectlRefuses(t *testing.T) {
+	t.Parallel()
 	s := start(t)
-	program, cache := filepath.Join(cmp.Or(os.Getenv("E2E_BIN"), binaries), "kubectl"), t.TempDir()
+	executable, cache := program(t, "kubectl"), t.TempDir()
 	kubectl := func(args ...string) ([]byte, error) {
-		return exec.CommandContext(t.Context(), program, append(args, "--kubeconfig", s.kubeconfig, "--cache-dir", cache)...).CombinedOutput()
+		return exec.CommandContext(t.Context(), executable, append(args, "--kubeconfig", s.kubeconfig, "--cache-dir", cache)...).CombinedOutput()
 	}
 	for _, namespace := range []string{"team-a", "vald"} {
 		if out, err := kubectl("create", "namespace", namespace); err != nil {
@@ -120,6 +123,12 @@ func TestLintRefusesWhatKubectlRefuses(t *testing.T) {
 	onlyLint := map[string]string{
 		"function-image": "ImageNotAllowed", "function-selector": "InvalidSpec", "nested-flow-9000.yaml": "more than 100 levels", "only-cr": "would read only",
 	}
+	// Since 1.33, kubectl reads invalid JSON as YAML, and so does lint.
+	client, err := kubectl("version", "--client")
+	if err != nil {
+		t.Fatalf("%v: %s", err, client)
+	}
+	onlyKubectl := map[string]bool{"json-trailing-comma": regexp.MustCompile(`Client Version: v1\.3[0-2]\.`).Match(client)}
 	paths, err := filepath.Glob("../../plugin/command/testdata/files/*")
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no files: %v", err)
@@ -134,6 +143,7 @@ func TestLintRefusesWhatKubectlRefuses(t *testing.T) {
 	for _, path := range paths {
 		name := filepath.Base(path)
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			got := fixture.Run(t, nil, "", "lint", "-f", path)
 			if reason := onlyLint[name]; reason != "" && (got.Code == exit.Fine || !strings.Contains(got.Out+got.Err, reason)) {
 				t.Errorf("want a refusal with %q, got:\n%s", reason, got)
@@ -151,7 +161,7 @@ func TestLintRefusesWhatKubectlRefuses(t *testing.T) {
 				verb = "create" // As Argo CD does for hooks.
 			}
 			out, err := kubectl(verb, "--dry-run=server", "-f", path)
-			if accepted := got.Code == exit.Fine || onlyLint[name] != ""; accepted != (err == nil) {
+			if accepted := got.Code == exit.Fine || onlyLint[name] != ""; accepted != ((err == nil) != onlyKubectl[name]) {
 				t.Errorf("kubectl: %v: %s\nlint: %s", err, out, got)
 			}
 		})

@@ -1,3 +1,5 @@
+//go:build tools
+
 package apiserver
 
 import (
@@ -105,12 +107,6 @@ func (s *server) of(object *unstructured.Unstructured) dynamic.ResourceInterface
 		return s.Resource(plural)
 	}
 	return s.Resource(plural).Namespace(object.GetNamespace())
-}
-
-// statusOf an object that carries it.
-func (s *server) statusOf(t testing.TB, object *unstructured.Unstructured) {
-	t.Helper()
-	s.status(t, object, object.Object["status"])
 }
 
 // status of a Chroma that is ready, from its file.

@@ -1,3 +1,5 @@
+//go:build tools
+
 package apiserver
 
 import (
@@ -13,7 +15,10 @@ import (
 
 // TestComposedObjectsAreNotReplaced asks the policy chroma-objects. An object without Crossplane's annotation would end every
 // reconciliation of its Chroma.
+//
+//nolint:tparallel // The cases take milliseconds.
 func TestComposedObjectsAreNotReplaced(t *testing.T) {
+	t.Parallel()
 	s := start(t)
 	s.load(t, "ready")
 	manifests, err := cluster.Render(cluster.Parameters{})
@@ -52,7 +57,7 @@ func TestComposedObjectsAreNotReplaced(t *testing.T) {
 	}
 	// The API server takes a moment to follow a new policy.
 	for deadline := time.Now().Add(time.Minute); removed() == nil && time.Now().Before(deadline); {
-		time.Sleep(time.Second)
+		time.Sleep(100 * time.Millisecond)
 	}
 	const refusal = "Chroma demo composes Service demo-rw"
 	if err := removed(); err == nil || !strings.Contains(err.Error(), refusal) {

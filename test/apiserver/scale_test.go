@@ -1,7 +1,10 @@
+//go:build tools
+
 package apiserver
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -17,19 +20,19 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/exit"
 )
 
-// fill the server with Chromas.
-func (s *server) fill(t testing.TB, count int) {
+// fill the server with Chromas that have this status, which can be nil.
+func (s *server) fill(t testing.TB, count int, status any) {
 	t.Helper()
-	template := status(t)
 	var group sync.WaitGroup
 	const workers = 16
 	for worker := range workers {
 		group.Go(func() {
 			for i := worker; i < count; i += workers {
 				one := chroma(fmt.Sprintf("chroma-%05d", i), nil)
-				one.Object["status"] = template
-				s.create(t, one.DeepCopy())
-				s.statusOf(t, one)
+				s.create(t, one)
+				if status != nil {
+					s.status(t, one, status)
+				}
 			}
 		})
 	}
@@ -38,12 +41,14 @@ func (s *server) fill(t testing.TB, count int) {
 
 // TestTableIsPaged lists more than two pages, each once.
 func TestTableIsPaged(t *testing.T) {
+	t.Parallel()
 	const count = 1100
 	s := start(t)
-	s.fill(t, count)
+	s.fill(t, count, nil)
 	var list v1.StatusList
-	if err := json.Unmarshal([]byte(s.run(t, "status", "-A", "-o", "json").Out), &list); err != nil {
-		t.Fatal(err)
+	got := s.run(t, "status", "-A", "-o", "json")
+	if err := json.Unmarshal([]byte(got.Out), &list); err != nil {
+		t.Fatal(err, got.Err)
 	}
 	names := map[string]bool{}
 	for _, item := range list.Items {
@@ -54,32 +59,34 @@ func TestTableIsPaged(t *testing.T) {
 	}
 }
 
-// TestScale prints what the table of PLUGIN_SCALE Chromas takes in time and memory: make plugin-scale.
-func TestScale(t *testing.T) {
-	count, err := strconv.Atoi(os.Getenv("PLUGIN_SCALE"))
+// BenchmarkScale measures the commands with 5,000 Chromas, or with PLUGIN_SCALE: make plugin-scale.
+func BenchmarkScale(b *testing.B) {
+	count, err := strconv.Atoi(cmp.Or(os.Getenv("PLUGIN_SCALE"), "5000"))
 	if err != nil {
-		t.Skip("PLUGIN_SCALE says how many Chromas, like 5000: make plugin-scale")
+		b.Fatalf("PLUGIN_SCALE must be a number of Chromas: %v", err)
 	}
-	plugin := filepath.Join(t.TempDir(), "kubectl-chroma")
-	build := exec.CommandContext(t.Context(), "go", "build", "-o", plugin, "../../plugin")
+	plugin := filepath.Join(b.TempDir(), "kubectl-chroma")
+	build := exec.CommandContext(b.Context(), "go", "build", "-o", plugin, "../../plugin")
 	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("cannot build the plugin: %v: %s", err, out)
+		b.Fatalf("cannot build the plugin: %v: %s", err, out)
 	}
-	s := start(t)
-	s.fill(t, count)
+	s := start(b)
+	s.fill(b, count, status(b))
 	for _, args := range [][]string{{"status", "-A"}, {"status", "-A", "-o", "json"}, {"status", "chroma-00000", "-n", namespace}, {"version", "--client"}} {
-		for range 3 {
-			command := exec.CommandContext(t.Context(), plugin, append(args, "--kubeconfig", s.kubeconfig)...)
-			took, memory, lines := measure(t, command)
-			t.Logf("%s: %s, %s of CPU, %s resident, %d lines", strings.Join(args, " "), took.Round(time.Millisecond),
-				(command.ProcessState.UserTime() + command.ProcessState.SystemTime()).Round(time.Millisecond), memory, lines)
-		}
+		b.Run(strings.Join(args, " "), func(b *testing.B) {
+			for b.Loop() {
+				command := exec.CommandContext(b.Context(), plugin, append(args, "--kubeconfig", s.kubeconfig)...)
+				took, memory, lines := measure(b, command)
+				b.Logf("%s, %s of CPU, %s resident, %d lines", took.Round(time.Millisecond),
+					(command.ProcessState.UserTime() + command.ProcessState.SystemTime()).Round(time.Millisecond), memory, lines)
+			}
+		})
 	}
 }
 
 // measure a command. What wait4 says of its memory is that of this process, from which it was forked, so the kernel is
 // asked while it runs.
-func measure(t *testing.T, command *exec.Cmd) (took time.Duration, memory string, lines int) {
+func measure(t testing.TB, command *exec.Cmd) (took time.Duration, memory string, lines int) {
 	t.Helper()
 	var out bytes.Buffer
 	command.Stdout = &out

@@ -1,11 +1,15 @@
+//go:build tools
+
 // Package apiserver tries the commands against a real API server, which alone knows paging, managed fields and
 // conflicts, dry runs and the validation of the kinds. It needs the binaries of make plugin-apiserver.
 package apiserver
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/go-logr/logr"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -17,10 +21,14 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/definition"
 	"github.com/function-chroma/function-chroma/test/fixture"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // binaries of the API server and its etcd, as make builds them.
 const binaries = "../../.cache/bin"
+
+// patience with a busy machine.
+const patience = 2 * time.Minute
 
 // A server that serves what Crossplane would, with nobody who works on it.
 type server struct {
@@ -29,28 +37,36 @@ type server struct {
 	kubeconfig string
 }
 
-// start a server until the test ends. Without its binaries the test is skipped.
-func start(t testing.TB) *server {
+// program in the folder E2E_BIN.
+func program(t testing.TB, name string) string {
 	t.Helper()
-	folder := os.Getenv("E2E_BIN")
-	if folder == "" {
-		folder = binaries
-	}
-	folder, err := filepath.Abs(folder)
+	path, err := filepath.Abs(filepath.Join(cmp.Or(os.Getenv("E2E_BIN"), binaries), name))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"etcd", "kube-apiserver"} {
-		if _, err := os.Stat(filepath.Join(folder, name)); err != nil {
-			t.Skipf("there is no %s here: make plugin-apiserver builds it", name)
-		}
+	if _, err := os.Stat(path); err != nil {
+		skip.CannotRun(t, "There is no %s: run make plugin-apiserver, or set E2E_BIN to a folder that has it", path)
 	}
+	return path
+}
+
+// start a server until the test ends.
+func start(t testing.TB) *server {
+	t.Helper()
+	return startWith(t, kinds(t))
+}
+
+// startWith these kinds.
+func startWith(t testing.TB, kinds []*extv1.CustomResourceDefinition) *server {
+	t.Helper()
 	log.SetLogger(logr.Discard())
 	environment := &envtest.Environment{
-		ControlPlane:      envtest.ControlPlane{Etcd: &envtest.Etcd{Path: filepath.Join(folder, "etcd")}},
-		CRDInstallOptions: envtest.CRDInstallOptions{CRDs: kinds(t)},
+		ControlPlane:      envtest.ControlPlane{Etcd: &envtest.Etcd{Path: program(t, "etcd")}},
+		CRDInstallOptions: installing(kinds),
+		// Several servers start at the same time.
+		ControlPlaneStartTimeout: patience, ControlPlaneStopTimeout: patience,
 	}
-	environment.ControlPlane.GetAPIServer().Path = filepath.Join(folder, "kube-apiserver")
+	environment.ControlPlane.GetAPIServer().Path = program(t, "kube-apiserver")
 	// The Services in the files have their addresses.
 	environment.ControlPlane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.96.0.0/16")
 	// A start that fails half-way leaves processes behind, too.
@@ -86,7 +102,7 @@ func start(t testing.TB) *server {
 // run the plugin in process.
 func (s *server) run(t *testing.T, args ...string) fixture.Result {
 	t.Helper()
-	return fixture.Run(t, nil, "", append(args, "--kubeconfig", s.kubeconfig)...)
+	return fixture.Run(t, nil, "", append([]string{"--request-timeout", patience.String(), "--kubeconfig", s.kubeconfig}, args...)...)
 }
 
 // kinds of ours, and as much of those of Crossplane and its provider as the plugin reads.
@@ -101,7 +117,14 @@ func kinds(t testing.TB) []*extv1.CustomResourceDefinition {
 		open("pkg.crossplane.io", "v1", "Provider", "providers", extv1.ClusterScoped),
 		open("pkg.crossplane.io", "v1", "Configuration", "configurations", extv1.ClusterScoped),
 	}
-	for _, kind := range []definition.Kind{definition.KindChroma, definition.KindValdOperatorRelease} {
+	return append(out, derived(t, definition.KindChroma, definition.KindValdOperatorRelease)...)
+}
+
+// derived from our definitions, as Crossplane does.
+func derived(t testing.TB, kinds ...definition.Kind) []*extv1.CustomResourceDefinition {
+	t.Helper()
+	var out []*extv1.CustomResourceDefinition
+	for _, kind := range kinds {
 		crd, err := definition.CustomResourceDefinition(kind)
 		if err != nil {
 			t.Fatal(err)
@@ -111,6 +134,10 @@ func kinds(t testing.TB) []*extv1.CustomResourceDefinition {
 		out = append(out, crd)
 	}
 	return out
+}
+
+func installing(kinds []*extv1.CustomResourceDefinition) envtest.CRDInstallOptions {
+	return envtest.CRDInstallOptions{CRDs: kinds, MaxTime: patience}
 }
 
 // open is a kind that takes every field.

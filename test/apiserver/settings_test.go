@@ -1,3 +1,5 @@
+//go:build tools
+
 package apiserver
 
 import (
@@ -55,7 +57,7 @@ const toolsOfSettings = `
 // define more kinds.
 func (s *server) define(t *testing.T, kinds ...*extv1.CustomResourceDefinition) {
 	t.Helper()
-	if _, err := envtest.InstallCRDs(s.config, envtest.CRDInstallOptions{CRDs: kinds}); err != nil {
+	if _, err := envtest.InstallCRDs(s.config, installing(kinds)); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -77,9 +79,9 @@ func objectsIn(t *testing.T, text string) []*unstructured.Unstructured {
 }
 
 // as a user of the test.
-func (s *server) as(user string) *server {
+func (s *server) as(user string, groups ...string) *server {
 	config := rest.CopyConfig(s.config)
-	config.Impersonate.UserName = user
+	config.Impersonate.UserName, config.Impersonate.Groups = user, groups
 	return &server{DynamicClient: dynamic.NewForConfigOrDie(config), config: config}
 }
 
@@ -100,17 +102,13 @@ func wantRefusal(t *testing.T, name, refusal string, request func() error) {
 // TestPoliciesForSettings asks the policies chroma-pod-settings and chroma-keep-pvc. Each table begins with a refusal, which shows that
 // its policy is in effect.
 func TestPoliciesForSettings(t *testing.T) {
+	t.Parallel()
 	s := start(t)
 	policies, err := os.ReadFile("../../package/cluster/admission.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	xchromas, err := definition.CustomResourceDefinition(definition.KindXChroma)
-	if err != nil {
-		t.Fatal(err)
-	}
-	xchromas.OwnerReferences = nil
-	s.define(t, xchromas)
+	s.define(t, derived(t, definition.KindXChroma)...)
 	for _, object := range objectsIn(t, string(policies)+"---"+usersOfSettings+toolsOfSettings) {
 		s.create(t, object)
 	}
@@ -236,6 +234,7 @@ func TestPoliciesForSettings(t *testing.T) {
 
 // TestInstallKeepsPullSecrets needs the API server's record of who has written a field.
 func TestInstallKeepsPullSecrets(t *testing.T) {
+	t.Parallel()
 	s := start(t)
 	s.defineKindsOfInstallation(t)
 	const name = "configuration-chroma"
@@ -270,10 +269,14 @@ func TestInstallKeepsPullSecrets(t *testing.T) {
 // defineKindsOfInstallation that Crossplane and the provider would define.
 func (s *server) defineKindsOfInstallation(t *testing.T) {
 	t.Helper()
-	s.define(t,
+	s.define(t, kindsOfInstallation()...)
+}
+
+func kindsOfInstallation() []*extv1.CustomResourceDefinition {
+	return []*extv1.CustomResourceDefinition{
 		open("pkg.crossplane.io", "v1beta1", "DeploymentRuntimeConfig", "deploymentruntimeconfigs", extv1.ClusterScoped),
 		open("pkg.crossplane.io", "v1beta1", "ImageConfig", "imageconfigs", extv1.ClusterScoped),
 		open("apiextensions.crossplane.io", "v1alpha1", "ManagedResourceActivationPolicy", "managedresourceactivationpolicies", extv1.ClusterScoped),
 		open("kubernetes.m.crossplane.io", "v1alpha1", "ClusterProviderConfig", "clusterproviderconfigs", extv1.ClusterScoped),
-	)
+	}
 }

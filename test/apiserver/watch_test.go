@@ -1,3 +1,5 @@
+//go:build tools
+
 package apiserver
 
 import (
@@ -13,6 +15,7 @@ import (
 
 // TestWatchUpgrade follows a Chroma whose Pod is not ready, and then is.
 func TestWatchUpgrade(t *testing.T) {
+	t.Parallel()
 	s := start(t)
 	s.load(t, "ready")
 	var demo, pod *unstructured.Unstructured
