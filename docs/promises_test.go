@@ -1,0 +1,120 @@
+package docs
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+var (
+	// promiseRow is a row of the table in guarantees.md.
+	promiseRow = regexp.MustCompile(`(?m)^\| (\d+) \| \*\*`)
+	// quickRow is a row of the table in development/tests.md: a promise, a file, and a case in it.
+	quickRow = regexp.MustCompile("(?m)^\\| (\\d+) \\| `([^`]+_test\\.go)` \\| `([A-Za-z0-9_/]+)` \\|$")
+)
+
+func rowsOf(t *testing.T, page string, row *regexp.Regexp) (numbers []string, rows [][]string) {
+	t.Helper()
+	text, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows = row.FindAllStringSubmatch(string(text), -1)
+	if len(rows) == 0 {
+		t.Fatalf("%s has no promises: the test does not understand it", page)
+	}
+	for _, found := range rows {
+		numbers = append(numbers, found[1])
+	}
+	return numbers, rows
+}
+
+func TestEachPromiseHasQuickCase(t *testing.T) {
+	promises, _ := rowsOf(t, "guarantees.md", promiseRow)
+	shown, rows := rowsOf(t, "development/tests.md", quickRow)
+	if diff := cmp.Diff(promises, shown); diff != "" {
+		t.Errorf("-promises in guarantees.md, +rows in development/tests.md:\n%s", diff)
+	}
+	for _, row := range rows {
+		promise, path, name := row[1], row[2], row[3]
+		written := name
+		if test, seed, _ := strings.Cut(name, "/"); isNumber(seed) {
+			written = test // The test computes the names of its seeds.
+		}
+		if lacks := readTests(t, path).missing(written); lacks != "" {
+			t.Errorf("promise %s: %s has no %s", promise, path, lacks)
+		}
+		if alwaysSlow(t, filepath.Join("..", path), nil, name) {
+			t.Errorf("promise %s: make test leaves out %s, because it calls skip.Slow", promise, name)
+		}
+	}
+}
+
+func isNumber(text string) bool {
+	_, err := strconv.Atoi(text)
+	return err == nil
+}
+
+// alwaysSlow says whether a test, or the t.Run of its case, calls skip.Slow without a condition. A nil source is read from the path.
+func alwaysSlow(t *testing.T, path string, source any, name string) bool {
+	t.Helper()
+	parsed, err := parser.ParseFile(token.NewFileSet(), path, source, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	steps := strings.Split(name, "/")
+	return slices.ContainsFunc(parsed.Decls, func(declared ast.Decl) bool {
+		function, ok := declared.(*ast.FuncDecl)
+		return ok && function.Name.Name == steps[0] && callsSlow(function.Body, steps[1:])
+	})
+}
+
+func callsSlow(body *ast.BlockStmt, cases []string) (slow bool) {
+	ast.Inspect(body, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.IfStmt, *ast.SwitchStmt, *ast.CompositeLit: // These can concern other cases.
+			return false
+		case *ast.CallExpr:
+			switch types.ExprString(n.Fun) {
+			case "skip.Slow":
+				slow = true
+			case "t.Run":
+				literal, named := n.Args[0].(*ast.BasicLit)
+				return !named || len(cases) == 0 || slices.Contains(cases, strings.Trim(literal.Value, `"`))
+			}
+		}
+		return true
+	})
+	return slow
+}
+
+func TestSlowCaseIsReported(t *testing.T) {
+	for name, tc := range map[string]struct {
+		body string
+		want bool
+	}{
+		"Quick":         {`t.Parallel()`, false},
+		"WholeTest":     {`skip.Slow(t)`, true},
+		"ThisCase":      {`t.Run("A", func(t *testing.T) { skip.Slow(t) })`, true},
+		"AnotherCase":   {`t.Run("B", func(t *testing.T) { skip.Slow(t) })`, false},
+		"EachCase":      {`for name := range cases { t.Run(name, func(t *testing.T) { skip.Slow(t) }) }`, true},
+		"WithCondition": {`for name := range cases { t.Run(name, func(t *testing.T) { if name != "A" { skip.Slow(t) } }) }`, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			got := alwaysSlow(t, "", "package p\nfunc TestIt(t *testing.T) { "+tc.body+" }", "TestIt/A")
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
+			}
+		})
+	}
+}
