@@ -58,8 +58,9 @@ func (s *scene) removeChart() {
 // installedObjects with their UIDs.
 func (s *scene) installedObjects() string {
 	s.Helper()
+	// Kubernetes 1.30 sends an empty list of policies without items, and kubectl takes it for an object.
 	return s.kubectl("get", "-A", "-l", "app.kubernetes.io/name=function-chroma", "-o",
-		`jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.uid} {.metadata.deletionTimestamp}{"\n"}{end}`,
+		`jsonpath={range .items[?(@.metadata.uid)]}{.kind} {.metadata.name} {.metadata.uid} {.metadata.deletionTimestamp}{"\n"}{end}`,
 		"functions.pkg.crossplane.io,configurations,deploymentruntimeconfigs,imageconfigs,managedresourceactivationpolicies,clusterproviderconfigs,"+
 			"validatingadmissionpolicies,validatingadmissionpolicybindings,clusterroles,clusterrolebindings,serviceaccounts,secrets,networkpolicies,poddisruptionbudgets")
 }

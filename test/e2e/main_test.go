@@ -38,7 +38,7 @@ func run(m *testing.M) int {
 	}
 	// An interrupt now ends this process. The supervisor then stops the cluster.
 	cancel()
-	// overlap limits the tests itself. With Go's limit, tests that wait for a lock would keep the others from starting.
+	// overlap limits the tests itself. With Go's limit, tests that wait for a lock would use up the places.
 	flag.Parse()
 	if err := flag.Set("test.parallel", "100"); err != nil {
 		panic(err)

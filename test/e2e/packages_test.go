@@ -38,6 +38,7 @@ func TestPackagesBack(t *testing.T) {
 	s.setConfiguration(t.Context(), olderRelease, false)
 	s.apply(manifest("new", "1.5.9", nil))
 	s.waitReady("new", "1.5.9")
+	s.waitCondition("new", "DefinitionCurrent", "False", "DefinitionOlder")
 	s.apply(manifest("demo", "1.5.0", func(spec map[string]any) { spec["service"] = map[string]any{"type": "NodePort"} }))
 	s.wait("status of the change", time.Minute, func() (string, bool) {
 		now := s.chroma("demo")
@@ -48,6 +49,8 @@ func TestPackagesBack(t *testing.T) {
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
 	s.verify("demo")
+	// Nothing about this Chroma has changed, so its next reconciliation can be a minute away.
+	s.waitCondition("new", "DefinitionCurrent", "True", "StatusDeclared")
 	if s.chroma("new").Status.LastReadySpec == "" {
 		t.Error("Crossplane does not write the newer fields of the status")
 	}

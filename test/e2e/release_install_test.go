@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -15,6 +16,9 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/version"
+	"k8s.io/client-go/discovery"
+	"sigs.k8s.io/yaml"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
@@ -50,6 +54,10 @@ func (s *scene) buildCommit(name string) build {
 	folder := s.TempDir()
 	out := build{source: filepath.Join(folder, "source"), version: fmt.Sprintf("v0.0.%d", number), plugin: filepath.Join(folder, "kubectl-chroma")}
 	releases.Require(s.T, releases.Unpack(s.Context(), name, out.source))
+	if s.refusesRulesOf(name) {
+		s.Logf("The definitions of %s lose their rules for requests and limits: this API server finds them too expensive", name)
+		s.dropResourceRules(out.source)
+	}
 	builder := filepath.Join(folder, "build")
 	arguments := []string{
 		"-root", out.source, "-crossplane", filepath.Join(s.binaries, "crossplane"), "-output", filepath.Join(folder, "dist"),
@@ -70,6 +78,57 @@ func (s *scene) buildCommit(name string) build {
 		s.Fatal(err)
 	}
 	return out
+}
+
+// refusesRulesOf a release. Before 1.34, an API server overestimates the cost of a rule that parses the quantities of a map.
+func (s *scene) refusesRulesOf(name string) bool {
+	s.Helper()
+	client, err := discovery.NewDiscoveryClientForConfig(s.config)
+	if err != nil {
+		s.Fatal(err)
+	}
+	server, err := client.ServerVersion()
+	if err != nil {
+		s.Fatal(err)
+	}
+	return slices.Contains([]string{releases.A, releases.B, releases.C}, name) &&
+		version.MustParseGeneric(server.GitVersion).LessThan(version.MajorMinor(1, 34))
+}
+
+// dropResourceRules from the definitions of Chroma in a source. An upgrade depends on the fields and the objects of a release, and not on
+// these rules.
+func (s *scene) dropResourceRules(source string) {
+	s.Helper()
+	for _, folder := range []string{"chroma", "claims"} {
+		file := filepath.Join(source, "apis", folder, "definition.yaml")
+		var xrd map[string]any
+		text, err := os.ReadFile(file)
+		if err = errors.Join(err, yaml.Unmarshal(text, &xrd)); err != nil {
+			s.Fatal(err)
+		}
+		dropRulesOf("resources", xrd)
+		if text, err = yaml.Marshal(xrd); err == nil {
+			err = os.WriteFile(file, text, 0o600)
+		}
+		if err != nil {
+			s.Fatal(err)
+		}
+	}
+}
+
+// dropRulesOf each field with a name, at any depth of a schema.
+func dropRulesOf(field string, schema any) {
+	switch node := schema.(type) {
+	case map[string]any:
+		unstructured.RemoveNestedField(node, "properties", field, "x-kubernetes-validations")
+		for _, child := range node {
+			dropRulesOf(field, child)
+		}
+	case []any:
+		for _, child := range node {
+			dropRulesOf(field, child)
+		}
+	}
 }
 
 // installBuild applies what its plugin prints, as a GitOps tool does, and waits until only this build serves Chromas.

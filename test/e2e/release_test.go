@@ -12,8 +12,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/version"
-	"k8s.io/client-go/discovery"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
@@ -66,14 +64,14 @@ func recordings() string { return filepath.Join(world.root, "test", "releases", 
 // isEarly says whether a release uses the provider's own ServiceAccount, and has neither limited tokens nor a gateway.
 func isEarly(name string) bool { return name == releases.A || name == releases.B }
 
-// eachRelease runs a test for some commits, or for all recorded releases that this cluster can install.
+// eachRelease runs a test for some commits, or for all recorded releases.
 func eachRelease(t *testing.T, commits []string, test func(t *testing.T, name string)) {
 	t.Helper()
 	if world.node == nil {
 		skip.CannotRun(t, "the test pushes earlier packages to the registry of its own node")
 	}
 	if len(commits) == 0 {
-		commits = installableReleases(t)
+		commits = recordedReleases(t)
 	}
 	for _, commit := range commits {
 		t.Run(commit, func(t *testing.T) {
@@ -84,30 +82,14 @@ func eachRelease(t *testing.T, commits []string, test func(t *testing.T, name st
 	}
 }
 
-// installableReleases among the recorded ones. Before 1.34, an API server finds the rules in two of the definitions too expensive. No user can
-// have these releases on such a cluster.
-func installableReleases(t *testing.T) (names []string) {
+func recordedReleases(t *testing.T) (names []string) {
 	t.Helper()
-	client, err := discovery.NewDiscoveryClientForConfig(world.config)
-	if err != nil {
-		t.Fatal(err)
-	}
-	server, err := client.ServerVersion()
-	if err != nil {
-		t.Fatal(err)
-	}
-	refuses := version.MustParseGeneric(server.GitVersion).LessThan(version.MajorMinor(1, 34))
 	commits, _ := filepath.Glob(filepath.Join(recordings(), "*", "commit.txt"))
 	for _, commit := range commits {
-		name := filepath.Base(filepath.Dir(commit))
-		if refuses && (name == releases.B || name == releases.C) {
-			t.Logf("%s is left out: the API server %s refuses its definition of Chroma", name, server.GitVersion)
-			continue
-		}
-		names = append(names, name)
+		names = append(names, filepath.Base(filepath.Dir(commit)))
 	}
 	if len(names) == 0 {
-		t.Fatalf("%s has no release for the API server %s", recordings(), server.GitVersion)
+		t.Fatalf("%s has no release", recordings())
 	}
 	return names
 }
