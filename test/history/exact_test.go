@@ -64,7 +64,7 @@ func (s *served) differences(p place, want map[string]record) error {
 			return fmt.Errorf("the vector of %q: want %v, got %v", id, head(r.vector), head(got[id].vector))
 		}
 	}
-	return errors.Join(s.searchTexts(chroma, collection, want), s.searchVectors(chroma, collection, vectors))
+	return errors.Join(s.searchTexts(chroma, collection, want), s.searchVectors(p, chroma, collection, vectors))
 }
 
 func (s *served) searchTexts(chroma *client.Client, collection client.Collection, records map[string]record) error {
@@ -91,7 +91,7 @@ func (s *served) searchTexts(chroma *client.Client, collection client.Collection
 }
 
 // searchVectors must return only records that exist, at the distances of their last vectors.
-func (s *served) searchVectors(chroma *client.Client, collection client.Collection, vectors map[string][]float32) error {
+func (s *served) searchVectors(p place, chroma *client.Client, collection client.Collection, vectors map[string][]float32) error {
 	if collection.Dimension == nil {
 		return nil
 	}
@@ -114,7 +114,7 @@ func (s *served) searchVectors(chroma *client.Client, collection client.Collecti
 			}
 		}
 	}
-	if got := recall(space, vectors, queries, near.IDs); len(vectors) > 0 && got < leastRecall {
+	if got := recall(space, vectors, queries, near.IDs); len(vectors) > 0 && !s.created[p] && got < leastRecall {
 		return fmt.Errorf("the recall of %d records in %s is only %.2f", len(vectors), space, got)
 	}
 	return nil

@@ -35,6 +35,8 @@ type served struct {
 	running *server.Server
 	// crashes of the server.
 	crashes int
+	// created collections are younger than this server. It has built their indexes alone, so their recall says nothing about the agent.
+	created map[place]bool
 }
 
 func (s *served) client() *client.Client {

@@ -171,7 +171,7 @@ func (l *timeline) run(with agent) {
 		l.t.Log("compact during the writes, with a history of", history)
 		stop = keepCompacting(l.t, l.folder, history)
 	}
-	l.write(with)
+	s.created = l.write(with)
 	if with == agentNone {
 		return
 	}
@@ -285,9 +285,9 @@ func (l *timeline) damage() (damaged bool) {
 	return damaged
 }
 
-// write in several seconds.
-func (l *timeline) write(with agent) {
-	w, before := l.writer, maps.Clone(l.writer.model)
+// write in several seconds, and return the new collections.
+func (l *timeline) write(with agent) map[place]bool {
+	w, before, created := l.writer, maps.Clone(l.writer.model), map[place]bool{}
 	for range 2 {
 		for len(w.model) == 0 || len(w.model) < 3 && w.oneIn(3) {
 			w.create()
@@ -300,9 +300,10 @@ func (l *timeline) write(with agent) {
 	}
 	for p := range w.model {
 		if before[p] == nil {
-			l.undated[p] = with != agentNow
+			l.undated[p], created[p] = with != agentNow, true
 		}
 	}
+	return created
 }
 
 func nextSecond() { time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(time.Second))) }
