@@ -50,6 +50,8 @@ linters:
       forbid:
       - pattern: ^fmt\.Print(|f|ln)$
         msg: Write to the stream that the command was given.
+      - pattern: \.Skip(|f|Now)$
+        msg: Use test/skip, so that CI notices a test that does not run.
     gocognit:
       min-complexity: 30
     gosec:
@@ -117,6 +119,8 @@ linters:
     # Tests run their own programs and files, and report the context themselves.
     - path: ^test/
       linters: [gosec, wrapcheck]
+    - path: ^test/skip/
+      linters: [forbidigo]
     # The agent reads and writes the files of its own volume.
     - path: ^agent/
       text: G304|G703

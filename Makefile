@@ -6,22 +6,32 @@ SHELL := /bin/bash -euo pipefail
 
 # With the default of 100, compiling takes a sixth more CPU time for garbage collection.
 export GOGC ?= 400
+# All targets compile with the same flags, so that Go compiles each package once. Without -buildvcs=false, a build fails in a clone that
+# belongs to another user.
+BUILD_FLAGS := -buildvcs=false -trimpath -gcflags=all=-dwarf=false
+export GOFLAGS := $(BUILD_FLAGS) $(filter-out $(BUILD_FLAGS),$(GOFLAGS))
+export CGO_ENABLED := 0
+# make lint runs all of vet. The vet of go test would analyse each dependency again.
+TEST := go test -vet=off
 
 # CACHE keeps built tools between runs.
 CACHE ?= $(CURDIR)/.cache
 BIN := $(CACHE)/bin
+# The backup program and the S3 server of the tests.
+export RESTIC := $(BIN)/restic
+export VERSITYGW := $(BIN)/versitygw
 # VERSION and REGISTRY of the packages.
 VERSION ?= v0.1.0
 REGISTRY ?= ghcr.io/function-chroma
 # CROSSPLANE of the cluster tests: 2.3 or 2.4.
 export CROSSPLANE := 2.3
+# The ends of the ranges in docs/install.md, as versions of conda-forge. The newest Kubernetes is that of test/tools/build.sh.
+OLDEST := KUBERNETES=1.30.3 HELM_VERSION=3.18.5
+NEWEST := HELM_VERSION=4.2.0
 ACTIONLINT := github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 # FUZZTIME of each fuzz target, BENCHTIME of each benchmark.
 FUZZTIME ?= 10s
 BENCHTIME ?= 1s
-# SHORT runs a tenth of the expensive tests and of their cases, chosen by name, without the race detector. CI runs all. Many tests
-# mostly wait for programs, so four packages run at the same time.
-SHORT ?= -short
 # RAPID_SEED makes the property tests draw the same inputs in each run. With 0, they draw new ones.
 export RAPID_SEED ?= 1
 # SIM_ACTIONS is the smallest number of events in the simulation.
@@ -29,16 +39,7 @@ SIM_ACTIONS ?= 300000
 # SIM_LEAST is how often each kind of event and result must appear.
 SIM_LEAST ?= 50
 
-# Packages whose goroutines share memory. Only these run with the race detector: it compiles every dependency a second time. In
-# agent/volume, it would mostly slow down SQLite. The tests of agent run that code with it.
-CONCURRENT := $(filter-out agent/volume,$(shell grep -rlE '^[[:space:]]+go [a-z]|sync\.WaitGroup|sync\.Mutex|atomic\.[A-Z]' --include='*.go' --exclude='*_test.go' agent function plugin | xargs -n1 dirname | sort -u))
-# The index builder also has tests that run only without it.
-ONLY_RACE := $(filter-out agent/volume/hnsw,$(CONCURRENT))
-# The race detector needs a C compiler.
-HAS_CC := $(shell command -v $${CC:-gcc})
-RACE = $(if $(SHORT),,$(HAS_CC))
-
-# How the plugin is built, for a release and for the demo. The tag drops gRPC's trace pages: they use html/template, with
+# How the plugin of a release is built. The tag drops gRPC's trace pages: they use html/template, with
 # which the linker has to keep every exported method.
 RELEASE_GOFLAGS := -trimpath -tags=grpcnotrace -gcflags=all=-dwarf=false '-ldflags=-s -w'
 
@@ -49,23 +50,35 @@ module = $$(cd $(1) && go mod download $(2) && go list -m -f '{{.Dir}}' $(2))
 help: ## Show all commands.
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-# Packages start in this order. At the end, test/scenarios would leave a core idle for minutes.
-PACKAGES := ./agent/... ./function/... ./test/scenarios ./...
+# Packages start in this order: a long one at the end would leave a core idle. Many tests wait for servers, so four packages run at once.
+PACKAGES := ./test/history ./agent/... ./test/scenarios/... ./plugin/command ./...
 
 .PHONY: test
-test: ## Run the tests that need no cluster. SHORT= runs them in full, and concurrent code with the race detector.
-	go test $(SHORT:%=% -p 4) -timeout 30m $$(go list $(PACKAGES) $(if $(RACE),| grep -vxF "$$(go list $(ONLY_RACE:%=./%))"))
-	@$(if $(SHORT)$(HAS_CC),,echo 'Without the race detector: it needs a C compiler.')
-	$(if $(RACE),CGO_ENABLED=1 go test -race -timeout 30m $(CONCURRENT:%=./%))
+test: $(RESTIC) $(VERSITYGW) ## Run the quick tests, and one case of each promise with the real server.
+	$(TEST) -short -p 4 $(PACKAGES)
 
-# The demo builds the agent itself, with the same flags, so that the compiled packages are shared. The compiler runs for a
-# moment only: with garbage collection from 500 MiB on, it needs a seventh less CPU time.
+.PHONY: test-all
+test-all: test-slow test-race ## Run all tests that need no API server. Some need root, PostgreSQL, Prometheus or a C compiler.
+
+.PHONY: test-slow
+test-slow: $(RESTIC) $(VERSITYGW) ## Run the quick and the slow tests, without the race detector.
+	$(TEST) -p 4 -timeout 60m $(PACKAGES)
+
+# The packages whose goroutines share memory. In agent/volume, the race detector would mostly slow down SQLite. The tests of agent run that code.
+CONCURRENT = $(addprefix ./,$(filter-out agent/volume,$(shell grep -rlE '^[[:space:]]+go [a-z]|sync\.WaitGroup|sync\.Mutex|atomic\.[A-Z]' \
+  --include='*.go' --exclude='*_test.go' agent function plugin | xargs -n1 dirname | sort -u)))
+
+# The tests of plugin/upgrade, which upgrades a fleet in parallel, are in plugin/command.
+.PHONY: test-race
+test-race: $(RESTIC) $(VERSITYGW) ## Run the tests of concurrent code under the race detector.
+	CGO_ENABLED=1 $(TEST) -race -p 4 -timeout 60m $(CONCURRENT)
+	CGO_ENABLED=1 $(TEST) -race -timeout 60m -run '^TestFleet' ./plugin/command
+
+# The compiler runs for a moment only: with garbage collection from 500 MiB on, it needs a seventh less CPU time.
 .PHONY: demo
 demo: ## Show an upgrade, a refused downgrade, a power failure and an undone deletion. You need no cluster.
 	@[ -e $(BIN)/demo ] || echo 'The first build takes one to two minutes.'
-	@export CGO_ENABLED=0 GOFLAGS="$(GOFLAGS) $(RELEASE_GOFLAGS)"; \
-	  GOGC=off GOMEMLIMIT=500MiB go build -o $(BIN)/demo ./test/demo && \
-	  RESTIC=$(BIN)/restic $(BIN)/demo
+	@GOGC=off GOMEMLIMIT=500MiB go build -ldflags='-s -w' -o $(BIN)/demo ./test/demo && $(BIN)/demo
 
 .PHONY: render
 render: $(BIN)/kubectl-chroma ## Simulate every example and show each reconciliation.
@@ -85,6 +98,11 @@ up-test: down ## Run the commands of the README in a new local cluster, and dele
 	  kubectl wait --for=condition=Ready chroma/demo --timeout=5m; kubectl chroma check demo --deep
 	$(MAKE) down
 
+# With Docker, make up would use the Kubernetes of kind.
+.PHONY: up-test-oldest
+up-test-oldest: ## Run up-test without Docker, with the oldest Kubernetes and Helm that we promise.
+	DOCKER_HOST=unix:///dev/null $(OLDEST) $(MAKE) up-test
+
 .PHONY: down
 down: ## Delete this cluster.
 	@CACHE='$(CACHE)' BIN='$(BIN)' test/up.sh down
@@ -93,7 +111,7 @@ down: ## Delete this cluster.
 .PHONY: lint
 lint: $(BIN)/golangci-lint ## Run golangci-lint, and actionlint on the workflows.
 	go run $(ACTIONLINT)
-	GOGC=100 $(BIN)/golangci-lint run --build-tags e2e ./...
+	GOGC=100 $(BIN)/golangci-lint run --build-tags e2e,bench,tools,release ./...
 
 .PHONY: vet
 vet: ## Run go vet.
@@ -105,14 +123,14 @@ generate: ## Generate the definitions and the Compositions from the Go code.
 
 .PHONY: bench
 bench: ## Run the benchmarks. RUN=BenchmarkAdd runs one, and BENCHTIME=1m measures longer.
-	go test -run '^$$' -bench '$(or $(RUN),.)' -benchtime $(BENCHTIME) -benchmem \
+	$(TEST) -run '^$$' -bench '$(or $(RUN),.)' -benchtime $(BENCHTIME) -benchmem \
 	  $(if $(RUN),$$(grep -rlE '^func $(RUN)' --include='*_test.go' . | xargs -n1 dirname | sort -u),./...)
 
 .PHONY: fuzz
 fuzz: ## Fuzz each parser for FUZZTIME (10s).
 	@grep -rE '^func Fuzz' --include='*_test.go' . | sed -E 's/^(.*)\/[^/]*:func (Fuzz[A-Za-z0-9_]*).*/\1 \2/' | while read -r folder target; do \
 	  echo "$$folder $$target"; \
-	  go test -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) "$$folder" </dev/null; \
+	  $(TEST) -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) "$$folder" </dev/null; \
 	done
 
 .PHONY: render-test
@@ -120,19 +138,24 @@ render-test: $(BIN)/crossplane $(BIN)/crossplane-core $(BIN)/function ## Render 
 	CROSSPLANE_CLI=$(BIN)/crossplane CROSSPLANE_CORE=$(BIN)/crossplane-core FUNCTION=$(BIN)/function \
 	  CROSSPLANE_CRDS=$(call module,test/tools,github.com/crossplane/crossplane/v2)/cluster/crds \
 	  PROVIDER_KUBERNETES_CRDS=$(call module,test/tools/provider-kubernetes,github.com/crossplane-contrib/provider-kubernetes)/package/crds \
-	  UPDATE=$(UPDATE) go test -count=1 -v ./test/render
+	  UPDATE=$(UPDATE) $(TEST) -tags tools -count=1 -v ./test/render
 
 .PHONY: package-test
 package-test: $(BIN)/crossplane $(BIN)/helm ## Check the Helm chart, and that the packages are reproducible and can be pushed.
-	CROSSPLANE_CLI=$(BIN)/crossplane HELM=$(BIN)/helm go test -count=1 -v -run 'TestBuildAndPush|TestChart' ./package/build
+	CROSSPLANE_CLI=$(BIN)/crossplane HELM=$(BIN)/helm $(TEST) -tags tools -count=1 -v -run 'TestBuildAndPush|TestChart' ./package/build
 
 .PHONY: plugin-apiserver
-plugin-apiserver: $(BIN)/etcd $(BIN)/kube-apiserver $(BIN)/kubectl ## Test the plugin with a real API server.
-	E2E_BIN=$(BIN) go test -count=1 -v ./test/apiserver
+plugin-apiserver: $(addprefix $(BIN)/,etcd kube-apiserver kubectl helm) ## Test the definitions, the chart and the plugin with a real API server.
+	E2E_BIN=$(BIN) HELM=$(BIN)/helm $(TEST) -tags tools -count=1 -v ./test/apiserver
+
+.PHONY: platform-test
+platform-test: ## Run package-test and plugin-apiserver with the oldest and the newest Kubernetes and Helm that we promise.
+	$(OLDEST) $(MAKE) package-test plugin-apiserver
+	$(NEWEST) $(MAKE) package-test plugin-apiserver
 
 .PHONY: plugin-scale
 plugin-scale: $(BIN)/etcd $(BIN)/kube-apiserver ## Measure the time and memory of a table of 5,000 Chromas.
-	PLUGIN_SCALE=5000 E2E_BIN=$(BIN) go test -count=1 -v -run TestScale ./test/apiserver
+	E2E_BIN=$(BIN) $(TEST) -tags tools -run '^$$' -bench . -benchtime 1x ./test/apiserver
 
 include package/release.mk
 
@@ -147,11 +170,11 @@ chart-parity: $(BIN)/chart-render ## Compare distributed Chroma with its Helm ch
 
 .PHONY: vald-parity
 vald-parity: ## Compare the schema and the default template of ValdRelease with Vald: CHECKOUT=<checkout of Vald v1.8.0>.
-	VALD_CHECKOUT='$(abspath $(or $(CHECKOUT),$(error Set CHECKOUT to a checkout of Vald)))' go test -count=1 -run EqualsCheckout ./function/vald/release ./function/vald/config
+	VALD_CHECKOUT='$(abspath $(or $(CHECKOUT),$(error Set CHECKOUT to a checkout of Vald)))' $(TEST) -count=1 -run EqualsCheckout ./function/vald/release ./function/vald/config
 
 .PHONY: sim
 sim: ## Test the function with SIM_ACTIONS (300000) random events in a simulated cluster.
-	SIM_ACTIONS=$(SIM_ACTIONS) SIM_LEAST=$(SIM_LEAST) go test -count=1 -v -timeout 120m -run TestSimulation ./test/scenarios
+	SIM_ACTIONS=$(SIM_ACTIONS) SIM_LEAST=$(SIM_LEAST) $(TEST) -count=1 -v -timeout 120m -run TestSimulation ./test/scenarios
 
 # What a node runs, and what installs the packages on it.
 NODE_TOOLS := etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl coredns helm crossplane crossplane-core provider-kubernetes
@@ -159,12 +182,18 @@ E2E_TOOLS := $(NODE_TOOLS) helm-operator kube-state-metrics versitygw restic
 
 .PHONY: e2e
 e2e: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Run the tests on a new, real cluster. RUN=TestName runs one test, CROSSPLANE=2.4 uses that line.
-	E2E_BIN=$(BIN) go test -tags e2e -count=1 -v -timeout 120m -p 1 $(if $(RUN),-run '$(RUN)') ./test/e2e/cluster ./test/e2e
+	E2E_BIN=$(BIN) $(TEST) -tags e2e,$(E2E_TAGS) -count=1 -v -timeout 120m -p 1 $(if $(RUN),-run '$(RUN)') ./test/e2e/cluster ./test/e2e
 
 # The cluster tests of CI: one for each kind of guarantee, without the slow tests.
 E2E_CI := TestLeavesNothing TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \
   TestRefusals TestWebhook TestDistributedObjects TestVald TestPlan TestPluginClaimVariant TestRestoredPVC \
   TestDamagedIndexIsRebuilt TestServerStartsWithoutAgent TestMistypedTag TestBackup TestAccess TestMonitoring TestHistory TestChart TestGateway
+
+.PHONY: e2e-oldest e2e-newest
+e2e-oldest: ## Run the cluster tests with the oldest Kubernetes and Helm that we promise.
+	$(OLDEST) $(MAKE) e2e
+e2e-newest: ## Run the cluster tests with the newest Kubernetes and Helm that we promise.
+	PACKAGED= $(NEWEST) $(MAKE) e2e
 
 .PHONY: e2e-tools
 e2e-tools: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Build the tools for the cluster tests. The first time is slow: see docs/figures.md.
@@ -196,15 +225,15 @@ trial-power: ## Cut the power of Chroma servers on Linux as root: FAILURES=20 CH
 
 .PHONY: histories
 histories: ## Test repairs, compactions, erasures and restores on random data: HISTORIES=500 HISTORY_SEED=1.
-	HISTORIES=$(or $(HISTORIES),500) go test -count=1 -timeout 180m -run 'TestHistories|TestTimelines' ./test/history
+	HISTORIES=$(or $(HISTORIES),500) $(TEST) -count=1 -timeout 180m -run 'TestHistories|TestTimelines' ./test/history
 
 .PHONY: bench-index
 bench-index: ## Compare the build of a vector index with hnswlib. Needs g++ and libhnswlib-dev: RECORDS=100000.
-	RECORDS=$(RECORDS) GOGC=25 go test -run '^$$' -bench '^BenchmarkBuild$$' -benchtime 1x -timeout 0 ./agent/volume/hnsw
+	RECORDS=$(RECORDS) GOGC=25 $(TEST) -run '^$$' -bench '^BenchmarkBuild$$' -benchtime 1x -timeout 0 ./agent/volume/hnsw
 
 .PHONY: bench-backup
 bench-backup: ## Measure a backup of 1 GB and its restore on a new, real cluster.
-	E2E_BENCH=1 $(MAKE) e2e RUN='^TestMeasureBackup$$$$'
+	$(MAKE) e2e E2E_TAGS=bench RUN='^TestMeasureBackup$$$$'
 
 .PHONY: clean
 clean: ## Remove all build results and cached tools.
@@ -218,7 +247,7 @@ $(BIN)/function: FORCE
 	go build -o $@ ./function
 
 $(BIN)/kubectl-chroma: FORCE
-	CGO_ENABLED=0 GOFLAGS="$(GOFLAGS) $(RELEASE_GOFLAGS)" go build -o $@ ./plugin
+	go build -ldflags='-s -w' -o $@ ./plugin
 
 .PHONY: FORCE
 FORCE:

@@ -55,8 +55,6 @@ up_node() {
   test/tools/build.sh "$BIN" $NODE_TOOLS
   mkdir -p "$cluster"
   say 'building the packages, and starting the cluster'
-  # These are the flags of the tools: with others, most packages would be compiled again.
-  export CGO_ENABLED=0 GOFLAGS='-trimpath -buildvcs=false -gcflags=all=-dwarf=false'
   # The cluster is this program, so it has to stay.
   go test -c -vet=off -tags e2e -o "$path/cluster" ./test/e2e
   (cd test/e2e && E2E_BIN=$BIN E2E_INSTALL=plugin E2E_KEEP=1 E2E_DIR=$cluster "$path/cluster" -test.run '^$' 2>&1) | grep --line-buffered -vE '^PASS$|no tests to run|waiting for'

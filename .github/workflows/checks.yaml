@@ -6,31 +6,21 @@ on:
 permissions: {contents: read}
 # The jobs use the newest patch of Go. With go-version-file, they would get 1.26.0 and its known vulnerabilities.
 jobs:
-  tests:
+  lanes:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
-    steps:
-    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      with: {persist-credentials: false}
-    - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-      with: {go-version: '1.26', check-latest: true}
-    # As root, so that the cluster tests can start a node.
-    - run: sudo --preserve-env=PATH .ci/run
-
-  # What is too slow for .ci/run.
-  slow:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
-        target: [release-test, sim SIM_ACTIONS=50000 SIM_LEAST=1, e2e RUN=TestFaults]
+        lane: [test, lint, package, cluster, make test-race, make release-test]
     steps:
+    # The tests build earlier releases from the history.
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      with: {persist-credentials: false}
+      with: {fetch-depth: 0, persist-credentials: false}
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with: {go-version: '1.26', check-latest: true}
-    - run: sudo --preserve-env=PATH GOFLAGS=-buildvcs=false make ${{ matrix.target }}
+    # As root, so that the tests can mount disks and start a node.
+    - run: sudo env "PATH=$PATH" .ci/run ${{ matrix.lane }}
 
   # The commands of the README, with kind.
   readme:

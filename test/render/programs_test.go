@@ -1,3 +1,5 @@
+//go:build tools
+
 package render
 
 import (
@@ -15,6 +17,8 @@ import (
 	pkgv1 "github.com/crossplane/crossplane/apis/v2/pkg/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
+
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // Environment variables with the paths of the programs. `make render-test` builds them and sets these.
@@ -92,7 +96,7 @@ func setting(t *testing.T, variable string) string {
 
 	value := os.Getenv(variable)
 	if value == "" {
-		t.Skipf("%s is not set: run make render-test", variable)
+		skip.CannotRun(t, "%s is not set: run make render-test", variable)
 	}
 
 	return value

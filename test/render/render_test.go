@@ -1,3 +1,5 @@
+//go:build tools
+
 // Package render renders the examples with the real Crossplane, the way a user's pipeline does.
 package render
 

@@ -1,0 +1,60 @@
+# The checks that are too slow for each change, or that need more than a package registry.
+name: scheduled
+on:
+  schedule:
+  - cron: '17 2 * * *'
+  workflow_dispatch: # Start it before a release.
+permissions: {contents: read}
+jobs:
+  slow:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        target:
+        - test-all
+        - sim
+        - histories
+        # With the newest Kubernetes, which conda-forge lacks.
+        - plugin-apiserver PACKAGED= HELM_VERSION=4.2.0
+        # All cluster tests: both lines of Crossplane, and both ends of Kubernetes and Helm.
+        - e2e-oldest CROSSPLANE=2.3
+        - e2e-newest CROSSPLANE=2.4
+        # Chroma's official image.
+        - e2e E2E_CHROMA_IMAGES=docker.io/chromadb/chroma
+        - trial FROM=1.4.1 TO=1.5.9 RUNTIME=docker
+    steps:
+    # The tests build earlier releases from the history.
+    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with: {fetch-depth: 0, persist-credentials: false}
+    - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+      with: {go-version: '1.26', check-latest: true}
+    - run: sudo env "PATH=$PATH" .ci/run make ${{ matrix.target }}
+
+  # Our objects against Chroma's chart, and our schema and template against Vald's.
+  originals:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+        - repository: chroma-core/chroma
+          commit: 93652ec0869489b803fe1682427fc02bd47bec14
+          target: chart-parity CHART=.cache/original VERSION=93652ec
+        - repository: vdaas/vald
+          commit: v1.8.0
+          target: vald-parity CHECKOUT=.cache/original
+    steps:
+    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with: {persist-credentials: false}
+    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with:
+        repository: ${{ matrix.repository }}
+        ref: ${{ matrix.commit }}
+        path: .cache/original
+        persist-credentials: false
+    - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+      with: {go-version: '1.26', check-latest: true}
+    - run: make ${{ matrix.target }}
