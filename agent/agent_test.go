@@ -20,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // asAgent makes the test binary run as the agent.
@@ -165,6 +166,7 @@ func TestFailureStopsNoServer(t *testing.T) {
 }
 
 func TestNewVolumeKeepsLogFromFirstWrite(t *testing.T) {
+	skip.Slow(t)
 	for _, version := range []string{"1.1.1", "1.4.1", "1.5.9"} {
 		t.Run(version, func(t *testing.T) {
 			folder := t.TempDir()

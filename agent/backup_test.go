@@ -20,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func TestBackupHasEveryAcknowledgedWrite(t *testing.T) {
@@ -58,6 +59,7 @@ func TestBackupHasEveryAcknowledgedWrite(t *testing.T) {
 }
 
 func TestRetentionKeepsOtherChromas(t *testing.T) {
+	skip.Slow(t)
 	f := start(t, 0)
 	secret := f.store.secret("demo", password)
 	other := f.mustBackup(t, secret, "--uid=other")
@@ -144,6 +146,7 @@ func TestOnlyBackupsReadData(t *testing.T) {
 
 // TestDataOfStoppedServerIsRestored from any installation, with restic alone on that side. Chroma has deleted most of the log there.
 func TestDataOfStoppedServerIsRestored(t *testing.T) {
+	skip.Slow(t)
 	f, folder := start(t, 0), t.TempDir()
 	running := server.Start(t, server.Require(t, version), server.Options{Volume: folder})
 	f.chroma = client.New(running.URL)
@@ -179,6 +182,7 @@ func TestDataOfStoppedServerIsRestored(t *testing.T) {
 }
 
 func TestRestoreLogsProgress(t *testing.T) {
+	skip.Slow(t)
 	f := start(t, 0)
 	secret := f.store.secret("old", password)
 	plainRestic(t, secret, "init", "--repository-version=1") // It has no compression.

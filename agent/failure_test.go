@@ -16,6 +16,7 @@ import (
 )
 
 func TestFailedBackupLeavesServerAlone(t *testing.T) {
+	skip.Slow(t)
 	f := start(t, 1000)
 	secret := f.store.secret("demo", password)
 	last := fmt.Sprintf("\nchroma_last_backup_timestamp_seconds %g\n", float64(f.mustBackup(t, secret).Time.Unix()))
@@ -60,6 +61,7 @@ func TestFailedBackupLeavesServerAlone(t *testing.T) {
 }
 
 func TestBackupContinuesWhenStoreReturns(t *testing.T) {
+	skip.Slow(t)
 	f := start(t, 1000)
 	secret, began := f.store.secret("demo", password), make(chan struct{})
 	go func() {
@@ -82,6 +84,7 @@ func TestBackupContinuesWhenStoreReturns(t *testing.T) {
 
 // TestBackupWithoutStore ends when Kubernetes stops it, and says why it did not succeed.
 func TestBackupWithoutStore(t *testing.T) {
+	skip.Slow(t)
 	f := start(t, 1000)
 	log := filepath.Join(t.TempDir(), "message")
 	command := agent(t, append(f.arguments(t), "--restic="+restic(t), "--termination-log="+log)...)
@@ -112,6 +115,7 @@ func TestBackupWithoutStore(t *testing.T) {
 // TestLostFilesAreSavedAgain after a lifecycle rule of the bucket has deleted data that a new backup shares with an old one. The
 // backups report the damage for as long as the repository has it.
 func TestLostFilesAreSavedAgain(t *testing.T) {
+	skip.Slow(t)
 	f := start(t, 1000)
 	secret := f.store.secret("demo", password)
 	f.mustBackup(t, secret)
@@ -133,6 +137,7 @@ func TestLostFilesAreSavedAgain(t *testing.T) {
 }
 
 func TestKilledRestoreStartsAgain(t *testing.T) {
+	skip.Slow(t)
 	f := start(t, 1000)
 	secret, folder := f.store.secret("demo", password), t.TempDir()
 	f.mustBackup(t, secret)
@@ -157,6 +162,7 @@ func TestKilledRestoreStartsAgain(t *testing.T) {
 
 // TestLostNodeStopsNoBackups after it took a backup with it. restic's locks stay in the repository.
 func TestLostNodeStopsNoBackups(t *testing.T) {
+	skip.Slow(t)
 	f := start(t, 1000)
 	secret, restic := f.store.secret("new", password), restic(t)
 	backup := func() *exec.Cmd {
@@ -182,6 +188,7 @@ func TestLostNodeStopsNoBackups(t *testing.T) {
 
 // TestTwoFirstBackups create the same repository: the second one finds none yet, and replaces the configuration of the first one.
 func TestTwoFirstBackups(t *testing.T) {
+	skip.Slow(t)
 	f := start(t, 100)
 	restic, script, aside, secret := restic(t), filepath.Join(t.TempDir(), "restic"), t.TempDir(), f.store.secret("shared", password)
 	second := agent(t, append(f.arguments(t), "--uid=other", "--restic="+restic, "--termination-log="+os.DevNull)...)

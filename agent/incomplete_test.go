@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // addUnloggedCollection with records that the log lacks, as after Chroma has deleted a part of it.
@@ -36,6 +37,7 @@ func (f fixture) addUnloggedCollection(name string) {
 
 // TestIncompleteBackupReplacesNoCompleteOne: it saves the other collections, and only its ID restores it.
 func TestIncompleteBackupReplacesNoCompleteOne(t *testing.T) {
+	skip.Slow(t)
 	f := start(t, 500)
 	secret := f.store.secret("demo", password)
 	complete := f.mustBackup(t, secret)

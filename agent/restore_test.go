@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // endSecond waits until the current second is over, and returns it.
@@ -117,6 +118,7 @@ func TestRestoreToSecond(t *testing.T) {
 
 // TestRefusalIsDownloadedOnce, although the kubelet starts the container again and again.
 func TestRefusalIsDownloadedOnce(t *testing.T) {
+	skip.Slow(t)
 	f := start(t, 500)
 	secret := f.store.secret("demo", password)
 	endSecond()

@@ -4,10 +4,12 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestEmptyChromaKeepsBackups: a user can notice only after many backups that the data was lost.
 func TestEmptyChromaKeepsBackups(t *testing.T) {
+	skip.Slow(t)
 	f := start(t, 500)
 	secret := f.store.secret("demo", password)
 	full := f.mustBackup(t, secret)

@@ -15,6 +15,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // asPlugin makes the test program run as the plugin.
@@ -60,6 +62,7 @@ func repository(count int) []string {
 }
 
 func TestSignalsEndCommandsAtOnce(t *testing.T) {
+	skip.Slow(t)
 	asked := make(chan struct{}, 100)
 	silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		asked <- struct{}{}

@@ -29,6 +29,7 @@ var script string
 
 // TestJavaScriptClient connects Chroma's own client with a token and TLS to a real server.
 func TestJavaScriptClient(t *testing.T) {
+	skip.Slow(t)
 	chroma := server.Start(t, server.Require(t, release), server.Options{Volume: t.TempDir()})
 	modules, err := server.JavaScriptClient(t.Context())
 	if errors.Is(err, server.ErrUnavailable) {

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestShutdownFinishesRequests as the server does: both get SIGTERM at the same time.
@@ -70,6 +72,7 @@ func TestShutdownFinishesRequests(t *testing.T) {
 // TestDrainClosesNoIdleConnection on which a request could be on its way. It tells the client with the next response instead.
 func TestDrainClosesNoIdleConnection(t *testing.T) {
 	t.Parallel()
+	skip.Slow(t)
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestHTTP2 sends a change with a read-only token, as a client that prefers HTTP/2.
@@ -40,6 +41,7 @@ func TestHTTP2(t *testing.T) {
 
 // TestRenewedCertificate replaces the files while the proxy runs, as the kubelet does.
 func TestRenewedCertificate(t *testing.T) {
+	skip.Slow(t)
 	folder := certificate(t)
 	address := serve(t, "http://127.0.0.1:1", folder)
 	served := func() []byte {

@@ -22,6 +22,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/access"
 	"github.com/function-chroma/function-chroma/test/mounted"
 	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 const collection = "/api/v2/tenants/t/databases/d/collections/c1"
@@ -330,6 +331,7 @@ func TestBusyServerHoldsRequests(t *testing.T) {
 }
 
 func TestStalledBodyEnds(t *testing.T) {
+	skip.Slow(t)
 	const longest = 500 * time.Millisecond
 	type result struct{ Read, Left bool }
 	results := make(chan result, 1)

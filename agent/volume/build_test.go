@@ -10,20 +10,18 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestServersUseBuiltIndex writes to collections whose indexes this package has built.
 func TestServersUseBuiltIndex(t *testing.T) {
 	t.Parallel()
+	skip.Slow(t)
 	for _, version := range []string{"1.1.1", "1.4.1", testVersion} {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()
-			onlyCurrent(t, version)
 			program := server.Require(t, version)
 			names := []string{"plain", "cosine", "product"}
-			if testing.Short() {
-				names = names[:1]
-			}
 			folder, _, want := writeData(t, program, true, names)
 			v, err := Open(t.Context(), folder)
 			must(t, err)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestServerMakesNoCheckpointDuringWrite: a checkpoint copies pages from the WAL into the database, so the database grows.
@@ -70,6 +71,7 @@ func TestWriteKeepsLocksOfBackup(t *testing.T) {
 
 func TestKeepWaitsForCheckpoint(t *testing.T) {
 	t.Parallel()
+	skip.Slow(t)
 	folder := t.TempDir()
 	_, err := Prepare(t.Context(), folder, options())
 	must(t, err)

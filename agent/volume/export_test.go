@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // A writer adds records without a pause, and remembers those that the server has acknowledged.
@@ -55,6 +56,7 @@ func (w *writer) seen() []string {
 
 func TestCopyUnderLoadRestoresEveryWrite(t *testing.T) {
 	t.Parallel()
+	skip.Slow(t)
 	for _, version := range []string{"1.1.1", "1.4.1", testVersion} {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()

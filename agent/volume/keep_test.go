@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func options() Options {
@@ -95,6 +96,7 @@ func TestKeep(t *testing.T) {
 }
 
 func TestFullVolumeGetsNoLog(t *testing.T) {
+	skip.Slow(t)
 	program := server.Require(t, testVersion)
 	folder, occupy := smallVolume(t)
 	data, want := documents(t, program, false)

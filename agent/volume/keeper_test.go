@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // nightly is a server with a job that writes the same records again and again.
@@ -131,6 +132,7 @@ func (n *nightly) nightAt(at time.Time) (string, int) {
 
 func TestCompactionKeepsHistory(t *testing.T) {
 	t.Parallel()
+	skip.Slow(t)
 	const hour, future = time.Hour, -5000 * time.Hour
 	type restored struct {
 		Night     string
@@ -222,6 +224,7 @@ func TestUnknownServersAreNotCompacted(t *testing.T) {
 // TestHistoryGivesWayFirst on a volume of 32 MB, where each night takes 0.8 MB.
 func TestHistoryGivesWayFirst(t *testing.T) {
 	t.Parallel()
+	skip.Slow(t)
 	folder, _ := smallVolume(t)
 	n := startNightly(t, folder, 2000)
 	want := func(when string, state v1alpha1.VolumeState, shortened bool) {
@@ -289,6 +292,7 @@ func TestHistoryGivesWayFirst(t *testing.T) {
 // TestFullVolumeIsProtectedAgain: an earlier agent has let the history fill the volume.
 func TestFullVolumeIsProtectedAgain(t *testing.T) {
 	t.Parallel()
+	skip.Slow(t)
 	for name, nightsWithoutLog := range map[string]int{"LogPurged": 2, "LogNotYetPurged": 0} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -421,6 +425,7 @@ func TestUnappliedDeletionIsNotErased(t *testing.T) {
 // TestCompactionWaitsForCheckpoint of the server, because of SQLite's WAL-reset bug.
 func TestCompactionWaitsForCheckpoint(t *testing.T) {
 	t.Parallel()
+	skip.Slow(t)
 	n := startNightly(t, t.TempDir(), 2)
 	n.write(3)
 	other, err := open(t.Context(), n.folder)

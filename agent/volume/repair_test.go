@@ -13,11 +13,13 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestFailedBuildLosesNothing: the log is incomplete, and the volume has no space for a second index. With space, all vectors come back.
 func TestFailedBuildLosesNothing(t *testing.T) {
 	t.Parallel()
+	skip.Slow(t)
 	program := server.Require(t, testVersion)
 	for name, tc := range map[string]struct {
 		file   string

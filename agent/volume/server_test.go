@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -24,6 +25,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 const testVersion = "1.5.9"
@@ -48,8 +50,8 @@ func TestMain(m *testing.M) {
 // onlyCurrent skips other versions of the server in short tests.
 func onlyCurrent(t *testing.T, version string) {
 	t.Helper()
-	if testing.Short() && version != testVersion {
-		t.Skip("short tests run only the server " + testVersion)
+	if version != testVersion {
+		skip.Slow(t)
 	}
 }
 
@@ -255,13 +257,17 @@ func compareContent(t *testing.T, program server.Program, folder string, want ma
 // TestDamagedIndexIsBuiltAgain kills the repair at random moments, and repeats it.
 func TestDamagedIndexIsBuiltAgain(t *testing.T) {
 	t.Parallel()
+	t.Run("EmptyBinaries", func(t *testing.T) { damageAndRepair(t, "empty-binaries") })
+	t.Run("EachDamage", func(t *testing.T) {
+		skip.Slow(t)
+		damageAndRepair(t, append(slices.Sorted(maps.Keys(damages())), "intact")...)
+	})
+}
+
+// damageAndRepair one collection for each name. A name that is not a damage leaves its collection intact.
+func damageAndRepair(t *testing.T, names ...string) {
+	t.Helper()
 	program := server.Require(t, testVersion)
-	names := []string{"intact"}
-	for name := range damages() {
-		if !testing.Short() || len(names) < 3 {
-			names = append(names, name)
-		}
-	}
 	folder, old, want := writeData(t, program, true, names)
 	v, err := Open(t.Context(), folder)
 	must(t, err)
@@ -300,6 +306,7 @@ func TestDamagedIndexIsBuiltAgain(t *testing.T) {
 // TestDamageWithoutLogLosesNoDocuments: the server answers requests to a collection whose vectors are lost, and does not crash.
 func TestDamageWithoutLogLosesNoDocuments(t *testing.T) {
 	t.Parallel()
+	skip.Slow(t)
 	program := server.Require(t, testVersion)
 	folder, _, want := writeData(t, program, false, []string{"damaged", "intact"})
 	v, err := Open(t.Context(), folder)
@@ -347,11 +354,8 @@ func TestDamageWithoutLogLosesNoDocuments(t *testing.T) {
 // TestBlockedIndexAnswersWithErrors: the server must neither build the index nor crash.
 func TestBlockedIndexAnswersWithErrors(t *testing.T) {
 	t.Parallel()
-	versions := []string{testVersion, "1.1.1"}
-	if testing.Short() {
-		versions = versions[:1]
-	}
-	for _, version := range versions {
+	skip.Slow(t)
+	for _, version := range []string{testVersion, "1.1.1"} {
 		program := server.Require(t, version)
 		folder, _ := documents(t, program, true)
 		v, err := Open(t.Context(), folder)
@@ -372,6 +376,7 @@ func TestBlockedIndexAnswersWithErrors(t *testing.T) {
 
 func TestIntactIndexCompletesTheLog(t *testing.T) {
 	t.Parallel()
+	skip.Slow(t)
 	program := server.Require(t, testVersion)
 	folder, _, want := writeData(t, program, false, []string{"plain", "cosine"})
 	v, err := Open(t.Context(), folder)

@@ -9,9 +9,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func TestTruncatedDatabaseKeepsIndex(t *testing.T) {
+	skip.Slow(t)
 	data, _ := documents(t, server.Require(t, testVersion), true)
 	info, err := os.Stat(filepath.Join(data, Database))
 	must(t, err)

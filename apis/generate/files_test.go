@@ -7,6 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
+
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // annotationLimit: a client-side kubectl apply keeps the whole object in an annotation, and the API server allows 256 KiB of
@@ -14,6 +16,7 @@ import (
 const annotationLimit = 256 * 1024
 
 func TestGeneratedFiles(t *testing.T) {
+	skip.Slow(t)
 	files, err := generate(root)
 	if err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 const (
@@ -432,6 +433,7 @@ func TestProductChangeNeedsStartedVersion(t *testing.T) {
 }
 
 func TestOverridesOfEachStep(t *testing.T) {
+	skip.Slow(t)
 	for _, from := range numbers() {
 		for _, to := range numbers() {
 			rule := ruleOf(from, to)

@@ -18,9 +18,11 @@ import (
 	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/requests"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func TestUnusableDefaultImageStopsOnlyChromasThatNeedIt(t *testing.T) {
+	skip.Slow(t)
 	const variable, field = "variable CHROMA_DEFAULT_IMAGE", "images.default in the Input"
 	const before, after = "docker.io/chromadb/chroma:1.5.8", "docker.io/chromadb/chroma:1.5.9"
 	cases := map[string]struct {

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/function-chroma/function-chroma/test/requests"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // with a change to a copy of a nested map.
@@ -136,6 +137,7 @@ func TestDesiredObjectsHaveNoUID(t *testing.T) {
 }
 
 func TestMemoryDoesNotGrow(t *testing.T) {
+	skip.Slow(t)
 	fn, template := requests.NewFunction(t, requests.Start), requests.Settled(t)
 	heap := func() uint64 {
 		runtime.GC()

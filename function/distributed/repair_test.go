@@ -13,6 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/test/skip"
 	"github.com/function-chroma/function-chroma/test/wire"
 )
 
@@ -279,6 +280,7 @@ func (c *cluster) forbidden(role string) bool {
 
 // Meanwhile at least each second reconciliation writes the status.
 func TestRefusedRestartIsTriedAgain(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string]struct {
 		component string
 		fail      func(*cluster)

@@ -8,9 +8,11 @@ import (
 
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/test/fixture"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func TestAllow(t *testing.T) {
+	skip.Slow(t)
 	args := func(more ...string) []string { return append([]string{"allow"}, more...) }
 	cases := map[string]fixture.Change{
 		"Downgrade": {

@@ -9,10 +9,12 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode"
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/test/fixture"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestFilesOfUsers: test/apiserver compares the same files with kubectl and a real API server.
 func TestFilesOfUsers(t *testing.T) {
+	skip.Slow(t)
 	const (
 		folder = "testdata/files/"
 		quotes = ". Put the value in quotes."

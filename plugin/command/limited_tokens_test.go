@@ -12,6 +12,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/test/fixture"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func TestAgentGetsDerivedTokenForNames(t *testing.T) {
@@ -115,6 +116,7 @@ func TestLintWarnsOfTokensWithoutAccess(t *testing.T) {
 }
 
 func TestLintChecksLimitedTokens(t *testing.T) {
+	skip.Slow(t)
 	const protected = "spec: {storage: {size: 1Gi}, access: {tokensSecret: {name: demo-tokens}%s}}\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: %s}\n%s\n"
 	cases := map[string]struct {
 		access, secret, data string

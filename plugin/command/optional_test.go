@@ -7,6 +7,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/test/fixture"
 	"github.com/function-chroma/function-chroma/test/permission"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // alternatives are permissions that only some uses of a command need, with the reason.
@@ -31,6 +32,7 @@ func alternatives() map[string]string {
 
 // TestOptionalPermissionsAreOptional takes away, one after the other, each that a command makes use of.
 func TestOptionalPermissionsAreOptional(t *testing.T) {
+	skip.Slow(t)
 	unused := alternatives()
 	for name, tc := range invocations() {
 		if tc.Command == "install" {

@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/plugin/render"
 	"github.com/function-chroma/function-chroma/test/fixture"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // fileTree is a folder with files. A content that begins with -> is the target of a link.
@@ -51,6 +52,7 @@ func compositionNamed(name, apiVersion, kind, input string) string {
 }
 
 func TestLintRepository(t *testing.T) {
+	skip.Slow(t)
 	const (
 		chromas = "chroma.chromadotnet.org/v1alpha1"
 		image   = "image: 'docker.io/chromadb/chroma:1.5.9', "

@@ -8,6 +8,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/test/fixture"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // unseen are the reasons of the main conditions that no scenario shows, each with the explanation.
@@ -28,6 +29,7 @@ func unseen() map[finding.Reason]string {
 
 // TestEveryReasonHasAScenario finds reasons that users can meet and that no golden file shows.
 func TestEveryReasonHasAScenario(t *testing.T) {
+	skip.Slow(t)
 	shown := []finding.ConditionType{
 		finding.ServerReady, finding.UpgradeBlocked, finding.WaitingClusterCreate, finding.WaitingCreateVrs, finding.ValdCompleted,
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/fixture"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 const (
@@ -119,6 +120,7 @@ func (f fleet) apply(want outcome, args ...string) fixture.Result {
 }
 
 func TestFleetUpgradesOneFirstAndThenInParallel(t *testing.T) {
+	skip.Slow(t)
 	for variant, claims := range map[string]bool{"Composites": false, "Claims": true} {
 		t.Run(variant, func(t *testing.T) {
 			names := []string{"one/a", "one/b", "two/a", "two/b"}
@@ -141,6 +143,7 @@ func TestFleetUpgradesOneFirstAndThenInParallel(t *testing.T) {
 }
 
 func TestFleetStopsAtFailureAndContinuesAfterFix(t *testing.T) {
+	skip.Slow(t)
 	type fault struct {
 		reason string
 		cause  func(fleet)
@@ -184,6 +187,7 @@ func TestFleetStopsAtFailureAndContinuesAfterFix(t *testing.T) {
 
 // TestFleetStartsNothingBesideProblem: one/c passes while one/b still has time to recover. Its place stays free.
 func TestFleetStartsNothingBesideProblem(t *testing.T) {
+	skip.Slow(t)
 	f := newFleet(t, false, "one/a", "one/b", "one/c", "one/d")
 	f.CatchUp()
 	volume := f.Volume(f.Get(cluster.PersistentVolumeClaim(), "one", "b-1").GetUID())
@@ -196,6 +200,7 @@ func TestFleetStartsNothingBesideProblem(t *testing.T) {
 
 // TestFleetChecksAgain: something happens to a Chroma that has passed, while the next one starts.
 func TestFleetChecksAgain(t *testing.T) {
+	skip.Slow(t)
 	names := []string{"one/a", "one/b", "one/c"}
 	cases := map[string]struct {
 		during string
@@ -256,6 +261,7 @@ func TestGitOpsManifestWithoutImage(t *testing.T) {
 }
 
 func TestFleetChecksInterruptedUpgrade(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string]struct {
 		interruptWhen func(fleet, string) bool
 		afterwards    func(fleet)
@@ -290,6 +296,7 @@ func TestFleetChecksInterruptedUpgrade(t *testing.T) {
 
 // TestFleetWaitsBesideUnreadyServer: the new server of one/b ends, and is never ready again. The place of one/c stays free.
 func TestFleetWaitsBesideUnreadyServer(t *testing.T) {
+	skip.Slow(t)
 	const other = "ghcr.io/chroma-core/chroma:"
 	for name, trouble := range map[string]func(fleet){
 		"Restarts": func(f fleet) { f.CrashPod("one", "b-1", 1, false) },
@@ -310,6 +317,7 @@ func TestFleetWaitsBesideUnreadyServer(t *testing.T) {
 }
 
 func TestFleetMeetsOtherChanges(t *testing.T) {
+	skip.Slow(t)
 	afterFirstWrite := func(do func(fleet)) func(fleet) {
 		return func(f fleet) { f.once(func() bool { return f.isChanged("one/a") }, func() { do(f) }) }
 	}
@@ -454,6 +462,7 @@ func mixedFleet(t *testing.T) fleet {
 }
 
 func TestMixedFleet(t *testing.T) {
+	skip.Slow(t)
 	f := mixedFleet(t)
 	apply := []string{"upgrade", "apply", "--image", "1.5.9", "--check-registry=false"}
 	// Only the last command changes the cluster.

@@ -20,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
 	"github.com/function-chroma/function-chroma/test/fixture"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 const vectura = "ghcr.io/vecturadb/vecturadb:"
@@ -159,6 +160,7 @@ func disagree(check v1.UpgradeCheck, function v1.Condition) string {
 
 // TestCheckGivesReasonOfFunction asks the plugin first, and then does it in the cluster.
 func TestCheckGivesReasonOfFunction(t *testing.T) {
+	skip.Slow(t)
 	met := map[string]int{}
 	rapid.Check(t, func(rt *rapid.T) {
 		w := story(rt)
@@ -179,7 +181,7 @@ func TestCheckGivesReasonOfFunction(t *testing.T) {
 		chroma.Kind, chroma.KindXChroma, string(chroma.ProductChroma), string(chroma.ProductVecturaDB),
 		string(finding.DataVersionUnknown), string(finding.ProductChangeNotKnown), string(finding.ImageNotAllowed),
 	} {
-		if met[world] == 0 && !t.Failed() && !testing.Short() {
+		if met[world] == 0 && !t.Failed() {
 			t.Errorf("no world was met with %s: %v", world, met)
 		}
 	}

@@ -9,10 +9,12 @@ import (
 
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/test/fixture"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestFailedWriteIsReported has everything read well, and the first write fail.
 func TestFailedWriteIsReported(t *testing.T) {
+	skip.Slow(t)
 	faults := map[string]struct {
 		reason string
 		fault  fixture.Fault

@@ -48,6 +48,7 @@ tls.connect = (options, ...rest) => {
 
 // TestApplicationsNeedOnlyTheirSecret runs Chroma's client and LangChain against the real proxy and the real server, with TLS.
 func TestApplicationsNeedOnlyTheirSecret(t *testing.T) {
+	skip.Slow(t)
 	program := server.Require(t, "1.5.9")
 	modules, err := server.LangChain(t.Context())
 	if errors.Is(err, server.ErrUnavailable) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // outputs of the demo, one for each command or sentence.
@@ -31,6 +32,7 @@ func (o *outputs) of(command string) string {
 
 // TestDemo plays the whole demo, and draws the picture of the README from its output.
 func TestDemo(t *testing.T) {
+	skip.Slow(t)
 	server.Require(t, version)
 	t.Chdir("../..")
 	shown := &outputs{}

@@ -20,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/faults"
+	"github.com/function-chroma/function-chroma/test/skip"
 	"github.com/function-chroma/function-chroma/test/workloads"
 )
 
@@ -94,6 +95,7 @@ func (w *world) course() (argo, flux []health) {
 
 // TestChangeIsProgressingUntilItsEnd: an early Healthy would start the next sync wave, and an early Degraded would fail the sync.
 func TestChangeIsProgressingUntilItsEnd(t *testing.T) {
+	skip.Slow(t)
 	type change struct {
 		name  string
 		to    any
@@ -133,6 +135,7 @@ func TestChangeIsProgressingUntilItsEnd(t *testing.T) {
 }
 
 func TestHealthAfterFailures(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string]struct {
 		play func(*world)
 		want verdict

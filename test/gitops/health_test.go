@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/test/fixture"
 	"github.com/function-chroma/function-chroma/test/releases"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // tools that judge the same objects.
@@ -60,6 +61,7 @@ func (with tools) judge(t *testing.T, objects []*unstructured.Unstructured, name
 }
 
 func TestHealthOfScenarios(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string]verdict{
 		"ready":          both(healthy, "PodReady"),
 		"backup":         both(healthy, "PodReady"),

@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 const docs = place("default_tenant/default_database/docs")
@@ -45,6 +46,7 @@ func (h *history) send(s *served, verb string, first, count int) {
 
 // TestDataOfChroma0IsProtected before any release of 1.x has opened it: after its first server, a power failure loses nothing.
 func TestDataOfChroma0IsProtected(t *testing.T) {
+	skip.Slow(t)
 	files, err := filepath.Glob("testdata/*.tar.gz")
 	must(t, err)
 	archives := map[string]string{}
@@ -71,6 +73,7 @@ func TestDataOfChroma0IsProtected(t *testing.T) {
 }
 
 func TestIndexOfChroma0Stays(t *testing.T) {
+	skip.Slow(t)
 	for name, tc := range map[string]struct {
 		archive string
 		added   int
@@ -94,6 +97,7 @@ func TestIndexOfChroma0Stays(t *testing.T) {
 
 // TestIndexThatWasSetAsideComesBack: the agent of 8ec12a0e took the index of Chroma 0.6 for damaged, and clients went on writing.
 func TestIndexThatWasSetAsideComesBack(t *testing.T) {
+	skip.Slow(t)
 	for name, tc := range map[string]struct {
 		archive string
 		keepLog bool

@@ -25,6 +25,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // A leak is a volume whose files have data that clients have deleted.
@@ -185,6 +186,9 @@ func TestErasureLeavesNoDeletedData(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "CompactedThenUndone" {
+				skip.Slow(t)
+			}
 			t.Parallel()
 			l := newLeak(t, tc.version, tc.keepLog)
 			tc.write(l)
@@ -215,6 +219,7 @@ func TestErasureLeavesNoDeletedData(t *testing.T) {
 
 func TestErasureRemovesFoldersOnlyOnRequest(t *testing.T) {
 	t.Parallel()
+	skip.Slow(t)
 	l := newLeak(t, "1.5.9", true)
 	l.fill()
 	index := filepath.Join(l.folder, l.segments()["default_tenant/default_database/cosine"])
@@ -297,6 +302,7 @@ func eraseUntilKilled(t *testing.T, folder string, step int, later time.Duration
 
 func TestKilledErasureLosesNothing(t *testing.T) {
 	t.Parallel()
+	skip.Slow(t)
 	l := newLeak(t, "1.5.9", true)
 	l.fill()
 	l.prepare(l.folder)

@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func TestHistories(t *testing.T) {
@@ -31,6 +32,9 @@ func eachSeed(t *testing.T, usual int, test func(t *testing.T, seed uint64)) {
 	for _, seed := range seeds(t, usual) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			t.Parallel()
+			if seed != 1 {
+				skip.Slow(t)
+			}
 			test(t, seed)
 		})
 	}
@@ -43,9 +47,6 @@ func seeds(t *testing.T, usual int) (all []uint64) {
 		n, err := strconv.Atoi(cmp.Or(os.Getenv(variable), strconv.Itoa(usual)))
 		must(t, err)
 		return n
-	}
-	if testing.Short() {
-		usual = 1
 	}
 	first := number("HISTORY_SEED", 1)
 	for seed := first; seed < first+number("HISTORIES", usual); seed++ {

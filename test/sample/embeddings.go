@@ -1,6 +1,9 @@
+// Package sample generates data for tests and benchmarks.
 package sample
 
-import "math/rand/v2"
+import (
+	"math/rand/v2"
+)
 
 // Embeddings returns vectors like those of texts: most of their differences are in a few directions.
 func Embeddings(dimension int) func() []float32 {

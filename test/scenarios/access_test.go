@@ -20,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 const tokensSecret = "demo-tokens"
@@ -217,6 +218,7 @@ func TestAccessWithoutAgentKeepsServer(t *testing.T) {
 
 // TestAccessWithBrokenAgentKeepsServer that already runs without the agent, because its image cannot be pulled.
 func TestAccessWithBrokenAgentKeepsServer(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image159)
 	w.addSecret("demo-tokens")
 	w.SetImageFault(agentImage, simulator.ImageFault{Pull: true})

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/faults"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestPredictedRefusalKeepsRunningPod until the namespace allows the new Pod.
@@ -210,6 +211,7 @@ func TestNoAllowedDowngradeToLastReadyImage(t *testing.T) {
 // TestUnseenPodOfRefusedUpgradeCounts: a Pod with 1.5.9 changed the data and was deleted while the function was down. After the
 // refusal of the next one, 1.4.1 must not start on this data.
 func TestUnseenPodOfRefusedUpgradeCounts(t *testing.T) {
+	skip.Slow(t)
 	for times := range 6 {
 		t.Run(fmt.Sprint(times), func(t *testing.T) { unseenPodCounts(t, times) })
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // restart the server, and return how long it was not ready.
@@ -28,6 +29,7 @@ func (w *world) restart() time.Duration {
 func (w *world) hasAgent() bool { return len(w.pod("demo").Spec.InitContainers) > 0 }
 
 func TestServerStartsWithoutBrokenAgent(t *testing.T) {
+	skip.Slow(t)
 	for name, fault := range map[string]simulator.ImageFault{
 		"NoImage": {Pull: true}, "PrepareCrashes": {Exits: true, ExitCode: 2},
 	} {
@@ -172,6 +174,7 @@ func TestRefusedAgentStartsServerAlone(t *testing.T) {
 }
 
 func TestDataIntact(t *testing.T) {
+	skip.Slow(t)
 	for name, tc := range map[string]struct {
 		volume  simulator.Volume
 		emptied bool

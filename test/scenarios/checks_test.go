@@ -11,10 +11,12 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestChecksAllow verifies that the checks accept each start after a user's mistake, without an excuse.
 func TestChecksAllow(t *testing.T) {
+	skip.Slow(t)
 	for name, tc := range map[string]struct {
 		reason string
 		story  func(*run)

@@ -16,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func (w *world) demoVolume() *simulator.Volume { return w.Volume(w.pvc("demo").GetUID()) }
@@ -87,6 +88,7 @@ func TestCompactIsNeverRepeated(t *testing.T) {
 }
 
 func TestCompactResults(t *testing.T) {
+	skip.Slow(t)
 	for name, tc := range map[string]struct {
 		volume        func(*simulator.Volume)
 		removeFolders string
@@ -128,6 +130,7 @@ func agentWith(code int32, status *chroma.VolumeStatus) func(types.UID, []string
 }
 
 func TestCompactEndsWithoutAnswer(t *testing.T) {
+	skip.Slow(t)
 	crashes := func(w *world) { w.Agent = agentWith(2, nil) }
 	for name, tc := range map[string]struct {
 		before func(*world)

@@ -12,9 +12,11 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func TestEditDuringReconciliationIsKept(t *testing.T) {
+	skip.Slow(t)
 	for seed := range uint64(12) { // The order of a reconciliation's writes is random.
 		r := newRun(t, seed, realFunction)
 		r.create(image158)
@@ -168,6 +170,7 @@ func TestDowngradeInRestoredCluster(t *testing.T) {
 }
 
 func TestReasonsOfRefusedWrites(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string]struct {
 		reason string
 		kind   string

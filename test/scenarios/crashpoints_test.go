@@ -10,6 +10,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // A deed that Crossplane crashes in.
@@ -98,6 +99,7 @@ func (d deed) begin(t *testing.T, n int) (*run, []int) {
 
 func TestCrashAfterEachWrite(t *testing.T) {
 	t.Parallel()
+	skip.Slow(t)
 	for name, d := range deeds() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -106,11 +108,7 @@ func TestCrashAfterEachWrite(t *testing.T) {
 			if len(changing) == 0 {
 				t.Fatalf("Crossplane wrote nothing")
 			}
-			step := 1
-			if testing.Short() {
-				step = 7
-			}
-			for i := 0; i < len(changing); i += step {
+			for i := range changing {
 				t.Run(fmt.Sprintf("Write%d", changing[i]), func(t *testing.T) {
 					r, _ := d.begin(t, changing[i])
 					if r.counts[endedInCrash] == 0 {

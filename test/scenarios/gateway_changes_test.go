@@ -11,6 +11,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func TestLargerGatewayLeavesServerItsQuota(t *testing.T) {
@@ -42,6 +43,7 @@ func TestLargerGatewayLeavesServerItsQuota(t *testing.T) {
 
 // TestGatewayWithOtherAccessLosesItsClients if an invalid spec keeps it from following the server.
 func TestGatewayWithOtherAccessLosesItsClients(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, nil)
 	w.addSecret(tokensSecret)
 	w.addSecret("demo-tls")

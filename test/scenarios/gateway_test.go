@@ -22,6 +22,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/faults"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 var (
@@ -209,6 +210,7 @@ func TestNewChromaWaitsForItsGateway(t *testing.T) {
 }
 
 func TestGatewayStaysWhileServerRestarts(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, nil)
 	w.addSecret(tokensSecret)
 	w.settleWith(image158, withAccess, withGateway)
@@ -298,6 +300,7 @@ func unreadies(c store.Change) bool {
 
 // TestBlockedGatewayLeavesServerReady for a running Chroma and for a new one.
 func TestBlockedGatewayLeavesServerReady(t *testing.T) {
+	skip.Slow(t)
 	taken := func(kind schema.GroupVersionKind, name string) func(*world) {
 		return func(w *world) {
 			w.apply(store.Key{GVK: kind, Namespace: namespace, Name: name}.Object(map[string]any{"spec": map[string]any{}}))
@@ -449,6 +452,7 @@ func TestDeletedGatewayGivesClientsBack(t *testing.T) {
 // TestServerNeverWaitsForBudgetOfGateway: with an older ClusterRole, a reconciliation that asks for a PodDisruptionBudget times out. A taken
 // name makes the function ask again and again.
 func TestServerNeverWaitsForBudgetOfGateway(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, nil)
 	w.apply(store.Key{GVK: kindBudget, Namespace: namespace, Name: "demo-gateway"}.Object(nil))
 	w.settleWith(image158, withGateway)

@@ -12,6 +12,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // copier is a Pod of a user that mounts the PVC.
@@ -83,6 +84,7 @@ func TestAllPodsAreReadOnlyWhenNeeded(t *testing.T) {
 }
 
 func TestServerWaitsForOtherPodOnPVC(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string]struct {
 		before func(*world)
 		want   finding.Reason

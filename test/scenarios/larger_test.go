@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // agentLimits of the containers beside the server.
@@ -42,6 +43,7 @@ func (w *world) refuseContainers(refused func(name, cpu string) bool) {
 
 // TestAgentGetsWhatNamespaceAffords beside a server with 1 CPU. The Pod of a backup has the same limits as the server.
 func TestAgentGetsWhatNamespaceAffords(t *testing.T) {
+	skip.Slow(t)
 	rule := func(object *unstructured.Unstructured, spec map[string]any) func(*world) {
 		object.Object["spec"] = spec
 		return func(w *world) { w.apply(object) }

@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/faults"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 const (
@@ -196,6 +197,7 @@ func limits() map[excuse]func(*run) {
 
 // TestEachExcuseIsNeeded fails when the function no longer has a limit. Then remove the excuse, and the limit from the documentation.
 func TestEachExcuseIsNeeded(t *testing.T) {
+	skip.Slow(t)
 	stories := map[string]func(*run){}
 	for e := range excuse(len(excuseNames)) {
 		if stories[e.String()] = limits()[e]; limits()[e] == nil {

@@ -13,10 +13,12 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/faults"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestMistypedTagLeavesNoTrace: no image of these names exists, so none of them has opened the data.
 func TestMistypedTagLeavesNoTrace(t *testing.T) {
+	skip.Slow(t)
 	const newer = chromas + ":1.5.90"
 	deletePod := func(w *world) { w.must(w.Delete(kindPod, namespace, "demo-1", metav1.DeletePropagationBackground)) }
 	for name, tc := range map[string]struct {
@@ -183,6 +185,7 @@ func TestRefusedProductStaysRefused(t *testing.T) {
 
 // TestImageChangeWhilePodGetsNode: the function records the next version while the Pod is unschedulable. Then VecturaDB gets the data after all.
 func TestImageChangeWhilePodGetsNode(t *testing.T) {
+	skip.Slow(t)
 	runs := func(w *world) bool { return w.running("demo") == preview3 }
 	crashed := func(w *world) bool {
 		restarted := func(c corev1.ContainerStatus) bool { return c.RestartCount > 0 }
@@ -231,6 +234,7 @@ func TestImageChangeWhilePodGetsNode(t *testing.T) {
 // TestImageChangeBeforeUnseenStart: the function records the next version while the Pod is unschedulable. While the function is down, VecturaDB
 // gets the data after all.
 func TestImageChangeBeforeUnseenStart(t *testing.T) {
+	skip.Slow(t)
 	drain := func(w *world) { w.must(w.Delete(kindPod, namespace, "demo-1", metav1.DeletePropagationBackground)) }
 	crash := func(w *world) { w.CrashPod(namespace, "demo-1", 137, false) }
 	for name, tc := range map[string]struct {

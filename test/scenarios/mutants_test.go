@@ -30,6 +30,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // A mutant is the function with one mistake: in what it observes or in what it answers.
@@ -931,6 +932,7 @@ func (r *run) editAtFirstWrite(image string) {
 
 // TestHarnessFindsMutants lets each mutant live through its story, and asserts that the rule finds it.
 func TestHarnessFindsMutants(t *testing.T) {
+	skip.Slow(t)
 	for name, m := range mutants() {
 		t.Run(name, func(t *testing.T) {
 			found := newRun(t, 1, m.function).live(m.story)
@@ -943,6 +945,7 @@ func TestHarnessFindsMutants(t *testing.T) {
 
 // TestFunctionPassesScenarios is the other half: the mistakes are found, and not the stories.
 func TestFunctionPassesScenarios(t *testing.T) {
+	skip.Slow(t)
 	for name, m := range mutants() {
 		t.Run(name, func(t *testing.T) {
 			r := newRun(t, 1, realFunction)

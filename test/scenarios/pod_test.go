@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func simulatorKindObject() schema.GroupVersionKind {
@@ -24,6 +25,7 @@ func simulatorKindObject() schema.GroupVersionKind {
 }
 
 func TestPodReasons(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string]struct {
 		reason string
 		fault  simulator.ImageFault

@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func (w *world) deleteChroma(name string, propagation metav1.DeletionPropagation) {
@@ -49,6 +50,7 @@ func TestDeletionPolicies(t *testing.T) {
 }
 
 func TestRetainedPVCSurvivesOutage(t *testing.T) {
+	skip.Slow(t)
 	for name, down := range map[string]struct{ function, provider bool }{
 		"OnlyTheFunction": {function: true}, "OnlyTheProvider": {provider: true}, "Both": {function: true, provider: true},
 	} {

@@ -11,11 +11,13 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestChromaReadyWithServer: Crossplane alone would call it Ready once all that is composed is, and a Pod
 // that was refused is not composed.
 func TestChromaReadyWithServer(t *testing.T) {
+	skip.Slow(t)
 	refuse := func(kind string) func(*world) {
 		return func(w *world) {
 			w.Refuse(&faults.Refusal{Actor: simulator.ActorCrossplane, Kind: kind, Code: 403, Message: "exceeded quota: few"})

@@ -11,6 +11,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 const chromas = "docker.io/chromadb/chroma"
@@ -86,6 +87,7 @@ func TestRecoveryImageWasReadyOnData(t *testing.T) {
 
 // TestRollbackSurvivesLostPod: the annotations that allowed the rollback are gone, and the newer version would crash again.
 func TestRollbackSurvivesLostPod(t *testing.T) {
+	skip.Slow(t)
 	for _, older := range []string{image158, image141} {
 		t.Run(older, func(t *testing.T) {
 			w := ready(t, older)

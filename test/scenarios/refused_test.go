@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // says tells which of some texts the message of a condition lacks.
@@ -51,6 +52,7 @@ func TestRefusalWithoutMessage(t *testing.T) {
 
 // TestRefusedPodWaitsForRetry: each try takes a few reconciliations, and there are none between the tries.
 func TestRefusedPodWaitsForRetry(t *testing.T) {
+	skip.Slow(t)
 	for _, code := range []int{403, 422} {
 		t.Run(fmt.Sprint(code), func(t *testing.T) {
 			w := newWorld(t, nil)

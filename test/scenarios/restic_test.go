@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func withBackup(c *chroma.Chroma) {
@@ -182,6 +183,7 @@ func TestOnlyTheFirstPodRestores(t *testing.T) {
 
 // TestRestoreRefusesOlderVersion than the one in the backup. Data that never had the agent shows only its format.
 func TestRestoreRefusesOlderVersion(t *testing.T) {
+	skip.Slow(t)
 	first, _ := compatibility.ParseVersion(chroma.ProductChroma, "1.5.0")
 	for name, tc := range map[string]struct {
 		record  *versions.Record
@@ -270,6 +272,7 @@ func TestDeclaredVersionKeepsRestore(t *testing.T) {
 
 // TestDeclaredVersionIsNotOfBackup: the user declared the image of a Pod that never started, so the agent still judges the backup.
 func TestDeclaredVersionIsNotOfBackup(t *testing.T) {
+	skip.Slow(t)
 	for name, tc := range map[string]struct{ edited, declared string }{
 		"OtherProduct":  {edited: preview3, declared: "1.0.0-preview.3"},
 		"TestedVersion": {edited: chromas + ":latest", declared: "1.5.9"},
@@ -298,6 +301,7 @@ func TestDeclaredVersionIsNotOfBackup(t *testing.T) {
 
 // TestManualEditOfRestoredServerCounts: VecturaDB opened the restored data, which the volume does not show. Chroma must not follow without a permission.
 func TestManualEditOfRestoredServerCounts(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image158)
 	w.BackUp(w.pvc("demo").GetUID(), "demo")
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)

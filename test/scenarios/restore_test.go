@@ -9,11 +9,13 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestManualEditsAreUndone on objects that a running server needs. The server keeps running, even while its spec is refused.
 // No object is created again: a new Service could get another address.
 func TestManualEditsAreUndone(t *testing.T) {
+	skip.Slow(t)
 	service, config := kindNamed("Service"), kindNamed("ConfigMap")
 	withoutLabels := func(object *unstructured.Unstructured) { object.SetLabels(nil) }
 	cases := map[string]struct {

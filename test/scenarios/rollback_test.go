@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestErasedVersionsKeepManualEdit: the agent's report is from before the edit, so it cannot replace the erased versions.
@@ -48,6 +49,7 @@ func TestErasedVersionsKeepManualEdit(t *testing.T) {
 
 // TestRollbackOpensOnlyAllowedImages, with the agent and without it.
 func TestRollbackOpensOnlyAllowedImages(t *testing.T) {
+	skip.Slow(t)
 	const mistyped, image157 = chromas + ":1.5.90", chromas + ":1.5.7"
 	type step func(*world)
 	ask := func(image string) step { return func(w *world) { w.apply(chromaOf("demo", image, withMemory("1Gi"))) } }

@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // The keys of users in these tests.
@@ -112,6 +113,7 @@ func (w *world) forbidTeam(kind, team string) {
 }
 
 func TestRefusedMetadataStopsNothing(t *testing.T) {
+	skip.Slow(t)
 	for name, kind := range map[string]string{"Pod": "Pod", "PVC": "PersistentVolumeClaim"} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
@@ -214,6 +216,7 @@ func TestLateServiceAccountCostsNoAgent(t *testing.T) {
 }
 
 func TestIdentityEndsWithRestore(t *testing.T) {
+	skip.Slow(t)
 	identity := &chroma.PodMetadata{Metadata: metadataOf("backups")}
 	for name, tc := range map[string]struct {
 		change func(*chroma.ChromaSpec)

@@ -23,6 +23,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // release is the one that the function runs by default.
@@ -73,6 +74,7 @@ func TestRendered(t *testing.T) {
 
 // TestTelemetry receives the traces of a server.
 func TestTelemetry(t *testing.T) {
+	skip.Slow(t)
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -141,6 +143,7 @@ func configCases(t *testing.T, name string) map[string]configCase {
 // TestAcceptedConfig starts a server with each configuration that the API accepts, and asks whether it does what the
 // configuration says: a misspelt key would be ignored in silence.
 func TestAcceptedConfig(t *testing.T) {
+	skip.Slow(t)
 	program := server.Require(t, release)
 	for name, tc := range configCases(t, "config-accepted.yaml") {
 		t.Run(name, func(t *testing.T) {

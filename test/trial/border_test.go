@@ -6,6 +6,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // require returns a release from its npm package.
@@ -22,11 +23,9 @@ func require(t *testing.T, version string) Release {
 // TestBorders tries a server of each data format on data of each other one, and shows that the tables could not say
 // anything else without being caught.
 func TestBorders(t *testing.T) {
+	skip.Slow(t)
 	// The newest server of A1, B and C: no package has one of A2.
 	versions := []string{"1.1.1", "1.4.1", "1.5.9"}
-	if testing.Short() {
-		versions = versions[1:]
-	}
 	passages := map[string][2]string{}
 	for _, from := range versions {
 		for _, to := range versions {

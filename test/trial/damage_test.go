@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestSilentDamage shows that a trial notices a server that answers everything, with other results. Chroma 1.2.2 does that
@@ -19,6 +20,7 @@ import (
 // read the settings of collections where they are now. There is no server of 1.2.2, so one of 1.1.1 takes its place, on
 // data that no longer says what migrations it had.
 func TestSilentDamage(t *testing.T) {
+	skip.Slow(t)
 	data, err := Write(t.Context(), require(t, "1.5.9"), t.TempDir())
 	if err != nil {
 		t.Fatal(err)

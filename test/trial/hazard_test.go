@@ -163,6 +163,7 @@ func TestServiceLink(t *testing.T) {
 // index of its own that it writes over the other's, each time that 1,000 records have come together. All records stay
 // counted, and no request fails.
 func TestTwoServers(t *testing.T) {
+	skip.Slow(t)
 	program := server.Require(t, newest)
 	folder, collection := filled(t, program)
 	servers := []*server.Server{

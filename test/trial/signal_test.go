@@ -13,11 +13,13 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestTermWithOpenRequest shows why a full grace period is a normal case: Chroma 1.0.21 and later wait on SIGTERM for
 // requests that have begun, however slow the client is.
 func TestTermWithOpenRequest(t *testing.T) {
+	skip.Slow(t)
 	folder, collection := filled(t, server.Require(t, newest))
 	running := server.Start(t, server.Require(t, newest), server.Options{Volume: folder})
 	const body = `{"ids": ["slow"], "embeddings": [[1, 0, 0, 0, 0, 0, 0, 0]]}`

@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/function-chroma/function-chroma/test/sample"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func build(ctx context.Context, folder string, p Parameters, vectors [][]float32) error {
@@ -34,6 +35,7 @@ func recordsOf(vectors [][]float32) func(add func(string, []byte) error) error {
 }
 
 func TestBuild(t *testing.T) {
+	skip.Slow(t)
 	many := make([][]float32, 3000)
 	next := sample.Embeddings(20)
 	for i := range many {

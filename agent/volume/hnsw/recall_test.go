@@ -18,6 +18,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/function-chroma/function-chroma/test/sample"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // shape changes the ordinary vector of a record or a query.
@@ -155,11 +156,9 @@ func remains() map[string]func(text []byte) []byte {
 
 // TestRecallMatchesChroma lets the server search its own index, and then ours for the same records.
 func TestRecallMatchesChroma(t *testing.T) {
+	skip.Slow(t)
 	for version, all := range trials() {
 		t.Run(version, func(t *testing.T) {
-			if testing.Short() && version != "1.5.9" {
-				t.Skip("short tests run only the server 1.5.9")
-			}
 			chroma := newJudge(t, version)
 			type state struct {
 				collection judged
@@ -220,9 +219,7 @@ func unreachableIn(t *testing.T, folder string, dimension int) int {
 
 // TestCosineKeepsVectors: the server returns the original vector. If no float32 holds its length, the server returns what it did before.
 func TestCosineKeepsVectors(t *testing.T) {
-	if testing.Short() {
-		t.Skip("short tests run only the server 1.5.9")
-	}
+	skip.Slow(t)
 	cases := []struct {
 		name     string
 		vector   []float32

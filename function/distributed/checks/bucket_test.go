@@ -255,6 +255,7 @@ func TestBucketRefusedHosts(t *testing.T) {
 
 // TestBucketSilent: a store that accepts and says nothing holds up no call, nor the other check.
 func TestBucketSilent(t *testing.T) {
+	skip.Slow(t)
 	checker := newChecker(t, nil, func(_ *checks.Environment, limits *checks.Limits) {
 		limits.Patience, limits.Bound = 50*time.Millisecond, 3*time.Second
 	})

@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/distributed/checks"
 	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // migrations is the table that Atlas makes, with its own row and two revisions of Chroma.
@@ -152,6 +153,7 @@ func TestPostgres(t *testing.T) {
 
 // TestPostgresSilent: a port that accepts and says nothing holds up no call. The answer comes with a later one.
 func TestPostgresSilent(t *testing.T) {
+	skip.Slow(t)
 	checker := newChecker(t, nil, func(_ *checks.Environment, limits *checks.Limits) {
 		limits.Patience, limits.Bound = 50*time.Millisecond, 3*time.Second
 	})

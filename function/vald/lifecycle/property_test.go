@@ -13,11 +13,13 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // TestRandomChanges of the spec, the settings and the objects, with slow providers and operators. No reconciliation deletes the last Vald
 // that is deployed, changes an object of another owner, or removes a condition. At the end exactly the wanted resources exist.
 func TestRandomChanges(t *testing.T) {
+	skip.Slow(t)
 	rapid.Check(t, func(t *rapid.T) {
 		c := newCrossplane(object())
 		c.raises = true

@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // sysdb template, whose command has the database and the bucket.
@@ -21,6 +22,7 @@ func (s *system) sysdb() map[string]any {
 }
 
 func TestOtherDataNeedsConfirmation(t *testing.T) {
+	skip.Slow(t)
 	set := func(s *system, field string, value any) { s.spec["postgres"].(map[string]any)[field] = value }
 	cases := map[string]struct {
 		change  func(*system)
@@ -116,6 +118,7 @@ func TestOtherServerAtSameAddress(t *testing.T) {
 
 // Earlier releases of the function recorded only the address.
 func TestRecordedAddressIsEnough(t *testing.T) {
+	skip.Slow(t)
 	s := start(t)
 	s.create(newer)
 	before := s.chroma().DeepCopy()

@@ -13,6 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // A mutant is the function with one mistake, and a story in which the oracle finds it.
@@ -378,6 +379,7 @@ func mutants() map[string]mutant {
 }
 
 func TestOracleFindsSeededMistakes(t *testing.T) {
+	skip.Slow(t)
 	for called, tc := range mutants() {
 		t.Run(called, func(t *testing.T) {
 			t.Parallel()
@@ -389,6 +391,7 @@ func TestOracleFindsSeededMistakes(t *testing.T) {
 }
 
 func TestStoriesHaveNoViolation(t *testing.T) {
+	skip.Slow(t)
 	for called, story := range stories() {
 		t.Run(called, func(t *testing.T) {
 			t.Parallel()

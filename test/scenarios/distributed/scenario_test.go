@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // start a system. A failed test prints its story.
@@ -34,6 +35,7 @@ func imageOf(repository, version string) string {
 }
 
 func TestUpgradeAndDowngrade(t *testing.T) {
+	skip.Slow(t)
 	s := start(t)
 	s.create(older)
 	if !s.is(older) {
@@ -63,6 +65,7 @@ func TestDeletionRemovesMemberLists(t *testing.T) {
 }
 
 func TestTwoChromasWithOneNamespace(t *testing.T) {
+	skip.Slow(t)
 	s := start(t)
 	s.apply(name)
 	s.apply(rival)
@@ -86,6 +89,7 @@ func TestTwoChromasWithOneNamespace(t *testing.T) {
 }
 
 func TestFailedMigrationKeepsRunningVersion(t *testing.T) {
+	skip.Slow(t)
 	s := start(t)
 	s.create(older)
 	s.SetImageFault(imageOf("sysdb-migration", newer), simulator.ImageFault{Exits: true, ExitCode: 1})
@@ -104,6 +108,7 @@ func TestFailedMigrationKeepsRunningVersion(t *testing.T) {
 }
 
 func TestWorkQueueWithoutStorageIsRestarted(t *testing.T) {
+	skip.Slow(t)
 	s := start(t)
 	s.storage = false
 	s.create(newer)
@@ -120,6 +125,7 @@ func TestWorkQueueWithoutStorageIsRestarted(t *testing.T) {
 
 // kubectl debug --copy-to --keep-labels creates a Pod without an owner, which no StatefulSet deletes.
 func TestCopyOfWorkQueueAllowsRestart(t *testing.T) {
+	skip.Slow(t)
 	s := start(t)
 	s.storage = false
 	s.create(newer)
@@ -138,6 +144,7 @@ func TestCopyOfWorkQueueAllowsRestart(t *testing.T) {
 }
 
 func TestOneRestartPerStorageFailure(t *testing.T) {
+	skip.Slow(t)
 	s := start(t)
 	s.storage = false
 	s.create(newer)
@@ -156,6 +163,7 @@ func TestOneRestartPerStorageFailure(t *testing.T) {
 }
 
 func TestUselessRestartIsNotRepeated(t *testing.T) {
+	skip.Slow(t)
 	s := start(t)
 	s.SetImageFault(imageOf("work-queue-service", newer), simulator.ImageFault{NeverReady: true})
 	s.create(newer)
@@ -170,6 +178,7 @@ func TestUselessRestartIsNotRepeated(t *testing.T) {
 }
 
 func TestSysdbWithoutLeaseIsRestarted(t *testing.T) {
+	skip.Slow(t)
 	s := start(t)
 	s.create(newer)
 	s.LoseLeader(namespace)
@@ -186,6 +195,7 @@ func TestSysdbWithoutLeaseIsRestarted(t *testing.T) {
 }
 
 func TestUpdateWaitsForMemberList(t *testing.T) {
+	skip.Slow(t)
 	s := start(t)
 	s.updateWithoutLeader()
 	s.Advance(time.Minute)
@@ -206,6 +216,7 @@ func TestUpdateWaitsForMemberList(t *testing.T) {
 }
 
 func TestSecondLostLeaseNamesCommand(t *testing.T) {
+	skip.Slow(t)
 	s := start(t)
 	s.updateWithoutLeader()
 	for range 2000 { // Before the new Pod is ready.
@@ -240,6 +251,7 @@ func (s *system) updateWithoutLeader() {
 }
 
 func TestCommandFixesStuckRollout(t *testing.T) {
+	skip.Slow(t)
 	for workload, repository := range map[string]string{
 		"rust-log-service": "rust-log-service", "query-service": "query-service",
 		"compaction-service": "compactor-service", "garbage-collector": "garbage-collector-service",
