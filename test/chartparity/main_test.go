@@ -13,7 +13,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/test/chartparity/comparison"
 	"github.com/function-chroma/function-chroma/test/recordings"
-	"github.com/function-chroma/function-chroma/test/sample"
 )
 
 func TestEditConfig(t *testing.T) {
