@@ -136,7 +136,7 @@ func (s *subject) watch(cpu float64) *exec.Cmd {
 	for file, limit := range limits {
 		group := filepath.Dir("/sys/fs/cgroup/" + file)
 		if err := os.MkdirAll(group, 0o750); err != nil {
-			skip.CannotRun(s, "needs root for the limits of a container: %v", err)
+			skip.CannotRunf(s, "needs root for the limits of a container: %v", err)
 		}
 		s.must(os.WriteFile("/sys/fs/cgroup/"+file, []byte(limit), 0o600))
 		s.must(os.WriteFile(group+"/cgroup.procs", []byte(strconv.Itoa(command.Process.Pid)), 0o600))

@@ -236,7 +236,7 @@ func smallVolume(t testing.TB) string {
 	t.Helper()
 	folder := t.TempDir()
 	if output, err := exec.CommandContext(t.Context(), "mount", "-t", "tmpfs", "-o", "size=64k", "tmpfs", folder).CombinedOutput(); err != nil {
-		skip.CannotRun(t, "cannot mount a small volume: %s", output)
+		skip.CannotRunf(t, "cannot mount a small volume: %s", output)
 	}
 	t.Cleanup(func() { _ = exec.Command("umount", folder).Run() }) //nolint:noctx // The context of the test has ended.
 	return folder

@@ -101,7 +101,7 @@ func TestInitContainersWaitForEachOther(t *testing.T) {
 // closed its database.
 func TestWatchKeepsItsLockUntilServerHasEnded(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		skip.CannotRun(t, "needs the list of sockets of Linux")
+		skip.CannotRunf(t, "needs the list of sockets of Linux")
 	}
 	folder, message := t.TempDir(), filepath.Join(t.TempDir(), "message")
 	if err := os.WriteFile(message, nil, 0o600); err != nil {

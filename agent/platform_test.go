@@ -59,7 +59,7 @@ func inNetwork(t *testing.T, script string) bool {
 	}
 	script = "set -e; ip link set lo up; " + script
 	if output, err := exec.CommandContext(t.Context(), "unshare", "--net", "sh", "-c", script).CombinedOutput(); err != nil {
-		skip.CannotRun(t, "needs Linux with IPv6, root, and the program ip: %v: %s", err, output)
+		skip.CannotRunf(t, "needs Linux with IPv6, root, and the program ip: %v: %s", err, output)
 	}
 	test := exec.CommandContext(t.Context(), "unshare", "--net", "sh", "-c", script+`; exec "$@"`, "sh", os.Args[0], "-test.run=^"+t.Name()+"$")
 	test.Env = append(os.Environ(), inside+"=1")

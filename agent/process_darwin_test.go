@@ -8,5 +8,5 @@ import (
 
 func adoptOrphans(t testing.TB) {
 	t.Helper()
-	skip.CannotRun(t, "needs Linux to wait for the children of a killed process")
+	skip.CannotRunf(t, "needs Linux to wait for the children of a killed process")
 }

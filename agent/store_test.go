@@ -24,7 +24,7 @@ func program(t testing.TB, name, variable string) string {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(path); err != nil {
-		skip.CannotRun(t, "there is no %[1]s: run test/tools/build.sh .cache/bin %[1]s, or name it in %[2]s", name, variable)
+		skip.CannotRunf(t, "there is no %[1]s: run test/tools/build.sh .cache/bin %[1]s, or name it in %[2]s", name, variable)
 	}
 	return path
 }

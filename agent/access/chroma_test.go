@@ -33,7 +33,7 @@ func TestJavaScriptClient(t *testing.T) {
 	chroma := server.Start(t, server.Require(t, release), server.Options{Volume: t.TempDir()})
 	modules, err := server.JavaScriptClient(t.Context())
 	if errors.Is(err, server.ErrUnavailable) {
-		skip.CannotRun(t, "%v", err)
+		skip.CannotRunf(t, "%v", err)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -33,7 +33,6 @@ func TestNULCharacterIsNoDamage(t *testing.T) {
 
 // TestDamagedDatabaseIsLeftAlone: a user asks for a check, and a page of a table is lost.
 func TestDamagedDatabaseIsLeftAlone(t *testing.T) {
-	t.Parallel()
 	program := server.Require(t, testVersion)
 	for table := range map[string]bool{"segments": true, "embedding_metadata": true, "embedding_fulltext_search_data": true} {
 		t.Run(table, func(t *testing.T) {

@@ -257,8 +257,12 @@ func compareContent(t *testing.T, program server.Program, folder string, want ma
 // TestDamagedIndexIsBuiltAgain kills the repair at random moments, and repeats it.
 func TestDamagedIndexIsBuiltAgain(t *testing.T) {
 	t.Parallel()
-	t.Run("EmptyBinaries", func(t *testing.T) { damageAndRepair(t, "empty-binaries") })
+	t.Run("EmptyBinaries", func(t *testing.T) {
+		t.Parallel()
+		damageAndRepair(t, "empty-binaries")
+	})
 	t.Run("EachDamage", func(t *testing.T) {
+		t.Parallel()
 		skip.Slow(t)
 		damageAndRepair(t, append(slices.Sorted(maps.Keys(damages())), "intact")...)
 	})

@@ -8,5 +8,5 @@ import (
 
 func mountSmall(t *testing.T, _ string) {
 	t.Helper()
-	skip.CannotRun(t, "needs Linux to mount a small file system")
+	skip.CannotRunf(t, "needs Linux to mount a small file system")
 }

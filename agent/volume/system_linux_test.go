@@ -13,7 +13,7 @@ import (
 func mountSmall(t *testing.T, folder string) {
 	t.Helper()
 	if os.Getuid() != 0 {
-		skip.CannotRun(t, "needs root to mount a small file system")
+		skip.CannotRunf(t, "needs root to mount a small file system")
 	}
 	must(t, unix.Mount("tmpfs", folder, "tmpfs", 0, "size=32m"))
 	t.Cleanup(func() { must(t, unix.Unmount(folder, unix.MNT_DETACH)) })

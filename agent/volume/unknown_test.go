@@ -85,7 +85,6 @@ func laterHeader(t *testing.T, index string) {
 }
 
 func TestUnknownIndexIsLeftAlone(t *testing.T) {
-	t.Parallel()
 	program := server.Require(t, testVersion)
 	cases := map[string]func(t *testing.T, index string){
 		"LaterHeader": laterHeader,

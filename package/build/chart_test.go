@@ -32,7 +32,7 @@ func helm(t *testing.T, stdin string, arguments ...string) ([]byte, error) {
 	t.Helper()
 	program := os.Getenv("HELM")
 	if program == "" {
-		skip.CannotRun(t, "HELM is not set to Helm: run make package-test")
+		skip.CannotRunf(t, "HELM is not set to Helm: run make package-test")
 	}
 	cmd, said := exec.CommandContext(t.Context(), program, arguments...), &bytes.Buffer{}
 	cmd.Stdin, cmd.Stderr = strings.NewReader(stdin), said

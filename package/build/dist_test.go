@@ -25,13 +25,13 @@ import (
 func TestReleaseIsComplete(t *testing.T) {
 	dist, cosign := os.Getenv("DIST"), os.Getenv("COSIGN_PROGRAM")
 	if dist == "" || cosign == "" {
-		skip.CannotRun(t, "DIST and COSIGN_PROGRAM are not set: run make release-test")
+		skip.CannotRunf(t, "DIST and COSIGN_PROGRAM are not set: run make release-test")
 	}
 	t.Run("Files", func(t *testing.T) { wantFiles(t, dist) })
 	t.Run("Registry", func(t *testing.T) { rehearse(t, dist, cosign) })
 	t.Run("GitHub", func(t *testing.T) {
 		if _, err := exec.LookPath("gh"); err != nil {
-			skip.CannotRun(t, "there is no gh: install GitHub's CLI")
+			skip.CannotRunf(t, "there is no gh: install GitHub's CLI")
 		}
 		// With --help, gh checks the flags and changes nothing.
 		execute(t, "make", "draft", "publish", "GH=gh --help")

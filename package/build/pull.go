@@ -17,7 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/package/cluster"
 )
 
-const makePublic = `Users cannot install this release. New packages on GitHub are private: make each one public.
+const makePublic = `users cannot install this release. New packages on GitHub are private: make each one public.
 1. In the settings of the organization, under Packages, allow public packages.
 2. On the page of each package, choose Package settings, Change visibility, Public.
 3. Run the job "pull" of the release workflow again, or run: make pull VERSION=%s REGISTRY=%s`

@@ -28,7 +28,7 @@ const crossplaneVariable = "CROSSPLANE_CLI"
 func TestBuildAndPush(t *testing.T) {
 	crossplane := os.Getenv(crossplaneVariable)
 	if crossplane == "" {
-		skip.CannotRun(t, "%s is not set to Crossplane's CLI: run make package-test", crossplaneVariable)
+		skip.CannotRunf(t, "%s is not set to Crossplane's CLI: run make package-test", crossplaneVariable)
 	}
 
 	server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))

@@ -85,7 +85,7 @@ func TestReadFollowsLinkToFolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := os.Symlink(folder, link); err != nil {
-		skip.CannotRun(t, "%v", err)
+		skip.CannotRunf(t, "%v", err)
 	}
 	if objects, err := Read(nil, false, link); err != nil || len(objects) != 1 || objects[0].Source != filepath.Join(link, "one.yaml") {
 		t.Errorf("want one object, got %v, %v", objects, err)

@@ -157,7 +157,9 @@ func causes(all field.ErrorList) field.ErrorList {
 	var out field.ErrorList
 	dotted := strings.NewReplacer("[", ".", "]", "").Replace // Only the rules write the key of a map in brackets.
 	for _, problem := range all {
-		if isPattern(problem) && slices.ContainsFunc(all, func(other *field.Error) bool { return dotted(other.Field) == dotted(problem.Field) && !isPattern(other) }) {
+		if isPattern(problem) && slices.ContainsFunc(all, func(other *field.Error) bool {
+			return dotted(other.Field) == dotted(problem.Field) && !isPattern(other)
+		}) {
 			continue
 		}
 		if named(problem) && !slices.ContainsFunc(out, func(known *field.Error) bool {

@@ -16,7 +16,7 @@ func pseudo(t *testing.T) (written, seen *os.File) {
 	t.Helper()
 	seen, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0)
 	if err != nil {
-		skip.CannotRun(t, "this machine has no pseudo terminals: %v", err)
+		skip.CannotRunf(t, "this machine has no pseudo terminals: %v", err)
 	}
 	t.Cleanup(func() { _ = seen.Close() })
 	fd := int(seen.Fd())

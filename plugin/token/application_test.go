@@ -52,7 +52,7 @@ func TestApplicationsNeedOnlyTheirSecret(t *testing.T) {
 	program := server.Require(t, "1.5.9")
 	modules, err := server.LangChain(t.Context())
 	if errors.Is(err, server.ErrUnavailable) {
-		skip.CannotRun(t, "%v", err)
+		skip.CannotRunf(t, "%v", err)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -40,7 +40,7 @@ type charts struct{ first, second string }
 // TestHelm runs the Helm that the variable HELM names.
 func TestHelm(t *testing.T) {
 	if os.Getenv("HELM") == "" {
-		skip.CannotRun(t, "HELM is not set to Helm")
+		skip.CannotRunf(t, "HELM is not set to Helm")
 	}
 	folder := t.TempDir()
 	builder := filepath.Join(folder, "build")

@@ -32,8 +32,6 @@ import (
 
 // TestInstallation applies the definitions, the manifests of an installation and all examples. API servers differ in what they accept, so
 // run it with the oldest and the newest version. The kinds of other projects take every field here.
-//
-//nolint:tparallel // The steps of a variant depend on each other.
 func TestInstallation(t *testing.T) {
 	t.Parallel()
 	for name, kinds := range map[string][]definition.Kind{

@@ -45,7 +45,7 @@ func program(t testing.TB, name string) string {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(path); err != nil {
-		skip.CannotRun(t, "There is no %s: run make plugin-apiserver, or set E2E_BIN to a folder that has it", path)
+		skip.CannotRunf(t, "There is no %s: run make plugin-apiserver, or set E2E_BIN to a folder that has it", path)
 	}
 	return path
 }

@@ -43,7 +43,7 @@ func TestAccess(t *testing.T) {
 	overlap(t)
 	s := newScene(t, 1)
 	if s.node == nil {
-		skip.CannotRun(t, "the test connects to the Pod from the node")
+		skip.CannotRunf(t, "the test connects to the Pod from the node")
 	}
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")

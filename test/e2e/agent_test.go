@@ -30,7 +30,7 @@ func newIndexed(t *testing.T, volumes int) *scene {
 	t.Helper()
 	s := newScene(t, volumes)
 	if s.node == nil {
-		skip.CannotRun(t, "the test changes volumes, which it does only on its own node")
+		skip.CannotRunf(t, "the test changes volumes, which it does only on its own node")
 	}
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
@@ -95,7 +95,7 @@ func TestCrashingAgentStopsNoServer(t *testing.T) {
 	overlap(t)
 	s := newScene(t, 1)
 	if s.node == nil {
-		skip.CannotRun(t, "the test kills processes, which it does only on its own node")
+		skip.CannotRunf(t, "the test kills processes, which it does only on its own node")
 	}
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")

@@ -22,7 +22,7 @@ const backupPassword = "Rest1c.s3cret~41d"
 func TestBackup(t *testing.T) {
 	s := newSceneIn(t, "apps", 3)
 	if s.node == nil {
-		skip.CannotRun(t, "the store for the backups runs on the node")
+		skip.CannotRunf(t, "the store for the backups runs on the node")
 	}
 	s.startStore()
 	folder := s.createBackupSecret()

@@ -136,7 +136,7 @@ const otherTemplate = "v0.1.1"
 func TestFunctionTemplate(t *testing.T) {
 	s := newScene(t, 1)
 	if s.node == nil {
-		skip.CannotRun(t, "the test pushes another function to the registry of its own node")
+		skip.CannotRunf(t, "the test pushes another function to the registry of its own node")
 	}
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")

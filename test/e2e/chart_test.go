@@ -19,7 +19,7 @@ import (
 func newChartScene(t *testing.T, volumes int) *scene {
 	t.Helper()
 	if world.node == nil || chosenInstaller() != chartBesideProvider {
-		skip.CannotRun(t, "the test needs the chart beside another team's provider, on its own node")
+		skip.CannotRunf(t, "the test needs the chart beside another team's provider, on its own node")
 	}
 	s := newScene(t, volumes)
 	t.Cleanup(func() {

@@ -36,7 +36,7 @@ func (s *scene) waitGone(name string) {
 }
 
 // TestDeletion deletes a Chroma with each policy and propagation. Kubernetes keeps or deletes the PVC as the policy says.
-func TestDeletion(t *testing.T) {
+func TestDeletion(t *testing.T) { //nolint:tparallel // The cases share one turn of overlap.
 	overlap(t)
 	cases := map[string]struct {
 		reason string

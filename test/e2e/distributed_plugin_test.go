@@ -111,7 +111,7 @@ func TestPluginVersions(t *testing.T) {
 func (s *scene) standIns() {
 	s.Helper()
 	if s.node == nil {
-		skip.CannotRun(s, "the test components, Postgres and the S3 server need the node of the tests")
+		skip.CannotRunf(s, "the test components, Postgres and the S3 server need the node of the tests")
 	}
 	s.startPostgres()
 	s.startStore()

@@ -66,7 +66,7 @@ func TestDistributed(t *testing.T) {
 	overlap(t, &nodePorts)
 	s := newScene(t, 0)
 	if s.node == nil {
-		skip.CannotRun(t, "the test components, Postgres and the S3 server need the node of the tests")
+		skip.CannotRunf(t, "the test components, Postgres and the S3 server need the node of the tests")
 	}
 	s.startPostgres()
 	stopStore := s.startStore()

@@ -26,7 +26,7 @@ func TestDeletionWhileDown(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := newScene(t, 2)
 			if s.node == nil {
-				skip.CannotRun(t, "the test stops components, which it does only on its own node")
+				skip.CannotRunf(t, "the test stops components, which it does only on its own node")
 			}
 			s.apply(manifest("kept", "1.5.9", nil))
 			s.apply(manifest("gone", "1.5.9", policy(chroma.PVCDelete)))
@@ -61,7 +61,7 @@ func TestDeletionWhileDown(t *testing.T) {
 func TestRetainWhileDown(t *testing.T) {
 	s := newScene(t, 1)
 	if s.node == nil {
-		skip.CannotRun(t, "the test stops components, which it does only on its own node")
+		skip.CannotRunf(t, "the test stops components, which it does only on its own node")
 	}
 	s.apply(manifest("demo", "1.5.9", policy(chroma.PVCDelete)))
 	s.waitReady("demo", "1.5.9")

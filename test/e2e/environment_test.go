@@ -62,13 +62,13 @@ func newEnvironment(ctx context.Context) (*environment, error) {
 		return nil, err
 	}
 	if e.client, err = dynamic.NewForConfig(e.config); err != nil {
-		return nil, errors.Join(fmt.Errorf("cannot create a client: %w", err), e.close())
+		return nil, errors.Join(fmt.Errorf("cannot create a client: %w", err), e.close(ctx))
 	}
 	if e.http, err = rest.HTTPClientFor(e.config); err != nil {
-		return nil, errors.Join(fmt.Errorf("cannot create a client: %w", err), e.close())
+		return nil, errors.Join(fmt.Errorf("cannot create a client: %w", err), e.close(ctx))
 	}
 	if err := e.install(ctx); err != nil {
-		return nil, errors.Join(err, e.close())
+		return nil, errors.Join(err, e.close(ctx))
 	}
 	e.logf("the cluster is up")
 	return e, nil
@@ -125,13 +125,13 @@ func (e *environment) startNode(ctx context.Context) error {
 	return err
 }
 
-func (e *environment) close() error {
+func (e *environment) close(ctx context.Context) error {
 	var err error
 	if e.pluginPath != "" {
 		err = os.RemoveAll(filepath.Dir(e.pluginPath))
 	}
 	if e.node != nil && e.sharesVolumes.Load() { // A kept cluster must have no free volumes for the next run.
-		_, deleted := e.run(context.Background(), nil, "kubectl", "delete", "persistentvolumes", "--all", "--wait=false")
+		_, deleted := e.run(context.WithoutCancel(ctx), nil, "kubectl", "delete", "persistentvolumes", "--all", "--wait=false")
 		err = errors.Join(err, deleted)
 	}
 	if e.node != nil {

@@ -29,7 +29,7 @@ func rounds(t *testing.T) int {
 // never be older than the running version.
 func TestFaults(t *testing.T) {
 	if world.node == nil {
-		skip.CannotRun(t, "the test kills components, which it does only on its own node")
+		skip.CannotRunf(t, "the test kills components, which it does only on its own node")
 	}
 	faults := []struct {
 		name string

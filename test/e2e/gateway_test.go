@@ -38,7 +38,7 @@ func TestGateway(t *testing.T) {
 		t.Fatalf("E2E_RESTARTS must be a positive number, like 20, not %q", os.Getenv("E2E_RESTARTS"))
 	}
 	if world.node == nil {
-		skip.CannotRun(t, "the clients connect from the node, and the test reads the volume")
+		skip.CannotRunf(t, "the clients connect from the node, and the test reads the volume")
 	}
 	t.Run("TokensAndTLS", func(t *testing.T) {
 		g := newGuarded(newScene(t, 1))

@@ -63,7 +63,7 @@ func TestHistory(t *testing.T) {
 	overlap(t, &nodePorts)
 	s := newScene(t, 2)
 	if s.node == nil {
-		skip.CannotRun(t, "the store for the backups runs on the node, and the test reads the volume")
+		skip.CannotRunf(t, "the store for the backups runs on the node, and the test reads the volume")
 	}
 	s.startStore()
 	s.createBackupSecret()

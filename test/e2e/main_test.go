@@ -44,7 +44,7 @@ func run(m *testing.M) int {
 		panic(err)
 	}
 	code := m.Run()
-	if err := world.close(); err != nil {
+	if err := world.close(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}

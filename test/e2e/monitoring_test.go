@@ -31,7 +31,7 @@ func TestMonitoring(t *testing.T) {
 	overlap(t, &nodePorts, &valdOperator)
 	s := newScene(t, 1)
 	if _, err := exec.LookPath("prometheus"); err != nil || s.node == nil {
-		skip.CannotRun(t, "the test runs Debian's package prometheus on its own node")
+		skip.CannotRunf(t, "the test runs Debian's package prometheus on its own node")
 	}
 	// The panels also show a backup, requests with tokens, a gateway, a memory limit, a refused change and a ValdOperatorRelease.
 	s.startStore()

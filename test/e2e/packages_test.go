@@ -26,7 +26,7 @@ const olderRelease = "v0.0.1"
 func TestPackagesBack(t *testing.T) {
 	s := newScene(t, 2)
 	if s.node == nil {
-		skip.CannotRun(t, "the test pushes other definitions to the registry of its own node")
+		skip.CannotRunf(t, "the test pushes other definitions to the registry of its own node")
 	}
 	s.apply(manifest("demo", "1.5.0", nil))
 	s.waitReady("demo", "1.5.0")

@@ -17,7 +17,7 @@ import (
 // TestPlan compares `upgrade plan` with the upgrade: the audit log must have the predicted writes in the same order.
 func TestPlan(t *testing.T) {
 	if world.node == nil {
-		skip.CannotRun(t, "the test needs the audit log of its own node")
+		skip.CannotRunf(t, "the test needs the audit log of its own node")
 	}
 	s := newSceneIn(t, auditedNamespace, 1)
 	s.apply(manifest("demo", "1.5.0", nil))

@@ -60,7 +60,7 @@ func TestMistypedTag(t *testing.T) {
 func TestRestoredPVC(t *testing.T) {
 	s := newScene(t, 1)
 	if s.node == nil {
-		skip.CannotRun(t, "your own cluster may delete the volume with its PVC")
+		skip.CannotRunf(t, "your own cluster may delete the volume with its PVC")
 	}
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")

@@ -68,7 +68,7 @@ func isEarly(name string) bool { return name == releases.A || name == releases.B
 func eachRelease(t *testing.T, commits []string, test func(t *testing.T, name string)) {
 	t.Helper()
 	if world.node == nil {
-		skip.CannotRun(t, "the test pushes earlier packages to the registry of its own node")
+		skip.CannotRunf(t, "the test pushes earlier packages to the registry of its own node")
 	}
 	if len(commits) == 0 {
 		commits = recordedReleases(t)

@@ -81,7 +81,7 @@ func (s *scene) startPostgres() {
 	s.Helper()
 	found, err := filepath.Glob("/usr/lib/postgresql/*/bin/initdb")
 	if err != nil || len(found) == 0 {
-		skip.CannotRun(s, "PostgreSQL is missing: install Debian's package postgresql")
+		skip.CannotRunf(s, "PostgreSQL is missing: install Debian's package postgresql")
 	}
 	binaries := filepath.Dir(found[len(found)-1])
 	// In its own IPC namespace, the kernel removes its shared memory when it ends.

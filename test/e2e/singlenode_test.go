@@ -46,7 +46,7 @@ func TestExample(t *testing.T) {
 func TestImageSize(t *testing.T) {
 	s := newScene(t, 0)
 	if s.node == nil {
-		skip.CannotRun(t, "the test reads the registry of its own node")
+		skip.CannotRunf(t, "the test reads the registry of its own node")
 	}
 	size, err := images.Size(t.Context(), cluster.Registry+"/function-chroma:"+release, s.node.Transport())
 	if err != nil {
@@ -113,7 +113,7 @@ func TestDataStays(t *testing.T) {
 func TestNodeRestart(t *testing.T) {
 	s := newScene(t, 1)
 	if s.node == nil {
-		skip.CannotRun(t, "the test restarts the node, which it does only on its own node")
+		skip.CannotRunf(t, "the test restarts the node, which it does only on its own node")
 	}
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")

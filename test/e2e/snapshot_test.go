@@ -22,7 +22,7 @@ import (
 func TestVolumeSnapshot(t *testing.T) {
 	s := newScene(t, 0)
 	if s.node == nil {
-		skip.CannotRun(t, "the test starts a CSI driver, which it does only on its own node")
+		skip.CannotRunf(t, "the test starts a CSI driver, which it does only on its own node")
 	}
 	s.startCSI()
 	commands := s.documented("backup.md", "Volume snapshots")

@@ -16,7 +16,7 @@ import (
 func TestValdDelivery(t *testing.T) {
 	s := newScene(t, 0)
 	if s.node == nil {
-		skip.CannotRun(t, "your own cluster has no second API server")
+		skip.CannotRunf(t, "your own cluster has no second API server")
 	}
 	s.installValdRelease(s.config.Host)
 	s.kubectl("create", "role", "vald", "--verb=get,create,patch,update,delete", "--resource=valdreleases.vald.vdaas.org")

@@ -22,7 +22,7 @@ func TestWebhook(t *testing.T) {
 	overlap(t)
 	s := newScene(t, 1)
 	if s.node == nil {
-		skip.CannotRun(t, "the API server reaches the webhook only on the node of the tests")
+		skip.CannotRunf(t, "the API server reaches the webhook only on the node of the tests")
 	}
 	s.mutatePods(http.HandlerFunc(useMirror))
 	s.apply(manifest("demo", "1.5.9", nil))

@@ -46,6 +46,7 @@ func (h *history) send(s *served, verb string, first, count int) {
 
 // TestDataOfChroma0IsProtected before any release of 1.x has opened it: after its first server, a power failure loses nothing.
 func TestDataOfChroma0IsProtected(t *testing.T) {
+	t.Parallel()
 	skip.Slow(t)
 	files, err := filepath.Glob("testdata/*.tar.gz")
 	must(t, err)
@@ -73,6 +74,7 @@ func TestDataOfChroma0IsProtected(t *testing.T) {
 }
 
 func TestIndexOfChroma0Stays(t *testing.T) {
+	t.Parallel()
 	skip.Slow(t)
 	for name, tc := range map[string]struct {
 		archive string
@@ -97,6 +99,7 @@ func TestIndexOfChroma0Stays(t *testing.T) {
 
 // TestIndexThatWasSetAsideComesBack: the agent of 8ec12a0e took the index of Chroma 0.6 for damaged, and clients went on writing.
 func TestIndexThatWasSetAsideComesBack(t *testing.T) {
+	t.Parallel()
 	skip.Slow(t)
 	for name, tc := range map[string]struct {
 		archive string

@@ -186,10 +186,10 @@ func TestErasureLeavesNoDeletedData(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			if name != "CompactedThenUndone" {
 				skip.Slow(t)
 			}
-			t.Parallel()
 			l := newLeak(t, tc.version, tc.keepLog)
 			tc.write(l)
 			status := l.wantErasure(l.folder, volume.Erasure{Request: "1"}, v1alpha1.CompactErased, 0)

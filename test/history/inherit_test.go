@@ -199,10 +199,10 @@ func TestNewRecordsInheritNothing(t *testing.T) {
 	}
 	for name, start := range cases {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			if name != "NewVolume" {
 				skip.Slow(t)
 			}
-			t.Parallel()
 			n := newTenants(t, "1.5.9", true)
 			if found := n.leaks(start(n)); len(found) > 0 {
 				t.Errorf("want no leak, got %v", found)

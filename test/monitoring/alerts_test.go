@@ -58,7 +58,7 @@ func program(t *testing.T, name string) string {
 	t.Helper()
 	path, err := exec.LookPath(name)
 	if err != nil {
-		skip.CannotRun(t, "there is no %s: apt-get install prometheus", name)
+		skip.CannotRunf(t, "there is no %s: apt-get install prometheus", name)
 	}
 	return path
 }

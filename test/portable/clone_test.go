@@ -15,7 +15,7 @@ import (
 func tracked(t *testing.T, patterns ...string) []string {
 	t.Helper()
 	if _, err := os.Stat(filepath.Join(root(t), ".git")); err != nil {
-		skip.CannotRun(t, "needs a clone of the repository")
+		skip.CannotRunf(t, "needs a clone of the repository")
 	}
 	// In CI, the clone can belong to another user.
 	list := exec.CommandContext(t.Context(), "git", append([]string{"-c", "safe.directory=" + root(t), "-C", root(t), "ls-files", "-z", "--"}, patterns...)...)

@@ -25,7 +25,7 @@ func Folder(tb testing.TB) string {
 	}
 	folder := filepath.Join(root, "..", "shared")
 	if !exists(folder, "chart") || !exists(folder, "vald") {
-		skip.CannotRun(tb, "the recordings of Chroma's chart and the Vald Operator are not in %s: name their folder in CHROMA_SHARED", folder)
+		skip.CannotRunf(tb, "the recordings of Chroma's chart and the Vald Operator are not in %s: name their folder in CHROMA_SHARED", folder)
 	}
 	return folder
 }

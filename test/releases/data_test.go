@@ -30,7 +30,7 @@ func restic(t *testing.T) string {
 		path = filepath.Join(current(t).source, ".cache", "bin", "restic")
 	}
 	if _, err := os.Stat(path); err != nil {
-		skip.CannotRun(t, "There is no restic here: run test/tools/build.sh .cache/bin restic, or name it in RESTIC")
+		skip.CannotRunf(t, "There is no restic here: run test/tools/build.sh .cache/bin restic, or name it in RESTIC")
 	}
 	return path
 }

@@ -11,7 +11,7 @@ import (
 func Require(tb testing.TB, err error) {
 	tb.Helper()
 	if errors.Is(err, ErrNoHistory) {
-		skip.CannotRun(tb, "%v. The test builds an earlier release. Get the history with: git fetch --unshallow", err)
+		skip.CannotRunf(tb, "%v. The test builds an earlier release. Get the history with: git fetch --unshallow", err)
 	}
 	if err != nil {
 		tb.Fatal(err)

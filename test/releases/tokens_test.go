@@ -56,6 +56,7 @@ func TestLimitedTokensKeepTheirLimits(t *testing.T) {
 	}
 	for _, release := range slices.DeleteFunc(recorded(t, fileData), func(release string) bool { return release == B }) {
 		t.Run(release, func(t *testing.T) {
+			t.Parallel()
 			objects, err := ReadObjects(filepath.Join("testdata", release))
 			must(t, err)
 			stored, then := dataOf(t, release)

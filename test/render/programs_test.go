@@ -96,7 +96,7 @@ func setting(t *testing.T, variable string) string {
 
 	value := os.Getenv(variable)
 	if value == "" {
-		skip.CannotRun(t, "%s is not set: run make render-test", variable)
+		skip.CannotRunf(t, "%s is not set: run make render-test", variable)
 	}
 
 	return value

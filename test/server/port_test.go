@@ -11,7 +11,7 @@ import (
 
 func TestFreePortIsGivenToNoOtherProgram(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		skip.CannotRun(t, "only Linux is known to keep ports in TIME_WAIT from other programs")
+		skip.CannotRunf(t, "only Linux is known to keep ports in TIME_WAIT from other programs")
 	}
 	listen := func(port int) int {
 		listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:"+strconv.Itoa(port))

@@ -15,7 +15,7 @@ func Require(tb testing.TB, version string) Program {
 	tb.Helper()
 	program, err := Install(tb.Context(), version)
 	if errors.Is(err, ErrUnavailable) {
-		skip.CannotRun(tb, "needs Linux on amd64, Node, npm and, where glibc is older than %s, Debian's packages: %v", wantedLibc, err)
+		skip.CannotRunf(tb, "needs Linux on amd64, Node, npm and, where glibc is older than %s, Debian's packages: %v", wantedLibc, err)
 	}
 	if err != nil {
 		tb.Fatal(err)

@@ -17,9 +17,9 @@ func Slow(tb testing.TB) {
 	}
 }
 
-// CannotRun ends a test that lacks something. The message says what, and how to get it. With CI set, the test fails, unless it has an
+// CannotRunf ends a test that lacks something. The message says what, and how to get it. With CI set, the test fails, unless it has an
 // excuse. Otherwise it is skipped.
-func CannotRun(tb testing.TB, format string, arguments ...any) {
+func CannotRunf(tb testing.TB, format string, arguments ...any) {
 	tb.Helper()
 	message := fmt.Sprintf(format, arguments...)
 	if os.Getenv("CI") == "" {

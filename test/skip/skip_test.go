@@ -38,7 +38,7 @@ func TestCannotRun(t *testing.T) {
 			test, ended := &ending{TB: t, name: tc.test}, make(chan struct{})
 			go func() {
 				defer close(ended)
-				CannotRun(test, "there is no restic")
+				CannotRunf(test, "there is no restic")
 			}()
 			<-ended
 			if diff := cmp.Diff(tc.want, test.result); diff != "" {

@@ -22,7 +22,7 @@ func requireMounts(t *testing.T) {
 	t.Helper()
 	output, err := exec.CommandContext(t.Context(), "unshare", "--mount", "sh", "-c", "mount -t tmpfs none /mnt").CombinedOutput()
 	if err != nil {
-		skip.CannotRun(t, "needs root and the right to mount: %v: %s", err, output)
+		skip.CannotRunf(t, "needs root and the right to mount: %v: %s", err, output)
 	}
 }
 

@@ -60,7 +60,7 @@ func storeBinary(t *testing.T) string {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(built); err != nil {
-		skip.CannotRun(t, "There is no versitygw here: build it with test/tools/build.sh, or name it in "+variable+".")
+		skip.CannotRunf(t, "There is no versitygw here: build it with test/tools/build.sh, or name it in "+variable+".")
 	}
 	return built
 }

@@ -139,7 +139,7 @@ func TestReplicaIsAnotherBucket(t *testing.T) {
 func TestBucketAtIPv6Address(t *testing.T) {
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "[::1]:0")
 	if err != nil {
-		skip.CannotRun(t, "this machine has no IPv6")
+		skip.CannotRunf(t, "this machine has no IPv6")
 	}
 	asked := make(chan string, 1)
 	store := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -66,7 +66,7 @@ func postgresBinaries(t *testing.T) string {
 	}
 	found, err := exec.LookPath("initdb")
 	if err != nil {
-		skip.CannotRun(t, "There is no PostgreSQL here: install Debian's package postgresql.")
+		skip.CannotRunf(t, "There is no PostgreSQL here: install Debian's package postgresql.")
 	}
 	return filepath.Dir(found)
 }
@@ -129,7 +129,7 @@ func unprivileged(t *testing.T) account {
 		}
 		return account{credential: &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}}
 	}
-	skip.CannotRun(t, "There is no user besides root, as whom PostgreSQL does not run.")
+	skip.CannotRunf(t, "There is no user besides root, as whom PostgreSQL does not run.")
 	return account{}
 }
 

@@ -14,7 +14,7 @@ import (
 func TestTemplateEqualsCheckout(t *testing.T) {
 	checkout := os.Getenv("VALD_CHECKOUT")
 	if checkout == "" {
-		skip.CannotRun(t, "VALD_CHECKOUT is not set to a checkout of Vald: run make vald-parity")
+		skip.CannotRunf(t, "VALD_CHECKOUT is not set to a checkout of Vald: run make vald-parity")
 	}
 	text, err := os.ReadFile(filepath.Join(checkout, "pkg", "operator", "vald", "service", "testdata", "vrs.yaml"))
 	if err != nil {

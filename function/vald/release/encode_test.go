@@ -24,7 +24,7 @@ import (
 func TestSchemaEqualsCheckout(t *testing.T) {
 	checkout := os.Getenv("VALD_CHECKOUT")
 	if checkout == "" {
-		skip.CannotRun(t, "VALD_CHECKOUT is not set to a checkout of Vald: run make vald-parity")
+		skip.CannotRunf(t, "VALD_CHECKOUT is not set to a checkout of Vald: run make vald-parity")
 	}
 	crd, err := os.ReadFile(filepath.Join(checkout, "charts", "operator", "helm", "crds", "valdrelease.yaml"))
 	if err != nil {

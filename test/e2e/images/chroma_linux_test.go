@@ -18,11 +18,11 @@ import (
 func TestChromaNeedsOnlyItsImage(t *testing.T) {
 	skip.Slow(t)
 	if _, err := exec.LookPath("dumb-init"); err != nil || os.Getuid() != 0 {
-		skip.CannotRun(t, "chroot needs root, and the image needs dumb-init: apt-get install dumb-init")
+		skip.CannotRunf(t, "chroot needs root, and the image needs dumb-init: apt-get install dumb-init")
 	}
 	image, err := Chroma(t.Context(), "1.5.9")
 	if errors.Is(err, server.ErrUnavailable) {
-		skip.CannotRun(t, "%v", err)
+		skip.CannotRunf(t, "%v", err)
 	}
 	if err != nil {
 		t.Fatal(err)
