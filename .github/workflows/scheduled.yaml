@@ -16,6 +16,7 @@ jobs:
         - test-all
         - sim
         - histories
+        - trial-power
         # With the newest Kubernetes, which conda-forge lacks.
         - plugin-apiserver PACKAGED= HELM_VERSION=4.2.0
         # All cluster tests: both lines of Crossplane, and both ends of Kubernetes and Helm.
