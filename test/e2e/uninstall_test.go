@@ -80,8 +80,9 @@ func (s *scene) removeConfiguration(ctx context.Context, name string) (source st
 func (s *scene) waitNoDefinitions(ctx context.Context, of string) {
 	s.Helper()
 	err := s.until(ctx, "definitions of "+of+" gone", 2*time.Minute, func(ctx context.Context) (string, bool) {
-		output, err := s.run(ctx, nil, "kubectl", "get", "xrd", "-o", "name")
-		return output, err == nil && !strings.Contains(output, chroma.Group) && !strings.Contains(output, valdv1.Group)
+		// A CRD can still be terminating after its XRD is gone.
+		output, err := s.run(ctx, nil, "kubectl", "get", "xrd,crd", "-o", "name")
+		return output, err == nil && !strings.Contains(output, chroma.Group) && !strings.Contains(output, "valdoperatorreleases."+valdv1.Group)
 	})
 	if err != nil {
 		s.Fatal(err)
