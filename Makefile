@@ -25,7 +25,8 @@ VERSION ?= v0.1.0
 REGISTRY ?= ghcr.io/function-chroma
 # CROSSPLANE of the cluster tests: 2.3 or 2.4.
 export CROSSPLANE := 2.3
-# The ends of the ranges in docs/install.md, as versions of conda-forge. The newest Kubernetes is that of test/tools/build.sh.
+# The ends of the ranges in docs/install.md, as versions of conda-forge. The newest Kubernetes is 1.34 with PACKAGED, and otherwise that of
+# test/tools/kubernetes.
 OLDEST := KUBERNETES=1.30.3 HELM_VERSION=3.18.5
 NEWEST := HELM_VERSION=4.2.0
 ACTIONLINT := github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
@@ -54,7 +55,7 @@ help: ## Show all commands.
 PACKAGES := ./test/history ./agent/... ./test/scenarios/... ./plugin/command ./...
 
 .PHONY: test
-test: $(RESTIC) $(VERSITYGW) ## Run the quick tests, and one case of each promise with the real server.
+test: $(RESTIC) $(VERSITYGW) ## Run the quick tests, and one case of each guarantee with the real server.
 	$(TEST) -short -p 4 $(PACKAGES)
 
 .PHONY: test-all
