@@ -6785,8 +6785,9 @@ spec:
                   the volume for the server.
                 properties:
                   collections:
-                    description: Collections whose index was rebuilt, is damaged,
-                      or lacks vectors in the log. A long list ends with "…".
+                    description: |-
+                      Collections whose index was rebuilt, is damaged, or lacks vectors in the log, or whose log the server does not apply.
+                      A long list ends with "…".
                     items:
                       type: string
                     type: array
@@ -6850,6 +6851,11 @@ spec:
                   message:
                     description: Message with more details, like an error.
                     type: string
+                  restart:
+                    description: 'Restart: the agent asks the function to replace
+                      the Pod, because the server has stalled. It asks once for each
+                      entry of the log.'
+                    type: boolean
                   state:
                     description: State of the volume.
                     enum:
@@ -6862,6 +6868,7 @@ spec:
                     - NotChecked
                     - Refused
                     - DatabaseDamaged
+                    - ServerStalled
                     type: string
                   versions:
                     additionalProperties:

@@ -1,7 +1,7 @@
 package v1alpha1
 
 // A VolumeState says in which state the agent found the volume when it prepared the volume for the server.
-// +kubebuilder:validation:Enum=Empty;Intact;IndexRebuilt;IndexDamaged;IndexNotBuilt;LogIncomplete;NotChecked;Refused;DatabaseDamaged
+// +kubebuilder:validation:Enum=Empty;Intact;IndexRebuilt;IndexDamaged;IndexNotBuilt;LogIncomplete;NotChecked;Refused;DatabaseDamaged;ServerStalled
 type VolumeState string
 
 // The states.
@@ -24,6 +24,8 @@ const (
 	VolumeRefused VolumeState = "Refused"
 	// VolumeDatabaseDamaged: SQLite finds damage in chroma.sqlite3. The agent changes no data, and the server starts all the same.
 	VolumeDatabaseDamaged VolumeState = "DatabaseDamaged"
+	// VolumeServerStalled: the running server no longer applies its log, so writes fail. The agent repairs the log at the next start.
+	VolumeServerStalled VolumeState = "ServerStalled"
 )
 
 // VolumeStatus is what the agent reported when it prepared the volume. The kubelet passes it on as the termination message of the
@@ -34,13 +36,17 @@ type VolumeStatus struct {
 	// WasEmpty: no server had opened the volume. A new volume that the agent does not protect has this field instead of the state Empty.
 	// +optional
 	WasEmpty bool `json:"wasEmpty,omitempty"`
-	// Collections whose index was rebuilt, is damaged, or lacks vectors in the log. A long list ends with "…".
+	// Collections whose index was rebuilt, is damaged, or lacks vectors in the log, or whose log the server does not apply.
+	// A long list ends with "…".
 	// +optional
 	// +listType=atomic
 	Collections []string `json:"collections,omitempty"`
 	// Message with more details, like an error.
 	// +optional
 	Message string `json:"message,omitempty"`
+	// Restart: the agent asks the function to replace the Pod, because the server has stalled. It asks once for each entry of the log.
+	// +optional
+	Restart bool `json:"restart,omitempty"`
 	// WithoutWAL: SQLite's WAL mode does not work on this volume, for example on NFS. Without it, backups are not possible.
 	// +optional
 	WithoutWAL bool `json:"withoutWAL,omitempty"`
