@@ -109,10 +109,14 @@ func (b Backup) save(ctx context.Context, restic backup.Restic, copied string) (
 		return &status, nil
 	}
 	// The new backup can have saved the lost data again, and the retention can have deleted the damaged backups.
-	if err := restic.Check(ctx); err != nil {
+	const before = "The repository failed restic check before this backup"
+	switch err := restic.Check(ctx); {
+	case backup.IsDamage(err):
 		status.RepositoryDamage = err.Error()
-	} else {
-		status.Message = strings.TrimSpace("The repository failed restic check before this backup, and passes it now. " + status.Message)
+	case err != nil:
+		status.Message = strings.TrimSpace(fmt.Sprintf("%s, and the next backup checks it again (%v). %s", before, err, status.Message))
+	default:
+		status.Message = strings.TrimSpace(before + ", and passes it now. " + status.Message)
 	}
 	return &status, nil
 }

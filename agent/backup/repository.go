@@ -18,26 +18,38 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 )
 
-// longestSearch for the snapshots. restic would look for a missing bucket for a quarter of an hour.
+// longestSearch for the snapshots. restic would wait a quarter of an hour for a store that does not answer.
 const longestSearch = 2 * time.Minute
 
-// Prepare the repository for a backup, and say whether its check failed. The first backup creates the repository.
+// Prepare the repository for a backup, and say whether it is damaged. The first backup creates the repository.
 func (r Restic) Prepare(ctx context.Context, of Source) (damaged bool, err error) {
 	if err := r.create(ctx, of); err != nil {
 		return false, err
 	}
-	if r.Check(ctx) == nil {
-		return false, nil
+	// Without a result, the backup fails too: it could rely on data that the store has lost.
+	if err := r.Check(ctx); !IsDamage(err) {
+		return false, err
 	}
 	// restic never saves the same data twice. If the store has lost files, for example through a lifecycle rule, restic must know that first.
 	_, err = r.run(ctx, r.Scratch, "repair", "index", "--retry-lock=15m")
 	return true, err
 }
 
-// Check that the repository has all files that its snapshots need. It does not read their data.
+// Check that the repository has all files that its snapshots need. It does not read their data. IsDamage tells damage from a
+// check without a result.
 func (r Restic) Check(ctx context.Context) error {
-	_, err := r.run(ctx, r.Scratch, "check", "--no-lock")
+	// The lock would hold back the backups of all other Chromas. But without it, files seem lost while another Chroma prunes.
+	if _, err := r.run(ctx, r.Scratch, "check", "--no-lock"); err == nil || ctx.Err() != nil {
+		return err
+	}
+	_, err := r.run(ctx, r.Scratch, "check", "--retry-lock=15m")
 	return err
+}
+
+// IsDamage says whether Check has found damage. restic has the same exit code for a store that fails.
+func IsDamage(err error) bool {
+	failure, ok := errors.AsType[*Failure](err)
+	return ok && failure.Message == "repository contains errors"
 }
 
 // Save the copy in a folder as a snapshot in a prepared repository, and return its ID.

@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -63,7 +62,9 @@ func (r Restic) stream(ctx context.Context, folder string, output io.Writer, arg
 	if err != nil {
 		return err
 	}
-	problems := &bytes.Buffer{}
+	ctx, giveUp := context.WithCancel(ctx)
+	defer giveUp()
+	problems := &problems{giveUp: giveUp, refusals: map[string]int{}}
 	command := exec.CommandContext(ctx, r.Program, append([]string{"--json"}, arguments...)...) //nolint:gosec // The caller names the program.
 	command.Dir, command.Env, command.Stdout, command.Stderr = folder, environment, output, problems
 	// An interrupted restic removes its lock from the repository.
@@ -71,7 +72,8 @@ func (r Restic) stream(ctx context.Context, folder string, output io.Writer, arg
 	command.WaitDelay = 20 * time.Second
 	err = command.Run()
 	if ended := (*exec.ExitError)(nil); errors.As(err, &ended) {
-		return &Failure{Command: arguments[0], Code: ended.ExitCode(), Message: withoutCredentials(message(problems.Bytes()), os.Environ())}
+		text := cmp.Or(problems.hopeless, message(problems.all))
+		return &Failure{Command: arguments[0], Code: ended.ExitCode(), Message: withoutCredentials(text, os.Environ())}
 	}
 	if err != nil {
 		return fmt.Errorf("cannot run restic: %w", err)
@@ -103,23 +105,17 @@ func (r Restic) environment() ([]string, error) {
 	return append(environment, "SSL_CERT_FILE="+certificates), nil
 }
 
-// retried is how restic reports a request that it repeats.
-var retried = regexp.MustCompile(`returned error, retrying after \S+: (.+)`)
+// retried is how restic reports a request that it repeats, and the cause.
+var retried = regexp.MustCompile(`(.*) returned error, retrying after \S+: (.+)`)
 
 // message is the last thing that restic reports. If it was interrupted, it is why restic repeated a request.
 func message(problems []byte) string {
 	lines := strings.Split(strings.TrimSpace(string(problems)), "\n")
 	last := lines[len(lines)-1]
 	if repeated := retried.FindAllStringSubmatch(string(problems), -1); repeated != nil && strings.Contains(last, context.Canceled.Error()) {
-		return repeated[len(repeated)-1][1]
+		return repeated[len(repeated)-1][2]
 	}
-	report := struct {
-		Message string `json:"message"`
-	}{}
-	if json.Unmarshal([]byte(last), &report) == nil && report.Message != "" {
-		last = report.Message
-	}
-	first, _, _ := strings.Cut(strings.ReplaceAll(last, "Fatal: ", ""), "\n")
+	first, _, _ := strings.Cut(strings.ReplaceAll(textOf(last), "Fatal: ", ""), "\n")
 	return first
 }
 

@@ -1,0 +1,198 @@
+package main
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/test/skip"
+)
+
+// behind a proxy, which calls a function before each request. It returns the Secret of the repository demo.
+func (s *store) behind(before func(*http.Request)) []string {
+	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: s.address})
+	front := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
+		before(request)
+		proxy.ServeHTTP(response, request)
+	}))
+	s.Cleanup(front.Close)
+	return append(s.secret("demo", password), "RESTIC_REPOSITORY=s3:"+front.URL+"/backups/demo")
+}
+
+// saveRandom data as a snapshot of a host.
+func (s *store) saveRandom(host string) {
+	s.Helper()
+	folder := s.TempDir()
+	if err := os.WriteFile(filepath.Join(folder, "data"), []byte(rand.Text()), 0o600); err != nil {
+		s.Fatal(err)
+	}
+	plainRestic(s, s.secret("demo", password), "backup", "--host="+host, folder)
+}
+
+// recorded runs the real restic. The function returns the commands so far.
+func recorded(t *testing.T) (program backup.Restic, commands func() []string) {
+	t.Helper()
+	script, log := filepath.Join(t.TempDir(), "restic"), filepath.Join(t.TempDir(), "log")
+	if err := os.WriteFile(script, []byte("#!/bin/sh\necho $2 >>"+log+"\nexec "+restic(t)+` "$@"`), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	return backup.Restic{Program: script, Scratch: t.TempDir()}, func() []string {
+		text, _ := os.ReadFile(log)
+		return strings.Fields(string(text))
+	}
+}
+
+// TestPruneIsNoDamage: another Chroma deletes its backups after the check has read the index, and before it lists the files.
+func TestPruneIsNoDamage(t *testing.T) {
+	skip.Slow(t)
+	s := startStore(t)
+	s.create("demo")
+	s.saveRandom("apps/demo")
+	s.saveRandom("apps/other")
+	prune := exec.CommandContext(t.Context(), restic(t), "forget", "--prune", "--host=apps/other", "--unsafe-allow-remove-all")
+	prune.Env = append(prune.Environ(), s.secret("demo", password)...)
+	pruneOnce := sync.OnceValue(prune.Run)
+	fixture{TB: t}.environment(s.behind(func(request *http.Request) {
+		if strings.HasPrefix(request.URL.Query().Get("prefix"), "demo/data") {
+			_ = pruneOnce() // The test checks the result.
+		}
+	}))
+	program, commands := recorded(t)
+	damaged, err := program.Prepare(t.Context(), backup.Source{UID: "demo"})
+	if err := errors.Join(err, pruneOnce()); damaged || err != nil {
+		t.Errorf("want no damage, got %t, %v", damaged, err)
+	}
+	if diff := cmp.Diff([]string{"init", "unlock", "check", "check"}, commands()); diff != "" {
+		t.Errorf("commands of restic: -want, +got:\n%s", diff)
+	}
+}
+
+// TestCheckWithoutLockHasNoResult, even if the repository is damaged.
+func TestCheckWithoutLockHasNoResult(t *testing.T) {
+	skip.Slow(t)
+	s := startStore(t)
+	s.create("demo")
+	s.saveRandom("apps/demo")
+	if err := os.RemoveAll(filepath.Join(s.folder, "buckets", "backups", "demo", "data")); err != nil {
+		t.Fatal(err)
+	}
+	fixture{TB: t}.environment(s.secret("demo", password))
+	other := exec.CommandContext(t.Context(), restic(t), "backup", "--stdin") // It has its lock until its input ends.
+	input, err := other.StdinPipe()
+	if err != nil || other.Start() != nil {
+		t.Fatalf("cannot start restic: %v", err)
+	}
+	for s.files("locks/*") == 0 && t.Context().Err() == nil {
+		time.Sleep(10 * time.Millisecond)
+	}
+	program, _ := recorded(t)
+	short, cancel := context.WithTimeout(t.Context(), 3*time.Second)
+	defer cancel()
+	if damaged, err := program.Prepare(short, backup.Source{UID: "demo"}); damaged || err == nil {
+		t.Errorf("without the lock: want an error and no damage, got %t, %v", damaged, err)
+	}
+	_ = input.Close()
+	_ = other.Wait() // It has nothing to save.
+	if damaged, err := program.Prepare(t.Context(), backup.Source{UID: "demo"}); !damaged || err != nil {
+		t.Errorf("with the lock: want damage, got %t, %v", damaged, err)
+	}
+}
+
+// addUser without any permission.
+func (s *store) addUser(key, secret string) {
+	s.Helper()
+	command := exec.CommandContext(s.Context(), s.program, "admin", "--access", storeKey, "--secret", storeSecret, "--endpoint-url", "http://"+s.address,
+		"create-user", "--access", key, "--secret", secret, "--role", "user")
+	if output, err := command.CombinedOutput(); err != nil {
+		s.Fatalf("cannot create a user: %v:\n%s", err, output)
+	}
+}
+
+func TestRefusalOfStoreEndsQuickly(t *testing.T) {
+	skip.Slow(t)
+	f := start(t, 100)
+	f.store.addUser("GUESTCHROMA", "Gu3st.s3cret")
+	untrusted := httptest.NewTLSServer(http.NotFoundHandler())
+	t.Cleanup(untrusted.Close)
+	repository := func(address string) []string { return []string{"RESTIC_REPOSITORY=s3:" + address} }
+	for name, tc := range map[string]struct {
+		change []string
+		// want in the message, in lower case.
+		want string
+		// backsUp: the first backup creates what is missing.
+		backsUp bool
+	}{
+		"WrongKey":     {change: []string{"AWS_ACCESS_KEY_ID=NOSUCHKEY"}, want: "access key"},
+		"WrongSecret":  {change: []string{"AWS_SECRET_ACCESS_KEY=wr0ng.s3cret"}, want: "signature"},
+		"Denied":       {change: []string{"AWS_ACCESS_KEY_ID=GUESTCHROMA", "AWS_SECRET_ACCESS_KEY=Gu3st.s3cret"}, want: "access denied"},
+		"NoBucket":     {change: repository("http://" + f.store.address + "/missing/demo"), want: "bucket does not exist", backsUp: true},
+		"NoRepository": {change: repository("http://" + f.store.address + "/backups/missing"), want: "does not exist", backsUp: true},
+		"NoTLS":        {change: repository("https://" + f.store.address + "/backups/demo"), want: "http response"},
+		"Untrusted":    {change: repository(untrusted.URL + "/backups/demo"), want: "certificate"},
+	} {
+		secret := append(f.store.secret("demo", password), tc.change...)
+		for _, arguments := range [][]string{{"snapshots", "--of=apps/demo"}, {"restore", "--of=demo", "--folder=" + t.TempDir()}, f.arguments(t)} {
+			if tc.backsUp && arguments[0] == "backup" {
+				continue
+			}
+			t.Run(name+"/"+arguments[0], func(t *testing.T) {
+				t.Parallel()
+				began := time.Now()
+				message, succeeded := run(t, secret, arguments...)
+				if took := time.Since(began); succeeded || !strings.Contains(strings.ToLower(message), tc.want) || took > 15*time.Second {
+					t.Errorf("want %q within 15 s, got after %s: %s", tc.want, took, message)
+				}
+			})
+		}
+	}
+}
+
+// TestRevokedKeyEndsBackup that has begun, and has restic's lock.
+func TestRevokedKeyEndsBackup(t *testing.T) {
+	skip.Slow(t)
+	f := start(t, 100)
+	revoked, mutex := false, sync.Mutex{}
+	secret := f.store.behind(func(request *http.Request) {
+		mutex.Lock()
+		defer mutex.Unlock()
+		if revoked = revoked || request.Method == http.MethodPut && strings.Contains(request.URL.Path, "/data/"); revoked {
+			request.Header.Set("Authorization", strings.Replace(request.Header.Get("Authorization"), storeKey, "REVOKED", 1))
+		}
+	})
+	began := time.Now()
+	message, succeeded := f.backup(t, secret)
+	if took := time.Since(began); succeeded || !strings.Contains(strings.ToLower(message), "access key") || took > time.Minute {
+		t.Errorf("want the cause within a minute, got after %s: %s", took, message)
+	}
+}
+
+// TestListWaitsForStore longer than for a store that refuses it.
+func TestListWaitsForStore(t *testing.T) {
+	skip.Slow(t)
+	s := startStore(t)
+	s.create("demo")
+	s.stop()
+	started := make(chan struct{})
+	time.AfterFunc(16*time.Second, func() {
+		defer close(started)
+		s.start()
+	})
+	if message, succeeded := run(t, s.secret("demo", password), "snapshots", "--of=apps/demo"); !succeeded {
+		t.Error(message)
+	}
+	<-started
+}
