@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 	"github.com/function-chroma/function-chroma/plugin/exit"
@@ -35,8 +36,8 @@ func NewRestore(f factory.Factory) *cobra.Command {
 Chroma with the new name.
 
 If the Chroma of the backup is still in the namespace, the new Chroma gets its settings, except for
-spec.service and spec.backup. The restore has the ServiceAccount, the labels and the annotations of its
-backups. Otherwise the new Chroma gets the defaults.
+spec.service and spec.backup, and both accept the same tokens. The restore has the ServiceAccount, the labels
+and the annotations of its backups. Otherwise the new Chroma gets the defaults, without spec.access.
 
 With --at, the new Chroma gets the records as they were at the end of that second. If the time is newer than
 the last backup, the command backs up the running Chroma first. It never restores another time.
@@ -119,9 +120,9 @@ func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Ac
 		}
 	}
 	source := map[string]any{}
+	var original *unstructured.Unstructured
 	if from == namespace {
-		original, err := client.Find(ctx, cluster.Chroma(), namespace, name)
-		if err != nil {
+		if original, err = client.Find(ctx, cluster.Chroma(), namespace, name); err != nil {
 			return change.Action{}, err
 		}
 		if original != nil {
@@ -142,11 +143,13 @@ func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Ac
 	}
 	size := cmp.Or(o.size, live.Text(object, "spec", "storage", "size"), "10Gi")
 	_ = unstructured.SetNestedField(object.Object, size, "spec", "storage", "size") // storage is a map.
+	action := change.Action{Chroma: object, Write: func(ctx context.Context) error { return o.Create(ctx, object) }}
 	if o.rewind != nil {
 		o.rewind.namespace, o.rewind.name, o.rewind.object = from, name, object
-		return o.rewind.action(), nil
+		action = o.rewind.action()
 	}
-	return change.Action{Chroma: object, Write: func(ctx context.Context) error { return o.Create(ctx, object) }}, nil
+	action.Notes = append(action.Notes, accessNotes(object, original)...)
+	return action, nil
 }
 
 func named(kind schema.GroupVersionKind, name string) *unstructured.Unstructured {
@@ -174,5 +177,23 @@ func settingsOf(of *unstructured.Unstructured) map[string]any {
 	for _, field := range []string{"backup", "hibernate", "service", "crossplane", "resourceRef", "compositeDeletePolicy"} {
 		delete(spec, field)
 	}
+	// The default name of this Secret has the name of the Chroma, so the copy would look for another one.
+	if fields, protected := spec["access"].(map[string]any); protected {
+		if secret := reconcile.Convert[chroma.Access](fields).LimitedTokensSecretName(of.GetName()); secret != "" {
+			fields["limitedTokensSecret"] = map[string]any{"name": secret}
+		}
+	}
 	return spec
+}
+
+// accessNotes say what the clients of a new Chroma need. The original is nil if the new Chroma does not get its settings.
+func accessNotes(object, original *unstructured.Unstructured) []string {
+	if original == nil {
+		return []string{"the new Chroma gets no settings of the original. It has no spec.access, so it is open to everyone"}
+	}
+	if secret := live.Text(object, "spec", "access", "tlsSecret", "name"); secret != "" {
+		return []string{fmt.Sprintf("clients check the name of the server. Add %s.%s.svc to the certificate in Secret %s",
+			chroma.ServiceName(object.GetName()), object.GetNamespace(), secret)}
+	}
+	return nil
 }

@@ -97,10 +97,13 @@ func (o *createOptions) decide(ctx context.Context, v *live.View, wanted token.C
 	if err := k.whyNotUsable(wanted); err != nil {
 		return change.Action{}, err
 	}
-	if exists {
+	if secret := k.access.SecretOf(wanted); exists {
 		action.Notes = []string{fmt.Sprintf("client %s exists with these permissions, and keeps its token", wanted.Name)}
-	} else if action.Notes, err = c.editor.otherWriters(ctx, k.access.SecretOf(wanted)); err != nil {
-		return change.Action{}, err
+	} else {
+		if action.Notes, err = c.editor.otherWriters(ctx, secret); err != nil {
+			return change.Action{}, err
+		}
+		action.Notes = append(action.Notes, sharedWith(k.sharers(ctx, secret))...)
 	}
 	if o.secret != "" {
 		if err := c.planApplication(ctx, &action); err != nil {

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/function-chroma/function-chroma/agent/access/token"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -74,6 +73,8 @@ type revocation struct {
 	editor editor
 	name   string
 	tokens []string
+	// others are the Chromas that lose the token too.
+	others []string
 }
 
 func newRevocation(k keyring, e editor, name string) revocation {
@@ -105,7 +106,11 @@ func decideRevocation(ctx context.Context, o *change.Options, v *live.View, name
 	default:
 		return change.Action{}, exit.Errorf(exit.Error, "%s has no client %q. To list the clients: %s", change.Name(v.Object), name, k.command("token list"))
 	}
-	action := change.Action{Notes: k.otherSecrets(), Question: fmt.Sprintf("Revoke the token of client %s? Its requests then fail.", name), Write: r.run}
+	r.others = k.sharers(ctx, r.secrets()...)
+	action := change.Action{
+		Notes:    append(k.otherSecrets(), sharedWith(r.others)...),
+		Question: fmt.Sprintf("Revoke the token of client %s? Its requests then fail.", name), Write: r.run,
+	}
 	if others := slices.DeleteFunc(clientNames(removed), func(other string) bool { return other == name }); len(others) > 0 {
 		action.Explanation = "These clients have the same token, and are removed too: " + strings.Join(others, ", ")
 	}
@@ -184,11 +189,15 @@ func (r revocation) wait(ctx context.Context) error {
 func (r revocation) tellLeftovers(ctx context.Context) {
 	log, namespace := r.editor.Streams.ErrOut, r.view.Namespace()
 	fmt.Fprintf(log, "The token of client %s no longer works. Its data stays.\n", r.name)
-	secrets, err := r.cluster.List(ctx, cluster.Secret(), namespace, labels.FormatLabels(labels.Set{labelTokenOf: r.view.Name()}))
+	secrets, err := r.cluster.List(ctx, cluster.Secret(), namespace, labelTokenOf)
 	if err != nil {
 		fmt.Fprintf(log, "note: if token create --secret wrote a Secret for this client, that Secret stays: %v\n", err)
 	}
 	for _, secret := range secrets {
+		of := secret.GetLabels()[labelTokenOf]
+		if of != r.view.Name() && !slices.Contains(r.others, of) {
+			continue
+		}
 		if slices.Contains(clientNames(r.among(r.clients)), secret.GetAnnotations()[annotationClient]) {
 			fmt.Fprintf(log, "next: the Secret of the application stays. To delete it: kubectl delete secret -n %s %s\n", namespace, secret.GetName())
 		}

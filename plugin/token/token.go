@@ -4,6 +4,8 @@ package token
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -11,6 +13,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/function-chroma/function-chroma/agent/access/token"
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 	"github.com/function-chroma/function-chroma/plugin/exit"
@@ -83,6 +87,31 @@ func (k keyring) otherSecrets() []string {
 		}
 	}
 	return notes
+}
+
+// sharers are the other Chromas that read one of the Secrets, like a restored copy. Without the permission to list them, there are none.
+func (k keyring) sharers(ctx context.Context, secrets ...string) []string {
+	all, _ := k.cluster.List(ctx, cluster.Chroma(), k.view.Namespace(), "")
+	var names []string
+	for _, object := range all {
+		other := &chroma.Chroma{}
+		if reconcile.Decode(object, other) != nil || other.Name == k.view.Name() || other.Spec.Access == nil {
+			continue
+		}
+		access := other.Spec.Access
+		if slices.Contains(secrets, access.TokensSecret.Name) || slices.Contains(secrets, access.LimitedTokensSecretName(other.Name)) {
+			names = append(names, other.Name)
+		}
+	}
+	return names
+}
+
+// sharedWith notes that a change of a token reaches other Chromas. The commands wait only for the Pods of one.
+func sharedWith(sharers []string) []string {
+	if len(sharers) == 0 {
+		return nil
+	}
+	return []string{"within two minutes, the change also applies to the Chromas with the same Secret: " + strings.Join(sharers, ", ")}
 }
 
 // permissions of a client, as a part of a sentence.

@@ -65,7 +65,7 @@ func readingTokens() []Rule {
 
 // changingTokens adds the Pods that must confirm the change.
 func changingTokens() []Rule {
-	return firm(append(readingTokens(), need("patch", "", "secrets"), need("list", "", "pods"), need("get", "", "pods/proxy"),
+	return firm(append(readingTokens(), like("list", groupChroma, "chromas"), need("patch", "", "secrets"), need("list", "", "pods"), need("get", "", "pods/proxy"),
 		like("patch", "", "pods"), like("create", "", "pods/portforward")), getXChromas)
 }
 
