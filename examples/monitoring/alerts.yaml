@@ -29,13 +29,22 @@ spec:
             description: "See why the server was away: kubectl chroma status {{ $labels.chroma }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromagatewayfailedrequests
         - alert: ChromaDataDamaged
-          # With LogIncomplete, the data is intact.
-          expr: kube_chroma_status_condition{type="DataIntact", status="False", reason!="LogIncomplete"} == 0
+          # With LogIncomplete and ServerStalled, nothing is lost.
+          expr: kube_chroma_status_condition{type="DataIntact", status="False", reason!~"LogIncomplete|ServerStalled"} == 0
           labels: {severity: critical}
           annotations:
             summary: "Data of Chroma {{ $labels.namespace }}/{{ $labels.chroma }} is damaged or missing: {{ $labels.reason }}"
             description: "See the fix: kubectl chroma explain {{ $labels.chroma }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromadatadamaged
+        - alert: ChromaServerStalled
+          # The function restarts a stalled server once, which usually ends the stall.
+          expr: kube_chroma_status_condition{type="DataIntact", reason="ServerStalled"} == 0
+          for: 5m
+          labels: {severity: critical}
+          annotations:
+            summary: "Writes to Chroma {{ $labels.namespace }}/{{ $labels.chroma }} fail"
+            description: "See the fix: kubectl chroma explain {{ $labels.chroma }} -n {{ $labels.namespace }}"
+            runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromaserverstalled
         - alert: ChromaVolumeAlmostFull
           # Free pages count as free, but only for the database, so the file system has its own threshold. An agent that compacts the log lets
           # the history fill 80 %, and gives up the log at 85 %. Older agents report neither free pages nor compaction.

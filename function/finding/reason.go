@@ -56,6 +56,7 @@ const (
 	IndexNotBuilt   Reason = "IndexNotBuilt"
 	IndexDamaged    Reason = "IndexDamaged"
 	DatabaseDamaged Reason = "DatabaseDamaged"
+	ServerStalled   Reason = "ServerStalled"
 	WithoutWAL      Reason = "WithoutWAL"
 	DataMissing     Reason = "DataMissing"
 	LogIncomplete   Reason = "LogIncomplete"

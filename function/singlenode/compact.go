@@ -2,7 +2,6 @@ package singlenode
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -30,58 +29,16 @@ func (a assessment) pendingCompact() string {
 	return request
 }
 
-// restartToCompact changes a plan that keeps the Pod, if a request waits and the next Pod can start. While the function refuses the image
-// of the spec, the server starts with the recovery image.
+// restartToCompact changes a plan that keeps the Pod, if a request waits and the next Pod can start.
 func (a assessment) restartToCompact(plan podPlan) podPlan {
-	request, next := a.pendingCompact(), a.target.candidate
-	if request == "" || plan.policy != protocol.Keep || a.settings.Agent.Unavailable() || compactOf(a.pod).Compact == request {
+	request := a.pendingCompact()
+	if request == "" || compactOf(a.pod).Compact == request {
 		return plan
 	}
-	switch {
-	case plan.next != nil, plan.blocked.Level() == finding.Waiting: // Another Pod is on its way.
-		return plan
-	case a.settings.Agent.Disabled:
-		plan.compact.ends = a.compactResult(request, chroma.CompactUnsupported, "The agent is disabled: set agent.mode to Enabled in the Input of the Composition.")
-		return plan
-	case !hasAgent(a.pod):
-		plan.compact.ends = a.compactResult(request, chroma.CompactUnsupported, "The server runs without the agent. The condition DataIntact says why.")
-		return plan
-	case reportOf(a.pod) == nil, a.record.attempt.Pending():
-		plan.compact.waits = "The Pod is still starting."
-		return plan
-	case !plan.blocked.None(), !next.allowed(), a.record.Unknown, !a.invalidPod.None(), a.target.refusedSpec.Attempts > 0:
-		plan.compact.waits = "The server could not start again. The condition UpgradeBlocked says why."
-		return plan
-	case !a.record.agreed, !a.record.covers(next):
-		plan.compact.waits = a.recording(next).Text()
-		return plan
-	}
-	return a.restartIfPossible(plan, request)
-}
-
-// restartIfPossible asks the cluster whether the next Pod would start, with the agent.
-func (a assessment) restartIfPossible(plan podPlan, request string) podPlan {
-	next, questions := a.target.candidate, a.askForAgent()
-	questions[askNode] = askForNode(a.pod.Spec.NodeName)
-	obstacle := finding.First(a.missing(a.blueprint.spec, questions), a.withoutAccess(), a.lostNode(a.pod.Spec.NodeName))
-	maps.Copy(questions, plan.questions)
-	plan.questions, plan.ttl = questions, min(plan.ttl, ttlWaiting)
-	if !a.answered(questions) {
-		return plan
-	}
-	if !obstacle.None() {
-		plan.compact.waits = obstacle.With(a.facts()).Text()
-		return plan
-	}
-	agent, without := a.planAgent(next)
-	switch refusal := a.judgePod(podPlan{next: &next, agent: agent}); {
-	case agent.Image == "":
-		plan.compact.ends = a.compactResult(request, chroma.CompactUnsupported, "The next Pod would have no agent. "+without.Message)
-	case refusal.Message != "":
-		plan.compact.waits = "The API server would refuse the next Pod: " + refusal.Message
-	default:
-		plan.server = finding.New(finding.PodTerminating, nil)
-		return a.remove(plan)
+	plan, held := a.restart(plan)
+	plan.compact.waits = held.waits
+	if held.noAgent != "" {
+		plan.compact.ends = a.compactResult(request, chroma.CompactUnsupported, held.noAgent)
 	}
 	return plan
 }

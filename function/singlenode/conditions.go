@@ -52,7 +52,8 @@ func intact(reason finding.Reason) metav1.ConditionStatus {
 	switch reason {
 	case finding.Intact, finding.IndexRebuilt:
 		return metav1.ConditionTrue
-	case finding.IndexNotBuilt, finding.IndexDamaged, finding.DatabaseDamaged, finding.DataMissing, finding.LogIncomplete:
+	case finding.IndexNotBuilt, finding.IndexDamaged, finding.DatabaseDamaged, finding.DataMissing, finding.LogIncomplete,
+		finding.ServerStalled:
 		return metav1.ConditionFalse
 	}
 	return metav1.ConditionUnknown

@@ -10,7 +10,7 @@
 // backup.go, backupresults.go and restore.go: how are backups made and restored? former.go: what becomes of the first release's Objects?
 // history.go and times.go: are history and at valid and enough? compact.go and compactresults.go: what becomes of a request to compact?
 // metadata.go: which labels and annotations of the user change? family.go: does the server listen on IPv6?
-// gateway.go and gatewaystate.go: do clients reach the server through a gateway?
+// gateway.go and gatewaystate.go: do clients reach the server through a gateway? restart.go: does the agent need a new Pod?
 package singlenode
 
 import (
@@ -94,7 +94,8 @@ func (a assessment) result(d decision) (reconcile.Result, error) {
 	// A conflict or a refused write comes before the state of the Pod: without the Service, clients cannot reach the Pod.
 	_, ofServer := a.splitRetries(d.gateway, plan.Retries)
 	server := finding.First(a.writeFinding(finding.ServerReady, ofServer), d.pod.server)
-	conditions := conditionsOf(a.facts(), server, a.upgradeFinding(d.pod, d.size), a.dataFinding(volume, without))
+	data := a.stallFinding(a.dataFinding(volume, without), d.pod)
+	conditions := conditionsOf(a.facts(), server, a.upgradeFinding(d.pod, d.size), data)
 	backup := finding.First(a.writeFinding(finding.BackupReady, plan.Retries), a.backupFinding(volume, backups))
 	if !backup.None() {
 		conditions = append(conditions, a.backupCondition(backup))

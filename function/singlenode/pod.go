@@ -35,6 +35,8 @@ type podPlan struct {
 	updateConfig bool
 	// compact says why a request to compact does not restart the server.
 	compact compactPlan
+	// repair says what becomes of the agent's request to restart a stalled server. Empty: there is none.
+	repair string
 	// server says whether the server is ready.
 	server finding.Finding
 	// blocked says which change is refused, other than the image.
@@ -60,9 +62,9 @@ func (a assessment) podPlan() podPlan {
 	case ended(a.pod), refusedByAgent(a.pod), a.agentTrouble() != "", a.dropsCompact():
 		return a.replaceEnded()
 	case a.outdated() && a.target.refusedSpec.Attempts == 0:
-		return a.restartToCompact(a.replace())
+		return a.restartForAgent(a.replace())
 	}
-	return a.restartToCompact(a.keep())
+	return a.restartForAgent(a.keep())
 }
 
 // waitForDeletion of a Pod that Crossplane was told to delete. After a minute, only the user can delete it.

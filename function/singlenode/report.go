@@ -70,6 +70,8 @@ func volumeReason(state chroma.VolumeState) finding.Reason {
 		return finding.LogIncomplete
 	case chroma.VolumeDatabaseDamaged:
 		return finding.DatabaseDamaged
+	case chroma.VolumeServerStalled:
+		return finding.ServerStalled
 	case chroma.VolumeNotChecked, chroma.VolumeRefused:
 		return finding.NotChecked
 	}
@@ -109,6 +111,7 @@ func (w world) lastReport() *chroma.VolumeStatus {
 	if prepare := objects.AgentOf(w.pod); last != nil && prepare != nil {
 		args, _ := arguments.Parse[arguments.Prepare](prepare.Args) // The agent reports a wrong value itself.
 		last = unlessUnprotected(last, w.preparedVersion(), args.KeepLog)
+		last.Restart = false // No server has run in this Pod yet, so the request would be that of an earlier Pod.
 	}
 	for _, container := range []string{objects.Watch, objects.Report} {
 		if changed, at := reportIn(w.pod.Status.ContainerStatuses, container); changed != nil && !at.Before(&since) {

@@ -69,6 +69,9 @@ func (v *Volume) prepare(request versions.Request, keepLog bool) chroma.VolumeSt
 		return record.Report(chroma.VolumeStatus{State: chroma.VolumeNotChecked})
 	}
 	status := chroma.VolumeStatus{State: chroma.VolumeIntact}
+	if v.Stalled {
+		status.Message, v.Stalled = "The agent repaired an entry of the log.", false
+	}
 	switch {
 	case v.Damaged && v.LogKept && v.TooLarge:
 		status.State = chroma.VolumeIndexNotBuilt

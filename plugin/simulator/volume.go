@@ -29,6 +29,8 @@ type Volume struct {
 	LogKept bool
 	// Unreadable by the agent.
 	Unreadable bool
+	// Stalled by an entry in the log that no server can apply.
+	Stalled bool
 	// HistoryShortened, because the volume is short of space.
 	HistoryShortened bool
 	// Deleted bytes that a request to compact frees, and the free space that it Needs but lacks.

@@ -159,6 +159,8 @@ func (p printer) indexes(volume v1.Volume) string {
 		return p.palette.Bad("damaged") + affected + p.palette.Warn("log incomplete")
 	case chroma.VolumeIndexNotBuilt:
 		return p.palette.Bad("not built") + affected + log
+	case chroma.VolumeServerStalled:
+		return p.palette.Bad("stalled, so writes fail") + affected + log
 	case chroma.VolumeLogIncomplete:
 		return p.palette.Good("intact") + ", " + p.palette.Warn("log incomplete")
 	default:

@@ -44,6 +44,15 @@ func (r *run) wear(c *choice) {
 	}
 }
 
+func (r *run) stallServer(c *choice) bool {
+	pod, restart := r.pod("demo"), c.coin()
+	if pod == nil || !r.stall(restart) {
+		return false
+	}
+	r.oracle.stalled[pod.GetUID()] = r.oracle.stalled[pod.GetUID()] || restart
+	return true
+}
+
 // clonePVC from a snapshot of the disk: the new PVC has none of the annotations.
 func (r *run) clonePVC(c *choice) bool {
 	original := r.Get(kindPVC, namespace, "demo-1")

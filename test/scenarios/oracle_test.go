@@ -50,6 +50,8 @@ type oracle struct {
 	// compactRequests so far, and the compactRestarts that they have caused.
 	compactRequests int
 	compactRestarts map[string]bool
+	// stalled Pods, whose agents have asked for a restart.
+	stalled map[types.UID]bool
 	// muted while the cluster is restored.
 	muted      bool
 	violations violations
@@ -136,7 +138,7 @@ func newOracle(w *world, counts map[string]int) *oracle {
 	return &oracle{
 		w: w, counts: counts, histories: map[types.UID]*history{}, composedPods: map[types.UID]*composedPod{}, accepted: map[string]bool{},
 		pinned: map[types.UID]string{}, foreign: map[types.UID]bool{}, seen: &observation{}, observations: map[types.UID]*observation{},
-		compactRestarts: map[string]bool{},
+		compactRestarts: map[string]bool{}, stalled: map[types.UID]bool{},
 	}
 }
 
@@ -406,9 +408,10 @@ func (o *oracle) stopped(c store.Change) {
 			refusal = verdict.Finding()
 		}
 	}
-	// While the image is refused, a request to compact restarts the server with the recovery image. Rule 9 checks that image.
-	switch compacts := (!refusal.None() || isAsWanted(c.Before, &of.Spec, wanted)) && o.restartsToCompact(c.Before); {
-	case !refusal.None() && !compacts:
+	// While the image is refused, a stall or a request to compact restarts the server with the recovery image. Rule 9 checks that image.
+	sameSpec := !refusal.None() || isAsWanted(c.Before, &of.Spec, wanted)
+	switch forAgent := o.stalled[pod.GetUID()] || sameSpec && o.restartsToCompact(c.Before); {
+	case !refusal.None() && !forAgent:
 		o.violatef(ruleRefusalStopsNothing, "a Pod was stopped for %s, which is refused: %s", wanted, refusal.Text())
 	case !merged.Agreed, refusal.None() && !record.Covers(release.Version):
 		o.violatef(ruleRefusalStopsNothing, "a Pod was stopped for %s before that was recorded in both places", wanted)

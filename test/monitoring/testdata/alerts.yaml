@@ -76,6 +76,8 @@ tests:
         values: 0x5
       - series: 'kube_chroma_status_condition{namespace="apps", chroma="other", type="DataIntact", status="False", reason="LogIncomplete"}'
         values: 0x5
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="stalled", type="DataIntact", status="False", reason="ServerStalled"}'
+        values: 0x5
     alert_rule_test:
       - eval_time: 0m
         alertname: ChromaDataDamaged
@@ -90,6 +92,23 @@ tests:
               summary: "Data of Chroma apps/empty is damaged or missing: DataMissing"
               description: "See the fix: kubectl chroma explain empty -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromadatadamaged
+  - name: ChromaServerStalled
+    interval: 1m
+    input_series:
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="demo", type="DataIntact", status="False", reason="ServerStalled"}'
+        values: 0x10
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="restarted", type="DataIntact", status="False", reason="ServerStalled"}'
+        values: 0 0 stale
+    alert_rule_test:
+      - {eval_time: 4m, alertname: ChromaServerStalled}
+      - eval_time: 5m
+        alertname: ChromaServerStalled
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: apps, chroma: demo, type: DataIntact, status: "False", reason: ServerStalled}
+            exp_annotations:
+              summary: "Writes to Chroma apps/demo fail"
+              description: "See the fix: kubectl chroma explain demo -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromaserverstalled
   - name: ChromaVolumeAlmostFull
     interval: 1m
     input_series:

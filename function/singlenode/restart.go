@@ -1,0 +1,109 @@
+package singlenode
+
+import (
+	"cmp"
+	"maps"
+	"strings"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/function/protocol"
+)
+
+// The agent changes the data only before a server starts. So the function replaces a running Pod to compact the volume or to repair the log.
+
+// A heldRestart says, as a sentence, why the function keeps the Pod. The zero value: the Pod is replaced, or answers are missing.
+type heldRestart struct {
+	// waits for something that keeps the next server from starting.
+	waits string
+	// noAgent would do the work in the next Pod.
+	noAgent string
+}
+
+// restartForAgent changes a plan that keeps the Pod, if the next Pod's agent has work to do.
+func (a assessment) restartForAgent(plan podPlan) podPlan {
+	return a.restartToRepair(a.restartToCompact(plan))
+}
+
+// restartToRepair the log of a stalled server. The condition DataIntact says what becomes of the agent's request.
+func (a assessment) restartToRepair(plan podPlan) podPlan {
+	if !a.asksForRestart() {
+		return plan
+	}
+	plan, held := a.restart(plan)
+	plan.repair = "The function restarts the server, and the agent repairs the log."
+	if why := cmp.Or(held.waits, held.noAgent); why != "" {
+		plan.repair = "The function cannot restart the server yet. " + why
+	}
+	return plan
+}
+
+// asksForRestart says whether the agent beside the server does. Only the Pod counts: status.volume can have the report of an earlier Pod.
+func (w world) asksForRestart() bool {
+	report := w.lastReport()
+	return report != nil && report.State == chroma.VolumeServerStalled && report.Restart
+}
+
+// restart changes a plan that keeps the Pod, if the next Pod can start with the agent. While the function refuses the image of the spec,
+// the server starts with the recovery image.
+func (a assessment) restart(plan podPlan) (podPlan, heldRestart) {
+	switch next := a.target.candidate; {
+	case plan.policy != protocol.Keep, plan.next != nil, plan.blocked.Level() == finding.Waiting: // Another Pod is on its way.
+		return plan, heldRestart{}
+	case a.settings.Agent.Unavailable():
+		return plan, heldRestart{}
+	case a.settings.Agent.Disabled:
+		return plan, heldRestart{noAgent: "The agent is disabled: set agent.mode to Enabled in the Input of the Composition."}
+	case !hasAgent(a.pod):
+		return plan, heldRestart{noAgent: "The server runs without the agent. The condition DataIntact says why."}
+	case reportOf(a.pod) == nil, a.record.attempt.Pending():
+		return plan, heldRestart{waits: "The Pod is still starting."}
+	case !plan.blocked.None(), !next.allowed(), a.record.Unknown, !a.invalidPod.None(), a.target.refusedSpec.Attempts > 0:
+		return plan, heldRestart{waits: "The server could not start again. The condition UpgradeBlocked says why."}
+	case !a.record.agreed, !a.record.covers(next):
+		return plan, heldRestart{waits: a.recording(next).Text()}
+	}
+	return a.restartIfPossible(plan)
+}
+
+// restartIfPossible asks the cluster whether the next Pod would start, with the agent.
+func (a assessment) restartIfPossible(plan podPlan) (podPlan, heldRestart) {
+	next, questions := a.target.candidate, a.askForAgent()
+	questions[askNode] = askForNode(a.pod.Spec.NodeName)
+	obstacle := finding.First(a.missing(a.blueprint.spec, questions), a.withoutAccess(), a.lostNode(a.pod.Spec.NodeName))
+	maps.Copy(questions, plan.questions)
+	plan.questions, plan.ttl = questions, min(plan.ttl, ttlWaiting)
+	if !a.answered(questions) {
+		return plan, heldRestart{}
+	}
+	if !obstacle.None() {
+		return plan, heldRestart{waits: obstacle.With(a.facts()).Text()}
+	}
+	agent, without := a.planAgent(next)
+	switch refusal := a.judgePod(podPlan{next: &next, agent: agent}); {
+	case agent.Image == "":
+		return plan, heldRestart{noAgent: "The next Pod would have no agent. " + without.Message}
+	case refusal.Message != "":
+		return plan, heldRestart{waits: "The API server would refuse the next Pod: " + refusal.Message}
+	}
+	plan.server = finding.New(finding.PodTerminating, nil)
+	return a.remove(plan), heldRestart{}
+}
+
+// stallFinding adds to the report of a stalled server what happens next. Other findings are unchanged.
+func (a assessment) stallFinding(found finding.Finding, plan podPlan) finding.Finding {
+	if found.Reason != finding.ServerStalled {
+		return found
+	}
+	next := plan.repair
+	switch report := a.lastReport(); {
+	case next != "":
+	case report != nil && !report.Restart && plan.policy == protocol.Keep:
+		next = "The agent asks for a restart only once, so the function keeps the server."
+		found = found.With(finding.Facts{"kept-server": a.chroma.GetName()})
+	default:
+		next = "The agent repairs the log before the next server starts."
+	}
+	found.Detail = strings.TrimSpace(finding.Finding{Detail: found.Detail}.Text() + " " + next)
+	return found
+}

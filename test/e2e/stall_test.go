@@ -1,0 +1,61 @@
+//go:build e2e && linux
+
+package e2e
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/function-chroma/function-chroma/test/server/client"
+)
+
+// TestStalledServerRecovers after an entry that Chroma cannot apply. Without spec.access, no proxy refuses the request.
+func TestStalledServerRecovers(t *testing.T) {
+	overlap(t)
+	s := newScene(t, 1)
+	s.apply(manifest("demo", "1.5.9", nil))
+	s.waitReady("demo", "1.5.9")
+	s.write("demo")
+	server, stalled := s.server("demo"), s.pod("demo").UID
+	collection, err := server.Collection(s.Context(), "books")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var acknowledged []string
+	for i := range records {
+		acknowledged = append(acknowledged, fmt.Sprintf("id-%d", i))
+	}
+	bad := client.Records{IDs: []string{"id-0"}, Metadatas: []map[string]any{{"chroma:document": 7}}}
+	t.Logf("the answer to the update: %v", server.Update(s.Context(), collection.ID, bad))
+
+	next := records
+	took := s.wait("a write to the next server", 5*time.Minute, func() (string, bool) {
+		pod, one := s.pod("demo"), client.Records{IDs: []string{fmt.Sprintf("id-%d", next)}, Embeddings: [][]float32{embedding(next)}}
+		next++
+		if err := server.Add(s.Context(), collection.ID, one); err != nil {
+			return "writes fail", false
+		}
+		acknowledged = append(acknowledged, one.IDs...)
+		return "the first Pod", pod != nil && pod.UID != stalled
+	})
+	t.Logf("writes work again after %s", took)
+
+	repaired := s.pod("demo").UID
+	message := s.waitCondition("demo", "DataIntact", "True", "Intact")
+	if volume := s.chroma("demo").Status.Volume; volume.Message == "" || !strings.Contains(message, volume.Message) {
+		t.Errorf("want a condition that says what the agent repaired, got %q for %+v", message, volume)
+	}
+	// A write that failed can be in the log all the same, so the server can have more records.
+	got, err := server.Get(s.Context(), collection.ID, client.Selection{IDs: acknowledged})
+	if diff := cmp.Diff(acknowledged, got.IDs, cmpopts.SortSlices(strings.Compare)); err != nil || diff != "" {
+		t.Errorf("acknowledged records: %v, -want, +got:\n%s", err, diff)
+	}
+	if pod := s.pod("demo"); pod == nil || pod.UID != repaired || pod.DeletionTimestamp != nil {
+		t.Error("the server was restarted a second time")
+	}
+}
