@@ -115,8 +115,8 @@ func TestCheckWithoutLockHasNoResult(t *testing.T) {
 // addUser without any permission.
 func (s *store) addUser(key, secret string) {
 	s.Helper()
-	command := exec.CommandContext(s.Context(), s.program, "admin", "--access", storeKey, "--secret", storeSecret, "--endpoint-url", "http://"+s.address,
-		"create-user", "--access", key, "--secret", secret, "--role", "user")
+	command := exec.CommandContext(s.Context(), s.program, "admin", "--access", storeKey, "--secret", storeSecret,
+		"--endpoint-url", "http://"+s.address, "create-user", "--access", key, "--secret", secret, "--role", "user")
 	if output, err := command.CombinedOutput(); err != nil {
 		s.Fatalf("cannot create a user: %v:\n%s", err, output)
 	}
@@ -145,7 +145,8 @@ func TestRefusalOfStoreEndsQuickly(t *testing.T) {
 		"Untrusted":    {change: repository(untrusted.URL + "/backups/demo"), want: "certificate"},
 	} {
 		secret := append(f.store.secret("demo", password), tc.change...)
-		for _, arguments := range [][]string{{"snapshots", "--of=apps/demo"}, {"restore", "--of=demo", "--folder=" + t.TempDir()}, f.arguments(t)} {
+		commands := [][]string{{"snapshots", "--of=apps/demo"}, {"restore", "--of=demo", "--folder=" + t.TempDir()}, f.arguments(t)}
+		for _, arguments := range commands {
 			if tc.backsUp && arguments[0] == "backup" {
 				continue
 			}

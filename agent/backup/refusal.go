@@ -10,7 +10,7 @@ import (
 // mostRefusals of one request take about three seconds. A new key can need that long to reach all servers of a store.
 const mostRefusals = 3
 
-// refusal matches the causes that only a change of the Secret or the store fixes. restic repeats such a request for a quarter of an hour, and
+// refusal matches the causes that only a change of the Secret or the store fixes. restic repeats such a request for 15 minutes, and
 // prints only the store's text, not its code. Unknown causes count as passing.
 var refusal = regexp.MustCompile(`(?i)` + strings.Join([]string{
 	`access ?key`, `signature we calculated`, `SignatureDoesNotMatch`, `access ?denied`, `forbidden`, `unauthorized`,

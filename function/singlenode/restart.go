@@ -10,7 +10,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/protocol"
 )
 
-// The agent changes the data only before a server starts. So the function replaces a running Pod to compact the volume or to repair the log.
+// The agent changes the data only before a server starts. So the function replaces a Pod to compact the volume or to repair the log.
 
 // A heldRestart says, as a sentence, why the function keeps the Pod. The zero value: the Pod is replaced, or answers are missing.
 type heldRestart struct {

@@ -129,7 +129,8 @@ same permissions as the real change.
 - With ` + "`spec.access`, `check` and `history`" + ` read a token from its Secret. Without this permission, ` + "`history`" + ` fails.
 - ` + "`status`, `check` and `report`" + ` read the Secrets with the tokens to find invalid entries. Where limited tokens exist, the agent shows only totals without a token.
 - ` + "`token create` and `token revoke`" + ` ask the Pods through ` + "`pods/proxy`. With `spec.access.allowFrom`, they need `pods/portforward`" + ` instead.
-  They patch an annotation of the Pods, so that the kubelet updates the tokens at once. They list the Chromas to name those with the same Secret.
+  They patch an annotation of the Pods, so that the kubelet updates the tokens at once.
+  They list the Chromas to name those with the same Secret.
 - ` + "`status`" + ` reads the progress of a check or a restore from the log of the agent, through ` + "`pods/log`" + `.
 - ` + "`compact` needs `cronjobs` only with `spec.backup`." + `
 - With ` + "`spec.gateway`" + `, ` + "`restart`, `repair`, `compact` and `upgrade`" + ` need to get ` + "`deployments`" + `.

@@ -41,9 +41,12 @@ func TestRestoredChromaHasSameTokens(t *testing.T) {
 				}
 			})
 			got := fixture.Run(t, server, "", strings.Fields("restore --as past -n default "+tc.args)...)
-			writes, past := server.Changes(), chroma.Chroma{}
-			if got.Code != exit.Fine || !strings.Contains(got.Err, tc.note) || json.Unmarshal([]byte(writes[len(writes)-1].Body), &past) != nil {
+			if got.Code != exit.Fine || !strings.Contains(got.Err, tc.note) {
 				t.Fatalf("want a new Chroma and %q, got:\n%s", tc.note, got)
+			}
+			writes, past := server.Changes(), chroma.Chroma{}
+			if err := json.Unmarshal([]byte(writes[len(writes)-1].Body), &past); err != nil {
+				t.Fatal(err)
 			}
 			if diff := cmp.Diff(tc.want, past.Spec.Access); diff != "" {
 				t.Errorf("spec.access: -want, +got:\n%s", diff)

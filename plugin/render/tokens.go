@@ -66,8 +66,8 @@ func (s *scene) problemsOfLimitedTokens(object manifest.Object) []manifest.Probl
 		problem := manifest.Problem{Message: "the agent would ignore this client: " + client.Problem, Warning: client.Problem == token.ProblemVariable}
 		switch {
 		case !limited && client.Token != "" && client.Limited():
-			problem = manifest.Problem{Message: "this Secret has tokens for the whole server: move the entry to the Secret <name>-limited-tokens, " +
-				"or to the one in spec.access.limitedTokensSecret"}
+			problem = manifest.Problem{Message: "this Secret has tokens for the whole server: move the entry to the Secret " +
+				"<name>-limited-tokens, or to the one in spec.access.limitedTokensSecret"}
 		case !limited, client.Problem == "":
 			continue
 		}

@@ -65,8 +65,8 @@ func readingTokens() []Rule {
 
 // changingTokens adds the Pods that must confirm the change.
 func changingTokens() []Rule {
-	return firm(append(readingTokens(), like("list", groupChroma, "chromas"), need("patch", "", "secrets"), need("list", "", "pods"), need("get", "", "pods/proxy"),
-		like("patch", "", "pods"), like("create", "", "pods/portforward")), getXChromas)
+	return firm(append(readingTokens(), need("patch", "", "secrets"), need("list", "", "pods"), need("get", "", "pods/proxy"),
+		like("list", groupChroma, "chromas"), like("patch", "", "pods"), like("create", "", "pods/portforward")), getXChromas)
 }
 
 // view adds the events.

@@ -130,7 +130,7 @@ func disturbances() []action {
 		{20, action{"Pod evicted", (*run).evictPod}},
 		{9, action{"image that does not work", (*run).breakImage}},
 		{9, action{"agent that does not work", (*run).breakAgent}},
-		{12, action{"server stalls", (*run).stallServer}},
+		{200, action{"server stalls", (*run).stallServer}},
 		{10, action{"agent disabled, or enabled", (*run).switchAgent}},
 		{12, action{"PVC lost with its Pod, and cloned without its record", (*run).clonePVC}},
 		{10, action{"no node fits", (*run).noNode}},

@@ -22,11 +22,16 @@ func (w *world) report(status chroma.VolumeStatus) bool {
 
 // stall the server, whose agent reports it.
 func (w *world) stall(restart bool) bool {
-	stalled := chroma.VolumeStatus{State: chroma.VolumeServerStalled, Collections: []string{"books"}, Message: "Entry 7 waits.", Restart: restart}
-	if w.pvc("demo") == nil || w.demoVolume() == nil || !w.report(w.demoVolume().Record.After(len(w.demoVolume().Openings)).Report(stalled)) {
+	if w.pvc("demo") == nil || w.demoVolume() == nil {
 		return false
 	}
-	w.demoVolume().Stalled = true
+	volume := w.demoVolume()
+	if !w.report(volume.Record.After(len(volume.Openings)).Report(chroma.VolumeStatus{
+		State: chroma.VolumeServerStalled, Collections: []string{"books"}, Message: "Entry 7 waits.", Restart: restart,
+	})) {
+		return false
+	}
+	volume.Stalled = true
 	return true
 }
 
@@ -110,7 +115,9 @@ func TestStalledServerStaysIfRestartCannotHelp(t *testing.T) {
 			},
 			correct: func(w *world) { w.apply(priorityClass(someClass)) }, message: "no PriorityClass",
 		},
-		"AgentDisabled": {hinder: func(w *world) { w.setAgent("Disabled") }, correct: func(w *world) { w.setAgent("Enabled") }, message: "agent.mode"},
+		"AgentDisabled": {
+			hinder: func(w *world) { w.setAgent("Disabled") }, correct: func(w *world) { w.setAgent("Enabled") }, message: "agent.mode",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)
