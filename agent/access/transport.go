@@ -13,6 +13,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/function-chroma/function-chroma/agent/access/harm"
 )
 
 // ErrLeft says that a client disconnected before it had sent its request.
@@ -23,7 +25,7 @@ var errNotConnected = errors.New("cannot connect to the server")
 // statusLeft is the status in the log when a client disconnects before the response. nginx uses the same.
 const statusLeft = 499
 
-// NewForwarder to a server. It removes some headers, and answers a failed request with a function.
+// NewForwarder to a server. It removes some headers, refuses harmful bodies, and answers a failed request with a function.
 func NewForwarder(server *url.URL, transport http.RoundTripper, failed func(http.ResponseWriter, error), without ...string) *httputil.ReverseProxy {
 	// With a key for idempotency, http.Transport would send a write again after a lost connection. Chroma does not read the key.
 	without = slices.Concat(without, []string{"Upgrade", "Connection", "Idempotency-Key", "X-Idempotency-Key"})
@@ -34,12 +36,17 @@ func NewForwarder(server *url.URL, transport http.RoundTripper, failed func(http
 				request.Out.Header.Del(header)
 			}
 			if request.Out.Body != nil {
-				request.Out.Body = &clientBody{ReadCloser: request.Out.Body}
+				guarded := harm.Guard(request.Out.Method, request.Out.URL.EscapedPath(), request.Out.Body)
+				request.Out.Body = &clientBody{Reader: guarded, Closer: request.Out.Body}
 			}
 		},
 		Transport:  transport,
 		BufferPool: &buffers{},
 		ErrorHandler: func(response http.ResponseWriter, request *http.Request, err error) {
+			if harmful, found := errors.AsType[harm.Error](err); found {
+				Refuse(response, http.StatusBadRequest, harmful.Error())
+				return
+			}
 			if request.Context().Err() != nil || errors.Is(err, ErrLeft) {
 				response.WriteHeader(statusLeft)
 				return
@@ -114,7 +121,8 @@ func (c serverConnection) Close() error {
 // A clientBody marks its errors as those of the client, and stays at its end. http.Transport reads once more after the last byte. By then,
 // the response can have closed the body, and that error would interrupt the response.
 type clientBody struct {
-	io.ReadCloser
+	io.Reader
+	io.Closer
 
 	ended bool
 }
@@ -123,7 +131,7 @@ func (b *clientBody) Read(part []byte) (int, error) {
 	if b.ended {
 		return 0, io.EOF
 	}
-	n, err := b.ReadCloser.Read(part)
+	n, err := b.Reader.Read(part)
 	if b.ended = errors.Is(err, io.EOF); err != nil && !b.ended {
 		err = errors.Join(ErrLeft, err)
 	}

@@ -142,13 +142,13 @@ func TestWriteIsSentOnce(t *testing.T) {
 }
 
 func TestClientBodyStaysAtItsEnd(t *testing.T) {
-	body := &clientBody{ReadCloser: http.NoBody}
+	body := &clientBody{Reader: http.NoBody}
 	io.ReadAll(body)
-	body.ReadCloser = io.NopCloser(iotest.ErrReader(http.ErrBodyReadAfterClose))
+	body.Reader = iotest.ErrReader(http.ErrBodyReadAfterClose)
 	if _, err := body.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
 		t.Errorf("want io.EOF, got %v", err)
 	}
-	if _, err := (&clientBody{ReadCloser: body.ReadCloser}).Read(make([]byte, 1)); !errors.Is(err, ErrLeft) {
+	if _, err := (&clientBody{Reader: body.Reader}).Read(make([]byte, 1)); !errors.Is(err, ErrLeft) {
 		t.Errorf("before the end: want %v, got %v", ErrLeft, err)
 	}
 }

@@ -65,7 +65,7 @@ func (h *holder) deliver(e *exchange) (*http.Response, error) {
 		case result == answered:
 			return response, nil
 		case e.request.Context().Err() != nil, errors.Is(err, access.ErrLeft):
-			return nil, access.ErrLeft
+			return nil, errors.Join(access.ErrLeft, err) // The error can say that the body is harmful.
 		}
 		h.server.markAway()
 		if result == unanswered {

@@ -1,0 +1,215 @@
+package harm
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// inParts returns at most size bytes with each read.
+type inParts struct {
+	io.Reader
+
+	size int
+}
+
+func (p inParts) Read(part []byte) (int, error) { return p.Reader.Read(part[:min(len(part), p.size)]) }
+
+// harmOf a body. A harmless body must pass unchanged, and a harmful one must not be JSON anymore.
+func harmOf(t *testing.T, request, body string, size int) string {
+	t.Helper()
+	method, path, _ := strings.Cut(request, " ")
+	passed, err := io.ReadAll(Guard(method, path, inParts{strings.NewReader(body), size}))
+	found, harmful := errors.AsType[Error](err)
+	if harmful && json.Valid(passed) || !harmful && string(passed) != body {
+		t.Errorf("%v: the server got %.100q", err, passed)
+	}
+	return string(found)
+}
+
+func repeated(format string, count int) string {
+	items := make([]string, count)
+	for i := range items {
+		items[i] = fmt.Sprintf(format, i)
+	}
+	return strings.Join(items, ",")
+}
+
+type example struct{ request, body, want string }
+
+func examples() map[string]example {
+	const update, create = "POST /c/update", "POST /collections"
+	const document, neighbors = `The key "chroma:document" in metadatas[0] is not a string`, "max_neighbors is 0"
+	with := func(metadata string) string { return `{"ids":["a"],"metadatas":[{` + metadata + `}]}` }
+	const index = `{"float_list":{"vector_index":{"config":{"hnsw":{"max_neighbors":0}}}}}`
+	return map[string]example{
+		"Number":           {update, with(`"chroma:document":7`), document},
+		"Null":             {"POST /c/upsert", with(`"chroma:document" : null `) + "\n\n", document},
+		"List":             {"POST //add", with(`"chroma:document":["a"]`), document},
+		"String":           {update, with(`"chroma:document":"7"`), ""},
+		"Escapes":          {update, `{"m\u0065tadatas":[{"a\\":"\\\"","chroma\u003Adocument":true}]}`, document},
+		"LastKeyInvalid":   {update, with(`"chroma:document":"a","chroma:document":7`), document},
+		"LastKeyValid":     {update, with(`"chroma:document":7,"chroma:document":"a"`), ""},
+		"DocumentBefore":   {update, `{"documents":["a"],"metadatas":[{"chroma:document":7}]}`, ""},
+		"DocumentAfter":    {update, `{"metadatas":[{"chroma:document":7}],"documents":[""]}`, ""},
+		"DocumentOfOther":  {update, `{"metadatas":[null,{"chroma:document":7}],"documents":["a",null]}`, "metadatas[1]"},
+		"LateRecord":       {update, `{"metadatas":[` + strings.Repeat("{},", mostRemembered) + `{"chroma:document":7}]}`, "metadatas[32768]"},
+		"FieldsAsList":     {update, `[["a"],[[1,2]],null,null,[{"chroma:document":7}]]`, document},
+		"AfterDeepField":   {update, `{"a":[[[[[[[[[{"b":"]"},1]]]]]]]]],"metadatas":[{"chroma:document":7}]}`, document},
+		"InText":           {update, `{"documents":["\"metadatas\":[{\"chroma:document\":7}]"],"metadatas":[{"a":"chroma:document"}]}`, ""},
+		"InUnknownField":   {update, `{"other":{"metadatas":[{"chroma:document":7}]}}`, ""},
+		"OtherKeys":        {update, with(`"chroma:uri":7,"Chroma:Document":7,"chroma:document` + strings.Repeat(" ", 200) + `":7`), ""},
+		"Query":            {"POST /c/query", with(`"chroma:document":7`), ""},
+		"MostOfAll":        {update, with(repeated(`"%d":1`, mostValues) + `,"a":[` + repeated("%d", mostElements) + "]"), ""},
+		"Values":           {update, with(repeated(`"%d":1`, mostValues+1)), "has 5460 values"},
+		"Elements":         {update, with(`"a":[` + repeated("%d", mostElements) + `],"b":["c"]`), "has 5462 elements"},
+		"Keys":             {update, with(repeated(`"%d":null`, mostKeys+1)), "has 32764 keys"},
+		"ManyRecords":      {update, `{"metadatas":[` + repeated(`{"a":1,"b":[%d]}`, 6000) + "]}", ""},
+		"EmptyVector":      {update, `{"embeddings":[[1],null,[ ]]}`, "embeddings[2] is empty"},
+		"EmptyBase64":      {update, `{"embeddings":["AACAPw==",""]}`, "embeddings[1] is empty"},
+		"NoVectors":        {update, `{"ids":[],"embeddings":[]}`, ""},
+		"Configuration":    {create, `{"configuration":{"hnsw":{"max_neighbors":0}}}`, "configuration.hnsw." + neighbors},
+		"NewConfiguration": {"PUT /c", `{"new_configuration":{"hnsw":{"max_neighbors":0}}}`, neighbors},
+		"Metadata":         {create, `{"metadata":{"hnsw:M":100001}}`, "metadata.hnsw:M is 100001"},
+		"Schema":           {create, `{"schema":{"keys":{"#embedding":` + index + `}}}`, neighbors},
+		"SchemaDefaults":   {create, `{"schema":{"defaults":` + index + `}}`, neighbors},
+		"EarlierNames":     {create, `{"schema":{"key_overrides":{"#embedding":{"#float_list":{"$vector_index":[]}}}}}`, "is a list"},
+		"SettingsAsList":   {create, `{"configuration":{"hnsw":[null,null,null,0]}}`, "configuration.hnsw is a list"},
+		"CreationAsList":   {create, `["a",null,null,{"hnsw:M":0}]`, "The body is a list"},
+		"UsualSettings":    {create, `{"metadata":{"hnsw:M":1,"max_neighbors":0,"a":[1]},"configuration":{"hnsw":{"max_neighbors":null}}}`, ""},
+	}
+}
+
+func TestGuard(t *testing.T) {
+	for name, test := range examples() {
+		t.Run(name, func(t *testing.T) {
+			for _, size := range []int{1, 7, 1 << 20} {
+				if got := harmOf(t, test.request, test.body, size); !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
+					t.Errorf("in parts of %d bytes: want %q, got %q", size, test.want, got)
+				}
+			}
+		})
+	}
+}
+
+// seen has the path and the first byte of each token.
+type seen []string
+
+func (s *seen) add(path []step, first byte) {
+	line := string(first)
+	for _, step := range path {
+		line += fmt.Sprintf(" %d %q", step.index, step.key)
+	}
+	*s = append(*s, line)
+}
+
+func (s *seen) see(path []step, token []byte) bool { s.add(path, token[0]); return false }
+func (*seen) harm() error                          { return nil }
+
+// decode a value of valid JSON with encoding/json.
+func (s *seen) decode(body string, decoder *json.Decoder, path []step) {
+	next := func() (token json.Token, raw string) {
+		from := decoder.InputOffset()
+		token, _ = decoder.Token()
+		return token, strings.TrimLeft(body[from:decoder.InputOffset()], ",: \t\r\n")
+	}
+	add := func() json.Token {
+		token, raw := next()
+		if len(path) <= deepest {
+			s.add(path, raw[0])
+		}
+		return token
+	}
+	bracket, opens := add().(json.Delim)
+	if !opens {
+		return
+	}
+	for i := 0; decoder.More(); i++ {
+		at := step{index: i}
+		if bracket == '{' {
+			if key, raw := next(); len(raw) < longestToken {
+				at.key = key.(string)
+			}
+		}
+		s.decode(body, decoder, append(slices.Clone(path), at))
+	}
+	add()
+}
+
+// FuzzScanner compares the tokens and the verdict with those of encoding/json. No other input may cause a panic.
+func FuzzScanner(f *testing.F) {
+	for _, test := range examples() {
+		if len(test.body) < 1000 {
+			f.Add(test.body, uint8(3))
+		}
+	}
+	f.Fuzz(func(t *testing.T, body string, size uint8) {
+		harmOf(t, "PUT /c", body, int(size)+1)
+		harmful := harmOf(t, "POST /add", body, int(size)+1) != ""
+		if !json.Valid([]byte(body)) || !utf8.ValidString(body) || !strings.ContainsAny(strings.TrimSpace(body)[:1], "{[") {
+			return
+		}
+		var want, got seen
+		decoder := json.NewDecoder(strings.NewReader(body))
+		decoder.UseNumber()
+		want.decode(body, decoder, nil)
+		io.Copy(io.Discard, &guarded{body: inParts{strings.NewReader(body), int(size) + 1}, scanner: scanner{rules: &got}})
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("-encoding/json, +scanner:\n%s", diff)
+		}
+		if want, accepted := harmByDecoding(body); accepted && want != harmful {
+			t.Errorf("harmful: want %t, got %t", want, harmful)
+		}
+	})
+}
+
+// harmByDecoding a short body with records, if Chroma accepts its form.
+func harmByDecoding(body string) (harmful, accepted bool) {
+	var (
+		vectors   [][]*float64
+		documents []*string
+		metadatas []map[string]any
+	)
+	fields := map[string]any{"embeddings": &vectors, "documents": &documents, "metadatas": &metadatas}
+	decoder := json.NewDecoder(strings.NewReader(body))
+	if first, _ := decoder.Token(); first != json.Delim('{') || len(body) > mostValues {
+		return false, false
+	}
+	for decoder.More() {
+		key, _ := decoder.Token()
+		into, known := fields[key.(string)]
+		if !known {
+			into = &json.RawMessage{}
+		}
+		if fields[key.(string)] = nil; decoder.Decode(into) != nil { // A repeated field fails.
+			return false, false
+		}
+	}
+	for i, metadata := range metadatas {
+		value, exists := metadata[documentKey]
+		_, isString := value.(string)
+		harmful = harmful || exists && !isString && (i >= len(documents) || documents[i] == nil)
+	}
+	return harmful || slices.ContainsFunc(vectors, func(vector []*float64) bool { return vector != nil && len(vector) == 0 }), true
+}
+
+// BenchmarkGuard reads 5,000 records with 384 dimensions, a document and metadata.
+func BenchmarkGuard(b *testing.B) {
+	body := fmt.Appendf(nil, `{"ids":[%s],"embeddings":[%s],"documents":[%s],"metadatas":[%s]}`,
+		repeated(`"%d"`, 5000), repeated("["+strings.Repeat("-0.012345678,", 383)+"%d]", 5000),
+		repeated(`"`+strings.Repeat(`A line with a \"word\" in it.\n`, 30)+`%d"`, 5000), repeated(`{"source":"a.pdf","page":%d}`, 5000))
+	b.SetBytes(int64(len(body)))
+	for b.Loop() {
+		if _, err := io.Copy(io.Discard, Guard("POST", "/add", bytes.NewReader(body))); err != nil {
+			b.Fatal(err)
+		}
+	}
+}
