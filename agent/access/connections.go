@@ -23,22 +23,33 @@ const (
 type connections struct {
 	mutex           sync.Mutex
 	unauthenticated []opened
-	authenticated   map[net.Conn]bool
+	authenticated   map[*clientConnection]bool
 	// most authenticated connections.
 	most       int
 	lastClosed time.Time
+	// reserved memory of large headers.
+	reserved    map[*clientConnection]int64
+	reservedSum int64
+}
+
+func newConnections(most int) *connections {
+	return &connections{authenticated: map[*clientConnection]bool{}, reserved: map[*clientConnection]int64{}, most: most}
 }
 
 // An opened connection.
 type opened struct {
-	net.Conn
+	*clientConnection
 
 	since time.Time
 }
 
 // changed is called by the server before it accepts the next connection.
-func (c *connections) changed(connection net.Conn, state http.ConnState) {
-	if state == http.StateNew {
+func (c *connections) changed(accepted net.Conn, state http.ConnState) {
+	connection, isHTTP1 := clientOf(accepted)
+	if isHTTP1 {
+		connection.changed(state)
+	}
+	if isHTTP1 && state == http.StateNew {
 		for !c.add(connection) {
 			time.Sleep(shortest / 10)
 		}
@@ -60,7 +71,7 @@ func (c *connections) noneFor(duration time.Duration) bool {
 }
 
 // add an unauthenticated connection. It must wait if the oldest one had too little time.
-func (c *connections) add(connection net.Conn) bool {
+func (c *connections) add(connection *clientConnection) bool {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if len(c.unauthenticated) == mostUnauthenticated {
@@ -69,18 +80,18 @@ func (c *connections) add(connection net.Conn) bool {
 			return false
 		}
 		c.unauthenticated = c.unauthenticated[1:]
-		go oldest.Close() // With TLS, it can take seconds.
+		oldest.abort()
 	}
 	c.unauthenticated = append(c.unauthenticated, opened{connection, time.Now()})
 	return true
 }
 
-func (c *connections) remove(connection net.Conn) {
-	c.unauthenticated = slices.DeleteFunc(c.unauthenticated, func(o opened) bool { return o.Conn == connection })
+func (c *connections) remove(connection *clientConnection) {
+	c.unauthenticated = slices.DeleteFunc(c.unauthenticated, func(o opened) bool { return o.clientConnection == connection })
 }
 
 // admit a connection with a valid token, unless there are too many.
-func (c *connections) admit(connection net.Conn) bool {
+func (c *connections) admit(connection *clientConnection) bool {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if c.authenticated[connection] {
@@ -90,19 +101,36 @@ func (c *connections) admit(connection net.Conn) bool {
 		return false
 	}
 	c.authenticated[connection] = true
+	connection.admitted.send()
 	c.remove(connection)
 	return true
 }
 
-type admission struct{}
+// clientOf a connection that a server has accepted.
+func clientOf(accepted net.Conn) (_ *clientConnection, isHTTP1 bool) {
+	if connection, ok := accepted.(*http2Connection); ok {
+		return connection.clientConnection, false
+	}
+	connection, ok := accepted.(*clientConnection)
+	return connection, ok
+}
+
+type connectionKey struct{}
 
 // remember a connection in the context of its requests.
-func (c *connections) remember(ctx context.Context, connection net.Conn) context.Context {
-	return context.WithValue(ctx, admission{}, func() bool { return c.admit(connection) })
+func remember(ctx context.Context, accepted net.Conn) context.Context {
+	connection, _ := clientOf(accepted)
+	return context.WithValue(ctx, connectionKey{}, connection)
+}
+
+// connectionOf a request. It is nil unless a Server has read the request.
+func connectionOf(request *http.Request) *clientConnection {
+	connection, _ := request.Context().Value(connectionKey{}).(*clientConnection)
+	return connection
 }
 
 // admitted says whether the connection of a request with a valid token can stay.
 func admitted(request *http.Request) bool {
-	admit, ok := request.Context().Value(admission{}).(func() bool)
-	return ok && admit()
+	connection := connectionOf(request)
+	return connection != nil && connection.all.admit(connection)
 }

@@ -94,7 +94,7 @@ func (g gate) serve(response http.ResponseWriter, request *http.Request, isProbe
 	// Browsers send no token when they ask whether a page may call the server. Chroma answers this itself.
 	preflight := request.Method == http.MethodOptions && request.Header.Get("Access-Control-Request-Method") != "" && request.ContentLength == 0
 	switch {
-	case g.tokens != nil && !canonical(path):
+	case !canonical(path) && (!found || client.Limited() || client.ReadOnly): // The path decides nothing for other clients.
 		Refuse(response, http.StatusBadRequest, "The path must not have empty segments, dots or encoded slashes.")
 	case preflight && g.tokens != nil, isProbe && !found:
 		g.anonymous.ServeHTTP(response, request)

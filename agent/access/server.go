@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"net"
 	"net/http"
 	"time"
@@ -29,44 +30,62 @@ type Server struct {
 
 // Serve clients until the context ends, and then finish open requests, as Chroma does.
 func (s Server) Serve(ctx context.Context, listener net.Listener, handler http.Handler) error {
-	limited := &connections{authenticated: map[net.Conn]bool{}, most: cmp.Or(s.MostConnections, mostAuthenticated)}
-	server := &http.Server{
-		Handler: http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
-			handler.ServeHTTP(closing{ResponseWriter: response, stopped: ctx.Err}, request)
-		}),
-		ReadHeaderTimeout: slowest, IdleTimeout: 5 * time.Minute, MaxHeaderBytes: 4 << 10,
-		ConnState: limited.changed, ConnContext: limited.remember,
-		Protocols: &http.Protocols{}, // HTTP/2 lets a client take much more memory for each connection.
-	}
-	server.Protocols.SetHTTP1(true)
-	finished := make(chan error, 1)
+	all := newConnections(cmp.Or(s.MostConnections, mostAuthenticated))
+	serve := http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
+		handler.ServeHTTP(closing{ResponseWriter: response, closes: func() bool {
+			// Without a token, HTTP/2 serves one request.
+			return ctx.Err() != nil || request.ProtoMajor == 2 && !connectionOf(request).isAdmitted()
+		}}, request)
+	})
+	toHTTP2 := handover{Listener: listener, next: make(chan net.Conn), closed: newSignal()}
+	defer toHTTP2.Close()
+	http1, http2 := newServer(toHTTP2.before(serve), all), newServer(limitingStreams(serve, all.most), all)
+	http1.Protocols.SetHTTP1(true)
+	useHTTP2(http2)
+	finished := make(chan error, 2)
 	context.AfterFunc(ctx, func() {
-		for began := time.Now(); time.Since(began) < s.Drain && (time.Since(began) < untilUnrouted || !limited.noneFor(untilUnrouted)); {
+		for began := time.Now(); time.Since(began) < s.Drain && (time.Since(began) < untilUnrouted || !all.noneFor(untilUnrouted)); {
 			time.Sleep(50 * time.Millisecond)
 		}
-		finished <- server.Shutdown(context.WithoutCancel(ctx))
+		go func() { finished <- http2.Shutdown(context.WithoutCancel(ctx)) }()
+		finished <- http1.Shutdown(context.WithoutCancel(ctx))
 	})
-	serve := server.Serve
-	if s.Certificate != "" {
-		current := Certificates(s.Certificate)
-		server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return current() }}
-		serve = func(listener net.Listener) error { return server.ServeTLS(listener, "", "") }
+	go func() { _ = http2.Serve(toHTTP2) }() // Its listener fails only when it is closed.
+	if err := http1.Serve(clientListener{Listener: listener, secure: s.secure(), all: all}); !errors.Is(err, http.ErrServerClosed) {
+		return fmt.Errorf("cannot serve clients: %w", err)
 	}
-	if err := serve(listener); !errors.Is(err, http.ErrServerClosed) {
-		return err
-	}
-	return <-finished
+	return errors.Join(<-finished, <-finished)
 }
 
-// closing tells a client with a response that the server stops. The client sends its next request on a new connection.
+func newServer(handler http.Handler, all *connections) *http.Server {
+	return &http.Server{
+		Handler: handler, ReadHeaderTimeout: slowest, IdleTimeout: 5 * time.Minute, MaxHeaderBytes: largestHeaders,
+		ConnState: all.changed, ConnContext: remember, Protocols: &http.Protocols{},
+	}
+}
+
+// secure is nil without a certificate.
+func (s Server) secure() *tls.Config {
+	if s.Certificate == "" {
+		return nil
+	}
+	current := Certificates(s.Certificate)
+	return &tls.Config{
+		MinVersion: tls.VersionTLS12, GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return current() },
+		// A client that speaks both gets HTTP/1.1: its connections spread over the gateways, and a browser's preflight closes none.
+		NextProtos: []string{"http/1.1", "h2"},
+	}
+}
+
+// closing tells a client with a response that its connection ends. The client sends its next request on a new connection.
 type closing struct {
 	http.ResponseWriter
 
-	stopped func() error
+	closes func() bool
 }
 
 func (c closing) WriteHeader(status int) {
-	if c.stopped() != nil {
+	if c.closes() {
 		c.Header().Set("Connection", "close")
 	}
 	c.ResponseWriter.WriteHeader(status)

@@ -32,6 +32,7 @@ func NewForwarder(server *url.URL, transport http.RoundTripper, failed func(http
 	return &httputil.ReverseProxy{
 		Rewrite: func(request *httputil.ProxyRequest) {
 			request.SetURL(server)
+			request.Out.URL.RawQuery = request.In.URL.RawQuery // Go drops what it cannot parse. Only Chroma reads the query.
 			for _, header := range without {
 				request.Out.Header.Del(header)
 			}
@@ -92,8 +93,7 @@ func newServerConnection(dialed net.Conn, err error) (net.Conn, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errNotConnected, err)
 	}
-	closed := make(chan struct{})
-	return serverConnection{Conn: dialed, closed: closed, markClosed: sync.OnceFunc(func() { close(closed) })}, nil
+	return serverConnection{Conn: dialed, closed: newSignal()}, nil
 }
 
 // A serverConnection reports a failed write only after the response was read. Chroma answers a request that is too large, and closes the
@@ -101,20 +101,19 @@ func newServerConnection(dialed net.Conn, err error) (net.Conn, error) {
 type serverConnection struct {
 	net.Conn
 
-	closed     <-chan struct{}
-	markClosed func()
+	closed signal
 }
 
 func (c serverConnection) Write(part []byte) (int, error) {
 	n, err := c.Conn.Write(part)
 	if err != nil {
-		<-c.closed
+		<-c.closed.done
 	}
 	return n, err
 }
 
 func (c serverConnection) Close() error {
-	c.markClosed()
+	c.closed.send()
 	return c.Conn.Close() //nolint:wrapcheck // It is the error of the connection.
 }
 

@@ -37,7 +37,9 @@ func endingStalls(next http.Handler, longest time.Duration) http.Handler {
 	return http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
 		if request.ContentLength != 0 {
 			request = request.WithContext(request.Context()) // The server needs its own body afterwards.
-			request.Body = timedBody{ReadCloser: request.Body, connection: http.NewResponseController(response), longest: longest}
+			request.Body = timedBody{
+				ReadCloser: request.Body, connection: http.NewResponseController(response), longest: longest, isStream: request.ProtoMajor == 2,
+			}
 		}
 		next.ServeHTTP(response, request)
 	})
@@ -49,11 +51,16 @@ type timedBody struct {
 
 	connection *http.ResponseController
 	longest    time.Duration
+	// isStream of HTTP/2, whose deadline also ends a body that waits for the server.
+	isStream bool
 }
 
 func (b timedBody) Read(part []byte) (int, error) {
 	_ = b.connection.SetReadDeadline(time.Now().Add(b.longest)) // The read fails too.
-	return b.ReadCloser.Read(part)                              //nolint:wrapcheck // It is the error of the client.
+	if b.isStream {
+		defer func() { _ = b.connection.SetReadDeadline(time.Time{}) }()
+	}
+	return b.ReadCloser.Read(part) //nolint:wrapcheck // It is the error of the client.
 }
 
 // largestPart of a body. A client that announces a large body and stalls takes only what it has sent.

@@ -3,6 +3,7 @@ package gateway
 import (
 	"context"
 	"crypto/tls"
+	"encoding/json"
 	"io"
 	"log/slog"
 	"net/http"
@@ -107,6 +108,9 @@ func (m message) send(ctx context.Context, via *http.Transport, address string) 
 	}
 	defer response.Body.Close()
 	body, _ := io.ReadAll(response.Body)
+	if value := any(nil); json.Unmarshal(body, &value) == nil { // Chroma writes the keys of a schema in any order.
+		body, _ = json.Marshal(value)
+	}
 	return reply{Status: response.StatusCode, Type: response.Header.Get("Content-Type"), Body: string(body)}
 }
 
