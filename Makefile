@@ -228,6 +228,16 @@ trial-power: ## Cut the power of Chroma servers on Linux as root: FAILURES=20 CH
 histories: ## Test repairs, compactions, erasures and restores on random data: HISTORIES=500 HISTORY_SEED=1.
 	HISTORIES=$(or $(HISTORIES),500) $(TEST) -count=1 -timeout 180m -run 'TestHistories|TestTimelines' ./test/history
 
+.PHONY: applications-test
+applications-test: $(CACHE)/applications/requirements.txt ## Test Chroma's Python client, LangChain and LlamaIndex through the gateway.
+	go build -o $(BIN)/agent ./agent
+	AGENT=$(BIN)/agent PYTHON=$(CACHE)/applications/bin/python $(TEST) -tags tools -count=1 -v ./test/applications
+
+$(CACHE)/applications/requirements.txt: test/applications/requirements.txt
+	python3 -m venv --clear $(@D)
+	$(@D)/bin/pip install --quiet --no-deps --requirement $<
+	cp $< $@
+
 .PHONY: bench-index
 bench-index: ## Compare the build of a vector index with hnswlib. Needs g++ and libhnswlib-dev: RECORDS=100000.
 	RECORDS=$(RECORDS) GOGC=25 $(TEST) -run '^$$' -bench '^BenchmarkBuild$$' -benchtime 1x -timeout 0 ./agent/volume/hnsw
