@@ -27,11 +27,16 @@ func (w Watch) rebuild(ctx context.Context, log func(error)) {
 		if err != nil {
 			break // The server ended. It must not end again because of the next request.
 		}
-		err = w.get(ctx, "/api/v2/tenants/"+url.PathEscape(c.Tenant)+"/databases/"+url.PathEscape(c.Database)+"/collections/"+c.ID+"/count")
+		err = w.get(ctx, pathOf(&c)+"/count")
 	}
 	if err != nil && ctx.Err() == nil {
 		log(fmt.Errorf("cannot rebuild the indexes: %w", err))
 	}
+}
+
+// pathOf a collection in the server's API.
+func pathOf(c *volume.Collection) string {
+	return "/api/v2/tenants/" + url.PathEscape(c.Tenant) + "/databases/" + url.PathEscape(c.Database) + "/collections/" + c.ID
 }
 
 // get an answer of the server.

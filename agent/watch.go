@@ -77,6 +77,7 @@ func (w Watch) Run(ctx context.Context, out io.Writer) error {
 		go serve(ctx, log, w.Backups, backups, config)
 	}
 	go w.rebuild(ctx, log)
+	go w.watchForStall(ctx, log)
 	w.keep(ctx, log)
 	return nil
 }

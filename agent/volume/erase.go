@@ -160,7 +160,7 @@ func (v *Volume) endLogs(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if newest == 0 || newest != c.applied {
+		if newest == 0 || newest != c.applied && c.dimension != 0 { // Without a dimension, no entry has created a record.
 			continue // The server has yet to apply the newest entry.
 		}
 		end, err := v.number(ctx, `INSERT INTO embeddings_queue (operation, topic, id, metadata) VALUES (?, ?, lower(hex(randomblob(16))), '{}') RETURNING seq_id`,

@@ -60,10 +60,16 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 	if err != nil {
 		return v1alpha1.VolumeStatus{}, err
 	}
+	if before.Stall != nil { // Even if the rest fails, the new Pod must not repeat the request for a restart.
+		before.Stall = nil
+		if err := writeState(folder, before); err != nil {
+			return v1alpha1.VolumeStatus{}, err
+		}
+	}
 	options.Erase.seen = asideFolders(folder)
 	next := state{Host: options.Host, KeepLog: options.KeepLog && options.chroma(), Checked: before.Checked, Erased: before.Erased}
-	if next.Host.PVC == before.Host.PVC { // A clone has no backup yet.
-		next.BackedUp = before.BackedUp
+	if next.Host.PVC == before.Host.PVC { // A clone has had no backup and no restart yet.
+		next.BackedUp, next.RestartedFor = before.BackedUp, before.RestartedFor
 	}
 	v, err := open(ctx, folder)
 	if errors.Is(err, ErrEmpty) {
@@ -236,6 +242,9 @@ func (v *Volume) prepare(ctx context.Context, options Options, before state, sta
 		err = v.indexLog(ctx) // Otherwise the check reads the whole log for each collection.
 	}
 	if err != nil {
+		return nil, err
+	}
+	if found.Unblocked, err = v.removeObstacles(ctx); err != nil {
 		return nil, err
 	}
 	collections, err := v.Collections(ctx)

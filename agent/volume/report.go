@@ -66,6 +66,8 @@ type Report struct {
 	SuspectVectors bool
 	// Failure says why an index could not be built.
 	Failure string
+	// Unblocked says, in sentences, what the agent has changed in entries that the server could not apply.
+	Unblocked string
 	// Kept says that the server keeps the log.
 	Kept bool
 	// WholeLog says that the log has all records with their documents and metadata.
@@ -121,7 +123,7 @@ func (r *Report) status() v1alpha1.VolumeStatus {
 	if r.Failure != "" {
 		status.Message += " The agent " + r.Failure + ". The server builds it if the log has all vectors."
 	}
-	status.Message, status.WithoutWAL = strings.TrimSpace(status.Message), r.WithoutWAL
+	status.Message, status.WithoutWAL = strings.TrimSpace(status.Message+r.Unblocked), r.WithoutWAL
 	return status
 }
 

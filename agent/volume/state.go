@@ -56,6 +56,10 @@ type state struct {
 	Doubt string `json:"doubt,omitempty"`
 	// SuspectVectors says that the log has got vectors of a damaged index, and that no status has said so yet.
 	SuspectVectors bool `json:"suspectVectors,omitempty"`
+	// Stall of the running server. Nil: there is none.
+	Stall *stall `json:"stall,omitempty"`
+	// RestartedFor is the entry of the log for which the agent has last asked for a restart.
+	RestartedFor int64 `json:"restartedFor,omitempty"`
 	// Changed says that the status has changed since the server started.
 	Changed bool `json:"changed,omitempty"`
 	// Checked is when the data was last checked.
@@ -69,7 +73,7 @@ func (s state) status() *v1alpha1.VolumeStatus {
 	if s.Prepared == nil {
 		return nil
 	}
-	status := report.UnlessAtRisk(*s.Prepared, report.Doubt(s.Doubt))
+	status := s.Stall.report(report.UnlessAtRisk(*s.Prepared, report.Doubt(s.Doubt)))
 	status.HistoryShortened, status.Compact = s.HistoryShortened && s.WholeLog, s.Erased
 	return &status
 }

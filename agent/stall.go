@@ -1,0 +1,103 @@
+package main
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/volume"
+)
+
+// untilStalled is how long an entry of the log can wait before the agent asks the server why.
+const untilStalled = 5 * time.Second
+
+// unappliable matches the server's errors for an entry that it cannot apply. A damaged index has other errors, and no restart helps it.
+var unappliable = regexp.MustCompile(`Error sending message to compactor|Failed to apply logs to the metadata segment`)
+
+// A lagState is what the agent knows about an entry that the server has not applied.
+type lagState int
+
+const (
+	lagNew lagState = iota
+	// lagWaiting: the last look has found the entry too.
+	lagWaiting
+	// lagStalled: the server has said that it cannot apply the log.
+	lagStalled
+	// lagOther: the server has given another answer. Each question adds an entry to the log, so the agent asks only once.
+	lagOther
+)
+
+// watchForStall until the Pod ends. A stalled server still answers the kubelet's probes.
+func (w Watch) watchForStall(ctx context.Context, log func(error)) {
+	known := map[int64]lagState{}
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(untilStalled):
+		}
+		next, err := w.lookForStall(ctx, known)
+		if err == nil {
+			known = next
+		} else if ctx.Err() == nil {
+			log(fmt.Errorf("cannot check whether the server applies its log: %w", err))
+		}
+	}
+}
+
+// lookForStall reports the stalled collections, and returns the state of the first unapplied entry of each collection.
+func (w Watch) lookForStall(ctx context.Context, known map[int64]lagState) (map[int64]lagState, error) {
+	lags, err := volume.Lagging(ctx, w.Folder)
+	if err != nil {
+		return nil, err
+	}
+	next, stalled := map[int64]lagState{}, []volume.Lag{}
+	for i := range lags {
+		state := known[lags[i].Entry]
+		switch state {
+		case lagNew:
+			state = lagWaiting
+		case lagWaiting:
+			if state, err = w.probe(ctx, &lags[i].Collection); err != nil {
+				return nil, err
+			}
+		case lagStalled, lagOther:
+		}
+		if state == lagStalled {
+			stalled = append(stalled, lags[i])
+		}
+		next[lags[i].Entry] = state
+	}
+	if len(stalled) == 0 && len(lags) > 0 && len(known) == 0 {
+		return next, nil // This container can have restarted to report a stall, which must stay until the server has answered again.
+	}
+	return next, w.locked(func() error { return volume.ReportStall(w.Folder, stalled) })
+}
+
+// probe deletes a record that does not exist. Only a write always makes the server apply the log of a collection.
+func (w Watch) probe(ctx context.Context, c *volume.Collection) (lagState, error) {
+	body := strings.NewReader(`{"ids":["` + rand.Text() + `"]}`)
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, w.Server+pathOf(c)+"/delete", body)
+	if err != nil {
+		return lagWaiting, fmt.Errorf("cannot create the request: %w", err)
+	}
+	request.Header.Set("Content-Type", "application/json")
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return lagWaiting, fmt.Errorf("cannot reach the server: %w", err)
+	}
+	answer, err := io.ReadAll(response.Body)
+	if err := errors.Join(err, response.Body.Close()); err != nil {
+		return lagWaiting, fmt.Errorf("cannot read the answer of the server: %w", err)
+	}
+	if unappliable.Match(answer) {
+		return lagStalled, nil
+	}
+	return lagOther, nil
+}
