@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -58,10 +59,18 @@ func (v *Volume) erase(ctx context.Context, e Erasure, host Host, keepsLog bool)
 		return result
 	}
 	left, err := v.eraseRecords(ctx, host, keepsLog)
+	var foreign []string
+	if err == nil {
+		foreign, err = v.accountForTables(ctx)
+	}
 	if err == nil {
 		err = v.shrink(ctx, left)
 	}
 	result := e.finish(v.folder, left, err)
+	if err == nil && len(foreign) > 0 && result.State != v1alpha1.CompactFailed {
+		const format = "%s These tables are not Chroma's, and can have deleted data. Empty or drop them: %q"
+		result.State, result.Message = v1alpha1.CompactIncomplete, strings.TrimSpace(fmt.Sprintf(format, result.Message, foreign))
+	}
 	result.Freed = max(0, before-v.size())
 	if text, err := json.Marshal(result); err == nil {
 		_ = v.exec(ctx, `INSERT OR REPLACE INTO function_chroma_erasures VALUES (?, ?)`, e.Request, string(text)) // The state has it too.
@@ -144,8 +153,7 @@ func (v *Volume) eraseRecords(ctx context.Context, host Host, keepsLog bool) (le
 	if err := v.transaction(ctx, func() error { return tables.removeOrphans(ctx) }); err != nil {
 		return nil, err
 	}
-	// The full-text index keeps the words of a deleted document until it merges its parts.
-	return left, v.exec(ctx, `INSERT INTO embedding_fulltext_search (embedding_fulltext_search) VALUES ('optimize')`)
+	return left, v.reindexDocuments(ctx)
 }
 
 // endLogs appends an entry without an effect to the log of each collection. The newest entry always stays, and must have no deleted data.

@@ -251,7 +251,7 @@ func (v *Volume) prepare(ctx context.Context, options Options, before state, sta
 	if err != nil {
 		return nil, err
 	}
-	logged := before.LogComplete || !found.Kept
+	logged := !found.Kept || before.LogComplete && v.hasEntryForEachRecord(ctx, collections)
 	if !logged || !before.trusted(options.Host, starts) || !v.sizesFit(collections) {
 		if err := v.repair(ctx, collections, options.Host, found); err != nil {
 			return nil, err

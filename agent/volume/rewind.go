@@ -95,6 +95,8 @@ func (v *Volume) coverage(ctx context.Context, collections []Collection, copied 
 	}
 	if covered.From, err = v.trustedHistory(ctx, s); err == nil && covered.From.IsZero() {
 		covered.From, err = v.deriveHistory(ctx, collections)
+	} else if err == nil {
+		covered.From, err = v.provenSince(ctx, collections, covered.From)
 	}
 	if err != nil || !s.Copied.IsZero() {
 		return Span{From: covered.From, To: secondBefore(s.Copied)}, err
