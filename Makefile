@@ -69,11 +69,12 @@ test-slow: $(RESTIC) $(VERSITYGW) ## Run the quick and the slow tests, without t
 CONCURRENT = $(addprefix ./,$(filter-out agent/volume,$(shell grep -rlE '^[[:space:]]+go [a-z]|sync\.WaitGroup|sync\.Mutex|atomic\.[A-Z]' \
   --include='*.go' --exclude='*_test.go' agent function plugin | xargs -n1 dirname | sort -u)))
 
-# The tests of plugin/upgrade, which upgrades a fleet in parallel, are in plugin/command.
+# The tests of plugin/upgrade, which upgrades a fleet in parallel, are in plugin/command. With several threads, the race detector itself
+# crashes in them. It finds races on one thread too.
 .PHONY: test-race
 test-race: $(RESTIC) $(VERSITYGW) ## Run the tests of concurrent code under the race detector.
 	CGO_ENABLED=1 $(TEST) -race -p 4 -timeout 60m $(CONCURRENT)
-	CGO_ENABLED=1 $(TEST) -race -timeout 60m -run '^TestFleet' ./plugin/command
+	CGO_ENABLED=1 $(TEST) -race -cpu 1 -timeout 60m -run '^TestFleet' ./plugin/command
 
 # The compiler runs for a moment only: with garbage collection from 500 MiB on, it needs a seventh less CPU time.
 .PHONY: demo

@@ -149,6 +149,7 @@ func TestEndpointFollowsServingPod(t *testing.T) {
 
 // TestNoServerIsOpen although the agent cannot run, or the API server refuses the new Pod.
 func TestNoServerIsOpen(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string]struct {
 		reason string
 		fault  func(*world)
@@ -241,6 +242,7 @@ func TestAccessWithBrokenAgentKeepsServer(t *testing.T) {
 }
 
 func TestAccessWithoutSecretKeepsServer(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image159)
 	before := w.pod("demo").GetUID()
 	for _, secret := range []string{"demo-tokens", "demo-tls"} {

@@ -19,6 +19,7 @@ import (
 
 // TestPredictedRefusalKeepsRunningPod until the namespace allows the new Pod.
 func TestPredictedRefusalKeepsRunningPod(t *testing.T) {
+	skip.Slow(t)
 	for name, tc := range map[string]struct {
 		rule   func(most string) *unstructured.Unstructured
 		memory string

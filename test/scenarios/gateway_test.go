@@ -237,6 +237,7 @@ func TestGatewayStaysWhileServerRestarts(t *testing.T) {
 
 // TestGatewayFollowsServingPod while a refused downgrade holds the new Pod back.
 func TestGatewayFollowsServingPod(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, nil)
 	w.addSecret(tokensSecret)
 	w.addSecret("demo-tls")
@@ -267,6 +268,7 @@ func TestGatewayFollowsServingPod(t *testing.T) {
 }
 
 func TestGatewayFollowsImageOfAgent(t *testing.T) {
+	skip.Slow(t)
 	const next = "registry.example.org/function-chroma:v1.1.0"
 	w := newWorld(t, nil)
 	w.settleWith(image159, withGateway)
@@ -359,6 +361,7 @@ func TestBlockedGatewayLeavesServerReady(t *testing.T) {
 }
 
 func TestUnreadableHoldTimeoutKeepsGateway(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, nil)
 	w.settleWith(image159, withGateway)
 	invalid := chromaOf("demo", image159, withGateway)
@@ -401,6 +404,7 @@ func TestRefusedSwitchIsReportedForGateway(t *testing.T) {
 }
 
 func TestGatewayReportsItsPods(t *testing.T) {
+	skip.Slow(t)
 	const broken = "registry.example.org/broken:v1"
 	failure := map[string]any{"type": "ReplicaFailure", "status": "True", "message": `pods "demo-gateway-x7k2p" is forbidden: violates PodSecurity`}
 	for name, tc := range map[string]struct {

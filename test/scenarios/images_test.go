@@ -10,6 +10,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 const preview3 = "ghcr.io/vecturadb/vecturadb:1.0.0-preview.3"
@@ -61,6 +62,7 @@ func TestUnneededOverrideIsReported(t *testing.T) {
 }
 
 func TestReturnFromVecturaDBNeedsConfirmation(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image159)
 	w.apply(chromaOf("demo", preview3, nil))
 	w.settle()
@@ -95,6 +97,7 @@ func TestReturnFromVecturaDBNeedsConfirmation(t *testing.T) {
 }
 
 func TestUpgradeAfterReturnFromVecturaDB(t *testing.T) {
+	skip.Slow(t)
 	const newer = chromas + ":1.5.10"
 	w := ready(t, image159)
 	w.apply(chromaOf("demo", preview3, nil))
@@ -111,6 +114,7 @@ func TestUpgradeAfterReturnFromVecturaDB(t *testing.T) {
 }
 
 func TestRefusedImageKeepsRunningPod(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string]struct {
 		reason  string
 		image   string
@@ -137,6 +141,7 @@ func TestRefusedImageKeepsRunningPod(t *testing.T) {
 }
 
 func TestUselessDeclarationIsExplained(t *testing.T) {
+	skip.Slow(t)
 	for name, value := range map[string]string{"Malformed": "1.5.9", "WrongCode": "1.5.9/0000", "NoVersion": "latest/"} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image159)

@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/faults"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // misselected is a spec whose Pod the API server would refuse: a label's key has no blanks.
@@ -45,6 +46,7 @@ func TestInvalidPodKeepsRunningPod(t *testing.T) {
 
 // TestInvalidSpecStartsLastReady when the Pod is lost.
 func TestInvalidSpecStartsLastReady(t *testing.T) {
+	skip.Slow(t)
 	for name, lose := range map[string]func(*world){
 		"PodDeleted": (*world).losePod,
 		"PodEvicted": func(w *world) {
@@ -120,6 +122,7 @@ func TestDeletedClassKeepsRunningPod(t *testing.T) {
 
 // TestRecordPrecedesValidation: a right that Crossplane lacks makes it wait for the answer.
 func TestRecordPrecedesValidation(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, "docker.io/chromadb/chroma:1.5.7")
 	w.apply(chromaOf("demo", image159, func(c *chroma.Chroma) { c.Spec.PriorityClassName = absentClass }))
 	w.settle()
@@ -180,6 +183,7 @@ func TestInvalidSpecStillRetainsPVC(t *testing.T) {
 
 // TestTwoRefusedWritesAreReported: each ends the reconciliation before the status is written.
 func TestTwoRefusedWritesAreReported(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, nil)
 	w.Refuse(&faults.Refusal{Actor: "crossplane", Kind: "ConfigMap", Code: 403, Message: "policy"})
 	w.Refuse(&faults.Refusal{Actor: "crossplane", Kind: "Service", Code: 403, Message: "policy"})

@@ -16,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // recordOnPVC are the annotations of the PVC that hold the record.
@@ -102,6 +103,7 @@ func TestRemovedRecordIsRestored(t *testing.T) {
 }
 
 func TestRefusedSizeKeepsRecord(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image158)
 	w.Admit(func(request *store.Request) error {
 		if request.Key.GVK != kindPVC || request.Object == nil {
@@ -121,6 +123,7 @@ func TestRefusedSizeKeepsRecord(t *testing.T) {
 }
 
 func TestSimulatedVolumeRemembersVersions(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image158)
 	pvc := w.pvc("demo").GetUID()
 	w.edit(image159)
@@ -140,6 +143,7 @@ func TestSimulatedVolumeRemembersVersions(t *testing.T) {
 
 // TestVersionFromBackupStaysRecorded: the new Chroma had recorded the same version for its empty volume, and never started it.
 func TestVersionFromBackupStaysRecorded(t *testing.T) {
+	skip.Slow(t)
 	r := newRun(t, 1, realFunction)
 	r.create(image159)
 	r.did(r.ask(imagePreview2))

@@ -241,6 +241,7 @@ func TestRemovedPermissionStopsPendingVersion(t *testing.T) {
 }
 
 func TestAcceptedCasesAreCounted(t *testing.T) {
+	skip.Slow(t)
 	for counter, story := range map[string]func(*run){
 		acceptedDeclarationIgnored: func(r *run) {
 			r.setAgent("Disabled")

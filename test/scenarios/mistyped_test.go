@@ -88,6 +88,7 @@ func TestMistypedTagLeavesNoTrace(t *testing.T) {
 
 // TestStartedVersionCounts: it can have changed the data.
 func TestStartedVersionCounts(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image141)
 	w.SetImageFault(image159, simulator.ImageFault{NeverReady: true})
 	w.apply(chromaOf("demo", image159, nil))
@@ -104,6 +105,7 @@ func TestStartedVersionCounts(t *testing.T) {
 
 // TestMistypedTagAfterDowngrade: the annotations that allowed the downgrade are gone by then.
 func TestMistypedTagAfterDowngrade(t *testing.T) {
+	skip.Slow(t)
 	const mistyped = chromas + ":1.5.90"
 	for _, agent := range []string{"Enabled", "Disabled"} {
 		t.Run("Agent"+agent, func(t *testing.T) {
@@ -150,6 +152,7 @@ func TestUnstartedVersionIsNoDowngrade(t *testing.T) {
 // TestMistypedTagAfterRestore with an image that is too old for the backup: the annotation of the running Pod then has all that the
 // version record has.
 func TestMistypedTagAfterRestore(t *testing.T) {
+	skip.Slow(t)
 	const mistyped = chromas + ":1.5.90"
 	w := ready(t, image159)
 	w.BackUp(w.pvc("demo").GetUID(), "demo")
@@ -167,6 +170,7 @@ func TestMistypedTagAfterRestore(t *testing.T) {
 
 // TestRefusedProductStaysRefused: two products were recorded for a new Chroma before its agent restored the data of one of them.
 func TestRefusedProductStaysRefused(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, preview3)
 	w.BackUp(w.pvc("demo").GetUID(), "demo")
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)

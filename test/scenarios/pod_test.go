@@ -83,6 +83,7 @@ func TestMissingStorageClassIsNamedSoon(t *testing.T) {
 }
 
 func TestEvictedPodIsReplaced(t *testing.T) {
+	skip.Slow(t)
 	for _, phase := range []string{"Failed", "Succeeded"} {
 		t.Run(phase, func(t *testing.T) {
 			w := ready(t, image159)
@@ -99,6 +100,7 @@ func TestEvictedPodIsReplaced(t *testing.T) {
 }
 
 func TestPodOnLostNodeIsKept(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image158)
 	w.SetNodeLost("node-1", true)
 	w.Advance(time.Minute)
@@ -118,6 +120,7 @@ func TestPodOnLostNodeIsKept(t *testing.T) {
 }
 
 func TestRefusedPodIsRetried(t *testing.T) {
+	skip.Slow(t)
 	for name, code := range map[string]int{"Quota403": 403, "Invalid422": 422} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image158)

@@ -11,6 +11,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // everTold tells whether any answer had a condition with the reason.
@@ -38,6 +39,7 @@ func composed() map[schema.GroupVersionKind][]string {
 }
 
 func TestPredecessorIsAwaited(t *testing.T) {
+	skip.Slow(t)
 	for _, policy := range []chroma.PVCDeletionPolicy{chroma.PVCRetain, chroma.PVCDelete} {
 		t.Run(string(policy), func(t *testing.T) {
 			w := newWorld(t, nil)

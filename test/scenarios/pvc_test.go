@@ -26,6 +26,7 @@ func withPolicy(policy chroma.PVCDeletionPolicy) func(*chroma.Chroma) {
 }
 
 func TestDeletionPolicies(t *testing.T) {
+	skip.Slow(t)
 	for name, propagation := range map[string]metav1.DeletionPropagation{
 		"Background": metav1.DeletePropagationBackground, "Foreground": metav1.DeletePropagationForeground,
 	} {
@@ -139,6 +140,7 @@ func TestRecreatedChromaUsesRecoveryImage(t *testing.T) {
 }
 
 func TestDeleteAndCreateAtOnce(t *testing.T) {
+	skip.Slow(t)
 	for _, policy := range []chroma.PVCDeletionPolicy{chroma.PVCRetain, chroma.PVCDelete} {
 		for name, down := range map[string]bool{"ProviderUp": false, "ProviderDown": true} {
 			t.Run(string(policy)+name, func(t *testing.T) {
@@ -177,6 +179,7 @@ func foreign(labels map[string]any, annotations map[string]any) *unstructured.Un
 }
 
 func TestAdoptionNeedsBothLabels(t *testing.T) {
+	skip.Slow(t)
 	labels := map[string]any{chroma.LabelChroma: "demo", chroma.LabelManagedBy: chroma.ManagedByOperator}
 	cases := map[string]struct {
 		reason              string

@@ -72,6 +72,7 @@ func TestChromaReadyWithServer(t *testing.T) {
 
 // TestReadyComesWithItsStatus: after kubectl wait --for=condition=Ready, kubectl get shows the phase and the image of the ready server.
 func TestReadyComesWithItsStatus(t *testing.T) {
+	skip.Slow(t)
 	for name, fresh := range map[string]func(*testing.T) *world{
 		"Namespaced":  func(t *testing.T) *world { t.Helper(); return newWorld(t, nil) },
 		"ClaimBacked": newClaimBacked,

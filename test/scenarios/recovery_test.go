@@ -57,6 +57,7 @@ func TestRefusedSpecStartsRecoveryImage(t *testing.T) {
 }
 
 func TestRecoveryImageWasReadyOnData(t *testing.T) {
+	skip.Slow(t)
 	const newer, elsewhere = chromas + ":1.5.10", "ghcr.io/chroma-core/chroma:1.5.11"
 	w := ready(t, image158)
 	w.wantRecovery("created", image158)
@@ -144,6 +145,7 @@ func TestChecksKnowUnstartedRecoveryImage(t *testing.T) {
 
 // TestChecksKeepDeclarationOfRestoredCluster: a user declared the version of a cloned PVC, which no server has opened yet.
 func TestChecksKeepDeclarationOfRestoredCluster(t *testing.T) {
+	skip.Slow(t)
 	r := newRun(t, 1, realFunction)
 	r.did(r.createXR(nil))
 	r.Advance(10 * time.Second)
@@ -166,6 +168,7 @@ func TestChecksKeepDeclarationOfRestoredCluster(t *testing.T) {
 
 // TestServerRestartsWithDeclaredVersion: the image that ran has no version, and the spec asks for one that cannot read its data.
 func TestServerRestartsWithDeclaredVersion(t *testing.T) {
+	skip.Slow(t)
 	const mistyped = chromas + ":1.5.90"
 	for name, lose := range map[string]func(*world){
 		"PodDeleted": (*world).losePod,

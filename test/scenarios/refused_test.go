@@ -27,6 +27,7 @@ func (w *world) says(kind finding.ConditionType, texts ...string) {
 
 // TestRefusalWithoutMessage: those of a 422 are in an event only.
 func TestRefusalWithoutMessage(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string]struct {
 		kind string
 		want finding.Reason
@@ -112,6 +113,7 @@ func TestDeletedPVCExplainsCopy(t *testing.T) {
 }
 
 func TestLostNodeIsExplained(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image159)
 	w.SetNodeLost("node-1", true)
 	w.Advance(time.Minute)

@@ -217,6 +217,7 @@ func TestRestoreRefusesOlderVersion(t *testing.T) {
 
 // TestRestoreStartsVersionOfBackup if the default image is older. The image comes from the repository of the default one, which can be a mirror.
 func TestRestoreStartsVersionOfBackup(t *testing.T) {
+	skip.Slow(t)
 	const mirror = "registry.example.org/search/database"
 	w := ready(t, image159)
 	w.BackUp(w.pvc("demo").GetUID(), "demo")
@@ -236,6 +237,7 @@ func TestRestoreStartsVersionOfBackup(t *testing.T) {
 
 // TestServerWaitsForRestore, however long the agent does not work: Chroma would create an empty database.
 func TestServerWaitsForRestore(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, nil)
 	w.SetImageFault(agentImage, simulator.ImageFault{Exits: true, ExitCode: 1})
 	w.apply(chromaOf("copy", image159, restored))
@@ -253,6 +255,7 @@ func TestServerWaitsForRestore(t *testing.T) {
 
 // TestDeclaredVersionKeepsRestore: the user declared the image of a Pod that never started, so the volume is still empty.
 func TestDeclaredVersionKeepsRestore(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, nil)
 	w.SetImageFault(agentImage, simulator.ImageFault{Pull: true})
 	w.apply(chromaOf("demo", image159, restored))
@@ -326,6 +329,7 @@ func TestManualEditOfRestoredServerCounts(t *testing.T) {
 
 // TestReadyServerNeedsNoRestore: a user declared the version of the retained volume, so only status.image shows that it has data.
 func TestReadyServerNeedsNoRestore(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image159)
 	w.edit(chromas + ":latest")
 	w.annotate("demo", chroma.AnnotationDeclaredDataVersion, "1.5.9/"+w.chroma("demo").Status.DataVersionUnknownIncident)

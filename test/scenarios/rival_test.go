@@ -9,6 +9,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // rival is a claim-backed Chroma of the name "demo".
@@ -26,6 +27,7 @@ func (r *run) rivalSays() string {
 }
 
 func TestTwoChromasWithOneName(t *testing.T) {
+	skip.Slow(t)
 	conflict := "False " + string(finding.NameConflict)
 	t.Run("NamespacedFirst", func(t *testing.T) {
 		r := newRun(t, 1, realFunction)

@@ -20,6 +20,7 @@ import (
 
 // TestErasedVersionsKeepManualEdit: the agent's report is from before the edit, so it cannot replace the erased versions.
 func TestErasedVersionsKeepManualEdit(t *testing.T) {
+	skip.Slow(t)
 	for name, statusIsBehind := range map[string]bool{"StatusIsCurrent": false, "StatusIsBehind": true} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image141)

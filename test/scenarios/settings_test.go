@@ -67,6 +67,7 @@ func (w *world) wantPod(same *corev1.Pod) {
 }
 
 func TestMetadataRestartsNothing(t *testing.T) {
+	skip.Slow(t)
 	for name, tc := range map[string]struct {
 		config func(*simulator.Config)
 		image  string
@@ -331,6 +332,7 @@ func TestEnlargedPVCIsFine(t *testing.T) {
 }
 
 func TestServerListensOnFamilyOfService(t *testing.T) {
+	skip.Slow(t)
 	for name, tc := range map[string]struct {
 		reason        string
 		families      []any

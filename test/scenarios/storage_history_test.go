@@ -11,6 +11,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func withHistory(history time.Duration, more ...func(*chroma.Chroma)) func(*chroma.Chroma) {
@@ -41,6 +42,7 @@ func TestHistoryReachesAgent(t *testing.T) {
 }
 
 func TestHistoryWarningsHarmNothing(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image159)
 	pod := w.pod("demo").GetUID()
 	w.apply(chromaOf("demo", image159, withHistory(chroma.DefaultHistory, func(c *chroma.Chroma) { c.Spec.Storage.KeepLog = new(false) })))
@@ -64,6 +66,7 @@ func TestHistoryWarningsHarmNothing(t *testing.T) {
 }
 
 func TestRestoreMessageOutlivesPod(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image159)
 	w.BackUp(w.pvc("demo").GetUID(), "demo")
 	w.apply(chromaOf("copy", image159, func(c *chroma.Chroma) {

@@ -10,6 +10,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // mirrored image, as a webhook of a company makes it. The mirror is on no allow-list.
@@ -75,6 +76,7 @@ func TestRecoveryImageIsWantedImage(t *testing.T) {
 }
 
 func TestWebhookOnCreateKeepsPod(t *testing.T) {
+	skip.Slow(t)
 	for name, rewrite := range map[string]func(string) string{"Mirror": mirrored, "Digest": pinned("a")} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
