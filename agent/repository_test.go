@@ -122,7 +122,7 @@ func (s *store) addUser(key, secret string) {
 	}
 }
 
-func TestRefusalOfStoreEndsQuickly(t *testing.T) {
+func TestRefusalOfStoreEndsQuickly(t *testing.T) { //nolint:tparallel // Other tests would count against its time limit.
 	skip.Slow(t)
 	f := start(t, 100)
 	f.store.addUser("GUESTCHROMA", "Gu3st.s3cret")

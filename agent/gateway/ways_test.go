@@ -74,7 +74,7 @@ func startChroma(t *testing.T) chroma {
 // speaking only one major version of HTTP.
 func speaking(t *testing.T, version int) *http.Transport {
 	t.Helper()
-	transport := &http.Transport{Protocols: &http.Protocols{}, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableCompression: true}
+	transport := &http.Transport{Protocols: &http.Protocols{}, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}
 	transport.Protocols.SetHTTP1(version == 1)
 	transport.Protocols.SetHTTP2(version == 2)
 	transport.Protocols.SetUnencryptedHTTP2(version == 2)

@@ -95,7 +95,8 @@ def llama_write():
     storage = StorageContext.from_defaults(vector_store=ChromaVectorStore(chroma_collection=collection("llama")))
     documents = [Document(id_=key, text=text) for key, text in TEXTS.items()]
     # The default splitter would download a tokenizer.
-    VectorStoreIndex(documents, storage_context=storage, embed_model=ForLlamaIndex(), transformations=[lambda nodes: nodes]).delete_nodes(["old"])
+    index = VectorStoreIndex(documents, storage_context=storage, embed_model=ForLlamaIndex(), transformations=[lambda nodes: nodes])
+    index.delete_nodes(["old"])
 
 
 def llama_search():

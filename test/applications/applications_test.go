@@ -102,7 +102,8 @@ func startChroma(t *testing.T) []string {
 	}
 	proxy := run("watch", "--folder="+volume, "--server="+chroma.URL, "--backups=127.0.0.1:0")
 	gateway := run("gateway", "--server=https://"+proxy, "--hibernated=127.0.0.1:0")
-	for began := time.Now(); client.NewVia("https://"+gateway, secured.Client()).Heartbeat(t.Context()) != nil; time.Sleep(50 * time.Millisecond) {
+	probe := client.NewVia("https://"+gateway, secured.Client())
+	for began := time.Now(); probe.Heartbeat(t.Context()) != nil; time.Sleep(50 * time.Millisecond) {
 		if time.Since(began) > time.Minute {
 			t.Fatal("timed out waiting for the gateway")
 		}

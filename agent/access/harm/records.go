@@ -75,7 +75,7 @@ func fieldOf(first step) string {
 // seeVector finds an empty one. Chroma 1.1 takes its length as the dimension of a new collection. Chroma 1.5 refuses it too.
 func (r *records) seeVector(record int, inside []step, token []byte) {
 	if string(token) == `""` || token[0] == ']' && r.emptyVector {
-		r.refuse("embeddings[%d] is empty. Send a vector with at least one dimension.", record)
+		r.refusef("embeddings[%d] is empty. Send a vector with at least one dimension.", record)
 	}
 	r.emptyVector = len(inside) == 0 && token[0] == '['
 }
@@ -104,11 +104,11 @@ func (r *records) judge(record int) {
 	const tooMany = "metadatas[%d] has %d %s, which would break the collection. Send at most %d for each record."
 	switch m := r.metadata; {
 	case m.elements > mostElements:
-		r.refuse(tooMany, record, m.elements, "elements in its lists", mostElements)
+		r.refusef(tooMany, record, m.elements, "elements in its lists", mostElements)
 	case m.values > mostValues:
-		r.refuse(tooMany, record, m.values, "values", mostValues)
+		r.refusef(tooMany, record, m.values, "values", mostValues)
 	case m.keys > mostKeys:
-		r.refuse(tooMany, record, m.keys, "keys", mostKeys)
+		r.refusef(tooMany, record, m.keys, "keys", mostKeys)
 	case m.invalidDocument && record >= mostRemembered:
 		r.refuseDocument(record)
 	case m.invalidDocument:
@@ -127,11 +127,11 @@ func (r *records) remember(record int, state documentState) {
 }
 
 func (r *records) refuseDocument(record int) {
-	r.refuse("The key %q in metadatas[%d] is not a string, which would stop all writes to the server. "+
+	r.refusef("The key %q in metadatas[%d] is not a string, which would stop all writes to the server. "+
 		"Remove the key, and send the text in documents.", documentKey, record)
 }
 
-func (r *records) refuse(format string, arguments ...any) {
+func (r *records) refusef(format string, arguments ...any) {
 	r.found = cmp.Or[error](r.found, Error(fmt.Sprintf(format, arguments...)))
 }
 
