@@ -101,7 +101,7 @@ func (c *clientConnection) Close() error {
 // CloseWrite lets a client read a refusal while it still sends.
 func (c *clientConnection) CloseWrite() error {
 	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
-		return half.CloseWrite() //nolint:wrapcheck // It is the error of the connection.
+		return half.CloseWrite()
 	}
 	return nil
 }

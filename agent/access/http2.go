@@ -130,7 +130,7 @@ func (c *http2Connection) Read(part []byte) (int, error) {
 	for c.phase != trusted {
 		if n, err := c.piece.Read(part); n > 0 {
 			return n, nil
-		} else if err != io.EOF { //nolint:errorlint // A reader ends with this value.
+		} else if err != io.EOF {
 			return 0, err //nolint:wrapcheck // It is the error of the connection.
 		}
 		next := c.nextFrame

@@ -244,11 +244,9 @@ func (v *Volume) prepare(ctx context.Context, options Options, before state, sta
 	if err != nil {
 		return nil, err
 	}
-	if found.Unblocked, err = v.removeObstacles(ctx); err != nil {
-		return nil, err
-	}
-	collections, err := v.Collections(ctx)
-	if err != nil {
+	found.Unblocked, err = v.removeObstacles(ctx)
+	collections, failed := v.Collections(ctx)
+	if err := errors.Join(err, failed); err != nil {
 		return nil, err
 	}
 	logged := !found.Kept || before.LogComplete && v.hasEntryForEachRecord(ctx, collections)

@@ -116,13 +116,13 @@ def other_tenant():
 def second_client():
     first = chromadb.HttpClient(**connection())
     second = chromadb.HttpClient(**connection(headers={"X-Chroma-Token": env["SECOND_TOKEN"]}))
-    return first.get_user_identity().user_id + " " + second.get_user_identity().user_id
+    return first.get_user_identity().user_id + "," + second.get_user_identity().user_id
 
 
 async def second_async_client():
     first = await chromadb.AsyncHttpClient(**connection())
     second = await chromadb.AsyncHttpClient(**connection(headers={"X-Chroma-Token": env["SECOND_TOKEN"]}))
-    return (await first.get_user_identity()).user_id + " " + (await second.get_user_identity()).user_id
+    return (await first.get_user_identity()).user_id + "," + (await second.get_user_identity()).user_id
 
 
 async def async_client_without_ca():

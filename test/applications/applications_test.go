@@ -45,7 +45,7 @@ func TestPythonApplications(t *testing.T) {
 		{"Tenant", "team", "wiki", with(results("ok"), limited)},
 		// docs/tenants.md warns of the two faults of the async client. Remove each warning when Chroma fixes its fault.
 		{"SeveralClients", "shop", "shop", map[string]string{
-			"second_client": "shop team", "second_async_client": "shop shop", "async_client_without_ca": "ok",
+			"second_client": "shop,team", "second_async_client": "shop,shop", "async_client_without_ca": "ok",
 		}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
