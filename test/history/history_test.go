@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"encoding/json"
 	"errors"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -68,6 +69,8 @@ type history struct {
 	boots     int
 	// erase is the request that each start gets.
 	erase volume.Erasure
+	// searched is the last request after which the test has searched for deleted data.
+	searched string
 	// falls of the recall in one trial.
 	falls map[string]float64
 }
@@ -154,6 +157,11 @@ func play(t *testing.T, seed uint64) *history {
 		h, servers = adopt(t, archive), random.IntN(3)
 	}
 	releases, w, old := []string{"1.1.1", "1.4.1", "1.5.8", "1.5.9"}, &writer{Rand: random, t: t, model: h.model}, t.TempDir()
+	user := rand.New(rand.NewPCG(seed, 3))
+	w.withoutNUL = user.IntN(2) == 0
+	for _, p := range w.places() {
+		w.journal = append(w.journal, request{place: p, verb: "add", ids: slices.Collect(maps.Keys(h.model[p]))})
+	}
 	upgrade := func() {
 		releases = releases[random.IntN(len(releases)):]
 		h.version = releases[0]
@@ -168,8 +176,12 @@ func play(t *testing.T, seed uint64) *history {
 			if random.IntN(4) == 0 {
 				h.erase.Request += "again"
 			}
-			h.protected = promises(h.prepare(h.folder))
-			s = h.serveWithAgent(h.folder)
+			status := h.prepare(h.folder)
+			h.wantErased(status, w)
+			h.protected, s = promises(status), h.serveWithAgent(h.folder)
+			if user.IntN(4) == 0 {
+				s = h.poison(user, w, s)
+			}
 		}
 		t.Log("serve", h.version)
 		w.chroma, w.lists, w.guarded = s.client(), hasLists(h.version), withAgent
@@ -178,18 +190,38 @@ func play(t *testing.T, seed uint64) *history {
 			must(t, compact(t.Context(), h.folder, 0))
 		}
 		s.stop()
+		if h.maintain(user) || user.IntN(3) == 0 {
+			h.protected = withAgent && h.restartOnSameNode(w, user.IntN(2) == 0)
+		}
 	}
 	if h.damaged = random.IntN(3) > 0; h.damaged {
-		segments := h.segments()
-		for _, p := range w.places() {
-			if _, err := os.Stat(filepath.Join(h.folder, segments[p], "index_metadata.pickle")); err == nil {
-				damage(t, rand.New(rand.NewPCG(random.Uint64(), 0)), filepath.Join(h.folder, segments[p]), filepath.Join(old, segments[p]))
-			}
-		}
+		h.damageIndexes(random, w.places(), old)
 	}
 	upgrade()
 	h.erase = volume.Erasure{}
 	return h
+}
+
+// restartOnSameNode, where the check is quick, and say whether the agent promises to lose nothing.
+func (h *history) restartOnSameNode(w *writer, erase bool) bool {
+	if h.boots--; erase {
+		h.erase.Request += "more"
+	}
+	status := h.prepare(h.folder)
+	h.wantErased(status, w)
+	return promises(status)
+}
+
+// damageIndexes that the server has written, and say whether there were any. The folder old is the volume at an earlier time.
+func (h *history) damageIndexes(random *rand.Rand, places []place, old string) (damaged bool) {
+	segments := h.segments()
+	for _, p := range places {
+		if _, err := os.Stat(filepath.Join(h.folder, segments[p], "index_metadata.pickle")); err == nil {
+			damage(h.t, rand.New(rand.NewPCG(random.Uint64(), 0)), filepath.Join(h.folder, segments[p]), filepath.Join(old, segments[p]))
+			damaged = true
+		}
+	}
+	return damaged
 }
 
 func hasLists(version string) bool { return strings.HasPrefix(version, "1.5.") }

@@ -66,19 +66,24 @@ func (s *secrets) document(kind string) *string {
 	return new("apple " + s.text(kind, "document") + first + rest + pick(s.Rand, " ", " ", "\x00") + s.text(kind, "document"))
 }
 
-// vector as it is, and as a cosine index stores it.
 func (s *secrets) vector(kind string) []float32 {
-	vector, normalized := make([]float32, 8), [4]float32{}
+	vector := make([]float32, 8)
 	for i := range vector {
 		vector[i] = float32(s.NormFloat64())
 	}
+	if kind != public {
+		s.addVector(kind+": ", vector)
+	}
+	return vector
+}
+
+// addVector as it is, and as a cosine index stores it.
+func (s *secrets) addVector(prefix string, vector []float32) {
+	normalized := [4]float32{}
 	for i := range normalized {
 		normalized[i] = vector[i] / float32(math.Sqrt(distance("l2", vector, make([]float32, len(vector)))))
 	}
-	if kind != public {
-		s.vectors = append(s.vectors, secretVector{kind + ": vector", [4]float32(vector)}, secretVector{kind + ": normalized vector", normalized})
-	}
-	return vector
+	s.vectors = append(s.vectors, secretVector{prefix + "vector", [4]float32(vector)}, secretVector{prefix + "normalized vector", normalized})
 }
 
 // request with new values of one kind in all columns.

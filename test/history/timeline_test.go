@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -121,6 +120,8 @@ type timeline struct {
 	history
 
 	writer *writer
+	// user decides on maintenance and on bad entries.
+	user *rand.Rand
 	// versions that can still run.
 	versions []string
 	// first is the first second that the journal knows.
@@ -139,7 +140,8 @@ func newTimeline(t *testing.T, seed uint64) *timeline {
 	t.Helper()
 	random := rand.New(rand.NewPCG(seed, 1))
 	return &timeline{
-		Rand: random, history: history{t: t, folder: t.TempDir()}, writer: &writer{Rand: random, t: t, model: model{}, plain: true},
+		Rand: random, history: history{t: t, folder: t.TempDir()}, writer: &writer{Rand: random, t: t, model: model{}, plain: true, withoutNUL: seed%3 == 2},
+		user:     rand.New(rand.NewPCG(seed, 3)),
 		versions: []string{"1.1.1", "1.4.1", "1.5.8", "1.5.9"}, first: time.Now().Unix(), promised: present, undated: map[place]bool{},
 	}
 }
@@ -160,6 +162,9 @@ func (l *timeline) run(with agent) {
 	l.version, l.keepLog = l.versions[0], with != agentWithoutLog
 	l.t.Logf("serve %s with %s", l.version, with)
 	s := l.start(with)
+	if with == agentNow && l.release == "" && l.user.IntN(5) == 0 {
+		s = l.poison(l.user, l.writer, s)
+	}
 	defer s.stop()
 	if with != agentNone {
 		s.want("after the start", l.writer.journal.contents())
@@ -222,7 +227,11 @@ func (l *timeline) beginWithChroma0() {
 // start a server. By chance, an index is damaged, or the agent erases.
 func (l *timeline) start(with agent) *served {
 	wasProtected := l.protected
-	damaged := wasProtected && with == agentNow && l.writer.oneIn(3) && l.damage()
+	// Earlier agents do not notice an edit of the log.
+	if with == agentNow && l.release == "" && l.maintain(l.user) {
+		l.promised, wasProtected = present, false
+	}
+	damaged := wasProtected && with == agentNow && l.writer.oneIn(3) && l.damageIndexes(l.Rand, l.writer.places(), l.t.TempDir())
 	l.protected = with == agentNow
 	switch with {
 	case agentNone:
@@ -260,6 +269,7 @@ func (l *timeline) startWithAgent(with agent, wasProtected, damaged bool) *serve
 	if l.erase.Request != "" && (status.Compact == nil || status.Compact.State != v1alpha1.CompactErased) {
 		l.t.Fatalf("want erased data, got %+v", status.Compact)
 	}
+	l.wantErased(status, l.writer)
 	if l.oldIndexes = l.oldIndexes && l.erase.Request == ""; with == agentNow && wasProtected && !l.oldIndexes {
 		l.wantIntactForEarlierAgents(l.folder)
 	}
@@ -271,18 +281,6 @@ func (l *timeline) startWithAgent(with agent, wasProtected, damaged bool) *serve
 	}
 	l.erase = volume.Erasure{}
 	return s
-}
-
-// damage the indexes that the server has written, and say whether there were any.
-func (l *timeline) damage() (damaged bool) {
-	segments := l.segments()
-	for _, p := range l.writer.places() {
-		if _, err := os.Stat(filepath.Join(l.folder, segments[p], "index_metadata.pickle")); err == nil {
-			damage(l.t, rand.New(rand.NewPCG(l.Uint64(), 0)), filepath.Join(l.folder, segments[p]), l.t.TempDir())
-			damaged = true
-		}
-	}
-	return damaged
 }
 
 // write in several seconds, and return the new collections.

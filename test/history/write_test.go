@@ -34,6 +34,11 @@ type writer struct {
 	lists bool
 	// guarded says that today's agent keeps new records from inheriting the lists of a deleted collection.
 	guarded bool
+	// sent are all requests, also those that the server has refused or the journal has forgotten. The number of marks makes each text unique.
+	sent  []request
+	marks int
+	// withoutNUL in any text, so that a dump of sqlite3 has all data.
+	withoutNUL bool
 }
 
 func pick[T any](random *rand.Rand, all ...T) T { return all[random.IntN(len(all))] }
@@ -165,6 +170,7 @@ func (w *writer) send(r request, collection string) error {
 	if r.verb != "delete" {
 		body["embeddings"], body["documents"], body["metadatas"] = numbers(r.vectors), r.documents, r.metadatas
 	}
+	w.sent = append(w.sent, r)
 	began := time.Now()
 	err := w.chroma.Call(w.t.Context(), http.MethodPost, r.place.path(collection)+"/"+r.verb, body, nil)
 	w.t.Logf("%s: %s %d in %s: %v", began.Format("04:05.0"), r.verb, len(r.ids), r.place, err)
@@ -195,7 +201,7 @@ func (w *writer) ids(vectors map[string][]float32, verb string) []string {
 		case len(existing) > 0 && (verb != "add" || w.oneIn(5)) && !w.oneIn(3):
 			id = pick(w.Rand, existing...)
 		case w.oneIn(100):
-			id = pick(w.Rand, "id_to_label", strings.Repeat("long", 100), "nul\x00id", " ")
+			id = pick(w.Rand, "id_to_label", strings.Repeat("long", 100), w.text("nul\x00id"), " ")
 		}
 		chosen[id] = true
 	}
@@ -246,9 +252,16 @@ func numbers(vectors [][]float32) (all [][]json.Number) {
 	return all
 }
 
+func (w *writer) text(withNUL string) string {
+	if w.withoutNUL {
+		return strings.ReplaceAll(withNUL, "\x00", " ")
+	}
+	return withNUL
+}
+
 func (w *writer) documents(count int) (all []*string) {
 	for range count {
-		document := new(fmt.Sprint(pick(w.Rand, "apple ", "pear ", "Äpfel 🍎 ", "from a PDF\x00apple ", "", `"quoted" \ <&> `), w.IntN(100)))
+		document := new(fmt.Sprint(pick(w.Rand, "apple ", "pear ", "Äpfel 🍎 ", w.text("from a PDF\x00apple "), "", `"quoted" \ <&> `), w.IntN(100), w.mark()))
 		if w.oneIn(10) {
 			document = nil
 		}
@@ -259,7 +272,10 @@ func (w *writer) documents(count int) (all []*string) {
 
 // metadatas with some of the keys. In a change, null removes a key.
 func (w *writer) metadatas(count int, change bool) (all []map[string]any) {
-	values := []any{0, 3, math.MaxInt64, math.MinInt64, 0.5, -1e300, json.Number("1.0"), json.Number("1e2"), 0.1234567890123456789, w.NormFloat64(), true, false, "", "null", "nul\x00"}
+	values := []any{
+		0, 3, math.MaxInt64, math.MinInt64, 0.5, -1e300, json.Number("1.0"), json.Number("1e2"), 0.1234567890123456789, w.NormFloat64(), true, false,
+		"", "null", w.text("nul\x00"),
+	}
 	if w.lists {
 		values = append(values, []any{"z", "a", "z"}, []any{2, 1}, []any{json.Number("2.0"), 0.5}, []any{true, false}, []any{"one"})
 	}
@@ -270,6 +286,9 @@ func (w *writer) metadatas(count int, change bool) (all []map[string]any) {
 		metadata := map[string]any{}
 		for range 1 + w.IntN(2) {
 			metadata[pick(w.Rand, "a", "b", "ключ")] = pick(w.Rand, values...)
+		}
+		if len(all)%3 == 1 {
+			metadata[keyMarked] = w.mark()
 		}
 		if w.oneIn(10) {
 			metadata = nil
