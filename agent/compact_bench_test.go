@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/sample"
 	"github.com/function-chroma/function-chroma/test/server"
@@ -101,7 +102,7 @@ func (s *subject) size() (size float64) {
 }
 
 func (s *subject) sql(statement string, arguments ...any) (number int) {
-	database, err := sql.Open("sqlite", filepath.Join(s.folder, volume.Database)+"?_pragma=busy_timeout(10000)")
+	database, err := sql.Open("sqlite", filepath.Join(s.folder, sqlite.Database)+"?_pragma=busy_timeout(10000)")
 	s.must(err)
 	defer database.Close()
 	if strings.HasPrefix(statement, "SELECT") {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/test/skip"
 )
 
@@ -142,13 +143,13 @@ func TestKilledRestoreStartsAgain(t *testing.T) {
 	secret, folder := f.store.secret("demo", password), t.TempDir()
 	f.mustBackup(t, secret)
 	// A server without data has left its journal.
-	if err := os.WriteFile(filepath.Join(folder, volume.Database+"-wal"), []byte("part"), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(folder, sqlite.Database+"-wal"), []byte("part"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for delay := 100 * time.Millisecond; delay < time.Second; delay += 100 * time.Millisecond {
 		restore := agent(t, "restore", "--folder="+folder, "--of=demo", "--restic="+restic(t), "--termination-log="+os.DevNull)
 		lose(t, restore, secret, func() { time.Sleep(delay) })
-		if _, err := os.Stat(filepath.Join(folder, volume.Database)); err == nil {
+		if _, err := os.Stat(filepath.Join(folder, sqlite.Database)); err == nil {
 			if _, err := volume.Verify(t.Context(), folder); err != nil {
 				t.Fatalf("killed after %v: the volume has a part of the data: %v", delay, err)
 			}

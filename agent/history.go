@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/access"
 	"github.com/function-chroma/function-chroma/agent/history"
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 )
 
@@ -23,7 +24,7 @@ const (
 
 // history counts the writes in the log.
 func (w Watch) history() http.Handler {
-	counter := newCounter(func(ctx context.Context, period volume.Period, found func(report.Activity) error) error {
+	counter := newCounter(func(ctx context.Context, period log.Period, found func(report.Activity) error) error {
 		return volume.CountWrites(ctx, w.Folder, period, found)
 	})
 	if w.tokens == nil {
@@ -34,11 +35,11 @@ func (w Watch) history() http.Handler {
 
 // A counter runs one count at a time: the agent has little memory and CPU time, and may also be the proxy.
 type counter struct {
-	count   func(context.Context, volume.Period, func(report.Activity) error) error
+	count   func(context.Context, log.Period, func(report.Activity) error) error
 	running chan struct{}
 }
 
-func newCounter(count func(context.Context, volume.Period, func(report.Activity) error) error) counter {
+func newCounter(count func(context.Context, log.Period, func(report.Activity) error) error) counter {
 	return counter{count: count, running: make(chan struct{}, 1)}
 }
 
@@ -73,7 +74,7 @@ func (c counter) countInTurn(ctx context.Context, query history.Query, answer *h
 		return errStopping
 	}
 	answer.setProgress(history.Progress{})
-	period := volume.Period{
+	period := log.Period{
 		Since: query.Since, Until: query.Until, Interval: query.Interval, Collection: query.Collection,
 		Progress: func(done, total int) { answer.setProgress(history.Progress{Done: done, Total: total}) },
 	}
@@ -81,8 +82,8 @@ func (c counter) countInTurn(ctx context.Context, query history.Query, answer *h
 	switch {
 	case ctx.Err() != nil:
 		return errStopping
-	case errors.Is(err, volume.ErrTooManyIntervals):
-		return volume.ErrTooManyIntervals // Without the errors of the database around it.
+	case errors.Is(err, log.ErrTooManyIntervals):
+		return log.ErrTooManyIntervals // Without the errors of the database around it.
 	}
 	return err
 }

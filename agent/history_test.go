@@ -20,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/access"
 	"github.com/function-chroma/function-chroma/agent/history"
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
@@ -132,7 +133,7 @@ func TestHistoryCountsWritesOfServer(t *testing.T) {
 func TestSlowCountsTakeTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began, starts := time.Now(), []time.Duration{}
-		counter := newCounter(func(ctx context.Context, period volume.Period, _ func(report.Activity) error) error {
+		counter := newCounter(func(ctx context.Context, period log.Period, _ func(report.Activity) error) error {
 			starts = append(starts, time.Since(began))
 			period.Progress(1, 2)
 			select {
@@ -172,7 +173,7 @@ func TestSlowCountsTakeTurns(t *testing.T) {
 
 // TestCountOutlastsTimeoutsOfServer has a server whose limits end before the first line.
 func TestCountOutlastsTimeoutsOfServer(t *testing.T) {
-	slow := httptest.NewUnstartedServer(newCounter(func(_ context.Context, _ volume.Period, found func(report.Activity) error) error {
+	slow := httptest.NewUnstartedServer(newCounter(func(_ context.Context, _ log.Period, found func(report.Activity) error) error {
 		time.Sleep(untilProgress + 200*time.Millisecond)
 		return found(report.Activity{Added: 1})
 	}))

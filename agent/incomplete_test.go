@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server/client"
 	"github.com/function-chroma/function-chroma/test/skip"
@@ -25,7 +26,7 @@ func (f fixture) addUnloggedCollection(name string) {
 		f.Fatal(err)
 	}
 	add(f, f.chroma, collection.ID, 0, 1100)
-	database, err := sql.Open("sqlite", filepath.Join(f.folder, volume.Database)+"?_pragma=busy_timeout(10000)")
+	database, err := sql.Open("sqlite", filepath.Join(f.folder, sqlite.Database)+"?_pragma=busy_timeout(10000)")
 	if err != nil {
 		f.Fatal(err)
 	}

@@ -11,6 +11,8 @@ import (
 	"text/tabwriter"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 )
 
@@ -22,12 +24,12 @@ type Inspect struct {
 
 // Run prints what the volume has.
 func (i Inspect) Run(ctx context.Context, out io.Writer) (err error) {
-	data, err := volume.Open(ctx, i.Folder)
+	data, err := chromadb.Open(ctx, i.Folder, sqlite.Alone)
 	if err != nil {
 		return fmt.Errorf("cannot inspect %s: %w", i.Folder, err)
 	}
 	defer func() { err = errors.Join(err, data.Close()) }()
-	found, err := data.Inspect(ctx)
+	found, err := volume.Inspect(ctx, data)
 	if err != nil {
 		return fmt.Errorf("cannot inspect %s: %w", i.Folder, err)
 	}

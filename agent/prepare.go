@@ -11,7 +11,10 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/arguments"
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/erase"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
@@ -42,7 +45,7 @@ func (p Prepare) Run(ctx context.Context, out io.Writer) error {
 }
 
 func (p Prepare) prepare(ctx context.Context, out io.Writer) (status v1alpha1.VolumeStatus, err error) {
-	defer volume.SaveMemory()()
+	defer repair.SaveMemory()()
 	// SQLite can read beyond the memory of a damaged file.
 	debug.SetPanicOnFault(true)
 	defer func() {
@@ -54,14 +57,14 @@ func (p Prepare) prepare(ctx context.Context, out io.Writer) (status v1alpha1.Vo
 	return volume.Prepare(ctx, p.Folder, volume.Options{
 		Request:  p.Request(),
 		KeepLog:  p.KeepLog,
-		Erase:    volume.Erasure{Request: p.Compact, RemoveFolders: p.RemoveFolders},
+		Erase:    erase.Erasure{Request: p.Compact, RemoveFolders: p.RemoveFolders},
 		Progress: report.Log(out),
-		Host:     volume.Host{Boot: strings.TrimSpace(string(boot)), PVC: p.PVC},
+		Host:     state.Host{Boot: strings.TrimSpace(string(boot)), PVC: p.PVC},
 	})
 }
 
 func (p Prepare) report(out io.Writer, status v1alpha1.VolumeStatus) error {
-	message := volume.Message(status)
+	message := report.Message(status)
 	fmt.Fprintf(out, "%s\n", message)
 	if err := os.WriteFile(p.TerminationLog, message, 0o600); err != nil {
 		fmt.Fprintf(out, "cannot report the status of the volume: %v\n", err)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 )
 
 // rebuild the indexes that prepare deleted. The server builds an index at the first request to its collection. To save memory, the agent
@@ -35,7 +36,7 @@ func (w Watch) rebuild(ctx context.Context, log func(error)) {
 }
 
 // pathOf a collection in the server's API.
-func pathOf(c *volume.Collection) string {
+func pathOf(c *chromadb.Collection) string {
 	return "/api/v2/tenants/" + url.PathEscape(c.Tenant) + "/databases/" + url.PathEscape(c.Database) + "/collections/" + c.ID
 }
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 )
 
 // untilStalled is how long an entry of the log can wait before the agent asks the server why.
@@ -81,7 +82,7 @@ func (w Watch) lookForStall(ctx context.Context, known map[int64]lagState) (map[
 }
 
 // probe deletes a record that does not exist. Only a write always makes the server apply the log of a collection.
-func (w Watch) probe(ctx context.Context, c *volume.Collection) (lagState, error) {
+func (w Watch) probe(ctx context.Context, c *chromadb.Collection) (lagState, error) {
 	body := strings.NewReader(`{"ids":["` + rand.Text() + `"]}`)
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, w.Server+pathOf(c)+"/delete", body)
 	if err != nil {

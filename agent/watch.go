@@ -16,11 +16,13 @@ import (
 	"time"
 
 	"golang.org/x/net/netutil"
+
 	"k8s.io/utils/ptr"
 
 	"github.com/function-chroma/function-chroma/agent/access"
 	"github.com/function-chroma/function-chroma/agent/arguments"
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
@@ -93,7 +95,7 @@ func (w Watch) protect(ctx context.Context, out io.Writer, clients *sync.WaitGro
 		return fmt.Errorf("cannot serve clients: %w", err)
 	}
 	owners := func(ctx context.Context, id string, found func(id, tenant, database string)) error {
-		return volume.Owners(ctx, w.Folder, id, found)
+		return chromadb.Owners(ctx, w.Folder, id, found)
 	}
 	proxy := access.New(server, w.tokens, owners, access.Log(slog.New(slog.NewJSONHandler(out, nil))), w.requests.observe)
 	clients.Go(func() {
@@ -118,7 +120,7 @@ func (w Watch) keep(ctx context.Context, log func(error)) {
 	for last := false; !last; {
 		last = ctx.Err() != nil
 		next, err := keeper.Keep(ctx)
-		if err != nil && !errors.Is(err, volume.ErrEmpty) {
+		if err != nil && !errors.Is(err, chromadb.ErrEmpty) {
 			log(err)
 		}
 		if w.Tokens == "" && w.pass(w.Folder, log) {

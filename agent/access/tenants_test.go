@@ -16,7 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/test/server"
 )
 
@@ -63,7 +63,7 @@ func newShared(t *testing.T) *shared {
 		"invalid":         "{token: invalid, tenant: acme corp, databse: shop}",
 	}), func(error) {})
 	owners := func(ctx context.Context, id string, found func(id, tenant, database string)) error {
-		return volume.Owners(ctx, folder, id, found)
+		return chromadb.Owners(ctx, folder, id, found)
 	}
 	proxy := httptest.NewUnstartedServer(nil)
 	go Server{}.Serve(t.Context(), proxy.Listener, New(target, tokens, owners))

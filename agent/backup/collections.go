@@ -12,7 +12,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
 // The list of collections is one more key in the small file of a copy. A file of its own would stay on a restored volume, but the agent of
@@ -23,7 +24,7 @@ const (
 )
 
 // ListCollections in a copy, so that a restore can read them without the database. It returns the value for Contents.Set.
-func ListCollections(folder string, all []volume.Collection) (set string, err error) {
+func ListCollections(folder string, all []chromadb.Collection) (set string, err error) {
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("cannot add the list of collections to the copy: %w", err)
@@ -46,7 +47,7 @@ func ListCollections(folder string, all []volume.Collection) (set string, err er
 }
 
 // setOf collections is a hash of their IDs.
-func setOf(all []volume.Collection) string {
+func setOf(all []chromadb.Collection) string {
 	ids := make([]string, len(all))
 	for i := range all {
 		ids[i] = all[i].ID
@@ -57,7 +58,7 @@ func setOf(all []volume.Collection) string {
 }
 
 // collections of a snapshot. Without a list, it downloads the database.
-func (r Restic) collections(ctx context.Context, of Snapshot) (all []volume.Collection, err error) {
+func (r Restic) collections(ctx context.Context, of Snapshot) (all []chromadb.Collection, err error) {
 	if of.Contents().Set == "" {
 		return r.collectionsInDatabase(ctx, of.ID)
 	}
@@ -73,19 +74,19 @@ func (r Restic) collections(ctx context.Context, of Snapshot) (all []volume.Coll
 	return all, err
 }
 
-func (r Restic) collectionsInDatabase(ctx context.Context, id string) (all []volume.Collection, err error) {
+func (r Restic) collectionsInDatabase(ctx context.Context, id string) (all []chromadb.Collection, err error) {
 	folder := filepath.Join(r.Scratch, "earlier")
 	if err := os.RemoveAll(folder); err != nil { // A container that was killed leaves it.
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(folder)) }()
-	if _, err := r.run(ctx, r.Scratch, "restore", id, "--no-lock", "--target="+folder, "--include=/"+volume.Database+"*"); err != nil {
+	if _, err := r.run(ctx, r.Scratch, "restore", id, "--no-lock", "--target="+folder, "--include=/"+sqlite.Database+"*"); err != nil {
 		return nil, err
 	}
-	v, err := volume.Open(ctx, folder)
+	v, err := chromadb.Open(ctx, folder, sqlite.Alone)
 	if err != nil {
 		return nil, err
 	}
-	all, err = v.Collections(ctx)
+	all, err = chromadb.Collections(ctx, v)
 	return all, errors.Join(err, v.Close())
 }

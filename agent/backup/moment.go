@@ -7,14 +7,14 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/backup/coverage"
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/log"
 )
 
 // Examined has the times that downloaded snapshots cover, by their IDs. An empty span covers none.
-type Examined map[string]volume.Span
+type Examined map[string]log.Span
 
 // span of a snapshot, and whether it is known without a download.
-func (e Examined) span(s Snapshot) (span volume.Span, known bool) {
+func (e Examined) span(s Snapshot) (span log.Span, known bool) {
 	if span, known = e[s.ID]; known {
 		return span, true
 	}

@@ -8,12 +8,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/log"
 )
 
 func hour(hour int) time.Time { return time.Date(2026, 12, 18, hour, 0, 0, 0, time.UTC) }
 
-func hours(from, to int) volume.Span { return volume.Span{From: hour(from), To: hour(to)} }
+func hours(from, to int) log.Span { return log.Span{From: hour(from), To: hour(to)} }
 
 // older is a snapshot without times, of the Chroma with a UID.
 func older(id, uid string, at int) Snapshot {

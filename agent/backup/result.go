@@ -8,14 +8,15 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/backup/coverage"
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/log"
 )
 
 // A Result of a restore to a time.
 type Result struct {
 	Snapshot Snapshot
 	At       time.Time
-	Rewound  volume.Rewound
+	Rewound  log.Rewound
 	// Lacking collections are in earlier backups only.
 	Lacking    []Saved
 	Unsearched []Unsearched
@@ -65,7 +66,7 @@ func (r Result) text(room int) string {
 }
 
 // nameOf a collection, with its tenant and database unless they are the defaults.
-func nameOf(c *volume.Collection) string {
+func nameOf(c *chromadb.Collection) string {
 	if c.Tenant == "default_tenant" && c.Database == "default_database" {
 		return strconv.Quote(c.Name)
 	}

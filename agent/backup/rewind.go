@@ -13,6 +13,9 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/backup/coverage"
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
 )
 
 // fileExamined in the scratch folder has the Examined snapshots. The kubelet repeats a refused restore for ever, and keeps this folder.
@@ -30,8 +33,8 @@ func (r Restic) RestoreAt(ctx context.Context, all []Snapshot, choice Choice, to
 			return Result{}, err
 		}
 		result, err := r.rewind(ctx, all, chosen, to, folder)
-		refusal := volume.NotCoveredError{}
-		if !errors.As(err, &refusal) && !errors.Is(err, volume.ErrIncompleteLog) && !errors.Is(err, volume.ErrUnknownFormat) {
+		refusal := log.NotCoveredError{}
+		if !errors.As(err, &refusal) && !errors.Is(err, repair.ErrIncompleteLog) && !errors.Is(err, chromadb.ErrUnknownFormat) {
 			return result, err
 		}
 		examined[chosen.ID] = refusal.Covered
@@ -74,7 +77,7 @@ func copiedAt(arrived, snapshot time.Time) time.Time {
 }
 
 // lacking are the saved collections that the rewound snapshot did not have.
-func lacking(saved []Saved, rewound volume.Rewound) []Saved {
+func lacking(saved []Saved, rewound log.Rewound) []Saved {
 	has := map[string]bool{}
 	for _, c := range slices.Concat(rewound.Collections, rewound.LeftOut) {
 		has[c.ID] = true

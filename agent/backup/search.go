@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 )
 
 // Limits of the search in earlier backups, which must not delay a restore by much.
@@ -54,7 +54,7 @@ func earlierThan(all []Snapshot, chosen Snapshot) []Snapshot {
 
 // A Saved collection, with the best snapshot that has it.
 type Saved struct {
-	Collection volume.Collection
+	Collection chromadb.Collection
 	Snapshot   string
 }
 

@@ -12,6 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/log"
 )
 
 func TestPlanSearch(t *testing.T) {
@@ -68,7 +70,7 @@ func TestListKeepsStateAndItsTime(t *testing.T) {
 	if err := errors.Join(os.WriteFile(path, []byte(`{"newer":9007199254740993}`), 0o600), os.Chtimes(path, hour(1), hour(1))); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := ListCollections(folder, []volume.Collection{{ID: "1", Name: "a", Database: "d", Tenant: "t"}}); err != nil {
+	if _, err := ListCollections(folder, []chromadb.Collection{{ID: "1", Name: "a", Database: "d", Tenant: "t"}}); err != nil {
 		t.Fatal(err)
 	}
 	text, _ := os.ReadFile(path)
@@ -82,10 +84,10 @@ func TestListKeepsStateAndItsTime(t *testing.T) {
 
 func TestResultFitsTerminationMessage(t *testing.T) {
 	for _, length := range []int{3, 60, 290, 512} {
-		c := volume.Collection{Name: strings.Repeat("a", length), Tenant: "t", Database: "d"}
+		c := chromadb.Collection{Name: strings.Repeat("a", length), Tenant: "t", Database: "d"}
 		result := Result{
 			Snapshot: Snapshot{ID: strings.Repeat("1", 64), Host: strings.Repeat("n", 127)}, At: hour(10),
-			Rewound:    volume.Rewound{Records: 1e9, Misplaced: 1e9, LeftOut: slices.Repeat([]volume.Collection{c}, 100)},
+			Rewound:    log.Rewound{Records: 1e9, Misplaced: 1e9, LeftOut: slices.Repeat([]chromadb.Collection{c}, 100)},
 			Lacking:    slices.Repeat([]Saved{{Collection: c, Snapshot: "1a2b3c4d5e"}}, 100),
 			Unsearched: append(slices.Repeat([]Unsearched{{Snapshot: "5e6f7a8b9c"}}, 100), Unsearched{Snapshot: "9f", Cause: errors.New("no answer")}),
 		}

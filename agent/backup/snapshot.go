@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/backup/coverage"
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/log"
 )
 
 // A Source is the Chroma whose data is in a backup.
@@ -75,7 +75,7 @@ type Contents struct {
 	// Incomplete collections have records whose vectors the snapshot does not restore.
 	Incomplete []string
 	// History are the times that the snapshot restores. Empty: only a download shows them.
-	History volume.Span
+	History log.Span
 	// Set is the same for snapshots with the same collections. Empty: the snapshot has no list of them.
 	Set string
 }
@@ -152,7 +152,7 @@ func (s Snapshot) Contents() Contents {
 	to, _ := time.Parse(time.RFC3339, values[tagCoversTo])
 	return Contents{
 		Image: values[tagImage], Product: values[tagProduct], Format: values[tagFormat], Collections: collections, Records: records,
-		Incomplete: incomplete, History: volume.Span{From: from, To: to}, Set: values[tagSet],
+		Incomplete: incomplete, History: log.Span{From: from, To: to}, Set: values[tagSet],
 	}
 }
 

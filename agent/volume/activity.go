@@ -3,124 +3,34 @@ package volume
 import (
 	"context"
 	"errors"
-	"maps"
-	"slices"
-	"time"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 )
-
-var (
-	// ErrNoHistory says that the log does not have all writes. The field NotCompacted of the described volume says why.
-	ErrNoHistory = errors.New("the log has no history")
-	// ErrTooManyIntervals says that the counts of one collection would need too much memory.
-	ErrTooManyIntervals = errors.New("too many intervals have writes: choose a longer interval or a shorter time")
-)
-
-// mostIntervals with writes in one collection.
-const mostIntervals = 20_000
-
-// A Period to count the writes of.
-type Period struct {
-	// Since and Until include their seconds. Zero: no limit.
-	Since, Until time.Time
-	// Interval is at least a second. Intervals begin at multiples of it since 1970.
-	Interval time.Duration
-	// Collection is a name. Empty: all collections.
-	Collection string
-	// Progress is called often, with the number of collections. It can be nil.
-	Progress func(done, total int)
-}
 
 // CountWrites of a running server, and call found for each collection and interval with writes, in this order. The writes up to the start
 // of the history are not counted, because they may be merged. It reads the whole log of each collection that has writes in the period.
-func CountWrites(ctx context.Context, folder string, p Period, found func(report.Activity) error) (err error) {
-	s, err := readState(folder)
+func CountWrites(ctx context.Context, folder string, p log.Period, found func(report.Activity) error) (err error) {
+	s, err := state.Read(folder)
 	if err != nil {
 		return err
 	}
-	v, err := Open(ctx, folder)
+	v, err := chromadb.Open(ctx, folder, sqlite.Beside)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, v.Close()) }()
-	if mode, err := v.journalMode(ctx); err != nil {
+	if wal, err := sqlite.InWALMode(ctx, v); err != nil {
 		return err
-	} else if mode != journalWAL {
-		return whyNotWAL(folder, s)
+	} else if !wal {
+		return WhyNotWAL(folder, s)
 	}
-	since, err := v.trustedHistory(ctx, s)
+	since, err := log.TrustedHistory(ctx, v, s)
 	if err != nil || since.IsZero() {
-		return errors.Join(ErrNoHistory, err)
+		return errors.Join(log.ErrNoHistory, err)
 	}
-	if p.Since.Before(since) {
-		p.Since = since
-	}
-	collections, err := v.positions(ctx)
-	for i := range collections {
-		if p.Progress != nil {
-			p.Progress(i, len(collections))
-		}
-		if err == nil && (p.Collection == "" || p.Collection == collections[i].Name) {
-			err = v.countWrites(ctx, &collections[i], p, found)
-		}
-	}
-	return err
-}
-
-func (v *Volume) countWrites(ctx context.Context, c *Collection, p Period, found func(report.Activity) error) error {
-	merged, newest := int64(0), int64(0)
-	if err := v.each(ctx, func(row scanner) error { return row.Scan(&merged, &newest) }, `SELECT
-		coalesce((SELECT merged FROM function_chroma_collections WHERE id = ?), 0),
-		coalesce((SELECT unixepoch(created_at) FROM embeddings_queue WHERE topic = ? ORDER BY seq_id DESC LIMIT 1), 0)`, c.ID, c.topic(),
-	); err != nil || newest < p.Since.Unix() {
-		return err
-	}
-	length, intervals := max(1, int64(p.Interval/time.Second)), map[int64]*report.Activity{}
-	if err := v.eachRecord(ctx, c, func(_ string, changes []change) error {
-		exists := false
-		for _, one := range changes {
-			if !one.takesEffect(exists) {
-				continue
-			}
-			at := time.Unix(one.written, 0).UTC()
-			if begin := one.written - one.written%length; one.number > merged && one.written >= p.Since.Unix() && (p.Until.IsZero() || !at.After(p.Until)) {
-				if intervals[begin] == nil {
-					intervals[begin] = &report.Activity{Tenant: c.Tenant, Database: c.Database, Collection: c.Name, Begin: time.Unix(begin, 0).UTC(), First: at}
-				}
-				count(intervals[begin], at, exists, one.operation)
-			}
-			exists = one.operation != opDelete
-		}
-		if len(intervals) > mostIntervals {
-			return ErrTooManyIntervals
-		}
-		return nil
-	}); err != nil {
-		return err
-	}
-	for _, begin := range slices.Sorted(maps.Keys(intervals)) {
-		if err := found(*intervals[begin]); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// count a write that took effect.
-func count(a *report.Activity, at time.Time, existed bool, operation int) {
-	switch {
-	case operation == opDelete:
-		a.Deleted++
-	case existed:
-		a.Changed++
-	default:
-		a.Added++
-	}
-	if at.Before(a.First) {
-		a.First = at
-	}
-	if at.After(a.Last) {
-		a.Last = at
-	}
+	return log.CountWrites(ctx, v, since, p, found)
 }

@@ -9,7 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
@@ -76,7 +79,7 @@ func BenchmarkPrepare(b *testing.B) {
 // afterReboots measures full checks, with the garbage collection of the agent.
 func afterReboots(b *testing.B, folder string) {
 	b.Helper()
-	defer SaveMemory()()
+	defer repair.SaveMemory()()
 	cpu := func() time.Duration {
 		usage := syscall.Rusage{}
 		if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
@@ -129,20 +132,17 @@ func BenchmarkPrepareCollections(b *testing.B) {
 // addToTables writes records as the server does, but a million in a minute. Prepare then builds their index.
 func addToTables(b *testing.B, folder string, first, last int, next func() []float32) {
 	b.Helper()
-	v, err := Open(b.Context(), folder)
+	v, err := chromadb.Open(b.Context(), folder, sqlite.Alone)
 	if err != nil {
 		b.Fatal(err)
 	}
 	defer v.Close()
-	change, err := v.database.BeginTx(b.Context(), nil)
-	if err != nil {
-		b.Fatal(err)
-	}
 	run := func(statement string, values ...any) {
-		if _, err := change.ExecContext(b.Context(), statement, values...); err != nil {
+		if err := v.Exec(b.Context(), statement, values...); err != nil {
 			b.Fatal(err)
 		}
 	}
+	run(`BEGIN`)
 	for i := first; i < last; i++ {
 		run(`INSERT INTO embeddings_queue (operation, topic, id, vector, encoding, metadata)
 			SELECT operation, topic, ?, ?, encoding, metadata FROM embeddings_queue WHERE seq_id = 1`, fmt.Sprint(i), hnsw.Encode(next()))
@@ -150,7 +150,5 @@ func addToTables(b *testing.B, folder string, first, last int, next func() []flo
 	run(`INSERT INTO embeddings (segment_id, embedding_id, seq_id)
 		SELECT segments.id, embeddings_queue.id, seq_id FROM embeddings_queue, segments WHERE scope = 'METADATA' AND seq_id > ?`, first)
 	run(`UPDATE max_seq_id SET seq_id = ?`, last)
-	if err := change.Commit(); err != nil {
-		b.Fatal(err)
-	}
+	run(`COMMIT`)
 }

@@ -11,6 +11,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
 	"github.com/function-chroma/function-chroma/test/skip"
@@ -26,22 +28,22 @@ func TestServerMakesNoCheckpointDuringWrite(t *testing.T) {
 	collection, err := chroma.CreateCollection(t.Context(), client.Collection{Name: "documents"})
 	must(t, err)
 	grows := func(id string) bool {
-		before, err := os.Stat(filepath.Join(folder, Database))
+		before, err := os.Stat(filepath.Join(folder, sqlite.Database))
 		must(t, err)
 		large := map[string]any{"text": string(make([]byte, 1<<20))} // More than the 1,000 pages after which a checkpoint is due.
 		must(t, chroma.Add(t.Context(), collection.ID, client.Records{IDs: []string{id}, Embeddings: [][]float32{{1}}, Metadatas: []map[string]any{large}}))
-		after, err := os.Stat(filepath.Join(folder, Database))
+		after, err := os.Stat(filepath.Join(folder, sqlite.Database))
 		must(t, err)
 		return after.Size() > before.Size()
 	}
-	v, err := Open(t.Context(), folder)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.Beside)
 	must(t, err)
 	defer v.Close()
-	must(t, v.besideServer(t.Context(), func() error {
+	must(t, v.PauseCheckpoints(func() error {
 		if grows("during") {
 			t.Error("the server made a checkpoint during the write")
 		}
-		return v.setPurge(t.Context(), false)
+		return nil
 	}))
 	if !grows("after") {
 		t.Error("the server makes no checkpoint after the write")
@@ -55,13 +57,13 @@ func TestWriteKeepsLocksOfBackup(t *testing.T) {
 	_, err := Prepare(t.Context(), folder, options())
 	must(t, err)
 	server.Start(t, server.Require(t, testVersion), server.Options{Volume: folder})
-	shared, err := os.Stat(filepath.Join(folder, Database+"-shm"))
+	shared, err := os.Stat(filepath.Join(folder, sqlite.Database+"-shm"))
 	must(t, err)
 	ours := regexp.MustCompile(fmt.Sprintf(`POSIX .* %d \S+:%d 12[3-7] `, os.Getpid(), shared.Sys().(*syscall.Stat_t).Ino))
-	backup, err := Open(t.Context(), folder)
+	backup, err := chromadb.Open(t.Context(), folder, sqlite.Beside)
 	must(t, err)
 	defer backup.Close()
-	_, err = backup.database.ExecContext(t.Context(), `BEGIN; SELECT count(*) FROM collections`)
+	err = backup.Local(t.Context(), `BEGIN; SELECT count(*) FROM collections`)
 	must(t, err)
 	must(t, Keep(t.Context(), folder))
 	if locks, err := os.ReadFile("/proc/locks"); err != nil || !ours.Match(locks) {
@@ -76,9 +78,9 @@ func TestKeepWaitsForCheckpoint(t *testing.T) {
 	_, err := Prepare(t.Context(), folder, options())
 	must(t, err)
 	server.Start(t, server.Require(t, testVersion), server.Options{Volume: folder})
-	file, err := os.OpenFile(filepath.Join(folder, Database+"-shm"), os.O_RDWR, 0)
+	file, err := os.OpenFile(filepath.Join(folder, sqlite.Database+"-shm"), os.O_RDWR, 0)
 	must(t, err)
-	must(t, unix.FcntlFlock(file.Fd(), unix.F_OFD_SETLKW, &unix.Flock_t{Type: unix.F_WRLCK, Start: checkpointByte, Len: 1}))
+	must(t, unix.FcntlFlock(file.Fd(), unix.F_OFD_SETLKW, &unix.Flock_t{Type: unix.F_WRLCK, Start: 121, Len: 1}))
 	for _, checkpoint := range []bool{true, false} {
 		err := Keep(t.Context(), folder)
 		found, unreadable := Describe(t.Context(), folder)
@@ -87,4 +89,27 @@ func TestKeepWaitsForCheckpoint(t *testing.T) {
 		}
 		_ = file.Close()
 	}
+}
+
+func TestRunningHandleWritesOnlyWithTheLock(t *testing.T) {
+	t.Parallel()
+	folder := t.TempDir()
+	_, err := Prepare(t.Context(), folder, options())
+	must(t, err)
+	db, err := sqlite.Beside(t.Context(), folder)
+	must(t, err)
+	defer db.Close()
+	const statement = `CREATE TABLE written (a)`
+	if err := db.Local(t.Context(), statement); err == nil {
+		t.Error("the handle wrote without the lock")
+	}
+	other, err := sqlite.Beside(t.Context(), folder)
+	must(t, err)
+	defer other.Close()
+	must(t, db.Write(t.Context(), sqlite.Write{}, func(lent sqlite.Writer) error {
+		if err := other.PauseCheckpoints(func() error { return nil }); !sqlite.IsBusy(err) {
+			t.Errorf("want the lock for checkpoints held, got %v", err)
+		}
+		return lent.Exec(t.Context(), statement)
+	}))
 }

@@ -4,7 +4,6 @@ import (
 	"archive/tar"
 	"context"
 	"database/sql"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -12,6 +11,10 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
@@ -24,41 +27,38 @@ const (
 	rollbackJournal         = 1
 )
 
-// journalWAL is how SQLite calls its WAL mode.
-const journalWAL = "wal"
-
 // Files of a copy.
-func Files() []string { return []string{fileState, Database} }
+func Files() []string { return []string{state.File, sqlite.Database} }
 
 // Export one consistent copy of the data while the server writes: a tar archive with the database and with the versions that opened it.
 // Nothing is written before an error with the wrong journal mode.
 func Export(ctx context.Context, folder string, out io.Writer) (err error) {
-	s, err := readState(folder)
+	s, err := state.Read(folder)
 	if err != nil {
 		return err
 	}
-	record, err := json.Marshal(state{Record: s.Record, WholeLog: s.WholeLog, Copied: time.Now().UTC()})
+	record, err := state.State{Record: s.Record, Log: s.Log.After(state.DatabaseCopied), Copied: time.Now().UTC()}.Encode()
 	if err != nil {
 		return fmt.Errorf("cannot export the versions: %w", err)
 	}
-	v, err := open(ctx, folder)
+	v, err := chromadb.OpenAny(ctx, folder, sqlite.Beside)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, v.Close()) }()
-	if mode, err := v.journalMode(ctx); err != nil {
+	if wal, err := sqlite.InWALMode(ctx, v); err != nil {
 		return err
-	} else if mode != journalWAL {
-		return whyNotWAL(folder, s)
+	} else if !wal {
+		return WhyNotWAL(folder, s)
 	}
 	archive := tar.NewWriter(out)
-	if err := addFile(archive, fileState, int64(len(record))); err != nil {
+	if err := addFile(archive, state.File, int64(len(record))); err != nil {
 		return err
 	}
 	if _, err := archive.Write(record); err != nil {
 		return fmt.Errorf("cannot export the versions: %w", err)
 	}
-	if err := v.exportPages(ctx, archive); err != nil {
+	if err := v.Snapshot(ctx, func() error { return exportPages(ctx, v, archive) }); err != nil {
 		return err
 	}
 	if err := archive.Close(); err != nil {
@@ -67,18 +67,18 @@ func Export(ctx context.Context, folder string, out io.Writer) (err error) {
 	return nil
 }
 
-// whyNotWAL returns ErrJournal with its cause. On a local disk, Prepare switches the mode of all data that it has checked.
-func whyNotWAL(folder string, s state) error {
-	disk, err := readDisk(folder)
+// WhyNotWAL returns ErrJournal with its cause. On a local disk, Prepare switches the mode of all data that it has checked.
+func WhyNotWAL(folder string, s state.State) error {
+	disk, err := filesystem.Read(folder)
 	if err != nil {
 		return errors.Join(ErrJournal, err)
 	}
 	return fmt.Errorf("%w. %s", ErrJournal, journalCause(disk, s.Prepared))
 }
 
-func journalCause(disk disk, prepared *v1alpha1.VolumeStatus) string {
+func journalCause(disk filesystem.Space, prepared *v1alpha1.VolumeStatus) string {
 	switch {
-	case !disk.local:
+	case !disk.Local:
 		return "The volume needs a local disk"
 	case prepared != nil && prepared.State == v1alpha1.VolumeDatabaseDamaged:
 		return "The agent did not switch the mode, because the database is damaged"
@@ -89,22 +89,17 @@ func journalCause(disk disk, prepared *v1alpha1.VolumeStatus) string {
 }
 
 // exportPages of the database in one read transaction. Only the header changes: the copy has no WAL.
-func (v *Volume) exportPages(ctx context.Context, archive *tar.Writer) error {
-	// The driver begins the transaction with the first statement.
-	if _, err := v.database.ExecContext(ctx, `BEGIN`); err != nil {
-		return fmt.Errorf("cannot export the database: %w", err)
-	}
-	defer func() { _, _ = v.database.ExecContext(context.WithoutCancel(ctx), `ROLLBACK`) }()
+func exportPages(ctx context.Context, db sqlite.Reader, archive *tar.Writer) error {
 	size, first := int64(0), true
-	if err := v.each(ctx, func(row scanner) error { return row.Scan(&size) },
+	if err := db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&size) },
 		`SELECT page_count * page_size FROM pragma_page_count, pragma_page_size`); err != nil {
 		return err
 	}
-	if err := addFile(archive, Database, size); err != nil {
+	if err := addFile(archive, sqlite.Database, size); err != nil {
 		return err
 	}
 	page := sql.RawBytes(nil) // A second copy of each page would double the work of the garbage collector.
-	return v.each(ctx, func(row scanner) error {
+	return db.Each(ctx, func(row sqlite.Scanner) error {
 		if err := row.Scan(&page); err != nil {
 			return err
 		}

@@ -11,6 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
@@ -111,13 +114,13 @@ func TestCopyCountsWritesInTheLog(t *testing.T) {
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	folder, before := documents(t, program, true)
-	v, err := Open(t.Context(), folder)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
 	must(t, err)
 	for _, entry := range []struct {
 		operation int
 		id        string
-	}{{opAdd, "new-1"}, {opAdd, "0"}, {opUpsert, "new-2"}, {opUpsert, "new-3"}, {opUpdate, "missing"}, {opDelete, "1"}, {opDelete, "missing"}} {
-		_, err := v.database.ExecContext(t.Context(), `INSERT INTO embeddings_queue (operation, topic, id, vector, encoding)
+	}{{chromadb.OpAdd, "new-1"}, {chromadb.OpAdd, "0"}, {chromadb.OpUpsert, "new-2"}, {chromadb.OpUpsert, "new-3"}, {chromadb.OpUpdate, "missing"}, {chromadb.OpDelete, "1"}, {chromadb.OpDelete, "missing"}} {
+		err := v.Exec(t.Context(), `INSERT INTO embeddings_queue (operation, topic, id, vector, encoding)
 			SELECT ?, topic, ?, vector, encoding FROM embeddings_queue WHERE vector IS NOT NULL LIMIT 1`, entry.operation, entry.id)
 		must(t, err)
 	}
@@ -142,10 +145,10 @@ func TestOnlyRestorableCopyIsGood(t *testing.T) {
 	if err := Export(t.Context(), folder, copied); !errors.Is(err, ErrJournal) || strings.Contains(err.Error(), "local disk") || copied.Len() > 0 {
 		t.Errorf("without WAL mode on a local disk: want no copy, and the true cause, got %d bytes, %v", copied.Len(), err)
 	}
-	v, err := Open(t.Context(), folder)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
 	must(t, err)
 	for _, local := range []bool{false, true} {
-		if withoutWAL, err := v.setJournal(t.Context(), disk{local: local}); err != nil || withoutWAL == local {
+		if withoutWAL, err := v.SetJournal(t.Context(), local); err != nil || withoutWAL == local {
 			t.Errorf("a local disk is %t: want WAL mode only there, got %t, %v", local, !withoutWAL, err)
 		}
 	}
@@ -163,14 +166,14 @@ func TestOnlyRestorableCopyIsGood(t *testing.T) {
 
 func TestJournalCause(t *testing.T) {
 	cases := map[string]struct {
-		disk     disk
+		disk     filesystem.Space
 		prepared *v1alpha1.VolumeStatus
 		want     string
 	}{
 		"NFS":         {prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact}, want: "needs a local disk"},
-		"NotChecked":  {disk: disk{local: true}, prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked}, want: "could not check the data"},
-		"Damaged":     {disk: disk{local: true}, prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeDatabaseDamaged}, want: "is damaged"},
-		"NotPrepared": {disk: disk{local: true}, want: "so restart the server"},
+		"NotChecked":  {disk: filesystem.Space{Local: true}, prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked}, want: "could not check the data"},
+		"Damaged":     {disk: filesystem.Space{Local: true}, prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeDatabaseDamaged}, want: "is damaged"},
+		"NotPrepared": {disk: filesystem.Space{Local: true}, want: "so restart the server"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -6,6 +6,10 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
 const (
@@ -18,11 +22,11 @@ const (
 // Fill an empty volume with the files of a copy, and say whether it was empty. The database comes last, so an interrupted restore starts
 // again from the beginning. A volume with data is unchanged.
 func Fill(ctx context.Context, folder string, restore func(folder string) error) (empty bool, err error) {
-	v, err := open(ctx, folder)
+	v, err := chromadb.OpenAny(ctx, folder, sqlite.Alone)
 	if err == nil {
 		return false, v.Close()
 	}
-	if !errors.Is(err, ErrEmpty) {
+	if !errors.Is(err, chromadb.ErrEmpty) {
 		return false, ctx.Err() // Damaged data stays, too. Prepare reports the damage.
 	}
 	from := filepath.Join(folder, folderFill)
@@ -34,7 +38,7 @@ func Fill(ctx context.Context, folder string, restore func(folder string) error)
 	}
 	// A server that never wrote data can leave a journal. SQLite would apply it to the restored database.
 	for _, journal := range []string{"-wal", "-shm", "-journal"} {
-		if err := os.RemoveAll(filepath.Join(folder, Database+journal)); err != nil {
+		if err := os.RemoveAll(filepath.Join(folder, sqlite.Database+journal)); err != nil {
 			return true, fmt.Errorf("cannot remove an old journal: %w", err)
 		}
 	}
@@ -50,7 +54,7 @@ func Fill(ctx context.Context, folder string, restore func(folder string) error)
 // place files under their final names, the database last. The copy of a stopped server has indexes too. Renaming needs no space.
 func place(from, to string) error {
 	// The files must be on the disk before the database has its name.
-	if err := syncDisk(from); err != nil {
+	if err := filesystem.Sync(from); err != nil {
 		return err
 	}
 	entries, err := os.ReadDir(from)
@@ -58,7 +62,7 @@ func place(from, to string) error {
 		return err
 	}
 	for _, entry := range entries {
-		if entry.Name() == Database || entry.Name() == lostFound {
+		if entry.Name() == sqlite.Database || entry.Name() == lostFound {
 			continue
 		}
 		target := filepath.Join(to, entry.Name())
@@ -66,11 +70,11 @@ func place(from, to string) error {
 			return err
 		}
 	}
-	if err := syncDisk(to); err != nil {
+	if err := filesystem.Sync(to); err != nil {
 		return err
 	}
-	if err := os.Rename(filepath.Join(from, Database), filepath.Join(to, Database)); err != nil {
+	if err := os.Rename(filepath.Join(from, sqlite.Database), filepath.Join(to, sqlite.Database)); err != nil {
 		return err
 	}
-	return syncDisk(to)
+	return filesystem.Sync(to)
 }

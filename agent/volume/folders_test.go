@@ -9,6 +9,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/erase"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
@@ -19,7 +23,7 @@ func TestLostDatabaseKeepsIndexes(t *testing.T) {
 	const id, vectors = "0a1b2c3d-0000-4000-8000-000000000001", "data_level0.bin"
 	folder := makeVolume(t, nil, tables, `INSERT INTO collections VALUES ('c'); INSERT INTO segments VALUES ('`+id+`', 'c')`)
 	other := makeVolume(t, nil, tables)
-	database, away := filepath.Join(folder, Database), filepath.Join(t.TempDir(), Database)
+	database, away := filepath.Join(folder, sqlite.Database), filepath.Join(t.TempDir(), sqlite.Database)
 	must(t, os.Mkdir(filepath.Join(folder, id), 0o700))
 	must(t, os.WriteFile(filepath.Join(folder, id, vectors), []byte("vectors"), 0o600))
 	ofUser := filepath.Join(folder, id+".pdf")
@@ -31,11 +35,11 @@ func TestLostDatabaseKeepsIndexes(t *testing.T) {
 	if _, err := os.Stat(ofUser); err != nil {
 		t.Errorf("the file of a user has lost its name: %v", err)
 	}
-	for _, next := range []string{filepath.Join(other, Database), away} {
+	for _, next := range []string{filepath.Join(other, sqlite.Database), away} {
 		must(t, os.Rename(next, database))
-		v, err := open(t.Context(), folder)
+		v, err := chromadb.OpenAny(t.Context(), folder, sqlite.Alone)
 		must(t, err)
-		must(t, v.clean(t.Context()))
+		must(t, repair.Clean(t.Context(), v))
 		must(t, v.Close())
 	}
 	if text, err := os.ReadFile(filepath.Join(folder, id, vectors)); string(text) != "vectors" {
@@ -48,7 +52,7 @@ func TestOnlyIndexesOfDeletedCollectionsAreRemoved(t *testing.T) {
 	living, deleted, inDeletedDatabase, older, ofUser := id("1"), id("2"), id("3"), id("4"), id("5")
 	folder := makeVolume(t, nil, tables, `INSERT INTO collections VALUES ('c')`,
 		`INSERT INTO segments VALUES ('`+living+`', 'c'), ('`+inDeletedDatabase+`', 'gone')`)
-	want := []string{living, living + ".damaged", deleted + ".my-copy", ofUser, Database, "lost-" + deleted, "lost-" + inDeletedDatabase, "lost-" + older}
+	want := []string{living, living + ".damaged", deleted + ".my-copy", ofUser, sqlite.Database, "lost-" + deleted, "lost-" + inDeletedDatabase, "lost-" + older}
 	for _, name := range []string{
 		living, living + ".damaged", living + ".tmp", living + ".partial", deleted, deleted + ".damaged-2", deleted + ".my-copy", "lost-" + deleted,
 		inDeletedDatabase, "lost-" + inDeletedDatabase, older, ofUser,
@@ -60,9 +64,9 @@ func TestOnlyIndexesOfDeletedCollectionsAreRemoved(t *testing.T) {
 		}
 	}
 	must(t, os.WriteFile(filepath.Join(folder, ofUser, "contract.pdf"), nil, 0o600))
-	v, err := open(t.Context(), folder)
+	v, err := chromadb.OpenAny(t.Context(), folder, sqlite.Alone)
 	must(t, err)
-	must(t, errors.Join(v.clean(t.Context()), v.Close()))
+	must(t, errors.Join(repair.Clean(t.Context(), v), v.Close()))
 	entries, err := os.ReadDir(folder)
 	must(t, err)
 	var got []string
@@ -94,8 +98,8 @@ func TestOnlyFoldersThatUserHasSeenAreRemoved(t *testing.T) {
 			for _, index := range []string{old, young} {
 				must(t, os.Mkdir(filepath.Join(folder, index), 0o700))
 			}
-			result := Erasure{Request: "1", RemoveFolders: true, seen: tc.seen}.finish(folder, nil, nil)
-			if diff := cmp.Diff([]any{tc.state, tc.message, tc.left}, []any{result.State, result.Message, asideFolders(folder)}); diff != "" {
+			result := erase.Erasure{Request: "1", RemoveFolders: true, Seen: tc.seen}.Finish(folder, nil, nil)
+			if diff := cmp.Diff([]any{tc.state, tc.message, tc.left}, []any{result.State, result.Message, repair.AsideFolders(folder)}); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
 		})

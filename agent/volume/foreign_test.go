@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
@@ -73,7 +74,7 @@ func TestSecondErasureLeavesNoWords(t *testing.T) {
 	erase.Erase.Request = "2"
 	status, err := Prepare(t.Context(), n.folder, erase)
 	must(t, err)
-	file, err := os.ReadFile(filepath.Join(n.folder, Database))
+	file, err := os.ReadFile(filepath.Join(n.folder, sqlite.Database))
 	if found := bytes.Contains(file, []byte(secret)); err != nil || found || status.Compact.State != v1alpha1.CompactErased {
 		t.Errorf("want no deleted word, got one: %t, %+v: %v", found, status.Compact, err)
 	}

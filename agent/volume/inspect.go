@@ -3,6 +3,10 @@ package volume
 import (
 	"context"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 )
 
@@ -17,31 +21,31 @@ type Inspection struct {
 	// Starts of a server on the volume.
 	Starts int `json:"starts"`
 	// Collections with their indexes and logs.
-	Collections []*Check `json:"collections"`
+	Collections []*repair.Check `json:"collections"`
 }
 
 // Inspect the volume, and change nothing.
-func (v *Volume) Inspect(ctx context.Context) (*Inspection, error) {
-	migrations, err := read(ctx, v.database)
+func Inspect(ctx context.Context, db sqlite.Reader) (*Inspection, error) {
+	migrations, err := chromadb.ReadMigrations(ctx, db)
 	if err != nil {
 		return nil, err
 	}
 	found := &Inspection{Formats: migrations.Formats()}
-	if found.Starts, err = v.starts(ctx); err != nil {
+	if found.Starts, err = chromadb.Starts(ctx, db); err != nil {
 		return nil, err
 	}
-	s, err := readState(v.folder)
+	s, err := state.Read(db.Folder())
 	if err != nil {
 		return nil, err
 	}
 	record := s.Record.After(found.Starts)
 	found.Versions, found.Last = record.Highest, record.Last
-	collections, err := v.Collections(ctx)
+	collections, err := chromadb.Collections(ctx, db)
 	if err != nil {
 		return nil, err
 	}
 	for _, collection := range collections {
-		c, err := v.Check(ctx, collection)
+		c, err := repair.CheckCollection(ctx, db, collection)
 		if err != nil {
 			return nil, err
 		}
@@ -49,13 +53,4 @@ func (v *Volume) Inspect(ctx context.Context) (*Inspection, error) {
 		found.Collections = append(found.Collections, c)
 	}
 	return found, nil
-}
-
-// starts of a server of Chroma 1.x: each one adds a row to this table.
-func (v *Volume) starts(ctx context.Context) (count int, err error) {
-	if exists, err := v.has(ctx, "acquire_write", "id"); err != nil || !exists {
-		return 0, err
-	}
-	err = v.each(ctx, func(row scanner) error { return row.Scan(&count) }, `SELECT count(*) FROM acquire_write`)
-	return count, err
 }

@@ -9,7 +9,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
@@ -37,12 +39,12 @@ func TestDamagedDatabaseIsLeftAlone(t *testing.T) {
 	for table := range map[string]bool{"segments": true, "embedding_metadata": true, "embedding_fulltext_search_data": true} {
 		t.Run(table, func(t *testing.T) {
 			folder, _ := documents(t, program, true)
-			v, err := Open(t.Context(), folder)
+			v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
 			must(t, err)
 			page := 0
-			must(t, v.each(t.Context(), func(row scanner) error { return row.Scan(&page) }, `SELECT rootpage FROM sqlite_schema WHERE name = ?`, table))
+			must(t, v.Each(t.Context(), func(row sqlite.Scanner) error { return row.Scan(&page) }, `SELECT rootpage FROM sqlite_schema WHERE name = ?`, table))
 			must(t, v.Close())
-			database, damaged := filepath.Join(folder, Database), []byte(nil)
+			database, damaged := filepath.Join(folder, sqlite.Database), []byte(nil)
 			changeFile(t, database, func(text []byte) []byte {
 				clear(text[(page-1)*4096:][:4096])
 				damaged = text

@@ -5,14 +5,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
+	"time"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
 // longLog is the number of entries from which on creating the SQL index takes too long for a waiting server.
 const longLog = 20_000
+
+// briefly is how a change of a setting waits for the server. The agent tries again later.
+func briefly() sqlite.Write { return sqlite.Write{Patience: 5 * time.Second} }
 
 // Keep the log of a running server, unless the volume is almost full. `chroma vacuum` and a reset of the server let it delete the log,
 // so call Keep regularly. It returns ErrEmpty until a new server has created its tables.
@@ -21,61 +27,61 @@ func Keep(ctx context.Context, folder string) error { return keep(ctx, folder, r
 
 // keep the log after a round of its compaction.
 func keep(ctx context.Context, folder string, compacted round) (err error) {
-	before, err := readState(folder)
+	before, err := state.Read(folder)
 	if err != nil {
 		return err
 	}
-	v, err := open(ctx, folder)
+	v, err := chromadb.OpenAny(ctx, folder, sqlite.Beside)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, v.Close()) }()
-	starts, err := v.starts(ctx)
+	starts, err := chromadb.Starts(ctx, v)
 	if err != nil {
 		return err
 	}
-	next, status := before, before.message()
+	next, status := before, before.Message()
 	next.Record = before.Record.After(starts)
-	noted := next.note(compacted)
-	changed, unknown := next.Record.Starts != before.Record.Starts || noted, v.checkMigrations(ctx)
+	noted := note(&next, compacted)
+	changed, unknown := next.Record.Starts != before.Record.Starts || noted, chromadb.CheckMigrations(ctx, v)
 	switch {
 	case unknown != nil, before.Record.Running().Product == v1alpha1.ProductVecturaDB:
-		err = v.releaseLog(ctx, &next)
+		err = releaseLog(ctx, v, &next)
 	case before.KeepLog:
 		var switched bool
-		switched, err = v.followDisk(ctx, &next, compacted.reserve)
+		switched, err = followDisk(ctx, v, &next, compacted.reserve)
 		changed = changed || switched
 	}
 	if err != nil {
 		return err
 	}
 	if unknown == nil {
-		err = v.preventReuseBesideServer(ctx, next)
+		err = preventReuseBesideServer(ctx, v, next)
 	}
-	if next.Doubt = v.doubt(ctx, next, unknown); !changed && next.Doubt == before.Doubt {
+	if next.Doubt = doubt(ctx, v, next, unknown); !changed && next.Doubt == before.Doubt {
 		return err
 	}
-	next.Changed = next.Changed || !bytes.Equal(status, next.message())
-	return errors.Join(err, writeState(folder, next))
+	next.Changed = next.Changed || !bytes.Equal(status, next.Message())
+	return errors.Join(err, state.Write(folder, next))
 }
 
 // doubt says why the data of a running server is not protected. The files decide, once the server has opened them.
-func (v *Volume) doubt(ctx context.Context, s state, unknown error) string {
+func doubt(ctx context.Context, db sqlite.Reader, s state.State, unknown error) string {
 	running := s.Record.Running()
 	switch {
-	case errors.Is(unknown, ErrUnknownFormat):
+	case errors.Is(unknown, chromadb.ErrUnknownFormat):
 		return "The server has changed the database to a format that the agent does not know."
 	case unknown != nil, running.Product != v1alpha1.ProductChroma, len(s.Record.Allowed) > 0:
 		return s.Doubt
-	case !untested(running):
+	case !chromadb.Untested(running):
 		return ""
 	}
-	collections, err := v.Collections(ctx)
+	collections, err := chromadb.Collections(ctx, db)
 	if err != nil {
 		return s.Doubt
 	}
 	for i := range collections {
-		if c := &collections[i]; c.vectorType != localIndex || c.indexed != 0 && !hnsw.KnownFormat(v.indexFolder(c), c.dimension) {
+		if c := &collections[i]; c.VectorType != chromadb.LocalIndex || c.Indexed != 0 && !hnsw.KnownFormat(chromadb.IndexFolder(db, c), c.Dimension) {
 			return "The server writes indexes in a format that the agent does not know."
 		}
 	}
@@ -83,128 +89,91 @@ func (v *Volume) doubt(ctx context.Context, s state, unknown error) string {
 }
 
 // releaseLog lets a server whose data is unknown delete the log if the volume is full. An earlier server can have kept the log.
-func (v *Volume) releaseLog(ctx context.Context, s *state) error {
-	disk, err := v.disk(ctx)
-	if err != nil || !disk.full() || s.OnlyInLog {
+func releaseLog(ctx context.Context, db *sqlite.Running, s *state.State) error {
+	disk, err := sqlite.Space(ctx, db)
+	if err != nil || !disk.Full() || s.OnlyInLog {
 		return err
 	}
 	// The setting is changed only while it is exactly as this package wrote it.
-	if text, err := v.logSetting(ctx); err != nil || text != logSetting(false) {
+	if text, err := chromadb.Setting(ctx, db); err != nil || text != chromadb.SettingFor(false) {
 		return nil
 	}
-	if err := s.distrustLog(v.folder); err != nil {
+	if err := s.Announce(db.Folder(), state.EntriesLost); err != nil {
 		return err
 	}
-	return v.besideServer(ctx, func() error { return v.setPurge(ctx, true) })
+	return db.Write(ctx, briefly(), func(db sqlite.Writer) error { return chromadb.SetPurge(ctx, db, true) })
 }
 
 // followDisk keeps the log unless the disk is full with the present data, and says whether the state has changed.
-func (v *Volume) followDisk(ctx context.Context, next *state, history reserve) (changed bool, err error) {
-	disk, err := v.disk(ctx)
+func followDisk(ctx context.Context, db *sqlite.Running, next *state.State, history reserve) (changed bool, err error) {
+	disk, err := sqlite.Space(ctx, db)
 	if err != nil {
 		return false, err
 	}
-	kept, err := v.keepsLog(ctx)
+	kept, err := chromadb.KeepsLog(ctx, db)
 	if err != nil {
 		return false, err
 	}
 	// Clients can write faster than the agent merges. That must not stop the server.
-	compacting := history == reserveLeft && !disk.exhausted()
-	if keep := !disk.full() || kept && (next.OnlyInLog || compacting); keep != kept {
-		if err := next.distrustLog(v.folder); err != nil {
+	compacting := history == reserveLeft && !disk.Exhausted()
+	if keep := !disk.Full() || kept && (next.OnlyInLog || compacting); keep != kept {
+		if err := next.Announce(db.Folder(), state.EntriesLost); err != nil {
 			return false, err
 		}
-		if err := v.besideServer(ctx, func() (err error) {
-			next.LogComplete, err = v.switchLog(ctx, keep)
+		complete := false
+		if err := db.Write(ctx, briefly(), func(db sqlite.Writer) (err error) {
+			complete, err = switchLog(ctx, db, keep)
 			return err
 		}); err != nil {
 			return false, err
 		}
-		next.WholeLog, changed = next.LogComplete, true
+		if changed = true; complete {
+			next.Log = next.Log.After(state.VectorsProven, state.RecordsCompleted)
+		}
 	}
-	if hasSchema, err := v.hasSchema(ctx, historySchema); err != nil {
+	if hasSchema, err := chromadb.HasSchema(ctx, db, chromadb.HistorySchema); err != nil {
 		return false, err
-	} else if next.WholeLog && !hasSchema {
-		if err := v.besideServer(ctx, func() error { return v.continueHistory(ctx) }); err != nil {
+	} else if next.Log.HasHistory() && !hasSchema {
+		if err := db.Write(ctx, briefly(), func(db sqlite.Writer) error { return chromadb.ContinueHistory(ctx, db) }); err != nil {
 			return false, err
 		}
 	}
-	return next.reportLog(disk) || changed, nil
+	return next.ReportLog(disk) || changed, nil
 }
 
 // switchLog of a running server, and say whether the log is complete: the server has not written an index before, so it has deleted nothing.
-func (v *Volume) switchLog(ctx context.Context, keep bool) (complete bool, err error) {
-	if err := v.setPurge(ctx, !keep); err != nil || !keep {
+func switchLog(ctx context.Context, db sqlite.Writer, keep bool) (complete bool, err error) {
+	if err := chromadb.SetPurge(ctx, db, !keep); err != nil || !keep {
 		return false, err
 	}
 	entries, indexes := 0, 0
-	if err := v.each(ctx, func(row scanner) error { return row.Scan(&entries, &indexes) },
+	if err := db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&entries, &indexes) },
 		`SELECT (SELECT count(*) FROM (SELECT 1 FROM embeddings_queue LIMIT ?)),
 			(SELECT count(*) FROM max_seq_id JOIN segments ON id = segment_id WHERE scope = 'VECTOR')`, longLog); err != nil {
 		return false, err
 	}
 	if entries < longLog {
-		err = v.indexLog(ctx)
+		err = chromadb.IndexLog(ctx, db)
 	}
 	if err == nil && indexes == 0 {
-		err = v.continueHistory(ctx)
+		err = chromadb.ContinueHistory(ctx, db)
 	}
 	return indexes == 0, err
 }
 
-// KeepLog stops the server from deleting the log after it has written an index, or lets it delete the log again.
-func (v *Volume) KeepLog(ctx context.Context, keep bool) error {
-	if err := v.setPurge(ctx, !keep); err != nil || !keep {
+// preventReuseBesideServer, if the server has created its tables since its start, or has reset or rebuilt them.
+func preventReuseBesideServer(ctx context.Context, db *sqlite.Running, s state.State) error {
+	if s.Record.Running().Product != v1alpha1.ProductChroma || s.Prepared == nil || s.Prepared.State == v1alpha1.VolumeDatabaseDamaged {
+		return nil
+	}
+	if complete, err := chromadb.HasSchema(ctx, db, chromadb.ReuseSchema); err != nil || complete {
 		return err
 	}
-	return v.indexLog(ctx)
-}
-
-// setPurge, if the database has this setting. Before 0.5.5, Chroma always kept the log, and 1.x continues to keep such a log.
-func (v *Volume) setPurge(ctx context.Context, purge bool) error {
-	if exists, err := v.has(ctx, "embeddings_queue_config", "config_json_str"); err != nil || !exists {
+	if _, err := chromadb.KeepsLog(ctx, db); err != nil { // The server has yet to make its first write.
 		return err
 	}
-	if _, err := v.database.ExecContext(ctx, `INSERT OR REPLACE INTO embeddings_queue_config (id, config_json_str) VALUES (1, ?)`, logSetting(purge)); err != nil {
-		return fmt.Errorf("cannot keep the log: %w", err)
+	if err := db.Write(ctx, briefly(), func(db sqlite.Writer) error { return chromadb.PreventReuse(ctx, db) }); err != nil {
+		return fmt.Errorf("cannot keep new records from inheriting deleted lists: %w", err)
 	}
 	return nil
-}
-
-func logSetting(purge bool) string {
-	return fmt.Sprintf(`{"automatically_purge":%t,"_type":"EmbeddingsQueueConfigurationInternal"}`, purge)
-}
-
-// logSetting in the database. Empty: there is none yet.
-func (v *Volume) logSetting(ctx context.Context) (text string, err error) {
-	if exists, err := v.has(ctx, "embeddings_queue_config", "config_json_str"); err != nil || !exists {
-		return "", err
-	}
-	err = v.each(ctx, func(row scanner) error { return row.Scan(&text) }, `SELECT config_json_str FROM embeddings_queue_config`)
-	return text, err
-}
-
-// indexLog creates the SQL index that the server needs to find the entries of one collection in a long log.
-func (v *Volume) indexLog(ctx context.Context) error {
-	if _, err := v.database.ExecContext(ctx, `CREATE INDEX IF NOT EXISTS embeddings_queue_topic ON embeddings_queue (topic, seq_id)`); err != nil {
-		return fmt.Errorf("cannot index the log: %w", err)
-	}
-	return nil
-}
-
-// keepsLog says whether the server keeps the log now. It returns ErrEmpty until a new server has created the setting: another write would
-// stop the server in that moment.
-func (v *Volume) keepsLog(ctx context.Context) (kept bool, err error) {
-	text, err := v.logSetting(ctx)
-	if err != nil {
-		return false, err
-	}
-	if text == "" {
-		return false, ErrEmpty
-	}
-	return neverPurges(text), nil
-}
-
-func neverPurges(setting string) bool {
-	return strings.Contains(strings.ReplaceAll(setting, " ", ""), `"automatically_purge":false`)
 }

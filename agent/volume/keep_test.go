@@ -6,6 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
@@ -19,7 +23,7 @@ func options() Options {
 	if err != nil {
 		panic(err)
 	}
-	return Options{Request: versions.Request{Wanted: wanted}, KeepLog: true, Host: Host{Boot: "a", PVC: "1"}}
+	return Options{Request: versions.Request{Wanted: wanted}, KeepLog: true, Host: state.Host{Boot: "a", PVC: "1"}}
 }
 
 // smallVolume has 32 MB. The returned function fills most of it.
@@ -29,9 +33,9 @@ func smallVolume(t *testing.T) (folder string, occupy func()) {
 	mountSmall(t, folder)
 	return folder, func() {
 		t.Helper()
-		disk, err := readDisk(folder)
+		disk, err := filesystem.Read(folder)
 		must(t, err)
-		must(t, os.WriteFile(filepath.Join(folder, filler), make([]byte, int(disk.free-disk.size/10)), 0o600))
+		must(t, os.WriteFile(filepath.Join(folder, filler), make([]byte, int(disk.Free-disk.Size/10)), 0o600))
 	}
 }
 
@@ -46,9 +50,9 @@ func TestKeep(t *testing.T) {
 	chroma := client.New(running.URL)
 	purge := func(on bool) func() {
 		return func() {
-			v, err := Open(t.Context(), folder)
+			v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
 			must(t, err)
-			must(t, v.setPurge(t.Context(), on))
+			must(t, chromadb.SetPurge(t.Context(), v, on))
 			must(t, v.Close())
 		}
 	}
@@ -75,18 +79,18 @@ func TestKeep(t *testing.T) {
 	for _, step := range steps {
 		step.change()
 		must(t, Keep(t.Context(), folder))
-		v, err := Open(t.Context(), folder)
+		v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
 		must(t, err)
-		kept, err := v.keepsLog(t.Context())
+		kept, err := chromadb.KeepsLog(t.Context(), v)
 		must(t, err)
-		if guarded, err := v.hasSchema(t.Context(), reuseSchema); err != nil || !guarded {
+		if guarded, err := chromadb.HasSchema(t.Context(), v, chromadb.ReuseSchema); err != nil || !guarded {
 			t.Errorf("%s: want the triggers against the reuse of rows: %v", step.name, err)
 		}
 		must(t, v.Close())
-		s, err := readState(folder)
+		s, err := state.Read(folder)
 		must(t, err)
-		if kept != step.kept || s.LogComplete != step.complete {
-			t.Errorf("%s: want kept %t, complete %t, got %t, %t", step.name, step.kept, step.complete, kept, s.LogComplete)
+		if kept != step.kept || s.Log.HasVectors() != step.complete {
+			t.Errorf("%s: want kept %t, complete %t, got %t, %t", step.name, step.kept, step.complete, kept, s.Log.HasVectors())
 		}
 		if !step.complete && s.Prepared.State != v1alpha1.VolumeLogIncomplete {
 			t.Errorf("%s: want an incomplete log reported, got %+v", step.name, s.Prepared)
@@ -103,7 +107,7 @@ func TestFullVolumeGetsNoLog(t *testing.T) {
 	must(t, os.CopyFS(folder, os.DirFS(data)))
 	size := func() int64 {
 		t.Helper()
-		info, err := os.Stat(filepath.Join(folder, Database))
+		info, err := os.Stat(filepath.Join(folder, sqlite.Database))
 		must(t, err)
 		return info.Size()
 	}
@@ -124,10 +128,10 @@ func TestFullVolumeGetsNoLog(t *testing.T) {
 // TestInterruptionDistrustsLog: the server has deleted entries, and the agent is killed right after it has switched that off.
 func TestInterruptionDistrustsLog(t *testing.T) {
 	data, _ := documents(t, server.Require(t, testVersion), false)
-	interrupted := map[string]func(v *Volume, before state) error{
-		"Watch": func(v *Volume, _ state) error { return Keep(t.Context(), v.folder) },
-		"Prepare": func(v *Volume, before state) error {
-			_, err := v.prepare(t.Context(), options(), before, before.Record.Starts)
+	interrupted := map[string]func(v *sqlite.Stopped, before state.State) error{
+		"Watch": func(v *sqlite.Stopped, _ state.State) error { return Keep(t.Context(), v.Folder()) },
+		"Prepare": func(v *sqlite.Stopped, before state.State) error {
+			_, err := prepare(t.Context(), v, options(), before, before.Record.Starts)
 			return err
 		},
 	}
@@ -138,18 +142,18 @@ func TestInterruptionDistrustsLog(t *testing.T) {
 			ids, err := filepath.Glob(filepath.Join(folder, "*", "index_metadata.pickle"))
 			must(t, err)
 			must(t, os.Chtimes(ids[0], time.Time{}, time.Now().Add(time.Minute))) // The server writes this file last.
-			v, err := Open(t.Context(), folder)
+			v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
 			must(t, err)
 			defer v.Close()
-			starts, err := v.starts(t.Context())
+			starts, err := chromadb.Starts(t.Context(), v)
 			must(t, err)
-			before := state{
-				Host: options().Host, KeepLog: true, LogComplete: true, Record: versions.Record{Starts: starts},
+			before := state.State{
+				Host: options().Host, KeepLog: true, Log: state.LogVectors, Record: versions.Record{Starts: starts},
 				Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact},
 			}
-			must(t, writeState(folder, before))
+			must(t, state.Write(folder, before))
 			run := func(statement string) {
-				_, err := v.database.ExecContext(t.Context(), statement)
+				err := v.Exec(t.Context(), statement)
 				must(t, err)
 			}
 			run(`CREATE TABLE embeddings_queue_topic (a)`) // The SQL index cannot be created.
@@ -160,7 +164,7 @@ func TestInterruptionDistrustsLog(t *testing.T) {
 			if status, err := Prepare(t.Context(), folder, options()); err != nil || status.State != v1alpha1.VolumeIntact {
 				t.Errorf("want intact data, got %+v, %v", status, err)
 			}
-			found, err := v.Inspect(t.Context())
+			found, err := Inspect(t.Context(), v)
 			must(t, err)
 			if missing := found.Collections[0].MissingInLog; missing != 0 {
 				t.Errorf("the log lacks %d records", missing)

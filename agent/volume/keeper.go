@@ -7,6 +7,12 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 )
 
 const (
@@ -29,8 +35,8 @@ type Keeper struct {
 	// State is locked while its file changes. It can be nil.
 	State sync.Locker
 
-	compactor *compactor
-	pace      *beside
+	compactor *log.Compactor
+	pace      *log.Beside
 	// failed is the collection whose compaction has failed last.
 	failed string
 	// idle is the version of the data in which the last round found nothing more to merge, and when.
@@ -61,27 +67,30 @@ type round struct {
 }
 
 // note a round in the state, and say whether it has changed.
-func (s *state) note(r round) (changed bool) {
-	shortened, failure := r.shortened || s.HistoryShortened && !r.regained, s.CompactionFailure
-	if r.failure != nil {
-		failure = r.failure.Error()
-	} else if r.reserve == reserveLeft {
-		failure = ""
+func note(s *state.State, r round) (changed bool) {
+	before := *s
+	if r.shortened {
+		s.Log = s.Log.After(state.HistoryShortened)
+	} else if r.regained {
+		s.Log = s.Log.After(state.HistoryRegained)
 	}
-	changed = shortened != s.HistoryShortened || failure != s.CompactionFailure
-	s.HistoryShortened, s.CompactionFailure = shortened, failure
-	return changed
+	if r.failure != nil {
+		s.CompactionFailure = r.failure.Error()
+	} else if r.reserve == reserveLeft {
+		s.CompactionFailure = ""
+	}
+	return s.Log != before.Log || s.CompactionFailure != before.CompactionFailure
 }
 
 // Keep does what is due, and returns when to call it again. It returns 0 while entries wait for their compaction. It also keeps the log if
 // the context has ended. The error is ErrEmpty until a new server has created its tables.
 func (k *Keeper) Keep(ctx context.Context) (wait time.Duration, err error) {
-	s, err := readState(k.Folder)
+	s, err := state.Read(k.Folder)
 	if err != nil {
 		return untilChanged, err
 	}
 	result, wait := round{}, untilChanged
-	if began := time.Now(); s.whyNotCompacted() == "" {
+	if began := time.Now(); whyNotCompacted(s) == "" {
 		result, err = k.tryRound(ctx)
 		wait = min(max(untilWritten, 2*time.Since(began)), untilChanged)
 	} else {
@@ -92,7 +101,7 @@ func (k *Keeper) Keep(ctx context.Context) (wait time.Duration, err error) {
 		defer k.State.Unlock()
 	}
 	switch failed := keep(context.WithoutCancel(ctx), k.Folder, result); {
-	case errors.Is(failed, ErrEmpty):
+	case errors.Is(failed, chromadb.ErrEmpty):
 		return untilCreated, failed
 	case result.unfinished && failed == nil:
 		return 0, err
@@ -107,7 +116,7 @@ func (k *Keeper) tryRound(ctx context.Context) (round, error) {
 	switch {
 	case err == nil:
 		return result, nil
-	case errors.Is(err, errOutdated), isBusy(err), ctx.Err() != nil:
+	case errors.Is(err, log.ErrOutdated), sqlite.IsBusy(err), ctx.Err() != nil:
 		return round{reserve: reserveLeft}, k.Close()
 	}
 	return round{failure: err}, errors.Join(err, k.Close())
@@ -119,21 +128,21 @@ func (k *Keeper) Close() error {
 		return nil
 	}
 	defer func() { k.compactor, k.idle.since = nil, time.Time{} }()
-	return k.compactor.Close()
+	return k.pace.Close()
 }
 
 // whyNotCompacted says why the log of a running server is not compacted. Empty: it is.
-func (s state) whyNotCompacted() string {
+func whyNotCompacted(s state.State) string {
 	switch running := s.Record.Running(); {
 	case running.IsZero():
 		return "The agent has not prepared the volume."
-	case !knownChroma(running):
+	case !chromadb.KnownChroma(running):
 		return fmt.Sprintf("The agent does not compact the log of %s, because it does not know this version.", running.Title())
 	case !s.KeepLog:
 		return "The agent does not keep the log."
-	case !s.LogComplete:
+	case !s.Log.HasVectors():
 		return "The log lacks records until the next start of the server."
-	case !s.WholeLog:
+	case !s.Log.HasHistory():
 		return "The log lacks documents until the next start of the server."
 	}
 	return ""
@@ -142,34 +151,30 @@ func (s state) whyNotCompacted() string {
 // open the database for compactions, unless it is open and has the same tables.
 func (k *Keeper) open(ctx context.Context) error {
 	if k.compactor != nil {
-		if schema, err := k.compactor.number(ctx, `PRAGMA schema_version`); err != nil || schema == k.pace.schema {
+		if schema, err := k.compactor.Number(ctx, `PRAGMA schema_version`); err != nil || schema == k.pace.Schema {
 			return err
 		}
 		if err := k.Close(); err != nil {
 			return err
 		}
 	}
-	v, err := open(ctx, k.Folder)
+	v, err := chromadb.OpenAny(ctx, k.Folder, sqlite.Beside)
 	if err != nil {
 		return err
 	}
-	k.pace = &beside{Volume: v}
-	if k.compactor, err = newCompactor(ctx, v, k.pace); err != nil {
+	k.pace = &log.Beside{Running: v}
+	if k.compactor, err = log.NewCompactor(ctx, v, k.pace); err != nil {
 		return err
 	}
-	if k.pace.schema, err = v.number(ctx, `PRAGMA schema_version`); err != nil {
+	if k.pace.Schema, err = v.Number(ctx, `PRAGMA schema_version`); err != nil {
 		return err
 	}
 	// Chroma 1.x may be migrating a folder of 0.x, or the server may have been reset.
-	migrations, err := read(ctx, v.database)
-	if complete, failed := v.hasSchema(ctx, historySchema); err != nil || failed != nil || !complete || len(migrations.Formats()) == 0 {
-		return errors.Join(errOutdated, err, failed)
+	migrations, err := chromadb.ReadMigrations(ctx, v)
+	if complete, failed := chromadb.HasSchema(ctx, v, chromadb.HistorySchema); err != nil || failed != nil || !complete || len(migrations.Formats()) == 0 {
+		return errors.Join(log.ErrOutdated, err, failed)
 	}
-	// In WAL mode, a power failure can then undo the last compactions, but only whole ones. A sync would keep the server waiting.
-	if mode, err := v.journalMode(ctx); err != nil || mode != journalWAL {
-		return err
-	}
-	return v.exec(ctx, `PRAGMA synchronous = NORMAL`)
+	return nil
 }
 
 // compact for one round.
@@ -181,16 +186,16 @@ func (k *Keeper) compact(ctx context.Context) (result round, err error) {
 		return result, err
 	}
 	now := time.Now()
-	k.pace.stop = ctx.Done()
-	disk, err := k.compactor.disk(ctx)
+	k.pace.Stop = ctx.Done()
+	disk, err := sqlite.Space(ctx, k.compactor)
 	if err != nil {
 		return result, err
 	}
-	version, err := k.compactor.number(ctx, `PRAGMA data_version`)
-	if quiet := version == k.idle.version && now.Sub(k.idle.since).Abs() < untilAged; err != nil || quiet && !disk.short() {
+	version, err := k.pace.Version(ctx)
+	if quiet := version == k.idle.version && now.Sub(k.idle.since).Abs() < untilAged; err != nil || quiet && !disk.Short() {
 		return round{reserve: reserveLeft}, err
 	}
-	if waits, err := k.pace.waitsForReader(ctx); err != nil || waits {
+	if waits, err := k.pace.WaitsForReader(ctx); err != nil || waits {
 		return round{reserve: reserveLeft}, err
 	}
 	result, err = k.merge(ctx, now, disk, func() bool { return time.Since(now) < longestRound })
@@ -204,48 +209,48 @@ func (k *Keeper) compact(ctx context.Context) (result round, err error) {
 }
 
 // merge the entries that are older than the history, and younger ones if space is short.
-func (k *Keeper) merge(ctx context.Context, now time.Time, disk disk, hasTime func() bool) (round, error) {
-	collections, err := k.compactor.positions(ctx)
+func (k *Keeper) merge(ctx context.Context, now time.Time, disk filesystem.Space, hasTime func() bool) (round, error) {
+	collections, err := chromadb.Positions(ctx, k.compactor)
 	if err == nil {
-		err = k.compactor.forgetOthers(ctx, collections)
+		err = k.compactor.ForgetOthers(ctx, collections)
 	}
 	if err != nil {
 		return round{}, err
 	}
-	old, result := anyAge(now), round{reserve: reserveLeft}
+	old, result := log.AnyAge(now), round{reserve: reserveLeft}
 	if k.History > 0 {
-		old.cutoff = now.Add(-k.History).Unix() - 1 // The last second can have younger entries.
+		old.Cutoff = now.Add(-k.History).Unix() - 1 // The last second can have younger entries.
 	}
-	if k.pace.pause = usualPause; disk.short() {
-		k.pace.pause = shortPause
+	if k.pace.Pause = log.UsualPause; disk.Short() {
+		k.pace.Pause = log.ShortPause
 	}
 	goOn := func() (bool, error) {
 		result.unfinished = !hasTime()
 		return !result.unfinished, ctx.Err()
 	}
 	// Each collection gets a turn in each round, so that a large one, or one that fails, keeps no other waiting.
-	if i := slices.IndexFunc(collections, func(c Collection) bool { return c.ID == k.failed }); i >= 0 {
+	if i := slices.IndexFunc(collections, func(c chromadb.Collection) bool { return c.ID == k.failed }); i >= 0 {
 		collections = slices.Concat(collections[i+1:], collections[:i+1])
 	}
 	for i := range collections {
-		if err := k.compactor.compact(ctx, &collections[i], collections[i].mergeable(), old, goOn); err != nil {
+		if err := k.compactor.Compact(ctx, &collections[i], collections[i].Mergeable(), old, goOn); err != nil {
 			k.failed = collections[i].ID
 			return round{}, err
 		}
 	}
-	before, err := k.compactor.historySince(ctx)
+	before, err := chromadb.HistorySince(ctx, k.compactor)
 	if err != nil {
 		return round{}, err
 	}
-	result.regained = before.Unix() <= old.cutoff
-	if disk, err = k.compactor.disk(ctx); err != nil || result.unfinished || !disk.short() {
+	result.regained = before.Unix() <= old.Cutoff
+	if disk, err = sqlite.Space(ctx, k.compactor); err != nil || result.unfinished || !disk.Short() {
 		return result, err
 	}
-	exhausted, err := k.compactor.shorten(ctx, collections, now, goOn)
+	exhausted, err := k.compactor.Shorten(ctx, collections, now, goOn)
 	if exhausted {
 		result.reserve = reserveNone
 	}
-	after, failed := k.compactor.historySince(ctx)
-	result.shortened = after.After(before) && after.Unix() > old.cutoff
+	after, failed := chromadb.HistorySince(ctx, k.compactor)
+	result.shortened = after.After(before) && after.Unix() > old.Cutoff
 	return result, errors.Join(err, failed)
 }

@@ -15,6 +15,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
@@ -78,10 +83,10 @@ func (n *nightly) write(nights int) {
 
 // number that a statement returns, beside the server.
 func (n *nightly) number(statement string, arguments ...any) (found int64) {
-	v, err := open(n.t.Context(), n.folder)
+	v, err := chromadb.OpenAny(n.t.Context(), n.folder, sqlite.Beside)
 	must(n.t, err)
-	must(n.t, v.besideServer(n.t.Context(), func() (err error) {
-		found, err = v.number(n.t.Context(), statement, arguments...)
+	must(n.t, v.Write(n.t.Context(), briefly(), func(v sqlite.Writer) (err error) {
+		found, err = v.Number(n.t.Context(), statement, arguments...)
 		return err
 	}))
 	must(n.t, v.Close())
@@ -117,15 +122,15 @@ func (n *nightly) nightAt(at time.Time) (string, int) {
 	must(n.t, Export(n.t.Context(), n.folder, copied))
 	must(n.t, Import(folder, copied))
 	done, err := Rewind(n.t.Context(), folder, Moment{At: at})
-	if errors.As(err, &NotCoveredError{}) {
+	if errors.As(err, &log.NotCoveredError{}) {
 		return "not covered", 0
 	}
 	must(n.t, err)
-	v, err := Open(n.t.Context(), folder)
+	v, err := chromadb.Open(n.t.Context(), folder, sqlite.Alone)
 	must(n.t, err)
 	defer v.Close()
 	night := ""
-	must(n.t, v.each(n.t.Context(), func(row scanner) error { return row.Scan(&night) },
+	must(n.t, v.Each(n.t.Context(), func(row sqlite.Scanner) error { return row.Scan(&night) },
 		`SELECT count(*) || ' of ' || coalesce(group_concat(DISTINCT string_value), '') FROM embedding_metadata`))
 	return night, done.Misplaced
 }
@@ -263,9 +268,9 @@ func TestHistoryGivesWayFirst(t *testing.T) {
 	}
 	erase := options()
 	erase.Erase.Request = "1"
-	disk, err := readDisk(folder)
+	disk, err := filesystem.Read(folder)
 	must(t, err)
-	occupy(10<<20 + int(disk.free) - 5<<20)
+	occupy(10<<20 + int(disk.Free) - 5<<20)
 	before := n.entries()
 	if got := n.restart(erase).Compact; got.State != v1alpha1.CompactNoSpace || got.Needed < 8<<20 || n.entries() != before {
 		t.Errorf("want no change without space, got %+v", got)
@@ -276,9 +281,9 @@ func TestHistoryGivesWayFirst(t *testing.T) {
 		t.Errorf("want the space back, got %+v", got)
 	}
 
-	disk, err = readDisk(folder)
+	disk, err = filesystem.Read(folder)
 	must(t, err)
-	occupy(int(disk.free - disk.size/10))
+	occupy(int(disk.Free - disk.Size/10))
 	n.keep(time.Hour)
 	want("if the present data does not fit", v1alpha1.VolumeLogIncomplete, false)
 	occupy(0)
@@ -301,7 +306,7 @@ func TestFullVolumeIsProtectedAgain(t *testing.T) {
 			n.write(12)
 			occupy()
 			must(t, Keep(t.Context(), folder))
-			if s, err := readState(folder); err != nil || s.Prepared.State != v1alpha1.VolumeLogIncomplete {
+			if s, err := state.Read(folder); err != nil || s.Prepared.State != v1alpha1.VolumeLogIncomplete {
 				t.Fatalf("want a volume that is full, got %+v: %v", s.Prepared, err)
 			}
 			n.write(nightsWithoutLog)
@@ -328,9 +333,9 @@ func TestServerOutrunsCompaction(t *testing.T) {
 		free float64
 		kept bool
 	}{{0.10, true}, {0.03, false}} {
-		disk, err := readDisk(folder)
+		disk, err := filesystem.Read(folder)
 		must(t, err)
-		must(t, os.WriteFile(filepath.Join(folder, fmt.Sprint(step.free)), make([]byte, int(disk.free-step.free*disk.size)), 0o600))
+		must(t, os.WriteFile(filepath.Join(folder, fmt.Sprint(step.free)), make([]byte, int(disk.Free-step.free*disk.Size)), 0o600))
 		must(t, keep(t.Context(), folder, round{reserve: reserveLeft, unfinished: true}))
 		if found, err := Describe(t.Context(), folder); err != nil || found.LogKept != step.kept {
 			t.Errorf("with %v free: want the log kept %t, got %+v: %v", step.free, step.kept, found, err)
@@ -344,18 +349,18 @@ func TestOldEntriesGiveWayToMissingVectors(t *testing.T) {
 	folder, _ := smallVolume(t)
 	n := startNightly(t, folder, 2000)
 	n.write(8)
-	n.number(`UPDATE embeddings_queue_config SET config_json_str = ?`, logSetting(true))
+	n.number(`UPDATE embeddings_queue_config SET config_json_str = ?`, chromadb.SettingFor(true))
 	purged, err := n.chroma.CreateCollection(t.Context(), client.Collection{Name: "purged", Configuration: []byte(`{"hnsw":{"sync_threshold":100,"ef_construction":4}}`)})
 	must(t, err)
 	n.collection = purged.ID
 	n.write(1)
 	server.StopClean(t, n.running)
-	v, err := open(t.Context(), folder)
+	v, err := chromadb.OpenAny(t.Context(), folder, sqlite.Alone)
 	must(t, err)
-	must(t, errors.Join(v.exec(t.Context(), `VACUUM`), v.Close()))
-	disk, err := readDisk(folder)
+	must(t, errors.Join(v.Exec(t.Context(), `VACUUM`), v.Close()))
+	disk, err := filesystem.Read(folder)
 	must(t, err)
-	must(t, os.WriteFile(filepath.Join(folder, filler), make([]byte, int(disk.free-0.16*disk.size)), 0o600))
+	must(t, os.WriteFile(filepath.Join(folder, filler), make([]byte, int(disk.Free-0.16*disk.Size)), 0o600))
 	if status, err := Prepare(t.Context(), folder, options()); err != nil || status.State != v1alpha1.VolumeIntact {
 		t.Errorf("want protection, got %+v: %v", status, err)
 	}
@@ -371,10 +376,10 @@ func TestRewindKeepsEachDigit(t *testing.T) {
 	}
 	must(t, n.chroma.Add(t.Context(), n.collection, records))
 	floats := func(folder string) (all []float64) {
-		v, err := open(t.Context(), folder)
+		v, err := chromadb.OpenAny(t.Context(), folder, sqlite.Alone)
 		must(t, err)
 		defer v.Close()
-		must(t, v.each(t.Context(), func(row scanner) error {
+		must(t, v.Each(t.Context(), func(row sqlite.Scanner) error {
 			all = append(all, 0)
 			return row.Scan(&all[len(all)-1])
 		}, `SELECT coalesce(float_value, int_value) FROM embedding_metadata ORDER BY 1`))
@@ -398,7 +403,7 @@ func TestRequestSurvivesOlderAgent(t *testing.T) {
 	n.write(1)
 	want := n.restart(erase).Compact
 	n.write(2)
-	must(t, remember(n.folder, func(s *state) { s.Erased, s.WholeLog = nil, false }))
+	must(t, state.Update(n.folder, func(s *state.State) { s.Erased, s.Log = nil, state.LogVectors }))
 	before := n.entries()
 	if diff := cmp.Diff(want, n.restart(erase).Compact) + cmp.Diff(before, n.entries()); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
@@ -410,7 +415,7 @@ func TestUnappliedDeletionIsNotErased(t *testing.T) {
 	t.Parallel()
 	n, erase := startNightly(t, t.TempDir(), 2), options()
 	n.write(1)
-	n.number(`INSERT INTO embeddings_queue (operation, topic, id, metadata) SELECT ?, topic, id, '{}' FROM embeddings_queue WHERE seq_id = 1`, opDelete)
+	n.number(`INSERT INTO embeddings_queue (operation, topic, id, metadata) SELECT ?, topic, id, '{}' FROM embeddings_queue WHERE seq_id = 1`, chromadb.OpDelete)
 	for i, want := range []v1alpha1.CompactState{v1alpha1.CompactIncomplete, v1alpha1.CompactErased} {
 		erase.Erase.Request = fmt.Sprint(i)
 		if got := n.restart(erase).Compact; got.State != want {
@@ -428,17 +433,17 @@ func TestCompactionWaitsForCheckpoint(t *testing.T) {
 	skip.Slow(t)
 	n := startNightly(t, t.TempDir(), 2)
 	n.write(3)
-	other, err := open(t.Context(), n.folder)
+	other, err := chromadb.OpenAny(t.Context(), n.folder, sqlite.Beside)
 	must(t, err)
 	defer other.Close()
 	keeper := Keeper{Folder: n.folder}
 	defer keeper.Close()
 	entries := func() int64 {
-		count, err := other.number(t.Context(), `SELECT count(*) FROM embeddings_queue`)
+		count, err := other.Number(t.Context(), `SELECT count(*) FROM embeddings_queue`)
 		must(t, err)
 		return count
 	}
-	must(t, other.besideServer(t.Context(), func() error { // It holds the lock that a checkpoint holds.
+	must(t, other.PauseCheckpoints(func() error {
 		ctx, stop := context.WithTimeout(t.Context(), 2*time.Second)
 		defer stop()
 		_, err := keeper.Keep(ctx)
@@ -451,7 +456,7 @@ func TestCompactionWaitsForCheckpoint(t *testing.T) {
 	if got := entries(); got != 101 || err != nil {
 		t.Errorf("want a compaction after the checkpoint, got %d entries: %v", got, err)
 	}
-	if fixed, err := other.number(t.Context(), `SELECT CAST(substr(sqlite_version(), 3) AS REAL) >= 51.3`); fixed != 1 || err != nil {
+	if fixed, err := other.Number(t.Context(), `SELECT CAST(substr(sqlite_version(), 3) AS REAL) >= 51.3`); fixed != 1 || err != nil {
 		t.Errorf("the agent makes checkpoints too, so it needs SQLite 3.51.3 or newer: %v", err)
 	}
 }
@@ -461,12 +466,12 @@ func TestCompactionWaitsForLongReader(t *testing.T) {
 	t.Parallel()
 	n := startNightly(t, t.TempDir(), 2)
 	n.write(3)
-	reader, err := open(t.Context(), n.folder)
+	reader, err := chromadb.OpenAny(t.Context(), n.folder, sqlite.Alone)
 	must(t, err)
 	defer reader.Close()
-	must(t, reader.within(t.Context(), `BEGIN`, func() error {
-		_, err := reader.number(t.Context(), `SELECT count(*) FROM embeddings_queue`)
-		n.number(`INSERT INTO function_chroma_erasures VALUES ('long', zeroblob(?))`, longWAL*4096)
+	must(t, reader.Snapshot(t.Context(), func() error {
+		_, err := reader.Number(t.Context(), `SELECT count(*) FROM embeddings_queue`)
+		n.number(`INSERT INTO function_chroma_erasures VALUES ('long', zeroblob(?))`, log.LongWAL*4096)
 		n.keep(0)
 		if got := n.entries(); got != 300 {
 			t.Errorf("want no compaction beside the reader, got %d entries", got)

@@ -10,28 +10,45 @@ import (
 	"strings"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/erase"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 )
+
+// Changed returns the Message of a volume's present status, and says whether the status has changed since Prepare. The message is nil if
+// the volume has no status. Changed only reads the state file, so it works on a read-only mount.
+func Changed(folder string) (message []byte, changed bool) {
+	s, err := state.Read(folder)
+	if err != nil {
+		return nil, false
+	}
+	return s.Message(), s.Changed
+}
 
 // Describe the volume of a running server.
 func Describe(ctx context.Context, folder string) (found report.Volume, err error) {
-	s, err := readState(folder)
+	s, err := state.Read(folder)
 	if err != nil {
 		return found, err
 	}
-	disk, err := readDisk(folder)
+	disk, err := filesystem.Read(folder)
 	if err != nil {
 		return found, err
 	}
-	found.Size, found.Free = int64(disk.size), int64(disk.free)
-	found.Prepared, found.Checked, found.BackedUp = s.status(), s.Checked, s.BackedUp
+	found.Size, found.Free = int64(disk.Size), int64(disk.Free)
+	found.Prepared, found.Checked, found.BackedUp = s.Status(), s.Checked, s.BackedUp
 	running := s.Record.Running()
 	found.Product, found.Version = running.Product, running.String()
-	if found.NotCompacted = s.whyNotCompacted(); s.CompactionFailure != "" {
+	if found.NotCompacted = whyNotCompacted(s); s.CompactionFailure != "" {
 		found.NotCompacted = strings.TrimSpace(found.NotCompacted + " The last try failed: " + s.CompactionFailure + ".")
 	}
-	v, err := Open(ctx, folder)
-	if errors.Is(err, ErrEmpty) || errors.Is(err, ErrUnknownFormat) {
+	v, err := chromadb.Open(ctx, folder, sqlite.Beside)
+	if errors.Is(err, chromadb.ErrEmpty) || errors.Is(err, chromadb.ErrUnknownFormat) {
 		return found, nil
 	}
 	if err != nil {
@@ -39,69 +56,60 @@ func Describe(ctx context.Context, folder string) (found report.Volume, err erro
 	}
 	defer func() { err = errors.Join(err, v.Close()) }()
 	// These queries need no cache. SQLite's default has 2 MB, which the agent would keep.
-	if _, err := v.database.ExecContext(ctx, `PRAGMA cache_size = -200`); err != nil {
+	if err := v.Local(ctx, `PRAGMA cache_size = -200`); err != nil {
 		return found, fmt.Errorf("cannot limit the cache: %w", err)
 	}
-	if found.LogKept, err = v.keepsLog(ctx); err != nil && !errors.Is(err, ErrEmpty) {
+	if found.LogKept, err = chromadb.KeepsLog(ctx, v); err != nil && !errors.Is(err, chromadb.ErrEmpty) {
 		return found, err
 	}
-	u, err := v.usage(ctx)
+	u, err := erase.ReadUsage(ctx, v)
 	if err != nil {
 		return found, err
 	}
-	found.Collections, found.Records, found.VectorSize = u.collections, u.records, u.vectors
-	found.LogSize, found.FreePages, found.IndexMemory = u.log, u.freePages, u.memory
-	if knownChroma(running) {
-		found.Compact = new(u.erasure())
-		found.Compact.Folders = asideFolders(folder)
+	found.Collections, found.Records, found.VectorSize = u.Collections, u.Records, u.Vectors
+	found.LogSize, found.FreePages, found.IndexMemory = u.Log, u.FreePages, u.Memory
+	if chromadb.KnownChroma(running) {
+		found.Compact = new(u.Erasure())
+		found.Compact.Folders = repair.AsideFolders(folder)
 	}
-	found.HistorySince, err = v.trustedHistory(ctx, s)
+	found.HistorySince, err = log.TrustedHistory(ctx, v, s)
 	return found, err
 }
 
 // CheckAll lets the next start of the Pod compare every vector, and try again to build an index that needed too much memory. The request needs
 // no token, so it is written only once.
 func CheckAll(folder string) error {
-	if s, err := readState(folder); err != nil || s.CheckAll {
+	if s, err := state.Read(folder); err != nil || s.CheckAll {
 		return err
 	}
-	attempts, err := filepath.Glob(filepath.Join(folder, uuid+attempted))
+	attempts, err := filepath.Glob(filepath.Join(folder, repair.Uuid+repair.Attempted))
 	for _, attempt := range attempts {
 		err = errors.Join(err, os.Remove(attempt))
 	}
 	if err != nil {
 		return fmt.Errorf("cannot allow another attempt to build an index: %w", err)
 	}
-	return remember(folder, func(s *state) { s.CheckAll = true })
+	return state.Update(folder, func(s *state.State) { s.CheckAll = true })
 }
 
 // BackedUp remembers when the last successful backup was started.
 func BackedUp(folder string, began time.Time) error {
-	return remember(folder, func(s *state) { s.BackedUp = began })
-}
-
-func remember(folder string, change func(*state)) error {
-	s, err := readState(folder)
-	if err != nil {
-		return err
-	}
-	change(&s)
-	return writeState(folder, s)
+	return state.Update(folder, func(s *state.State) { s.BackedUp = began })
 }
 
 // Unbuilt returns the collections whose index was deleted. The server builds it again at the first request to the collection.
-func Unbuilt(ctx context.Context, folder string) (unbuilt []Collection, err error) {
-	v, err := Open(ctx, folder)
-	if errors.Is(err, ErrUnknownFormat) {
+func Unbuilt(ctx context.Context, folder string) (unbuilt []chromadb.Collection, err error) {
+	v, err := chromadb.Open(ctx, folder, sqlite.Beside)
+	if errors.Is(err, chromadb.ErrUnknownFormat) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, v.Close()) }()
-	collections, err := v.Collections(ctx)
+	collections, err := chromadb.Collections(ctx, v)
 	for _, c := range collections {
-		if _, missing := os.Stat(v.indexFolder(&c)); c.indexed != 0 && errors.Is(missing, fs.ErrNotExist) {
+		if _, missing := os.Stat(chromadb.IndexFolder(v, &c)); c.Indexed != 0 && errors.Is(missing, fs.ErrNotExist) {
 			unbuilt = append(unbuilt, c)
 		}
 	}

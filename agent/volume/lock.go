@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
 // The locks keep a new server from a volume that an old one still uses, after a Pod was force-deleted for example. They work between the
@@ -61,7 +63,7 @@ func Occupy(folder string) (leave func()) {
 // databaseInUse says whether another process has one of SQLite's locks. In WAL mode, each open connection has one. Chroma closes a
 // connection that was idle for ten minutes.
 func databaseInUse(folder string) bool {
-	file, err := os.OpenFile(filepath.Join(folder, Database), os.O_RDONLY|unix.O_NONBLOCK, 0)
+	file, err := os.OpenFile(filepath.Join(folder, sqlite.Database), os.O_RDONLY|unix.O_NONBLOCK, 0)
 	if err != nil {
 		return false
 	}

@@ -8,12 +8,32 @@ import (
 	"strings"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/erase"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 )
+
+// create the database of a new volume, so that its journal mode is right from the start. The server creates the tables.
+func create(ctx context.Context, folder string, options Options) (withoutWAL bool, err error) {
+	disk, err := filesystem.Read(folder)
+	if err != nil || !options.chroma() {
+		return false, err
+	}
+	v, err := sqlite.Create(ctx, folder)
+	if err != nil {
+		return false, err
+	}
+	withoutWAL, err = v.SetJournal(ctx, disk.Local)
+	return withoutWAL, errors.Join(err, v.Close())
+}
 
 // Options of Prepare.
 type Options struct {
@@ -22,9 +42,9 @@ type Options struct {
 	// KeepLog, so that a damaged index can be built again.
 	KeepLog bool
 	// Erase deleted data, and give its space back.
-	Erase Erasure
+	Erase erase.Erasure
 	// Host of the next server.
-	Host Host
+	Host state.Host
 	// Progress is called often, and by one goroutine at a time. It can be nil.
 	Progress func(report.Progress)
 }
@@ -37,54 +57,44 @@ func (o Options) doubt(last compatibility.Version) string {
 	switch {
 	case !o.chroma():
 		return fmt.Sprintf("The agent does not know the data format of %s.", o.Wanted.Title())
-	case untested(o.Wanted) && (last.IsZero() || !last.Equal(o.Wanted)):
+	case chromadb.Untested(o.Wanted) && (last.IsZero() || !last.Equal(o.Wanted)):
 		return fmt.Sprintf("The agent does not know %s. It protects the data if the server keeps a known data format.", o.Wanted.Title())
 	}
 	return ""
 }
 
-// untested says whether only the files can show the data format of a version.
-func untested(version compatibility.Version) bool {
-	return compatibility.FormatOf(version) == compatibility.FormatUnknown
-}
-
-// knownChroma says whether the agent knows what a version does with its log.
-func knownChroma(version compatibility.Version) bool {
-	return version.Product == v1alpha1.ProductChroma && !untested(version)
-}
-
 // Prepare the data in a folder for the next server: judge its version, keep the log, complete it, and build damaged indexes again. The
 // server may start unless the state is Refused.
 func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.VolumeStatus, error) {
-	before, err := readState(folder)
+	before, err := state.Read(folder)
 	if err != nil {
 		return v1alpha1.VolumeStatus{}, err
 	}
 	if before.Stall != nil { // Even if the rest fails, the new Pod must not repeat the request for a restart.
 		before.Stall = nil
-		if err := writeState(folder, before); err != nil {
+		if err := state.Write(folder, before); err != nil {
 			return v1alpha1.VolumeStatus{}, err
 		}
 	}
-	options.Erase.seen = asideFolders(folder)
-	next := state{Host: options.Host, KeepLog: options.KeepLog && options.chroma(), Checked: before.Checked, Erased: before.Erased}
+	options.Erase.Seen = repair.AsideFolders(folder)
+	next := state.State{Host: options.Host, KeepLog: options.KeepLog && options.chroma(), Checked: before.Checked, Erased: before.Erased}
 	if next.Host.PVC == before.Host.PVC { // A clone has had no backup and no restart yet.
 		next.BackedUp, next.RestartedFor = before.BackedUp, before.RestartedFor
 	}
-	v, err := open(ctx, folder)
-	if errors.Is(err, ErrEmpty) {
+	v, err := chromadb.OpenAny(ctx, folder, sqlite.Alone)
+	if errors.Is(err, chromadb.ErrEmpty) {
 		return prepareEmpty(ctx, folder, options, next)
 	}
 	if err != nil {
 		return v1alpha1.VolumeStatus{}, err
 	}
 	defer v.Close()
-	v.progress = options.Progress
-	starts, err := v.starts(ctx)
+	ctx = report.WithProgress(ctx, options.Progress)
+	starts, err := chromadb.Starts(ctx, v)
 	if err != nil {
 		return v1alpha1.VolumeStatus{}, err
 	}
-	migrations, _ := read(ctx, v.database) // An unknown format is reported below.
+	migrations, _ := chromadb.ReadMigrations(ctx, v) // An unknown format is reported below.
 	request := options.Request
 	first := migrations.Python() && options.chroma() && request.Unknown // Every release of 1.x can be the first one to open this data.
 	request.Unknown = request.Unknown && !first
@@ -93,12 +103,12 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 		return opened.Refused(verdict), nil
 	}
 	next.Record, next.Doubt = opened.Allow(options.Wanted), options.doubt(opened.Last)
-	status := v.protect(ctx, options, before, starts, &next)
-	if before.isCopy(options.Host) && !next.WholeLog { // Its history has yet to begin.
+	status := protect(ctx, v, options, before, starts, &next)
+	if before.IsCopy(options.Host) && !next.Log.HasHistory() { // Its history has yet to begin.
 		next.Copied = time.Now().UTC()
 	}
-	if options.Erase.pending(before.Erased) {
-		if err := v.eraseIfKnown(ctx, options, opened.Last, status, &next); err != nil {
+	if options.Erase.Pending(before.Erased) {
+		if err := eraseIfKnown(ctx, v, options, opened.Last, status, &next); err != nil {
 			return v1alpha1.VolumeStatus{}, err
 		}
 	}
@@ -107,80 +117,80 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 	}
 	status = opened.Report(status)
 	next.Prepared = &status
-	return *next.status(), writeState(folder, next)
+	return *next.Status(), state.Write(folder, next)
 }
 
 // prepareEmpty prepares a volume that no server has opened.
-func prepareEmpty(ctx context.Context, folder string, options Options, next state) (v1alpha1.VolumeStatus, error) {
+func prepareEmpty(ctx context.Context, folder string, options Options, next state.State) (v1alpha1.VolumeStatus, error) {
 	if other := otherFile(folder); options.Unknown && other != "" {
 		return v1alpha1.VolumeStatus{
-			State: v1alpha1.VolumeRefused, Message: fmt.Sprintf("The volume has no %s in its top folder, but other files, such as %q.", Database, other),
+			State: v1alpha1.VolumeRefused, Message: fmt.Sprintf("The volume has no %s in its top folder, but other files, such as %q.", sqlite.Database, other),
 		}, nil
 	}
 	next.Record, next.Doubt = versions.Record{}.Allow(options.Wanted), options.doubt(compatibility.Version{})
 	// The setting does not apply to VecturaDB.
 	next.Prepared = new(report.UnlessAtRisk(v1alpha1.VolumeStatus{State: v1alpha1.VolumeEmpty}, report.UnkeptLog(options.KeepLog || !options.chroma())))
-	err := keepIndexes(folder)
-	if options.Erase.pending(next.Erased) {
-		next.Erased = options.Erase.finish(folder, nil, nil)
+	err := repair.KeepIndexes(folder)
+	if options.Erase.Pending(next.Erased) {
+		next.Erased = options.Erase.Finish(folder, nil, nil)
 	}
 	withoutWAL, failed := create(ctx, folder, options)
 	next.Prepared.WithoutWAL = withoutWAL
-	return *next.status(), errors.Join(err, failed, writeState(folder, next))
+	return *next.Status(), errors.Join(err, failed, state.Write(folder, next))
 }
 
 // protect the data if its files are known, and note in the next state what the agent beside the server has to know.
-func (v *Volume) protect(ctx context.Context, options Options, before state, starts int, next *state) v1alpha1.VolumeStatus {
-	if err := v.checkMigrations(ctx); err != nil || !options.chroma() {
-		next.OnlyInLog = before.onlyInLog()
+func protect(ctx context.Context, db *sqlite.Stopped, options Options, before state.State, starts int, next *state.State) v1alpha1.VolumeStatus {
+	if err := chromadb.CheckMigrations(ctx, db); err != nil || !options.chroma() {
+		next.OnlyInLog = before.StillOnlyInLog()
 		if err == nil {
-			err = v.allowReuse(ctx)
+			err = chromadb.AllowReuse(ctx, db)
 		}
 		if err != nil {
 			return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: err.Error()}
 		}
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: next.Doubt}
 	}
-	found, err := v.prepare(ctx, options, before, starts)
+	found, err := prepare(ctx, db, options, before, starts)
 	if err != nil {
 		// The next start checks the database again, until a user has replaced it.
 		next.OnlyInLog, next.CheckAll = true, before.CheckAll
-		if errors.Is(err, errDatabaseDamaged) {
+		if errors.Is(err, sqlite.ErrDatabaseDamaged) {
 			next.KeepLog = false // The agent beside the server must not write to this database either.
 			return v1alpha1.VolumeStatus{State: v1alpha1.VolumeDatabaseDamaged, Message: err.Error()}
 		}
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: err.Error()}
 	}
 	// After a failure, the agent beside the server tries again, and logs the error. Lists that stay are out of reach until the next start.
-	if v.preventReuse(ctx) == nil && !found.Full {
-		_ = v.removeLeftLists(ctx)
+	if chromadb.PreventReuse(ctx, db) == nil && !found.Full {
+		_ = chromadb.RemoveLeftLists(ctx, db)
 	}
-	next.LogComplete, next.OnlyInLog, next.Checked = found.logComplete(), found.OnlyInLog, time.Now()
-	next.WholeLog, next.CompactionFailure = next.LogComplete && found.WholeLog, found.CompactionFailure
-	next.HistoryShortened = next.WholeLog && (found.HistoryShortened || before.HistoryShortened && !before.isCopy(options.Host))
-	return found.status()
+	next.Log, next.OnlyInLog, next.CompactionFailure, next.Checked = found.Log, found.OnlyInLog, found.CompactionFailure, time.Now()
+	return found.Status()
 }
 
 // eraseIfKnown erases deleted data if the agent has checked the volume, and knows the last and the next server. It notes the result in the
 // next state. After an interruption there is no result, so the next start continues.
-func (v *Volume) eraseIfKnown(ctx context.Context, options Options, last compatibility.Version, status v1alpha1.VolumeStatus, next *state) error {
-	migrations, _ := read(ctx, v.database)
+func eraseIfKnown(ctx context.Context, db *sqlite.Stopped, options Options, last compatibility.Version, status v1alpha1.VolumeStatus, next *state.State) error {
+	migrations, _ := chromadb.ReadMigrations(ctx, db)
 	unsupported := func(format string, arguments ...any) {
-		next.Erased = options.Erase.result(v1alpha1.CompactUnsupported, fmt.Sprintf(format, arguments...))
+		next.Erased = options.Erase.Result(v1alpha1.CompactUnsupported, fmt.Sprintf(format, arguments...))
 	}
 	switch {
-	case !knownChroma(options.Wanted):
+	case !chromadb.KnownChroma(options.Wanted):
 		unsupported("The agent does not know %s.", options.Wanted.Title())
-	case !last.IsZero() && !knownChroma(last):
+	case !last.IsZero() && !chromadb.KnownChroma(last):
 		unsupported("The agent does not know %s, which opened the data last.", last.Title())
 	case len(migrations.Formats()) == 0:
 		unsupported("No known release of Chroma 1.x has written the data.")
 	case status.State == v1alpha1.VolumeDatabaseDamaged, status.State == v1alpha1.VolumeNotChecked && len(status.Collections) == 0:
-		next.Erased = options.Erase.result(v1alpha1.CompactFailed, "The agent changed nothing, because the check of the volume failed.")
+		next.Erased = options.Erase.Result(v1alpha1.CompactFailed, "The agent changed nothing, because the check of the volume failed.")
 	default:
-		kept, _ := v.keepsLog(ctx) // In doubt, the log stays complete.
-		if result := v.erase(ctx, options.Erase, options.Host, kept || next.LogComplete); ctx.Err() == nil {
-			next.Erased, next.HistoryShortened = result, next.HistoryShortened && result.State == v1alpha1.CompactNoSpace
+		kept, _ := chromadb.KeepsLog(ctx, db) // In doubt, the log stays complete.
+		if result := erase.Run(ctx, db, options.Erase, options.Host, kept || next.Log.HasVectors()); ctx.Err() == nil {
+			if next.Erased = result; result.State != v1alpha1.CompactNoSpace {
+				next.Log = next.Log.After(state.HistoryRegained)
+			}
 		}
 	}
 	return ctx.Err()
@@ -191,7 +201,7 @@ func otherFile(folder string) string {
 	entries, _ := os.ReadDir(folder) // An unreadable folder is reported when the database is created.
 	for _, entry := range entries {
 		name := entry.Name()
-		if name != lostFound && !strings.HasPrefix(name, ".") && !strings.HasPrefix(name, Database) && !strings.HasPrefix(name, fileState) {
+		if name != lostFound && !strings.HasPrefix(name, ".") && !strings.HasPrefix(name, sqlite.Database) && !strings.HasPrefix(name, state.File) {
 			return name
 		}
 	}
@@ -199,78 +209,81 @@ func otherFile(folder string) string {
 }
 
 // prepare data of a known format. If the page cache can be trusted, the sizes of the files are enough.
-func (v *Volume) prepare(ctx context.Context, options Options, before state, starts int) (*Report, error) {
+func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before state.State, starts int) (*repair.Report, error) {
 	if before.CheckAll {
-		if err := v.checkDatabase(ctx); err != nil {
+		if err := sqlite.CheckDatabase(ctx, db); err != nil {
 			return nil, err
 		}
 	}
-	if err := v.clean(ctx); err != nil {
+	if err := repair.Clean(ctx, db); err != nil {
 		return nil, err
 	}
-	kept, err := v.keepsLog(ctx)
-	if err != nil && !errors.Is(err, ErrEmpty) {
+	kept, err := chromadb.KeepsLog(ctx, db)
+	if err != nil && !errors.Is(err, chromadb.ErrEmpty) {
 		return nil, err
 	}
 	if !kept {
-		if err := before.distrustLog(v.folder); err != nil {
+		if err := before.Announce(db.Folder(), state.EntriesLost); err != nil {
 			return nil, err
 		}
 	}
-	disk, err := v.disk(ctx)
+	disk, err := sqlite.Space(ctx, db)
 	if err != nil {
 		return nil, err
 	}
-	found := &Report{WholeLog: before.WholeLog, MayCompact: options.KeepLog && knownChroma(options.Wanted), SuspectVectors: before.SuspectVectors}
-	if disk.full() {
-		v.makeRoom(ctx, found)
-		if disk, err = v.disk(ctx); err != nil {
+	found := &repair.Report{Log: before.Log, MayCompact: options.KeepLog && chromadb.KnownChroma(options.Wanted), SuspectVectors: before.SuspectVectors}
+	if disk.Full() {
+		repair.MakeRoom(ctx, db, found)
+		if disk, err = sqlite.Space(ctx, db); err != nil {
 			return nil, err
 		}
 	}
-	if found.Kept, found.Full = options.KeepLog && !disk.full(), disk.full(); !found.Kept {
-		if err := before.distrustLog(v.folder); err != nil {
+	if found.Kept, found.Full = options.KeepLog && !disk.Full(), disk.Full(); !found.Kept {
+		if err := before.Announce(db.Folder(), state.EntriesLost); err != nil {
 			return nil, err
 		}
 	}
-	if found.WithoutWAL, err = v.setJournal(ctx, disk); err != nil {
+	if found.WithoutWAL, err = db.SetJournal(ctx, disk.Local); err != nil {
 		return nil, err
 	}
 	if found.Kept {
-		err = v.KeepLog(ctx, true)
+		err = chromadb.KeepLog(ctx, db, true)
 	} else if !found.Full {
-		err = v.indexLog(ctx) // Otherwise the check reads the whole log for each collection.
+		err = chromadb.IndexLog(ctx, db) // Otherwise the check reads the whole log for each collection.
 	}
 	if err != nil {
 		return nil, err
 	}
-	found.Unblocked, err = v.removeObstacles(ctx)
-	collections, failed := v.Collections(ctx)
+	found.Unblocked, err = removeObstacles(ctx, db)
+	collections, failed := chromadb.Collections(ctx, db)
 	if err := errors.Join(err, failed); err != nil {
 		return nil, err
 	}
-	logged := !found.Kept || before.LogComplete && v.hasEntryForEachRecord(ctx, collections)
-	if !logged || !before.trusted(options.Host, starts) || !v.sizesFit(collections) {
-		if err := v.repair(ctx, collections, options.Host, found); err != nil {
+	logged := !found.Kept || before.Log.HasVectors() && hasEntryForEachRecord(ctx, db, collections)
+	if !logged || !before.Trusted(options.Host, starts) || !sizesFit(db, collections) {
+		if err := repair.Collections(ctx, db, collections, options.Host, found); err != nil {
 			return nil, err
 		}
 	}
+	if !found.LogComplete() {
+		found.Log = found.Log.After(state.EntriesLost)
+	}
 	switch {
 	case !found.Kept:
-		err = v.setPurge(ctx, !found.OnlyInLog)
-	case found.logComplete():
-		v.prepareHistory(ctx, collections, before.isCopy(options.Host), found)
+		err = chromadb.SetPurge(ctx, db, !found.OnlyInLog)
+	case found.LogComplete():
+		repair.PrepareHistory(ctx, db, collections, before.IsCopy(options.Host), found)
 		err = ctx.Err()
 	}
 	return found, err
 }
 
 // sizesFit is the quick check: the server has written all files of each index, and they have the sizes that their header says.
-func (v *Volume) sizesFit(collections []Collection) bool {
+func sizesFit(db sqlite.Reader, collections []chromadb.Collection) bool {
 	for i := range collections {
 		c := &collections[i]
-		index, err := hnsw.Open(v.indexFolder(c), c.dimension, c.indexed != 0)
-		if c.vectorType != localIndex || !errors.Is(err, hnsw.ErrNone) && (err != nil || !index.Finished()) {
+		index, err := hnsw.Open(chromadb.IndexFolder(db, c), c.Dimension, c.Indexed != 0)
+		if c.VectorType != chromadb.LocalIndex || !errors.Is(err, hnsw.ErrNone) && (err != nil || !index.Finished()) {
 			return false
 		}
 	}

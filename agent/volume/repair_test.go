@@ -10,7 +10,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/skip"
@@ -41,9 +45,9 @@ func TestFailedBuildLosesNothing(t *testing.T) {
 			must(t, os.CopyFS(folder, os.DirFS(data)))
 			index := indexOf(t, folder)
 			before := listing(t, index)
-			disk, err := readDisk(folder)
+			disk, err := filesystem.Read(folder)
 			must(t, err)
-			must(t, os.WriteFile(filepath.Join(folder, filler), make([]byte, int(disk.free)-200_000), 0o600))
+			must(t, os.WriteFile(filepath.Join(folder, filler), make([]byte, int(disk.Free)-200_000), 0o600))
 
 			status, err := Prepare(t.Context(), folder, options())
 			if err != nil || status.State != v1alpha1.VolumeIndexDamaged || !strings.Contains(status.Message, "no space") {
@@ -70,9 +74,9 @@ func TestWarningSurvivesInterruption(t *testing.T) {
 	t.Parallel()
 	folder, _ := documents(t, server.Require(t, testVersion), false)
 	must(t, os.Chtimes(filepath.Join(indexOf(t, folder), "index_metadata.pickle"), time.Time{}, time.Now().Add(-time.Hour)))
-	v, err := Open(t.Context(), folder)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
 	must(t, err)
-	_, err = v.prepare(t.Context(), options(), state{}, 0)
+	_, err = prepare(t.Context(), v, options(), state.State{}, 0)
 	must(t, errors.Join(err, v.Close()))
 	for _, want := range []bool{true, false} {
 		if status, err := Prepare(t.Context(), folder, options()); err != nil || strings.Contains(status.Message, "can be old") != want {

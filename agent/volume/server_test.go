@@ -19,7 +19,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
@@ -170,9 +174,9 @@ func writeData(t *testing.T, program server.Program, keepLog bool, names []strin
 	folder, old, want = t.TempDir(), t.TempDir(), map[string]content{}
 	running := server.Start(t, program, server.Options{Volume: folder})
 	if keepLog {
-		v, err := Open(t.Context(), folder)
+		v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
 		must(t, err)
-		must(t, v.KeepLog(t.Context(), true))
+		must(t, chromadb.KeepLog(t.Context(), v, true))
 		must(t, v.Close())
 	}
 	for i, name := range names {
@@ -216,13 +220,13 @@ func documents(t *testing.T, program server.Program, keepLog bool) (folder strin
 	return folder, map[string]content{"documents": maps.Clone(written.content[name])}
 }
 
-func check(t *testing.T, v *Volume) map[string]*Check {
+func check(t *testing.T, v *sqlite.Stopped) map[string]*repair.Check {
 	t.Helper()
-	collections, err := v.Collections(t.Context())
+	collections, err := chromadb.Collections(t.Context(), v)
 	must(t, err)
-	checks := map[string]*Check{}
+	checks := map[string]*repair.Check{}
 	for _, collection := range collections {
-		checks[collection.Name], err = v.Check(t.Context(), collection)
+		checks[collection.Name], err = repair.CheckCollection(t.Context(), v, collection)
 		must(t, err)
 	}
 	return checks
@@ -273,20 +277,20 @@ func damageAndRepair(t *testing.T, names ...string) {
 	t.Helper()
 	program := server.Require(t, testVersion)
 	folder, old, want := writeData(t, program, true, names)
-	v, err := Open(t.Context(), folder)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
 	must(t, err)
 	for name, c := range check(t, v) {
-		if c.Index != IndexIntact || c.MissingInLog != 0 || c.Records != len(want[name]) {
+		if c.Index != repair.IndexIntact || c.MissingInLog != 0 || c.Records != len(want[name]) {
 			t.Fatalf("%s before the damage: want an intact index, a complete log and %d records, got %s (%s), %d missing, %d records",
 				name, len(want[name]), c.Index, c.Damage, c.MissingInLog, c.Records)
 		}
 		if damage := damages()[name]; damage != nil {
-			damage(t, v.indexFolder(&c.Collection), filepath.Join(old, c.segment))
+			damage(t, chromadb.IndexFolder(v, &c.Collection), filepath.Join(old, c.VectorSegment))
 		}
 	}
 	for name, c := range check(t, v) {
 		t.Log(name, c.Index, c.Damage)
-		if damaged := c.Index == IndexDamaged; damaged == (name == "intact") {
+		if damaged := c.Index == repair.IndexDamaged; damaged == (name == "intact") {
 			t.Errorf("%s: got %s (%s)", name, c.Index, c.Damage)
 		}
 	}
@@ -313,9 +317,9 @@ func TestDamageWithoutLogLosesNoDocuments(t *testing.T) {
 	skip.Slow(t)
 	program := server.Require(t, testVersion)
 	folder, _, want := writeData(t, program, false, []string{"damaged", "intact"})
-	v, err := Open(t.Context(), folder)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
 	must(t, err)
-	index := v.indexFolder(&check(t, v)["damaged"].Collection)
+	index := chromadb.IndexFolder(v, &check(t, v)["damaged"].Collection)
 	must(t, os.Truncate(filepath.Join(index, "data_level0.bin"), 100_000))
 	must(t, v.Close())
 	for i := range 2 {
@@ -362,9 +366,9 @@ func TestBlockedIndexAnswersWithErrors(t *testing.T) {
 	for _, version := range []string{testVersion, "1.1.1"} {
 		program := server.Require(t, version)
 		folder, _ := documents(t, program, true)
-		v, err := Open(t.Context(), folder)
+		v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
 		must(t, err)
-		must(t, hnsw.Block(v.indexFolder(&check(t, v)["documents"].Collection)))
+		must(t, hnsw.Block(chromadb.IndexFolder(v, &check(t, v)["documents"].Collection)))
 		must(t, v.Close())
 		running := server.Start(t, program, server.Options{Volume: folder})
 		chroma := client.New(running.URL)
@@ -383,27 +387,27 @@ func TestIntactIndexCompletesTheLog(t *testing.T) {
 	skip.Slow(t)
 	program := server.Require(t, testVersion)
 	folder, _, want := writeData(t, program, false, []string{"plain", "cosine"})
-	v, err := Open(t.Context(), folder)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
 	must(t, err)
 	for name, c := range check(t, v) {
-		if c.Index != IndexIntact || c.MissingInLog == 0 {
+		if c.Index != repair.IndexIntact || c.MissingInLog == 0 {
 			t.Fatalf("%s: want an intact index and a log that Chroma has deleted, got %s (%s), %d missing", name, c.Index, c.Damage, c.MissingInLog)
 		}
-		if err := v.DeleteIndex(c); err == nil {
+		if err := repair.DeleteIndex(v, c); err == nil {
 			t.Fatalf("%s: the index was deleted without a complete log", name)
 		}
-		written, err := v.CompleteLog(t.Context(), c)
+		written, err := repair.CompleteLog(t.Context(), v, c)
 		must(t, err)
 		if written != c.MissingInLog {
 			t.Errorf("%s: %d records were missing, %d written", name, c.MissingInLog, written)
 		}
 	}
-	must(t, v.KeepLog(t.Context(), true))
+	must(t, chromadb.KeepLog(t.Context(), v, true))
 	for name, c := range check(t, v) {
-		if c.Index != IndexIntact || c.MissingInLog != 0 {
+		if c.Index != repair.IndexIntact || c.MissingInLog != 0 {
 			t.Fatalf("%s: want an intact index and a complete log, got %s (%s), %d missing", name, c.Index, c.Damage, c.MissingInLog)
 		}
-		must(t, v.DeleteIndex(c))
+		must(t, repair.DeleteIndex(v, c))
 	}
 	must(t, v.Close())
 	compareContent(t, program, folder, want)
@@ -414,22 +418,22 @@ func TestCompletedLogRestoresIndex(t *testing.T) {
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	folder, want := documents(t, program, true)
-	v, err := Open(t.Context(), folder)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
 	must(t, err)
 	defer v.Close()
 	c := check(t, v)["documents"]
-	_, err = v.database.ExecContext(t.Context(), `DELETE FROM embeddings_queue WHERE seq_id <= 100`)
+	err = v.Exec(t.Context(), `DELETE FROM embeddings_queue WHERE seq_id <= 100`)
 	must(t, err)
-	changeVectors(t, v.indexFolder(&c.Collection), 1000)
-	if c = check(t, v)["documents"]; c.Index != IndexDamaged || c.index == nil || c.MissingInLog == 0 {
+	changeVectors(t, chromadb.IndexFolder(v, &c.Collection), 1000)
+	if c = check(t, v)["documents"]; c.Index != repair.IndexDamaged || c.Unusable() || c.MissingInLog == 0 {
 		t.Fatalf("want a damaged index that can be read, and an incomplete log, got %s (%s), %d missing", c.Index, c.Damage, c.MissingInLog)
 	}
-	report := &Report{Kept: true}
-	must(t, v.repair(t.Context(), []Collection{c.Collection}, Host{}, report))
-	if diff := cmp.Diff(&Report{Kept: true, Rebuilt: []string{"documents"}, SuspectVectors: true}, report); diff != "" {
+	report := &repair.Report{Kept: true}
+	must(t, repair.Collections(t.Context(), v, []chromadb.Collection{c.Collection}, state.Host{}, report))
+	if diff := cmp.Diff(&repair.Report{Kept: true, Rebuilt: []string{"documents"}, SuspectVectors: true}, report); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
-	if c = check(t, v)["documents"]; c.Index != IndexIntact || c.MissingInLog > 0 {
+	if c = check(t, v)["documents"]; c.Index != repair.IndexIntact || c.MissingInLog > 0 {
 		t.Errorf("want an intact index and a complete log, got %s (%s), %d missing", c.Index, c.Damage, c.MissingInLog)
 	}
 	must(t, v.Close())
@@ -453,11 +457,11 @@ func TestIgnoredAdditionIsNotTrusted(t *testing.T) {
 	want["documents"]["5"] = record
 	server.StopClean(t, running)
 
-	v, err := Open(t.Context(), folder)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
 	must(t, err)
-	_, err = v.CompleteLog(t.Context(), check(t, v)["documents"])
+	_, err = repair.CompleteLog(t.Context(), v, check(t, v)["documents"])
 	must(t, err)
-	must(t, v.DeleteIndex(check(t, v)["documents"]))
+	must(t, repair.DeleteIndex(v, check(t, v)["documents"]))
 	must(t, v.Close())
 	compareContent(t, program, folder, want)
 }
@@ -480,10 +484,10 @@ func changeVectors(t *testing.T, index string, first int) {
 func TestPrepare(t *testing.T) {
 	program := server.Require(t, testVersion)
 	folder, _, want := writeData(t, program, false, []string{"first", "second"})
-	here, there := Host{Boot: "a", PVC: "1"}, Host{Boot: "b", PVC: "1"}
+	here, there := state.Host{Boot: "a", PVC: "1"}, state.Host{Boot: "b", PVC: "1"}
 	wanted, err := compatibility.ParseVersion(v1alpha1.ProductChroma, testVersion)
 	must(t, err)
-	prepare := func(keepLog bool, host Host) v1alpha1.VolumeStatus {
+	prepare := func(keepLog bool, host state.Host) v1alpha1.VolumeStatus {
 		t.Helper()
 		status, err := Prepare(t.Context(), folder, Options{Request: versions.Request{Wanted: wanted}, KeepLog: keepLog, Host: host})
 		must(t, err)

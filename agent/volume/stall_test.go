@@ -5,28 +5,30 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
 
 func TestOneRestartForEachEntry(t *testing.T) {
-	lags, names := []Lag{{Collection: Collection{Name: "docs"}, Entry: 7}}, []string{"docs"}
-	asks, waits := &stall{Collections: names, Restart: true}, &stall{Collections: names}
+	lags, names := []Lag{{Collection: chromadb.Collection{Name: "docs"}, Entry: 7}}, []string{"docs"}
+	asks, waits := &state.Stall{Collections: names, Restart: true}, &state.Stall{Collections: names}
 	for name, tc := range map[string]struct {
-		before   state
+		before   state.State
 		lags     []Lag
 		canStart bool
-		want     state
+		want     state.State
 	}{
-		"FirstTime":    {state{}, lags, true, state{Stall: asks, RestartedFor: 7}},
-		"SamePod":      {state{Stall: asks, RestartedFor: 7}, lags, true, state{Stall: asks, RestartedFor: 7}},
-		"NextPod":      {state{RestartedFor: 7}, lags, true, state{Stall: waits, RestartedFor: 7}},
-		"AnotherEntry": {state{RestartedFor: 3}, lags, true, state{Stall: asks, RestartedFor: 7}},
-		"FullVolume":   {state{}, lags, false, state{Stall: waits}},
-		"Ended":        {state{Stall: waits, RestartedFor: 7}, nil, true, state{RestartedFor: 7}},
+		"FirstTime":    {state.State{}, lags, true, state.State{Stall: asks, RestartedFor: 7}},
+		"SamePod":      {state.State{Stall: asks, RestartedFor: 7}, lags, true, state.State{Stall: asks, RestartedFor: 7}},
+		"NextPod":      {state.State{RestartedFor: 7}, lags, true, state.State{Stall: waits, RestartedFor: 7}},
+		"AnotherEntry": {state.State{RestartedFor: 3}, lags, true, state.State{Stall: asks, RestartedFor: 7}},
+		"FullVolume":   {state.State{}, lags, false, state.State{Stall: waits}},
+		"Ended":        {state.State{Stall: waits, RestartedFor: 7}, nil, true, state.State{RestartedFor: 7}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(tc.want, tc.before.stalledAt(tc.lags, tc.canStart)); diff != "" {
+			if diff := cmp.Diff(tc.want, stalledAt(tc.before, tc.lags, tc.canStart)); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
 		})

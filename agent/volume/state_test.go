@@ -6,35 +6,37 @@ import (
 	"testing"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
 func TestPageCacheIsTrusted(t *testing.T) {
-	here := Host{Boot: "a", PVC: "1"}
-	good := func(change func(*state)) state {
-		s := state{Host: here, Record: versions.Record{Starts: 2}, Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact}}
+	here := state.Host{Boot: "a", PVC: "1"}
+	good := func(change func(*state.State)) state.State {
+		s := state.State{Host: here, Record: versions.Record{Starts: 2}, Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact}}
 		change(&s)
 		return s
 	}
 	cases := map[string]struct {
-		state state
-		host  Host
+		state state.State
+		host  state.Host
 		want  bool
 	}{
-		"SameNode":         {good(func(*state) {}), here, true},
-		"AfterReboot":      {good(func(*state) {}), Host{Boot: "b", PVC: "1"}, false},
-		"RestoredVolume":   {good(func(*state) {}), Host{Boot: "a", PVC: "2"}, false},
-		"UnknownNode":      {good(func(s *state) { s.Host.Boot = "" }), Host{PVC: "1"}, false},
-		"ServerWithoutUs":  {good(func(s *state) { s.Record.Starts = 1 }), here, false},
-		"UserWantsACheck":  {good(func(s *state) { s.CheckAll = true }), here, false},
-		"DamagedBefore":    {good(func(s *state) { s.Prepared.State = v1alpha1.VolumeIndexDamaged }), here, false},
-		"NotCheckedBefore": {good(func(s *state) { s.Prepared.State = v1alpha1.VolumeNotChecked }), here, false},
-		"NoState":          {state{}, here, false},
+		"SameNode":         {good(func(*state.State) {}), here, true},
+		"AfterReboot":      {good(func(*state.State) {}), state.Host{Boot: "b", PVC: "1"}, false},
+		"RestoredVolume":   {good(func(*state.State) {}), state.Host{Boot: "a", PVC: "2"}, false},
+		"UnknownNode":      {good(func(s *state.State) { s.Host.Boot = "" }), state.Host{PVC: "1"}, false},
+		"ServerWithoutUs":  {good(func(s *state.State) { s.Record.Starts = 1 }), here, false},
+		"UserWantsACheck":  {good(func(s *state.State) { s.CheckAll = true }), here, false},
+		"DamagedBefore":    {good(func(s *state.State) { s.Prepared.State = v1alpha1.VolumeIndexDamaged }), here, false},
+		"NotCheckedBefore": {good(func(s *state.State) { s.Prepared.State = v1alpha1.VolumeNotChecked }), here, false},
+		"NoState":          {state.State{}, here, false},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if got := tc.state.trusted(tc.host, 2); got != tc.want {
+			if got := tc.state.Trusted(tc.host, 2); got != tc.want {
 				t.Errorf("trusted(%+v): want %t, got %t", tc.host, tc.want, got)
 			}
 		})
@@ -49,13 +51,13 @@ func TestLastBackupIsOfThisVolume(t *testing.T) {
 	}{"Restart": {"1", began}, "Clone": {"2", time.Time{}}} {
 		t.Run(name, func(t *testing.T) {
 			folder := t.TempDir()
-			if err := writeState(folder, state{Host: Host{PVC: "1"}}); err != nil {
+			if err := state.Write(folder, state.State{Host: state.Host{PVC: "1"}}); err != nil {
 				t.Fatal(err)
 			}
 			if err := BackedUp(folder, began); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := Prepare(t.Context(), folder, Options{Host: Host{PVC: test.pvc}}); err != nil {
+			if _, err := Prepare(t.Context(), folder, Options{Host: state.Host{PVC: test.pvc}}); err != nil {
 				t.Fatal(err)
 			}
 			if found, err := Describe(t.Context(), folder); err != nil || !found.BackedUp.Equal(test.want) {
@@ -69,7 +71,7 @@ func TestLastBackupIsOfThisVolume(t *testing.T) {
 // again.
 func TestCheckIsRequestedOnce(t *testing.T) {
 	folder := t.TempDir()
-	attempt := filepath.Join(folder, "0f0e0d0c-0000-4000-8000-000000000000"+attempted)
+	attempt := filepath.Join(folder, "0f0e0d0c-0000-4000-8000-000000000000"+repair.Attempted)
 	if err := os.WriteFile(attempt, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -77,7 +79,7 @@ func TestCheckIsRequestedOnce(t *testing.T) {
 		if err := CheckAll(folder); err != nil {
 			t.Fatal(err)
 		}
-		file, err := os.Stat(filepath.Join(folder, fileState))
+		file, err := os.Stat(filepath.Join(folder, state.File))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -86,7 +88,7 @@ func TestCheckIsRequestedOnce(t *testing.T) {
 	if first, second := written(), written(); !os.SameFile(first, second) {
 		t.Error("the second request replaced the file")
 	}
-	if s, err := readState(folder); err != nil || !s.CheckAll {
+	if s, err := state.Read(folder); err != nil || !s.CheckAll {
 		t.Errorf("want a check, got %+v, %v", s, err)
 	}
 	if _, err := os.Stat(attempt); err == nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/skip"
 )
@@ -15,7 +16,7 @@ import (
 func TestTruncatedDatabaseKeepsIndex(t *testing.T) {
 	skip.Slow(t)
 	data, _ := documents(t, server.Require(t, testVersion), true)
-	info, err := os.Stat(filepath.Join(data, Database))
+	info, err := os.Stat(filepath.Join(data, sqlite.Database))
 	must(t, err)
 	sizes := []int64{info.Size() - 1, info.Size() - 2673}
 	for range 20 {
@@ -24,7 +25,7 @@ func TestTruncatedDatabaseKeepsIndex(t *testing.T) {
 	for _, size := range sizes {
 		folder := t.TempDir()
 		must(t, os.CopyFS(folder, os.DirFS(data)))
-		must(t, os.Truncate(filepath.Join(folder, Database), size))
+		must(t, os.Truncate(filepath.Join(folder, sqlite.Database), size))
 		indexes, err := filepath.Glob(filepath.Join(folder, "*", "header.bin"))
 		must(t, err)
 		before := listing(t, filepath.Dir(indexes[0]))

@@ -6,11 +6,14 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
 // A Lag is a collection whose log has entries that the server has not applied.
 type Lag struct {
-	Collection
+	chromadb.Collection
 
 	// Entry is the number of the first one.
 	Entry int64
@@ -18,32 +21,32 @@ type Lag struct {
 
 // Lagging returns the collections of a running server whose writes are not all applied. Each write lags for a moment.
 func Lagging(ctx context.Context, folder string) (found []Lag, err error) {
-	v, err := Open(ctx, folder)
-	if errors.Is(err, ErrEmpty) || errors.Is(err, ErrUnknownFormat) {
+	v, err := chromadb.Open(ctx, folder, sqlite.Beside)
+	if errors.Is(err, chromadb.ErrEmpty) || errors.Is(err, chromadb.ErrUnknownFormat) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, v.Close()) }()
-	found, err = v.lagging(ctx)
+	found, err = lagging(ctx, v)
 	// The server applies nothing until a collection has a dimension.
-	return slices.DeleteFunc(found, func(lag Lag) bool { return lag.dimension == 0 }), err
+	return slices.DeleteFunc(found, func(lag Lag) bool { return lag.Dimension == 0 }), err
 }
 
-func (v *Volume) lagging(ctx context.Context) (found []Lag, err error) {
+func lagging(ctx context.Context, db sqlite.Reader) (found []Lag, err error) {
 	first := map[string]int64{}
-	if err := v.each(ctx, func(row scanner) error {
+	if err := db.Each(ctx, func(row sqlite.Scanner) error {
 		id, entry := "", int64(0)
 		err := row.Scan(&id, &entry)
 		first[id] = entry
 		return err
 	}, `SELECT collection, entry FROM (SELECT collection, (SELECT min(seq_id) FROM embeddings_queue WHERE topic = ? || collection
 			AND seq_id > coalesce((SELECT seq_id FROM max_seq_id WHERE segment_id = s.id), 0)) AS entry
-		FROM segments s WHERE scope = 'METADATA') WHERE entry IS NOT NULL`, (&Collection{}).topic()); err != nil || len(first) == 0 {
+		FROM segments s WHERE scope = 'METADATA') WHERE entry IS NOT NULL`, (&chromadb.Collection{}).Topic()); err != nil || len(first) == 0 {
 		return nil, err
 	}
-	collections, err := v.positions(ctx)
+	collections, err := chromadb.Positions(ctx, db)
 	for _, c := range collections {
 		if entry := first[c.ID]; entry != 0 {
 			found = append(found, Lag{Collection: c, Entry: entry})
@@ -66,19 +69,19 @@ const (
 // The server's SQLite takes 32,766 variables in one statement. A value needs six, and a key to remove needs one.
 const mostValues, mostKeys = 5461, 32765
 
-func obstacleIn(m metadata) obstacle {
+func obstacleIn(m chromadb.Metadata) obstacle {
 	scalars, items, lists, nulls := 0, 0, 0, 0
 	for _, text := range m {
-		switch parsed, _ := parseValue(text); {
+		switch parsed, _ := chromadb.ParseValue(text); {
 		case string(text) == "null":
 			nulls++
-		case parsed.isList:
-			lists, items = lists+1, items+len(parsed.items)
+		case parsed.IsList:
+			lists, items = lists+1, items+len(parsed.Items)
 		default:
 			scalars++
 		}
 	}
-	switch document := m[keyDocument]; {
+	switch document := m[chromadb.KeyDocument]; {
 	case max(scalars, items) > mostValues, nulls+max(scalars, lists) > mostKeys:
 		return obstacleSize
 	case document != nil && document[0] != '"':
@@ -89,18 +92,18 @@ func obstacleIn(m metadata) obstacle {
 
 // removeObstacles from the entries that the server has yet to apply, and return a message if there were any. No client has seen these
 // entries take effect.
-func (v *Volume) removeObstacles(ctx context.Context) (message string, err error) {
-	lags, err := v.lagging(ctx)
+func removeObstacles(ctx context.Context, db sqlite.Writer) (message string, err error) {
+	lags, err := lagging(ctx, db)
 	if err != nil {
 		return "", err
 	}
 	for i := range lags {
-		obstacles, err := v.obstacles(ctx, &lags[i])
+		obstacles, err := obstacles(ctx, db, &lags[i])
 		if err != nil {
 			return "", err
 		}
 		for number, found := range obstacles {
-			if err := v.removeObstacle(ctx, number, found); err != nil {
+			if err := removeObstacle(ctx, db, number, found); err != nil {
 				return "", err
 			}
 			if sentence := found.remedy(lags[i].Name); !strings.Contains(message, sentence) {
@@ -112,32 +115,32 @@ func (v *Volume) removeObstacles(ctx context.Context) (message string, err error
 }
 
 // obstacles by the numbers of their entries.
-func (v *Volume) obstacles(ctx context.Context, lag *Lag) (map[int64]obstacle, error) {
+func obstacles(ctx context.Context, db sqlite.Reader, lag *Lag) (map[int64]obstacle, error) {
 	all, number, text := map[int64]obstacle{}, int64(0), []byte{}
-	err := v.each(ctx, func(row scanner) error {
+	err := db.Each(ctx, func(row sqlite.Scanner) error {
 		err := row.Scan(&number, &text)
-		parsed, _ := parseMetadata(text) // The server never writes unreadable metadata.
+		parsed, _ := chromadb.ParseMetadata(text) // The server never writes unreadable metadata.
 		if found := obstacleIn(parsed); found != obstacleNone {
 			all[number] = found
 		}
 		return err
-	}, `SELECT seq_id, metadata FROM embeddings_queue WHERE topic = ? AND seq_id >= ?`, lag.topic(), lag.Entry)
+	}, `SELECT seq_id, metadata FROM embeddings_queue WHERE topic = ? AND seq_id >= ?`, lag.Topic(), lag.Entry)
 	return all, err
 }
 
-func (v *Volume) removeObstacle(ctx context.Context, number int64, found obstacle) error {
+func removeObstacle(ctx context.Context, db sqlite.Writer, number int64, found obstacle) error {
 	if found == obstacleDocument {
-		return v.exec(ctx, `UPDATE embeddings_queue SET metadata = json_remove(metadata, '$."`+keyDocument+`"') WHERE seq_id = ?`, number)
+		return db.Exec(ctx, `UPDATE embeddings_queue SET metadata = json_remove(metadata, '$."`+chromadb.KeyDocument+`"') WHERE seq_id = ?`, number)
 	}
 	// The entry keeps its number, and deletes a record that does not exist.
-	return v.exec(ctx, `UPDATE embeddings_queue SET operation = ?, id = lower(hex(randomblob(16))), vector = NULL, encoding = NULL,
-		metadata = '{}' WHERE seq_id = ?`, opDelete, number)
+	return db.Exec(ctx, `UPDATE embeddings_queue SET operation = ?, id = lower(hex(randomblob(16))), vector = NULL, encoding = NULL,
+		metadata = '{}' WHERE seq_id = ?`, chromadb.OpDelete, number)
 }
 
 // remedy says what removeObstacle has done in a collection.
 func (o obstacle) remedy(collection string) string {
 	if o == obstacleDocument {
-		return fmt.Sprintf("The agent removed the key %s from a write to %q, because its value was no text.", keyDocument, collection)
+		return fmt.Sprintf("The agent removed the key %s from a write to %q, because its value was no text.", chromadb.KeyDocument, collection)
 	}
 	return fmt.Sprintf("The agent dropped a failed write of one record to %q, because it had too much metadata.", collection)
 }

@@ -6,6 +6,9 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
@@ -16,7 +19,7 @@ func TestUnbuiltIndexKeepsLog(t *testing.T) {
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	data, _ := documents(t, program, true)
-	limit, err := memoryLimit()
+	limit, err := repair.MemoryLimit()
 	must(t, err)
 	for name, tc := range map[string]struct{ keepLog, full bool }{"WithoutKeepLog": {}, "FullVolume": {keepLog: true, full: true}} {
 		t.Run(name, func(t *testing.T) {
@@ -25,9 +28,9 @@ func TestUnbuiltIndexKeepsLog(t *testing.T) {
 			must(t, os.CopyFS(folder, os.DirFS(data)))
 			prepare := func(links int64, keepLog bool, want v1alpha1.VolumeState) {
 				t.Helper()
-				v, err := Open(t.Context(), folder)
+				v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
 				must(t, err)
-				_, err = v.database.ExecContext(t.Context(), `UPDATE collections SET schema_str =
+				err = v.Exec(t.Context(), `UPDATE collections SET schema_str =
 					json_set(schema_str, '$.keys."#embedding".float_list.vector_index.config.hnsw.max_neighbors', ?)`, links)
 				must(t, err)
 				must(t, v.Close())
@@ -41,7 +44,7 @@ func TestUnbuiltIndexKeepsLog(t *testing.T) {
 			must(t, err)
 			index := filepath.Dir(files[0])
 			changeVectors(t, index, 1000)
-			must(t, os.WriteFile(index+attempted, fmt.Appendf(nil, "boot a, memory limit %d", limit), 0o600))
+			must(t, os.WriteFile(index+repair.Attempted, fmt.Appendf(nil, "boot a, memory limit %d", limit), 0o600))
 			if tc.full {
 				occupy()
 			}

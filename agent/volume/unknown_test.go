@@ -10,6 +10,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/test/server"
@@ -37,7 +41,7 @@ func TestUnknownDataIsLeftAlone(t *testing.T) {
 			}
 			must(t, Keep(t.Context(), folder))
 			after := listing(t, folder)
-			delete(after, fileState)
+			delete(after, state.File)
 			if diff := cmp.Diff(before, after); diff != "" {
 				t.Errorf("the volume has changed: -before, +after:\n%s", diff)
 			}
@@ -56,7 +60,7 @@ func optionsFor(t *testing.T, wanted string) Options {
 // indexOf the only collection of a volume.
 func indexOf(t *testing.T, folder string) string {
 	t.Helper()
-	found, err := filepath.Glob(filepath.Join(folder, uuid))
+	found, err := filepath.Glob(filepath.Join(folder, repair.Uuid))
 	if err != nil || len(found) != 1 {
 		t.Fatalf("want one index, got %v: %v", found, err)
 	}
@@ -65,9 +69,9 @@ func indexOf(t *testing.T, folder string) string {
 
 func execute(t *testing.T, folder, statement string) {
 	t.Helper()
-	v, err := open(t.Context(), folder)
+	v, err := chromadb.OpenAny(t.Context(), folder, sqlite.Alone)
 	must(t, err)
-	_, err = v.database.ExecContext(t.Context(), statement)
+	err = v.Exec(t.Context(), statement)
 	must(t, err)
 	must(t, v.Close())
 }
@@ -145,10 +149,10 @@ func TestFilesDecideProtection(t *testing.T) {
 		message, gotChanged := Changed(folder)
 		status := v1alpha1.VolumeStatus{}
 		must(t, json.Unmarshal(message, &status))
-		v, err := open(t.Context(), folder)
+		v, err := chromadb.OpenAny(t.Context(), folder, sqlite.Alone)
 		must(t, err)
 		defer v.Close()
-		gotKept, err := v.keepsLog(t.Context())
+		gotKept, err := chromadb.KeepsLog(t.Context(), v)
 		if err != nil || status.State != state || gotChanged != changed || gotKept != kept {
 			t.Fatalf("%s: want %s, changed %t, log kept %t, got %s, %t, %t: %v", when, state, changed, kept, message, gotChanged, gotKept, err)
 		}

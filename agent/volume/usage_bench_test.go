@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
@@ -100,10 +102,10 @@ func (s indexShape) write(b *testing.B) (folder string, collections []string) {
 	}
 
 	addToTables(b, folder, len(first.IDs), s.records, next)
-	v, err := Open(b.Context(), folder)
+	v, err := chromadb.Open(b.Context(), folder, sqlite.Alone)
 	check(err)
-	check(v.exec(b.Context(), `UPDATE embeddings_queue SET id = format(?, id)`, idFormat))
-	check(v.exec(b.Context(), `UPDATE embeddings SET embedding_id = format(?, embedding_id)`, idFormat))
+	check(v.Exec(b.Context(), `UPDATE embeddings_queue SET id = format(?, id)`, idFormat))
+	check(v.Exec(b.Context(), `UPDATE embeddings SET embedding_id = format(?, embedding_id)`, idFormat))
 	check(v.Close())
 	rebooted := options()
 	rebooted.Host.Boot = "next" // Otherwise the agent trusts the index.

@@ -7,6 +7,11 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 )
 
 // ErrNotRestorable says that a copy of the database alone does not restore all records.
@@ -25,28 +30,28 @@ type Contents struct {
 	// Incomplete collections have records whose vectors the copy does not restore.
 	Incomplete []string
 	// All collections.
-	All []Collection
+	All []chromadb.Collection
 	// History are the times that the copy restores. Empty: only Rewind can find them out.
-	History Span
+	History log.Span
 }
 
 // Verify that a copy restores all records: the database is intact, and its log is complete.
 func Verify(ctx context.Context, folder string) (found Contents, err error) {
-	info, err := os.Stat(filepath.Join(folder, Database))
+	info, err := os.Stat(filepath.Join(folder, sqlite.Database))
 	if err != nil {
 		return found, fmt.Errorf("cannot find the copy: %w", err)
 	}
-	v, err := Open(ctx, folder)
+	v, err := chromadb.Open(ctx, folder, sqlite.Alone)
 	if err != nil {
 		return found, err
 	}
 	defer func() { err = errors.Join(err, v.Close()) }()
-	if err := v.checkDatabase(ctx); errors.Is(err, errDatabaseDamaged) {
+	if err := sqlite.CheckDatabase(ctx, v); errors.Is(err, sqlite.ErrDatabaseDamaged) {
 		return found, fmt.Errorf("%w: %w", ErrNotRestorable, err)
 	} else if err != nil {
 		return found, err
 	}
-	inspection, err := v.Inspect(ctx)
+	inspection, err := Inspect(ctx, v)
 	if err != nil {
 		return found, err
 	}
@@ -60,11 +65,11 @@ func Verify(ctx context.Context, folder string) (found Contents, err error) {
 	if len(found.Incomplete) > 0 {
 		return found, fmt.Errorf("%w: the log lacks records of %s", ErrNotRestorable, strings.Join(found.Incomplete, ", "))
 	}
-	s, err := readState(folder)
+	s, err := state.Read(folder)
 	if err != nil || s.Copied.IsZero() {
 		return found, err
 	}
-	if found.History.From, err = v.trustedHistory(ctx, s); !found.History.From.IsZero() {
+	if found.History.From, err = log.TrustedHistory(ctx, v, s); !found.History.From.IsZero() {
 		found.History.To = secondBefore(s.Copied)
 	}
 	return found, err

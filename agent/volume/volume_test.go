@@ -15,7 +15,8 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
-	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
 // schema is the table as Chroma creates it.
@@ -26,7 +27,7 @@ const schema = `CREATE TABLE migrations (dir TEXT NOT NULL, version INTEGER NOT 
 func makeVolume(t *testing.T, last map[string]int, statements ...string) string {
 	t.Helper()
 	folder := t.TempDir()
-	database, err := sql.Open("sqlite", filepath.Join(folder, Database))
+	database, err := sql.Open("sqlite", filepath.Join(folder, sqlite.Database))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +51,7 @@ func makeVolume(t *testing.T, last map[string]int, statements ...string) string 
 
 func TestRead(t *testing.T) {
 	type want struct {
-		migrations Migrations
+		migrations chromadb.Migrations
 		formats    []string
 	}
 	cases := map[string]struct {
@@ -61,31 +62,31 @@ func TestRead(t *testing.T) {
 		"A": {
 			reason: "Chroma 1.0.0 to 1.2.2 know nine migrations of sysdb",
 			last:   map[string]int{"sysdb": 9, "metadb": 5, "embeddings_queue": 2},
-			want:   want{Migrations{9, 5, 2}, []string{"A1", "A2"}},
+			want:   want{chromadb.Migrations{System: 9, Metadata: 5, Queue: 2}, []string{"A1", "A2"}},
 		},
 		"B": {
 			reason: "Chroma 1.3.0 adds the schema of collections",
 			last:   map[string]int{"sysdb": 10, "metadb": 5, "embeddings_queue": 2},
-			want:   want{Migrations{10, 5, 2}, []string{"B"}},
+			want:   want{chromadb.Migrations{System: 10, Metadata: 5, Queue: 2}, []string{"B"}},
 		},
 		"C": {
 			reason: "Chroma 1.5.0 adds arrays in metadata",
 			last:   map[string]int{"sysdb": 10, "metadb": 6, "embeddings_queue": 2},
-			want:   want{Migrations{10, 6, 2}, []string{"C"}},
+			want:   want{chromadb.Migrations{System: 10, Metadata: 6, Queue: 2}, []string{"C"}},
 		},
 		"Newer": {
 			reason: "A migration that no known release has makes the format unknown, not that of the newest",
 			last:   map[string]int{"sysdb": 11, "metadb": 6, "embeddings_queue": 2},
-			want:   want{Migrations{11, 6, 2}, nil},
+			want:   want{chromadb.Migrations{System: 11, Metadata: 6, Queue: 2}, nil},
 		},
 		"Empty": {
 			reason: "A server that was killed before its first migration leaves an empty table",
-			want:   want{Migrations{}, nil},
+			want:   want{chromadb.Migrations{}, nil},
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got, err := Read(t.Context(), makeVolume(t, tc.last))
+			got, err := chromadb.ReadImmutable(t.Context(), makeVolume(t, tc.last))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -93,24 +94,6 @@ func TestRead(t *testing.T) {
 				t.Errorf("\n%s\nRead(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})
-	}
-}
-
-func TestFormatsEqualTable(t *testing.T) {
-	want := []string{}
-	for _, format := range compatibility.Formats() {
-		want = append(want, format.Name)
-	}
-	got := []string{}
-	for system := range 20 {
-		for metadata := range 20 {
-			for queue := range 20 {
-				got = append(got, Migrations{System: system, Metadata: metadata, Queue: queue}.Formats()...)
-			}
-		}
-	}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("\nEach format of the table can be read from a volume, and no other\nFormats(): -want, +got:\n%s", diff)
 	}
 }
 
@@ -137,7 +120,7 @@ func TestReadRefuses(t *testing.T) {
 			reason: "The file is not a database",
 			folder: func(t *testing.T) string {
 				t.Helper()
-				return write(t, t.TempDir(), Database, "not a database, but long enough")
+				return write(t, t.TempDir(), sqlite.Database, "not a database, but long enough")
 			},
 			want: cmpopts.AnyError,
 		},
@@ -145,7 +128,7 @@ func TestReadRefuses(t *testing.T) {
 			reason: "An empty file is a database without the table",
 			folder: func(t *testing.T) string {
 				t.Helper()
-				return write(t, t.TempDir(), Database, "")
+				return write(t, t.TempDir(), sqlite.Database, "")
 			},
 			want: cmpopts.AnyError,
 		},
@@ -154,7 +137,7 @@ func TestReadRefuses(t *testing.T) {
 			folder: func(t *testing.T) string {
 				t.Helper()
 				folder := t.TempDir()
-				if err := os.Mkdir(filepath.Join(folder, Database), 0o700); err != nil {
+				if err := os.Mkdir(filepath.Join(folder, sqlite.Database), 0o700); err != nil {
 					t.Fatal(err)
 				}
 				return folder
@@ -165,9 +148,9 @@ func TestReadRefuses(t *testing.T) {
 			reason: "SQLite must undo an interrupted write before the file can be read",
 			folder: func(t *testing.T) string {
 				t.Helper()
-				return write(t, makeVolume(t, c), Database+"-journal", "journal")
+				return write(t, makeVolume(t, c), sqlite.Database+"-journal", "journal")
 			},
-			want: ErrUnfinished,
+			want: chromadb.ErrUnfinished,
 		},
 		"Gap": {
 			reason: "No version of Chroma leaves out a migration",
@@ -175,7 +158,7 @@ func TestReadRefuses(t *testing.T) {
 				t.Helper()
 				return makeVolume(t, c, "DELETE FROM migrations WHERE dir = 'sysdb' AND version = 4")
 			},
-			want: ErrGap,
+			want: chromadb.ErrGap,
 		},
 		"AnotherFolder": {
 			reason: "Migrations of an unknown folder change the data in an unknown way",
@@ -196,7 +179,7 @@ func TestReadRefuses(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			_, err := Read(t.Context(), tc.folder(t))
+			_, err := chromadb.ReadImmutable(t.Context(), tc.folder(t))
 			if diff := cmp.Diff(tc.want, err, cmpopts.EquateErrors()); diff != "" {
 				t.Errorf("\n%s\nRead(...): -want error, +got error:\n%s", tc.reason, diff)
 			}
@@ -207,7 +190,7 @@ func TestReadRefuses(t *testing.T) {
 func TestReadChangesNothing(t *testing.T) {
 	folder := makeVolume(t, map[string]int{"sysdb": 10, "metadb": 6, "embeddings_queue": 2})
 	before := listing(t, folder)
-	if _, err := Read(t.Context(), folder); err != nil {
+	if _, err := chromadb.ReadImmutable(t.Context(), folder); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(before, listing(t, folder)); diff != "" {
@@ -237,7 +220,7 @@ func listing(t *testing.T, folder string) map[string]string {
 // fuzzer tries less than one file a second.
 func TestReadDamaged(t *testing.T) {
 	good, err := os.ReadFile(filepath.Join(
-		makeVolume(t, map[string]int{"sysdb": 10, "metadb": 6, "embeddings_queue": 2}), Database))
+		makeVolume(t, map[string]int{"sysdb": 10, "metadb": 6, "embeddings_queue": 2}), sqlite.Database))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -249,16 +232,16 @@ func TestReadDamaged(t *testing.T) {
 				content[rapid.IntRange(0, len(content)-1).Draw(t, "offset")] = rapid.Byte().Draw(t, "byte")
 			}
 		}
-		if err := os.WriteFile(filepath.Join(folder, Database), content, 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(folder, sqlite.Database), content, 0o600); err != nil {
 			t.Fatal(err)
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 		defer cancel()
-		migrations, err := Read(ctx, folder)
+		migrations, err := chromadb.ReadImmutable(ctx, folder)
 		if errors.Is(err, context.DeadlineExceeded) {
 			t.Fatalf("Read(...): did not end in time: %v", err)
 		}
-		if err != nil && migrations != (Migrations{}) {
+		if err != nil && migrations != (chromadb.Migrations{}) {
 			t.Fatalf("Read(...): gives migrations %v beside the error %v", migrations, err)
 		}
 	})

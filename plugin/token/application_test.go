@@ -25,7 +25,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/test/fixture"
 	"github.com/function-chroma/function-chroma/test/mounted"
@@ -119,7 +119,7 @@ func runPod(t *testing.T, s *fixture.Server, program server.Program) (port strin
 	}
 	proxy := access.New(address, access.NewTokens(folders[whole], folders[limited], func(err error) { t.Log(err) }),
 		func(ctx context.Context, id string, found func(id, tenant, database string)) error {
-			return volume.Owners(ctx, data, id, found)
+			return chromadb.Owners(ctx, data, id, found)
 		})
 	certificate, folder := selfSigned(t), t.TempDir()
 	mounted.Secret(t, folder, certificate)

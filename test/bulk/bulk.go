@@ -16,7 +16,7 @@ import (
 
 	_ "modernc.org/sqlite" // The driver with the name sqlite.
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
 
@@ -58,7 +58,7 @@ func Collection(ctx context.Context, chroma *client.Client, folder, name string,
 	if err := chroma.Add(ctx, collection.ID, first); err != nil {
 		return "", err
 	}
-	database, err := sql.Open("sqlite", filepath.Join(folder, volume.Database)+"?_txlock=immediate&_pragma=busy_timeout(10000)&_pragma=synchronous(off)")
+	database, err := sql.Open("sqlite", filepath.Join(folder, sqlite.Database)+"?_txlock=immediate&_pragma=busy_timeout(10000)&_pragma=synchronous(off)")
 	if err != nil {
 		return "", err
 	}

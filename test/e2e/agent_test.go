@@ -16,9 +16,11 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/test/server/client"
@@ -175,11 +177,11 @@ func TestNewVolumeWithoutLogIsNotProtected(t *testing.T) {
 // stopKeepingLog of a running server, as `chroma vacuum` does.
 func (s *scene) stopKeepingLog(name string) {
 	s.Helper()
-	data, err := volume.Open(s.Context(), s.folderOf(name))
+	data, err := chromadb.Open(s.Context(), s.folderOf(name), sqlite.Alone)
 	if err != nil {
 		s.Fatal(err)
 	}
-	if err := errors.Join(data.KeepLog(s.Context(), false), data.Close()); err != nil {
+	if err := errors.Join(chromadb.KeepLog(s.Context(), data, false), data.Close()); err != nil {
 		s.Fatal(err)
 	}
 }

@@ -13,8 +13,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server/client"
 	"github.com/function-chroma/function-chroma/test/skip"
@@ -117,9 +118,9 @@ func TestIndexThatWasSetAsideComesBack(t *testing.T) {
 			s.client()
 			s.stop()
 			index := filepath.Join(h.folder, h.segments()[docs])
-			v, err := volume.Open(t.Context(), h.folder)
+			v, err := chromadb.Open(t.Context(), h.folder, sqlite.Alone)
 			must(t, err)
-			must(t, errors.Join(v.KeepLog(t.Context(), tc.keepLog), v.Close(), hnsw.SetAside(index)))
+			must(t, errors.Join(chromadb.KeepLog(t.Context(), v, tc.keepLog), v.Close(), hnsw.SetAside(index)))
 			h.send(s, "update", 0, 20)
 			h.send(s, "upsert", 100, 20)
 			h.send(s, "delete", 200, 20)

@@ -19,6 +19,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
@@ -132,11 +133,11 @@ func (l leak) wantNoSecrets(when, folder string) {
 	}
 }
 
-func (l leak) wantErasure(folder string, e volume.Erasure, state v1alpha1.CompactState, folders int64) v1alpha1.VolumeStatus {
+func (l leak) wantErasure(folder string, e erase.Erasure, state v1alpha1.CompactState, folders int64) v1alpha1.VolumeStatus {
 	l.t.Helper()
 	l.erase = e
 	status := l.prepare(folder)
-	l.erase = volume.Erasure{}
+	l.erase = erase.Erasure{}
 	if got := status.Compact; got == nil || got.Request != e.Request || got.State != state || got.Folders != folders {
 		l.t.Fatalf("%+v: want %s with %d folders, got %+v", e, state, folders, got)
 	}
@@ -192,7 +193,7 @@ func TestErasureLeavesNoDeletedData(t *testing.T) {
 			}
 			l := newLeak(t, tc.version, tc.keepLog)
 			tc.write(l)
-			status := l.wantErasure(l.folder, volume.Erasure{Request: "1"}, v1alpha1.CompactErased, 0)
+			status := l.wantErasure(l.folder, erase.Erasure{Request: "1"}, v1alpha1.CompactErased, 0)
 			if promises(status) != tc.keepLog {
 				t.Errorf("want protected data: %t, got %+v", tc.keepLog, status)
 			}
@@ -235,7 +236,7 @@ func TestErasureRemovesFoldersOnlyOnRequest(t *testing.T) {
 			}
 		}
 	}
-	first := l.wantErasure(l.folder, volume.Erasure{Request: "1"}, v1alpha1.CompactIncomplete, 2)
+	first := l.wantErasure(l.folder, erase.Erasure{Request: "1"}, v1alpha1.CompactIncomplete, 2)
 	exist(true)
 	for kind, file := range l.secrets.search(t, l.folder) {
 		if !strings.HasPrefix(file, "/lost-") && !strings.Contains(file, ".damaged") {
@@ -251,14 +252,14 @@ func TestErasureRemovesFoldersOnlyOnRequest(t *testing.T) {
 	send(l.secrets.request(p, "add", "later", []string{"r"}, true))
 	send(request{place: p, verb: "delete", ids: []string{"r"}})
 	s.stop()
-	again := l.wantErasure(l.folder, volume.Erasure{Request: "1", RemoveFolders: true}, v1alpha1.CompactIncomplete, 2)
+	again := l.wantErasure(l.folder, erase.Erasure{Request: "1", RemoveFolders: true}, v1alpha1.CompactIncomplete, 2)
 	if diff := cmp.Diff(first.Compact, again.Compact); diff != "" || l.secrets.search(t, l.folder)["later: document"] == "" {
 		t.Errorf("want no second erasure for the same request: -first, +again:\n%s", diff)
 	}
 
 	must(t, hnsw.SetAside(index)) // A start removes such a folder if the index and the log have all vectors.
 	exist(true)
-	l.wantErasure(l.folder, volume.Erasure{Request: "2", RemoveFolders: true}, v1alpha1.CompactErased, 0)
+	l.wantErasure(l.folder, erase.Erasure{Request: "2", RemoveFolders: true}, v1alpha1.CompactErased, 0)
 	exist(false)
 	l.wantNoSecrets("without the folders", l.folder)
 	l.serve(l.folder).want("without the folders", l.writer.journal.contents())
@@ -274,7 +275,7 @@ func eraseAsChild(folder string) error {
 		return err
 	}
 	_, err = volume.Prepare(context.Background(), folder, volume.Options{
-		Request: versions.Request{Wanted: wanted}, KeepLog: true, Erase: volume.Erasure{Request: "1"},
+		Request: versions.Request{Wanted: wanted}, KeepLog: true, Erase: erase.Erasure{Request: "1"},
 		Progress: func(p report.Progress) { fmt.Fprintln(os.Stdout, p.Step) },
 	})
 	return err
@@ -322,7 +323,7 @@ func TestKilledErasureLosesNothing(t *testing.T) {
 		s := l.serve(l.copyOf(folder))
 		s.want("after the kill", l.writer.journal.contents())
 		s.stop()
-		if status := l.wantErasure(folder, volume.Erasure{Request: "1"}, v1alpha1.CompactErased, 0); !promises(status) {
+		if status := l.wantErasure(folder, erase.Erasure{Request: "1"}, v1alpha1.CompactErased, 0); !promises(status) {
 			t.Fatalf("want protected data, got %+v", status)
 		}
 		l.wantNoSecrets("after the next start", folder)

@@ -16,6 +16,11 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/erase"
+	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
@@ -68,7 +73,7 @@ type history struct {
 	damaged   bool
 	boots     int
 	// erase is the request that each start gets.
-	erase volume.Erasure
+	erase erase.Erasure
 	// searched is the last request after which the test has searched for deleted data.
 	searched string
 	// falls of the recall in one trial.
@@ -81,10 +86,10 @@ func (h *history) prepare(folder string) v1alpha1.VolumeStatus {
 	must(h.t, err)
 	h.boots++
 	status, err := volume.Prepare(h.t.Context(), folder, volume.Options{
-		Request: versions.Request{Wanted: wanted}, KeepLog: h.keepLog, Erase: h.erase, Host: volume.Host{Boot: strconv.Itoa(h.boots)},
+		Request: versions.Request{Wanted: wanted}, KeepLog: h.keepLog, Erase: h.erase, Host: state.Host{Boot: strconv.Itoa(h.boots)},
 	})
 	must(h.t, err)
-	h.t.Logf("prepare for %s: %s", h.version, volume.Message(status))
+	h.t.Logf("prepare for %s: %s", h.version, report.Message(status))
 	if status.State == v1alpha1.VolumeNotChecked || status.State == v1alpha1.VolumeRefused {
 		h.t.Fatalf("the agent must understand all data of Chroma, got %+v", status)
 	}
@@ -94,7 +99,7 @@ func (h *history) prepare(folder string) v1alpha1.VolumeStatus {
 func (h *history) serve(folder string) *served {
 	s := &served{t: h.t, program: server.Require(h.t, h.version), folder: folder}
 	// The server that migrates an old folder keeps the old columns in some connections, and fails a third of the time, also without the agent.
-	if migrations, _ := volume.Read(h.t.Context(), folder); migrations.Python() && migrations.Metadata < 4 {
+	if migrations, _ := chromadb.ReadImmutable(h.t.Context(), folder); migrations.Python() && migrations.Metadata < 4 {
 		s.client()
 		s.stop()
 	}
@@ -105,7 +110,7 @@ func (h *history) serve(folder string) *served {
 func (h *history) serveWithAgent(folder string) *served {
 	s := h.serve(folder)
 	s.client()
-	if err := volume.Keep(h.t.Context(), folder); !errors.Is(err, volume.ErrEmpty) {
+	if err := volume.Keep(h.t.Context(), folder); !errors.Is(err, chromadb.ErrEmpty) {
 		must(h.t, err)
 	}
 	return s
@@ -198,7 +203,7 @@ func play(t *testing.T, seed uint64) *history {
 		h.damageIndexes(random, w.places(), old)
 	}
 	upgrade()
-	h.erase = volume.Erasure{}
+	h.erase = erase.Erasure{}
 	return h
 }
 
@@ -228,7 +233,7 @@ func hasLists(version string) bool { return strings.HasPrefix(version, "1.5.") }
 
 // segments returns the name of the folder with the index of each collection.
 func (h *history) segments() map[place]string {
-	database, err := sql.Open("sqlite", filepath.Join(h.folder, volume.Database))
+	database, err := sql.Open("sqlite", filepath.Join(h.folder, sqlite.Database))
 	must(h.t, err)
 	defer database.Close()
 	name, query := `'default_tenant/default_database/' || c.name`, ` FROM collections c JOIN segments s ON s.collection = c.id AND scope = 'VECTOR'`

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
@@ -113,7 +114,7 @@ func (n *tenants) leaks(s *served) map[string]bool {
 
 // sql runs statements on the stopped volume, and returns the number of records that are deleted, but still have lists.
 func (n *tenants) sql(statements string) (left int) {
-	database, err := sql.Open("sqlite", filepath.Join(n.folder, volume.Database))
+	database, err := sql.Open("sqlite", filepath.Join(n.folder, sqlite.Database))
 	must(n.t, err)
 	defer database.Close()
 	_, err = database.ExecContext(n.t.Context(), statements)
@@ -281,7 +282,7 @@ func TestOtherProductGetsNoPlaceholder(t *testing.T) {
 	status, err := volume.Prepare(t.Context(), n.folder, volume.Options{Request: versions.Request{Wanted: wanted}})
 	must(t, err)
 	must(t, volume.Keep(t.Context(), n.folder))
-	database, err := sql.Open("sqlite", filepath.Join(n.folder, volume.Database))
+	database, err := sql.Open("sqlite", filepath.Join(n.folder, sqlite.Database))
 	must(t, err)
 	defer database.Close()
 	records, triggers := 0, 0

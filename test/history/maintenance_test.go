@@ -16,7 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
@@ -29,7 +30,7 @@ func sqlite3(t *testing.T, folder, script string) string {
 	if _, err := exec.LookPath("sqlite3"); err != nil {
 		skip.CannotRunf(t, "needs the program sqlite3")
 	}
-	command, problems := exec.CommandContext(t.Context(), "sqlite3", "-bail", "-cmd", ".timeout 30000", volume.Database), &strings.Builder{}
+	command, problems := exec.CommandContext(t.Context(), "sqlite3", "-bail", "-cmd", ".timeout 30000", sqlite.Database), &strings.Builder{}
 	command.Dir, command.Stdin, command.Stderr = folder, strings.NewReader(script), problems
 	output, err := command.Output()
 	if err != nil {
@@ -77,16 +78,16 @@ func replaceDatabase(t *testing.T, folder string, dump bool) {
 		t.Log("reload a dump")
 		sqlite3(t, next, ".dbconfig defensive off\n"+sqlite3(t, folder, ".dump"))
 	} else {
-		sqlite3(t, folder, ".backup "+filepath.Join(next, volume.Database))
+		sqlite3(t, folder, ".backup "+filepath.Join(next, sqlite.Database))
 	}
-	file := filepath.Join(folder, volume.Database)
-	must(t, errors.Join(os.RemoveAll(file+"-wal"), os.RemoveAll(file+"-shm"), os.Rename(filepath.Join(next, volume.Database), file)))
+	file := filepath.Join(folder, sqlite.Database)
+	must(t, errors.Join(os.RemoveAll(file+"-wal"), os.RemoveAll(file+"-shm"), os.Rename(filepath.Join(next, sqlite.Database), file)))
 }
 
 // maintain the folder of a stopped server as its users do, by chance. It says whether the log has lost entries, or can lose them now.
 func (h *history) maintain(random *rand.Rand) (edited bool) {
 	h.t.Helper()
-	if migrations, err := volume.Read(h.t.Context(), h.folder); err != nil || migrations.Python() || random.IntN(2) == 0 {
+	if migrations, err := chromadb.ReadImmutable(h.t.Context(), h.folder); err != nil || migrations.Python() || random.IntN(2) == 0 {
 		return false
 	}
 	entries := func() int { return h.count(h.copyOf(h.folder), `SELECT count(*) FROM embeddings_queue`) }

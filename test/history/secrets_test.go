@@ -15,7 +15,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
 // secrets are values that occur only once, so that a search of the bytes finds them. Each has a kind, which says how it was deleted.
@@ -130,7 +130,7 @@ func (s *secrets) search(t *testing.T, folder string) map[string]string {
 // searchFullText returns the kinds of the trigrams that the blocks of the full-text index have.
 func (s *secrets) searchFullText(t *testing.T, folder string) []string {
 	t.Helper()
-	database, err := sql.Open("sqlite", filepath.Join(folder, volume.Database))
+	database, err := sql.Open("sqlite", filepath.Join(folder, sqlite.Database))
 	must(t, err)
 	defer database.Close()
 	var blocks []byte

@@ -15,7 +15,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/erase"
+	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server/client"
 	"github.com/function-chroma/function-chroma/test/skip"
@@ -54,7 +59,7 @@ func TestPurgedDeletionIsNoHistory(t *testing.T) {
 	s.stop()
 	l.prepare(l.folder)
 	_, err := volume.Rewind(t.Context(), backUp(t, l.folder).unpack(t), volume.Moment{At: at})
-	if _, refused := errors.AsType[volume.NotCoveredError](err); !refused {
+	if _, refused := errors.AsType[log.NotCoveredError](err); !refused {
 		t.Errorf("want no restore of a time whose records the log lacks, got %v", err)
 	}
 }
@@ -247,9 +252,9 @@ func (l *timeline) start(with agent) *served {
 }
 
 func (l *timeline) startWithAgent(with agent, wasProtected, damaged bool) *served {
-	migrations, _ := volume.Read(l.t.Context(), l.folder)
-	if l.erase = (volume.Erasure{}); l.release == "" && !migrations.Python() && l.writer.oneIn(3) {
-		l.erase = volume.Erasure{Request: fmt.Sprint(l.Uint64()), RemoveFolders: true}
+	migrations, _ := chromadb.ReadImmutable(l.t.Context(), l.folder)
+	if l.erase = (erase.Erasure{}); l.release == "" && !migrations.Python() && l.writer.oneIn(3) {
+		l.erase = erase.Erasure{Request: fmt.Sprint(l.Uint64()), RemoveFolders: true}
 	}
 	if !damaged && l.writer.oneIn(2) {
 		l.boots-- // On the same node, the check is quick.
@@ -279,7 +284,7 @@ func (l *timeline) startWithAgent(with agent, wasProtected, damaged bool) *serve
 	} else if l.promised == present || l.erase.Request != "" {
 		l.promised = time.Now().Unix()
 	}
-	l.erase = volume.Erasure{}
+	l.erase = erase.Erasure{}
 	return s
 }
 
@@ -321,7 +326,7 @@ func (l *timeline) compact(history time.Duration) {
 
 // count with a query of the database.
 func (h *history) count(folder, query string, arguments ...any) (count int) {
-	database, err := sql.Open("sqlite", filepath.Join(folder, volume.Database)+"?_pragma=busy_timeout(30000)")
+	database, err := sql.Open("sqlite", filepath.Join(folder, sqlite.Database)+"?_pragma=busy_timeout(30000)")
 	must(h.t, err)
 	defer database.Close()
 	must(h.t, database.QueryRowContext(h.t.Context(), query, arguments...).Scan(&count))
@@ -343,7 +348,7 @@ func (l *timeline) compareCounts() {
 	seconds := l.certain(l.promised, time.Now().Unix())
 	for i, after := range seconds[:max(0, len(seconds)-1)] {
 		until, got := pick(rand.New(rand.NewPCG(uint64(i), 0)), seconds[i+1:]...), map[place]counts{}
-		period := volume.Period{Since: time.Unix(after+1, 0), Until: time.Unix(until, 0), Interval: time.Duration(1+i%3) * time.Second}
+		period := log.Period{Since: time.Unix(after+1, 0), Until: time.Unix(until, 0), Interval: time.Duration(1+i%3) * time.Second}
 		must(l.t, volume.CountWrites(l.t.Context(), l.folder, period, func(a report.Activity) error {
 			if a.First.Before(a.Begin) || a.Last.Before(a.First) || !a.Last.Before(a.Begin.Add(period.Interval)) {
 				l.t.Errorf("want writes within their interval of %v, got %+v", period.Interval, a)
@@ -360,7 +365,7 @@ func (l *timeline) compareCounts() {
 
 // restore the first time that a backup covers, and any other one. By chance, the timeline continues with the result.
 func (l *timeline) restore(with agent, from backup, copied time.Time) {
-	rewind := func(at int64) (string, volume.Rewound, error) {
+	rewind := func(at int64) (string, log.Rewound, error) {
 		folder := from.unpack(l.t)
 		if with == agentFirst {
 			asOfFirstAgent(l.t, folder)
@@ -369,10 +374,10 @@ func (l *timeline) restore(with agent, from backup, copied time.Time) {
 		return folder, done, err
 	}
 	_, _, err := rewind(time.Now().Unix())
-	if with == agentWithoutLog && errors.Is(err, volume.ErrIncompleteLog) {
+	if with == agentWithoutLog && errors.Is(err, repair.ErrIncompleteLog) {
 		return
 	}
-	refusal, refused := errors.AsType[volume.NotCoveredError](err)
+	refusal, refused := errors.AsType[log.NotCoveredError](err)
 	if !refused {
 		l.t.Fatalf("want no restore of a second that has not ended, got %v", err)
 	}
@@ -394,7 +399,7 @@ func (l *timeline) restore(with agent, from backup, copied time.Time) {
 	last := l.writer.journal[len(l.writer.journal)-1].ended
 	earlier := seconds[:max(1, len(slices.DeleteFunc(slices.Clone(seconds), func(second int64) bool { return second >= last })))]
 	l.keepLog = true
-	folder, at, done := "", int64(0), volume.Rewound{}
+	folder, at, done := "", int64(0), log.Rewound{}
 	sameContents := func(a, b int64) bool { return len(l.writer.journal.until(a)) == len(l.writer.journal.until(b)) }
 	for _, at = range slices.CompactFunc([]int64{seconds[0], pick(random, earlier...)}, sameContents) {
 		folder, done, err = rewind(at)
@@ -412,7 +417,7 @@ func (l *timeline) restore(with agent, from backup, copied time.Time) {
 	}
 }
 
-func (l *timeline) judgeRestore(folder string, at int64, done volume.Rewound) {
+func (l *timeline) judgeRestore(folder string, at int64, done log.Rewound) {
 	when := "restored to " + time.Unix(at, 0).UTC().Format(time.TimeOnly)
 	l.t.Logf("%s: %d records, %d collections left out", when, done.Records, len(done.LeftOut))
 	if status := l.prepare(folder); !promises(status) {

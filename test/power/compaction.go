@@ -12,7 +12,9 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
 // request to compact a volume.
@@ -47,7 +49,7 @@ func (t *trial) cutCompaction(ctx context.Context, keeper *volume.Keeper, disk, 
 
 // mergedUpTo returns a number that each transaction of a compaction with new entries raises.
 func mergedUpTo(ctx context.Context, folder string) (sum int64, err error) {
-	database, err := sql.Open("sqlite", filepath.Join(folder, volume.Database)+"?_pragma=busy_timeout(10000)")
+	database, err := sql.Open("sqlite", filepath.Join(folder, sqlite.Database)+"?_pragma=busy_timeout(10000)")
 	if err != nil {
 		return 0, fmt.Errorf("cannot open the database: %w", err)
 	}
@@ -68,7 +70,7 @@ func (t *trial) cutErasure(ctx context.Context, disk string, times int) (clones 
 	begin := sync.OnceFunc(func() { close(began) })
 	go func() {
 		defer begin()
-		_, err := t.prepare(ctx, folder, volume.Erasure{Request: request}, func(p report.Progress) {
+		_, err := t.prepare(ctx, folder, erase.Erasure{Request: request}, func(p report.Progress) {
 			if p.Step == report.StepCompactLog {
 				begin()
 			}

@@ -13,7 +13,10 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
@@ -100,7 +103,7 @@ func (t *trial) cut(ctx context.Context, disk string, times int) (clones []clone
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, t.unmount()) }()
-	running, _, err := t.start(ctx, folder, volume.Erasure{})
+	running, _, err := t.start(ctx, folder, erase.Erasure{})
 	if err != nil {
 		return nil, err
 	}
@@ -127,7 +130,7 @@ func (t *trial) cut(ctx context.Context, disk string, times int) (clones []clone
 }
 
 // start a server as the Pod does: after prepare, and with the agent, which keeps the log.
-func (t *trial) start(ctx context.Context, folder string, erasure volume.Erasure) (*server.Server, v1alpha1.VolumeStatus, error) {
+func (t *trial) start(ctx context.Context, folder string, erasure erase.Erasure) (*server.Server, v1alpha1.VolumeStatus, error) {
 	status, err := t.prepare(ctx, folder, erasure, nil)
 	if err != nil {
 		return nil, status, err
@@ -136,20 +139,20 @@ func (t *trial) start(ctx context.Context, folder string, erasure volume.Erasure
 	if err != nil {
 		return nil, status, err
 	}
-	for err = volume.ErrEmpty; errors.Is(err, volume.ErrEmpty); {
+	for err = chromadb.ErrEmpty; errors.Is(err, chromadb.ErrEmpty); {
 		err = volume.Keep(ctx, folder)
 	}
 	return running, status, err
 }
 
 // prepare a volume after a reboot. A request to compact it must succeed.
-func (t *trial) prepare(ctx context.Context, folder string, erasure volume.Erasure, progress func(report.Progress)) (v1alpha1.VolumeStatus, error) {
+func (t *trial) prepare(ctx context.Context, folder string, erasure erase.Erasure, progress func(report.Progress)) (v1alpha1.VolumeStatus, error) {
 	t.boot++
 	status, err := volume.Prepare(ctx, folder, volume.Options{
-		Request: versions.Request{Wanted: t.wanted}, KeepLog: t.keepLog, Host: volume.Host{Boot: strconv.Itoa(t.boot)}, Erase: erasure, Progress: progress,
+		Request: versions.Request{Wanted: t.wanted}, KeepLog: t.keepLog, Host: state.Host{Boot: strconv.Itoa(t.boot)}, Erase: erasure, Progress: progress,
 	})
 	if err == nil && erasure.Request != "" && (status.Compact == nil || status.Compact.State != v1alpha1.CompactErased) {
-		err = fmt.Errorf("compact has not erased the data: %s", volume.Message(status))
+		err = fmt.Errorf("compact has not erased the data: %s", report.Message(status))
 	}
 	return status, err
 }
@@ -189,7 +192,7 @@ func (t *trial) check(ctx context.Context, c clone) (found result, writes int, e
 	}
 	defer func() { err = errors.Join(err, t.unmount()) }()
 	began := time.Now()
-	erasure := volume.Erasure{}
+	erasure := erase.Erasure{}
 	if c.during == workErasure && t.random.IntN(2) == 0 { // A user can also have withdrawn the request.
 		erasure.Request = request
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/test/server/client"
 	"github.com/function-chroma/function-chroma/test/skip"
@@ -29,7 +29,7 @@ func TestSilentDamage(t *testing.T) {
 	if err := os.CopyFS(folder, os.DirFS(data.folder)); err != nil {
 		t.Fatal(err)
 	}
-	database, err := sql.Open("sqlite", filepath.Join(folder, volume.Database))
+	database, err := sql.Open("sqlite", filepath.Join(folder, sqlite.Database))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
@@ -24,7 +24,7 @@ type Report struct {
 	// Back is what came of From on the same data after To.
 	Back Observation
 	// Written are the migrations of the data that From left, Left those after To.
-	Written, Left volume.Migrations
+	Written, Left chromadb.Migrations
 }
 
 // An Observation is what came of one server on the data of another.
@@ -40,7 +40,7 @@ type Data struct {
 	from       Release
 	folder     string
 	snapshot   Snapshot
-	migrations volume.Migrations
+	migrations chromadb.Migrations
 }
 
 // Write makes the data of trials in an empty folder.
@@ -57,7 +57,7 @@ func Write(ctx context.Context, from Release, folder string) (*Data, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot write the data of a trial with %s: %w", from.Program, err)
 	}
-	data.migrations, err = volume.Read(ctx, folder)
+	data.migrations, err = chromadb.ReadImmutable(ctx, folder)
 	return data, err
 }
 
@@ -87,7 +87,7 @@ func (d *Data) Open(ctx context.Context, to Release, folder string) (Report, err
 	if err != nil {
 		return report, err
 	}
-	if report.Left, err = volume.Read(ctx, folder); err != nil {
+	if report.Left, err = chromadb.ReadImmutable(ctx, folder); err != nil {
 		return report, err
 	}
 	report.Back, err = observe(ctx, d.from.Program, folder, expected, func(*client.Client) error { return nil })

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 )
@@ -23,7 +23,7 @@ func version(t *testing.T, product v1alpha1.Product, text string) compatibility.
 
 func TestJudge(t *testing.T) {
 	const identical, differs, panics = compatibility.ResultIdentical, compatibility.ResultDiffers, compatibility.ResultPanics
-	formatB, formatC := volume.Migrations{System: 10, Metadata: 5, Queue: 2}, volume.Migrations{System: 10, Metadata: 6, Queue: 2}
+	formatB, formatC := chromadb.Migrations{System: 10, Metadata: 5, Queue: 2}, chromadb.Migrations{System: 10, Metadata: 6, Queue: 2}
 	chroma := func(text string) compatibility.Version { return version(t, v1alpha1.ProductChroma, text) }
 	vectura := func(text string) compatibility.Version { return version(t, v1alpha1.ProductVecturaDB, text) }
 	cases := map[string]struct {
@@ -32,8 +32,8 @@ func TestJudge(t *testing.T) {
 		to      compatibility.Version
 		opened  compatibility.Result
 		back    compatibility.Result
-		written volume.Migrations
-		left    volume.Migrations
+		written chromadb.Migrations
+		left    chromadb.Migrations
 		untried bool
 		want    []string
 	}{
@@ -69,7 +69,7 @@ func TestJudge(t *testing.T) {
 		},
 		"Untried": {
 			reason: "A version that the table does not know contradicts nothing, unless the function lets it damage data",
-			from:   chroma("1.5.9"), to: chroma("1.6.0"), opened: differs, back: panics, written: formatC, left: volume.Migrations{},
+			from:   chroma("1.5.9"), to: chroma("1.6.0"), opened: differs, back: panics, written: formatC, left: chromadb.Migrations{},
 			untried: true,
 			want: []string{
 				"the function allows 1.6.0 on data of 1.5.9: the trial differs",
@@ -115,7 +115,7 @@ func TestRow(t *testing.T) {
 		From: version(t, v1alpha1.ProductChroma, "1.4.1"), To: version(t, v1alpha1.ProductChroma, "1.5.9"),
 		Opened:  Observation{Result: compatibility.ResultIdentical},
 		Back:    Observation{Result: compatibility.ResultDiffers, Details: []string{"a | b\nc"}},
-		Written: volume.Migrations{System: 10, Metadata: 5, Queue: 2}, Left: volume.Migrations{System: 10, Metadata: 6, Queue: 2},
+		Written: chromadb.Migrations{System: 10, Metadata: 5, Queue: 2}, Left: chromadb.Migrations{System: 10, Metadata: 6, Queue: 2},
 	}
 	want := `| Chroma 1.4.1 | Chroma 1.5.9 | identical | differs | 10/5/2 to 10/6/2 | 2026-11-30 | a \| b c |`
 	if diff := cmp.Diff(want, report.Row(time.Date(2026, 11, 30, 23, 0, 0, 0, time.UTC))); diff != "" {

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -74,4 +75,18 @@ func LastProgress(log string) *Progress {
 		}
 	}
 	return nil
+}
+
+type progressKey struct{}
+
+// WithProgress returns a context whose long work calls a function, which can be nil.
+func WithProgress(ctx context.Context, progress func(Progress)) context.Context {
+	return context.WithValue(ctx, progressKey{}, progress)
+}
+
+// Advance reports the progress of the work of a context.
+func Advance(ctx context.Context, step Step, collection string, done, total int) {
+	if progress, _ := ctx.Value(progressKey{}).(func(Progress)); progress != nil {
+		progress(Progress{Step: step, Collection: collection, Done: int64(done), Total: int64(total)})
+	}
 }

@@ -53,3 +53,6 @@ func UnlessAtRisk(status chroma.VolumeStatus, risks ...Risk) chroma.VolumeStatus
 	}
 	return status
 }
+
+// MessageFull says why the log is incomplete.
+const MessageFull = "Less than 15 % of the volume is free, so Chroma deletes the log."

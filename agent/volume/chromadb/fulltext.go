@@ -1,0 +1,40 @@
+package chromadb
+
+import (
+	"context"
+	"strings"
+
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+)
+
+// indexDocument for full-text search. Chroma's SQLite indexes a document only up to its first NUL character, and ours indexes all of it. An
+// index with other words than the server expects would be damaged by the server's next deletion.
+func indexDocument(ctx context.Context, db sqlite.Writer, row int64, document string) error {
+	indexed, _, hasNUL := strings.Cut(document, "\x00")
+	err := db.Exec(ctx, `INSERT OR REPLACE INTO embedding_fulltext_search (rowid, string_value) VALUES (?, ?)`, row, indexed)
+	if err == nil && hasNUL {
+		err = db.Exec(ctx, `UPDATE embedding_fulltext_search_content SET c0 = ? WHERE id = ?`, document, row)
+	}
+	return err
+}
+
+// unindexDocument removes the words that indexDocument, or the server, has added.
+func unindexDocument(ctx context.Context, db sqlite.Writer, row int64) error {
+	if err := db.Exec(ctx, `UPDATE embedding_fulltext_search_content SET c0 = substr(c0, 1, length(c0))
+		WHERE id = ? AND instr(CAST(c0 AS BLOB), x'00')`, row); err != nil { // The function length stops at a NUL.
+		return err
+	}
+	return db.Exec(ctx, `DELETE FROM embedding_fulltext_search WHERE rowid = ?`, row)
+}
+
+// ReindexDocuments builds the full-text index from the present documents alone. Merging its parts can keep the words of deleted ones.
+func ReindexDocuments(ctx context.Context, db *sqlite.Stopped) error {
+	return db.Transaction(ctx, func() error {
+		return db.Exec(ctx, `
+			CREATE TEMP TABLE whole_documents AS SELECT id, c0 FROM embedding_fulltext_search_content WHERE instr(CAST(c0 AS BLOB), x'00');
+			UPDATE embedding_fulltext_search_content SET c0 = substr(c0, 1, length(c0)) WHERE id IN (SELECT id FROM whole_documents);
+			INSERT INTO embedding_fulltext_search (embedding_fulltext_search) VALUES ('rebuild');
+			UPDATE embedding_fulltext_search_content AS c SET c0 = w.c0 FROM whole_documents w WHERE c.id = w.id;
+			DROP TABLE whole_documents`)
+	})
+}

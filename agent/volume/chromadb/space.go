@@ -1,0 +1,14 @@
+package chromadb
+
+// EntrySpace is the space that an entry with only a vector takes. SQLite splits no row that fits into a page.
+func EntrySpace(dimension int) float64 {
+	const page, row = 4096, 110
+	size := 4*dimension + row
+	if size < page {
+		size = page / (page / size)
+	}
+	return float64(size + EntryOverhead - row)
+}
+
+// Bytes beyond the vector: of an entry of the log with its SQL index, of an element in the files of an index, and of its ID in the server.
+const EntryOverhead, ElementOverhead, MemoryOverhead = 190, 40, 420

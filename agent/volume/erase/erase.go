@@ -1,0 +1,202 @@
+// Package erase removes deleted data from the volume of a stopped server, and gives its space back.
+package erase
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+)
+
+// An Erasure is a request to give space back and to erase deleted data.
+type Erasure struct {
+	// Request names it. The volume does each request once. Empty: there is none.
+	Request string
+	// RemoveFolders *.damaged and lost-*, which can have vectors that are nowhere else.
+	RemoveFolders bool
+
+	// Seen are the folders from before this start. A user cannot have meant later ones.
+	Seen []string
+}
+
+// Pending says whether the request is not the one of the last result.
+func (e Erasure) Pending(last *v1alpha1.CompactResult) bool {
+	return e.Request != "" && (last == nil || last.Request != e.Request)
+}
+
+func (e Erasure) Result(state v1alpha1.CompactState, message string) *v1alpha1.CompactResult {
+	return &v1alpha1.CompactResult{Request: e.Request, State: state, Message: message, Time: new(metav1.NewTime(time.Now().UTC().Truncate(time.Second)))}
+}
+
+// Run deleted data from a checked volume. Each step leaves a volume that the server can use, and can be repeated. keepsLog says whether
+// the log must stay complete.
+func Run(ctx context.Context, db *sqlite.Stopped, e Erasure, host state.Host, keepsLog bool) *v1alpha1.CompactResult {
+	if earlier := earlierResult(ctx, db, e.Request); earlier != nil {
+		return earlier
+	}
+	before := sizeOfFiles(db)
+	needed, err := spaceForErasure(ctx, db)
+	disk, failed := filesystem.Read(db.Folder())
+	if err := errors.Join(err, failed); err != nil {
+		return e.Result(v1alpha1.CompactFailed, err.Error())
+	}
+	if float64(needed) > disk.Free {
+		result := e.Result(v1alpha1.CompactNoSpace, "")
+		result.Needed = needed
+		return result
+	}
+	left, err := eraseRecords(ctx, db, host, keepsLog)
+	var foreign []string
+	if err == nil {
+		foreign, err = accountForTables(ctx, db)
+	}
+	if err == nil {
+		err = shrink(ctx, db, left)
+	}
+	result := e.Finish(db.Folder(), left, err)
+	if err == nil && len(foreign) > 0 && result.State != v1alpha1.CompactFailed {
+		const format = "%s These tables are not Chroma's, and can have deleted data. Empty or drop them: %q"
+		result.State, result.Message = v1alpha1.CompactIncomplete, strings.TrimSpace(fmt.Sprintf(format, result.Message, foreign))
+	}
+	result.Freed = max(0, before-sizeOfFiles(db))
+	if text, err := json.Marshal(result); err == nil {
+		_ = db.Exec(ctx, `INSERT OR REPLACE INTO function_chroma_erasures VALUES (?, ?)`, e.Request, string(text)) // The state has it too.
+	}
+	return result
+}
+
+// earlierResult of a request. Nil: the database has none.
+func earlierResult(ctx context.Context, db sqlite.Reader, request string) (result *v1alpha1.CompactResult) {
+	text := []byte{}
+	err := db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&text) }, `SELECT result FROM function_chroma_erasures WHERE request = ?`, request)
+	if err != nil || json.Unmarshal(text, &result) != nil {
+		return nil // Until the first history, the table is missing.
+	}
+	return result
+}
+
+// Finish an erasure that has left these collections, or has failed.
+func (e Erasure) Finish(folder string, left []chromadb.Collection, err error) *v1alpha1.CompactResult {
+	folders := repair.AsideFolders(folder)
+	unseen := slices.ContainsFunc(folders, func(name string) bool { return !slices.Contains(e.Seen, name) })
+	for _, name := range slices.Backward(folders) { // A later start finds the remaining ones only without a gap in their numbers.
+		if err == nil && e.RemoveFolders && !unseen {
+			err = os.RemoveAll(filepath.Join(folder, name))
+		}
+	}
+	folders = repair.AsideFolders(folder)
+	result := e.Result(v1alpha1.CompactErased, "")
+	result.Folders = int64(len(folders))
+	switch {
+	case errors.Is(err, syscall.ENOSPC), sqlite.IsFull(err):
+		result.State, result.Message = v1alpha1.CompactFailed, "The volume became full. Enlarge it, and try again."
+	case err != nil:
+		result.State, result.Message = v1alpha1.CompactFailed, err.Error()
+	case len(left) > 0:
+		result.State, result.Message = v1alpha1.CompactIncomplete, "These collections can still have deleted data. They need a repair, or had an unfinished write:"
+		for _, c := range left {
+			result.Message += fmt.Sprintf(" %q", c.Name)
+		}
+	case e.RemoveFolders && unseen:
+		result.State, result.Message = v1alpha1.CompactIncomplete, "No folder was removed, because the agent set another index aside during this start."
+	case len(folders) > 0:
+		result.State = v1alpha1.CompactIncomplete
+	}
+	return result
+}
+
+// eraseRecords from the indexes and from the tables, and return the collections that can still have deleted data. Free pages keep it.
+func eraseRecords(ctx context.Context, db *sqlite.Stopped, host state.Host, keepsLog bool) (left []chromadb.Collection, err error) {
+	if err := chromadb.BeginHistory(ctx, db, time.Now().Unix()); err != nil {
+		return nil, err
+	}
+	if err := db.Transaction(ctx, func() error { return chromadb.EndLogs(ctx, db) }); err != nil {
+		return nil, err
+	}
+	collections, err := chromadb.Collections(ctx, db)
+	if err != nil {
+		return nil, err
+	}
+	compactor, err := log.NewCompactor(ctx, db, log.Alone{Stopped: db})
+	if err != nil {
+		return nil, err
+	}
+	for i, collection := range collections {
+		report.Advance(ctx, report.StepCompactLog, "", i, len(collections))
+		erased, err := eraseCollection(ctx, db, compactor, collection, host, keepsLog)
+		newest, failed := chromadb.NewestEntry(ctx, db, &collection)
+		if err := errors.Join(err, failed); err != nil {
+			return nil, err
+		}
+		if !erased || newest > collection.Applied { // The server can have been killed before it applied a deletion.
+			left = append(left, collection)
+		}
+	}
+	tables, err := chromadb.OpenTables(ctx, db)
+	if err != nil {
+		return nil, err
+	}
+	report.Advance(ctx, report.StepShrinkDatabase, "", 0, 0)
+	if err := db.Transaction(ctx, func() error { return tables.RemoveOrphans(ctx) }); err != nil {
+		return nil, err
+	}
+	return left, chromadb.ReindexDocuments(ctx, db)
+}
+
+// eraseCollection gives a collection a new index with all writes, and then needs no old entries of its log.
+func eraseCollection(ctx context.Context, db *sqlite.Stopped, k *log.Compactor, collection chromadb.Collection, host state.Host, keepsLog bool) (erased bool, err error) {
+	c, err := repair.CheckCollection(ctx, db, collection)
+	if err != nil {
+		return false, err
+	}
+	defer c.Close()
+	hasIndex := c.Index != repair.IndexNone && c.Records > 0
+	switch {
+	case !c.Rebuildable() && (c.Index != repair.IndexIntact || c.WithoutVector > 0):
+		return false, nil
+	case hasIndex:
+		c.WholeIndex = true
+		err = repair.Attempt(ctx, db, c, host)
+	default: // The server fills the files of a new index with whatever its memory had.
+		if err = repair.DeleteIndex(db, c); err == nil {
+			err = errors.Join(filesystem.Sync(db.Folder()), chromadb.SetPosition(ctx, db, c.VectorSegment, 0))
+		}
+	}
+	if errors.Is(err, repair.ErrKilled) || errors.Is(err, hnsw.ErrParameters) {
+		return false, nil
+	}
+	if err == nil && hasIndex {
+		err = chromadb.SetPosition(ctx, db, c.VectorSegment, c.Applied)
+	}
+	if err != nil {
+		return false, err
+	}
+	if hasIndex && (!keepsLog || !c.Rebuildable()) {
+		return true, chromadb.Purge(ctx, db, &c.Collection)
+	}
+	c.Close()
+	limit, _ := repair.MemoryLimit() // Without a limit, the compaction takes little.
+	err = db.WithoutSync(ctx, func() (err error) {
+		erased, err = k.MergeAll(ctx, &c.Collection, limit)
+		return err
+	})
+	return erased, err
+}

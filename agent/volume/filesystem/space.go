@@ -1,0 +1,45 @@
+// Package filesystem asks the operating system about the disk with the volume, and about the node.
+package filesystem
+
+import (
+	"fmt"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/function-chroma/function-chroma/agent/volume/report"
+)
+
+// A Space with the volume.
+type Space struct {
+	Size, Free float64
+	// FreePages of the database. New entries of the log use them first.
+	FreePages float64
+	// Local disks have the memory that processes share in SQLite's WAL mode. Network file systems do not.
+	Local bool
+}
+
+func Read(folder string) (Space, error) {
+	found := unix.Statfs_t{}
+	if err := unix.Statfs(folder, &found); err != nil {
+		return Space{}, fmt.Errorf("cannot read the free space: %w", err)
+	}
+	// As in df: the server cannot use the space that the file system reserves for root.
+	d := Space{Size: float64(found.Blocks-found.Bfree+found.Bavail) * float64(found.Bsize), Free: float64(found.Bavail) * float64(found.Bsize)}
+	d.Local = isLocal(&found)
+	return d, nil
+}
+
+// Full says whether the log can no longer grow.
+func (d Space) Full() bool { return d.Free+d.FreePages < report.LeastFree*d.Size }
+
+// Exhausted says whether the server is about to fail for lack of space.
+func (d Space) Exhausted() bool { return d.Free+d.FreePages < d.Size/20 }
+
+// Short says whether the history must give way, so that the volume does not become full.
+func (d Space) Short() bool { return d.Free+d.FreePages < report.FreeWithHistory*d.Size }
+
+// Fits says whether the disk stays free enough with this many more bytes in the log.
+func (d Space) Fits(bytes float64) bool {
+	d.Free -= bytes
+	return !d.Full()
+}

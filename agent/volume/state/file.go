@@ -1,0 +1,97 @@
+package state
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+// File is the file beside the database that stores the state.
+const File = "function-chroma.json"
+
+// stored is the form of the file.
+type stored struct {
+	State
+	storedLog
+}
+
+// Encode the state as the text of its file.
+func (s State) Encode() ([]byte, error) {
+	text, err := json.Marshal(stored{State: s, storedLog: s.Log.stored()})
+	if err != nil {
+		return nil, fmt.Errorf("cannot encode the state: %w", err)
+	}
+	return text, nil
+}
+
+// Read the state of a volume. Without a readable file, it vouches for nothing.
+func Read(folder string) (State, error) {
+	text, err := os.ReadFile(filepath.Join(folder, File))
+	if errors.Is(err, fs.ErrNotExist) {
+		return State{}, nil
+	}
+	if err != nil {
+		return State{}, fmt.Errorf("cannot read %s: %w", File, err)
+	}
+	s := stored{}
+	// After a power failure the file can be old or empty. Then everything is checked.
+	if json.Unmarshal(text, &s) != nil {
+		return State{}, nil
+	}
+	s.State.Log = s.log()
+	return s.State, nil
+}
+
+// Write replaces the file, and syncs it before the server starts.
+func Write(folder string, s State) (err error) {
+	defer func() {
+		if err != nil {
+			err = fmt.Errorf("cannot write %s: %w", File, err)
+		}
+	}()
+	text, err := s.Encode()
+	if err != nil {
+		return err
+	}
+	path := filepath.Join(folder, File)
+	file, err := os.Create(path + ".new")
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(text)
+	if err := errors.Join(err, file.Sync(), file.Close()); err != nil {
+		return err
+	}
+	if err := os.Rename(path+".new", path); err != nil {
+		return err
+	}
+	names, err := os.Open(folder)
+	if err != nil {
+		return err
+	}
+	return errors.Join(names.Sync(), names.Close())
+}
+
+// Update the file of a volume.
+func Update(folder string, change func(*State)) error {
+	s, err := Read(folder)
+	if err != nil {
+		return err
+	}
+	change(&s)
+	return Write(folder, s)
+}
+
+// Announce an event before it happens, and write the file if the state changes. After an interruption, the file must not vouch for more than
+// the log has.
+func (s *State) Announce(folder string, event Event) error {
+	next := s.Log.After(event)
+	if next == s.Log {
+		return nil
+	}
+	s.Log = next
+	return Write(folder, *s)
+}

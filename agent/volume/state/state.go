@@ -1,0 +1,110 @@
+// Package state is what the agent remembers about a volume, in a file beside the database.
+package state
+
+import (
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/agent/volume/versions"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+)
+
+// A Host identifies where the files were last written. On the same host, the page cache still has what the last server wrote, so the
+// index cannot be damaged by a power failure.
+type Host struct {
+	// Boot is the boot ID of the node. Empty: unknown.
+	Boot string `json:"boot"`
+	// PVC is the UID of the PersistentVolumeClaim. A restored or cloned volume has another one.
+	PVC string `json:"pvc"`
+}
+
+// State that the volume remembers.
+type State struct {
+	Host Host `json:"host"`
+	// KeepLog says that the server should keep the log, if the format of the data is known.
+	KeepLog bool `json:"keepLog"`
+	// Log is what the agent vouches for. The file has it as the fields of storedLog.
+	Log Log `json:"-"`
+	// CompactionFailure is the error that keeps the agent from compacting the log.
+	CompactionFailure string `json:"compactionFailure,omitempty"`
+	// Erased is the result of the last request to compact the volume.
+	Erased *v1alpha1.CompactResult `json:"erased,omitempty"`
+	// Copied is set in a copy of the database. The copy has all writes before this time.
+	Copied time.Time `json:"copied,omitzero"`
+	// OnlyInLog says that an index could lack vectors that the log has. Then the server must not delete the log, even if the volume is full.
+	OnlyInLog bool `json:"onlyInLog,omitempty"`
+	// CheckAll says that the user wants the next start to compare every vector.
+	CheckAll bool `json:"checkAll,omitempty"`
+	// Record of the versions that opened the data.
+	Record versions.Record `json:"record"`
+	// Prepared is the last status. While the server runs, only its log can change it.
+	Prepared *v1alpha1.VolumeStatus `json:"prepared,omitempty"`
+	// Doubt says why the data may not be protected, although it was intact before the server started.
+	Doubt string `json:"doubt,omitempty"`
+	// SuspectVectors says that the log has got vectors of a damaged index, and that no status has said so yet.
+	SuspectVectors bool `json:"suspectVectors,omitempty"`
+	// Stall of the running server. Nil: there is none.
+	Stall *Stall `json:"stall,omitempty"`
+	// RestartedFor is the entry of the log for which the agent has last asked for a restart.
+	RestartedFor int64 `json:"restartedFor,omitempty"`
+	// Changed says that the status has changed since the server started.
+	Changed bool `json:"changed,omitempty"`
+	// Checked is when the data was last checked.
+	Checked time.Time `json:"checked,omitzero"`
+	// BackedUp is when the last successful backup was started.
+	BackedUp time.Time `json:"backedUp,omitzero"`
+}
+
+// Status of the volume now. Nil: no agent has prepared it.
+func (s State) Status() *v1alpha1.VolumeStatus {
+	if s.Prepared == nil {
+		return nil
+	}
+	status := s.Stall.report(report.UnlessAtRisk(*s.Prepared, report.Doubt(s.Doubt)))
+	status.HistoryShortened, status.Compact = s.Log == LogShortened, s.Erased
+	return &status
+}
+
+// Message with the status. Nil: there is none.
+func (s State) Message() []byte {
+	if s.Prepared == nil {
+		return nil
+	}
+	return report.Message(*s.Status())
+}
+
+// protected says whether the last status promises that a power failure loses nothing.
+func (s State) protected() bool {
+	return s.Prepared != nil && report.Protected(s.Prepared.State)
+}
+
+// StillOnlyInLog is OnlyInLog, unless an earlier release has set it only because it did not know the version of the server.
+func (s State) StillOnlyInLog() bool {
+	unknownVersion := s.Prepared != nil && s.Prepared.State == v1alpha1.VolumeNotChecked && !s.KeepLog && s.Doubt == ""
+	return s.OnlyInLog && !unknownVersion
+}
+
+// Trusted says whether the page cache still has all writes to intact indexes. The last server must have run on this host, and the agent must
+// have counted all its starts.
+func (s State) Trusted(host Host, starts int) bool {
+	if host.Boot == "" || s.Host != host || s.Record.Starts != starts || s.CheckAll || s.Prepared == nil {
+		return false
+	}
+	return s.protected() || s.Prepared.State == v1alpha1.VolumeLogIncomplete
+}
+
+// IsCopy says whether the data was restored or cloned since the last start.
+func (s State) IsCopy(now Host) bool { return !s.Copied.IsZero() || s.Host.PVC != now.PVC }
+
+// ReportLog as incomplete if the data was intact until now, and say whether it did.
+func (s *State) ReportLog(disk filesystem.Space) bool {
+	if s.Log.HasVectors() || !s.protected() {
+		return false
+	}
+	s.Prepared.State, s.Prepared.Collections, s.Prepared.Message = v1alpha1.VolumeLogIncomplete, nil, "Chroma has deleted a part of the log."
+	if disk.Full() {
+		s.Prepared.Message = report.MessageFull
+	}
+	return true
+}
