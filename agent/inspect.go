@@ -78,6 +78,9 @@ func writers(names []string) string {
 	if len(names) == 0 {
 		return "Chroma 0.4 to 0.6"
 	}
+	if slices.Contains(names, compatibility.FormatUnknown) {
+		return "a later release than the agent knows"
+	}
 	spans := []string{}
 	for _, format := range compatibility.Formats() {
 		if !slices.Contains(names, format.Name) {

@@ -13,6 +13,7 @@ import (
 // An Inspection of a volume.
 type Inspection struct {
 	// Formats that the data can have. The migrations do not tell all formats apart. None: Chroma 0.x wrote the data.
+	// The format is unknown if a later release has added an index or a table.
 	Formats []string `json:"formats"`
 	// Versions that opened the data: the highest one of each product. Empty: no agent has recorded them.
 	Versions []compatibility.Version `json:"versions,omitempty"`
@@ -26,11 +27,14 @@ type Inspection struct {
 
 // Inspect the volume, and change nothing.
 func Inspect(ctx context.Context, db sqlite.Reader) (*Inspection, error) {
-	migrations, err := chromadb.ReadMigrations(ctx, db)
+	layout, err := chromadb.Layout(ctx, db)
 	if err != nil {
 		return nil, err
 	}
-	found := &Inspection{Formats: migrations.Formats()}
+	found := &Inspection{Formats: layout.Formats()}
+	if migrations, err := chromadb.ReadMigrations(ctx, db); err != nil || migrations != layout {
+		found.Formats = []string{compatibility.FormatUnknown}
+	}
 	if found.Starts, err = chromadb.Starts(ctx, db); err != nil {
 		return nil, err
 	}

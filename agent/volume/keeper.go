@@ -170,7 +170,7 @@ func (k *Keeper) open(ctx context.Context) error {
 		return err
 	}
 	// Chroma 1.x may be migrating a folder of 0.x, or the server may have been reset.
-	migrations, err := chromadb.ReadMigrations(ctx, v)
+	migrations, err := chromadb.Layout(ctx, v)
 	if complete, failed := chromadb.HasSchema(ctx, v, chromadb.HistorySchema); err != nil || failed != nil || !complete || len(migrations.Formats()) == 0 {
 		return errors.Join(log.ErrOutdated, err, failed)
 	}

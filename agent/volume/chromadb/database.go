@@ -4,7 +4,6 @@ package chromadb
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -28,19 +27,16 @@ var (
 	ErrUnknownFormat = errors.New("unknown data format")
 )
 
-// CheckMigrations returns an error if no known release of Chroma wrote the data.
+// CheckMigrations returns an error if the agent does not know the layout of the tables.
 func CheckMigrations(ctx context.Context, db sqlite.Reader) error {
-	migrations, err := ReadMigrations(ctx, db)
-	if err == nil && len(migrations.Formats()) == 0 && !migrations.Python() {
-		err = fmt.Errorf("cannot check %s: %w with the migrations %+v", sqlite.Database, ErrUnknownFormat, migrations)
-	}
+	_, err := Layout(ctx, db)
 	return err
 }
 
 // A Connect function is sqlite.Alone or sqlite.Beside.
 type Connect[H sqlite.Handle] func(ctx context.Context, folder string) (H, error)
 
-// Open the data in a folder, if a known release of Chroma wrote it.
+// Open the data in a folder, if the agent knows the layout of its tables.
 func Open[H sqlite.Handle](ctx context.Context, folder string, connect Connect[H]) (none H, _ error) {
 	db, err := OpenAny(ctx, folder, connect)
 	if err != nil {

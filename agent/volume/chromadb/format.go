@@ -13,7 +13,7 @@ func (m Migrations) Formats() []string {
 		return []string{"A1", "A2"}
 	case Migrations{System: 10, Metadata: 5, Queue: 2}:
 		return []string{"B"}
-	case Migrations{System: 10, Metadata: 6, Queue: 2}:
+	case newest():
 		return []string{"C"}
 	default:
 		return nil
