@@ -46,6 +46,10 @@ func TestCleanedTimesAreNotRestored(t *testing.T) {
 	n.date(now, 3*time.Hour, 2*time.Hour, time.Hour)
 	n.number(`UPDATE embeddings SET created_at = datetime(?, 'unixepoch')`, now.Add(-3*time.Hour).Unix())
 	n.number(`DELETE FROM embeddings_queue WHERE seq_id <= 200`)
+	if got, _ := n.nightAt(now.Add(-time.Hour)); got != "not covered" {
+		t.Errorf("after a noted edit, want no earlier time, got %q", got)
+	}
+	n.number(`DELETE FROM function_chroma_edits`) // The copies of earlier agents have no notes.
 	for ago, want := range map[time.Duration]string{time.Hour + time.Second: "not covered", time.Hour: "100 of night 3"} {
 		if got, _ := n.nightAt(now.Add(-ago)); got != want {
 			t.Errorf("%s ago: want %q, got %q", ago, want, got)

@@ -138,7 +138,8 @@ func followDisk(ctx context.Context, db *sqlite.Running, next *state.State, hist
 			return false, err
 		}
 	}
-	return next.ReportLog(disk) || changed, nil
+	reported, err := followEdits(ctx, db, next, disk)
+	return reported || changed, err
 }
 
 // switchLog of a running server, and say whether the log is complete: the server has not written an index before, so it has deleted nothing.
@@ -156,7 +157,7 @@ func switchLog(ctx context.Context, db sqlite.Writer, keep bool) (complete bool,
 		err = chromadb.IndexLog(ctx, db)
 	}
 	if err == nil && indexes == 0 {
-		err = chromadb.ContinueHistory(ctx, db)
+		err = errors.Join(chromadb.ContinueHistory(ctx, db), chromadb.WatchEdits(ctx, db))
 	}
 	return indexes == 0, err
 }

@@ -169,6 +169,9 @@ func (k *Keeper) open(ctx context.Context) error {
 	if k.pace.Schema, err = v.Number(ctx, `PRAGMA schema_version`); err != nil {
 		return err
 	}
+	if edits, err := chromadb.ReadEdits(ctx, v); err != nil || !edits.Watched || edits.Any() {
+		return errors.Join(log.ErrOutdated, err)
+	}
 	// Chroma 1.x may be migrating a folder of 0.x, or the server may have been reset.
 	migrations, err := chromadb.Layout(ctx, v)
 	if complete, failed := chromadb.HasSchema(ctx, v, chromadb.HistorySchema); err != nil || failed != nil || !complete || len(migrations.Formats()) == 0 {

@@ -100,6 +100,7 @@ func (n *nightly) date(now time.Time, ago ...time.Duration) {
 	for night, ago := range ago {
 		n.number(`UPDATE embeddings_queue SET created_at = datetime(?, 'unixepoch') WHERE (seq_id - 1) / ? = ?`, now.Add(-ago).Unix(), nightlyRecords, night)
 	}
+	n.number(`DELETE FROM function_chroma_edits`) // The dates stand for the clock.
 	n.number(`UPDATE function_chroma_history SET since = ?`, now.Add(-1000*time.Hour).Unix())
 	n.number(`UPDATE function_chroma_collections SET created = 1`)
 }

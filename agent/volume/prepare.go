@@ -103,6 +103,7 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 		return opened.Refused(verdict), nil
 	}
 	next.Record, next.Doubt = opened.Allow(options.Wanted), options.doubt(opened.Last)
+	edits, _ := chromadb.ReadEdits(ctx, v) // The check reports a damaged database.
 	status := protect(ctx, v, options, before, starts, &next)
 	if before.IsCopy(options.Host) && !next.Log.HasHistory() { // Its history has yet to begin.
 		next.Copied = time.Now().UTC()
@@ -111,6 +112,9 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 		if err := eraseIfKnown(ctx, v, options, opened.Last, status, &next); err != nil {
 			return v1alpha1.VolumeStatus{}, err
 		}
+	}
+	if !next.Checked.Equal(before.Checked) || !options.chroma() {
+		_ = watchEdits(ctx, v, edits, next) // After a failure, the agent's own writes count as edits.
 	}
 	if first { // The function starts no server without a version.
 		opened = opened.With(versions.Request{Known: []compatibility.Version{options.Wanted}})
@@ -218,14 +222,9 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 	if err := repair.Clean(ctx, db); err != nil {
 		return nil, err
 	}
-	kept, err := chromadb.KeepsLog(ctx, db)
-	if err != nil && !errors.Is(err, chromadb.ErrEmpty) {
+	edits, err := noticeLosses(ctx, db, &before)
+	if err != nil {
 		return nil, err
-	}
-	if !kept {
-		if err := before.Announce(db.Folder(), state.EntriesLost); err != nil {
-			return nil, err
-		}
 	}
 	disk, err := sqlite.Space(ctx, db)
 	if err != nil {
@@ -246,12 +245,7 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 	if found.WithoutWAL, err = db.SetJournal(ctx, disk.Local); err != nil {
 		return nil, err
 	}
-	if found.Kept {
-		err = chromadb.KeepLog(ctx, db, true)
-	} else if !found.Full {
-		err = chromadb.IndexLog(ctx, db) // Otherwise the check reads the whole log for each collection.
-	}
-	if err != nil {
+	if err := prepareLog(ctx, db, edits, found); err != nil {
 		return nil, err
 	}
 	found.Unblocked, err = removeObstacles(ctx, db)
@@ -259,7 +253,7 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 	if err := errors.Join(err, failed); err != nil {
 		return nil, err
 	}
-	logged := !found.Kept || before.Log.HasVectors() && hasEntryForEachRecord(ctx, db, collections)
+	logged := !found.Kept || before.Log.HasVectors() && edits.Watched && hasEntryForEachRecord(ctx, db, collections)
 	if !logged || !before.Trusted(options.Host, starts) || !sizesFit(db, collections) {
 		if err := repair.Collections(ctx, db, collections, options.Host, found); err != nil {
 			return nil, err
@@ -272,10 +266,36 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 	case !found.Kept:
 		err = chromadb.SetPurge(ctx, db, !found.OnlyInLog)
 	case found.LogComplete():
-		repair.PrepareHistory(ctx, db, collections, before.IsCopy(options.Host), found)
+		repair.PrepareHistory(ctx, db, collections, before.IsCopy(options.Host) || edits.Any(), found)
 		err = ctx.Err()
 	}
 	return found, err
+}
+
+// noticeLosses of entries since the last start, through the server or through other programs.
+func noticeLosses(ctx context.Context, db sqlite.Reader, before *state.State) (chromadb.Edits, error) {
+	kept, err := chromadb.KeepsLog(ctx, db)
+	if !kept && (err == nil || errors.Is(err, chromadb.ErrEmpty)) {
+		err = before.Announce(db.Folder(), state.EntriesLost)
+	}
+	if err != nil {
+		return chromadb.Edits{}, err
+	}
+	return noticeEdits(ctx, db, before)
+}
+
+// prepareLog for the check.
+func prepareLog(ctx context.Context, db *sqlite.Stopped, edits chromadb.Edits, found *repair.Report) error {
+	switch {
+	case found.Kept:
+		if err := chromadb.KeepLog(ctx, db, true); err != nil || !edits.Any() {
+			return err
+		}
+		return repair.Edited(ctx, db, edits, found)
+	case !found.Full:
+		return chromadb.IndexLog(ctx, db) // Otherwise the check reads the whole log for each collection.
+	}
+	return nil
 }
 
 // sizesFit is the quick check: the server has written all files of each index, and they have the sizes that their header says.

@@ -48,6 +48,9 @@ func Rewind(ctx context.Context, folder string, to Moment) (done log.Rewound, er
 	if !done.Covered.Covers(to.At) {
 		return done, log.NotCoveredError{Covered: done.Covered}
 	}
+	if err := chromadb.IgnoreEdits(ctx, v); err != nil { // Prepare adds the triggers again.
+		return done, err
+	}
 	err = v.Transaction(ctx, func() error { return log.Rewind(ctx, v, collections, to.At.Unix(), &done) })
 	return done, err
 }
@@ -56,6 +59,10 @@ func Rewind(ctx context.Context, folder string, to Moment) (done log.Rewound, er
 func coverage(ctx context.Context, db *sqlite.Stopped, collections []chromadb.Collection, copied time.Time) (covered log.Span, err error) {
 	s, err := state.Read(db.Folder())
 	if err != nil {
+		return covered, err
+	}
+	// Nothing shows which states the edited entries had.
+	if edits, err := chromadb.ReadEdits(ctx, db); err != nil || edits.Any() {
 		return covered, err
 	}
 	if covered.From, err = log.TrustedHistory(ctx, db, s); err == nil && covered.From.IsZero() {

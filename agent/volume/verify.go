@@ -55,10 +55,16 @@ func Verify(ctx context.Context, folder string) (found Contents, err error) {
 	if err != nil {
 		return found, err
 	}
+	edits, err := chromadb.ReadEdits(ctx, v)
+	if err != nil {
+		return found, err
+	}
 	found = Contents{Size: info.Size(), Formats: inspection.Formats, Collections: len(inspection.Collections)}
 	for _, c := range inspection.Collections {
 		found.Records, found.All = found.Records+c.Records, append(found.All, c.Collection)
-		if !c.Rebuildable() {
+		if complete, err := restores(ctx, v, c, edits); err != nil {
+			return found, err
+		} else if !complete {
 			found.Incomplete = append(found.Incomplete, c.Name)
 		}
 	}
@@ -66,11 +72,12 @@ func Verify(ctx context.Context, folder string) (found Contents, err error) {
 		return found, fmt.Errorf("%w: the log lacks records of %s", ErrNotRestorable, strings.Join(found.Incomplete, ", "))
 	}
 	s, err := state.Read(folder)
-	if err != nil || s.Copied.IsZero() {
+	if err != nil || s.Copied.IsZero() || edits.Any() {
 		return found, err
 	}
 	if found.History.From, err = log.TrustedHistory(ctx, v, s); !found.History.From.IsZero() {
 		found.History.To = secondBefore(s.Copied)
+		found.History.From, err = provenSince(ctx, v, found.All, found.History.From)
 	}
 	return found, err
 }

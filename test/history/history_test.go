@@ -76,6 +76,8 @@ type history struct {
 	erase erase.Erasure
 	// searched is the last request after which the test has searched for deleted data.
 	searched string
+	// replaced says that a user has replaced the file of the database.
+	replaced bool
 	// falls of the recall in one trial.
 	falls map[string]float64
 }

@@ -99,6 +99,7 @@ func (h *history) maintain(random *rand.Rand) (edited bool) {
 		switch step {
 		case ".backup", ".dump":
 			replaceDatabase(h.t, h.folder, step == ".dump")
+			h.replaced = true
 		case "DELETE":
 			deleteEntries(h.t, random, h.folder)
 		case "chops":

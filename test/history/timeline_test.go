@@ -205,6 +205,9 @@ func (l *timeline) run(with agent) {
 		alone.want("in a backup that the server restores alone", l.writer.journal.contents())
 		alone.stop()
 	}
+	if with == agentNow && l.release == "" && l.user.IntN(3) == 0 {
+		l.restoreEdited(backedUp)
+	}
 	l.restore(with, backedUp, copied)
 }
 
@@ -234,7 +237,12 @@ func (l *timeline) start(with agent) *served {
 	wasProtected := l.protected
 	// Earlier agents do not notice an edit of the log.
 	if with == agentNow && l.release == "" && l.maintain(l.user) {
-		l.promised, wasProtected = present, false
+		l.boots-- // On the same node, the check is quick.
+		l.promised, l.erase, wasProtected = present, erase.Erasure{}, false
+		// A warning about old vectors is no fault: the test compares each vector.
+		if status := l.prepare(l.folder); status.State != v1alpha1.VolumeIntact && status.State != v1alpha1.VolumeIndexRebuilt {
+			l.t.Fatalf("after an edit of the log, want protected data, got %+v", status)
+		}
 	}
 	damaged := wasProtected && with == agentNow && l.writer.oneIn(3) && l.damageIndexes(l.Rand, l.writer.places(), l.t.TempDir())
 	l.protected = with == agentNow
@@ -262,7 +270,7 @@ func (l *timeline) startWithAgent(with agent, wasProtected, damaged bool) *serve
 	var status v1alpha1.VolumeStatus
 	switch {
 	case l.release == "":
-		status = l.prepare(l.folder)
+		status = l.prepareAndErase()
 	case damaged: // The program reads the real boot ID, so only another PVC makes it distrust the files.
 		status = l.prepareWithAgentOf(l.release, l.folder, strconv.FormatUint(l.Uint64(), 10))
 	default:
@@ -286,6 +294,17 @@ func (l *timeline) startWithAgent(with agent, wasProtected, damaged bool) *serve
 	}
 	l.erase = erase.Erasure{}
 	return s
+}
+
+// prepareAndErase, if that is requested. In a new file of the database, the agent takes the index of a deleted collection for that of a lost
+// database, and removes it only at the second request.
+func (l *timeline) prepareAndErase() v1alpha1.VolumeStatus {
+	status := l.prepare(l.folder)
+	if l.replaced && l.erase.Request != "" && status.Compact != nil && status.Compact.Folders > 0 {
+		l.erase.Request += "again"
+		return l.prepare(l.folder)
+	}
+	return status
 }
 
 // write in several seconds, and return the new collections.
@@ -414,6 +433,28 @@ func (l *timeline) restore(with agent, from backup, copied time.Time) {
 			l.writer.journal.forget(place(c.Tenant + "/" + c.Database + "/" + c.Name))
 		}
 		l.writer.model = l.writer.journal.contents().vectors()
+	}
+}
+
+// restoreEdited restores a backup whose log has lost entries. Each time that the agent accepts must be right.
+func (l *timeline) restoreEdited(from backup) {
+	edited := from.unpack(l.t)
+	deleteEntries(l.t, l.user, edited)
+	found, err := volume.Verify(l.t.Context(), edited)
+	if !errors.Is(err, volume.ErrNotRestorable) {
+		must(l.t, err)
+	}
+	for _, at := range l.certain(l.first, time.Now().Unix()) {
+		folder := l.copyOf(edited)
+		done, err := volume.Rewind(l.t.Context(), folder, volume.Moment{At: time.Unix(at, 0)})
+		if _, refused := errors.AsType[log.NotCoveredError](err); !refused && !errors.Is(err, repair.ErrIncompleteLog) {
+			must(l.t, err)
+			l.judgeRestore(folder, at, done)
+			return
+		}
+		if !found.History.Empty() && found.History.Covers(time.Unix(at, 0)) {
+			l.t.Fatalf("the backup promises %+v, but %v", found.History, err)
+		}
 	}
 }
 

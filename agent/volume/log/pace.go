@@ -74,7 +74,7 @@ func (b *Beside) write(ctx context.Context, c *chromadb.Collection, next func(sq
 		if err != nil {
 			return err
 		}
-		return finish(db)
+		return errors.Join(finish(db), chromadb.ForgetEdits(ctx, db)) // All of them are from this transaction.
 	}); err != nil {
 		return err
 	}
@@ -94,10 +94,13 @@ func (b *Beside) write(ctx context.Context, c *chromadb.Collection, next func(sq
 }
 
 // unchanged returns errOutdated if the server has migrated or reset the database, may delete the log, or has deleted the collection. Other
-// collections then get the numbers of its entries.
+// collections then get the numbers of its entries. The same holds if another program has edited the log.
 func (b *Beside) unchanged(ctx context.Context, db sqlite.Reader, c *chromadb.Collection) error {
 	schema, err := db.Number(ctx, `PRAGMA schema_version`)
 	if err != nil || schema != b.Schema {
+		return errors.Join(ErrOutdated, err)
+	}
+	if edited, err := chromadb.HasEdits(ctx, db); err != nil || edited {
 		return errors.Join(ErrOutdated, err)
 	}
 	text, exists := "", false

@@ -1,0 +1,95 @@
+package chromadb
+
+import (
+	"context"
+	"strings"
+
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+)
+
+// markEdit is the body of a trigger that notes a changed entry.
+const markEdit = ` BEGIN
+	INSERT INTO function_chroma_edits (topic, highest) VALUES (entry.topic, entry.rowid)
+	ON CONFLICT (topic) DO UPDATE SET highest = excluded.highest WHERE highest < excluded.highest;
+END;`
+
+// editsSchema notes each change of the log other than a new last entry, whichever program makes it. The table has the highest changed entry
+// of each collection. The agent removes the notes of its own changes.
+func editsSchema() string {
+	before, after := strings.ReplaceAll(markEdit, "entry.", "old."), strings.ReplaceAll(markEdit, "entry.", "new.")
+	return `
+CREATE TABLE IF NOT EXISTS function_chroma_edits (topic TEXT PRIMARY KEY, highest INTEGER) WITHOUT ROWID;
+CREATE TRIGGER IF NOT EXISTS function_chroma_entry_removed AFTER DELETE ON embeddings_queue` + before + `
+CREATE TRIGGER IF NOT EXISTS function_chroma_entry_changed AFTER UPDATE ON embeddings_queue` + before + `
+CREATE TRIGGER IF NOT EXISTS function_chroma_entry_inserted AFTER INSERT ON embeddings_queue
+WHEN new.rowid < (SELECT max(rowid) FROM embeddings_queue)` + after
+}
+
+// Edits of the log by other programs, like chromadb-ops and sqlite3.
+type Edits struct {
+	// Watched says that the agent has added its triggers to this database.
+	Watched bool
+	// Interrupted says that a program has dropped a trigger, so any entry can have changed.
+	Interrupted bool
+	// Highest changed entry, by the ID of its collection. Chroma itself deletes the entries of a deleted collection, so they do not count.
+	Highest map[string]int64
+}
+
+// Any says whether the log can differ from what Chroma and the agent have written.
+func (e Edits) Any() bool { return e.Interrupted || len(e.Highest) > 0 }
+
+// ReadEdits since the last call of WatchEdits.
+func ReadEdits(ctx context.Context, db sqlite.Reader) (found Edits, err error) {
+	if found.Watched, err = db.Has(ctx, "function_chroma_edits", "topic"); err != nil || !found.Watched {
+		return found, err
+	}
+	complete, err := HasSchema(ctx, db, editsSchema())
+	if err != nil {
+		return found, err
+	}
+	found.Interrupted = !complete
+	found.Highest, err = highestEdits(ctx, db)
+	return found, err
+}
+
+func highestEdits(ctx context.Context, db sqlite.Reader) (map[string]int64, error) {
+	all, id, highest := map[string]int64{}, "", int64(0)
+	err := db.Each(ctx, func(row sqlite.Scanner) error {
+		err := row.Scan(&id, &highest)
+		all[id] = highest
+		return err
+	}, `SELECT c.id, highest FROM function_chroma_edits CROSS JOIN collections c ON c.id = substr(topic, ?)`, len((&Collection{}).Topic())+1)
+	return all, err
+}
+
+// WatchEdits from now on, and forget the earlier ones.
+func WatchEdits(ctx context.Context, db sqlite.Writer) error {
+	if edits, err := ReadEdits(ctx, db); err != nil {
+		return err
+	} else if edits.Watched && !edits.Interrupted {
+		return ForgetEdits(ctx, db)
+	}
+	return db.Transaction(ctx, func() error { return db.Exec(ctx, editsSchema()+`DELETE FROM function_chroma_edits`) })
+}
+
+// HasEdits is the quick form of ReadEdits, for a database that is known to have the triggers.
+func HasEdits(ctx context.Context, db sqlite.Reader) (bool, error) {
+	all, err := highestEdits(ctx, db)
+	return len(all) > 0, err
+}
+
+// ForgetEdits of a watched log, because the agent has made them or has repaired them.
+func ForgetEdits(ctx context.Context, db sqlite.Writer) error {
+	return db.Exec(ctx, `DELETE FROM function_chroma_edits WHERE true`) // Without a condition, SQLite also writes to an empty table.
+}
+
+// IgnoreEdits of a log that the agent does not keep.
+func IgnoreEdits(ctx context.Context, db sqlite.Writer) error {
+	if edits, err := ReadEdits(ctx, db); err != nil || !edits.Watched {
+		return err
+	}
+	return db.Transaction(ctx, func() error {
+		return db.Exec(ctx, `DROP TRIGGER IF EXISTS function_chroma_entry_removed; DROP TRIGGER IF EXISTS function_chroma_entry_changed;
+			DROP TRIGGER IF EXISTS function_chroma_entry_inserted; DROP TABLE function_chroma_edits`)
+	})
+}

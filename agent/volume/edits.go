@@ -1,0 +1,54 @@
+package volume
+
+import (
+	"context"
+
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
+)
+
+// noticeEdits of the log by other programs. The state then no longer vouches for the log.
+func noticeEdits(ctx context.Context, db sqlite.Reader, s *state.State) (chromadb.Edits, error) {
+	edits, err := chromadb.ReadEdits(ctx, db)
+	if err != nil || !edits.Any() {
+		return edits, err
+	}
+	return edits, s.Announce(db.Folder(), state.EntriesLost)
+}
+
+// watchEdits after the agent's last write before a start. Edits stay noted until the history has begun again.
+func watchEdits(ctx context.Context, db sqlite.Writer, before chromadb.Edits, next state.State) error {
+	switch {
+	case next.Log.HasHistory():
+		return chromadb.WatchEdits(ctx, db)
+	case before.Any() && next.KeepLog:
+		return nil
+	}
+	return chromadb.IgnoreEdits(ctx, db)
+}
+
+// followEdits beside the server, and say whether the status has changed. It adds the triggers to the tables that a new server has created.
+func followEdits(ctx context.Context, db *sqlite.Running, s *state.State, disk filesystem.Space) (changed bool, err error) {
+	kept := s.Log.HasVectors()
+	edits, err := noticeEdits(ctx, db, s)
+	if err == nil && !edits.Watched && s.Log.HasHistory() {
+		err = db.Write(ctx, briefly(), func(db sqlite.Writer) error { return chromadb.WatchEdits(ctx, db) })
+	}
+	if changed = s.ReportLog(disk); changed && kept {
+		s.Prepared.Message = "Another program has changed the log."
+	}
+	return changed, err
+}
+
+// restores says whether the log of a copy restores all records of a collection.
+func restores(ctx context.Context, db sqlite.Reader, c *repair.Check, edits chromadb.Edits) (bool, error) {
+	highest, edited := edits.Highest[c.ID]
+	if !edited || !c.Rebuildable() {
+		return c.Rebuildable(), nil
+	}
+	doubtful, err := repair.Doubtful(ctx, db, c.Collection, highest)
+	return !doubtful, err
+}

@@ -1,0 +1,147 @@
+package repair
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
+)
+
+// After another program has edited the log, the remaining entries can give a record a state that it no longer has. The tables and the index
+// then know better than the log. This file removes such entries, and the usual repair completes the log.
+
+// A correction of the entries of one record.
+type correction int
+
+const (
+	correctionNone correction = iota
+	// correctionDeleted drops the entries of a record whose deletion the log has lost.
+	correctionDeleted
+	// correctionOutdated drops the entries of a record that has a newer vector in the index.
+	correctionOutdated
+	// correctionUpsert lets the entry take effect from which the server takes the vector.
+	correctionUpsert
+)
+
+// correctionOf a record, if no entry above the highest one was edited.
+func (c *Check) correctionOf(r *record, highest int64) correction {
+	switch {
+	case r.stored == 0 && r.log.last != 0:
+		return correctionDeleted
+	case r.stored == 0, c.broken, c.behind, c.index == nil && c.Indexed != 0:
+		return correctionNone
+	case r.index.vector > max(c.Indexed, 1):
+		if !r.logged() || r.log.vector != r.index.vector {
+			return correctionUpsert
+		}
+	case r.stale && r.inIndex && max(r.log.vector, r.updated) <= highest:
+		return correctionOutdated
+	}
+	return correctionNone
+}
+
+// Edited corrects the log of each collection that another program has edited. It changes the positions of these collections.
+func Edited(ctx context.Context, db *sqlite.Stopped, edits chromadb.Edits, found *Report) error {
+	collections, err := chromadb.Collections(ctx, db)
+	if err != nil {
+		return err
+	}
+	last := int64(0)
+	for i := range collections {
+		last = max(last, collections[i].Applied, collections[i].Indexed)
+	}
+	for _, collection := range collections {
+		highest, edited := edits.Highest[collection.ID]
+		if !edited && !edits.Interrupted {
+			continue
+		}
+		if err := errors.Join(endLog(ctx, db, &collection, last), correct(ctx, db, collection, highest, found)); err != nil {
+			return fmt.Errorf("cannot correct the log of %q: %w", collection.Name, err)
+		}
+	}
+	return nil
+}
+
+// endLog with an entry without an effect, above the last position of all segments. If the newest entries are gone, SQLite would give their
+// numbers away again, and the server would skip those writes.
+func endLog(ctx context.Context, db sqlite.Writer, c *chromadb.Collection, last int64) error {
+	if newest, err := chromadb.NewestEntry(ctx, db, c); err != nil || newest > c.Applied || c.Applied == 0 {
+		return err
+	}
+	return db.Transaction(ctx, func() error {
+		end, err := db.Number(ctx, `INSERT INTO embeddings_queue (seq_id, operation, topic, id, metadata)
+			SELECT max(coalesce(max(seq_id), 0), ?) + 1, ?, ?, lower(hex(randomblob(16))), '{}' FROM embeddings_queue RETURNING seq_id`,
+			last, chromadb.OpDelete, c.Topic())
+		if err != nil {
+			return err
+		}
+		return chromadb.SetPosition(ctx, db, c.MetadataSegment, end)
+	})
+}
+
+func correct(ctx context.Context, db *sqlite.Stopped, collection chromadb.Collection, highest int64, found *Report) error {
+	c, err := CheckCollection(ctx, db, collection)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	if c.Index == IndexUnknown {
+		return nil
+	}
+	// An index that a power failure has left old looks the same. Entries that the index never got are lost.
+	suspect := highest > c.Indexed && c.hasDoubtful(highest)
+	for _, r := range c.records {
+		suspect = suspect || c.correctionOf(r, highest) == correctionOutdated
+	}
+	if found.SuspectVectors = found.SuspectVectors || suspect; suspect {
+		if err := state.Update(db.Folder(), func(s *state.State) { s.SuspectVectors = true }); err != nil {
+			return err
+		}
+	}
+	return db.Transaction(ctx, func() error {
+		return chromadb.EachRecord(ctx, db, &collection, func(id string, changes []chromadb.Change) error {
+			applied, _ := chromadb.UpTo(changes, c.Applied)
+			return c.correctRecord(context.WithoutCancel(ctx), db, c.records.of(id), highest, applied)
+		})
+	})
+}
+
+func (c *Check) correctRecord(ctx context.Context, db sqlite.Writer, r *record, highest int64, applied []chromadb.Change) (err error) {
+	switch c.correctionOf(r, highest) {
+	case correctionDeleted, correctionOutdated:
+		for _, change := range applied {
+			err = errors.Join(err, db.Exec(ctx, `DELETE FROM embeddings_queue WHERE seq_id = ?`, change.Number))
+		}
+	case correctionUpsert:
+		err = db.Exec(ctx, `UPDATE embeddings_queue SET operation = ? WHERE seq_id = ?`, chromadb.OpUpsert, r.index.vector)
+		if err == nil && r.index.last != r.stored { // The last write is lost too.
+			err = db.Exec(ctx, `INSERT OR IGNORE INTO embeddings_queue (seq_id, operation, topic, id, metadata)
+				SELECT ?, ?, topic, id, '{}' FROM embeddings_queue WHERE seq_id = ?`, r.stored, chromadb.OpUpdate, r.index.vector)
+		}
+	case correctionNone:
+	}
+	return err
+}
+
+// hasDoubtful says whether a record can have got its vector from an edited entry: the log has none, or only one before the last write.
+func (c *Check) hasDoubtful(highest int64) bool {
+	for _, r := range c.records {
+		if r.stored != 0 && r.log.vector != r.stored && r.log.vector < highest {
+			return true
+		}
+	}
+	return false
+}
+
+// Doubtful says whether the edited log of a collection can have old vectors. Only the index can tell, and a copy has none.
+func Doubtful(ctx context.Context, db sqlite.Reader, collection chromadb.Collection, highest int64) (bool, error) {
+	c, err := CheckCollection(ctx, db, collection)
+	if err != nil {
+		return false, err
+	}
+	defer c.Close()
+	return c.hasDoubtful(highest), nil
+}

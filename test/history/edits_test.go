@@ -1,0 +1,89 @@
+package history
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/skip"
+)
+
+// TestEditedLogIsCompleted: the log keeps more entries than there are records, so no count shows the edit.
+func TestEditedLogIsCompleted(t *testing.T) {
+	t.Parallel()
+	for name, script := range map[string]string{
+		"Oldest":       `DELETE FROM embeddings_queue WHERE seq_id <= 10`,
+		"Cleaned":      `DELETE FROM embeddings_queue WHERE seq_id < (SELECT min(seq_id) FROM max_seq_id)`,
+		"LastVectors":  `DELETE FROM embeddings_queue WHERE seq_id BETWEEN 21 AND 30`,
+		"Deletions":    `DELETE FROM embeddings_queue WHERE operation = 3`,
+		"Newest":       `DELETE FROM embeddings_queue WHERE seq_id > 40`,
+		"All":          `DELETE FROM embeddings_queue`,
+		"Vectors":      `UPDATE embeddings_queue SET vector = zeroblob(32) WHERE vector IS NOT NULL`,
+		"Documents":    `UPDATE embeddings_queue SET metadata = '{"chroma:document":"other"}' WHERE operation = 2`,
+		"LostTriggers": `DROP TRIGGER IF EXISTS function_chroma_entry_removed; DELETE FROM embeddings_queue WHERE seq_id <= 10`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			if name != "LastVectors" {
+				skip.Slow(t)
+			}
+			l := newLeak(t, "1.5.9", true)
+			l.prepare(l.folder)
+			s := l.serveWithAgent(l.folder)
+			l.writer.chroma = s.client()
+			send, ids := l.create(docs, "l2", 2), []string{}
+			for i := range 10 {
+				ids = append(ids, fmt.Sprint("r", i))
+			}
+			send(l.secrets.request(docs, "upsert", public, ids, true))
+			at := time.Now()
+			nextSecond()
+			send(l.secrets.request(docs, "upsert", public, ids, true))
+			send(l.secrets.request(docs, "upsert", public, ids, true))
+			withoutVectors := l.secrets.request(docs, "update", public, ids, true)
+			withoutVectors.vectors = nil
+			send(withoutVectors)
+			send(request{place: docs, verb: "delete", ids: ids[:3]})
+			sqlite3(t, l.folder, script)
+
+			wantRefusal := func(when string) {
+				_, err := volume.Rewind(t.Context(), backUp(t, l.folder).unpack(t), volume.Moment{At: at})
+				if _, refused := errors.AsType[log.NotCoveredError](err); !refused {
+					t.Errorf("%s, want no restore of a time before the edit, got %v", when, err)
+				}
+			}
+			wantRefusal("beside the server")
+			if found, _ := volume.Verify(t.Context(), backUp(t, l.folder).unpack(t)); !found.History.Empty() {
+				t.Errorf("want a backup without a history, got %+v", found.History)
+			}
+			watched := l.copyOf(l.folder)
+			must(t, volume.Keep(t.Context(), watched))
+			if got, err := state.Read(watched); err != nil || got.Status().State != v1alpha1.VolumeLogIncomplete {
+				t.Errorf("beside the server, want an incomplete log, got %+v: %v", got.Status(), err)
+			}
+			s.stop()
+
+			l.boots-- // On the same node, the check is quick.
+			if status := l.prepare(l.folder); status.State != v1alpha1.VolumeIntact && status.State != v1alpha1.VolumeIndexRebuilt {
+				t.Fatalf("want protected data, got %+v", status)
+			}
+			wantRefusal("after the next start")
+			s = l.serveWithAgent(l.folder)
+			l.writer.chroma = s.client()
+			_, collection, err := docs.open(t, s.client())
+			must(t, err)
+			must(t, l.writer.send(l.secrets.request(docs, "add", public, []string{"later"}, true), collection.ID))
+			s.want("after the next start", l.writer.journal.contents())
+			restored := backUp(t, l.folder).unpack(t)
+			_, err = volume.Verify(t.Context(), restored)
+			must(t, err)
+			l.prepare(restored)
+			l.serve(restored).want("after a restore", l.writer.journal.contents())
+		})
+	}
+}
