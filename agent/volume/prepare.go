@@ -88,7 +88,7 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 	if err != nil {
 		return v1alpha1.VolumeStatus{}, err
 	}
-	defer v.Close()
+	defer func() { _ = v.Close() }() // An erasure replaces the connection.
 	ctx = report.WithProgress(ctx, options.Progress)
 	starts, err := chromadb.Starts(ctx, v)
 	if err != nil {
