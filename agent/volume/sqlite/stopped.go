@@ -35,7 +35,7 @@ func (s *Stopped) Reconnect(ctx context.Context) error {
 		return err
 	}
 	err = s.Close()
-	*s = *next
+	*s.connection = *next.connection // A deferred Close has this pointer already.
 	return err
 }
 
