@@ -43,6 +43,9 @@ func Rewind(ctx context.Context, db sqlite.Writer, collections []chromadb.Collec
 		return err
 	}
 	done.Misplaced = int(misplaced)
+	if kept, err = beforeRequest(ctx, db, kept, at); err != nil {
+		return err
+	}
 	tables, err := chromadb.OpenTables(ctx, db)
 	if err != nil {
 		return err
