@@ -36,6 +36,8 @@ const (
 	mostSaved = time.Second
 	// longestWait for the locks, after which the compaction starts again from the first entry.
 	longestWait = 30 * time.Second
+	// waitForReaders is how long a write waits for a moment without readers before it looks at the space.
+	waitForReaders = time.Second
 	// writesPerCheckpoint while the server is idle. It makes checkpoints only after its own writes.
 	writesPerCheckpoint = 32
 )
@@ -58,13 +60,15 @@ type Beside struct {
 	// version of the data after the last write of the server, and the agent's own writes since.
 	version int64
 	writes  int
+	// urgent is the time until which writes do not wait for readers, because space is short.
+	urgent time.Time
 }
 
 func (*Beside) largest() int { return 2 << 20 }
 
 func (b *Beside) write(ctx context.Context, c *chromadb.Collection, next func(sqlite.Writer) (bool, error), finish func(sqlite.Writer) error) error {
 	began := time.Time{}
-	if err := b.Write(ctx, sqlite.Write{Patience: longestWait, Stop: b.Stop, Unsynced: true}, func(db sqlite.Writer) error {
+	if err := b.transaction(ctx, func(db sqlite.Writer) error {
 		began = time.Now()
 		more, err := true, b.unchanged(ctx, db, c)
 		for more && err == nil {
@@ -91,6 +95,48 @@ func (b *Beside) write(ctx context.Context, c *chromadb.Collection, next func(sq
 	}
 	time.Sleep(max(took, time.Until(b.paused)))
 	return nil
+}
+
+// transaction in a moment without readers, so that it fails no request. If space is short, readers delay it only briefly: a full volume
+// would fail all writes.
+func (b *Beside) transaction(ctx context.Context, write func(sqlite.Writer) error) error {
+	began := false
+	once := func(db sqlite.Writer) error {
+		began = true
+		return write(db)
+	}
+	for deadline := time.Now().Add(longestWait); time.Now().After(b.urgent); {
+		err := b.Write(ctx, b.withoutReaders(), once)
+		if began || !sqlite.IsBusy(err) || time.Now().After(deadline) || b.stopped() {
+			return err
+		}
+		if err := b.hurryIfShort(ctx); err != nil {
+			return err
+		}
+	}
+	return b.Write(ctx, sqlite.Write{Patience: longestWait, Stop: b.Stop, Unsynced: true}, write)
+}
+
+func (b *Beside) withoutReaders() sqlite.Write {
+	return sqlite.Write{Patience: waitForReaders, Stop: b.Stop, Unsynced: true, WithoutReaders: true}
+}
+
+// hurryIfShort stops waiting for readers for a while if space is short.
+func (b *Beside) hurryIfShort(ctx context.Context) error {
+	disk, err := sqlite.Space(ctx, b)
+	if err == nil && disk.Short() {
+		b.urgent = time.Now().Add(longestWait)
+	}
+	return err
+}
+
+func (b *Beside) stopped() bool {
+	select {
+	case <-b.Stop:
+		return true
+	default:
+		return false
+	}
 }
 
 // unchanged returns errOutdated if the server has migrated or reset the database, may delete the log, or has deleted the collection. Other
@@ -128,8 +174,24 @@ func (b *Beside) checkpointIfIdle(ctx context.Context) error {
 // LongWAL is the number of pages in the WAL from which on a compaction waits.
 const LongWAL = 8000
 
-// WaitsForReader says whether a reader, like a backup, keeps the WAL from being reused. Each write would then take more space.
+// WaitsForReader says whether a compaction should not begin because of a reader, like a backup. A write that gives up waiting for the reader
+// would have to start again from the first entry.
 func (b *Beside) WaitsForReader(ctx context.Context) (waits bool, err error) {
+	if long, err := b.hasLongWAL(ctx); err != nil || long {
+		return long, err
+	}
+	if disk, err := sqlite.Space(ctx, b); err != nil || disk.Short() {
+		return false, err
+	}
+	err = b.Write(ctx, b.withoutReaders(), func(sqlite.Writer) error { return nil })
+	if sqlite.IsBusy(err) {
+		return true, nil
+	}
+	return false, err
+}
+
+// hasLongWAL says whether a reader keeps the WAL from being reused. Each write would then take more space.
+func (b *Beside) hasLongWAL(ctx context.Context) (bool, error) {
 	for _, kind := range []sqlite.Checkpoint{sqlite.CheckpointNone, sqlite.CheckpointPassive} {
 		if left, err := b.Checkpoint(ctx, kind); err != nil || left < LongWAL {
 			return false, err

@@ -23,6 +23,9 @@ const (
 	modeImmutable mode = "ro&immutable=1"
 )
 
+// busyTimeout is how many milliseconds a statement waits for a lock.
+const busyTimeout = "1000"
+
 // A connection that reads.
 type connection struct {
 	folder, file string
@@ -39,7 +42,7 @@ func connect(ctx context.Context, folder string, m mode) (*connection, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot find the database: %w", err)
 	}
-	address := url.URL{Scheme: "file", Path: file, RawQuery: "_pragma=busy_timeout(1000)&mode=" + string(m)}
+	address := url.URL{Scheme: "file", Path: file, RawQuery: "_pragma=busy_timeout(" + busyTimeout + ")&mode=" + string(m)}
 	pool, err := sql.Open("sqlite", address.String())
 	if err != nil {
 		return nil, fmt.Errorf("cannot open %s: %w", file, err)
@@ -167,7 +170,9 @@ func hasCode(err error, code int) bool {
 }
 
 // IsBusy says whether the server has kept a lock for too long. A later try can succeed.
-func IsBusy(err error) bool { return hasCode(err, codes.SQLITE_BUSY) || errors.Is(err, errCheckpoint) }
+func IsBusy(err error) bool {
+	return hasCode(err, codes.SQLITE_BUSY) || errors.Is(err, errCheckpoint) || errors.Is(err, errReaders)
+}
 
 // IsFull says whether SQLite has failed for lack of space.
 func IsFull(err error) bool { return hasCode(err, codes.SQLITE_FULL) }

@@ -19,25 +19,36 @@ var errCheckpoint = errors.New("cannot pause the checkpoints")
 
 // PauseCheckpoints runs a function with SQLite's lock for checkpoints. It returns errCheckpoint if the server has the lock.
 func (r *Running) PauseCheckpoints(write func() error) error {
-	if r.locks == nil {
-		file, err := os.OpenFile(filepath.Join(r.folder, Database+"-shm"), os.O_RDWR, 0)
-		if errors.Is(err, fs.ErrNotExist) {
-			return write() // The open connection would have created the file in WAL mode.
-		}
-		if err != nil {
-			return fmt.Errorf("cannot open the locks of the database: %w", err)
-		}
-		r.locks = file
-		connections.closeLater(r.file, file)
+	if err := r.openLocks(); errors.Is(err, fs.ErrNotExist) {
+		return write() // The open connection would have created the file in WAL mode.
+	} else if err != nil {
+		return err
 	}
-	// Unlike SQLite's own locks, this kind also excludes the connections of this process.
-	lock := func(kind int16) error {
-		return unix.FcntlFlock(r.locks.Fd(), lockOpenFile, &unix.Flock_t{Type: kind, Whence: io.SeekStart, Start: checkpointByte, Len: 1})
-	}
-	if err := lock(unix.F_WRLCK); err != nil {
+	if err := r.lock(lockOpenFile, unix.F_WRLCK, checkpointByte, checkpointByte); err != nil {
 		return fmt.Errorf("%w: %w", errCheckpoint, err)
 	}
-	return errors.Join(write(), lock(unix.F_UNLCK))
+	return errors.Join(write(), r.lock(lockOpenFile, unix.F_UNLCK, checkpointByte, checkpointByte))
+}
+
+func (r *Running) openLocks() error {
+	if r.locks != nil {
+		return nil
+	}
+	file, err := os.OpenFile(filepath.Join(r.folder, Database+"-shm"), os.O_RDWR, 0)
+	if err != nil {
+		return fmt.Errorf("cannot open the locks of the database: %w", err)
+	}
+	r.locks = file
+	connections.closeLater(r.file, file)
+	return nil
+}
+
+// lock bytes of chroma.sqlite3-shm without waiting. Unlike SQLite's own locks, those of lockOpenFile also exclude the connections of this process.
+func (r *Running) lock(command int, kind int16, first, last int64) error {
+	if err := unix.FcntlFlock(r.locks.Fd(), command, &unix.Flock_t{Type: kind, Whence: io.SeekStart, Start: first, Len: last - first + 1}); err != nil {
+		return fmt.Errorf("cannot change a lock of the database: %w", err)
+	}
+	return nil
 }
 
 // connections of this process. Closing a file releases all locks that the process has on it, also those of a running backup. So the file with

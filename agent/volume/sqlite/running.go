@@ -15,6 +15,8 @@ type Running struct {
 	lent *connection
 	// locks is the file with SQLite's locks, once Write has opened it.
 	locks *os.File
+	// shared is the file of the database, which has the locks without WAL mode, once Write has opened it.
+	shared *os.File
 }
 
 // Beside opens the database in a folder that a server may be using.
@@ -42,6 +44,9 @@ type Write struct {
 	Stop     <-chan struct{}
 	// Unsynced says that a power failure may undo the write. A sync keeps the server waiting.
 	Unsynced bool
+	// WithoutReaders waits until the server has no transaction, and lets none begin. Otherwise the write fails a request that reads and then
+	// writes. Such a write must be short, and cannot drop a table or an index.
+	WithoutReaders bool
 }
 
 // Write makes one transaction, as soon as the server neither writes nor makes a checkpoint. It waits for neither lock while it has the other:
@@ -50,11 +55,12 @@ type Write struct {
 // Chroma's SQLite has the WAL-reset bug: it can lose pages if one connection commits while another one begins a checkpoint. So the write holds
 // SQLite's lock for checkpoints. The server skips its checkpoints meanwhile, and so does this connection. Readers cannot cause the bug.
 func (r *Running) Write(ctx context.Context, how Write, write func(Writer) error) error {
-	if err := r.prepareWrite(ctx, how); err != nil {
+	wal, err := r.prepareWrite(ctx, how)
+	if err != nil {
 		return err
 	}
 	for deadline := time.Now().Add(how.Patience); ; time.Sleep(5 * time.Millisecond) {
-		began, err := r.tryWrite(ctx, write)
+		began, err := r.tryWrite(ctx, how, wal, write)
 		if began || !IsBusy(err) || time.Now().After(deadline) {
 			return err
 		}
@@ -66,17 +72,18 @@ func (r *Running) Write(ctx context.Context, how Write, write func(Writer) error
 	}
 }
 
-func (r *Running) prepareWrite(ctx context.Context, how Write) error {
+func (r *Running) prepareWrite(ctx context.Context, how Write) (wal bool, err error) {
 	if err := r.openLent(ctx); err != nil {
-		return err
+		return false, err
+	}
+	if wal, err = InWALMode(ctx, r.lent); err != nil {
+		return false, err
 	}
 	// Only in WAL mode does a power failure undo whole transactions.
-	if wal, err := InWALMode(ctx, r.lent); err != nil {
-		return err
-	} else if wal && how.Unsynced {
-		return r.lent.exec(ctx, `PRAGMA synchronous = NORMAL`)
+	if wal && how.Unsynced {
+		return wal, r.lent.exec(ctx, `PRAGMA synchronous = NORMAL`)
 	}
-	return r.lent.exec(ctx, `PRAGMA synchronous = FULL`)
+	return wal, r.lent.exec(ctx, `PRAGMA synchronous = FULL`)
 }
 
 func (r *Running) openLent(ctx context.Context) (err error) {
@@ -86,21 +93,33 @@ func (r *Running) openLent(ctx context.Context) (err error) {
 	return err
 }
 
-func (r *Running) tryWrite(ctx context.Context, write func(Writer) error) (began bool, err error) {
-	if err = r.lent.exec(ctx, `BEGIN IMMEDIATE`); err == nil {
-		err = r.PauseCheckpoints(func() error {
-			began, r.lent.inTransaction = true, true
-			defer func() { r.lent.inTransaction = false }()
-			if err := write(writer{r.lent}); err != nil {
-				return err
-			}
-			return r.lent.exec(ctx, `COMMIT`)
-		})
+func (r *Running) tryWrite(ctx context.Context, how Write, wal bool, write func(Writer) error) (began bool, err error) {
+	commit := func() error {
+		began, r.lent.inTransaction = true, true
+		defer func() { r.lent.inTransaction = false }()
+		if err := write(writer{r.lent}); err != nil {
+			return err
+		}
+		return r.lent.exec(ctx, `COMMIT`)
+	}
+	if how.WithoutReaders {
+		err = r.tryWithoutReaders(ctx, wal, func(begin string) error { return r.transaction(ctx, begin, commit) })
+	} else {
+		err = r.transaction(ctx, `BEGIN IMMEDIATE`, func() error { return r.PauseCheckpoints(commit) })
+	}
+	return began, err
+}
+
+// transaction that a statement begins and a function commits.
+func (r *Running) transaction(ctx context.Context, begin string, commit func() error) error {
+	err := r.lent.exec(ctx, begin)
+	if err == nil {
+		err = commit()
 	}
 	if err != nil {
 		_ = r.lent.exec(context.WithoutCancel(ctx), `ROLLBACK`) // There may be no transaction.
 	}
-	return began, err
+	return err
 }
 
 // Version of the data. It changes when another handle or the server has written.
@@ -119,6 +138,8 @@ const (
 	CheckpointNone Checkpoint = "NOOP"
 	// CheckpointPassive copies the pages that no reader needs.
 	CheckpointPassive Checkpoint = "PASSIVE"
+	// checkpointTruncate also empties the WAL. It takes the write lock.
+	checkpointTruncate Checkpoint = "TRUNCATE"
 )
 
 // Checkpoint returns the number of pages that only the WAL has afterwards. The agent's SQLite does not have the WAL-reset bug, so the server
@@ -127,7 +148,12 @@ func (r *Running) Checkpoint(ctx context.Context, kind Checkpoint) (left int, er
 	if err := r.openLent(ctx); err != nil {
 		return 0, err
 	}
-	busy, pages, copied := 0, 0, 0
-	err = r.lent.Each(ctx, func(row Scanner) error { return row.Scan(&busy, &pages, &copied) }, `PRAGMA wal_checkpoint(`+string(kind)+`)`)
+	pages, copied, err := r.checkpoint(ctx, kind)
 	return pages - copied, err
+}
+
+func (r *Running) checkpoint(ctx context.Context, kind Checkpoint) (pages, copied int, err error) {
+	busy := 0
+	err = r.lent.Each(ctx, func(row Scanner) error { return row.Scan(&busy, &pages, &copied) }, `PRAGMA wal_checkpoint(`+string(kind)+`)`)
+	return pages, copied, err
 }

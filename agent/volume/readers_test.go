@@ -1,0 +1,189 @@
+package volume
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/server/client"
+)
+
+// withoutWAL starts the server again in the journal mode of a network volume.
+func (n *nightly) withoutWAL() {
+	server.StopClean(n.t, n.running)
+	db, err := sqlite.Alone(n.t.Context(), n.folder)
+	must(n.t, err)
+	_, err = db.SetJournal(n.t.Context(), false)
+	must(n.t, err)
+	must(n.t, db.Close())
+	n.running = server.Start(n.t, server.Require(n.t, testVersion), server.Options{Volume: n.folder})
+	n.chroma = client.New(n.running.URL)
+}
+
+// readThenWrite sends the requests whose transactions read before they write.
+func (n *nightly) readThenWrite(ctx context.Context, i int) []error {
+	const databases = "/tenants/default_tenant/databases"
+	name, settings := fmt.Sprint("short-", i), map[string]any{"hnsw": map[string]int{"ef_search": 10 + i}}
+	return []error{
+		n.chroma.Call(ctx, http.MethodPut, databases+"/default_database/collections/"+n.collection, map[string]any{"new_configuration": settings}, nil),
+		n.chroma.Call(ctx, http.MethodPost, databases, map[string]string{"name": name}, nil),
+		n.chroma.Call(ctx, http.MethodDelete, databases+"/"+name, nil, nil),
+	}
+}
+
+func TestCompactionFailsNoRequest(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct{ wal bool }{"WAL": {true}, "RollbackJournal": {false}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			n := startNightly(t, t.TempDir(), 2)
+			n.write(30)
+			if !test.wal {
+				n.withoutWAL()
+			}
+			compacting, done := context.WithCancel(t.Context())
+			defer done()
+			failures, sent := make(chan []string, 1), 0
+			go func() {
+				var failed []string
+				for ; compacting.Err() == nil; sent++ {
+					for _, err := range n.readThenWrite(t.Context(), sent) {
+						if err != nil {
+							failed = append(failed, err.Error())
+						}
+					}
+					time.Sleep(time.Millisecond)
+				}
+				failures <- failed
+			}()
+			for began := time.Now(); ; {
+				if n.keep(0); time.Since(began) > time.Minute || n.entriesUnlocked() == nightlyRecords+1 {
+					break
+				}
+			}
+			done()
+			if diff := cmp.Diff([]string(nil), <-failures); diff != "" {
+				t.Errorf("failed requests: -want, +got:\n%s", diff)
+			}
+			if got := n.entries(); got != nightlyRecords+1 {
+				t.Errorf("want a compacted log beside %d requests, got %d entries", 3*sent, got)
+			}
+		})
+	}
+}
+
+// entriesUnlocked counts the entries without the write lock.
+func (n *nightly) entriesUnlocked() int64 {
+	db, err := sqlite.Beside(n.t.Context(), n.folder)
+	must(n.t, err)
+	defer db.Close()
+	for {
+		if count, err := db.Number(n.t.Context(), `SELECT count(*) FROM embeddings_queue`); !sqlite.IsBusy(err) {
+			must(n.t, err)
+			return count
+		}
+	}
+}
+
+// besideIdleServer returns a handle of a database with the table "written".
+func besideIdleServer(t *testing.T) (*nightly, *sqlite.Running) {
+	t.Helper()
+	n := startNightly(t, t.TempDir(), 2)
+	n.number(`CREATE TABLE written (a)`)
+	db, err := sqlite.Beside(t.Context(), n.folder)
+	must(t, err)
+	t.Cleanup(func() { must(t, db.Close()) })
+	return n, db
+}
+
+func TestLockedOutReadersLetTheWALRestart(t *testing.T) {
+	t.Parallel()
+	n, db := besideIdleServer(t)
+	for range 20 {
+		must(t, db.Write(t.Context(), sqlite.Write{Patience: 5 * time.Second, WithoutReaders: true}, func(db sqlite.Writer) error {
+			return db.Exec(t.Context(), `INSERT INTO written VALUES (zeroblob(1 << 20))`)
+		}))
+		left, err := db.Checkpoint(t.Context(), sqlite.CheckpointPassive)
+		if left != 0 || err != nil {
+			t.Fatalf("want no lock left that stops a checkpoint, got %d pages: %v", left, err)
+		}
+	}
+	wal, err := os.Stat(filepath.Join(n.folder, sqlite.Database+"-wal"))
+	must(t, err)
+	if wal.Size() > 8<<20 {
+		t.Errorf("want a WAL of at most 8 MiB after writing 20 MiB, got %d bytes", wal.Size())
+	}
+	n.write(1)
+}
+
+// The server's readers fail after 10 s without a lock.
+func TestSlowWriteUnlocksReaders(t *testing.T) {
+	t.Parallel()
+	n, db := besideIdleServer(t)
+	must(t, db.Write(t.Context(), sqlite.Write{Patience: 5 * time.Second, WithoutReaders: true}, func(sqlite.Writer) error {
+		_, err := n.chroma.Collections(t.Context())
+		return err
+	}))
+}
+
+// A backup reads in the same process, and can share the read mark of the write.
+func TestWriteLeavesLockOfOwnReader(t *testing.T) {
+	t.Parallel()
+	n, db := besideIdleServer(t)
+	backup, err := sqlite.Beside(t.Context(), n.folder)
+	must(t, err)
+	defer backup.Close()
+	write := func(withoutReaders bool) error {
+		return db.Write(t.Context(), sqlite.Write{Patience: 200 * time.Millisecond, WithoutReaders: withoutReaders}, func(db sqlite.Writer) error {
+			return db.Exec(t.Context(), `INSERT INTO written VALUES (1)`)
+		})
+	}
+	must(t, backup.Snapshot(t.Context(), func() error {
+		_, err := backup.Number(t.Context(), `SELECT count(*) FROM written`)
+		must(t, write(true))
+		if err := write(true); !sqlite.IsBusy(err) {
+			t.Errorf("want the write to wait for the reader of an older state, got %v", err)
+		}
+		must(t, write(false))
+		n.write(1)
+		if left, err := db.Checkpoint(t.Context(), sqlite.CheckpointPassive); left == 0 || err != nil {
+			t.Errorf("want the pages of the reader protected, got a complete checkpoint: %v", err)
+		}
+		return err
+	}))
+	must(t, write(true))
+}
+
+func TestCompactionWaitsForReaderUnlessSpaceIsShort(t *testing.T) {
+	t.Parallel()
+	folder, _ := smallVolume(t)
+	n := startNightly(t, folder, 2)
+	n.write(2)
+	backup, err := sqlite.Beside(t.Context(), folder)
+	must(t, err)
+	defer backup.Close()
+	must(t, backup.Snapshot(t.Context(), func() error {
+		_, err := backup.Number(t.Context(), `SELECT count(*) FROM embeddings_queue`)
+		must(t, err)
+		n.write(1)
+		n.keep(0)
+		withSpace := n.entries()
+		disk, err := filesystem.Read(folder)
+		must(t, err)
+		must(t, os.WriteFile(filepath.Join(folder, filler), make([]byte, int(disk.Free-0.18*disk.Size)), 0o600))
+		n.keep(0)
+		if diff := cmp.Diff([]int64{300, 101}, []int64{withSpace, n.entries()}); diff != "" {
+			t.Errorf("entries with space and without: -want, +got:\n%s", diff)
+		}
+		return nil
+	}))
+}
