@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/access"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 )
@@ -16,7 +17,7 @@ import (
 // rebuild the indexes that prepare deleted. The server builds an index at the first request to its collection. To save memory, the agent
 // requests one collection after the other.
 func (w Watch) rebuild(ctx context.Context, log func(error)) {
-	for w.get(ctx, "/api/v2/heartbeat") != nil {
+	for w.get(ctx, access.Heartbeat) != nil {
 		select {
 		case <-ctx.Done():
 			return
@@ -33,6 +34,13 @@ func (w Watch) rebuild(ctx context.Context, log func(error)) {
 	if err != nil && ctx.Err() == nil {
 		log(fmt.Errorf("cannot rebuild the indexes: %w", err))
 	}
+}
+
+// answers says whether the server answers its heartbeat within a second.
+func (w Watch) answers(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	return w.get(ctx, access.Heartbeat) == nil
 }
 
 // pathOf a collection in the server's API.

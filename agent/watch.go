@@ -111,7 +111,7 @@ func (w Watch) protect(ctx context.Context, out io.Writer, clients *sync.WaitGro
 //
 // If the status of the volume changes, keep ends to report it. A proxy runs on: another container then reports the status.
 func (w Watch) keep(ctx context.Context, log func(error)) {
-	keeper := volume.Keeper{Folder: w.Folder, History: ptr.Deref(w.History, v1alpha1.DefaultHistory), State: w.state}
+	keeper := volume.Keeper{Folder: w.Folder, History: ptr.Deref(w.History, v1alpha1.DefaultHistory), State: w.state, Answers: w.answers}
 	defer func() {
 		if err := keeper.Close(); err != nil {
 			log(err)

@@ -42,11 +42,15 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 	}
 	next, status := before, before.Message()
 	next.Record = before.Record.After(starts)
-	noted := note(&next, compacted)
+	if next.Migration, err = followMigration(ctx, v, next, compacted.answered); err != nil {
+		return err
+	}
+	noted := note(&next, compacted) || !next.Migration.Version.IsZero() && before.Migration.Version.IsZero()
 	changed, unknown := next.Record.Starts != before.Record.Starts || noted, chromadb.CheckMigrations(ctx, v)
 	switch {
 	case unknown != nil, before.Record.Running().Product == v1alpha1.ProductVecturaDB:
 		err = releaseLog(ctx, v, &next)
+	case next.Migration.Pending: // The server may be about to change the tables.
 	case before.KeepLog:
 		var switched bool
 		switched, err = followDisk(ctx, v, &next, compacted.reserve)
@@ -55,8 +59,8 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 	if err != nil {
 		return err
 	}
-	if unknown == nil {
-		err = preventReuseBesideServer(ctx, v, next)
+	if unknown == nil && !next.Migration.Pending {
+		err = errors.Join(preventReuseBesideServer(ctx, v, next), indexAfterMigration(ctx, v, before))
 	}
 	if next.Doubt = doubt(ctx, v, next, unknown); !changed && next.Doubt == before.Doubt {
 		return err
@@ -71,7 +75,7 @@ func doubt(ctx context.Context, db sqlite.Reader, s state.State, unknown error) 
 	switch {
 	case errors.Is(unknown, chromadb.ErrUnknownFormat):
 		return "The server has changed the database to a format that the agent does not know."
-	case unknown != nil, running.Product != v1alpha1.ProductChroma, len(s.Record.Allowed) > 0:
+	case unknown != nil, running.Product != v1alpha1.ProductChroma, len(s.Record.Allowed) > 0, s.Migration.Pending:
 		return s.Doubt
 	case !chromadb.Untested(running):
 		return ""
@@ -147,15 +151,11 @@ func switchLog(ctx context.Context, db sqlite.Writer, keep bool) (complete bool,
 	if err := chromadb.SetPurge(ctx, db, !keep); err != nil || !keep {
 		return false, err
 	}
-	entries, indexes := 0, 0
-	if err := db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&entries, &indexes) },
-		`SELECT (SELECT count(*) FROM (SELECT 1 FROM embeddings_queue LIMIT ?)),
-			(SELECT count(*) FROM max_seq_id JOIN segments ON id = segment_id WHERE scope = 'VECTOR')`, longLog); err != nil {
+	indexes, err := db.Number(ctx, `SELECT count(*) FROM max_seq_id JOIN segments ON id = segment_id WHERE scope = 'VECTOR'`)
+	if err != nil {
 		return false, err
 	}
-	if entries < longLog {
-		err = chromadb.IndexLog(ctx, db)
-	}
+	err = indexShortLog(ctx, db)
 	if err == nil && indexes == 0 {
 		err = errors.Join(chromadb.ContinueHistory(ctx, db), chromadb.WatchEdits(ctx, db))
 	}

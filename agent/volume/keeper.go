@@ -34,6 +34,8 @@ type Keeper struct {
 	History time.Duration
 	// State is locked while its file changes. It can be nil.
 	State sync.Locker
+	// Answers says whether the server answers its heartbeat, and so has finished its migrations. It can be nil.
+	Answers func(context.Context) bool
 
 	compactor *log.Compactor
 	pace      *log.Beside
@@ -64,6 +66,8 @@ type round struct {
 	shortened, regained bool
 	// failure that a later round will probably have too.
 	failure error
+	// answered says that the server has answered since its migrations.
+	answered bool
 }
 
 // note a round in the state, and say whether it has changed.
@@ -95,6 +99,10 @@ func (k *Keeper) Keep(ctx context.Context) (wait time.Duration, err error) {
 		wait = min(max(untilWritten, 2*time.Since(began)), untilChanged)
 	} else {
 		err = k.Close()
+	}
+	result.answered = s.Migration.Pending && k.Answers != nil && k.Answers(ctx)
+	if s.Migration.Pending && !result.answered { // Clients can write as soon as the server answers, so the triggers must follow quickly.
+		wait = untilCreated
 	}
 	if k.State != nil {
 		k.State.Lock()

@@ -121,7 +121,7 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 	}
 	status = opened.Report(status)
 	next.Prepared = &status
-	return *next.Status(), state.Write(folder, next)
+	return *next.Status(), handOver(ctx, v, options.Wanted, before.Migration, next)
 }
 
 // prepareEmpty prepares a volume that no server has opened.

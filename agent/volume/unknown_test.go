@@ -179,6 +179,8 @@ func TestFilesDecideProtection(t *testing.T) {
 	must(t, err)
 	want("before another release starts", v1alpha1.VolumeNotChecked, false, true)
 	compareContent(t, program, folder, content)
+	want("while it migrates", v1alpha1.VolumeNotChecked, false, true)
+	keepWhile(t, folder, true)
 	want("after it has started", v1alpha1.VolumeIntact, true, true)
 	changeFile(t, filepath.Join(index, "index_metadata.pickle"), bytes.ToUpper)
 	want("with another format of the IDs", v1alpha1.VolumeNotChecked, true, true)

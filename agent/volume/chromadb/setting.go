@@ -42,7 +42,7 @@ func Setting(ctx context.Context, db sqlite.Reader) (text string, err error) {
 
 // IndexLog creates the SQL index that the server needs to find the entries of one collection in a long log.
 func IndexLog(ctx context.Context, db sqlite.Writer) error {
-	if err := db.Exec(ctx, `CREATE INDEX IF NOT EXISTS embeddings_queue_topic ON embeddings_queue (topic, seq_id)`); err != nil {
+	if err := db.Exec(ctx, `CREATE INDEX IF NOT EXISTS `+logIndex+` ON embeddings_queue (topic, seq_id)`); err != nil {
 		return fmt.Errorf("cannot index the log: %w", err)
 	}
 	return nil

@@ -38,6 +38,8 @@ type State struct {
 	CheckAll bool `json:"checkAll,omitempty"`
 	// Record of the versions that opened the data.
 	Record versions.Record `json:"record"`
+	// Migration by a server that the agent does not know.
+	Migration Migration `json:"migration,omitzero"`
 	// Prepared is the last status. While the server runs, only its log can change it.
 	Prepared *v1alpha1.VolumeStatus `json:"prepared,omitempty"`
 	// Doubt says why the data may not be protected, although it was intact before the server started.
