@@ -58,6 +58,7 @@ func TestHarmlessMigrationKeepsBackups(t *testing.T) {
 		"Column":       {"embeddings_queue", `ALTER TABLE embeddings_queue ADD COLUMN sparse BLOB`, unknown},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			folder, later := copyOf(t, data), optionsFor(t, "chroma=1.6.0")
 			_, err := Prepare(t.Context(), folder, later)
 			must(t, err)

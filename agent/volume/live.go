@@ -82,7 +82,7 @@ func CheckAll(folder string) error {
 	if s, err := state.Read(folder); err != nil || s.CheckAll {
 		return err
 	}
-	attempts, err := filepath.Glob(filepath.Join(folder, repair.Uuid+repair.Attempted))
+	attempts, err := filepath.Glob(filepath.Join(folder, repair.UUID+repair.Attempted))
 	for _, attempt := range attempts {
 		err = errors.Join(err, os.Remove(attempt))
 	}

@@ -45,6 +45,7 @@ func TestRestoreSplitsNoRequest(t *testing.T) {
 		"SmallDeletions":         {deleted, all + 1000, 0, 1, all - 1000},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			restored := &nightly{t: t, folder: t.TempDir()}
 			must(t, Import(restored.folder, bytes.NewReader(tc.copied)))
 			db, err := sqlite.Alone(t.Context(), restored.folder)

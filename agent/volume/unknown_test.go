@@ -60,7 +60,7 @@ func optionsFor(t *testing.T, wanted string) Options {
 // indexOf the only collection of a volume.
 func indexOf(t *testing.T, folder string) string {
 	t.Helper()
-	found, err := filepath.Glob(filepath.Join(folder, repair.Uuid))
+	found, err := filepath.Glob(filepath.Join(folder, repair.UUID))
 	if err != nil || len(found) != 1 {
 		t.Fatalf("want one index, got %v: %v", found, err)
 	}

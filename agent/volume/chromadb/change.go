@@ -23,6 +23,7 @@ type Change struct {
 // ChangeColumns of the log, in the order of columns.
 const ChangeColumns = `seq_id, coalesce(unixepoch(created_at), 0), operation, coalesce(length(vector), 0) > 0, coalesce(octet_length(metadata), 0)`
 
+// Columns returns the targets for a row that ends with ChangeColumns.
 func (c *Change) Columns(others ...any) []any {
 	return append(others, &c.Number, &c.Written, &c.Operation, &c.HasVector, &c.Size)
 }

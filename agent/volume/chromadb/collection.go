@@ -20,17 +20,21 @@ type Collection struct {
 	Tenant string `json:"tenant"`
 
 	// Dimension of the vectors. 0: the collection has no record yet.
-	Dimension int
-	// VectorSegment with the index: the name of its folder, and its type.
-	VectorSegment, VectorType string
+	Dimension int `json:"-"`
+	// VectorSegment has the index, and names its folder.
+	VectorSegment string `json:"-"`
+	// VectorType is the type of that segment.
+	VectorType string `json:"-"`
 	// MetadataSegment is the segment of the records.
-	MetadataSegment string
-	// Indexed is the last write in the index on disk, applied the last write in the tables of the records.
-	Indexed, Applied int64
+	MetadataSegment string `json:"-"`
+	// Indexed is the last write in the index on disk.
+	Indexed int64 `json:"-"`
+	// Applied is the last write in the tables of the records.
+	Applied int64 `json:"-"`
 	// Parameters of the index.
-	Parameters hnsw.Parameters
+	Parameters hnsw.Parameters `json:"-"`
 	// WasCosine says that the index can have normalized vectors, even if Chroma has forgotten the space.
-	WasCosine bool
+	WasCosine bool `json:"-"`
 }
 
 // LocalIndex is the type of the index that this package understands.
@@ -39,8 +43,10 @@ const LocalIndex = "urn:chroma:segment/vector/hnsw-local-persisted"
 // Topic of the collection in the log.
 func (c *Collection) Topic() string { return "persistent://default/default/" + c.ID }
 
+// Cosine says whether the index normalizes its vectors.
 func (c *Collection) Cosine() bool { return c.Parameters.Space == "cosine" }
 
+// IndexFolder of a collection.
 func IndexFolder(db sqlite.Reader, c *Collection) string {
 	return filepath.Join(db.Folder(), c.VectorSegment)
 }

@@ -22,6 +22,7 @@ const KeyDocument = "chroma:document"
 // Metadata of a record with its document, as JSON. Values keep their text, because 1 and 1.0 have different types.
 type Metadata map[string]json.RawMessage
 
+// ErrMetadata says that the metadata of an entry is not what Chroma writes.
 var ErrMetadata = errors.New("unreadable metadata in the log")
 
 // ParseMetadata of an entry of the log.

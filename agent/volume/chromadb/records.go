@@ -21,6 +21,7 @@ type Tables struct {
 	hasLists, hasBooleans bool
 }
 
+// OpenTables in the format that the database has.
 func OpenTables(ctx context.Context, db sqlite.Writer) (Tables, error) {
 	hasLists, err := db.Has(ctx, "embedding_metadata_array", "key")
 	hasBooleans, failed := db.Has(ctx, "embedding_metadata", "bool_value")
@@ -30,6 +31,7 @@ func OpenTables(ctx context.Context, db sqlite.Writer) (Tables, error) {
 // A StoredRecord is a row of the table embeddings. The zero value is a record that does not exist.
 type StoredRecord struct{ Row, LastWrite, Created int64 }
 
+// FindRecord of a collection by its ID.
 func FindRecord(ctx context.Context, db sqlite.Reader, c *Collection, id string) (found StoredRecord, err error) {
 	number := any(nil)
 	err = db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&found.Row, &number, &found.Created) },

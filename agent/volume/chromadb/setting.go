@@ -16,7 +16,7 @@ func KeepLog(ctx context.Context, db sqlite.Writer, keep bool) error {
 	return IndexLog(ctx, db)
 }
 
-// SetPurge, if the database has this setting. Before 0.5.5, Chroma always kept the log, and 1.x continues to keep such a log.
+// SetPurge says whether the server may delete the log, if the database has this setting. Before 0.5.5, Chroma always kept the log, and 1.x continues to keep such a log.
 func SetPurge(ctx context.Context, db sqlite.Writer, purge bool) error {
 	if exists, err := db.Has(ctx, "embeddings_queue_config", "config_json_str"); err != nil || !exists {
 		return err
@@ -27,6 +27,7 @@ func SetPurge(ctx context.Context, db sqlite.Writer, purge bool) error {
 	return nil
 }
 
+// SettingFor returns the text of the setting as the agent writes it.
 func SettingFor(purge bool) string {
 	return fmt.Sprintf(`{"automatically_purge":%t,"_type":"EmbeddingsQueueConfigurationInternal"}`, purge)
 }
@@ -61,6 +62,7 @@ func KeepsLog(ctx context.Context, db sqlite.Reader) (kept bool, err error) {
 	return NeverPurges(text), nil
 }
 
+// NeverPurges says whether a server with this setting keeps the log.
 func NeverPurges(setting string) bool {
 	return strings.Contains(strings.ReplaceAll(setting, " ", ""), `"automatically_purge":false`)
 }

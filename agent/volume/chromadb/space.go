@@ -10,5 +10,9 @@ func EntrySpace(dimension int) float64 {
 	return float64(size + EntryOverhead - row)
 }
 
-// Bytes beyond the vector: of an entry of the log with its SQL index, of an element in the files of an index, and of its ID in the server.
-const EntryOverhead, ElementOverhead, MemoryOverhead = 190, 40, 420
+// Bytes beyond the vector.
+const (
+	EntryOverhead   = 190 // Of an entry of the log, with its SQL index.
+	ElementOverhead = 40  // Of an element in the files of an index.
+	MemoryOverhead  = 420 // Of its ID in the server.
+)

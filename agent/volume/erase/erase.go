@@ -42,6 +42,7 @@ func (e Erasure) Pending(last *v1alpha1.CompactResult) bool {
 	return e.Request != "" && (last == nil || last.Request != e.Request)
 }
 
+// Result of the request, at this time.
 func (e Erasure) Result(state v1alpha1.CompactState, message string) *v1alpha1.CompactResult {
 	return &v1alpha1.CompactResult{Request: e.Request, State: state, Message: message, Time: new(metav1.NewTime(time.Now().UTC().Truncate(time.Second)))}
 }

@@ -18,6 +18,7 @@ type Space struct {
 	Local bool
 }
 
+// Read the space of the disk with a folder.
 func Read(folder string) (Space, error) {
 	found := unix.Statfs_t{}
 	if err := unix.Statfs(folder, &found); err != nil {

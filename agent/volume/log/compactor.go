@@ -72,6 +72,7 @@ func (at *cursor) due(limit int64, old age) bool {
 	return limit > max(at.done, at.checked) && !nextIsYoung
 }
 
+// NewCompactor creates the temporary table. The pace makes all writes to the database.
 func NewCompactor(ctx context.Context, db sqlite.Reader, p Pace) (*Compactor, error) {
 	err := db.Local(ctx, `PRAGMA temp_store = FILE; PRAGMA temp.journal_mode = OFF; DROP TABLE IF EXISTS temp.earlier;
 		CREATE TEMP TABLE earlier (collection INTEGER, id TEXT, changes BLOB NOT NULL, PRIMARY KEY (collection, id)) WITHOUT ROWID`)

@@ -30,8 +30,10 @@ func (a Alone) write(ctx context.Context, _ *chromadb.Collection, next func(sqli
 const (
 	// longestWrite beside the server. A limit of 100m gives the agent 10 ms of CPU time at once, and then stops it with its locks.
 	longestWrite = 4 * time.Millisecond
-	// UsualPause and shortPause are how many times as long as a write took the agent leaves the database to the server.
-	UsualPause, ShortPause = 9, 1
+	// UsualPause is how many times as long as a write took the agent leaves the database to the server.
+	UsualPause = 9
+	// ShortPause is that while space is short.
+	ShortPause = 1
 	// mostSaved is how much of a pause counts for later writes. A busy server frees its lock only now and then.
 	mostSaved = time.Second
 	// longestWait for the locks, after which the compaction starts again from the first entry.

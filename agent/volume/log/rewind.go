@@ -26,6 +26,7 @@ type Rewound struct {
 	Misplaced int
 }
 
+// Rewind the log and the tables to the end of a second, in the open transaction.
 func Rewind(ctx context.Context, db sqlite.Writer, collections []chromadb.Collection, at int64, done *Rewound) error {
 	// The log is cut before its first later entry, whatever the times of the entries after that one are. An entry that is dated after the
 	// copy stays only if an earlier time follows it. Merged entries cannot be undone.

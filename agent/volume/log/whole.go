@@ -14,6 +14,7 @@ import (
 // A complete log has the vector of each record. A whole log also has the documents and the metadata. If Chroma has deleted a part of the log,
 // the two differ: entries that were written back from an index have only a vector, and an upsert has only the keys that it changed.
 
+// ErrNoRoom says that MakeWhole has changed no entry.
 var ErrNoRoom = errors.New("the volume has too little space to write the documents into the log")
 
 // MakeWhole completes the entries of a complete log from the tables, and stores since when the log restores all records.

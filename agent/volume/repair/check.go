@@ -47,15 +47,17 @@ type Check struct {
 	// aside are the indexes that were set aside. They are read only if the log and the index lack vectors.
 	aside []asideIndex
 	// WholeIndex says that a new index gets all writes, even if the log is incomplete.
-	WholeIndex bool
+	WholeIndex bool `json:"-"`
 	// broken says that the files of the index do not fit together.
 	broken bool
 	// behind says that the files are older than the last write that they should have.
 	behind bool
 	// correctable counts the records that a new index would correct.
 	correctable int
-	// WithoutVector counts the records whose vectors are nowhere. Searches in the present index still find onlySearchable of them.
-	WithoutVector, onlySearchable int
+	// WithoutVector counts the records whose vectors are nowhere.
+	WithoutVector int `json:"-"`
+	// onlySearchable counts those of them that searches in the present index still find.
+	onlySearchable int
 	// stale counts the records whose vectors are older in the index than in the log.
 	stale int
 }

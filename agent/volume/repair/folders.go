@@ -34,8 +34,8 @@ func DeleteIndex(db sqlite.Reader, c *Check) error {
 }
 
 const (
-	// Uuid is the pattern of the folders of indexes.
-	Uuid = "????????-????-????-????-????????????"
+	// UUID is the pattern of the folders of indexes.
+	UUID = "????????-????-????-????-????????????"
 	// ofLostDatabase precedes the name of an index whose database was lost.
 	ofLostDatabase = "lost-"
 )
@@ -61,7 +61,7 @@ func (n indexName) aside() bool { return strings.HasPrefix(n.suffix, ".damaged")
 
 // KeepIndexes of a lost database, because only they have its vectors. Under their own names, clean would remove them.
 func KeepIndexes(folder string) error {
-	found, err := filepath.Glob(filepath.Join(folder, Uuid+"*"))
+	found, err := filepath.Glob(filepath.Join(folder, UUID+"*"))
 	for _, index := range found {
 		if _, isIndex := hnsw.LastWritten(index); isIndex { // The files of users keep their names.
 			err = errors.Join(err, os.Rename(index, filepath.Join(folder, ofLostDatabase+filepath.Base(index))))

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 )
 
+// ErrDatabaseDamaged says that only a backup can help.
 var ErrDatabaseDamaged = errors.New("SQLite finds damage in " + Database)
 
 // CheckDatabase lets SQLite check each ordinary table with its indexes, also the tables that store the full-text index. It does not compare
