@@ -98,7 +98,7 @@ func TestOnlyFoldersThatUserHasSeenAreRemoved(t *testing.T) {
 			for _, index := range []string{old, young} {
 				must(t, os.Mkdir(filepath.Join(folder, index), 0o700))
 			}
-			result := erase.Erasure{Request: "1", RemoveFolders: true, Seen: tc.seen}.Finish(folder, nil, nil)
+			result := erase.Erasure{Request: "1", RemoveFolders: true, Seen: tc.seen}.RunEmpty(folder)
 			if diff := cmp.Diff([]any{tc.state, tc.message, tc.left}, []any{result.State, result.Message, repair.AsideFolders(folder)}); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}

@@ -136,7 +136,7 @@ func prepareEmpty(ctx context.Context, folder string, options Options, next stat
 	next.Prepared = new(report.UnlessAtRisk(v1alpha1.VolumeStatus{State: v1alpha1.VolumeEmpty}, report.UnkeptLog(options.KeepLog || !options.chroma())))
 	err := repair.KeepIndexes(folder)
 	if options.Erase.Pending(next.Erased) {
-		next.Erased = options.Erase.Finish(folder, nil, nil)
+		next.Erased = options.Erase.RunEmpty(folder)
 	}
 	withoutWAL, failed := create(ctx, folder, options)
 	next.Prepared.WithoutWAL = withoutWAL

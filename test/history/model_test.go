@@ -65,7 +65,7 @@ func unpack(t *testing.T, archive, folder string) model {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	must(t, errors.Join(err, json.Unmarshal(text, &written)))
+	must(t, errors.Join(err, json.Unmarshal(text, &written), os.Remove(filepath.Join(folder, "vectors.json")))) // An erasure would name it.
 	return written
 }
 

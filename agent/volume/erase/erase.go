@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -64,19 +63,8 @@ func Run(ctx context.Context, db *sqlite.Stopped, e Erasure, host state.Host, ke
 		result.Needed = needed
 		return result
 	}
-	left, err := eraseRecords(ctx, db, host, keepsLog)
-	var foreign []string
-	if err == nil {
-		foreign, err = accountForTables(ctx, db)
-	}
-	if err == nil {
-		err = shrink(ctx, db, left)
-	}
-	result := e.Finish(db.Folder(), left, err)
-	if err == nil && len(foreign) > 0 && result.State != v1alpha1.CompactFailed {
-		const format = "%s These tables are not Chroma's, and can have deleted data. Empty or drop them: %q"
-		result.State, result.Message = v1alpha1.CompactIncomplete, strings.TrimSpace(fmt.Sprintf(format, result.Message, foreign))
-	}
+	left, err := eraseDatabase(ctx, db, host, keepsLog)
+	result := e.finish(db.Folder(), left, err)
 	result.Freed = max(0, before-sizeOfFiles(db))
 	if text, err := json.Marshal(result); err == nil {
 		_ = db.Exec(ctx, `INSERT OR REPLACE INTO function_chroma_erasures VALUES (?, ?)`, e.Request, string(text)) // The state has it too.
@@ -94,8 +82,29 @@ func earlierResult(ctx context.Context, db sqlite.Reader, request string) (resul
 	return result
 }
 
-// Finish an erasure that has left these collections, or has failed.
-func (e Erasure) Finish(folder string, left []chromadb.Collection, err error) *v1alpha1.CompactResult {
+// eraseDatabase and its indexes, and return what can still have deleted data.
+func eraseDatabase(ctx context.Context, db *sqlite.Stopped, host state.Host, keepsLog bool) (left remains, err error) {
+	if left.collections, err = eraseRecords(ctx, db, host, keepsLog); err != nil {
+		return left, err
+	}
+	if left.tables, err = accountForTables(ctx, db); err != nil {
+		return left, err
+	}
+	if err := shrink(ctx, db, left.collections); err != nil {
+		return left, err
+	}
+	collections, err := chromadb.Positions(ctx, db)
+	left.files = foreignFiles(db.Folder(), collections)
+	return left, err
+}
+
+// RunEmpty erases a volume that has no database.
+func (e Erasure) RunEmpty(folder string) *v1alpha1.CompactResult {
+	return e.finish(folder, remains{files: foreignFiles(folder, nil)}, nil)
+}
+
+// finish an erasure that has left something, or has failed.
+func (e Erasure) finish(folder string, left remains, err error) *v1alpha1.CompactResult {
 	folders := repair.AsideFolders(folder)
 	unseen := slices.ContainsFunc(folders, func(name string) bool { return !slices.Contains(e.Seen, name) })
 	for _, name := range slices.Backward(folders) { // A later start finds the remaining ones only without a gap in their numbers.
@@ -106,20 +115,17 @@ func (e Erasure) Finish(folder string, left []chromadb.Collection, err error) *v
 	folders = repair.AsideFolders(folder)
 	result := e.Result(v1alpha1.CompactErased, "")
 	result.Folders = int64(len(folders))
+	sentences := left.sentences()
+	if e.RemoveFolders && unseen {
+		sentences = slices.Insert(sentences, 0, "No folder was removed, because the agent set another index aside during this start.")
+	}
 	switch {
 	case errors.Is(err, syscall.ENOSPC), sqlite.IsFull(err):
 		result.State, result.Message = v1alpha1.CompactFailed, "The volume became full. Enlarge it, and try again."
 	case err != nil:
 		result.State, result.Message = v1alpha1.CompactFailed, err.Error()
-	case len(left) > 0:
-		result.State, result.Message = v1alpha1.CompactIncomplete, "These collections can still have deleted data. They need a repair, or had an unfinished write:"
-		for _, c := range left {
-			result.Message += fmt.Sprintf(" %q", c.Name)
-		}
-	case e.RemoveFolders && unseen:
-		result.State, result.Message = v1alpha1.CompactIncomplete, "No folder was removed, because the agent set another index aside during this start."
-	case len(folders) > 0:
-		result.State = v1alpha1.CompactIncomplete
+	case len(sentences) > 0, len(folders) > 0:
+		result.State, result.Message = v1alpha1.CompactIncomplete, strings.Join(sentences, " ")
 	}
 	return result
 }
@@ -164,6 +170,9 @@ func eraseRecords(ctx context.Context, db *sqlite.Stopped, host state.Host, keep
 
 // eraseCollection gives a collection a new index with all writes, and then needs no old entries of its log.
 func eraseCollection(ctx context.Context, db *sqlite.Stopped, k *log.Compactor, collection chromadb.Collection, host state.Host, keepsLog bool) (erased bool, err error) {
+	if len(foreignInIndex(chromadb.IndexFolder(db, &collection))) > 0 {
+		return false, nil // A new index replaces the whole folder.
+	}
 	c, err := repair.CheckCollection(ctx, db, collection)
 	if err != nil {
 		return false, err

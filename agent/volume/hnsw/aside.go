@@ -79,12 +79,15 @@ func Block(folder string) error {
 	return nil
 }
 
+// IsFile says whether an index has a file with this name.
+func IsFile(name string) bool { return slices.Contains(files(), name) }
+
 // LastWritten returns when an index was written, and false for anything but a folder with only files of an index.
 func LastWritten(folder string) (last time.Time, isIndex bool) {
 	entries, err := os.ReadDir(folder)
 	for _, entry := range entries {
 		info, err := entry.Info()
-		if err != nil || !slices.Contains(files(), entry.Name()) {
+		if err != nil || !IsFile(entry.Name()) {
 			return last, false
 		}
 		if info.ModTime().After(last) {
