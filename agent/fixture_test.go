@@ -36,6 +36,8 @@ type fixture struct {
 	collection     string
 	// password file of the agent. Kubernetes mounts it from the Secret.
 	password string
+	// stop the server and the agent. Otherwise they end with the test.
+	stop func()
 }
 
 func start(t testing.TB, records int) fixture {
@@ -44,9 +46,7 @@ func start(t testing.TB, records int) fixture {
 	f := fixture{TB: t, backups: server.FreeAddress(t), store: startStore(t), folder: t.TempDir(), password: filepath.Join(t.TempDir(), "password")}
 	f.knows(password)
 	f.store.create("demo")
-	prepare(t, f.folder, version)
-	url, _ := watch(t, f.folder, "--password="+f.password, "--backups="+f.backups) // It ends with the context of the test.
-	f.agent, f.chroma = url, client.New(server.Start(t, server.Require(t, version), server.Options{Volume: f.folder}).URL)
+	f = f.serve()
 	collection, err := f.chroma.CreateCollection(t.Context(), client.Collection{Name: "documents"})
 	if err != nil {
 		t.Fatal(err)
@@ -54,6 +54,20 @@ func start(t testing.TB, records int) fixture {
 	f.collection = collection.ID
 	for first := 0; first < records; first += 500 {
 		add(t, f.chroma, f.collection, first, 500)
+	}
+	return f
+}
+
+// serve the volume as a Pod does.
+func (f fixture) serve() fixture {
+	f.Helper()
+	prepare(f.TB, f.folder, version)
+	url, stop := watch(f.TB, f.folder, "--password="+f.password, "--backups="+f.backups)
+	running := server.Start(f.TB, server.Require(f.TB, version), server.Options{Volume: f.folder})
+	f.agent, f.chroma = url, client.New(running.URL)
+	f.stop = func() {
+		server.StopClean(f.TB, running)
+		stop()
 	}
 	return f
 }

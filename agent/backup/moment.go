@@ -54,7 +54,24 @@ func ChooseAt(all []Snapshot, choice Choice, at time.Time, examined Examined) (S
 		message += fmt.Sprintf(" The backups from %.8s on were not downloaded, because %d earlier ones begin too late. To try one, name its ID.",
 			s.skipped[0].ID, mostTooLate)
 	}
-	return Snapshot{}, fmt.Errorf("%w: %s", ErrNoChoice, message)
+	return Snapshot{}, fmt.Errorf("%w: %s%s", ErrNoChoice, message, s.offerWhole())
+}
+
+// offerWhole names a snapshot without a history that is nearer than the times that work. It prefers one from before the time, which cannot
+// have the mistake that the user wants to undo.
+func (s sorted) offerWhole() string {
+	var best Snapshot
+	for _, one := range s.withoutHistory {
+		inGap := one.Time.After(s.gap.Before) && (s.gap.After.IsZero() || one.Time.Before(s.gap.After))
+		if inGap && (best.ID == "" || !one.Time.After(s.gap.At)) {
+			best = one
+		}
+	}
+	if best.ID == "" {
+		return ""
+	}
+	return fmt.Sprintf(" The backup %.8[1]s has no history, so it restores only its own time, %[2]s: kubectl chroma restore %.8[1]s --of %[3]s --as NAME",
+		best.ID, coverage.Text(best.Time), best.Of())
 }
 
 // sorted snapshots, by what they mean for one time. Each list begins with the earliest.
@@ -63,7 +80,9 @@ type sorted struct {
 	candidates, covering []Snapshot
 	// The times of these are unknown. They are from before the time, or not worth a download.
 	earlier, skipped []Snapshot
-	gap              coverage.Gap
+	// withoutHistory cover no time, for example after another program has changed the log.
+	withoutHistory []Snapshot
+	gap            coverage.Gap
 }
 
 func sortOut(found []Snapshot, at time.Time, examined Examined) sorted {
@@ -72,9 +91,11 @@ func sortOut(found []Snapshot, at time.Time, examined Examined) sorted {
 		switch span, known := examined.span(one); {
 		case known && !span.Empty() && span.Covers(at):
 			s.candidates, s.covering = append(s.candidates, one), append(s.covering, one)
+		case known && span.Empty():
+			s.withoutHistory = append(s.withoutHistory, one)
 		case known:
 			s.gap = s.gap.With(span.From, span.To)
-			if _, downloaded := examined[one.ID]; downloaded && !span.Empty() && span.From.After(at) {
+			if _, downloaded := examined[one.ID]; downloaded && span.From.After(at) {
 				tooLate[one.uid()]++
 			}
 		case !one.Time.After(at):

@@ -39,6 +39,10 @@ func TestChooseAt(t *testing.T) {
 	several := func(ids string) string {
 		return "several Chromas with the name apps/demo use this repository, so name the ID of a snapshot. For 2026-12-18T10:00:00Z, try " + ids
 	}
+	whole := func(id, at string) string {
+		return " The backup " + id + " has no history, so it restores only its own time, 2026-12-18T" + at + ":01:00Z: " +
+			"kubectl chroma restore " + id + " --of apps/demo --as NAME"
+	}
 	cases := map[string]struct {
 		all      []Snapshot
 		id       string
@@ -72,13 +76,26 @@ func TestChooseAt(t *testing.T) {
 			all:      []Snapshot{older("a", "1", 7), older("b", "1", 9), older("c", "1", 13)},
 			examined: Examined{"b": hours(1, 8), "c": hours(12, 13)}, want: nearest("08", "12"),
 		},
-		"NoHistory":         {all: []Snapshot{older("a", "1", 11)}, examined: Examined{"a": {}}, want: refused + ", and no other time is known to work."},
+		"NoHistory":         {all: []Snapshot{older("a", "1", 11)}, examined: Examined{"a": {}}, want: refused + ", and no other time is known to work." + whole("a", "11")},
 		"DownloadBeatsTags": {all: []Snapshot{covering("a", "1", 1, 11), covering("b", "1", 1, 12)}, examined: Examined{"a": {}}, want: "b"},
 		"FewDownloads": {
 			all:      []Snapshot{older("a", "1", 12), older("b", "1", 13), older("c", "1", 14), older("d", "1", 15)},
 			examined: Examined{"a": hours(11, 12), "b": hours(11, 13), "c": hours(11, 14)},
 			want: refused + ". The nearest time that works is 2026-12-18T11:00:00Z, which is later. " +
 				"The backups from d on were not downloaded, because 3 earlier ones begin too late. To try one, name its ID.",
+		},
+
+		"NoHistoryAfterOthers": {
+			all: []Snapshot{covering("a", "1", 1, 5), older("b", "1", 11), older("c", "1", 12)}, examined: Examined{"b": {}, "c": {}},
+			want: refused + ". The nearest time that works is 2026-12-18T05:00:00Z, which is earlier." + whole("b", "11"),
+		},
+		"NoHistoryBeforeTime": {
+			all: []Snapshot{older("a", "1", 8), older("b", "1", 9), older("c", "1", 11)}, examined: Examined{"a": {}, "b": {}, "c": {}},
+			want: refused + ", and no other time is known to work." + whole("b", "09"),
+		},
+		"NoHistoryAndFurther": {
+			all: []Snapshot{older("a", "1", 5), covering("b", "1", 6, 9), covering("c", "1", 11, 12), older("d", "1", 13)}, examined: Examined{"a": {}, "d": {}},
+			want: nearest("09", "11"),
 		},
 
 		"Predecessor":    {all: []Snapshot{covering("a", "1", 1, 11), covering("b", "2", 12, 13)}, want: "a"},
