@@ -42,6 +42,7 @@ func TestRestoreSplitsNoRequest(t *testing.T) {
 		"DeletionAfterOneChunk":  {deleted, all + chunk, 0, 1, all},
 		"DeletionAfterTwoChunks": {deleted, all + 2*chunk, 0, 1, all},
 		"DeletionsWithPause":     {deleted, all + chunk, 0, 60, all - chunk},
+		"DeletionAfterLargeOne":  {deleted, all + chunk + 1000, 0, 1, all - chunk - 1000},
 		"SmallDeletions":         {deleted, all + 1000, 0, 1, all - 1000},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -52,7 +53,7 @@ func TestRestoreSplitsNoRequest(t *testing.T) {
 			must(t, err)
 			must(t, db.Exec(t.Context(), `UPDATE embeddings_queue SET created_at = datetime(?1 + (seq_id > ?2) * ?3, 'unixepoch')`, at, tc.cut, tc.later))
 			must(t, db.Exec(t.Context(), `UPDATE embeddings SET created_at = datetime(?1 + (seq_id > ?2) * ?3, 'unixepoch')`, at, tc.created, tc.later))
-			must(t, db.Exec(t.Context(), `UPDATE function_chroma_history SET since = 1; DELETE FROM function_chroma_collections`))
+			must(t, db.Exec(t.Context(), `UPDATE function_chroma_history SET since = 1; DELETE FROM function_chroma_collections; DELETE FROM function_chroma_edits`))
 			must(t, db.Close())
 			_, err = Rewind(t.Context(), restored.folder, Moment{At: time.Unix(at, 0)})
 			must(t, err)

@@ -21,6 +21,21 @@ const (
 // The log does not name requests, and clients send bulk loads in requests of exactly one chunk. So a chunk of writes goes only if the tables
 // prove that the server applied it later. A deletion leaves no such proof. In doubt, its records stay.
 func beforeRequest(ctx context.Context, db sqlite.Reader, kept, at int64) (int64, error) {
+	start, err := beforeChunks(ctx, db, kept, at)
+	if err != nil || start == kept {
+		return kept, err
+	}
+	// If the deletions of that second begin earlier, they do not end with a whole chunk. The cut was between two requests then.
+	within, err := db.Number(ctx, `SELECT count(*) FROM embeddings_queue a JOIN embeddings_queue b USING (topic, operation, created_at)
+		WHERE a.seq_id = ?1 AND b.seq_id = ?1 + 1 AND operation = ?2`, start, chromadb.OpDelete)
+	if within > 0 {
+		return kept, err
+	}
+	return start, err
+}
+
+// beforeChunks moves a cut back for as long as the chunk before it seems to be continued after it.
+func beforeChunks(ctx context.Context, db sqlite.Reader, kept, at int64) (int64, error) {
 	for ; ; kept -= chunk {
 		continued, err := db.Number(ctx, `
 			WITH next AS (SELECT topic, operation, unixepoch(created_at) AS written, substr(topic, -36) AS collection FROM embeddings_queue WHERE seq_id = ?1 + 1),
