@@ -22,10 +22,10 @@ func noticeEdits(ctx context.Context, db sqlite.Reader, s *state.State) (chromad
 // watchEdits after the agent's last write before a start. Edits stay noted until the history has begun again.
 func watchEdits(ctx context.Context, db sqlite.Writer, before chromadb.Edits, next state.State) error {
 	switch {
-	case next.Log.HasHistory():
-		return chromadb.WatchEdits(ctx, db)
-	case before.Any() && next.KeepLog:
+	case before.Any() && next.KeepLog && !next.Log.HasHistory():
 		return nil
+	case next.Log.HasVectors():
+		return chromadb.WatchEdits(ctx, db)
 	}
 	return chromadb.IgnoreEdits(ctx, db)
 }
@@ -34,7 +34,9 @@ func watchEdits(ctx context.Context, db sqlite.Writer, before chromadb.Edits, ne
 func followEdits(ctx context.Context, db *sqlite.Running, s *state.State, disk filesystem.Space) (changed bool, err error) {
 	kept := s.Log.HasVectors()
 	edits, err := noticeEdits(ctx, db, s)
-	if err == nil && !edits.Watched && s.Log.HasHistory() {
+	if err == nil && edits.Blocking {
+		err = db.Write(ctx, briefly(), func(db sqlite.Writer) error { return chromadb.UnblockLog(ctx, db) })
+	} else if err == nil && !edits.Watched && s.Log.HasVectors() {
 		err = db.Write(ctx, briefly(), func(db sqlite.Writer) error { return chromadb.WatchEdits(ctx, db) })
 	}
 	if changed = s.ReportLog(disk); changed && kept {
@@ -45,7 +47,7 @@ func followEdits(ctx context.Context, db *sqlite.Running, s *state.State, disk f
 
 // restores says whether the log of a copy restores all records of a collection.
 func restores(ctx context.Context, db sqlite.Reader, c *repair.Check, edits chromadb.Edits) (bool, error) {
-	highest, edited := edits.Highest[c.ID]
+	highest, edited := edits.Of(c.ID)
 	if !edited || !c.Rebuildable() {
 		return c.Rebuildable(), nil
 	}

@@ -90,3 +90,24 @@ func TestSecondErasureLeavesNoWords(t *testing.T) {
 		t.Errorf("want the name of the user's table, got %+v", got)
 	}
 }
+
+// An agent that does not know the table of edits names it as foreign, so users can drop it.
+func TestWritesWorkAfterTableOfEditsIsDropped(t *testing.T) {
+	t.Parallel()
+	for name, mend := range map[string]func(*nightly){
+		"Watch":   func(n *nightly) { must(n.t, Keep(n.t.Context(), n.folder)) },
+		"Prepare": func(n *nightly) { n.restart(options()) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			n := startNightly(t, t.TempDir(), 2)
+			n.write(1)
+			n.number(`DROP TABLE function_chroma_edits`)
+			mend(n)
+			n.write(1)
+			if got := n.restart(options()); got.State != v1alpha1.VolumeIntact {
+				t.Errorf("want Intact, got %+v", got)
+			}
+		})
+	}
+}

@@ -155,11 +155,11 @@ func switchLog(ctx context.Context, db sqlite.Writer, keep bool) (complete bool,
 	if err != nil {
 		return false, err
 	}
-	err = indexShortLog(ctx, db)
-	if err == nil && indexes == 0 {
-		err = errors.Join(chromadb.ContinueHistory(ctx, db), chromadb.WatchEdits(ctx, db))
+	edits, err := chromadb.ReadEdits(ctx, db) // A reset of the server drops the triggers, so only notes count.
+	if err := errors.Join(err, indexShortLog(ctx, db)); err != nil || indexes > 0 || len(edits.Highest) > 0 {
+		return false, err
 	}
-	return indexes == 0, err
+	return true, errors.Join(chromadb.ContinueHistory(ctx, db), chromadb.WatchEdits(ctx, db))
 }
 
 // preventReuseBesideServer, if the server has created its tables since its start, or has reset or rebuilt them.

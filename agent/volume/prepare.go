@@ -88,7 +88,7 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 	if err != nil {
 		return v1alpha1.VolumeStatus{}, err
 	}
-	defer func() { _ = v.Close() }() // An erasure replaces the connection.
+	defer v.Close()
 	ctx = report.WithProgress(ctx, options.Progress)
 	starts, err := chromadb.Starts(ctx, v)
 	if err != nil {
@@ -231,6 +231,11 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 		return nil, err
 	}
 	found := &repair.Report{Log: before.Log, MayCompact: options.KeepLog && chromadb.KnownChroma(options.Wanted), SuspectVectors: before.SuspectVectors}
+	if edits.Any() { // Nothing may merge, or add to, a log that has wrong entries or has lost its last number.
+		if err := repair.Edited(ctx, db, edits, found); err != nil {
+			return nil, err
+		}
+	}
 	if disk.Full() {
 		repair.MakeRoom(ctx, db, found)
 		if disk, err = sqlite.Space(ctx, db); err != nil {
@@ -245,10 +250,7 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 	if found.WithoutWAL, err = db.SetJournal(ctx, disk.Local); err != nil {
 		return nil, err
 	}
-	if err := prepareLog(ctx, db, edits, found); err != nil {
-		return nil, err
-	}
-	found.Unblocked, err = removeObstacles(ctx, db)
+	err = prepareLog(ctx, db, edits, found)
 	collections, failed := chromadb.Collections(ctx, db)
 	if err := errors.Join(err, failed); err != nil {
 		return nil, err
@@ -273,7 +275,7 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 }
 
 // noticeLosses of entries since the last start, through the server or through other programs.
-func noticeLosses(ctx context.Context, db sqlite.Reader, before *state.State) (chromadb.Edits, error) {
+func noticeLosses(ctx context.Context, db sqlite.Writer, before *state.State) (chromadb.Edits, error) {
 	kept, err := chromadb.KeepsLog(ctx, db)
 	if !kept && (err == nil || errors.Is(err, chromadb.ErrEmpty)) {
 		err = before.Announce(db.Folder(), state.EntriesLost)
@@ -281,21 +283,29 @@ func noticeLosses(ctx context.Context, db sqlite.Reader, before *state.State) (c
 	if err != nil {
 		return chromadb.Edits{}, err
 	}
-	return noticeEdits(ctx, db, before)
+	edits, err := noticeEdits(ctx, db, before)
+	if err == nil && edits.Blocking {
+		err = chromadb.UnblockLog(ctx, db)
+	}
+	return edits, err
 }
 
 // prepareLog for the check.
-func prepareLog(ctx context.Context, db *sqlite.Stopped, edits chromadb.Edits, found *repair.Report) error {
+func prepareLog(ctx context.Context, db *sqlite.Stopped, edits chromadb.Edits, found *repair.Report) (err error) {
 	switch {
 	case found.Kept:
-		if err := chromadb.KeepLog(ctx, db, true); err != nil || !edits.Any() {
-			return err
-		}
-		return repair.Edited(ctx, db, edits, found)
+		err = chromadb.KeepLog(ctx, db, true)
 	case !found.Full:
-		return chromadb.IndexLog(ctx, db) // Otherwise the check reads the whole log for each collection.
+		err = chromadb.IndexLog(ctx, db) // Otherwise the check reads the whole log for each collection.
 	}
-	return nil
+	if err == nil {
+		found.Unblocked, err = removeObstacles(ctx, db)
+	}
+	if err != nil || !edits.Watched || edits.Any() {
+		return err
+	}
+	// The check can take long. If it is interrupted, the next start must not take the agent's writes for edits.
+	return chromadb.ForgetEdits(ctx, db)
 }
 
 // sizesFit is the quick check: the server has written all files of each index, and they have the sizes that their header says.

@@ -2,6 +2,7 @@ package chromadb
 
 import (
 	"context"
+	"math"
 	"strings"
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
@@ -13,12 +14,20 @@ const markEdit = ` BEGIN
 	ON CONFLICT (topic) DO UPDATE SET highest = excluded.highest WHERE highest < excluded.highest;
 END;`
 
+const (
+	createEdits = `
+CREATE TABLE IF NOT EXISTS function_chroma_edits (topic TEXT PRIMARY KEY, highest INTEGER) WITHOUT ROWID;`
+	dropEditTriggers = `
+DROP TRIGGER IF EXISTS function_chroma_entry_removed;
+DROP TRIGGER IF EXISTS function_chroma_entry_changed;
+DROP TRIGGER IF EXISTS function_chroma_entry_inserted;`
+)
+
 // editsSchema notes each change of the log other than a new last entry, whichever program makes it. The table has the highest changed entry
 // of each collection. The agent removes the notes of its own changes.
 func editsSchema() string {
 	before, after := strings.ReplaceAll(markEdit, "entry.", "old."), strings.ReplaceAll(markEdit, "entry.", "new.")
-	return `
-CREATE TABLE IF NOT EXISTS function_chroma_edits (topic TEXT PRIMARY KEY, highest INTEGER) WITHOUT ROWID;
+	return createEdits + `
 CREATE TRIGGER IF NOT EXISTS function_chroma_entry_removed AFTER DELETE ON embeddings_queue` + before + `
 CREATE TRIGGER IF NOT EXISTS function_chroma_entry_changed AFTER UPDATE ON embeddings_queue` + before + `
 CREATE TRIGGER IF NOT EXISTS function_chroma_entry_inserted AFTER INSERT ON embeddings_queue
@@ -31,6 +40,8 @@ type Edits struct {
 	Watched bool
 	// Interrupted says that a program has dropped a trigger, so any entry can have changed.
 	Interrupted bool
+	// Blocking says that a program has dropped the table, but not its triggers. Each write to the log then fails.
+	Blocking bool
 	// Highest changed entry, by the ID of its collection. Chroma itself deletes the entries of a deleted collection, so they do not count.
 	Highest map[string]int64
 }
@@ -38,10 +49,23 @@ type Edits struct {
 // Any says whether the log can differ from what Chroma and the agent have written.
 func (e Edits) Any() bool { return e.Interrupted || len(e.Highest) > 0 }
 
+// Of returns the highest entry of a collection that can have changed.
+func (e Edits) Of(collection string) (highest int64, edited bool) {
+	if e.Interrupted {
+		return math.MaxInt64, true
+	}
+	highest, edited = e.Highest[collection]
+	return highest, edited
+}
+
 // ReadEdits since the last call of WatchEdits.
 func ReadEdits(ctx context.Context, db sqlite.Reader) (found Edits, err error) {
-	if found.Watched, err = db.Has(ctx, "function_chroma_edits", "topic"); err != nil || !found.Watched {
+	if found.Watched, err = db.Has(ctx, "function_chroma_edits", "topic"); err != nil {
 		return found, err
+	}
+	if !found.Watched {
+		triggers, err := db.Number(ctx, `SELECT count(*) FROM sqlite_schema WHERE type = 'trigger' AND name GLOB 'function_chroma_entry_*'`)
+		return Edits{Watched: triggers > 0, Interrupted: triggers > 0, Blocking: triggers > 0}, err
 	}
 	complete, err := HasSchema(ctx, db, editsSchema())
 	if err != nil {
@@ -88,8 +112,10 @@ func IgnoreEdits(ctx context.Context, db sqlite.Writer) error {
 	if edits, err := ReadEdits(ctx, db); err != nil || !edits.Watched {
 		return err
 	}
-	return db.Transaction(ctx, func() error {
-		return db.Exec(ctx, `DROP TRIGGER IF EXISTS function_chroma_entry_removed; DROP TRIGGER IF EXISTS function_chroma_entry_changed;
-			DROP TRIGGER IF EXISTS function_chroma_entry_inserted; DROP TABLE function_chroma_edits`)
-	})
+	return db.Transaction(ctx, func() error { return db.Exec(ctx, dropEditTriggers+`DROP TABLE IF EXISTS function_chroma_edits`) })
+}
+
+// UnblockLog whose edits are Blocking. They stay Interrupted.
+func UnblockLog(ctx context.Context, db sqlite.Writer) error {
+	return db.Transaction(ctx, func() error { return db.Exec(ctx, dropEditTriggers+createEdits) })
 }

@@ -54,8 +54,8 @@ func Edited(ctx context.Context, db *sqlite.Stopped, edits chromadb.Edits, found
 		last = max(last, collections[i].Applied, collections[i].Indexed)
 	}
 	for _, collection := range collections {
-		highest, edited := edits.Highest[collection.ID]
-		if !edited && !edits.Interrupted {
+		highest, edited := edits.Of(collection.ID)
+		if !edited {
 			continue
 		}
 		if err := errors.Join(endLog(ctx, db, &collection, last), correct(ctx, db, collection, highest, found)); err != nil {
