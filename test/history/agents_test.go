@@ -16,6 +16,9 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/releases"
 	"github.com/function-chroma/function-chroma/test/skip"
@@ -149,11 +152,32 @@ func (h *history) wantIntactForEarlierAgents(folder string) {
 		h.t.Run(release, func(t *testing.T) {
 			skip.Slow(t) // It compiles the release.
 			back := history{t: t, version: h.version}
-			if status := back.prepareWithAgentOf(release, back.copyOf(folder), "other"); status.State != v1alpha1.VolumeIntact || status.Message != "" {
+			status := back.prepareWithAgentOf(release, back.copyOf(folder), "other")
+			if release == firstRelease && status.State == v1alpha1.VolumeIndexRebuilt && back.firstAgentMisjudges(back.copyOf(folder), status.Collections) {
+				status.State = v1alpha1.VolumeIntact
+			}
+			if status.State != v1alpha1.VolumeIntact || status.Message != "" {
 				t.Errorf("want an intact volume, got %+v", status)
 			}
 		})
 	}
+}
+
+// firstAgentMisjudges says whether the first agent takes all these collections for damaged, whichever agent ran before it. It misses the
+// index of a restored collection without records, and expects normalized vectors after Chroma has forgotten the space cosine of 0.x.
+func (h *history) firstAgentMisjudges(folder string, names []string) bool {
+	db, err := chromadb.Open(h.t.Context(), folder, sqlite.Alone)
+	must(h.t, err)
+	defer db.Close()
+	inspection, err := volume.Inspect(h.t.Context(), db)
+	must(h.t, err)
+	misjudged := map[string]bool{}
+	for _, c := range inspection.Collections {
+		if c.Records == 0 && c.Indexed > 0 && c.Index == repair.IndexNone || c.WasCosine && !c.Cosine() {
+			misjudged[c.Name] = true
+		}
+	}
+	return len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool { return !misjudged[name] })
 }
 
 // asOfFirstAgent makes an unpacked backup what the first agent exported: the same pages, and of the state only the version record.

@@ -96,6 +96,7 @@ func (s *served) searchVectors(p place, chroma *client.Client, collection client
 		return nil
 	}
 	space, queries := spaceOf(s.t, collection), queriesOf(*collection.Dimension)[:20]
+	kept := s.keptSpace(collection.ID, space)
 	near, err := chroma.Query(s.t.Context(), collection.ID, client.Query{Embeddings: queries, Results: neighbours, Include: []string{"distances"}})
 	if err != nil {
 		return err
@@ -109,12 +110,12 @@ func (s *served) searchVectors(p place, chroma *client.Client, collection client
 			if space != "l2" {
 				want++
 			}
-			if got := float64(*near.Distances[i][k]); math.Abs(want-got) > 1e-3*(1+math.Abs(want)) {
+			if got := float64(*near.Distances[i][k]); kept && math.Abs(want-got) > 1e-3*(1+math.Abs(want)) {
 				return fmt.Errorf("the distance of %q in %s: want %v, got %v", id, space, want, got)
 			}
 		}
 	}
-	if got := recall(space, vectors, queries, near.IDs); len(vectors) > 0 && !s.created[p] && got < leastRecall {
+	if got := recall(space, vectors, queries, near.IDs); kept && len(vectors) > 0 && !s.created[p] && got < leastRecall {
 		return fmt.Errorf("the recall of %d records in %s is only %.2f", len(vectors), space, got)
 	}
 	return nil

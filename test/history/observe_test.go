@@ -37,6 +37,20 @@ type served struct {
 	crashes int
 	// created collections are younger than this server. It has built their indexes alone, so their recall says nothing about the agent.
 	created map[place]bool
+	// spaces of the collections by their IDs, when this server first searched them.
+	spaces map[string]string
+}
+
+// keptSpace says whether a collection still has the space with which the server has loaded its index. If a client changes a setting of a
+// collection of 0.x, Chroma forgets the space, but uses the loaded index until its next start. The distances then belong to no space.
+func (s *served) keptSpace(id, space string) bool {
+	if s.spaces == nil {
+		s.spaces = map[string]string{}
+	}
+	if _, seen := s.spaces[id]; !seen {
+		s.spaces[id] = space
+	}
+	return s.spaces[id] == space
 }
 
 func (s *served) client() *client.Client {
