@@ -23,7 +23,15 @@ type Result struct {
 }
 
 // Message for the termination log, of at most 2 KB. The kubelet shares 12 KB among all containers of a Pod.
-func (r Result) Message() string { return r.text(400) }
+func (r Result) Message() string { return r.text(r.room()) }
+
+// room for a list, so that all lists fit into the message.
+func (r Result) room() int {
+	if len(r.Rewound.Revived)+len(r.Rewound.Lost) > 0 {
+		return 240
+	}
+	return 400
+}
 
 // Details has all lists whole, and why a backup could not be searched.
 func (r Result) Details() string {
@@ -44,10 +52,7 @@ func (r Result) text(room int) string {
 		lines = append(lines, fmt.Sprintf("Warning: the clock of the node has jumped, so check the data. "+
 			"The restore ends before the first write with a later time. Writes whose time contradicts this order: %d.", r.Rewound.Misplaced))
 	}
-	var leftOut, lacks, unsearched []string
-	for i := range r.Rewound.LeftOut {
-		leftOut = append(leftOut, nameOf(&r.Rewound.LeftOut[i]))
-	}
+	var lacks, unsearched []string
 	for i := range r.Lacking {
 		lacks = append(lacks, fmt.Sprintf("%s in the backup %.8s", nameOf(&r.Lacking[i].Collection), r.Lacking[i].Snapshot))
 	}
@@ -59,10 +64,19 @@ func (r Result) text(room int) string {
 			lines = append(lines, title+": "+list(items, room)+".")
 		}
 	}
-	add("Collections left out, because they were created later", leftOut, room-room/4)
+	add("Deleted collections that came back", namesOf(r.Rewound.Revived), room/2)
+	add("Deleted collections whose history this backup lacks", namesOf(r.Rewound.Lost), room/4)
+	add("Collections left out, because they were created later", namesOf(r.Rewound.LeftOut), room-room/4)
 	add("Deleted collections that only earlier backups have", lacks, room+room/2)
 	add("Earlier backups that were not searched for deleted collections", unsearched, room/4)
 	return strings.Join(lines, "\n")
+}
+
+func namesOf(all []chromadb.Collection) (names []string) {
+	for i := range all {
+		names = append(names, nameOf(&all[i]))
+	}
+	return names
 }
 
 // nameOf a collection, with its tenant and database unless they are the defaults.

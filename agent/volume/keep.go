@@ -60,7 +60,7 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 		return err
 	}
 	if unknown == nil && !next.Migration.Pending {
-		err = errors.Join(preventReuseBesideServer(ctx, v, next), indexAfterMigration(ctx, v, before))
+		err = errors.Join(preventReuseBesideServer(ctx, v, next), indexAfterMigration(ctx, v, before), followDeleted(ctx, v, next, compacted.expired))
 	}
 	if next.Doubt = doubt(ctx, v, next, unknown); !changed && next.Doubt == before.Doubt {
 		return err

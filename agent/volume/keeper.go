@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/deleted"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
@@ -68,6 +69,8 @@ type round struct {
 	failure error
 	// answered says that the server has answered since its migrations.
 	answered bool
+	// expired is the last second whose deleted collections are older than the history.
+	expired int64
 }
 
 // note a round in the state, and say whether it has changed.
@@ -99,6 +102,9 @@ func (k *Keeper) Keep(ctx context.Context) (wait time.Duration, err error) {
 		wait = min(max(untilWritten, 2*time.Since(began)), untilChanged)
 	} else {
 		err = k.Close()
+	}
+	if k.History >= 0 {
+		result.expired = time.Now().Add(-k.History).Unix()
 	}
 	result.answered = s.Migration.Pending && k.Answers != nil && k.Answers(ctx)
 	if s.Migration.Pending && !result.answered { // Clients can write as soon as the server answers, so the triggers must follow quickly.
@@ -255,6 +261,10 @@ func (k *Keeper) merge(ctx context.Context, now time.Time, disk filesystem.Space
 	}
 	result.regained = before.Unix() <= old.Cutoff
 	if disk, err = sqlite.Space(ctx, k.compactor); err != nil || result.unfinished || !disk.Short() {
+		return result, err
+	}
+	// Deleted collections give way first.
+	if next, err := deleted.Next(ctx, k.compactor, deleted.Limit{NeedsSpace: true}); err != nil || next.ID != "" {
 		return result, err
 	}
 	exhausted, err := k.compactor.Shorten(ctx, collections, now, goOn)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/deleted"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
@@ -226,6 +227,7 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 	if err != nil {
 		return nil, err
 	}
+	_ = deleted.MakeRoom(ctx, db) // After a failure, the agent beside the server tries again, and logs the error.
 	disk, err := sqlite.Space(ctx, db)
 	if err != nil {
 		return nil, err

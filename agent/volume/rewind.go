@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/deleted"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
@@ -48,10 +49,14 @@ func Rewind(ctx context.Context, folder string, to Moment) (done log.Rewound, er
 	if !done.Covered.Covers(to.At) {
 		return done, log.NotCoveredError{Covered: done.Covered}
 	}
+	gone, err := deleted.After(ctx, v, to.At.Unix())
+	if err != nil {
+		return done, err
+	}
 	if err := chromadb.IgnoreEdits(ctx, v); err != nil { // Prepare adds the triggers again.
 		return done, err
 	}
-	err = v.Transaction(ctx, func() error { return log.Rewind(ctx, v, collections, to.At.Unix(), &done) })
+	err = v.Transaction(ctx, func() error { return log.Rewind(ctx, v, gone, to.At.Unix(), &done) })
 	return done, err
 }
 

@@ -64,7 +64,7 @@ func ReadEdits(ctx context.Context, db sqlite.Reader) (found Edits, err error) {
 		return found, err
 	}
 	if !found.Watched {
-		triggers, err := db.Number(ctx, `SELECT count(*) FROM sqlite_schema WHERE type = 'trigger' AND name GLOB 'function_chroma_entry_*'`)
+		triggers, err := db.Number(ctx, `SELECT count(*) FROM sqlite_schema WHERE type = 'trigger' AND instr(sql, 'function_chroma_edits')`)
 		return Edits{Watched: triggers > 0, Interrupted: triggers > 0, Blocking: triggers > 0}, err
 	}
 	complete, err := HasSchema(ctx, db, editsSchema())
@@ -93,7 +93,12 @@ func WatchEdits(ctx context.Context, db sqlite.Writer) error {
 	} else if edits.Watched && !edits.Interrupted {
 		return ForgetEdits(ctx, db)
 	}
-	return db.Transaction(ctx, func() error { return db.Exec(ctx, editsSchema()+`DELETE FROM function_chroma_edits`) })
+	return db.Transaction(ctx, func() error {
+		if err := db.Exec(ctx, editsSchema()+`DELETE FROM function_chroma_edits`); err != nil {
+			return err
+		}
+		return KeepDeleted(ctx, db)
+	})
 }
 
 // HasEdits is the quick form of ReadEdits, for a database that is known to have the triggers.
@@ -112,7 +117,12 @@ func IgnoreEdits(ctx context.Context, db sqlite.Writer) error {
 	if edits, err := ReadEdits(ctx, db); err != nil || !edits.Watched {
 		return err
 	}
-	return db.Transaction(ctx, func() error { return db.Exec(ctx, dropEditTriggers+`DROP TABLE IF EXISTS function_chroma_edits`) })
+	return db.Transaction(ctx, func() error {
+		if err := releaseDeleted(ctx, db); err != nil { // Its triggers name the table.
+			return err
+		}
+		return db.Exec(ctx, dropEditTriggers+`DROP TABLE IF EXISTS function_chroma_edits`)
+	})
 }
 
 // UnblockLog whose edits are Blocking. They stay Interrupted.

@@ -17,7 +17,7 @@ func cleanTables() []string {
 		"collections", "collection_metadata", "segments", "segment_metadata", "databases", "tenants",
 		"embeddings_queue_config", "migrations", "acquire_write", "maintenance_log", "sqlite_sequence",
 		"function_chroma_history", "function_chroma_collections", "function_chroma_erasures", "function_chroma_leftovers",
-		"function_chroma_edits",
+		"function_chroma_edits", "function_chroma_deleted", "function_chroma_segments", "function_chroma_settings",
 	}
 }
 

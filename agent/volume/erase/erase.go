@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/deleted"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
@@ -162,7 +163,7 @@ func eraseRecords(ctx context.Context, db *sqlite.Stopped, host state.Host, keep
 		return nil, err
 	}
 	report.Advance(ctx, report.StepShrinkDatabase, "", 0, 0)
-	if err := db.Transaction(ctx, func() error { return tables.RemoveOrphans(ctx) }); err != nil {
+	if err := db.Transaction(ctx, func() error { return deleted.Forget(ctx, tables) }); err != nil {
 		return nil, err
 	}
 	return left, chromadb.ReindexDocuments(ctx, db)

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/deleted"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
@@ -22,12 +23,20 @@ type Rewound struct {
 	Records int
 	// Collections that the copy has now, and those that were left out, because they were created later.
 	Collections, LeftOut []chromadb.Collection
+	// Revived are those of the collections that had been deleted. Lost ones were deleted too, but the log lacks their entries.
+	Revived, Lost []chromadb.Collection
 	// Misplaced counts the writes whose time is on the other side of the cut than their position, because a clock has jumped.
 	Misplaced int
 }
 
 // Rewind the log and the tables to the end of a second, in the open transaction.
-func Rewind(ctx context.Context, db sqlite.Writer, collections []chromadb.Collection, at int64, done *Rewound) error {
+// Rewind a copy to the end of a second, with the collections that were deleted after it.
+func Rewind(ctx context.Context, db sqlite.Writer, gone deleted.Found, at int64, done *Rewound) error {
+	collections, err := revive(ctx, db, gone.Kept)
+	if err != nil {
+		return err
+	}
+	done.Lost = gone.Lost
 	// The log is cut before its first later entry, whatever the times of the entries after that one are. An entry that is dated after the
 	// copy stays only if an earlier time follows it. Merged entries cannot be undone.
 	kept, err := db.Number(ctx, `
@@ -57,7 +66,7 @@ func Rewind(ctx context.Context, db sqlite.Writer, collections []chromadb.Collec
 		if err != nil {
 			return err
 		}
-		records, err := rewindCollection(ctx, tables, c, kept)
+		records, err := rewindCollection(ctx, tables, c, kept, indexOf(gone.Kept, c.ID) >= 0)
 		if err != nil {
 			return fmt.Errorf("cannot restore an earlier time of %q: %w", c.Name, err)
 		}
@@ -70,10 +79,10 @@ func Rewind(ctx context.Context, db sqlite.Writer, collections []chromadb.Collec
 			return err
 		}
 	}
-	if len(done.LeftOut) == 0 {
-		return nil
+	if err := nameRevived(ctx, db, gone.Kept, done); err != nil || len(done.LeftOut) == 0 && !gone.Any {
+		return err
 	}
-	return tables.RemoveOrphans(ctx)
+	return deleted.Forget(ctx, tables)
 }
 
 // createdLater says whether a collection was created after a second. If no agent has seen its creation, its first write decides.
@@ -93,9 +102,10 @@ type pastRecord struct {
 	deleted bool
 }
 
-// rewindCollection removes the writes after an entry, and returns the number of their records.
-func rewindCollection(ctx context.Context, t chromadb.Tables, c *chromadb.Collection, kept int64) (int, error) {
-	if newest, err := chromadb.NewestEntry(ctx, t, c); err != nil || newest <= kept {
+// rewindCollection removes the writes after an entry, and returns the number of their records. If the collection was deleted, it writes
+// all records.
+func rewindCollection(ctx context.Context, t chromadb.Tables, c *chromadb.Collection, kept int64, wasDeleted bool) (int, error) {
+	if newest, err := chromadb.NewestEntry(ctx, t, c); err != nil || newest <= kept && !wasDeleted {
 		return 0, err
 	}
 	var records []pastRecord
@@ -108,10 +118,10 @@ func rewindCollection(ctx context.Context, t chromadb.Tables, c *chromadb.Collec
 		if len(r.life) > 0 && r.life[0].Operation == chromadb.OpAdd {
 			additions = append(additions, r.life[0].Number)
 		}
-		if r.deleted && len(r.life) > 0 {
+		if (r.deleted || wasDeleted) && len(r.life) > 0 {
 			revived = min(revived, r.life[len(r.life)-1].Number)
 		}
-		if len(later) > 0 {
+		if len(later) > 0 || wasDeleted {
 			records = append(records, r)
 		}
 		return nil

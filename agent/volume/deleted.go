@@ -1,0 +1,48 @@
+package volume
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/deleted"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+)
+
+// followDeleted collections beside the server: keep new ones, and remove those that were deleted up to a second, or whose space is needed.
+func followDeleted(ctx context.Context, db *sqlite.Running, s state.State, cutoff int64) error {
+	if s.Record.Running().Product != v1alpha1.ProductChroma || s.Prepared == nil || s.Prepared.State == v1alpha1.VolumeDatabaseDamaged {
+		return nil
+	}
+	if s.Log.HasHistory() {
+		missing, err := chromadb.MissingForDeleted(ctx, db)
+		if err == nil && len(missing) > 0 {
+			err = db.Write(ctx, briefly(), func(db sqlite.Writer) error { return chromadb.KeepDeleted(ctx, db) })
+		}
+		if err != nil {
+			return fmt.Errorf("cannot keep deleted collections: %w", err)
+		}
+	}
+	for began := time.Now(); time.Since(began) < longestRound; {
+		disk, err := sqlite.Space(ctx, db)
+		if err != nil {
+			return err
+		}
+		next, err := deleted.Next(ctx, db, deleted.Limit{Cutoff: cutoff, NeedsSpace: disk.Short() || !s.Log.HasHistory()})
+		if err != nil || next.ID == "" {
+			return err
+		}
+		step := time.Now()
+		err = db.Write(ctx, sqlite.Write{Patience: time.Second, Unsynced: true, WithoutReaders: true}, func(db sqlite.Writer) error { return next.Remove(ctx, db) })
+		if sqlite.IsBusy(err) {
+			return nil // The next round continues.
+		} else if err != nil {
+			return fmt.Errorf("cannot remove the log of a deleted collection: %w", err)
+		}
+		time.Sleep(time.Since(step)) // The server gets half of the time.
+	}
+	return nil
+}
