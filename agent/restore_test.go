@@ -65,12 +65,13 @@ func TestRestoreToSecond(t *testing.T) {
 		must(t, err)
 	}
 	create("dropped")
+	create("mistaken")
 	must(t, f.chroma.Add(ctx, f.collection, documents("good", 0, 100)))
 	first := f.mustBackup(t, secret)
-	must(t, f.chroma.Update(ctx, f.collection, documents("better", 0, 10)))
+	must(t, f.chroma.Update(ctx, f.collection, documents("better", 0, 10)), f.chroma.DeleteCollection(ctx, "dropped"))
 	want, at := byID(t, f.chroma, f.collection), endSecond()
 	create("later")
-	must(t, f.chroma.DeleteCollection(ctx, "dropped"), f.chroma.Upsert(ctx, f.collection, documents("bad", 90, 20)),
+	must(t, f.chroma.DeleteCollection(ctx, "mistaken"), f.chroma.Upsert(ctx, f.collection, documents("bad", 90, 20)),
 		f.chroma.Delete(ctx, f.collection, client.Selection{IDs: documents("", 0, 50).IDs}))
 	second := f.mustBackup(t, secret)
 	if second.CoversFrom == nil || second.CoversFrom.After(at) || second.CoversTo.Time.Before(at) {
@@ -93,7 +94,7 @@ func TestRestoreToSecond(t *testing.T) {
 	message, _ := run(t, secret, "restore", "--folder="+restored, "--of=demo", "--at="+at.In(time.FixedZone("", 3600)).Format(time.RFC3339))
 	for _, want := range []string{
 		fmt.Sprintf("as it was at %s, from the snapshot %.8s", coverage.Text(at), second.Snapshot), "went back: 70.", `created later: "later".`,
-		fmt.Sprintf(`earlier backups have: "dropped" in the backup %.8s.`, first.Snapshot),
+		fmt.Sprintf(`earlier backups have: "dropped" in the backup %.8s.`, first.Snapshot), `came back: "mistaken".`,
 	} {
 		if !strings.Contains(message, want) {
 			t.Errorf("want %q, got:\n%s", want, message)
@@ -111,8 +112,8 @@ func TestRestoreToSecond(t *testing.T) {
 	if diff := cmp.Diff(want, byID(t, chroma, f.collection)); diff != "" {
 		t.Errorf("the records: -then, +restored:\n%s", diff)
 	}
-	if all, err := chroma.Collections(ctx); err != nil || len(all) != 1 {
-		t.Errorf("want one collection, got %v: %v", all, err)
+	if all, err := chroma.Collections(ctx); err != nil || len(all) != 2 {
+		t.Errorf("want two collections, got %v: %v", all, err)
 	}
 }
 

@@ -98,5 +98,9 @@ func TestResultFitsTerminationMessage(t *testing.T) {
 		if strings.Count(details, `"t/d/`+c.Name+`"`) != 200 || strings.Count(details, "5e6f7a8b") != 100 || !strings.HasSuffix(details, "9f: no answer") {
 			t.Errorf("want whole lists, got:\n%s", details)
 		}
+		result.Rewound.Revived, result.Rewound.Lost = result.Rewound.LeftOut, result.Rewound.LeftOut
+		if message = result.Message(); len(message) > 2048 || strings.Count(message, "more in the log") != 5 {
+			t.Errorf("want five short lists, got %d bytes:\n%s", len(message), message)
+		}
 	}
 }
