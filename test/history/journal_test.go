@@ -38,7 +38,7 @@ func (j *journal) add(began time.Time, r request) {
 	*j = append(*j, r)
 }
 
-// forget a deleted collection: its history is deleted too.
+// forget a deleted collection.
 func (j *journal) forget(p place) {
 	*j = slices.DeleteFunc(*j, func(r request) bool { return r.place == p })
 }

@@ -139,6 +139,8 @@ type timeline struct {
 	oldIndexes bool
 	// release whose agent prepares the next start in place of today's.
 	release string
+	// editedCopy says that the backup of a restore has lost entries.
+	editedCopy bool
 }
 
 func newTimeline(t *testing.T, seed uint64) *timeline {
@@ -166,6 +168,10 @@ func (l *timeline) run(with agent) {
 	l.versions = l.versions[l.IntN(len(l.versions)):]
 	l.version, l.keepLog = l.versions[0], with != agentWithoutLog
 	l.t.Logf("serve %s with %s", l.version, with)
+	l.writer.keepsDropped = with == agentNow && l.release == ""
+	for i := range l.writer.dropped {
+		l.writer.dropped[i].kept = l.writer.dropped[i].kept && l.writer.keepsDropped
+	}
 	s := l.start(with)
 	if with == agentNow && l.release == "" && l.user.IntN(5) == 0 {
 		s = l.poison(l.user, l.writer, s)
@@ -355,7 +361,7 @@ func (h *history) count(folder, query string, arguments ...any) (count int) {
 // certain returns the seconds of a span whose contents the journal knows.
 func (l *timeline) certain(from, to int64) (all []int64) {
 	for second := max(from, l.first); second <= to; second++ {
-		if l.writer.journal.certain(second) {
+		if l.writer.journal.certain(second) && l.writer.certainOfDropped(second) {
 			all = append(all, second)
 		}
 	}
@@ -428,7 +434,8 @@ func (l *timeline) restore(with agent, from backup, copied time.Time) {
 	if continues {
 		l.t.Log("continue with the restored volume")
 		l.folder, l.protected, l.promised, l.oldIndexes = folder, true, time.Now().Unix(), false
-		l.writer.journal = l.writer.journal.until(at)
+		revived, _ := l.revived(at, done)
+		l.writer.journal, l.writer.dropped = append(revived, l.writer.journal.until(at)...), nil
 		for _, c := range done.LeftOut {
 			l.writer.journal.forget(place(c.Tenant + "/" + c.Database + "/" + c.Name))
 		}
@@ -440,6 +447,8 @@ func (l *timeline) restore(with agent, from backup, copied time.Time) {
 func (l *timeline) restoreEdited(from backup) {
 	edited := from.unpack(l.t)
 	deleteEntries(l.t, l.user, edited)
+	l.editedCopy = true
+	defer func() { l.editedCopy = false }()
 	found, err := volume.Verify(l.t.Context(), edited)
 	if !errors.Is(err, volume.ErrNotRestorable) {
 		must(l.t, err)
@@ -464,9 +473,9 @@ func (l *timeline) judgeRestore(folder string, at int64, done log.Rewound) {
 	if status := l.prepare(folder); !promises(status) {
 		l.t.Fatalf("%s: want protected data, got %+v", when, status)
 	}
-	s, want := l.serveWithAgent(folder), l.writer.journal.until(at).contents()
+	revived, leftOut := l.revived(at, done)
+	s, want := l.serveWithAgent(folder), append(revived, l.writer.journal.until(at)...).contents()
 	defer s.stop()
-	leftOut := 0
 	for p := range l.writer.model {
 		_, existed := want[p]
 		switch has := s.has(p); {

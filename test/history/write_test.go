@@ -28,6 +28,9 @@ type writer struct {
 	names int
 	// journal has what the server has acknowledged.
 	journal journal
+	// dropped collections, which the journal has forgotten. keepsDropped says that a restore must bring the next ones back.
+	dropped      []dropped
+	keepsDropped bool
 	// plain vectors are all different and have an ordinary length, so that a search has one right answer.
 	plain bool
 	// lists in metadata need Chroma 1.5.
@@ -110,12 +113,17 @@ func (w *writer) deleteLists(p place) {
 func (w *writer) drop(p place) {
 	tenant, database, name := p.parts()
 	w.t.Log("drop", p)
+	began := time.Now().Unix()
 	if strings.HasPrefix(tenant, "tenant-") {
 		must(w.t, w.chroma.Call(w.t.Context(), http.MethodDelete, "/tenants/"+tenant+"/databases/"+database, nil, nil))
 	} else {
 		must(w.t, w.chroma.In(tenant, database).DeleteCollection(w.t.Context(), name))
 	}
 	delete(w.model, p)
+	w.dropped = append(w.dropped, dropped{
+		request: request{place: p, began: began, ended: time.Now().Unix()}, kept: w.keepsDropped,
+		journal: slices.DeleteFunc(slices.Clone(w.journal), func(r request) bool { return r.place != p }),
+	})
 	w.journal.forget(p)
 }
 
