@@ -37,7 +37,7 @@ func New(f factory.Factory) *cobra.Command {
 prints no data. It ends with the command that restores the second before the largest deletion.
 
 The agent counts the writes in Chroma's log, which reaches back as far as spec.storage.history says. With millions of
-writes, this takes minutes. A deleted collection has no history. With spec.access, the command reads a token from its Secret.`,
+writes, this takes minutes. Deleted collections are not counted. With spec.access, the command reads a token from its Secret.`,
 		Example: `  kubectl chroma history demo
   kubectl chroma history demo --since 10m --interval 1s --collection books`,
 		Args: factory.Arguments(1, 1, "a name"),

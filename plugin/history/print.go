@@ -103,7 +103,7 @@ func printText(to io.Writer, palette terminal.Palette, h v1.History) error {
 	}
 	period := "from " + h.Since + " to " + cmp.Or(h.Until, "now")
 	if len(h.Items) == 0 {
-		fmt.Fprintf(out, "\nNo writes were found %s. A deleted collection has no history.\n", period)
+		fmt.Fprintf(out, "\nNo writes were found %s. Deleted collections are not counted.\n", period)
 	} else {
 		fmt.Fprintf(out, "\nWrites %s, in intervals of %s:\n\n", period, short(time.Duration(h.IntervalSeconds)*time.Second))
 		_ = terminal.Table(out, table(palette, h.Items)) // A strings.Builder takes everything.
