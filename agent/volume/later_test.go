@@ -114,6 +114,7 @@ func TestAdditionsStopNoMigration(t *testing.T) {
 	t.Parallel()
 	alone := t.TempDir()
 	server.StopClean(t, server.Start(t, server.Require(t, testVersion), server.Options{Volume: alone}))
+	//nolint:unqueryvet // This migration copies all columns of any table.
 	scripts := texts(t, alone, `WITH tables AS (SELECT name FROM pragma_table_list WHERE type = 'table' AND name NOT LIKE 'sqlite%')
 		SELECT format(value, t.name, c.name) FROM tables t, pragma_table_info(t.name) c,
 			json_each('["ALTER TABLE %s DROP COLUMN %s", "ALTER TABLE %s RENAME COLUMN %s TO other"]')
@@ -137,6 +138,7 @@ func TestAdditionsStopNoMigration(t *testing.T) {
 	want := failing(t, alone)
 	for name, wanted := range map[string]string{"LaterChroma": "chroma=1.6.0", "VecturaDB": "vecturadb=1.0.0-preview.9"} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			folder := copyOf(t, alone)
 			_, err := Prepare(t.Context(), folder, options())
 			must(t, err)
@@ -185,6 +187,7 @@ func TestAdditionsReturnAfterMigration(t *testing.T) {
 		"DroppedTopic":  {script: `ALTER TABLE embeddings_queue DROP COLUMN topic`, want: result{State: v1alpha1.VolumeNotChecked}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			folder, got := copyOf(t, data), result{}
 			prepare := func(version string) []string {
 				_, err := Prepare(t.Context(), folder, optionsFor(t, version))

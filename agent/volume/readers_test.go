@@ -50,13 +50,14 @@ func TestCompactionFailsNoRequest(t *testing.T) {
 			if !test.wal {
 				n.withoutWAL()
 			}
-			compacting, done := context.WithCancel(t.Context())
+			ctx := t.Context()
+			compacting, done := context.WithCancel(ctx)
 			defer done()
 			failures, sent := make(chan []string, 1), 0
 			go func() {
 				var failed []string
 				for ; compacting.Err() == nil; sent++ {
-					for _, err := range n.readThenWrite(t.Context(), sent) {
+					for _, err := range n.readThenWrite(ctx, sent) {
 						if err != nil {
 							failed = append(failed, err.Error())
 						}

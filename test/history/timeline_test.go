@@ -435,7 +435,7 @@ func (l *timeline) restore(with agent, from backup, copied time.Time) {
 		l.t.Log("continue with the restored volume")
 		l.folder, l.protected, l.promised, l.oldIndexes = folder, true, time.Now().Unix(), false
 		revived, _ := l.revived(at, done)
-		l.writer.journal, l.writer.dropped = append(revived, l.writer.journal.until(at)...), nil
+		l.writer.journal, l.writer.dropped = slices.Concat(revived, l.writer.journal.until(at)), nil
 		for _, c := range done.LeftOut {
 			l.writer.journal.forget(place(c.Tenant + "/" + c.Database + "/" + c.Name))
 		}

@@ -50,7 +50,7 @@ func Revive(ctx context.Context, db sqlite.Writer, id string) error {
 	// Some versions of Chroma leave some of these rows. A new database can have the name of the deleted one, and then gets the collection.
 	for _, statement := range []string{
 		`INSERT OR IGNORE INTO databases (id, name, tenant_id) SELECT database_id, database_name, tenant` + of + ` AND database_name IS NOT NULL`,
-		`INSERT INTO collections (id, name, database_id, ` + columns + `) SELECT id, id,
+		`INSERT INTO collections (id, name, database_id, ` + columns + `) SELECT id, id AS name,
 			coalesce((SELECT id FROM databases WHERE name = c.database_name AND tenant_id = c.tenant), database_id), ` + columns + of,
 		`DELETE FROM function_chroma_collections WHERE id = ?1`,
 		`INSERT INTO function_chroma_collections (id, created, merged) SELECT id, created, merged` + of + ` AND created IS NOT NULL`,
