@@ -269,7 +269,9 @@ func (a *application) loggedWrites() (last int) {
 		a.Fatal(err)
 	}
 	defer database.Close()
-	if err := database.QueryRowContext(a.Context(), "SELECT max(seq_id) FROM embeddings_queue").Scan(&last); err != nil {
+	// The log keeps the entries of deleted collections, like the one that check --deep writes to.
+	const query = `SELECT max(seq_id) - count(*) FILTER (WHERE substr(topic, -36) != ?) FROM embeddings_queue`
+	if err := database.QueryRowContext(a.Context(), query, a.collection).Scan(&last); err != nil {
 		a.Fatal(err)
 	}
 	return last - a.compactions
