@@ -61,6 +61,7 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 	}
 	if unknown == nil && !next.Migration.Pending {
 		err = errors.Join(preventReuseBesideServer(ctx, v, next), indexAfterMigration(ctx, v, before), followDeleted(ctx, v, next, compacted.expired))
+		err = errors.Join(err, followBatches(ctx, v, next))
 	}
 	if next.Doubt = doubt(ctx, v, next, unknown); !changed && next.Doubt == before.Doubt {
 		return err

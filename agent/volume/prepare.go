@@ -115,7 +115,8 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 		}
 	}
 	if !next.Checked.Equal(before.Checked) || !options.chroma() {
-		_ = watchEdits(ctx, v, edits, next) // After a failure, the agent's own writes count as edits.
+		_ = watchEdits(ctx, v, edits, next)   // After a failure, the agent's own writes count as edits.
+		_ = watchBatches(ctx, v, edits, next) // The agent beside the server tries again.
 	}
 	if first { // The function starts no server without a version.
 		opened = opened.With(versions.Request{Known: []compatibility.Version{options.Wanted}})
@@ -288,6 +289,9 @@ func noticeLosses(ctx context.Context, db sqlite.Writer, before *state.State) (c
 	edits, err := noticeEdits(ctx, db, before)
 	if err == nil && edits.Blocking {
 		err = chromadb.UnblockLog(ctx, db)
+	}
+	if err == nil {
+		err = chromadb.EndBrokenNotes(ctx, db)
 	}
 	return edits, err
 }

@@ -8,12 +8,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/test/server/client"
 	"github.com/function-chroma/function-chroma/test/skip"
 )
 
-// TestRestoreSplitsNoRequest. The server writes the entries, and the test dates them so that a second ends between two chunks.
+// TestRestoreSplitsNoRequest without notes of batches. The server writes the entries, and the test dates them so that a second ends between two chunks.
 func TestRestoreSplitsNoRequest(t *testing.T) {
 	t.Parallel()
 	skip.Slow(t)
@@ -54,6 +55,7 @@ func TestRestoreSplitsNoRequest(t *testing.T) {
 			must(t, db.Exec(t.Context(), `UPDATE embeddings_queue SET created_at = datetime(?1 + (seq_id > ?2) * ?3, 'unixepoch')`, at, tc.cut, tc.later))
 			must(t, db.Exec(t.Context(), `UPDATE embeddings SET created_at = datetime(?1 + (seq_id > ?2) * ?3, 'unixepoch')`, at, tc.created, tc.later))
 			must(t, db.Exec(t.Context(), `UPDATE function_chroma_history SET since = 1; DELETE FROM function_chroma_collections; DELETE FROM function_chroma_edits`))
+			must(t, chromadb.EndNotes(t.Context(), db))
 			must(t, db.Close())
 			_, err = Rewind(t.Context(), restored.folder, Moment{At: time.Unix(at, 0)})
 			must(t, err)

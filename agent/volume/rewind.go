@@ -40,7 +40,7 @@ func Rewind(ctx context.Context, folder string, to Moment) (done log.Rewound, er
 		return done, err
 	}
 	collections, err := chromadb.Collections(ctx, v)
-	if err != nil {
+	if err := errors.Join(err, chromadb.EndBrokenNotes(ctx, v)); err != nil {
 		return done, err
 	}
 	if done.Covered, err = coverage(ctx, v, collections, to.Copied); err != nil {

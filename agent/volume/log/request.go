@@ -8,9 +8,7 @@ import (
 )
 
 const (
-	// chunk is the number of entries that Chroma inserts with one statement. The chunks of a larger request follow each other, and can have
-	// different seconds.
-	chunk = 5461
+	chunk = chromadb.Chunk
 	// betweenChunks are the most seconds from one chunk of a deletion to the next one.
 	betweenChunks = 2
 )
@@ -18,8 +16,8 @@ const (
 // beforeRequest moves a cut, which keeps the entries up to a number, to the start of the request that it would split. That request had not
 // taken effect at the end of the second.
 //
-// The log does not name requests, and clients send bulk loads in requests of exactly one chunk. So a chunk of writes goes only if the tables
-// prove that the server applied it later. A deletion leaves no such proof. In doubt, its records stay.
+// It serves logs without notes of batches. The log does not name requests, and clients send bulk loads in requests of exactly one chunk.
+// So a chunk of writes goes only if the tables prove that the server applied it later. A deletion leaves no such proof. In doubt, its records stay.
 func beforeRequest(ctx context.Context, db sqlite.Reader, kept, at int64) (int64, error) {
 	start, err := beforeChunks(ctx, db, kept, at)
 	if err != nil || start == kept {

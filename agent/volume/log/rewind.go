@@ -29,14 +29,8 @@ type Rewound struct {
 	Misplaced int
 }
 
-// Rewind the log and the tables to the end of a second, in the open transaction.
-// Rewind a copy to the end of a second, with the collections that were deleted after it.
-func Rewind(ctx context.Context, db sqlite.Writer, gone deleted.Found, at int64, done *Rewound) error {
-	collections, err := revive(ctx, db, gone.Kept)
-	if err != nil {
-		return err
-	}
-	done.Lost = gone.Lost
+// cutAt returns the last entry that had taken effect at the end of a second.
+func cutAt(ctx context.Context, db sqlite.Reader, notes chromadb.Notes, collections []chromadb.Collection, at int64, done *Rewound) (int64, error) {
 	// The log is cut before its first later entry, whatever the times of the entries after that one are. An entry that is dated after the
 	// copy stays only if an earlier time follows it. Merged entries cannot be undone.
 	kept, err := db.Number(ctx, `
@@ -46,14 +40,30 @@ func Rewind(ctx context.Context, db sqlite.Writer, gone deleted.Found, at int64,
 		SELECT max(merged, coalesce((SELECT seq_id FROM embeddings_queue WHERE seq_id < first AND unixepoch(created_at) <= ?1
 			ORDER BY seq_id DESC LIMIT 1), 0)) FROM floor, later`, at, done.Covered.To.Unix(), int64(math.MaxInt64))
 	if err != nil {
-		return err
+		return 0, err
 	}
 	misplaced, err := db.Number(ctx, `SELECT count(*) FROM embeddings_queue WHERE (seq_id <= ?) != (unixepoch(created_at) <= ?)`, kept, at)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	done.Misplaced = int(misplaced)
-	if kept, err = beforeRequest(ctx, db, kept, at); err != nil {
+	return beforeBatch(ctx, db, notes, collections, kept, at)
+}
+
+// Rewind a copy to the end of a second, with the collections that were deleted after it. It runs in the open transaction.
+func Rewind(ctx context.Context, db sqlite.Writer, gone deleted.Found, at int64, done *Rewound) error {
+	notes, err := chromadb.FreezeNotes(ctx, db)
+	if err != nil {
+		return err
+	}
+	collections, err := revive(ctx, db, gone.Kept)
+	if err != nil {
+		return err
+	}
+	done.Lost = gone.Lost
+	kept, err := cutAt(ctx, db, notes, collections, at, done)
+	// The server will use the numbers after the cut again.
+	if err := errors.Join(err, chromadb.EndNotes(ctx, db)); err != nil {
 		return err
 	}
 	tables, err := chromadb.OpenTables(ctx, db)
