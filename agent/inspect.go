@@ -73,7 +73,7 @@ func record(found *volume.Inspection) string {
 	return strings.Join(titles, ", ")
 }
 
-// writers are the versions of Chroma that write these data formats.
+// writers are the versions that write these data formats.
 func writers(names []string) string {
 	if len(names) == 0 {
 		return "Chroma 0.4 to 0.6"
@@ -85,6 +85,9 @@ func writers(names []string) string {
 	for _, format := range compatibility.Formats() {
 		if !slices.Contains(names, format.Name) {
 			continue
+		}
+		if versions := format.Versions(); len(format.Spans) == 0 {
+			return fmt.Sprintf("%s to %s", versions[0].Title(), versions[len(versions)-1])
 		}
 		for _, span := range format.Spans {
 			versions := span.Versions()

@@ -14,7 +14,7 @@ import (
 
 // followDeleted collections beside the server: keep new ones, and remove those that were deleted up to a second, or whose space is needed.
 func followDeleted(ctx context.Context, db *sqlite.Running, s state.State, cutoff int64) error {
-	if s.Record.Running().Product != v1alpha1.ProductChroma || s.Prepared == nil || s.Prepared.State == v1alpha1.VolumeDatabaseDamaged {
+	if s.Record.Running().IsZero() || s.Prepared == nil || s.Prepared.State == v1alpha1.VolumeDatabaseDamaged {
 		return nil
 	}
 	if s.Log.HasHistory() {

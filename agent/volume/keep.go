@@ -48,8 +48,8 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 	noted := note(&next, compacted) || !next.Migration.Version.IsZero() && before.Migration.Version.IsZero()
 	changed, unknown := next.Record.Starts != before.Record.Starts || noted, chromadb.CheckMigrations(ctx, v)
 	switch {
-	case unknown != nil, before.Record.Running().Product == v1alpha1.ProductVecturaDB:
-		err = releaseLog(ctx, v, &next)
+	case unknown != nil:
+		err = releaseLog(ctx, v, &next, errors.Is(unknown, chromadb.ErrUnknownFormat) && !next.Migration.Pending)
 	case next.Migration.Pending: // The server may be about to change the tables.
 	case before.KeepLog:
 		var switched bool
@@ -76,9 +76,9 @@ func doubt(ctx context.Context, db sqlite.Reader, s state.State, unknown error) 
 	switch {
 	case errors.Is(unknown, chromadb.ErrUnknownFormat):
 		return "The server has changed the database to a format that the agent does not know."
-	case unknown != nil, running.Product != v1alpha1.ProductChroma, len(s.Record.Allowed) > 0, s.Migration.Pending:
+	case unknown != nil, running.IsZero(), len(s.Record.Allowed) > 0, s.Migration.Pending:
 		return s.Doubt
-	case !chromadb.Untested(running):
+	case running.Known():
 		return ""
 	}
 	collections, err := chromadb.Collections(ctx, db)
@@ -93,10 +93,11 @@ func doubt(ctx context.Context, db sqlite.Reader, s state.State, unknown error) 
 	return ""
 }
 
-// releaseLog lets a server whose data is unknown delete the log if the volume is full. An earlier server can have kept the log.
-func releaseLog(ctx context.Context, db *sqlite.Running, s *state.State) error {
+// releaseLog lets a server whose data is unknown delete the log, which nothing would compact. Until the format is certain, it does so only if
+// the volume is full.
+func releaseLog(ctx context.Context, db *sqlite.Running, s *state.State, certain bool) error {
 	disk, err := sqlite.Space(ctx, db)
-	if err != nil || !disk.Full() || s.OnlyInLog {
+	if err != nil || !certain && !disk.Full() || s.OnlyInLog {
 		return err
 	}
 	// The setting is changed only while it is exactly as this package wrote it.
@@ -165,7 +166,7 @@ func switchLog(ctx context.Context, db sqlite.Writer, keep bool) (complete bool,
 
 // preventReuseBesideServer, if the server has created its tables since its start, or has reset or rebuilt them.
 func preventReuseBesideServer(ctx context.Context, db *sqlite.Running, s state.State) error {
-	if s.Record.Running().Product != v1alpha1.ProductChroma || s.Prepared == nil || s.Prepared.State == v1alpha1.VolumeDatabaseDamaged {
+	if s.Record.Running().IsZero() || s.Prepared == nil || s.Prepared.State == v1alpha1.VolumeDatabaseDamaged {
 		return nil
 	}
 	if complete, err := chromadb.HasSchema(ctx, db, chromadb.ReuseSchema); err != nil || complete {

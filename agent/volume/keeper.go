@@ -150,7 +150,7 @@ func whyNotCompacted(s state.State) string {
 	switch running := s.Record.Running(); {
 	case running.IsZero():
 		return "The agent has not prepared the volume."
-	case !chromadb.KnownChroma(running):
+	case !running.Known():
 		return fmt.Sprintf("The agent does not compact the log of %s, because it does not know this version.", running.Title())
 	case !s.KeepLog:
 		return "The agent does not keep the log."

@@ -68,7 +68,7 @@ func Describe(ctx context.Context, folder string) (found report.Volume, err erro
 	}
 	found.Collections, found.Records, found.VectorSize = u.Collections, u.Records, u.Vectors
 	found.LogSize, found.FreePages, found.IndexMemory = u.Log, u.FreePages, u.Memory
-	if chromadb.KnownChroma(running) {
+	if running.Known() {
 		found.Compact = new(u.Erasure())
 		found.Compact.Folders = repair.AsideFolders(folder)
 	}

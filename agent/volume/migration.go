@@ -13,7 +13,7 @@ import (
 // handOver the data to the next server: write the state, and remove what could make an unknown migration fail. It is the last step of
 // Prepare, because the other steps need the SQL index. After an interruption, Prepare runs again before the server starts.
 func handOver(ctx context.Context, db *sqlite.Stopped, wanted compatibility.Version, last state.Migration, next state.State) error {
-	if !chromadb.KnownChroma(wanted) && next.Prepared.State != v1alpha1.VolumeDatabaseDamaged {
+	if !wanted.Known() && next.Prepared.State != v1alpha1.VolumeDatabaseDamaged {
 		count, _ := chromadb.CountMigrations(ctx, db) // In doubt, a migration is pending.
 		next.Migration = last.Before(wanted, count)
 	}
@@ -32,7 +32,7 @@ func handOver(ctx context.Context, db *sqlite.Stopped, wanted compatibility.Vers
 // volume in one transaction.
 func followMigration(ctx context.Context, db sqlite.Reader, s state.State, answered bool) (state.Migration, error) {
 	running := s.Record.Running()
-	if running.IsZero() || chromadb.KnownChroma(running) || !s.Migration.Version.IsZero() {
+	if running.IsZero() || running.Known() || !s.Migration.Version.IsZero() {
 		return s.Migration, nil
 	}
 	if isNew := s.Prepared != nil && s.Prepared.HadNoData(); !answered && (s.Migration.Pending || !isNew) {
@@ -44,7 +44,7 @@ func followMigration(ctx context.Context, db sqlite.Reader, s state.State, answe
 
 // indexAfterMigration adds the SQL index again, if Prepare has removed it.
 func indexAfterMigration(ctx context.Context, db *sqlite.Running, before state.State) error {
-	if !before.Migration.Pending || before.Record.Running().Product != v1alpha1.ProductChroma {
+	if !before.Migration.Pending {
 		return nil
 	}
 	if disk, err := sqlite.Space(ctx, db); err != nil || disk.Full() {

@@ -23,9 +23,9 @@ import (
 )
 
 // create the database of a new volume, so that its journal mode is right from the start. The server creates the tables.
-func create(ctx context.Context, folder string, options Options) (withoutWAL bool, err error) {
+func create(ctx context.Context, folder string) (withoutWAL bool, err error) {
 	disk, err := filesystem.Read(folder)
-	if err != nil || !options.chroma() {
+	if err != nil {
 		return false, err
 	}
 	v, err := sqlite.Create(ctx, folder)
@@ -50,15 +50,9 @@ type Options struct {
 	Progress func(report.Progress)
 }
 
-// chroma says whether the wanted server is Chroma. VecturaDB has formats of its own.
-func (o Options) chroma() bool { return o.Wanted.Product == v1alpha1.ProductChroma }
-
 // doubt says why the data may not be protected from the next start on, whatever its files are now. Empty: there is no doubt.
 func (o Options) doubt(last compatibility.Version) string {
-	switch {
-	case !o.chroma():
-		return fmt.Sprintf("The agent does not know the data format of %s.", o.Wanted.Title())
-	case chromadb.Untested(o.Wanted) && (last.IsZero() || !last.Equal(o.Wanted)):
+	if !o.Wanted.Known() && (last.IsZero() || !last.Equal(o.Wanted)) {
 		return fmt.Sprintf("The agent does not know %s. It protects the data if the server keeps a known data format.", o.Wanted.Title())
 	}
 	return ""
@@ -78,7 +72,7 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 		}
 	}
 	options.Erase.Seen = repair.AsideFolders(folder)
-	next := state.State{Host: options.Host, KeepLog: options.KeepLog && options.chroma(), Checked: before.Checked, Erased: before.Erased}
+	next := state.State{Host: options.Host, KeepLog: options.KeepLog, Checked: before.Checked, Erased: before.Erased}
 	if next.Host.PVC == before.Host.PVC { // A clone has had no backup and no restart yet.
 		next.BackedUp, next.RestartedFor = before.BackedUp, before.RestartedFor
 	}
@@ -97,7 +91,8 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 	}
 	migrations, _ := chromadb.ReadMigrations(ctx, v) // An unknown format is reported below.
 	request := options.Request
-	first := migrations.Python() && options.chroma() && request.Unknown // Every release of 1.x can be the first one to open this data.
+	// Every release of Chroma 1.x can be the first one to open this data.
+	first := migrations.Python() && options.Wanted.Product == v1alpha1.ProductChroma && request.Unknown
 	request.Unknown = request.Unknown && !first
 	opened := before.Record.After(starts).Written(migrations.Formats(), request)
 	if verdict := opened.Judge(request); !verdict.Allowed {
@@ -114,7 +109,7 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 			return v1alpha1.VolumeStatus{}, err
 		}
 	}
-	if !next.Checked.Equal(before.Checked) || !options.chroma() {
+	if !next.Checked.Equal(before.Checked) {
 		_ = watchEdits(ctx, v, edits, next)   // After a failure, the agent's own writes count as edits.
 		_ = watchBatches(ctx, v, edits, next) // The agent beside the server tries again.
 	}
@@ -134,28 +129,21 @@ func prepareEmpty(ctx context.Context, folder string, options Options, next stat
 		}, nil
 	}
 	next.Record, next.Doubt = versions.Record{}.Allow(options.Wanted), options.doubt(compatibility.Version{})
-	// The setting does not apply to VecturaDB.
-	next.Prepared = new(report.UnlessAtRisk(v1alpha1.VolumeStatus{State: v1alpha1.VolumeEmpty}, report.UnkeptLog(options.KeepLog || !options.chroma())))
+	next.Prepared = new(report.UnlessAtRisk(v1alpha1.VolumeStatus{State: v1alpha1.VolumeEmpty}, report.UnkeptLog(options.KeepLog)))
 	err := repair.KeepIndexes(folder)
 	if options.Erase.Pending(next.Erased) {
 		next.Erased = options.Erase.RunEmpty(folder)
 	}
-	withoutWAL, failed := create(ctx, folder, options)
+	withoutWAL, failed := create(ctx, folder)
 	next.Prepared.WithoutWAL = withoutWAL
 	return *next.Status(), errors.Join(err, failed, state.Write(folder, next))
 }
 
 // protect the data if its files are known, and note in the next state what the agent beside the server has to know.
 func protect(ctx context.Context, db *sqlite.Stopped, options Options, before state.State, starts int, next *state.State) v1alpha1.VolumeStatus {
-	if err := chromadb.CheckMigrations(ctx, db); err != nil || !options.chroma() {
+	if err := chromadb.CheckMigrations(ctx, db); err != nil {
 		next.OnlyInLog = before.StillOnlyInLog()
-		if err == nil {
-			err = chromadb.AllowReuse(ctx, db)
-		}
-		if err != nil {
-			return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: err.Error()}
-		}
-		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: next.Doubt}
+		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: err.Error()}
 	}
 	found, err := prepare(ctx, db, options, before, starts)
 	if err != nil {
@@ -183,12 +171,12 @@ func eraseIfKnown(ctx context.Context, db *sqlite.Stopped, options Options, last
 		next.Erased = options.Erase.Result(v1alpha1.CompactUnsupported, fmt.Sprintf(format, arguments...))
 	}
 	switch {
-	case !chromadb.KnownChroma(options.Wanted):
+	case !options.Wanted.Known():
 		unsupported("The agent does not know %s.", options.Wanted.Title())
-	case !last.IsZero() && !chromadb.KnownChroma(last):
+	case !last.IsZero() && !last.Known():
 		unsupported("The agent does not know %s, which opened the data last.", last.Title())
 	case len(migrations.Formats()) == 0:
-		unsupported("No known release of Chroma 1.x has written the data.")
+		unsupported("No known release since Chroma 1.0 has written the data.")
 	case status.State == v1alpha1.VolumeDatabaseDamaged, status.State == v1alpha1.VolumeNotChecked && len(status.Collections) == 0:
 		next.Erased = options.Erase.Result(v1alpha1.CompactFailed, "The agent changed nothing, because the check of the volume failed.")
 	default:
@@ -233,7 +221,10 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 	if err != nil {
 		return nil, err
 	}
-	found := &repair.Report{Log: before.Log, MayCompact: options.KeepLog && chromadb.KnownChroma(options.Wanted), SuspectVectors: before.SuspectVectors}
+	next := options.Wanted.Format()
+	found := &repair.Report{
+		Log: before.Log, MayCompact: options.KeepLog && options.Wanted.Known(), NeedsIndex: next.NeedsIndex, SuspectVectors: before.SuspectVectors,
+	}
 	if edits.Any() { // Nothing may merge, or add to, a log that has wrong entries or has lost its last number.
 		if err := repair.Edited(ctx, db, edits, found); err != nil {
 			return nil, err
@@ -254,6 +245,9 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 		return nil, err
 	}
 	err = prepareLog(ctx, db, edits, found)
+	if err == nil {
+		err = reconcileSparse(ctx, db, before.Record.After(starts).Last.Format(), next, options.Erase.Pending(before.Erased), found)
+	}
 	collections, failed := chromadb.Collections(ctx, db)
 	if err := errors.Join(err, failed); err != nil {
 		return nil, err

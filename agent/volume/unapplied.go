@@ -116,16 +116,23 @@ func removeObstacles(ctx context.Context, db sqlite.Writer) (message string, err
 
 // obstacles by the numbers of their entries.
 func obstacles(ctx context.Context, db sqlite.Reader, lag *Lag) (map[int64]obstacle, error) {
-	all, number, text := map[int64]obstacle{}, int64(0), []byte{}
-	err := db.Each(ctx, func(row sqlite.Scanner) error {
-		err := row.Scan(&number, &text)
-		parsed, _ := chromadb.ParseMetadata(text) // The server never writes unreadable metadata.
-		if found := obstacleIn(parsed); found != obstacleNone {
+	all := map[int64]obstacle{}
+	err := eachUnapplied(ctx, db, lag, func(number int64, m chromadb.Metadata) {
+		if found := obstacleIn(m); found != obstacleNone {
 			all[number] = found
 		}
+	})
+	return all, err
+}
+
+func eachUnapplied(ctx context.Context, db sqlite.Reader, lag *Lag, visit func(number int64, m chromadb.Metadata)) error {
+	number, text := int64(0), []byte{}
+	return db.Each(ctx, func(row sqlite.Scanner) error {
+		err := row.Scan(&number, &text)
+		parsed, _ := chromadb.ParseMetadata(text) // The server never writes unreadable metadata.
+		visit(number, parsed)
 		return err
 	}, `SELECT seq_id, metadata FROM embeddings_queue WHERE topic = ? AND seq_id >= ?`, lag.Topic(), lag.Entry)
-	return all, err
 }
 
 func removeObstacle(ctx context.Context, db sqlite.Writer, number int64, found obstacle) error {

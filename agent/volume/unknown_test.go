@@ -25,10 +25,10 @@ func TestUnknownDataIsLeftAlone(t *testing.T) {
 		last   map[string]int
 		wanted string
 	}{
-		"FormatOfVecturaDB": {map[string]int{"sysdb": 20, "metadb": 9, "embeddings_queue": 2}, "vecturadb=1.0.0-preview.9"},
-		"FutureFormat":      {map[string]int{"sysdb": 11, "metadb": 6, "embeddings_queue": 2}, "chroma=1.5.9"},
-		"FutureFolder":      {map[string]int{"sysdb": 10, "metadb": 6, "embeddings_queue": 2, "vectordb": 1}, "chroma=1.9.0"},
-		"BeforeVecturaDB":   {map[string]int{"sysdb": 10, "metadb": 6, "embeddings_queue": 2}, "vecturadb=1.0.0-preview.9"},
+		"FormatOfVecturaDB":  {map[string]int{"sysdb": 20, "metadb": 9, "embeddings_queue": 2}, "vecturadb=1.0.0-preview.9"},
+		"FutureFormat":       {map[string]int{"sysdb": 11, "metadb": 6, "embeddings_queue": 2}, "chroma=1.5.9"},
+		"FutureFolder":       {map[string]int{"sysdb": 10, "metadb": 6, "embeddings_queue": 2, "vectordb": 1}, "chroma=1.9.0"},
+		"NumbersOfVecturaDB": {map[string]int{"sysdb": 12, "metadb": 8, "embeddings_queue": 2}, "chroma=1.9.0"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -233,9 +233,9 @@ func TestJudge(t *testing.T) {
 			want: want{Reason: finding.UpgradeNotKnown},
 		},
 		"OlderVecturaDB": {
-			reason: "Every preview is a format of its own on the way back.",
-			data:   data(t, "vecturadb 1.0.0-preview.3"), wanted: "vecturadb 1.0.0-preview.2",
-			want: want{Reason: finding.DowngradeChangesFormat, Needed: []Annotation{downgrade, format("1.0.0-preview.2")}},
+			reason: "Every unknown preview is a format of its own on the way back.",
+			data:   data(t, "vecturadb 1.0.0-preview.5"), wanted: "vecturadb 1.0.0-preview.4",
+			want: want{Reason: finding.DowngradeChangesFormat, Needed: []Annotation{downgrade, format("1.0.0-preview.4")}},
 		},
 		"BackToChroma": {
 			reason: "Needs consent, since Chroma does not read everything.",
@@ -301,7 +301,7 @@ func TestJudge(t *testing.T) {
 		"AgainToAnOlderVecturaDB": {
 			reason: "The passage from Chroma exists, but VecturaDB's own highest version binds.",
 			data:   data(t, "vecturadb 1.0.0-preview.3", "chroma 1.5.9"), wanted: "vecturadb 1.0.0-preview.2",
-			want: want{Reason: finding.DowngradeChangesFormat, Needed: []Annotation{downgrade, format("1.0.0-preview.2")}},
+			want: want{Reason: finding.Downgrade, Needed: []Annotation{downgrade}},
 		},
 		"AgainToANewerVecturaDB": {
 			reason: "Both passages exist: from Chroma 1.5.9 and from preview.2.",
@@ -363,6 +363,9 @@ func ruleOf(from, to number) string {
 		}
 		if to.preview > from.preview {
 			return "no"
+		}
+		if from.preview == 3 && to.preview == 2 {
+			return "d"
 		}
 		return "df"
 	default:

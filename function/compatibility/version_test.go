@@ -91,7 +91,9 @@ func TestFormatOf(t *testing.T) {
 		"Gaps":    {"What was never released has no known format.", "chroma 1.0.22,chroma 1.1.2,chroma 1.1.7,chroma 1.2.3,chroma 1.2.9,chroma 1.3.8,chroma 1.4.2,chroma 1.4.4", FormatUnknown},
 		"Newer":   {"What is newer than the table has no known format.", "chroma 1.5.10,chroma 1.6.0,chroma 2.0.0,chroma 2.5.0", FormatUnknown},
 		"Older":   {"0.x is another server.", "chroma 0.6.3,chroma 0.5.9", FormatUnknown},
-		"Vectura": {"Chroma's numbers say nothing of VecturaDB.", "vecturadb 1.0.0-preview.3,vecturadb 1.0.0,vecturadb 1.5.9", FormatUnknown},
+		"Vectura": {"Chroma's numbers say nothing of VecturaDB.", "vecturadb 1.0.0-preview.4,vecturadb 1.0.0-preview.2.post1,vecturadb 1.0.0,vecturadb 1.5.9", FormatUnknown},
+		"V1":      {"The first preview has no forks.", "vecturadb 1.0.0-preview.1", "V1"},
+		"V2":      {"The other previews that have run.", "vecturadb 1.0.0-preview.2,vecturadb 1.0.0-preview.3,vecturadb 1.0.0-preview.3.post1", "V2"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -105,7 +107,7 @@ func TestFormatOf(t *testing.T) {
 }
 
 func TestEveryStepHasItsTrial(t *testing.T) {
-	for _, from := range Formats() {
+	for _, from := range slices.DeleteFunc(Formats(), func(f Format) bool { return len(f.Spans) == 0 }) {
 		for _, to := range Formats() {
 			for _, span := range to.Spans {
 				for _, target := range span.Versions() {

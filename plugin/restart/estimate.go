@@ -49,7 +49,7 @@ func whyNotCompact(v *live.View, volume report.Volume) error {
 		product, number = v.Chroma.Status.DataProduct, v.Chroma.Status.DataVersion
 	}
 	switch version, err := compatibility.ParseVersion(product, number); {
-	case err == nil && (product != chroma.ProductChroma || compatibility.FormatOf(version) == compatibility.FormatUnknown):
+	case err == nil && !version.Known():
 		return refuse(fmt.Sprintf("The agent does not know how %s stores its data.", version.Title()))
 	case volume.NotCompacted != "":
 		return refuse(volume.NotCompacted)

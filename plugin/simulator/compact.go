@@ -7,7 +7,6 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/arguments"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/compatibility"
 )
 
 // compact the volume if the arguments have a new request, and return the last result. Nil: there is none.
@@ -29,7 +28,7 @@ func (v *Volume) isNew(request string) bool {
 
 func (v *Volume) compacted(told arguments.Prepare) chroma.CompactResult {
 	switch {
-	case told.Version.Product != chroma.ProductChroma, compatibility.FormatOf(told.Version) == compatibility.FormatUnknown:
+	case !told.Version.Known():
 		return chroma.CompactResult{State: chroma.CompactUnsupported, Message: "The agent does not compact the data of " + told.Version.Title() + "."}
 	case v.Unreadable:
 		return chroma.CompactResult{State: chroma.CompactFailed, Message: "The agent cannot read the volume."}

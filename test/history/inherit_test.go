@@ -9,11 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
-	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/test/server/client"
 	"github.com/function-chroma/function-chroma/test/skip"
 )
@@ -270,25 +267,5 @@ func TestDocumentsOfChroma04AreNotInherited(t *testing.T) {
 		if s.stop(); (len(shown) == 0) != withAgent {
 			t.Errorf("with the agent %t: got %d records with the data of others", withAgent, len(shown))
 		}
-	}
-}
-
-func TestOtherProductGetsNoPlaceholder(t *testing.T) {
-	skip.Slow(t)
-	t.Parallel()
-	n := newTenants(t, "1.5.9", true).used()
-	wanted, err := compatibility.ParseVersion(v1alpha1.ProductVecturaDB, "1.0.0-preview.9")
-	must(t, err)
-	status, err := volume.Prepare(t.Context(), n.folder, volume.Options{Request: versions.Request{Wanted: wanted}})
-	must(t, err)
-	must(t, volume.Keep(t.Context(), n.folder))
-	database, err := sql.Open("sqlite", filepath.Join(n.folder, sqlite.Database))
-	must(t, err)
-	defer database.Close()
-	records, triggers := 0, 0
-	must(t, database.QueryRowContext(t.Context(),
-		`SELECT count(*), (SELECT count(*) FROM sqlite_master WHERE type = 'trigger' AND tbl_name = 'embeddings') FROM embeddings`).Scan(&records, &triggers))
-	if records != 2 || triggers != 0 {
-		t.Errorf("want only the 2 records, got %d and %d triggers after %+v", records, triggers, status)
 	}
 }

@@ -215,7 +215,8 @@ func TestDataIntactOfNewVolume(t *testing.T) {
 	}{
 		"Protected":  {image159, true, "True Intact"},
 		"WithoutLog": {image159, false, "False LogIncomplete"},
-		"VecturaDB":  {preview3, true, "Unknown NotChecked"},
+		"VecturaDB":  {preview3, true, "True Intact"},
+		"NewPreview": {"ghcr.io/vecturadb/vecturadb:1.0.0-preview.9", true, "Unknown NotChecked"},
 		"NewVersion": {chromas + ":1.99.0", true, "Unknown NotChecked"},
 	} {
 		t.Run(name, func(t *testing.T) {

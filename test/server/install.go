@@ -24,9 +24,12 @@ var ErrUnavailable = errors.New("no Chroma server on this machine")
 //go:embed run.js
 var runScript string
 
-// Install makes the server of a Chroma release ready to run, from the cache when it is there. Its error is an
+// Install makes the server of a release ready to run, from the cache when it is there. Its error is an
 // ErrUnavailable when the machine is at fault.
 func Install(ctx context.Context, version string) (Program, error) {
+	if IsVecturaDB(version) {
+		return installVecturaDB(ctx, version)
+	}
 	binding, err := BindingOf(version)
 	if err != nil {
 		return nil, err
@@ -52,8 +55,8 @@ func Install(ctx context.Context, version string) (Program, error) {
 		signals = "SIGINT"
 	}
 	return native{
-		version: version,
-		words:   append(loader, node, "-e", runScript, "--", filepath.Join(modules, "node_modules", bindingPackage), signals),
+		name:  "chroma " + version,
+		words: append(loader, node, "-e", runScript, "--", filepath.Join(modules, "node_modules", bindingPackage), signals),
 	}, nil
 }
 

@@ -9,7 +9,7 @@ import (
 // configFile is where the container image's arguments expect the configuration.
 const configFile = "/config.yaml"
 
-// A Program is a Chroma server that can be run: of an npm package or a container image.
+// A Program is a server that can be run: of a package or a container image.
 type Program interface {
 	// String is the name of the program.
 	String() string
@@ -30,13 +30,13 @@ type invocation struct {
 	arguments []string
 }
 
-// native is the server of an npm package, run by Node.
+// native is the server of a package, run by Node or Python.
 type native struct {
-	version string
-	words   []string
+	name  string
+	words []string
 }
 
-func (n native) String() string { return "chroma " + n.version }
+func (n native) String() string { return n.name }
 
 func (n native) inside(port int, volume string) (int, string) { return port, volume }
 

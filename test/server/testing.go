@@ -10,12 +10,15 @@ import (
 	"github.com/function-chroma/function-chroma/test/skip"
 )
 
-// Require returns the server of a Chroma release. Where it cannot be had the test is skipped, in CI it fails.
+// Require returns the server of a release. Where it cannot be had the test is skipped, in CI it fails.
 func Require(tb testing.TB, version string) Program {
 	tb.Helper()
+	if IsVecturaDB(version) {
+		skip.Slow(tb) // The quick tests need no Python.
+	}
 	program, err := Install(tb.Context(), version)
 	if errors.Is(err, ErrUnavailable) {
-		skip.CannotRunf(tb, "needs Linux on amd64, Node, npm and, where glibc is older than %s, Debian's packages: %v", wantedLibc, err)
+		skip.CannotRunf(tb, "needs Linux on amd64, Node, npm, for VecturaDB Python and pip, and, where glibc is older than %s, Debian's packages: %v", wantedLibc, err)
 	}
 	if err != nil {
 		tb.Fatal(err)

@@ -63,8 +63,8 @@ func TestJudge(t *testing.T) {
 			reason: "A version in the wrong row of the table of formats shows in the migrations of its data",
 			from:   chroma("1.4.1"), to: chroma("1.4.1"), opened: identical, back: identical, written: formatC, left: formatC,
 			want: []string{
-				"1.4.1 writes the format B, the volume has {10 6 2}",
-				"1.4.1 leaves the format B, the volume has {10 6 2}",
+				"1.4.1 writes the format B, the volume has sysdb 10, metadb 6, embeddings_queue 2",
+				"1.4.1 leaves the format B, the volume has sysdb 10, metadb 6, embeddings_queue 2",
 			},
 		},
 		"Untried": {
@@ -73,7 +73,7 @@ func TestJudge(t *testing.T) {
 			untried: true,
 			want: []string{
 				"the function allows 1.6.0 on data of 1.5.9: the trial differs",
-				"1.6.0 leaves the format unknown, the volume has {0 0 0}",
+				"1.6.0 leaves the format unknown, the volume has sysdb 0, metadb 0, embeddings_queue 0",
 			},
 		},
 		"Passage": {

@@ -1,4 +1,4 @@
-// Package chromadb has what is specific to the database of single-node Chroma: its tables, its formats, and what the agent adds to them.
+// Package chromadb has what is specific to the database of single-node Chroma and VecturaDB: its tables, its formats, and what the agent adds to them.
 package chromadb
 
 import (
@@ -23,7 +23,7 @@ func Starts(ctx context.Context, db sqlite.Reader) (count int, err error) {
 var (
 	// ErrEmpty says that no server has opened the volume yet.
 	ErrEmpty = errors.New("the volume has no data")
-	// ErrUnknownFormat says that no known release of Chroma wrote the data. Such a volume is only read.
+	// ErrUnknownFormat says that no known release wrote the data. Such a volume is only read.
 	ErrUnknownFormat = errors.New("unknown data format")
 )
 

@@ -8,9 +8,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
-// newest are the migrations of the last known format. Each later release of Chroma has them too.
-func newest() Migrations { return Migrations{System: 10, Metadata: 6, Queue: 2} }
-
 // Layout returns the known migrations that gave the tables their shape. It leaves out later migrations that change no table that the agent
 // uses. So it says whether the agent can read and write the data. Only ReadMigrations says which release wrote the data.
 func Layout(ctx context.Context, db sqlite.Reader) (Migrations, error) {
@@ -23,15 +20,16 @@ func Layout(ctx context.Context, db sqlite.Reader) (Migrations, error) {
 	case !errors.Is(unknown, ErrUnknownFormat):
 		return Migrations{}, unknown
 	}
-	if extended, err := extendsNewest(ctx, db); err != nil || !extended {
-		return Migrations{}, errors.Join(unknown, err)
+	sparse, err := db.Has(ctx, tableTerms, "dim")
+	known := Migrations(Migrations{Sparse: sparse}.newest().Migrations)
+	if extended, failed := extends(ctx, db, known); err != nil || failed != nil || !extended {
+		return Migrations{}, errors.Join(unknown, err, failed)
 	}
-	return newest(), nil
+	return known, nil
 }
 
-// extendsNewest says whether the database has all migrations of the last known format, and only harmless other ones.
-func extendsNewest(ctx context.Context, db sqlite.Reader) (bool, error) {
-	known := newest()
+// extends says whether the database has all of the known migrations, and only harmless other ones.
+func extends(ctx context.Context, db sqlite.Reader, known Migrations) (bool, error) {
 	last := map[string]int{"sysdb": known.System, "metadb": known.Metadata, "embeddings_queue": known.Queue}
 	missing, harmless := known.System+known.Metadata+known.Queue, true
 	err := db.Each(ctx, func(row sqlite.Scanner) error {

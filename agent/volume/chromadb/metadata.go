@@ -110,7 +110,7 @@ func ParseValue(text json.RawMessage) (value, error) {
 	return parseValueWith(text, json.Number.Float64)
 }
 
-// asStored returns the value that the server stores for a text in the log. Its floats can differ in the last digit.
+// asStored returns the value that Chroma stores for a text in the log. Its floats can differ in the last digit.
 func asStored(text json.RawMessage) json.RawMessage {
 	parsed, err := parseValueWith(text, serverFloat)
 	if err != nil || !slices.ContainsFunc(parsed.Items, func(item any) bool { return columnOf(item) == "float_value" }) {
@@ -119,7 +119,7 @@ func asStored(text json.RawMessage) json.RawMessage {
 	return parsed.text()
 }
 
-// serverFloat rounds twice, as the server does: first the digits, and then their product with a power of ten.
+// serverFloat rounds twice, as Chroma does: first the digits, and then their product with a power of ten.
 func serverFloat(number json.Number) (float64, error) {
 	mantissa, power, _ := strings.Cut(strings.ToLower(number.String()), "e")
 	whole, fraction, _ := strings.Cut(mantissa, ".")

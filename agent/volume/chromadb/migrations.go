@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/function/compatibility"
 )
 
 var (
@@ -17,15 +18,10 @@ var (
 	ErrGap = errors.New("migrations are missing")
 )
 
-// Migrations are the numbers of the last migration of each of Chroma's folders of migrations.
-type Migrations struct {
-	// System is that of sysdb: collections, segments, tenants, databases.
-	System int
-	// Metadata is that of metadb: records' documents and metadata.
-	Metadata int
-	// Queue is that of embeddings_queue: the log of writes.
-	Queue int
-}
+// Migrations that a database has.
+type Migrations compatibility.Migrations
+
+func (m Migrations) String() string { return fmt.Sprintf("sysdb %d, metadb %d, embeddings_queue %d", m.System, m.Metadata, m.Queue) }
 
 // ReadImmutable the migrations of the volume in a folder. It writes nothing, so the volume can be mounted read-only. No server may write to the
 // volume meanwhile.
@@ -67,7 +63,11 @@ func ReadMigrations(ctx context.Context, db sqlite.Reader) (Migrations, error) {
 	}, "SELECT dir, min(version), max(version), count(*) FROM migrations GROUP BY dir"); err != nil {
 		return Migrations{}, fmt.Errorf("cannot read the migrations: %w", err)
 	}
-	migrations := Migrations{}
+	sparse, err := db.Has(ctx, tableTerms, "dim")
+	if err != nil {
+		return Migrations{}, err
+	}
+	migrations := Migrations{Sparse: sparse}
 	for _, f := range folders {
 		if f.first != 1 || f.last != f.count {
 			return Migrations{}, fmt.Errorf("cannot trust the migrations of %q, %d from %d to %d: %w", f.name, f.count, f.first, f.last, ErrGap)

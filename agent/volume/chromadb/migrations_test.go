@@ -17,7 +17,9 @@ func TestFormatsEqualTable(t *testing.T) {
 	for system := range 20 {
 		for metadata := range 20 {
 			for queue := range 20 {
-				got = append(got, Migrations{System: system, Metadata: metadata, Queue: queue}.Formats()...)
+				for _, sparse := range []bool{false, true} {
+					got = append(got, Migrations{System: system, Metadata: metadata, Queue: queue, Sparse: sparse}.Formats()...)
+				}
 			}
 		}
 	}

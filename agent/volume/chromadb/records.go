@@ -18,14 +18,18 @@ type Tables struct {
 	sqlite.Writer
 
 	// Older formats have no lists, and the oldest no booleans.
-	hasLists, hasBooleans bool
+	hasLists, hasBooleans  bool
+	hasSparse, exactFloats bool
 }
 
 // OpenTables in the format that the database has.
 func OpenTables(ctx context.Context, db sqlite.Writer) (Tables, error) {
 	hasLists, err := db.Has(ctx, "embedding_metadata_array", "key")
 	hasBooleans, failed := db.Has(ctx, "embedding_metadata", "bool_value")
-	return Tables{Writer: db, hasLists: hasLists, hasBooleans: hasBooleans}, errors.Join(err, failed)
+	hasSparse, unread := db.Has(ctx, tableSparse, "key")
+	return Tables{
+		Writer: db, hasLists: hasLists, hasBooleans: hasBooleans, hasSparse: hasSparse, exactFloats: Migrations{Sparse: hasSparse}.newest().ExactFloats,
+	}, errors.Join(err, failed, unread)
 }
 
 // A StoredRecord is a row of the table embeddings. The zero value is a record that does not exist.
@@ -65,6 +69,9 @@ func (t Tables) Read(ctx context.Context, row int64) (Metadata, error) {
 	for key, value := range values {
 		found[key] = value.text()
 	}
+	if err == nil && t.hasSparse {
+		err = t.addSparse(ctx, row, found)
+	}
 	return found, err
 }
 
@@ -87,7 +94,7 @@ func (t Tables) Write(ctx context.Context, row int64, wanted Metadata) error {
 		if present[key] != nil {
 			continue
 		}
-		if err := t.insert(ctx, row, key, asStored(wanted[key])); err != nil {
+		if err := t.insert(ctx, row, key, wanted[key]); err != nil {
 			return err
 		}
 	}
@@ -99,6 +106,9 @@ func (t Tables) remove(ctx context.Context, row int64, key string) error {
 	if err == nil && t.hasLists {
 		err = t.Exec(ctx, `DELETE FROM embedding_metadata_array WHERE id = ? AND key = ?`, row, key)
 	}
+	if err == nil && t.hasSparse {
+		err = t.removeSparse(ctx, row, key)
+	}
 	if err == nil && key == KeyDocument {
 		err = unindexDocument(ctx, t, row)
 	}
@@ -106,6 +116,12 @@ func (t Tables) remove(ctx context.Context, row int64, key string) error {
 }
 
 func (t Tables) insert(ctx context.Context, row int64, key string, text json.RawMessage) error {
+	if isSparse(text) && t.hasSparse {
+		return t.Exec(ctx, `INSERT INTO `+tableSparse+` (id, key, value) VALUES (?, ?, ?)`, row, key, string(text))
+	}
+	if !t.exactFloats {
+		text = asStored(text)
+	}
 	parsed, err := ParseValue(text)
 	if err != nil {
 		return err
@@ -151,6 +167,10 @@ func (t Tables) RemoveOrphans(ctx context.Context) error {
 	}
 	if t.hasLists {
 		statements = append(statements, `DELETE FROM embedding_metadata_array WHERE id NOT IN (SELECT id FROM embeddings)`)
+	}
+	if t.hasSparse {
+		statements = append(statements, `DELETE FROM `+tableSparse+` WHERE id NOT IN (SELECT id FROM embeddings)`,
+			`DELETE FROM `+tableTerms+` WHERE (id, key) NOT IN (SELECT id, key FROM `+tableSparse+`)`)
 	}
 	for _, statement := range statements {
 		if err := t.Exec(ctx, statement); err != nil {

@@ -9,8 +9,8 @@ import (
 )
 
 // SQLite gives a new record the row after the highest one, so it uses the rows of deleted records again. The new record, of any tenant, then
-// inherits what Chroma has left under that row: the lists of a deleted collection, or a document that Chroma 0.4 has left in the full-text
-// index. So the agent adds a record without a collection, the placeholder, and a trigger keeps it above the row of each deleted record.
+// inherits what a server has left under that row: the lists of a deleted collection, a sparse vector, which Chroma does not know, or a
+// document that Chroma 0.4 has left in the full-text index. So the agent adds a record without a collection, the placeholder, and a trigger keeps it above the row of each deleted record.
 
 // placeholderSegment does not exist. Chroma ignores such records, and before 1.0.15 it left them of each deleted collection.
 const placeholderSegment = `'00000000-0000-0000-0000-000000000000'`
@@ -53,7 +53,7 @@ func PreventReuse(ctx context.Context, db sqlite.Writer) error {
 
 // highestRow that has a record, or what is left of one.
 func highestRow(ctx context.Context, db sqlite.Reader) (highest int64, err error) {
-	for _, table := range []string{"embeddings", "embedding_metadata", "embedding_metadata_array", "embedding_fulltext_search_content"} {
+	for _, table := range []string{"embeddings", "embedding_metadata", "embedding_metadata_array", tableSparse, "embedding_fulltext_search_content"} {
 		exists, err := db.Has(ctx, table, "id")
 		row := int64(0)
 		if exists {
@@ -65,18 +65,6 @@ func highestRow(ctx context.Context, db sqlite.Reader) (highest int64, err error
 		highest = max(highest, row)
 	}
 	return highest, nil
-}
-
-// AllowReuse before another product opens the data, which may not accept a record without a collection.
-func AllowReuse(ctx context.Context, db *sqlite.Stopped) error {
-	// A migration can have dropped a trigger.
-	if prevented, err := db.Has(ctx, "function_chroma_leftovers", "id"); err != nil || !prevented {
-		return err
-	}
-	return errors.Join(RemoveLeftLists(ctx, db), db.Transaction(ctx, func() error {
-		return db.Exec(ctx, `DROP TRIGGER IF EXISTS function_chroma_record_deleted; DROP TRIGGER IF EXISTS function_chroma_lists_left;
-			DROP TABLE function_chroma_leftovers; `+removePlaceholder)
-	}))
 }
 
 // RemoveLeftLists of the collections that were deleted since the last time.

@@ -12,6 +12,8 @@ import (
 type Found struct {
 	// Kept collections have all their entries, and Lost ones do not. Both have only their IDs and their names.
 	Kept, Lost []chromadb.Collection
+	// Later are the IDs of the deleted collections that were created after the second.
+	Later []string
 	// Any says that the database has a deleted collection of any time.
 	Any bool
 }
@@ -22,16 +24,18 @@ func After(ctx context.Context, db sqlite.Reader, at int64) (found Found, err er
 		return found, err
 	}
 	err = db.Each(ctx, func(row sqlite.Scanner) error {
-		c, existed, whole := chromadb.Collection{}, false, false
-		err := row.Scan(&c.ID, &c.Name, &c.Database, &c.Tenant, &existed, &whole)
+		c, existed, whole, later := chromadb.Collection{}, false, false, false
+		err := row.Scan(&c.ID, &c.Name, &c.Database, &c.Tenant, &existed, &whole, &later)
 		if found.Any = true; existed && whole && c.Database != "" {
 			found.Kept = append(found.Kept, c)
 		} else if existed {
 			found.Lost = append(found.Lost, c)
+		} else if later {
+			found.Later = append(found.Later, c.ID)
 		}
 		return err
 	}, `SELECT c.id, coalesce(c.name, ''), coalesce(d.name, database_name, ''), coalesce(d.tenant_id, tenant, ''),
-			c.name IS NOT NULL AND deleted > ?1 AND coalesce(created, 0) <= ?1, whole
+			c.name IS NOT NULL AND deleted > ?1 AND coalesce(created, 0) <= ?1, whole, coalesce(created, 0) > ?1
 		FROM function_chroma_deleted c LEFT JOIN databases d ON d.id = c.database_id WHERE c.`+gone+` ORDER BY deleted, c.rowid`, at)
 	return found, err
 }
@@ -65,7 +69,7 @@ func Revive(ctx context.Context, db sqlite.Writer, id string) error {
 			return err
 		}
 	}
-	return nil
+	return chromadb.CancelCleanup(ctx, db, id)
 }
 
 // Name a revived collection as before. If another collection was renamed to that name, it gets a suffix.

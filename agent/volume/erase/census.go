@@ -14,6 +14,7 @@ func cleanTables() []string {
 		"embeddings", "embedding_metadata", "embedding_metadata_array", "embeddings_queue", "max_seq_id",
 		"embedding_fulltext_search_content", "embedding_fulltext_search_data", "embedding_fulltext_search_docsize",
 		"embedding_fulltext_search_idx", "embedding_fulltext_search_config",
+		"embedding_metadata_sparse", "embedding_metadata_sparse_term", "collection_forks", "index_cleanup",
 		"collections", "collection_metadata", "segments", "segment_metadata", "databases", "tenants",
 		"embeddings_queue_config", "migrations", "acquire_write", "maintenance_log", "sqlite_sequence",
 		"function_chroma_history", "function_chroma_collections", "function_chroma_erasures", "function_chroma_leftovers",

@@ -187,9 +187,7 @@ func eraseCollection(ctx context.Context, db *sqlite.Stopped, k *log.Compactor, 
 		c.WholeIndex = true
 		err = repair.Attempt(ctx, db, c, host)
 	default: // The server fills the files of a new index with whatever its memory had.
-		if err = repair.DeleteIndex(db, c); err == nil {
-			err = errors.Join(filesystem.Sync(db.Folder()), chromadb.SetPosition(ctx, db, c.VectorSegment, 0))
-		}
+		err = repair.ForgetIndex(ctx, db, c)
 	}
 	if errors.Is(err, repair.ErrKilled) || errors.Is(err, hnsw.ErrParameters) {
 		return false, nil

@@ -203,7 +203,7 @@ func (k *Compactor) mergeWindow(ctx context.Context, c *chromadb.Collection, at 
 					return err
 				}
 				if len(m.dropped) > 0 {
-					pending, size, dropped = append(pending, m), size+len(m.MetadataSegment), dropped+len(m.dropped)
+					pending, size, dropped = append(pending, m), size+len(m.metadata), dropped+len(m.dropped)
 				}
 			}
 			return nil

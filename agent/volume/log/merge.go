@@ -18,24 +18,24 @@ type merge struct {
 	dropped []int64
 	// vector is the number of the entry with the vector of the record.
 	vector int64
-	// MetadataSegment of the whole record. Empty: the kept entry has all of it.
-	MetadataSegment string
+	// metadata of the whole record. Empty: the kept entry has all of it.
+	metadata string
 	// last is the number of the last change, and until its second. The log no longer restores earlier times.
 	last, until int64
 }
 
 // rewrites says whether the kept entry alone does not create the record.
 func (m merge) rewrites() bool {
-	return m.kept.Number != 0 && (m.kept.Operation == chromadb.OpUpdate || m.vector != m.kept.Number || m.MetadataSegment != "")
+	return m.kept.Number != 0 && (m.kept.Operation == chromadb.OpUpdate || m.vector != m.kept.Number || m.metadata != "")
 }
 
 // result returns the changes that the log has after the merge.
 func (m merge) result() []chromadb.Change {
 	kept := m.kept
 	if m.rewrites() {
-		kept.Operation, kept.HasVector, kept.Size = chromadb.OpUpsert, true, max(kept.Size, len(m.MetadataSegment))
+		kept.Operation, kept.HasVector, kept.Size = chromadb.OpUpsert, true, max(kept.Size, len(m.metadata))
 	}
-	if m.MetadataSegment != "" {
+	if m.metadata != "" {
 		kept.Keys = 0
 	}
 	if kept.Number == 0 {
@@ -71,7 +71,7 @@ func planMerge(ctx context.Context, db sqlite.Reader, c *chromadb.Collection, id
 		}
 	}
 	var err error
-	if m.MetadataSegment, err = mergedMetadata(ctx, db, life); errors.Is(err, chromadb.ErrMetadata) {
+	if m.metadata, err = mergedMetadata(ctx, db, life); errors.Is(err, chromadb.ErrMetadata) {
 		return m, errUnmerged
 	}
 	return m, err
@@ -106,7 +106,7 @@ func applyMerge(ctx context.Context, db sqlite.Writer, m merge) error {
 	if m.rewrites() {
 		if err := db.Exec(ctx, `UPDATE embeddings_queue SET operation = ?, metadata = coalesce(nullif(?, ''), metadata),
 			(vector, encoding) = (SELECT vector, encoding FROM embeddings_queue WHERE seq_id = ?) WHERE seq_id = ?`,
-			chromadb.OpUpsert, m.MetadataSegment, m.vector, m.kept.Number); err != nil {
+			chromadb.OpUpsert, m.metadata, m.vector, m.kept.Number); err != nil {
 			return err
 		}
 	}

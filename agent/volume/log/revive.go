@@ -11,7 +11,13 @@ import (
 )
 
 // revive deleted collections without their records, and return all collections.
-func revive(ctx context.Context, db sqlite.Writer, kept []chromadb.Collection) ([]chromadb.Collection, error) {
+func revive(ctx context.Context, db sqlite.Writer, gone deleted.Found) ([]chromadb.Collection, error) {
+	for _, id := range gone.Later {
+		if err := chromadb.ForgetFork(ctx, db, id); err != nil {
+			return nil, err
+		}
+	}
+	kept := gone.Kept
 	for i := range kept {
 		if err := deleted.Revive(ctx, db, kept[i].ID); err != nil {
 			return nil, fmt.Errorf("cannot restore the deleted collection %q: %w", kept[i].Name, err)

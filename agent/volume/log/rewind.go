@@ -56,7 +56,7 @@ func Rewind(ctx context.Context, db sqlite.Writer, gone deleted.Found, at int64,
 	if err != nil {
 		return err
 	}
-	collections, err := revive(ctx, db, gone.Kept)
+	collections, err := revive(ctx, db, gone)
 	if err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func Rewind(ctx context.Context, db sqlite.Writer, gone deleted.Found, at int64,
 			continue
 		}
 		done.LeftOut = append(done.LeftOut, *c)
-		if err := db.Exec(ctx, `DELETE FROM collections WHERE id = ?`, c.ID); err != nil {
+		if err := errors.Join(db.Exec(ctx, `DELETE FROM collections WHERE id = ?`, c.ID), chromadb.ForgetFork(ctx, db, c.ID)); err != nil {
 			return err
 		}
 	}
@@ -173,14 +173,13 @@ func rewindRecord(ctx context.Context, t chromadb.Tables, c *chromadb.Collection
 		if err != nil || stored.Row == 0 {
 			return err
 		}
-		return errors.Join(t.Write(ctx, stored.Row, nil), t.Exec(ctx, `DELETE FROM embeddings WHERE id = ?`, stored.Row))
+		return t.Delete(ctx, stored.Row)
 	}
 	wanted, err := chromadb.MetadataAfter(ctx, t, r.life)
 	if err != nil {
 		return err
 	}
-	row, err := t.Number(ctx, `INSERT INTO embeddings (segment_id, embedding_id, seq_id) VALUES (?, ?, ?)
-		ON CONFLICT (segment_id, embedding_id) DO UPDATE SET seq_id = excluded.seq_id RETURNING id`, c.MetadataSegment, r.id, r.life[len(r.life)-1].Number)
+	row, err := t.Put(ctx, c, r.id, r.life[len(r.life)-1].Number)
 	if err != nil {
 		return err
 	}

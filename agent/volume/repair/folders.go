@@ -33,6 +33,14 @@ func DeleteIndex(db sqlite.Reader, c *Check) error {
 	return os.RemoveAll(folder + hnsw.Temporary)
 }
 
+// ForgetIndex of a collection: its files, and then its position.
+func ForgetIndex(ctx context.Context, db sqlite.Writer, c *Check) error {
+	if err := errors.Join(DeleteIndex(db, c), filesystem.Sync(db.Folder())); err != nil {
+		return err
+	}
+	return chromadb.SetPosition(ctx, db, c.VectorSegment, 0)
+}
+
 const (
 	// UUID is the pattern of the folders of indexes.
 	UUID = "????????-????-????-????-????????????"
@@ -45,8 +53,8 @@ var indexNames = regexp.MustCompile(`^(` + ofLostDatabase + `)?([-0-9a-f]{36})(|
 
 // An indexName is the name of a folder with an index.
 type indexName struct {
-	lost                  bool
-	VectorSegment, suffix string
+	lost            bool
+	segment, suffix string
 }
 
 func parseIndexName(name string) (_ indexName, own bool) {
@@ -54,7 +62,7 @@ func parseIndexName(name string) (_ indexName, own bool) {
 	if parts == nil {
 		return indexName{}, false
 	}
-	return indexName{lost: parts[1] != "", VectorSegment: parts[2], suffix: parts[3]}, true
+	return indexName{lost: parts[1] != "", segment: parts[2], suffix: parts[3]}, true
 }
 
 func (n indexName) aside() bool { return strings.HasPrefix(n.suffix, ".damaged") }
@@ -96,7 +104,7 @@ func Clean(ctx context.Context, db sqlite.Reader) error {
 		if !own {
 			continue // A user has put it there.
 		}
-		path, lost, id, suffix := filepath.Join(db.Folder(), entry.Name()), name.lost, name.VectorSegment, name.suffix
+		path, lost, id, suffix := filepath.Join(db.Folder(), entry.Name()), name.lost, name.segment, name.suffix
 		index := filepath.Join(db.Folder(), id)
 		switch used, listed := inUse[id]; {
 		case lost && used: // The lost database is back.

@@ -52,6 +52,9 @@ func repairCollection(ctx context.Context, db *sqlite.Stopped, collection chroma
 		err = hnsw.RemoveAside(chromadb.IndexFolder(db, &c.Collection))
 	case remedyNone:
 	}
+	if err == nil && c.losesPosition(result, hnsw.VectorsSize(chromadb.IndexFolder(db, &c.Collection)) > 0, found.NeedsIndex) {
+		err = ForgetIndex(ctx, db, c)
+	}
 	if err == nil {
 		found.add(c, result)
 	}

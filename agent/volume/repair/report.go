@@ -38,6 +38,15 @@ func (c *Check) remedy() remedy {
 	return remedyNone
 }
 
+// losesPosition says whether the position of a collection's index must go, because the next server has no index to load. Without a position,
+// each server reads the whole log. One that does so anyway keeps the position of a deleted index, by which watch finds it.
+func (c *Check) losesPosition(result outcome, hasFiles, needsIndex bool) bool {
+	if c.Indexed == 0 || !c.Rebuildable() {
+		return false
+	}
+	return c.Index == IndexNone && (needsIndex || !hasFiles) || result == outcomeLeftToServer && needsIndex
+}
+
 // An outcome says what became of an index.
 type outcome int
 
@@ -75,6 +84,8 @@ type Report struct {
 	Log state.Log
 	// MayCompact says that the agent knows the next server, and has not yet compacted the log to make room.
 	MayCompact bool
+	// NeedsIndex is that of the next server's format.
+	NeedsIndex bool
 	// CompactionFailure says why the log could not be compacted or made whole.
 	CompactionFailure string
 	// HistoryShortened says that the agent has merged entries to make room.

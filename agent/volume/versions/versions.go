@@ -56,7 +56,7 @@ func (r Record) After(starts int) Record {
 	return r
 }
 
-// Written in one of these data formats of Chroma, by the versions of the record and of the request. A server that ran without the agent can
+// Written in one of these data formats, by the versions of the record and of the request. A server that ran without the agent can
 // have changed the format, and data that a user restored from elsewhere has no record. Then the first version that writes the format counts.
 func (r Record) Written(formats []string, request Request) Record {
 	elsewhere := len(r.Highest)+len(request.Known) == 0 && !request.Unknown && request.Wanted.Product == v1alpha1.ProductChroma
@@ -65,7 +65,7 @@ func (r Record) Written(formats []string, request Request) Record {
 		if !slices.Contains(formats, format.Name) {
 			continue
 		}
-		first := format.Spans[0].Versions()[0]
+		first := format.Versions()[0]
 		switch {
 		case elsewhere: // Which version of the format opened it last is unknown.
 			r.Highest = raise(nil, first)

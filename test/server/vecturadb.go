@@ -1,0 +1,77 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+)
+
+// VecturaDB is the newest version of VecturaDB that PyPI has. Where a function of this package takes a version, previews are VecturaDB's.
+const VecturaDB = "1.0.0-preview.3.post1"
+
+// runWheel calls the command of the container image, which the native part of the Python package has. It needs no other package.
+const runWheel = `import sys; sys.path.insert(0, sys.argv[1]); import chromadb_rust_bindings; chromadb_rust_bindings.cli(["vecturadb", *sys.argv[2:]])`
+
+// A Wheel is a release of the Python package vecturadb, for Linux on amd64.
+type Wheel struct {
+	// Version of VecturaDB, as in the tag of its image.
+	Version string
+	// SHA256 that the file must have.
+	SHA256 string
+}
+
+// Wheels that the tests know, the oldest first.
+func Wheels() []Wheel {
+	return []Wheel{
+		{"1.0.0-preview.1", "ca0423d2be0ad050733793ee76cce45d96b05f038d4f9fc7ccf41b43dd796f46"},
+		{"1.0.0-preview.2", "413469928282d7222d86fe66f5693a060f41bdcdfedb560144caca75d50d9e5c"},
+		{"1.0.0-preview.3", "0788ec9d9d40de38bac25a9b7cbc5ab69d10fdf3fcb20478b489d3a18087507e"},
+		{VecturaDB, "54ae6a41c145ee38640ee778d58ee5d16e25745bd007488a6a0eca142023429c"},
+	}
+}
+
+// IsVecturaDB says whether a version is a preview. Chroma has none.
+func IsVecturaDB(version string) bool { return strings.Contains(version, "-preview.") }
+
+// requirement for pip. Only a version that the tests know has a hash.
+func requirement(version string) string {
+	line := "vecturadb==" + strings.Replace(version, "-preview.", "rc", 1)
+	for _, wheel := range Wheels() {
+		if wheel.Version == version {
+			line += " --hash=sha256:" + wheel.SHA256
+		}
+	}
+	return line
+}
+
+// FetchWheel of a version of VecturaDB, and return the folder with its Python packages. The error is an ErrUnavailable when the machine is
+// at fault.
+func FetchWheel(ctx context.Context, version string) (string, error) {
+	cache, err := cacheFolder()
+	if err != nil {
+		return "", err
+	}
+	return once(cache, "vecturadb-"+version, func(folder string) error {
+		if err := os.WriteFile(filepath.Join(folder, "requirements.txt"), []byte(requirement(version)), 0o600); err != nil {
+			return fmt.Errorf("cannot write the requirements: %w", err)
+		}
+		return command(ctx, folder, nil, "python3", "-m", "pip", "install", "--quiet", "--no-deps", "--no-compile", "--only-binary=:all:",
+			"--target=.", "--requirement=requirements.txt")
+	})
+}
+
+func installVecturaDB(ctx context.Context, version string) (Program, error) {
+	// Version managers put a script on the PATH, which would get the signals.
+	python, err := exec.CommandContext(ctx, "python3", "-c", "import sys; print(sys.executable)").Output()
+	if err != nil {
+		return nil, fmt.Errorf("cannot find Python: %w: %w", ErrUnavailable, err)
+	}
+	folder, err := FetchWheel(ctx, version)
+	if err != nil {
+		return nil, err
+	}
+	return native{name: "vecturadb " + version, words: []string{strings.TrimSpace(string(python)), "-I", "-S", "-B", "-c", runWheel, folder}}, nil
+}
