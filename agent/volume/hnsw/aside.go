@@ -46,7 +46,7 @@ func Aside(folder string) (found []string) {
 // RemoveAside removes the indexes that were set aside, once the collection has all its vectors again.
 func RemoveAside(folder string) error {
 	for _, index := range slices.Backward(Aside(folder)) {
-		if err := os.RemoveAll(index); err != nil {
+		if err := Remove(index); err != nil {
 			return fmt.Errorf("cannot remove a damaged index: %w", err)
 		}
 	}
@@ -68,7 +68,7 @@ func Exchange(folder, by string) error {
 // does not build the index.
 func Block(folder string) error {
 	blocked := folder + Temporary
-	err := errors.Join(os.RemoveAll(blocked), os.Mkdir(blocked, 0o750),
+	err := errors.Join(Remove(blocked), os.Mkdir(blocked, 0o750),
 		os.WriteFile(filepath.Join(blocked, fileIDs), []byte("The memory limit is too small to build this index.\n"), 0o600))
 	if err == nil {
 		err = replace(folder, blocked)

@@ -54,7 +54,7 @@ func Build(ctx context.Context, folder string, p Parameters, records func(add fu
 		return fmt.Errorf("cannot build an index with %+v: %w", p, ErrParameters)
 	}
 	b := builder{Parameters: p, folder: folder + Temporary, progress: progress}
-	if err := errors.Join(os.RemoveAll(b.folder), os.Mkdir(b.folder, 0o750)); err != nil {
+	if err := errors.Join(Remove(b.folder), os.Mkdir(b.folder, 0o750)); err != nil {
 		return fmt.Errorf("cannot build an index: %w", err)
 	}
 	for _, step := range []func() error{
@@ -67,7 +67,7 @@ func Build(ctx context.Context, folder string, p Parameters, records func(add fu
 		func() error { return replace(folder, b.folder) },
 	} {
 		if err := step(); err != nil {
-			return fmt.Errorf("cannot build an index: %w", errors.Join(err, os.RemoveAll(b.folder)))
+			return fmt.Errorf("cannot build an index: %w", errors.Join(err, Remove(b.folder)))
 		}
 	}
 	return nil
@@ -231,13 +231,13 @@ func (b *builder) writeHeader() error {
 // replace an index by a new one. Between the two steps there is no index, which the server and the next check understand.
 func replace(folder, by string) error {
 	old := folder + replaced
-	if err := errors.Join(syncFolder(by), os.RemoveAll(old)); err != nil {
+	if err := errors.Join(syncFolder(by), Remove(old)); err != nil {
 		return err
 	}
 	if err := os.Rename(folder, old); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	return errors.Join(os.Rename(by, folder), syncFolder(filepath.Dir(folder)), os.RemoveAll(old))
+	return errors.Join(os.Rename(by, folder), syncFolder(filepath.Dir(folder)), Remove(old))
 }
 
 // replaced is the suffix of an index until the new one is in its place.
@@ -250,7 +250,7 @@ func Clean(folder string) error {
 			return fmt.Errorf("cannot restore an index: %w", err)
 		}
 	}
-	if err := errors.Join(os.RemoveAll(folder+replaced), os.RemoveAll(folder+Temporary)); err != nil {
+	if err := errors.Join(Remove(folder+replaced), Remove(folder+Temporary)); err != nil {
 		return fmt.Errorf("cannot remove an old index: %w", err)
 	}
 	return nil

@@ -30,7 +30,7 @@ func DeleteIndex(db sqlite.Reader, c *Check) error {
 	if err := os.Rename(folder, folder+hnsw.Temporary); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("cannot delete the index of %q: %w", c.Name, err)
 	}
-	return os.RemoveAll(folder + hnsw.Temporary)
+	return hnsw.Remove(folder + hnsw.Temporary)
 }
 
 // ForgetIndex of a collection: its files, and then its position.
