@@ -90,9 +90,25 @@ func obstacleIn(m chromadb.Metadata) obstacle {
 	return obstacleNone
 }
 
-// removeObstacles from the entries that the server has yet to apply, and return a message if there were any. No client has seen these
-// entries take effect.
+// repairNeighbors of the collections that crash the server, and return a message if there were any.
+func repairNeighbors(ctx context.Context, db sqlite.Writer) (message string, err error) {
+	names, err := chromadb.RepairNeighbors(ctx, db)
+	if err != nil || len(names) == 0 {
+		return "", err
+	}
+	others := ""
+	if len(names) > 1 {
+		others = fmt.Sprintf(" and %d more", len(names)-1)
+	}
+	return fmt.Sprintf(" The agent set max_neighbors of %q%s to %d, because 0 crashes the server.", names[0], others, chromadb.UsualNeighbors), nil
+}
+
+// removeObstacles from the settings, and from the entries that the server has yet to apply. It returns a message if there were any. No client
+// has seen these entries take effect.
 func removeObstacles(ctx context.Context, db sqlite.Writer) (message string, err error) {
+	if message, err = repairNeighbors(ctx, db); err != nil {
+		return "", err
+	}
 	lags, err := lagging(ctx, db)
 	if err != nil {
 		return "", err

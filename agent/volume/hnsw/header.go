@@ -67,7 +67,8 @@ func readHeader(folder string, dimension int) (h header, torn bool, err error) {
 		h.LabelOffset < h.VectorOffset || h.ElementSize != h.LabelOffset+labelSize {
 		return h, false, damaged("%s has impossible values in its %d bytes", fileHeader, len(text))
 	}
-	torn = len(text) < headerSize || h.OffsetLevel0 != 0 || h.MaxLinks0 != links || h.MaxLinks0 != 2*h.MaxLinks
+	// The server crashes on an index without links, so that counts as torn too.
+	torn = len(text) < headerSize || h.OffsetLevel0 != 0 || h.MaxLinks0 != links || h.MaxLinks0 != 2*h.MaxLinks || links == 0
 	h.MaxLinks0, h.MaxLinks = links, links/2
 	if size := h.LabelOffset - h.VectorOffset; size != 4*uint64(dimension) { //nolint:gosec // A dimension is positive.
 		return h, false, fmt.Errorf("%w: a vector of %d dimensions has %d bytes", ErrUnknown, dimension, size)
