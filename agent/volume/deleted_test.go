@@ -114,6 +114,11 @@ func TestDeletedCollectionComesBack(t *testing.T) {
 			n.call(http.MethodPost, "/default_database/collections", map[string]any{"name": "notes"})
 			fill(n.t, n.chroma, "notes", 0)
 		}, "notes"},
+		"EmptiedMetadata": {testVersion, func(n *notes) {
+			n.modify("notes", map[string]any{"new_metadata": map[string]any{"owner": nil}})
+			n.settings, _ = n.look("notes")
+			n.remove()
+		}, "notes"},
 		"NameTaken": {testVersion, func(n *notes) { n.remove(); n.modify("other", map[string]any{"new_name": "notes"}) }, "notes-deleted-ID"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -199,6 +204,20 @@ func TestDeletedCollectionEnds(t *testing.T) {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
 		})
+	}
+}
+
+// A script, or a write during the deletion, leaves the position of a deleted collection.
+func TestErasureRemovesLogDespiteLeftPosition(t *testing.T) {
+	t.Parallel()
+	n, erasing := startNightly(t, t.TempDir(), 2), options()
+	n.write(1)
+	n.number(`DELETE FROM collections`)
+	erasing.Erase.Request = "1"
+	got := n.restart(erasing).Compact.State
+	file, err := os.ReadFile(filepath.Join(n.folder, "chroma.sqlite3"))
+	if found := bytes.Contains(file, []byte("night 1")); err != nil || found || got != v1alpha1.CompactErased {
+		t.Errorf("want Erased and no document, got %s and a document: %t, %v", got, found, err)
 	}
 }
 

@@ -27,7 +27,8 @@ func TestErasureNamesForeignFiles(t *testing.T) {
 		withoutDatabase bool
 		message         string
 	}{
-		"NothingWithData":  {files: []string{"lost+found/#12"}, empty: []string{".keep", "folder/empty"}},
+		"NothingWithData":  {empty: []string{".keep", "folder/empty", "lost+found/#11"}},
+		"RecoveredFile":    {files: []string{"lost+found/#12"}, message: named + `["lost+found"]`},
 		"CopyOfDatabase":   {files: []string{"chroma.sqlite3.bak"}, message: named + `["chroma.sqlite3.bak"]`},
 		"HiddenFolder":     {files: []string{".old/a/b", ".old/c"}, empty: []string{".old/z"}, message: named + `[".old"]`},
 		"BackupOfIndex":    {files: []string{index + "_backup_1/header.bin"}, message: named + `["` + index + `_backup_1"]`},

@@ -34,7 +34,10 @@ func deletedTriggers(hasSchema bool) map[string]string {
 	return map[string]string{
 		"function_chroma_segment_created": `AFTER INSERT ON segments BEGIN
 	INSERT OR IGNORE INTO function_chroma_segments (collection, id, type, scope) VALUES (new.collection, new.id, new.type, new.scope); END`,
+		// The collection still has its metadata at this point. Kept metadata is from an earlier request that has removed all keys.
 		"function_chroma_position_deleted": `AFTER DELETE ON max_seq_id BEGIN
+	DELETE FROM function_chroma_settings WHERE owner = collection AND collection = (SELECT collection FROM function_chroma_segments
+		WHERE id = old.segment_id AND collection NOT IN (SELECT id FROM function_chroma_deleted));
 	UPDATE function_chroma_segments SET position = old.seq_id, closed = ` + now + ` WHERE id = old.segment_id; END`,
 		"function_chroma_log_kept": `BEFORE DELETE ON embeddings_queue WHEN EXISTS (SELECT 1 FROM function_chroma_segments
 	WHERE collection = substr(old.topic, -36) AND scope = 'METADATA' AND closed IS NOT NULL AND ` + now + ` - closed BETWEEN 0 AND 1)
@@ -99,7 +102,8 @@ func KeepDeleted(ctx context.Context, db sqlite.Writer) error {
 		return err
 	}
 	script := deletedTables
-	if _, onlyOutdated := missing["function_chroma_collection_kept"]; !onlyOutdated || len(missing) > 1 { // A program has dropped a part.
+	// A new column changes only this trigger. Without another one, the kept collections can be incomplete.
+	if _, ofColumns := missing["function_chroma_collection_kept"]; !ofColumns || len(missing) > 1 {
 		script += `; UPDATE function_chroma_deleted SET whole = 0`
 	}
 	for _, name := range slices.Sorted(maps.Keys(missing)) {

@@ -90,12 +90,15 @@ func MakeRoom(ctx context.Context, db *sqlite.Stopped) error {
 
 // Forget all deleted collections, with their entries and with all else that Chroma has left of them.
 func Forget(ctx context.Context, t chromadb.Tables) error {
-	if err := t.RemoveOrphans(ctx); err != nil {
+	listed, err := exists(ctx, t)
+	if listed { // First, or the removal of a left position would be the signal to keep the entries.
+		err = t.Exec(ctx, `DELETE FROM function_chroma_segments WHERE collection NOT IN (SELECT id FROM collections)`)
+	}
+	if err != nil {
 		return err
 	}
-	if exists, err := exists(ctx, t); err != nil || !exists {
+	if err := t.RemoveOrphans(ctx); err != nil || !listed {
 		return err
 	}
-	return t.Exec(ctx, `DELETE FROM function_chroma_deleted; DELETE FROM function_chroma_settings;
-		DELETE FROM function_chroma_segments WHERE id NOT IN (SELECT id FROM segments)`)
+	return t.Exec(ctx, `DELETE FROM function_chroma_deleted; DELETE FROM function_chroma_settings`)
 }

@@ -13,10 +13,10 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 )
 
-// cleanFiles in the top folder have no deleted record after an erasure. Only root can read lost+found.
+// cleanFiles in the top folder have no deleted record after an erasure.
 func cleanFiles() []string {
 	return []string{
-		sqlite.Database, sqlite.Database + "-wal", sqlite.Database + "-shm", sqlite.Database + "-journal", state.File, state.File + ".new", "lost+found",
+		sqlite.Database, sqlite.Database + "-wal", sqlite.Database + "-shm", sqlite.Database + "-journal", state.File, state.File + ".new",
 	}
 }
 
@@ -36,7 +36,7 @@ func foreignFiles(folder string, collections []chromadb.Collection) (foreign []s
 	}
 	for _, entry := range entries {
 		switch name := entry.Name(); {
-		case known[name]:
+		case known[name], name == "lost+found" && !readable(filepath.Join(folder, name)): // Each ext4 has it, usually only for root.
 		case indexes[name]:
 			foreign = append(foreign, foreignInIndex(filepath.Join(folder, name))...)
 		case canHaveData(filepath.Join(folder, name)):
@@ -70,4 +70,9 @@ func canHaveData(path string) (found bool) {
 		return nil
 	})
 	return found
+}
+
+func readable(folder string) bool {
+	_, err := os.ReadDir(folder)
+	return err == nil
 }
