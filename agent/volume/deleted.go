@@ -7,6 +7,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/deleted"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -36,7 +37,7 @@ func followDeleted(ctx context.Context, db *sqlite.Running, s state.State, cutof
 			return err
 		}
 		step := time.Now()
-		err = db.Write(ctx, sqlite.Write{Patience: time.Second, Unsynced: true, WithoutReaders: true}, func(db sqlite.Writer) error { return next.Remove(ctx, db) })
+		err = db.Write(ctx, removal(disk), func(db sqlite.Writer) error { return next.Remove(ctx, db) })
 		if sqlite.IsBusy(err) {
 			return nil // The next round continues.
 		} else if err != nil {
@@ -45,4 +46,13 @@ func followDeleted(ctx context.Context, db *sqlite.Running, s state.State, cutof
 		time.Sleep(time.Since(step)) // The server gets half of the time.
 	}
 	return nil
+}
+
+// removal is how the removal of entries waits for the server. No history is shortened before it, so it hurries when a merge would.
+func removal(disk filesystem.Space) sqlite.Write {
+	how := sqlite.Write{Patience: time.Second, Unsynced: true, WithoutReaders: true}
+	if disk.Full() {
+		how.Patience, how.Insist = 20*time.Millisecond, time.Second
+	}
+	return how
 }

@@ -17,8 +17,10 @@ import (
 // longLog is the number of entries from which on creating the SQL index takes too long for a waiting server.
 const longLog = 20_000
 
-// briefly is how a change of a setting waits for the server. The agent tries again later.
-func briefly() sqlite.Write { return sqlite.Write{Patience: 5 * time.Second} }
+// briefly is how a change of a setting or of a trigger waits for the server. The data depends on it, so readers cannot delay it for ever.
+func briefly() sqlite.Write {
+	return sqlite.Write{Patience: 5 * time.Second, WithoutReaders: true, Insist: 5 * time.Second}
+}
 
 // Keep the log of a running server, unless the volume is almost full. `chroma vacuum` and a reset of the server let it delete the log,
 // so call Keep regularly. It returns ErrEmpty until a new server has created its tables.
@@ -38,6 +40,9 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 	defer func() { err = errors.Join(err, v.Close()) }()
 	starts, err := chromadb.Starts(ctx, v)
 	if err != nil {
+		return err
+	}
+	if err := restoreTables(ctx, v, before); err != nil {
 		return err
 	}
 	next, status := before, before.Message()

@@ -285,7 +285,7 @@ func noticeLosses(ctx context.Context, db sqlite.Writer, before *state.State) (c
 		err = chromadb.UnblockLog(ctx, db)
 	}
 	if err == nil {
-		err = chromadb.EndBrokenNotes(ctx, db)
+		err = errors.Join(chromadb.RestoreTables(ctx, db), chromadb.EndBrokenNotes(ctx, db))
 	}
 	return edits, err
 }

@@ -2,6 +2,7 @@ package volume
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/test/server"
@@ -40,6 +42,57 @@ func (n *nightly) readThenWrite(ctx context.Context, i int) []error {
 	}
 }
 
+// keepRequesting until stop, which returns the failures.
+func (n *nightly) keepRequesting() (stop func() []string) {
+	requesting, done := context.WithCancel(n.t.Context())
+	failures := make(chan []string, 1)
+	go func() {
+		var failed []string
+		for sent := 0; requesting.Err() == nil; sent++ {
+			for _, err := range n.readThenWrite(n.t.Context(), sent) {
+				if err != nil {
+					failed = append(failed, err.Error())
+				}
+			}
+			time.Sleep(time.Millisecond)
+		}
+		failures <- failed
+	}()
+	return func() []string { done(); return <-failures }
+}
+
+// Each round finds the setting changed and the triggers gone, as after a reset.
+func TestKeepFailsNoRequest(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct{ wal bool }{"WAL": {true}, "RollbackJournal": {false}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			n := startNightly(t, t.TempDir(), 2)
+			if !test.wal {
+				n.withoutWAL()
+			}
+			db, err := sqlite.Beside(t.Context(), n.folder)
+			must(t, err)
+			defer db.Close()
+			want, stop := additions(t, n.folder), n.keepRequesting()
+			for range 20 {
+				must(t, db.Write(t.Context(), sqlite.Write{Patience: time.Minute, WithoutReaders: true}, func(db sqlite.Writer) error {
+					return errors.Join(chromadb.SetPurge(t.Context(), db, true), db.Exec(t.Context(),
+						`DROP TRIGGER function_chroma_lists_left; DROP TRIGGER function_chroma_log_kept; DROP TRIGGER function_chroma_collection_created`))
+				}))
+				err := Keep(t.Context(), n.folder)
+				for sqlite.IsBusy(err) { // Without WAL, the server's writes can keep the agent from reading.
+					err = Keep(t.Context(), n.folder)
+				}
+				must(t, err)
+			}
+			if diff := cmp.Diff([]string(nil), stop()) + cmp.Diff(want, additions(t, n.folder)); diff != "" {
+				t.Errorf("failed requests and triggers: -want, +got:\n%s", diff)
+			}
+		})
+	}
+}
+
 func TestCompactionFailsNoRequest(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct{ wal bool }{"WAL": {true}, "RollbackJournal": {false}} {
@@ -50,33 +103,17 @@ func TestCompactionFailsNoRequest(t *testing.T) {
 			if !test.wal {
 				n.withoutWAL()
 			}
-			ctx := t.Context()
-			compacting, done := context.WithCancel(ctx)
-			defer done()
-			failures, sent := make(chan []string, 1), 0
-			go func() {
-				var failed []string
-				for ; compacting.Err() == nil; sent++ {
-					for _, err := range n.readThenWrite(ctx, sent) {
-						if err != nil {
-							failed = append(failed, err.Error())
-						}
-					}
-					time.Sleep(time.Millisecond)
-				}
-				failures <- failed
-			}()
+			stop := n.keepRequesting()
 			for began := time.Now(); ; {
 				if n.keep(0); time.Since(began) > time.Minute || n.entriesUnlocked() == nightlyRecords+1 {
 					break
 				}
 			}
-			done()
-			if diff := cmp.Diff([]string(nil), <-failures); diff != "" {
+			if diff := cmp.Diff([]string(nil), stop()); diff != "" {
 				t.Errorf("failed requests: -want, +got:\n%s", diff)
 			}
 			if got := n.entries(); got != nightlyRecords+1 {
-				t.Errorf("want a compacted log beside %d requests, got %d entries", 3*sent, got)
+				t.Errorf("want a compacted log, got %d entries", got)
 			}
 		})
 	}
@@ -164,27 +201,38 @@ func TestWriteLeavesLockOfOwnReader(t *testing.T) {
 	must(t, write(true))
 }
 
-func TestCompactionWaitsForReaderUnlessSpaceIsShort(t *testing.T) {
+func TestCompactionWaitsForReaderUnlessVolumeIsFull(t *testing.T) {
 	t.Parallel()
-	folder, _ := smallVolume(t)
-	n := startNightly(t, folder, 2)
-	n.write(2)
-	backup, err := sqlite.Beside(t.Context(), folder)
-	must(t, err)
-	defer backup.Close()
-	must(t, backup.Snapshot(t.Context(), func() error {
-		_, err := backup.Number(t.Context(), `SELECT count(*) FROM embeddings_queue`)
-		must(t, err)
-		n.write(1)
-		n.keep(0)
-		withSpace := n.entries()
-		disk, err := filesystem.Read(folder)
-		must(t, err)
-		must(t, os.WriteFile(filepath.Join(folder, filler), make([]byte, int(disk.Free-0.18*disk.Size)), 0o600))
-		n.keep(0)
-		if diff := cmp.Diff([]int64{300, 101}, []int64{withSpace, n.entries()}); diff != "" {
-			t.Errorf("entries with space and without: -want, +got:\n%s", diff)
-		}
-		return nil
-	}))
+	for name, tc := range map[string]struct {
+		deleted bool
+		want    []int64
+	}{"Merges": {want: []int64{300, 300, 101}}, "DeletedCollection": {deleted: true, want: []int64{300, 300, 0}}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			folder, _ := smallVolume(t)
+			n := startNightly(t, folder, 2)
+			n.write(2)
+			backup, err := sqlite.Beside(t.Context(), folder)
+			must(t, err)
+			defer backup.Close()
+			var got []int64
+			must(t, backup.Snapshot(t.Context(), func() error {
+				_, err := backup.Number(t.Context(), `SELECT count(*) FROM embeddings_queue`)
+				if n.write(1); tc.deleted {
+					must(t, n.chroma.DeleteCollection(t.Context(), "documents"))
+				}
+				for i, free := range []float64{0.5, 0.18, 0.12} {
+					disk, err := filesystem.Read(folder)
+					must(t, err)
+					must(t, os.WriteFile(filepath.Join(folder, fmt.Sprint(filler, i)), make([]byte, int(disk.Free-free*disk.Size)), 0o600))
+					n.keep(0)
+					got = append(got, n.entries())
+				}
+				return err
+			}))
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("entries with space, with little, and on a full volume: -want, +got:\n%s", diff)
+			}
+		})
+	}
 }

@@ -63,7 +63,7 @@ const batchObjects = ` FROM sqlite_schema WHERE (name GLOB 'function_chroma_batc
 type Notes int
 
 const (
-	// NoNotes are taken.
+	// NoNotes are taken. Their tables can be left.
 	NoNotes Notes = iota
 	// BrokenNotes lack a part, so they prove nothing. Without a table, the triggers fail the server's writes.
 	BrokenNotes
@@ -73,7 +73,7 @@ const (
 
 // ReadNotes of a database.
 func ReadNotes(ctx context.Context, db sqlite.Reader) (Notes, error) {
-	if parts, err := db.Number(ctx, `SELECT count(*)`+batchObjects); err != nil || parts == 0 {
+	if parts, err := db.Number(ctx, `SELECT count(*)`+batchObjects+` AND type = 'trigger'`); err != nil || parts == 0 {
 		return NoNotes, err
 	}
 	if complete, err := HasSchema(ctx, db, batchesSchema()); err != nil || !complete {
@@ -101,9 +101,9 @@ func BeginNotes(ctx context.Context, db sqlite.Writer) error {
 	})
 }
 
-// EndNotes removes their tables and triggers. It writes nothing if the database has none.
+// EndNotes removes their triggers, and empties their tables: a write without readers cannot drop one. It writes nothing if the database has neither.
 func EndNotes(ctx context.Context, db sqlite.Writer) error {
-	return dropBatchObjects(ctx, db, `type IN ('trigger', 'table')`)
+	return clearBatchObjects(ctx, db, `type IN ('trigger', 'table')`)
 }
 
 // EndBrokenNotes, whose triggers can fail a write.
@@ -120,15 +120,15 @@ func FreezeNotes(ctx context.Context, db sqlite.Writer) (Notes, error) {
 	if err != nil {
 		return notes, err
 	}
-	return notes, dropBatchObjects(ctx, db, `type = 'trigger'`)
+	return notes, clearBatchObjects(ctx, db, `type = 'trigger'`)
 }
 
-func dropBatchObjects(ctx context.Context, db sqlite.Writer, condition string) error {
+func clearBatchObjects(ctx context.Context, db sqlite.Writer, condition string) error {
 	var drops []string
 	if err := db.Each(ctx, func(row sqlite.Scanner) error {
 		drops = append(drops, "")
 		return row.Scan(&drops[len(drops)-1])
-	}, `SELECT format('DROP %s IF EXISTS "%w"', type, name)`+batchObjects+` AND `+condition); err != nil || len(drops) == 0 {
+	}, `SELECT format(iif(type = 'table', 'DELETE FROM "%w"', 'DROP TRIGGER IF EXISTS "%w"'), name)`+batchObjects+` AND `+condition); err != nil || len(drops) == 0 {
 		return err
 	}
 	return db.Transaction(ctx, func() error { return db.Exec(ctx, strings.Join(drops, ";")) })

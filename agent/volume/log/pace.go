@@ -62,7 +62,7 @@ type Beside struct {
 	// version of the data after the last write of the server, and the agent's own writes since.
 	version int64
 	writes  int
-	// urgent is the time until which writes do not wait for readers, because space is short.
+	// urgent is the time until which writes do not wait for readers, because the volume is almost full.
 	urgent time.Time
 }
 
@@ -99,8 +99,8 @@ func (b *Beside) write(ctx context.Context, c *chromadb.Collection, next func(sq
 	return nil
 }
 
-// transaction in a moment without readers, so that it fails no request. If space is short, readers delay it only briefly: a full volume
-// would fail all writes.
+// transaction in a moment without readers, so that it fails no request. If the volume is almost full, readers delay it only briefly:
+// otherwise the server would soon have to delete the log.
 func (b *Beside) transaction(ctx context.Context, write func(sqlite.Writer) error) error {
 	began := false
 	once := func(db sqlite.Writer) error {
@@ -112,21 +112,21 @@ func (b *Beside) transaction(ctx context.Context, write func(sqlite.Writer) erro
 		if began || !sqlite.IsBusy(err) || time.Now().After(deadline) || b.stopped() {
 			return err
 		}
-		if err := b.hurryIfShort(ctx); err != nil {
+		if err := b.hurryIfFull(ctx); err != nil {
 			return err
 		}
 	}
-	return b.Write(ctx, sqlite.Write{Patience: longestWait, Stop: b.Stop, Unsynced: true}, write)
+	return b.Write(ctx, sqlite.Write{Stop: b.Stop, Unsynced: true, WithoutReaders: true, Insist: longestWait}, write)
 }
 
 func (b *Beside) withoutReaders() sqlite.Write {
 	return sqlite.Write{Patience: waitForReaders, Stop: b.Stop, Unsynced: true, WithoutReaders: true}
 }
 
-// hurryIfShort stops waiting for readers for a while if space is short.
-func (b *Beside) hurryIfShort(ctx context.Context) error {
+// hurryIfFull stops waiting for readers for a while if the volume is almost full.
+func (b *Beside) hurryIfFull(ctx context.Context) error {
 	disk, err := sqlite.Space(ctx, b)
-	if err == nil && disk.Short() {
+	if err == nil && disk.Full() {
 		b.urgent = time.Now().Add(longestWait)
 	}
 	return err
@@ -182,7 +182,7 @@ func (b *Beside) WaitsForReader(ctx context.Context) (waits bool, err error) {
 	if long, err := b.hasLongWAL(ctx); err != nil || long {
 		return long, err
 	}
-	if disk, err := sqlite.Space(ctx, b); err != nil || disk.Short() {
+	if disk, err := sqlite.Space(ctx, b); err != nil || disk.Full() {
 		return false, err
 	}
 	err = b.Write(ctx, b.withoutReaders(), func(sqlite.Writer) error { return nil })

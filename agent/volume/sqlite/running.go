@@ -47,6 +47,9 @@ type Write struct {
 	// WithoutReaders waits until the server has no transaction, and lets none begin. Otherwise the write fails a request that reads and then
 	// writes. Such a write must be short, and cannot drop a table or an index.
 	WithoutReaders bool
+	// Insist is the patience of a second attempt that ignores readers. Nothing shows whether a reader will write, so it can fail a request.
+	// Zero: there is no second attempt.
+	Insist time.Duration
 }
 
 // Write makes one transaction, as soon as the server neither writes nor makes a checkpoint. It waits for neither lock while it has the other:
@@ -61,8 +64,15 @@ func (r *Running) Write(ctx context.Context, how Write, write func(Writer) error
 	}
 	for deadline := time.Now().Add(how.Patience); ; time.Sleep(5 * time.Millisecond) {
 		began, err := r.tryWrite(ctx, how, wal, write)
-		if began || !IsBusy(err) || time.Now().After(deadline) {
+		if began || !IsBusy(err) {
 			return err
+		}
+		if time.Now().After(deadline) {
+			if how.Insist == 0 {
+				return err
+			}
+			deadline, how.WithoutReaders, how.Insist = time.Now().Add(how.Insist), false, 0
+			continue
 		}
 		select {
 		case <-how.Stop:
