@@ -20,7 +20,8 @@ func handOver(ctx context.Context, db *sqlite.Stopped, wanted compatibility.Vers
 	if err := state.Write(db.Folder(), next); err != nil || !next.Migration.Pending {
 		return err
 	}
-	if next.Log.HasHistory() { // Otherwise the missing triggers would count as an edit by another program.
+	// The missing triggers would count as an edit by another program. Real notes stay until the history has begun again.
+	if edits, err := chromadb.ReadEdits(ctx, db); next.Log.HasHistory() || next.Log.HasVectors() && err == nil && !edits.Any() {
 		if err := chromadb.IgnoreEdits(ctx, db); err != nil {
 			return err
 		}
