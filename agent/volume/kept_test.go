@@ -54,7 +54,8 @@ func TestRepairKeepsFilesOfUsers(t *testing.T) {
 				tc.step(t, index)
 			}
 			for range 2 {
-				if status, err := Prepare(t.Context(), folder, options()); err != nil || status.State != v1alpha1.VolumeIntact && status.State != v1alpha1.VolumeIndexRebuilt {
+				status, err := Prepare(t.Context(), folder, options())
+				if err != nil || status.State != v1alpha1.VolumeIntact && status.State != v1alpha1.VolumeIndexRebuilt {
 					t.Fatalf("want protected data, got %+v: %v", status, err)
 				}
 			}

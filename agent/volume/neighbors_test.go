@@ -1,7 +1,6 @@
 package volume
 
 import (
-	"net/http"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -38,7 +37,7 @@ func TestCollectionWithoutNeighborsIsRepaired(t *testing.T) {
 			}
 			_, _, _ = add("a", 1), add("a", 1), add("b", 2) // The server can write an index of one record, and crashes.
 			if tc.modified {
-				n.call(http.MethodPut, "/default_database/collections/"+c.ID, map[string]any{"new_configuration": map[string]any{"hnsw": map[string]int{"max_neighbors": 0}}})
+				n.modify("notes", map[string]any{"new_configuration": map[string]any{"hnsw": map[string]int{"max_neighbors": 0}}})
 			}
 			_ = n.running.Kill()
 			message := n.serve(tc.version, n.folder).Message
