@@ -106,6 +106,14 @@ func EndNotes(ctx context.Context, db sqlite.Writer) error {
 	return clearBatchObjects(ctx, db, `type IN ('trigger', 'table')`)
 }
 
+// RemoveNotes with their tables, from a database that no server uses.
+func RemoveNotes(ctx context.Context, db sqlite.Writer) error {
+	if err := EndNotes(ctx, db); err != nil {
+		return err
+	}
+	return db.Exec(ctx, `DROP TABLE IF EXISTS function_chroma_batches; DROP TABLE IF EXISTS function_chroma_positions`)
+}
+
 // EndBrokenNotes, whose triggers can fail a write.
 func EndBrokenNotes(ctx context.Context, db sqlite.Writer) error {
 	if notes, err := ReadNotes(ctx, db); err != nil || notes != BrokenNotes {

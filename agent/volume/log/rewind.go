@@ -63,7 +63,7 @@ func Rewind(ctx context.Context, db sqlite.Writer, gone deleted.Found, at int64,
 	done.Lost = gone.Lost
 	kept, err := cutAt(ctx, db, notes, collections, at, done)
 	// The server will use the numbers after the cut again.
-	if err := errors.Join(err, chromadb.EndNotes(ctx, db)); err != nil {
+	if err := errors.Join(err, chromadb.RemoveNotes(ctx, db)); err != nil {
 		return err
 	}
 	tables, err := chromadb.OpenTables(ctx, db)
