@@ -86,9 +86,20 @@ func certificate(t testing.TB) string {
 	return mounted.Certificate(t, server.TLS.Certificates[0])
 }
 
-// TestRoutes fails when a new version of Chroma has other routes. A new route counts as a change until it is in the table.
+// TestRoutes fails when a new version of a server has other routes. A new route counts as a change until it is in the table.
 func TestRoutes(t *testing.T) {
-	chroma := server.Start(t, server.Require(t, release), server.Options{Volume: t.TempDir()})
+	tables := map[string]string{release: routes}
+	for _, wheel := range server.Wheels() {
+		tables[wheel.Version] = routes + addedRoutes
+	}
+	for version, table := range tables {
+		t.Run(version, func(t *testing.T) { compareRoutes(t, version, table) })
+	}
+}
+
+func compareRoutes(t *testing.T, version, table string) {
+	t.Helper()
+	chroma := server.Start(t, server.Require(t, version), server.Options{Volume: t.TempDir()})
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, chroma.URL+"/openapi.json", nil)
 	if err != nil {
 		t.Fatal(err)
@@ -110,10 +121,10 @@ func TestRoutes(t *testing.T) {
 			want[strings.ToUpper(method)+" "+path] = operation.OperationID
 		}
 	}
-	for _, route := range parseRoutes(routes) {
+	for _, route := range parseRoutes(table) {
 		got[route.method+" "+strings.Join(route.segments, "/")] = route.name
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("-Chroma, +table:\n%s", diff)
+		t.Errorf("-server, +table:\n%s", diff)
 	}
 }

@@ -33,6 +33,8 @@ const (
 	reachTenantName reach = "tenant-name"
 	reachTenant     reach = "tenant"
 	reachDatabase   reach = "database"
+	// reachDatabases are some databases of a tenant, which the path does not name.
+	reachDatabases reach = "databases"
 	// reachCollection is the collection with the ID in the path. Chroma does not check that it is in the database of the path.
 	reachCollection reach = "collection"
 )

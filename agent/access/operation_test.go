@@ -26,6 +26,10 @@ func TestCallOf(t *testing.T) {
 		"DeleteRecords":  {"POST", collection + "/delete", "collection_delete", Writes, "c1"},
 		"CreateIfAbsent": {"POST", database + "/collections", "create_collection", Writes, ""},
 		"Databases":      {"GET", "/api/v2/tenants/t/databases", "list_databases", Reads, ""},
+		"Fork":           {"POST", collection + "/fork", "fork_collection", Writes, "c1"},
+		"Commit":         {"POST", collection + "/conditional/commit", "collection_conditional_commit", Writes, "c1"},
+		"Batch":          {"POST", "/api/v2/tenants/t/databases/batch/get", "get_databases_by_ids", Reads, ""},
+		"NamedByID":      {"GET", "/api/v2/tenants/t/databases/by-id/collections", "list_collections", Reads, ""},
 		"Reset":          {"POST", "/api/v2/reset", "reset", Anything, ""},
 		"V1":             {"POST", "/api/v1/collections/c1/query", "unknown", Anything, ""},
 		"AnotherCase":    {"POST", collection + "/Query", "unknown", Anything, ""},
@@ -76,6 +80,9 @@ func FuzzReads(f *testing.F) {
 		segments := strings.Split(strings.ToLower(lenient), "/")
 		if len(segments) == 11 && segments[9] == "conditional" && segments[10] == "get" {
 			segments = slices.Delete(segments, 9, 10)
+		}
+		if len(segments) == 8 && method == http.MethodPost && slices.Equal(segments[5:], []string{"databases", "batch", "get"}) {
+			return
 		}
 		last := segments[len(segments)-1]
 		if method != http.MethodPost || len(segments) != 10 || !slices.Contains([]string{"get", "query", "search"}, last) {

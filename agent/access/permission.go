@@ -16,6 +16,8 @@ const (
 	allowedIfOwned
 	// allowedIfExisting lets get_or_create return a collection, but not create one.
 	allowedIfExisting
+	// allowedForOwnDatabase gets the answer of a tenant that has no other database.
+	allowedForOwnDatabase
 )
 
 // permit decides a call of a client. The message is for a forbidden call, and depends on no data of the server.
@@ -29,6 +31,8 @@ func permit(client token.Client, called call) (_ permission, message string) {
 		return forbidden, readOnly(client)
 	case client.Limited() && called.reach == reachCollection:
 		return allowedIfOwned, ""
+	case client.Database != "" && called.reach == reachDatabases:
+		return allowedForOwnDatabase, ""
 	}
 	return allowed, ""
 }
@@ -38,7 +42,7 @@ func opens(scope token.Scope, called call) bool {
 	switch called.reach {
 	case reachNothing:
 		return true
-	case reachTenantName:
+	case reachTenantName, reachDatabases:
 		return !scope.Limited() || scope.Tenant == called.scope.Tenant
 	case reachTenant:
 		return scope.Contains(token.Scope{Tenant: called.scope.Tenant})

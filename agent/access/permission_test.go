@@ -18,6 +18,7 @@ func FuzzPermit(f *testing.F) {
 	for _, seed := range []string{
 		collection + "/query", collection + "/../../../x/collections", "/api/v2/tenants/%74/databases/%64", "/api/v2/tenants/t%2f..%2fu", "/docs/..",
 		database + "/collections/by-id/count", database + "/collections/by-id/c1", "/api/v2/tenants/t/databases", "/api/v2/collections/t:d:c",
+		"/api/v2/tenants/t/databases_count", "/api/v2/tenants/u/databases/batch/get", "/api/v2/tenants/t/databases/by-id/collections",
 	} {
 		for _, method := range []string{"GET", "POST", "PUT", "DELETE"} {
 			f.Add(method, seed, true, false)
@@ -37,6 +38,9 @@ func FuzzPermit(f *testing.F) {
 		got, _ := permit(client, callOf(method, parsed.EscapedPath()))
 		if got == forbidden {
 			return
+		}
+		if got == allowedForOwnDatabase { // The proxy removes the other databases from the answer.
+			prefix = "/api/v2/tenants/t/databases"
 		}
 		path, gets := parsed.Path, method == "GET" || method == "HEAD"
 		segments := strings.Split(path, "/")

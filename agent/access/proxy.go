@@ -45,7 +45,9 @@ func (p proxy) serve(response http.ResponseWriter, request *http.Request, client
 	case permission == forbidden:
 		Refuse(response, http.StatusForbidden, message)
 	case permission == allowedIfOwned:
-		p.serveIfOwned(response, request, client, called.collection)
+		p.serveIfOwned(response, request, client, called)
+	case permission == allowedForOwnDatabase:
+		p.serveOwnDatabase(response, request, client.Scope, called)
 	case permission == allowedIfExisting:
 		p.serveExisting(response, request, client)
 	case called.name == "get_user_identity" && client.Limited():
@@ -58,15 +60,48 @@ func (p proxy) serve(response http.ResponseWriter, request *http.Request, client
 	}
 }
 
-// serveIfOwned gives the same answer for a collection of others as for one that does not exist.
-func (p proxy) serveIfOwned(response http.ResponseWriter, request *http.Request, client token.Client, id string) {
+func (p proxy) serveIfOwned(response http.ResponseWriter, request *http.Request, client token.Client, called call) {
+	switch {
+	case !p.owns(response, request, client, called.collection):
+	case called.name == "add_attached_function_input":
+		p.serveIfInputOwned(response, request, client)
+	default:
+		p.forward.ServeHTTP(response, request)
+	}
+}
+
+// owns says whether a client may use a collection. Otherwise it refuses the request, with the same answer for a collection of others as
+// for one that does not exist.
+func (p proxy) owns(response http.ResponseWriter, request *http.Request, client token.Client, id string) bool {
 	switch owner, exists, err := p.owners.of(request.Context(), id); {
 	case err != nil:
 		Refuse(response, http.StatusServiceUnavailable, "The agent cannot read which database has this collection. Try again, or run kubectl chroma status.")
 	case !exists || !client.Contains(owner):
 		Refuse(response, http.StatusNotFound, fmt.Sprintf("Collection [%s] does not exist.", id))
 	default:
-		p.forward.ServeHTTP(response, request)
+		return true
+	}
+	return false
+}
+
+// largestInput is the body of add_input, which has only an ID.
+const largestInput = 4 << 10
+
+// serveIfInputOwned checks the second collection, which the body names. The server gets a new body, so it cannot read another ID from it.
+func (p proxy) serveIfInputOwned(response http.ResponseWriter, request *http.Request, client token.Client) {
+	var input struct {
+		ID string `json:"input_collection_id"` //nolint:tagliatelle // It is the server's name.
+	}
+	body, err := io.ReadAll(http.MaxBytesReader(response, request.Body, largestInput))
+	if err != nil || json.Unmarshal(body, &input) != nil || input.ID == "" {
+		Refuse(response, http.StatusBadRequest, "The body names no collection. Send a JSON object with only input_collection_id.")
+		return
+	}
+	if p.owns(response, request, client, input.ID) {
+		body, _ = json.Marshal(input) //nolint:errchkjson // Strings always encode.
+		checked := request.Clone(request.Context())
+		checked.Body, checked.ContentLength, checked.TransferEncoding = io.NopCloser(bytes.NewReader(body)), int64(len(body)), nil
+		p.forward.ServeHTTP(response, checked)
 	}
 }
 
@@ -108,12 +143,16 @@ func (p proxy) replacing(status, with int, body []byte) *httputil.ReverseProxy {
 			return nil
 		}
 		_, _ = io.Copy(io.Discard, response.Body) // The connection can then be used again.
-		_ = response.Body.Close()
-		response.StatusCode, response.Body, response.ContentLength = with, io.NopCloser(bytes.NewReader(body)), int64(len(body))
-		response.Header.Set("Content-Length", strconv.Itoa(len(body)))
+		replace(response, with, body)
 		return nil
 	}
 	return &forward
+}
+
+func replace(response *http.Response, status int, body []byte) {
+	_ = response.Body.Close()
+	response.StatusCode, response.Body, response.ContentLength = status, io.NopCloser(bytes.NewReader(body)), int64(len(body))
+	response.Header.Set("Content-Length", strconv.Itoa(len(body)))
 }
 
 // identityOf a limited client, in the form of Chroma.

@@ -3,7 +3,8 @@ package access
 import "strings"
 
 // routes of Chroma's API, each with its operation, effect and reach. A test compares them with the OpenAPI document of a real server.
-// In get_collection and delete_collection, {collection_id} is a name. Forks and functions could name another collection in their body.
+// In get_collection and delete_collection, {collection_id} is a name. A fork stays in the database of its source.
+// The body of attach_function could make the server write anywhere.
 const routes = `
 get_user_identity          reads   nothing     GET    /api/v2/auth/identity
 get_collection_by_crn      reads   server      GET    /api/v2/collections/{crn}
@@ -28,7 +29,7 @@ collection_add             writes  collection  POST   /api/v2/tenants/{tenant}/d
 detach_function            writes  server      POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/attached_functions/{name}/detach
 collection_count           reads   collection  GET    /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/count
 collection_delete          writes  collection  POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/delete
-fork_collection            writes  server      POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/fork
+fork_collection            writes  collection  POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/fork
 fork_count                 reads   collection  GET    /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/fork_count
 attach_function            writes  server      POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/functions/attach
 get_attached_function      reads   server      GET    /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/functions/{function_name}
@@ -42,14 +43,23 @@ count_collections          reads   database    GET    /api/v2/tenants/{tenant}/d
 version                    reads   nothing     GET    /api/v2/version
 `
 
-// moreRoutes are not in that document. The last one is of a version after 1.5.9.
+// addedRoutes are those that VecturaDB has too. The first route that matches counts, and in Chroma a database can have the name by-id.
+const addedRoutes = `
+get_databases_by_ids          reads  databases  POST /api/v2/tenants/{tenant}/databases/batch/get
+get_database_by_id            reads  databases  GET  /api/v2/tenants/{tenant}/databases/by-id/{database_id}
+add_attached_function_input   writes collection POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/attached_functions/{name}/add_input
+collection_conditional_commit writes collection POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/conditional/commit
+collection_conditional_get    reads  collection POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/conditional/get
+count_databases               reads  databases  GET  /api/v2/tenants/{tenant}/databases_count
+`
+
+// moreRoutes are in no OpenAPI document.
 const moreRoutes = `
 heartbeat                  reads   nothing     GET    /api/v2
 documentation              reads   nothing     GET    /openapi.json
 documentation              reads   nothing     GET    /docs
 documentation              reads   nothing     GET    /docs/
 documentation              reads   nothing     GET    /docs/{file}
-collection_conditional_get reads   collection  POST   /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/conditional/get
 `
 
 type route struct {
@@ -70,4 +80,4 @@ func parseRoutes(table string) []route {
 	return out
 }
 
-var routesOfChroma = parseRoutes(routes + moreRoutes) //nolint:gochecknoglobals // It never changes.
+var routesOfChroma = parseRoutes(routes + addedRoutes + moreRoutes) //nolint:gochecknoglobals // It never changes.

@@ -36,13 +36,22 @@ type shared struct {
 	*testing.T
 
 	direct, proxy string
-	ids           map[place]string
+	// ids of the collections, and of their databases.
+	ids, databaseIDs map[place]string
 }
 
-func newShared(t *testing.T) *shared {
+// withEachProduct runs a test with Chroma, and with VecturaDB.
+func withEachProduct(t *testing.T, test func(*shared)) {
+	t.Helper()
+	for _, version := range []string{release, server.VecturaDB} {
+		t.Run(version, func(t *testing.T) { test(newShared(t, version)) })
+	}
+}
+
+func newShared(t *testing.T, version string) *shared {
 	t.Helper()
 	folder := t.TempDir()
-	chroma := server.Start(t, server.Require(t, release), server.Options{Volume: folder})
+	chroma := server.Start(t, server.Require(t, version), server.Options{Volume: folder})
 	target, err := url.Parse(chroma.URL)
 	if err != nil {
 		t.Fatal(err)
@@ -60,6 +69,7 @@ func newShared(t *testing.T) *shared {
 		"tenant-reader":   "{token: tenant-reader, tenant: acme corp, readOnly: true}",
 		"database":        "{token: database, tenant: acme corp, database: shop}",
 		"database-reader": "{token: database-reader, tenant: acme corp, database: shop, readOnly: true}",
+		"early":           "{token: early, tenant: acme corp, database: planned}",
 		"invalid":         "{token: invalid, tenant: acme corp, databse: shop}",
 	}), func(error) {})
 	owners := func(ctx context.Context, id string, found func(id, tenant, database string)) error {
@@ -67,7 +77,7 @@ func newShared(t *testing.T) *shared {
 	}
 	proxy := httptest.NewUnstartedServer(nil)
 	go Server{}.Serve(t.Context(), proxy.Listener, New(target, tokens, owners))
-	s := &shared{T: t, direct: chroma.URL, proxy: "http://" + proxy.Listener.Addr().String(), ids: map[place]string{}}
+	s := &shared{T: t, direct: chroma.URL, proxy: "http://" + proxy.Listener.Addr().String(), ids: map[place]string{}, databaseIDs: map[place]string{}}
 	s.fill()
 	return s
 }
@@ -120,6 +130,7 @@ func (s *shared) fill() {
 		}
 		s.send(s.direct, "", "POST", "/api/v2/tenants", fmt.Sprintf(`{"name":%q}`, p.tenant))
 		s.send(s.direct, "", "POST", strings.TrimSuffix(p.path(), "/"+p.database), fmt.Sprintf(`{"name":%q}`, p.database))
+		s.databaseIDs[p] = s.idIn(s.send(s.direct, "", "GET", p.path(), ""))
 		s.ids[p] = s.idIn(s.send(s.direct, "", "POST", p.path()+"/collections", fmt.Sprintf(`{"name":"items","metadata":{"note":%q}}`, p.secret())))
 		s.send(s.direct, "", "POST", p.path()+"/collections/"+s.ids[p]+"/add", fmt.Sprintf(`{"ids":["a"],"embeddings":[[1,2]],"documents":[%q]}`, p.secret()))
 	}
@@ -145,14 +156,18 @@ func (s *shared) decoded(text string) (value any) {
 }
 
 // TestEveryRouteWithEveryToken has its own lists of operations, so that it does not repeat a mistake in the table of the proxy.
-func TestEveryRouteWithEveryToken(t *testing.T) {
+func TestEveryRouteWithEveryToken(t *testing.T) { withEachProduct(t, everyRouteWithEveryToken) }
+
+func everyRouteWithEveryToken(s *shared) {
 	const (
 		open       = "get_user_identity healthcheck heartbeat pre_flight_checks version documentation"
 		inTenant   = "list_databases create_database delete_database"
+		ofTenant   = "get_tenant count_databases get_database_by_id get_databases_by_ids"
 		inDatabase = "get_database list_collections count_collections create_collection get_collection delete_collection"
 		byID       = "get_collection_by_id update_collection collection_add collection_update collection_upsert collection_delete collection_count " +
-			"collection_get collection_query collection_search fork_count indexing_status collection_conditional_get"
-		readingPosts = "collection_get collection_query collection_search collection_conditional_get"
+			"collection_get collection_query collection_search fork_count indexing_status collection_conditional_get " +
+			"fork_collection collection_conditional_commit add_attached_function_input"
+		readingPosts = "collection_get collection_query collection_search collection_conditional_get get_databases_by_ids"
 		record       = `{"ids":["b"],"embeddings":[[3,4]],"documents":["new"]}`
 	)
 	bodies := map[string]string{
@@ -164,8 +179,7 @@ func TestEveryRouteWithEveryToken(t *testing.T) {
 	all := slices.Concat(routesOfChroma, parseRoutes(`
 		unknown - - GET  /api/v1/collections
 		unknown - - GET  /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/export
-		unknown - - POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/conditional/commit`))
-	s := newShared(t)
+		unknown - - POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection_id}/conditional/abort`))
 	for token, may := range map[string]struct {
 		places        []place
 		whole, writes bool
@@ -181,7 +195,7 @@ func TestEveryRouteWithEveryToken(t *testing.T) {
 		// want is the status of the proxy, or 0 for the answer of the server.
 		want := func(r route, inURL, owner place) int {
 			is := func(list string) bool { return slices.Contains(strings.Fields(list), r.name) }
-			inScope := may.whole || is(open) || r.name == "get_tenant" && inURL != foreign ||
+			inScope := may.whole || is(open) || is(ofTenant) && inURL != foreign ||
 				is(inTenant) && inURL != foreign && slices.Contains(may.places, sibling) || is(inDatabase+" "+byID) && slices.Contains(may.places, inURL)
 			switch reads := r.method == "GET" && r.name != "unknown" || is(readingPosts); {
 			case len(may.places) == 0 && slices.Equal(r.segments, strings.Split(Heartbeat, "/")):
@@ -209,18 +223,23 @@ func TestEveryRouteWithEveryToken(t *testing.T) {
 				}
 				tenant := url.PathEscape(inURL.tenant)
 				path := strings.NewReplacer("{tenant}", tenant, "{tenant_name}", tenant, "{database}", inURL.database, "{collection_id}", collection,
+					"{database_id}", s.databaseIDs[to[1]],
 					"{crn}", tenant+":"+inURL.database+":items", "{name}", "f", "{function_name}", "f", "{file}", "index.css").Replace(strings.Join(r.segments, "/"))
+				bodies["add_attached_function_input"] = fmt.Sprintf(`{"input_collection_id":%q}`, collection)
+				bodies["get_databases_by_ids"] = fmt.Sprintf(`{"ids":[%q]}`, s.databaseIDs[to[1]])
 				got := s.send(s.proxy, token, r.method, path, bodies[r.name])
 				status := got.Status
 				if got.FromServer {
 					status = 0
 				}
 				if diff := cmp.Diff(want(r, inURL, to[1]), status); diff != "" {
-					t.Errorf("%s: %s %s with an ID of %v: %s: -want, +got:\n%s", token, r.method, path, to[1], got.Body, diff)
+					s.Errorf("%s: %s %s with an ID of %v: %s: -want, +got:\n%s", token, r.method, path, to[1], got.Body, diff)
 				}
 				for p, id := range s.ids {
-					if shown := strings.Contains(got.Body, p.secret()) || id != collection && strings.Contains(got.Body, id); shown && !slices.Contains(may.places, p) {
-						t.Errorf("%s: %s %s shows data of %v: %s", token, r.method, path, p, got.Body)
+					shown := strings.Contains(got.Body, p.secret()) || id != collection && strings.Contains(got.Body, id) ||
+						got.Status == http.StatusOK && strings.Contains(got.Body, s.databaseIDs[p])
+					if shown && !slices.Contains(may.places, p) {
+						s.Errorf("%s: %s %s shows data of %v: %s", token, r.method, path, p, got.Body)
 					}
 				}
 				if got.FromServer && r.method == "DELETE" {
@@ -230,14 +249,15 @@ func TestEveryRouteWithEveryToken(t *testing.T) {
 		}
 		for p, content := range before {
 			if diff := cmp.Diff(content, s.content(p)); diff != "" {
-				t.Errorf("%s has changed %v: -before, +after:\n%s", token, p, diff)
+				s.Errorf("%s has changed %v: -before, +after:\n%s", token, p, diff)
 			}
 		}
 	}
 }
 
-func TestOwnerIsKnownAtOnce(t *testing.T) {
-	s := newShared(t)
+func TestOwnerIsKnownAtOnce(t *testing.T) { withEachProduct(t, ownerIsKnownAtOnce) }
+
+func ownerIsKnownAtOnce(s *shared) {
 	count := func(token, id string) int {
 		return s.send(s.proxy, token, "GET", own.path()+"/collections/"+id+"/count", "").Status
 	}
@@ -259,12 +279,12 @@ func TestOwnerIsKnownAtOnce(t *testing.T) {
 		"OfAnEarlierDatabaseWithTheName": 404, "OfTheNewDatabase": 200,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("-want, +got:\n%s", diff)
+		s.Errorf("-want, +got:\n%s", diff)
 	}
 }
 
 func TestAnswersOfTheProxy(t *testing.T) {
-	s := newShared(t)
+	s := newShared(t, release)
 	const missing = "00000000-0000-4000-8000-000000000000"
 	existing, collections := s.send(s.direct, "", "GET", own.path()+"/collections/items", "").Body, own.path()+"/collections"
 	refusal := func(message string) string { return string(errorBody(http.StatusForbidden, message)) }

@@ -130,6 +130,11 @@ func TestLostConnections(t *testing.T) {
 		"WriteWithoutBody":        {"POST", "/add", "", "closes", want{lost, []string{"POST"}}},
 		"Query":                   {"POST", "/query", "{}", "drops fails 200", want{ok, []string{"POST{}", "POST{}", "POST{}"}}},
 		"QueryThatCrashes":        {"POST", "/query", "{}", "drops drops drops", want{answer{Status: 502, Message: lostRead}, []string{"POST{}", "POST{}", "POST{}"}}},
+		"ForkAfterContinue":       {"POST", "/fork", "{}", "drops", want{lost, []string{"POST{}"}}},
+		"CommitBeforeContinue":    {"POST", "/conditional/commit", "{}", "closes 200", want{ok, []string{"POST", "POST{}"}}},
+		"CommitAfterContinue":     {"POST", "/conditional/commit", "{}", "fails", want{lost, []string{"POST{}"}}},
+		"ConditionalGet":          {"POST", "/conditional/get", "{}", "drops 200", want{ok, []string{"POST{}", "POST{}"}}},
+		"BatchOfDatabases":        {"POST", "/api/v2/tenants/t/databases/batch/get", "{}", "drops 200", want{ok, []string{"POST{}", "POST{}"}}},
 		"Deletion":                {"DELETE", "", "", "200a 200", want{ok, []string{"GET", "DELETE"}}},
 		"DeletionWithoutEffect":   {"DELETE", "", "", "200a ends 200a 200", want{ok, []string{"GET", "DELETE", "GET", "DELETE"}}},
 		"DeletionWithEffect":      {"DELETE", "", "", "200a ends 404 404", want{ok, []string{"GET", "DELETE", "GET", "GET"}}},
@@ -154,7 +159,11 @@ func TestLostConnections(t *testing.T) {
 					go play(connection, steps, got, failingProbes)
 				}
 			}()
-			result := want{answer: start(t, listener.Addr().String(), time.Minute).send(t.Context(), "valid", test.method, collection+test.path, strings.NewReader(test.body))}
+			path := test.path
+			if !strings.HasPrefix(path, "/api/") {
+				path = collection + path
+			}
+			result := want{answer: start(t, listener.Addr().String(), time.Minute).send(t.Context(), "valid", test.method, path, strings.NewReader(test.body))}
 			for len(got) > 0 {
 				result.Got = append(result.Got, <-got)
 			}

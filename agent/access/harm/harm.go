@@ -19,6 +19,8 @@ func Guard(method, path string, body io.Reader) io.Reader {
 	switch method + " " + path[strings.LastIndexByte(path, '/')+1:] {
 	case "POST add", "POST update", "POST upsert":
 		return &guarded{body: body, scanner: scanner{rules: &records{}}}
+	case "POST commit":
+		return &guarded{body: body, scanner: scanner{rules: &commit{}}}
 	case "POST collections":
 		return &guarded{body: body, scanner: scanner{rules: &settings{}}}
 	}

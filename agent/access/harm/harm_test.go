@@ -49,6 +49,10 @@ func examples() map[string]example {
 	const update, create = "POST /c/update", "POST /collections"
 	const document, neighbors = `The key "chroma:document" in metadatas[0] is not a string`, "max_neighbors is 0"
 	with := func(metadata string) string { return `{"ids":["a"],"metadatas":[{` + metadata + `}]}` }
+	const commit = "POST /c/conditional/commit"
+	operations := func(payloads ...string) string {
+		return `{"operations":[{"payload":` + strings.Join(payloads, `,"operation":"update"},{"payload":`) + `,"operation":"update"}]}`
+	}
 	const index = `{"float_list":{"vector_index":{"config":{"hnsw":{"max_neighbors":0}}}}}`
 	return map[string]example{
 		"Number":           {update, with(`"chroma:document":7`), document},
@@ -76,6 +80,12 @@ func examples() map[string]example {
 		"EmptyVector":      {update, `{"embeddings":[[1],null,[ ]]}`, "embeddings[2] is empty"},
 		"EmptyBase64":      {update, `{"embeddings":["AACAPw==",""]}`, "embeddings[1] is empty"},
 		"NoVectors":        {update, `{"ids":[],"embeddings":[]}`, ""},
+		"Commit":           {commit, operations(`{"ids":["a"]}`, with(`"chroma:document":7`)), "In operations[1]: " + document},
+		"CommitAsList":     {commit, `[null,[],[["add",[["a"],[[1]],null,null,[{"chroma:document":7}]]]]]`, document},
+		"CommitOfLongList": {commit, operations(with(`"a":[` + repeated("%d", mostElements+1) + "]")), "has 5462 elements"},
+		"CommitOfDocument": {commit, operations(`{"metadatas":[{"chroma:document":7}],"documents":["a"]}`, `{"embeddings":[[1,2]]}`), ""},
+		"CommitOfOthers":   {commit, operations(`{"documents":["a"]}`, with(`"chroma:document":7`), `{"documents":["a"]}`), document},
+		"SparseDocument":   {update, with(`"chroma:document":{"#type":"sparse_vector","indices":[1],"values":[1]}`), document},
 		"Configuration":    {create, `{"configuration":{"hnsw":{"max_neighbors":0}}}`, "configuration.hnsw." + neighbors},
 		"NewConfiguration": {"PUT /c", `{"new_configuration":{"hnsw":{"max_neighbors":0}}}`, neighbors},
 		"Metadata":         {create, `{"metadata":{"hnsw:M":100001}}`, "metadata.hnsw:M is 100001"},
@@ -153,6 +163,7 @@ func FuzzScanner(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, body string, size uint8) {
 		harmOf(t, "PUT /c", body, int(size)+1)
+		harmOf(t, "POST /commit", body, int(size)+1)
 		harmful := harmOf(t, "POST /add", body, int(size)+1) != ""
 		if !json.Valid([]byte(body)) || !utf8.ValidString(body) || !strings.ContainsAny(strings.TrimSpace(body)[:1], "{[") {
 			return
