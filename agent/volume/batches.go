@@ -7,7 +7,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
-	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
 // A notesChange begins or ends the notes of batches. Nil: they stay as they are.
@@ -40,7 +39,7 @@ func watchBatches(ctx context.Context, db sqlite.Writer, before chromadb.Edits, 
 
 // followBatches beside the server.
 func followBatches(ctx context.Context, db *sqlite.Running, s state.State) error {
-	if s.Record.Running().Product != v1alpha1.ProductChroma || s.Prepared == nil || s.Prepared.State == v1alpha1.VolumeDatabaseDamaged {
+	if !s.MayAddTables() {
 		return nil
 	}
 	change, err := planNotes(ctx, db, s.Log, false)

@@ -10,12 +10,11 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
-	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
 // followDeleted collections beside the server: keep new ones, and remove those that were deleted up to a second, or whose space is needed.
 func followDeleted(ctx context.Context, db *sqlite.Running, s state.State, cutoff int64) error {
-	if s.Record.Running().IsZero() || s.Prepared == nil || s.Prepared.State == v1alpha1.VolumeDatabaseDamaged {
+	if !s.MayAddTables() {
 		return nil
 	}
 	if s.Log.HasHistory() {

@@ -11,7 +11,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
-	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
 // longLog is the number of entries from which on creating the SQL index takes too long for a waiting server.
@@ -171,7 +170,7 @@ func switchLog(ctx context.Context, db sqlite.Writer, keep bool) (complete bool,
 
 // preventReuseBesideServer, if the server has created its tables since its start, or has reset or rebuilt them.
 func preventReuseBesideServer(ctx context.Context, db *sqlite.Running, s state.State) error {
-	if s.Record.Running().IsZero() || s.Prepared == nil || s.Prepared.State == v1alpha1.VolumeDatabaseDamaged {
+	if !s.MayAddTables() {
 		return nil
 	}
 	if complete, err := chromadb.HasSchema(ctx, db, chromadb.ReuseSchema); err != nil || complete {

@@ -17,14 +17,16 @@ import (
 func TestEditedLogIsCompleted(t *testing.T) {
 	t.Parallel()
 	for name, script := range map[string]string{
-		"Oldest":       `DELETE FROM embeddings_queue WHERE seq_id <= 10`,
-		"Cleaned":      `DELETE FROM embeddings_queue WHERE seq_id < (SELECT min(seq_id) FROM max_seq_id)`,
-		"LastVectors":  `DELETE FROM embeddings_queue WHERE seq_id BETWEEN 21 AND 30`,
-		"Deletions":    `DELETE FROM embeddings_queue WHERE operation = 3`,
-		"Newest":       `DELETE FROM embeddings_queue WHERE seq_id > 40`,
-		"All":          `DELETE FROM embeddings_queue`,
-		"Vectors":      `UPDATE embeddings_queue SET vector = zeroblob(32) WHERE vector IS NOT NULL`,
-		"Documents":    `UPDATE embeddings_queue SET metadata = '{"chroma:document":"other"}' WHERE operation = 2`,
+		"Oldest":      `DELETE FROM embeddings_queue WHERE seq_id <= 10`,
+		"Cleaned":     `DELETE FROM embeddings_queue WHERE seq_id < (SELECT min(seq_id) FROM max_seq_id)`,
+		"LastVectors": `DELETE FROM embeddings_queue WHERE seq_id BETWEEN 21 AND 30`,
+		"Deletions":   `DELETE FROM embeddings_queue WHERE operation = 3`,
+		"Newest":      `DELETE FROM embeddings_queue WHERE seq_id > 40`,
+		"All":         `DELETE FROM embeddings_queue`,
+		"Vectors":     `UPDATE embeddings_queue SET vector = zeroblob(32) WHERE vector IS NOT NULL`,
+		"Documents":   `UPDATE embeddings_queue SET metadata = '{"chroma:document":"other"}' WHERE operation = 2`,
+		"Replaced": `REPLACE INTO embeddings_queue SELECT seq_id, created_at, 2, topic, id, zeroblob(32), 'FLOAT32', '{}' FROM embeddings_queue
+			WHERE seq_id = (SELECT max(seq_id) FROM embeddings_queue)`,
 		"LostTriggers": `DROP TRIGGER IF EXISTS function_chroma_entry_removed; DELETE FROM embeddings_queue WHERE seq_id <= 10`,
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -25,13 +25,15 @@ DROP TRIGGER IF EXISTS function_chroma_entry_inserted;`
 
 // editsSchema notes each change of the log other than a new last entry, whichever program makes it. The table has the highest changed entry
 // of each collection. The agent removes the notes of its own changes.
+//
+// REPLACE runs no trigger for the row that it deletes, so an insertion is judged before it happens. A row without a number then has -1.
 func editsSchema() string {
 	before, after := strings.ReplaceAll(markEdit, "entry.", "old."), strings.ReplaceAll(markEdit, "entry.", "new.")
 	return createEdits + `
 CREATE TRIGGER IF NOT EXISTS function_chroma_entry_removed AFTER DELETE ON embeddings_queue` + before + `
 CREATE TRIGGER IF NOT EXISTS function_chroma_entry_changed AFTER UPDATE ON embeddings_queue` + before + `
-CREATE TRIGGER IF NOT EXISTS function_chroma_entry_inserted AFTER INSERT ON embeddings_queue
-WHEN new.rowid < (SELECT max(rowid) FROM embeddings_queue)` + after
+CREATE TRIGGER IF NOT EXISTS function_chroma_entry_inserted BEFORE INSERT ON embeddings_queue
+WHEN new.rowid > 0 AND new.rowid <= (SELECT max(rowid) FROM embeddings_queue)` + after
 }
 
 // Edits of the log by other programs, like chromadb-ops and sqlite3.

@@ -156,12 +156,13 @@ func columnOf(item any) string {
 // RemoveOrphans removes what Chroma leaves of deleted collections and databases.
 func (t Tables) RemoveOrphans(ctx context.Context) error {
 	statements := []string{
+		// The entries go before the positions, whose deletion tells a trigger to keep them.
+		`DELETE FROM embeddings_queue WHERE substr(topic, -36) NOT IN (SELECT id FROM collections)`,
 		`DELETE FROM segments WHERE collection IS NULL OR collection NOT IN (SELECT id FROM collections)`,
 		`DELETE FROM segment_metadata WHERE segment_id NOT IN (SELECT id FROM segments)`,
 		`DELETE FROM max_seq_id WHERE segment_id NOT IN (SELECT id FROM segments)`,
 		`DELETE FROM collection_metadata WHERE collection_id NOT IN (SELECT id FROM collections)`,
 		`DELETE FROM function_chroma_collections WHERE id NOT IN (SELECT id FROM collections)`,
-		`DELETE FROM embeddings_queue WHERE substr(topic, -36) NOT IN (SELECT id FROM collections)`,
 		`DELETE FROM embeddings WHERE segment_id NOT IN (SELECT id FROM segments) AND segment_id != ` + placeholderSegment,
 		`DELETE FROM embedding_metadata WHERE id NOT IN (SELECT id FROM embeddings)`,
 	}

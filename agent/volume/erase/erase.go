@@ -163,7 +163,10 @@ func eraseRecords(ctx context.Context, db *sqlite.Stopped, host state.Host, keep
 		return nil, err
 	}
 	report.Advance(ctx, report.StepShrinkDatabase, "", 0, 0)
-	if err := db.Transaction(ctx, func() error { return deleted.Forget(ctx, tables) }); err != nil {
+	if err := db.Transaction(ctx, func() error { return errors.Join(deleted.Forget(ctx, tables), proveNoOrphans(ctx, db)) }); err != nil {
+		return nil, err
+	}
+	if err := chromadb.FollowDocuments(ctx, db); err != nil {
 		return nil, err
 	}
 	return left, chromadb.ReindexDocuments(ctx, db)
@@ -204,8 +207,14 @@ func eraseCollection(ctx context.Context, db *sqlite.Stopped, k *log.Compactor, 
 	c.Close()
 	limit, _ := repair.MemoryLimit() // Without a limit, the compaction takes little.
 	err = db.WithoutSync(ctx, func() (err error) {
-		erased, err = k.MergeAll(ctx, &c.Collection, limit)
-		return err
+		if erased, err = k.MergeAll(ctx, &c.Collection, limit); err != nil || !erased {
+			return err
+		}
+		tables, err := chromadb.OpenTables(ctx, db)
+		if err != nil {
+			return err
+		}
+		return followTables(ctx, tables, &c.Collection)
 	})
 	return erased, err
 }

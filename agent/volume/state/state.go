@@ -81,6 +81,11 @@ func (s State) protected() bool {
 	return s.Prepared != nil && report.Protected(s.Prepared.State)
 }
 
+// MayAddTables says whether the agent beside the server may add its tables and triggers: it has prepared the start, and found no damage.
+func (s State) MayAddTables() bool {
+	return !s.Record.Running().IsZero() && s.Prepared != nil && s.Prepared.State != v1alpha1.VolumeDatabaseDamaged
+}
+
 // StillOnlyInLog is OnlyInLog, unless an earlier release has set it only because it did not know the version of the server.
 func (s State) StillOnlyInLog() bool {
 	unknownVersion := s.Prepared != nil && s.Prepared.State == v1alpha1.VolumeNotChecked && !s.KeepLog && s.Doubt == ""
