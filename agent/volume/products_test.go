@@ -18,6 +18,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
@@ -70,7 +71,7 @@ func (s *shared) startWith(version string, o Options) v1alpha1.VolumeStatus {
 	s.stop()
 	status, err := Prepare(s.t.Context(), s.folder, o)
 	must(s.t, err)
-	if !slices.Contains([]v1alpha1.VolumeState{v1alpha1.VolumeEmpty, v1alpha1.VolumeIntact, v1alpha1.VolumeIndexRebuilt}, status.State) {
+	if !report.Protected(status.State) {
 		s.t.Fatalf("before %s: want protected data, got %+v", version, status)
 	}
 	s.running = server.Start(s.t, server.Require(s.t, version), server.Options{Volume: s.folder})
@@ -218,6 +219,9 @@ func TestVecturaDBGetsAllVectors(t *testing.T) {
 		must(t, Export(t.Context(), folder, archive))
 		must(t, errors.Join(os.RemoveAll(folder), os.Mkdir(folder, 0o700), Import(folder, archive)))
 	}
+	changes["half-of-lengths"] = func(t *testing.T, index, _ string) {
+		changeFile(t, filepath.Join(index, "length.bin"), func(text []byte) []byte { return text[:len(text)/2] })
+	}
 	for _, writer := range []string{testVersion, server.VecturaDB} {
 		data, old, want := writeData(t, server.Require(t, writer), true, []string{"documents"})
 		_, err := Prepare(t.Context(), data, (&shared{t: t}).options(writer))
@@ -229,8 +233,8 @@ func TestVecturaDBGetsAllVectors(t *testing.T) {
 				s := &shared{t: t, folder: copyOf(t, data), boots: 1}
 				change(t, indexOf(t, s.folder), indexOf(t, old))
 				status, err := Prepare(t.Context(), s.folder, s.options(server.VecturaDB))
-				if err != nil || status.State != v1alpha1.VolumeIndexRebuilt {
-					t.Fatalf("want a new index, got %+v: %v", status, err)
+				if err != nil || !report.Protected(status.State) {
+					t.Fatalf("want protected data, got %+v: %v", status, err)
 				}
 				compareContent(t, program, s.folder, want)
 			})

@@ -257,8 +257,10 @@ func (l *timeline) start(with agent) *served {
 		l.promised = present
 		return l.serve(l.folder)
 	case agentFirst:
-		l.prepareWithAgentOf(firstRelease, l.folder, "")
-		l.promised = present
+		status := l.prepareWithAgentOf(firstRelease, l.folder, "")
+		if l.promised = present; status.State != v1alpha1.VolumeEmpty { // Its watch adds nothing to a volume with data.
+			return l.serve(l.folder)
+		}
 		return l.serveWithAgent(l.folder)
 	default:
 		return l.startWithAgent(with, wasProtected, damaged)

@@ -62,8 +62,8 @@ type Index struct {
 	tornHeader bool
 	// total is the last label that the server has given away.
 	total uint64
-	// whole says that the files have their full sizes, and that the server was not killed while it wrote them.
-	whole bool
+	// cut says that a file lacks its end, and interrupted that the server was killed while it wrote them.
+	cut, interrupted bool
 
 	// torn is what Verify has found.
 	torn bool
@@ -96,7 +96,7 @@ func Open(folder string, dimension int, written bool) (*Index, error) {
 	}
 	//nolint:gosec // Numbers of writes are far below 2^63.
 	x := &Index{Labels: found.labels, Position: int64(max(found.position, found.total)), folder: folder, total: found.total}
-	x.header, x.tornHeader, x.whole = h, torn, !torn
+	x.header, x.tornHeader, x.cut = h, torn, torn
 	least := map[string]uint64{fileVectors: h.Elements * h.ElementSize, fileLengths: 4 * h.Elements, fileLinks: 4 * h.Elements}
 	for _, file := range slices.Backward(files()) {
 		info, err := os.Stat(filepath.Join(folder, file))
@@ -106,7 +106,8 @@ func Open(folder string, dimension int, written bool) (*Index, error) {
 		if file == fileIDs {
 			x.Written = info.ModTime()
 		}
-		x.whole = x.whole && uint64(info.Size()) >= least[file] && !info.ModTime().After(x.Written) //nolint:gosec // A size is positive.
+		x.cut = x.cut || uint64(info.Size()) < least[file] //nolint:gosec // A size is positive.
+		x.interrupted = x.interrupted || info.ModTime().After(x.Written)
 	}
 	return x, nil
 }
@@ -129,8 +130,11 @@ func readIDs(folder string) (ids, error) {
 
 // Finished says whether the server wrote all files. It writes the IDs last, so they are older than the others after it was killed.
 func (x *Index) Finished() bool {
-	return x.whole && uint64(len(x.Labels)) <= x.header.Elements && x.header.Elements <= x.total
+	return !x.cut && !x.interrupted && uint64(len(x.Labels)) <= x.header.Elements && x.header.Elements <= x.total
 }
+
+// Cut says whether a file lacks its end. Chroma does not need each of these ends, but VecturaDB refuses such an index.
+func (x *Index) Cut() bool { return x.cut }
 
 // mapFile into memory. The kernel reads only the pages that are used, and can free them again.
 func (x *Index) mapFile(name string) ([]byte, error) {

@@ -16,7 +16,7 @@ const (
 	remedyNone remedy = "None"
 	// remedyRebuild builds a damaged index again, from all vectors that are left.
 	remedyRebuild remedy = "Rebuild"
-	// remedyConnect builds an intact index again, because searches cannot find all of them.
+	// remedyConnect builds an index again that has all vectors, because searches cannot find all of them, or a file lacks its end.
 	remedyConnect remedy = "Connect"
 	// remedyRemoveAside removes the indexes that were set aside, because the index and the log have all vectors again.
 	remedyRemoveAside remedy = "RemoveAside"
@@ -30,7 +30,7 @@ func (c *Check) remedy() remedy {
 	// If the log has only some vectors, and shows that they are old, a new index would hide that the others are old too.
 	case c.Index == IndexDamaged && c.correctable > 0 && c.onlySearchable == 0 && (c.stale == 0 || c.MissingInLog == 0):
 		return remedyRebuild
-	case c.Index == IndexIntact && !c.index.Connected(c.Parameters.Space == "ip"):
+	case c.Index == IndexIntact && (c.index.Cut() || !c.index.Connected(c.Parameters.Space == "ip")):
 		return remedyConnect
 	case c.Index == IndexIntact && c.MissingInLog == 0:
 		return remedyRemoveAside
