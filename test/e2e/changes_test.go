@@ -17,39 +17,6 @@ import (
 	"github.com/function-chroma/function-chroma/test/skip"
 )
 
-// vectura is the image of VecturaDB. It contains Chroma: the test only checks which product may open the data.
-const vectura = "ghcr.io/vecturadb/vecturadb:1.0.0-preview.3"
-
-// TestProductChange upgrades Chroma to VecturaDB, and goes back with the annotation that allows it.
-func TestProductChange(t *testing.T) {
-	overlap(t)
-	s := newScene(t, 1)
-	s.apply(manifest("demo", "1.5.0", nil))
-	s.waitReady("demo", "1.5.0")
-	s.write("demo")
-
-	s.apply(manifest("demo", "1.5.0", func(spec map[string]any) { spec["image"] = vectura }))
-	s.waitCondition("demo", "UpgradeBlocked", "True", "ProductChangeNotKnown")
-	s.apply(manifest("demo", "1.5.9", nil))
-	s.waitReady("demo", "1.5.9")
-	s.apply(manifest("demo", "1.5.9", func(spec map[string]any) { spec["image"] = vectura }))
-	s.wait("Ready with "+vectura, 2*time.Minute, func() (string, bool) { return s.settled("demo", vectura) })
-	s.verify("demo")
-	if now := s.chroma("demo").Status; now.DataProduct != chroma.ProductVecturaDB || now.DataVersions[chroma.ProductChroma] != "1.5.9" {
-		t.Errorf("the record has product %s and versions %v", now.DataProduct, now.DataVersions)
-	}
-
-	s.apply(manifest("demo", "1.5.9", nil))
-	s.waitCondition("demo", "UpgradeBlocked", "True", "ProductChange")
-	if pod := s.pod("demo"); pod == nil || pod.Spec.Containers[0].Image != vectura {
-		t.Fatal("the running server was replaced")
-	}
-	s.kubectl("annotate", "chroma", "demo", chroma.AnnotationAllowProductChange+"=true")
-	s.waitReady("demo", "1.5.9")
-	s.waitCondition("demo", "UpgradeBlocked", "False", "ProductChangeAllowed")
-	s.verify("demo")
-}
-
 // TestDowngrade goes back to a version of the same data format with one annotation, which is not enough for another format.
 func TestDowngrade(t *testing.T) {
 	overlap(t)

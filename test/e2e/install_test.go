@@ -23,6 +23,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 	"github.com/function-chroma/function-chroma/test/e2e/images"
+	"github.com/function-chroma/function-chroma/test/server"
 )
 
 //go:embed manifests/*.yaml
@@ -106,6 +107,9 @@ func (e *environment) pushImages(ctx context.Context) error {
 		"coredns:1":                            images.Program(filepath.Join(e.binaries, "coredns"), func(c *v1.Config) { c.User = "" }),
 		"crossplane/crossplane:" + coreVersion: images.Crossplane(filepath.Join(e.binaries, "crossplane-core"), filepath.Join(core, "cluster")),
 	}
+	if programs[strings.TrimPrefix(vectura, "ghcr.io/")], err = images.VecturaDB(ctx, server.VecturaDB); err != nil {
+		return err
+	}
 	all := map[string]v1.Image{}
 	for tag, program := range programs {
 		if all[tag], err = program.Build(); err != nil {
@@ -118,7 +122,6 @@ func (e *environment) pushImages(ctx context.Context) error {
 		}
 	}
 	all["chromadb/chroma:latest"] = all["chromadb/chroma:1.5.9"] // Its version cannot be told.
-	all[strings.TrimPrefix(vectura, "ghcr.io/")] = all["chromadb/chroma:1.5.9"]
 	for tag, image := range all {
 		if err := images.Push(ctx, image, cluster.Registry+"/"+tag, e.node.Transport()); err != nil {
 			return err

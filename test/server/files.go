@@ -14,17 +14,22 @@ import (
 
 // Files of a server, for an image that does not depend on the machine's C library.
 type Files struct {
-	// Binding is the folder of the npm package.
+	// Binding is the folder of the package with the native server.
 	Binding string
-	// Node is the program that loads the binding.
-	Node string
+	// Interpreter is the program that loads the binding: Node or Python.
+	Interpreter string
+	// Modules of Python's standard library without which it does not start.
+	Modules []string
 	// Libraries are the files of the dynamic loader and of the shared libraries, by the names under which programs look for them.
 	Libraries map[string]string
 }
 
-// Fetch the files of a Chroma release, from the cache when they are there. The libraries also suffice for the other programs. Its error is an
+// Fetch the files of a release, from the cache when they are there. The libraries also suffice for the other programs. Its error is an
 // ErrUnavailable when the machine is at fault.
 func Fetch(ctx context.Context, version string, programs ...string) (Files, error) {
+	if IsVecturaDB(version) {
+		return fetchVecturaDB(ctx, version, programs)
+	}
 	binding, err := BindingOf(version)
 	if err != nil {
 		return Files{}, err
@@ -50,20 +55,42 @@ func Fetch(ctx context.Context, version string, programs ...string) (Files, erro
 		return Files{}, err
 	}
 	files := Files{
-		Binding: filepath.Join(modules, "node_modules", bindingPackage), Node: strings.TrimSpace(string(node)), Libraries: map[string]string{},
+		Binding: filepath.Join(modules, "node_modules", bindingPackage), Interpreter: strings.TrimSpace(string(node)),
 	}
-	addons, err := filepath.Glob(filepath.Join(files.Binding, "*.node"))
+	return files.withLibraries(ctx, loader, "*.node", programs)
+}
+
+func fetchVecturaDB(ctx context.Context, version string, programs []string) (Files, error) {
+	interpreter, library, err := python(ctx)
+	if err != nil {
+		return Files{}, err
+	}
+	folder, err := FetchWheel(ctx, version)
+	if err != nil {
+		return Files{}, err
+	}
+	files := Files{Binding: filepath.Join(folder, "chromadb_rust_bindings"), Interpreter: interpreter}
+	for _, module := range []string{"encodings", "codecs.py", "io.py", "abc.py"} {
+		files.Modules = append(files.Modules, filepath.Join(library, module))
+	}
+	return files.withLibraries(ctx, []string{filepath.Join("/lib64", loaderName)}, "*.so", programs)
+}
+
+// withLibraries of the interpreter, of the binding's files with a pattern, and of other programs.
+func (f Files) withLibraries(ctx context.Context, loader []string, pattern string, programs []string) (Files, error) {
+	native, err := filepath.Glob(filepath.Join(f.Binding, pattern))
 	if err != nil {
 		return Files{}, fmt.Errorf("cannot list the files of the binding: %w", err)
 	}
-	for _, program := range slices.Concat(programs, addons, []string{files.Node}) {
+	f.Libraries = map[string]string{}
+	for _, program := range slices.Concat(programs, native, []string{f.Interpreter}) {
 		found, err := librariesOf(ctx, loader, program)
 		if err != nil {
 			return Files{}, err
 		}
-		maps.Copy(files.Libraries, found)
+		maps.Copy(f.Libraries, found)
 	}
-	return files, nil
+	return f, nil
 }
 
 // librariesOf a program. It asks the loader, because each distribution keeps them in other folders.

@@ -63,15 +63,24 @@ func FetchWheel(ctx context.Context, version string) (string, error) {
 	})
 }
 
-func installVecturaDB(ctx context.Context, version string) (Program, error) {
-	// Version managers put a script on the PATH, which would get the signals.
-	python, err := exec.CommandContext(ctx, "python3", "-c", "import sys; print(sys.executable)").Output()
+// python returns the program and the folder of its standard library. Version managers put a script on the PATH, which would get the signals.
+func python(ctx context.Context) (interpreter, library string, err error) {
+	paths, err := exec.CommandContext(ctx, "python3", "-c", "import os, sys; print(sys.executable); print(os.path.dirname(os.__file__))").Output()
 	if err != nil {
-		return nil, fmt.Errorf("cannot find Python: %w: %w", ErrUnavailable, err)
+		return "", "", fmt.Errorf("cannot find Python: %w: %w", ErrUnavailable, err)
+	}
+	interpreter, library, _ = strings.Cut(strings.TrimSpace(string(paths)), "\n")
+	return interpreter, library, nil
+}
+
+func installVecturaDB(ctx context.Context, version string) (Program, error) {
+	interpreter, _, err := python(ctx)
+	if err != nil {
+		return nil, err
 	}
 	folder, err := FetchWheel(ctx, version)
 	if err != nil {
 		return nil, err
 	}
-	return native{name: "vecturadb " + version, words: []string{strings.TrimSpace(string(python)), "-I", "-S", "-B", "-c", runWheel, folder}}, nil
+	return native{name: "vecturadb " + version, words: []string{interpreter, "-I", "-S", "-B", "-c", runWheel, folder}}, nil
 }

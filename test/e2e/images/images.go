@@ -51,16 +51,39 @@ const chromaBinding = "app/binding"
 // Chroma behaves like the official image: the same entrypoint, arguments, configuration file and default user. The server is the real one,
 // from the npm package of the release.
 func Chroma(ctx context.Context, version string) (Image, error) {
+	return serverImage(ctx, version, "node", "chroma", func(files server.Files) Layer {
+		return Layer{Files: map[string]string{chromaBinding: files.Binding}, Texts: map[string]string{"usr/local/bin/chroma": chromaScript}}
+	})
+}
+
+//go:embed vecturadb/vecturadb.py
+var vecturaScript string
+
+// VecturaDB is like Chroma, with the real server from the Python package of the release.
+func VecturaDB(ctx context.Context, version string) (Image, error) {
+	image, err := serverImage(ctx, version, "python3", "vecturadb", func(files server.Files) Layer {
+		own := Layer{Files: map[string]string{}, Texts: map[string]string{"usr/local/bin/vecturadb": vecturaScript}}
+		for _, module := range append(files.Modules, files.Binding) {
+			own.Files["app/"+filepath.Base(module)] = module
+		}
+		return own
+	})
+	image.Config.Env = append(image.Config.Env, "PYTHONHOME=/app", "PYTHONPATH=/app")
+	return image, err
+}
+
+// serverImage has an interpreter under a name, and a layer with the command of the server.
+func serverImage(ctx context.Context, version, interpreter, command string, layer func(server.Files) Layer) (Image, error) {
 	dumbInit, err := exec.LookPath("dumb-init")
 	if err != nil {
-		return Image{}, fmt.Errorf("cannot make an image of Chroma: %w", err)
+		return Image{}, fmt.Errorf("cannot make an image of %s: %w", command, err)
 	}
 	files, err := server.Fetch(ctx, version, dumbInit)
 	if err != nil {
 		return Image{}, err
 	}
 	base := Layer{
-		Files: map[string]string{"usr/bin/node": files.Node, "usr/bin/dumb-init": dumbInit},
+		Files: map[string]string{"usr/bin/" + interpreter: files.Interpreter, "usr/bin/dumb-init": dumbInit},
 		// Depending on its distribution, the loader searches lib or lib64.
 		Links:   map[string]string{"bin": "usr/bin", "lib": "usr/lib", "lib64": "usr/lib", "usr/lib64": "lib"},
 		Folders: []string{"tmp", "data"},
@@ -68,13 +91,12 @@ func Chroma(ctx context.Context, version string) (Image, error) {
 	for name, file := range files.Libraries {
 		base.Files["usr/lib/"+name] = file
 	}
+	own := layer(files)
+	own.Texts["config.yaml"] = "persist_path: \"/data\"\n"
 	return Image{
-		Layers: []Layer{base, {
-			Files: map[string]string{chromaBinding: files.Binding},
-			Texts: map[string]string{"usr/local/bin/chroma": chromaScript, "config.yaml": "persist_path: \"/data\"\n"},
-		}},
+		Layers: []Layer{base, own},
 		Config: v1.Config{
-			Entrypoint: []string{"dumb-init", "--", "chroma"},
+			Entrypoint: []string{"dumb-init", "--", command},
 			Cmd:        []string{"run", "/config.yaml"},
 			Env:        []string{"PATH=/usr/local/bin:/usr/bin:/bin"},
 		},
