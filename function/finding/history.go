@@ -36,7 +36,7 @@ func history() []Entry {
 			because("The agent writes the new files before it removes the old ones."),
 		problem(CompactUnsupported, on(Compacted), "The request <request> changed nothing: the agent cannot compact this volume.",
 			do("Correct the cause. Then try again", "kubectl chroma compact <name> -n <namespace>")).
-			because("The agent compacts only the data of the versions of Chroma that it knows, and not that of VecturaDB."),
+			because("The agent compacts only the data of the versions that it knows."),
 		problem(CompactFailed, on(Compacted), "The request <request> failed, so the volume can still have deleted data. No record is lost.", again).
 			because("The function never repeats a request. In a manifest, give the annotation compact a new value."),
 
