@@ -27,14 +27,22 @@ func unindexDocument(ctx context.Context, db sqlite.Writer, row int64) error {
 	return db.Exec(ctx, `DELETE FROM embedding_fulltext_search WHERE rowid = ?`, row)
 }
 
+// reindexBuffer is how many bytes of the index SQLite collects before it writes a part. With the usual megabyte, merging the parts takes
+// nearly half of the time. The server keeps its own setting.
+const reindexBuffer = "8000000"
+
 // ReindexDocuments builds the full-text index from the present documents alone. Merging its parts can keep the words of deleted ones.
 func ReindexDocuments(ctx context.Context, db *sqlite.Stopped) error {
 	return db.Transaction(ctx, func() error {
 		return db.Exec(ctx, `
 			CREATE TEMP TABLE whole_documents AS SELECT id, c0 FROM embedding_fulltext_search_content WHERE instr(CAST(c0 AS BLOB), x'00');
 			UPDATE embedding_fulltext_search_content SET c0 = substr(c0, 1, length(c0)) WHERE id IN (SELECT id FROM whole_documents);
+			CREATE TEMP TABLE usual_buffer AS SELECT k, v FROM embedding_fulltext_search_config WHERE k = 'hashsize';
+			INSERT INTO embedding_fulltext_search (embedding_fulltext_search, rank) VALUES ('hashsize', `+reindexBuffer+`);
 			INSERT INTO embedding_fulltext_search (embedding_fulltext_search) VALUES ('rebuild');
+			DELETE FROM embedding_fulltext_search_config WHERE k = 'hashsize';
+			INSERT INTO embedding_fulltext_search_config SELECT k, v FROM usual_buffer;
 			UPDATE embedding_fulltext_search_content AS c SET c0 = w.c0 FROM whole_documents w WHERE c.id = w.id;
-			DROP TABLE whole_documents`)
+			DROP TABLE whole_documents; DROP TABLE usual_buffer`)
 	})
 }

@@ -16,9 +16,18 @@ type Alone struct{ *sqlite.Stopped }
 func (Alone) largest() int { return math.MaxInt }
 
 func (a Alone) write(ctx context.Context, _ *chromadb.Collection, next func(sqlite.Writer) (bool, error), finish func(sqlite.Writer) error) error {
-	return a.Transaction(ctx, func() (err error) {
-		for more := true; more && err == nil; {
+	const few = 100 // For so few merges, removing the triggers costs more than it saves.
+	more := true
+	merge := func(most int) (err error) {
+		for ; more && err == nil && most > 0; most-- {
 			more, err = next(a)
+		}
+		return err
+	}
+	return a.Transaction(ctx, func() error {
+		err := merge(few)
+		if err == nil && more {
+			err = chromadb.Unnoted(ctx, a.Stopped, func() error { return merge(math.MaxInt) })
 		}
 		if err != nil {
 			return err
