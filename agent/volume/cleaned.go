@@ -2,6 +2,7 @@ package volume
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
@@ -12,12 +13,8 @@ import (
 
 // hasEntryForEachRecord is the quick check of a log that was complete.
 func hasEntryForEachRecord(ctx context.Context, db sqlite.Reader, collections []chromadb.Collection) bool {
-	for i := range collections {
-		if superfluous, err := chromadb.SuperfluousEntries(ctx, db, &collections[i]); err != nil || superfluous < 0 {
-			return false
-		}
-	}
-	return true
+	short, err := chromadb.ShortOfEntries(ctx, db)
+	return err == nil && !slices.ContainsFunc(collections, func(c chromadb.Collection) bool { return short[c.MetadataSegment] })
 }
 
 // provenSince returns the start of a history, or a later second if records are older than their first entries. Their earlier states are

@@ -252,8 +252,8 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 	if err := errors.Join(err, failed); err != nil {
 		return nil, err
 	}
-	logged := !found.Kept || before.Log.HasVectors() && edits.Watched && hasEntryForEachRecord(ctx, db, collections)
-	if !logged || !before.Trusted(options.Host, starts) || !sizesFit(db, collections) {
+	logged := !found.Kept || before.Log.HasVectors() && edits.Watched
+	if !logged || !before.Trusted(options.Host, starts) || !passQuickCheck(ctx, db, collections, found.Kept) {
 		if err := repair.Collections(ctx, db, collections, options.Host, found); err != nil {
 			return nil, err
 		}
@@ -308,12 +308,16 @@ func prepareLog(ctx context.Context, db *sqlite.Stopped, edits chromadb.Edits, f
 	return chromadb.ForgetEdits(ctx, db)
 }
 
+// passQuickCheck of the indexes, and of the log if it is kept.
+func passQuickCheck(ctx context.Context, db sqlite.Reader, collections []chromadb.Collection, kept bool) bool {
+	return sizesFit(db, collections) && (!kept || hasEntryForEachRecord(ctx, db, collections))
+}
+
 // sizesFit is the quick check: the server has written all files of each index, and they have the sizes that their header says.
 func sizesFit(db sqlite.Reader, collections []chromadb.Collection) bool {
 	for i := range collections {
 		c := &collections[i]
-		index, err := hnsw.Open(chromadb.IndexFolder(db, c), c.Dimension, c.Indexed != 0)
-		if c.VectorType != chromadb.LocalIndex || !errors.Is(err, hnsw.ErrNone) && (err != nil || !index.Finished()) {
+		if c.VectorType != chromadb.LocalIndex || !hnsw.Fits(chromadb.IndexFolder(db, c), c.Dimension, c.Indexed != 0) {
 			return false
 		}
 	}

@@ -13,6 +13,21 @@ func SuperfluousEntries(ctx context.Context, db sqlite.Reader, c *Collection) (i
 		c.Topic(), c.MetadataSegment)
 }
 
+// ShortOfEntries returns the segments that have more records than their collection has entries.
+func ShortOfEntries(ctx context.Context, db sqlite.Reader) (map[string]bool, error) {
+	short, id := map[string]bool{}, ""
+	err := sqlite.ReadOnce(ctx, db, func() error {
+		return db.Each(ctx, func(row sqlite.Scanner) error {
+			err := row.Scan(&id)
+			short[id] = true
+			return err
+		}, `SELECT id FROM segments s WHERE scope = 'METADATA'
+			AND (SELECT count(*) FROM embeddings_queue WHERE topic = ? || s.collection) < (SELECT count(*) FROM embeddings WHERE segment_id = s.id)`,
+			(&Collection{}).Topic())
+	})
+	return short, err
+}
+
 // EndLogs appends an entry without an effect to the log of each collection. The newest entry always stays, and must have no deleted data.
 func EndLogs(ctx context.Context, db sqlite.Writer) error {
 	collections, err := Positions(ctx, db)

@@ -28,8 +28,13 @@ END`
 // HasSchema says whether all tables and triggers of a schema exist. A migration of Chroma can drop the triggers.
 func HasSchema(ctx context.Context, db sqlite.Reader, schema string) (bool, error) {
 	const beforeName = "IF NOT EXISTS "
-	count, err := db.Number(ctx, `SELECT count(*) FROM sqlite_master WHERE instr(?, ? || name || ' ')`, schema, beforeName)
-	return int(count) == strings.Count(schema, beforeName), err
+	var names []any
+	for _, rest := range strings.Split(schema, beforeName)[1:] {
+		name, _, _ := strings.Cut(rest, " ")
+		names = append(names, name)
+	}
+	count, err := db.Number(ctx, `SELECT count(*) FROM sqlite_master WHERE name IN (NULL`+strings.Repeat(", ?", len(names))+`)`, names...)
+	return int(count) == len(names), err
 }
 
 // BeginHistory at a second, unless it already begins later.

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/iotest"
 
 	"github.com/google/go-cmp/cmp"
 )
@@ -44,14 +45,15 @@ const python = "\x80\x05\x95\x00\x00\x00\x00\x00\x00\x00\x00\x8c\x01m\x94\x8c\x0
 	"\x8c\x0bid_to_label\x94}\x94(h\x08K\x01\x8c\x01b\x94K\x05u\x8c\x0cid_to_seq_id\x94}\x94j\x08\x00\x00\x00M\x00\x01sub."
 
 func TestParseIDs(t *testing.T) {
-	rust := string(pickled())
+	rust, long := string(pickled()), strings.Repeat("x", 2<<16)
 	for name, tc := range map[string]struct {
 		text string
 		want ids
 		err  error
 	}{
-		"Rust":          {text: rust, want: ids{labels: map[string]uint32{"a": 1, "b": 2}, total: 2}},
-		"Python":        {text: python, want: ids{labels: map[string]uint32{"a": 1, "b": 5}, total: 5, position: 256}},
+		"Rust":          {text: rust, want: ids{labels: map[string]uint32{"a": 1, "b": 2}, items: 2, total: 2}},
+		"Python":        {text: python, want: ids{labels: map[string]uint32{"a": 1, "b": 5}, items: 2, total: 5, position: 256}},
+		"LongID":        {text: "\x80\x03}(\x8c\x0bid_to_label}X\x00\x00\x02\x00" + long + "K\x01su.", want: ids{labels: map[string]uint32{long: 1}, items: 1}},
 		"NoRecords":     {text: "\x80\x03}(\x8c\x0bid_to_label}u.", want: ids{labels: map[string]uint32{}}},
 		"Truncated":     {text: python[:60], err: io.EOF},
 		"Zeros":         {text: rust[:20] + strings.Repeat("\x00", 20) + rust[40:], err: errPickle},
@@ -61,9 +63,11 @@ func TestParseIDs(t *testing.T) {
 		"List":          {text: "\x80\x03}(\x8c\x0bid_to_label](\x8c\x01aeu.", err: ErrUnknown},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, err := parseIDs(strings.NewReader(tc.text))
-			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(ids{})); diff != "" || !errors.Is(err, tc.err) {
-				t.Errorf("parseIDs(...): want the error %v, got %v; -want, +got:\n%s", tc.err, err, diff)
+			for _, from := range []io.Reader{strings.NewReader(tc.text), iotest.OneByteReader(strings.NewReader(tc.text))} {
+				got, err := parseIDs(from, ids{})
+				if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(ids{})); diff != "" || !errors.Is(err, tc.err) {
+					t.Errorf("parseIDs(...): want the error %v, got %v; -want, +got:\n%s", tc.err, err, diff)
+				}
 			}
 		})
 	}
@@ -73,9 +77,13 @@ func FuzzParseIDs(f *testing.F) {
 	f.Add(pickled())
 	f.Add([]byte(python))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		found, err := parseIDs(bytes.NewReader(text))
+		found, err := parseIDs(bytes.NewReader(text), ids{})
 		if err == nil && len(found.labels) > len(text) {
 			t.Errorf("%d labels in %d bytes", len(found.labels), len(text))
+		}
+		counted, failed := parseIDs(bytes.NewReader(text), ids{onlyCount: true})
+		if !errors.Is(failed, err) || counted.items != found.items || counted.total != found.total {
+			t.Errorf("counting: want %+v and %v, got %+v and %v", found, err, counted, failed)
 		}
 	})
 }

@@ -64,6 +64,8 @@ type Index struct {
 	total uint64
 	// cut says that a file lacks its end, and interrupted that the server was killed while it wrote them.
 	cut, interrupted bool
+	// items is the number of labels in the file.
+	items uint64
 
 	// torn is what Verify has found.
 	torn bool
@@ -78,7 +80,17 @@ type Index struct {
 // Open reads the IDs and the header. That takes milliseconds. Damage says that the server cannot load the index.
 // written says whether the server has ever written this index. Before that, the folder has no IDs.
 func Open(folder string, dimension int, written bool) (*Index, error) {
-	found, err := readIDs(folder)
+	return load(folder, dimension, written, ids{})
+}
+
+// Fits says whether Open would find no index, or a finished one. It is faster, because it keeps no IDs.
+func Fits(folder string, dimension int, written bool) bool {
+	x, err := load(folder, dimension, written, ids{onlyCount: true})
+	return errors.Is(err, ErrNone) || err == nil && x.Finished()
+}
+
+func load(folder string, dimension int, written bool, wanted ids) (*Index, error) {
+	found, err := readIDs(folder, wanted)
 	if errors.Is(err, fs.ErrNotExist) {
 		if err = missing(folder, fileIDs, err); !written && !errors.Is(err, ErrUnknown) {
 			err = ErrNone
@@ -87,7 +99,7 @@ func Open(folder string, dimension int, written bool) (*Index, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(found.labels) == 0 {
+	if found.items == 0 {
 		return nil, ErrNone
 	}
 	h, torn, err := readHeader(folder, dimension)
@@ -96,7 +108,7 @@ func Open(folder string, dimension int, written bool) (*Index, error) {
 	}
 	//nolint:gosec // Numbers of writes are far below 2^63.
 	x := &Index{Labels: found.labels, Position: int64(max(found.position, found.total)), folder: folder, total: found.total}
-	x.header, x.tornHeader, x.cut = h, torn, torn
+	x.header, x.tornHeader, x.cut, x.items = h, torn, torn, found.items
 	least := map[string]uint64{fileVectors: h.Elements * h.ElementSize, fileLengths: 4 * h.Elements, fileLinks: 4 * h.Elements}
 	for _, file := range slices.Backward(files()) {
 		info, err := os.Stat(filepath.Join(folder, file))
@@ -112,13 +124,13 @@ func Open(folder string, dimension int, written bool) (*Index, error) {
 	return x, nil
 }
 
-func readIDs(folder string) (ids, error) {
+func readIDs(folder string, wanted ids) (ids, error) {
 	file, err := os.Open(filepath.Join(folder, fileIDs))
 	if err != nil {
 		return ids{}, fmt.Errorf("cannot read %s: %w", fileIDs, err)
 	}
 	defer file.Close()
-	found, err := parseIDs(file)
+	found, err := parseIDs(file, wanted)
 	switch {
 	case errors.Is(err, errPickle), errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return ids{}, damaged("%s cannot be read: %v", fileIDs, err)
@@ -130,7 +142,7 @@ func readIDs(folder string) (ids, error) {
 
 // Finished says whether the server wrote all files. It writes the IDs last, so they are older than the others after it was killed.
 func (x *Index) Finished() bool {
-	return !x.cut && !x.interrupted && uint64(len(x.Labels)) <= x.header.Elements && x.header.Elements <= x.total
+	return !x.cut && !x.interrupted && x.items <= x.header.Elements && x.header.Elements <= x.total
 }
 
 // Cut says whether a file lacks its end. Chroma does not need each of these ends, but VecturaDB refuses such an index.

@@ -44,7 +44,7 @@ func (m *machine) run(op byte, argument []byte) bool {
 	case opMark:
 		return m.push(value{kind: kindMark})
 	case opString, opShortString:
-		return m.push(value{kind: kindText, text: string(argument)})
+		return m.push(value{kind: kindText, text: m.text(argument)})
 	case opByte, opShort, opInt, opLong: // The only negative number is the position of an empty index, which nothing reads.
 		return m.push(value{kind: kindNumber, number: littleEndian(argument)})
 	case opGet, opLongGet:
@@ -73,6 +73,21 @@ func (m *machine) run(op byte, argument []byte) bool {
 	return false
 }
 
+// The keys of the outer dictionary that the machine reads.
+const keyLabels, keyPositions, keyTotal = "id_to_label", "id_to_seq_id", "total_elements_added"
+
+// text of an argument. If the IDs are only counted, they all get the same text, which needs no memory.
+func (m *machine) text(argument []byte) string {
+	switch string(argument) {
+	case "", keyLabels, keyPositions, keyTotal:
+	default:
+		if m.found.onlyCount {
+			return "other"
+		}
+	}
+	return string(argument)
+}
+
 func (m *machine) push(v value) bool {
 	m.stack = append(m.stack, v)
 	return true
@@ -95,17 +110,18 @@ func (m *machine) set(place int, items []value) bool {
 
 // set an item of a dictionary, and say whether it has the types that Chroma writes.
 func (x *ids) set(dictionary string, key, v value) bool {
-	const labels = "id_to_label"
-	if x.labels == nil && (dictionary == labels || dictionary == "" && key.text == labels && v.kind == kindDictionary) {
+	if x.labels == nil && (dictionary == keyLabels || dictionary == "" && key.text == keyLabels && v.kind == kindDictionary) {
 		x.labels = map[string]uint32{}
 	}
 	switch {
-	case dictionary == labels:
-		x.labels[key.text] = uint32(v.number) //nolint:gosec // The next line refuses larger numbers.
+	case dictionary == keyLabels:
+		if x.items++; !x.onlyCount {
+			x.labels[key.text] = uint32(v.number) //nolint:gosec // The next statement refuses larger numbers.
+		}
 		return key.kind == kindText && v.kind == kindNumber && v.number < maxElements
-	case dictionary == "id_to_seq_id":
+	case dictionary == keyPositions:
 		x.position = max(x.position, v.number)
-	case dictionary == "" && key.text == "total_elements_added":
+	case dictionary == "" && key.text == keyTotal:
 		x.total = v.number
 		return v.kind == kindNumber
 	}

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// BenchmarkOpen is nearly all work of the quick check. It does not read the elements, so their files are sparse.
+// BenchmarkOpen is the quick check of an index. It does not read the elements, so their files are sparse.
 func BenchmarkOpen(b *testing.B) {
 	const dimension, m = 384, 16
 	for _, count := range []int{20_000, 1_000_000} {
@@ -35,11 +35,12 @@ func BenchmarkOpen(b *testing.B) {
 				b.Fatal(err)
 			}
 		}
+		if _, err := Open(build.folder, dimension, true); err != nil {
+			b.Fatal(err)
+		}
 		b.Run(fmt.Sprint(count), func(b *testing.B) {
 			for b.Loop() {
-				if _, err := Open(build.folder, dimension, true); err != nil {
-					b.Fatal(err)
-				}
+				Fits(build.folder, dimension, true)
 			}
 		})
 	}

@@ -40,6 +40,10 @@ var errPickle = errors.New("unexpected content")
 type ids struct {
 	// labels of the records. Nil: the pickle has no such item.
 	labels map[string]uint32
+	// items of that dictionary. An ID that a damaged file repeats counts each time.
+	items uint64
+	// onlyCount leaves the labels empty, which saves most of the time.
+	onlyCount bool
 	// total is the last label that was given away. Chroma 0.x counts some labels that it never uses.
 	total uint64
 	// position in the log that the index has reached at least.
@@ -47,8 +51,8 @@ type ids struct {
 }
 
 // parseIDs returns ErrUnknown for a whole pickle with other operations or items than Chroma writes.
-func parseIDs(from io.Reader) (ids, error) {
-	p, m := pickle{bufio.NewReaderSize(from, 1<<16)}, machine{}
+func parseIDs(from io.Reader, wanted ids) (ids, error) {
+	p, m := &pickle{from: bufio.NewReaderSize(from, 1<<16)}, machine{found: wanted}
 	for first := true; ; first = false {
 		op, argument, err := p.operation()
 		switch {
@@ -64,10 +68,30 @@ func parseIDs(from io.Reader) (ids, error) {
 	}
 }
 
-type pickle struct{ *bufio.Reader }
+type pickle struct {
+	from *bufio.Reader
+	// rest is the unread end of the reader's buffer. Asking the reader for each argument would double the time.
+	rest []byte
+}
+
+// ReadByte returns the next byte.
+func (p *pickle) ReadByte() (byte, error) {
+	text, err := p.take(1)
+	if err != nil {
+		return 0, err
+	}
+	return text[0], nil
+}
+
+func (p *pickle) skipLine() (err error) {
+	for last := byte(0); err == nil && last != '\n'; {
+		last, err = p.ReadByte()
+	}
+	return err
+}
 
 // operation reads the next operation of any binary protocol. Its argument is valid until the next one.
-func (p pickle) operation() (op byte, argument []byte, err error) {
+func (p *pickle) operation() (op byte, argument []byte, err error) {
 	if op, err = p.ReadByte(); err != nil {
 		return 0, nil, err
 	}
@@ -87,8 +111,8 @@ func (p pickle) operation() (op byte, argument []byte, err error) {
 	case 0x8d, 0x8e, 0x96:
 		argument, err = p.counted(8)
 	case 'c': // The names of a module and of a class.
-		if _, err = p.ReadString('\n'); err == nil {
-			_, err = p.ReadString('\n')
+		if err = p.skipLine(); err == nil {
+			err = p.skipLine()
 		}
 	case opEmptyDict, opMark, opSetItem, opSetItems, opNone, opMemoize, opGlobal, opEmptyTuple, opNewObject, opBuild, opStop,
 		']', 'a', 'e', 't', 'R', 0x85, 0x86, 0x87, 0x88, 0x89, 0x8f, 0x90, 0x91, 0x92:
@@ -99,7 +123,7 @@ func (p pickle) operation() (op byte, argument []byte, err error) {
 }
 
 // counted reads an argument that begins with its length.
-func (p pickle) counted(size uint64) ([]byte, error) {
+func (p *pickle) counted(size uint64) ([]byte, error) {
 	length, err := p.take(size)
 	if err != nil {
 		return nil, err
@@ -107,24 +131,36 @@ func (p pickle) counted(size uint64) ([]byte, error) {
 	return p.take(littleEndian(length))
 }
 
-// take the next bytes. A damaged size does not allocate more than the file has.
-func (p pickle) take(size uint64) ([]byte, error) {
+// take the next bytes.
+func (p *pickle) take(size uint64) (text []byte, err error) {
+	if size <= uint64(len(p.rest)) {
+		text, p.rest = p.rest[:size], p.rest[size:]
+		return text, nil
+	}
+	_, _ = p.from.Discard(p.from.Buffered() - len(p.rest)) // Buffered bytes cannot fail.
+	text, err = p.read(size)
+	p.rest, _ = p.from.Peek(p.from.Buffered())
+	return text, err
+}
+
+// read the next bytes from the reader. A damaged size does not allocate more than the file has.
+func (p *pickle) read(size uint64) ([]byte, error) {
 	const longest = 1 << 31
 	if size >= longest {
 		return nil, errPickle
 	}
-	if int(size) > p.Size() {
-		text, err := io.ReadAll(io.LimitReader(p, int64(size)))
+	if int(size) > p.from.Size() {
+		text, err := io.ReadAll(io.LimitReader(p.from, int64(size)))
 		if err == nil && len(text) < int(size) {
 			err = io.ErrUnexpectedEOF
 		}
 		return text, err
 	}
-	text, err := p.Peek(int(size))
+	text, err := p.from.Peek(int(size))
 	if err != nil {
 		return nil, err
 	}
-	_, err = p.Discard(int(size))
+	_, err = p.from.Discard(int(size))
 	return text, err
 }
 
