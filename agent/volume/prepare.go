@@ -135,7 +135,7 @@ func prepareEmpty(ctx context.Context, folder string, options Options, next stat
 		next.Erased = options.Erase.RunEmpty(folder)
 	}
 	withoutWAL, failed := create(ctx, folder)
-	next.Prepared.WithoutWAL = withoutWAL
+	next.Prepared.WithoutWAL, next.Prepared.SparseReady = withoutWAL, options.Wanted.Format().Migrations.Sparse
 	return *next.Status(), errors.Join(err, failed, state.Write(folder, next))
 }
 

@@ -6864,6 +6864,11 @@ spec:
                       the Pod, because the server has stalled. It asks once for each
                       entry of the log.'
                     type: boolean
+                  sparseReady:
+                    description: |-
+                      SparseReady: the agent has prepared a new volume for a server with sparse vectors, like VecturaDB. An older agent does not protect
+                      such a volume, and does not set this field.
+                    type: boolean
                   state:
                     description: State of the volume.
                     enum:

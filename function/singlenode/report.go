@@ -131,15 +131,21 @@ func unlessUnprotected(status *chroma.VolumeStatus, version compatibility.Versio
 	if status.State != chroma.VolumeEmpty {
 		return status
 	}
-	return new(agentreport.UnlessAtRisk(*status, agentreport.UnknownFormat(version), agentreport.UnkeptLog(keepsLog)))
+	var older agentreport.Risk
+	if version.Format().Migrations.Sparse && !status.SparseReady {
+		older = agentreport.Doubt("The agent that prepared the volume is of an older release, which does not protect " + version.Title() + ".")
+	}
+	return new(agentreport.UnlessAtRisk(*status, agentreport.UnknownFormat(version), older, agentreport.UnkeptLog(keepsLog)))
 }
 
-// afterEdit withdraws the promise of a report if the Pod runs a version of an unknown data format, and the agent expected another one.
+// afterEdit withdraws the promise of a report if the Pod runs another product or a version of an unknown data format, and the agent
+// expected another version.
 func (a assessment) afterEdit(status *chroma.VolumeStatus) *chroma.VolumeStatus {
 	if !a.edit.manual && a.edit.rewritten.None() {
 		return status
 	}
-	if runs := a.versionOf(imageOf(a.pod)); compatibility.FormatOf(runs) != compatibility.FormatUnknown || !runs.IsZero() && runs.Equal(a.preparedVersion()) {
+	runs, prepared := a.versionOf(imageOf(a.pod)), a.preparedVersion()
+	if runs.Known() && runs.Product == prepared.Product || !runs.IsZero() && runs.Equal(prepared) {
 		return status
 	}
 	return new(agentreport.UnlessAtRisk(*status, agentreport.Doubt("The Pod has another image than the agent expected.")))

@@ -58,8 +58,23 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 			reason: "An older agent does not protect a version outside its table.", report: empty, change: prepared(repository+":1.99.0", chroma.ProductChroma),
 			want: "Unknown NotChecked", says: "does not know Chroma 1.99.0",
 		},
+		"VecturaDB": {
+			reason: "The agent protects a new volume of VecturaDB.", report: `{"state":"Empty","sparseReady":true}`,
+			change: prepared(vecturaDB, chroma.ProductVecturaDB), want: "True Intact", promised: true,
+		},
+		"OldAgentKnownVecturaDB": {
+			reason: "The function knows the format, but the agent in the Pod does not.", report: empty, change: prepared(vecturaDB, chroma.ProductVecturaDB),
+			want: "Unknown NotChecked", says: "restart the server: kubectl chroma restart demo",
+		},
+		"OldAgentInDoubt": {
+			reason: "A restart helps, an update of the function does not.", change: prepared(vecturaDB, chroma.ProductVecturaDB),
+			report: `{"state":"NotChecked","message":"The agent does not know the data format of VecturaDB 1.0.0-preview.3."}`,
+			want:   "Unknown NotChecked", says: "restart the server: kubectl chroma restart demo",
+		},
+		"HibernatedVecturaDB": {reason: "An older agent wrote the report.", change: hibernated(vecturaDB, true), want: "Unknown NotChecked"},
+		"EditedToVecturaDB":   {reason: "The agent has prepared the data for Chroma.", report: checked, change: edited(vecturaDB), want: "Unknown NotChecked"},
 		"OldAgentVecturaDB": {
-			reason: "No format of VecturaDB is known.", report: empty, change: prepared("example.org/vecturadb:1.0.0", chroma.ProductVecturaDB), want: "Unknown NotChecked",
+			reason: "The format of this VecturaDB is unknown.", report: empty, change: prepared("example.org/vecturadb:1.0.0", chroma.ProductVecturaDB), want: "Unknown NotChecked",
 		},
 		"NewVersionWithKnownFiles": {
 			reason: "The files decide.", report: `{"state":"NotChecked","wasEmpty":true}`, want: "True Intact", promised: true,

@@ -58,7 +58,7 @@ func (v *Volume) prepare(request versions.Request, keepLog bool) chroma.VolumeSt
 	unknown, unkept := report.UnknownFormat(request.Wanted), report.UnkeptLog(keepLog)
 	if v.empty() {
 		v.Record, v.LogKept = versions.Record{}.Allow(request.Wanted), keepLog
-		return report.UnlessAtRisk(chroma.VolumeStatus{State: chroma.VolumeEmpty}, unknown, unkept)
+		return report.UnlessAtRisk(chroma.VolumeStatus{State: chroma.VolumeEmpty, SparseReady: request.Wanted.Format().Migrations.Sparse}, unknown, unkept)
 	}
 	record := v.Record.After(len(v.Openings)).With(request)
 	if verdict := record.Judge(request); !verdict.Allowed {

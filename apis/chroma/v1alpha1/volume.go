@@ -36,6 +36,10 @@ type VolumeStatus struct {
 	// WasEmpty: no server had opened the volume. A new volume that the agent does not protect has this field instead of the state Empty.
 	// +optional
 	WasEmpty bool `json:"wasEmpty,omitempty"`
+	// SparseReady: the agent has prepared a new volume for a server with sparse vectors, like VecturaDB. An older agent does not protect
+	// such a volume, and does not set this field.
+	// +optional
+	SparseReady bool `json:"sparseReady,omitempty"`
 	// Collections whose index was rebuilt, is damaged, or lacks vectors in the log, or whose log the server does not apply.
 	// A long list ends with "…".
 	// +optional
