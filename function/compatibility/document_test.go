@@ -29,6 +29,7 @@ func TestDocumentIsCurrent(t *testing.T) {
 		"WaysBack":             compatibility.WaysBack(),
 		"AllowDowngrade":       v1alpha1.AnnotationAllowDowngrade,
 		"AllowFormatDowngrade": v1alpha1.AnnotationAllowFormatDowngrade,
+		"AllowUntestedUpgrade": v1alpha1.AnnotationAllowUntestedUpgrade,
 		"AllowProductChange":   v1alpha1.AnnotationAllowProductChange,
 	})
 	if err != nil {

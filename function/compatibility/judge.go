@@ -58,10 +58,15 @@ func allowed(q Question, overridden []step) []finding.Finding {
 		findings = append(findings, finding.New(finding.ProductChangeAllowed, nil))
 	}
 	for _, s := range overridden {
-		if s.refusal.Reason != finding.ProductChange {
+		switch {
+		case s.refusal.Reason == finding.ProductChange:
+			continue
+		case s.To.OlderThan(s.From):
 			s.refusal.Reason = finding.DowngradeAllowed
-			findings = append(findings, s.refusal)
+		default:
+			s.refusal.Reason = finding.UntestedUpgradeAllowed
 		}
+		findings = append(findings, s.refusal)
 	}
 	if len(findings) == 0 {
 		findings = append(findings, finding.New(finding.VersionAllowed, finding.Facts{"version": q.Wanted.Title()}))
@@ -97,7 +102,7 @@ func judgeStep(from, to Version, data Data) step {
 	return step{Crossing: crossing(from, to)} // Every tested upgrade of Chroma kept the data.
 }
 
-// judgePassage to a VecturaDB from an older one, or from Chroma.
+// judgePassage to a VecturaDB from an older one, or from Chroma. The permission for an untested one names the version, so it allows no later upgrade.
 func judgePassage(from, to Version, ahead bool) step {
 	s := step{Crossing: Crossing{From: from, To: to}}
 	passage, ok := find(Passages(), from, to)
@@ -108,7 +113,10 @@ func judgePassage(from, to Version, ahead bool) step {
 		s.refusal = untested(nil, from, to).With(finding.Facts{"first": from.Title()})
 	default:
 		s.Tried, s.Trial = true, &passage.Trial
+		return s
 	}
+	s.refusal = s.refusal.With(finding.Facts{"untested": to.Title()})
+	s.needed = []Annotation{{Key: v1alpha1.AnnotationAllowUntestedUpgrade, Value: to.String()}}
 	return s
 }
 
@@ -203,11 +211,11 @@ func unknown(data Data) Verdict {
 	}
 }
 
-// missing returns the wanted annotations that are not set to the wanted value.
+// missing returns the wanted annotations that are not set to the wanted value, each once.
 func missing(wanted, set []Annotation) []Annotation {
 	var out []Annotation
 	for _, w := range wanted {
-		if !slices.Contains(set, w) {
+		if !slices.Contains(set, w) && !slices.Contains(out, w) {
 			out = append(out, w)
 		}
 	}

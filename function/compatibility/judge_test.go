@@ -60,6 +60,10 @@ func TestJudge(t *testing.T) {
 	format := func(to string) Annotation {
 		return Annotation{Key: v1alpha1.AnnotationAllowFormatDowngrade, Value: to}
 	}
+	untried := func(to string) Annotation {
+		return Annotation{Key: v1alpha1.AnnotationAllowUntestedUpgrade, Value: to}
+	}
+	only := func(to string) Overrides { return Overrides{v1alpha1.AnnotationAllowUntestedUpgrade: to} }
 	all := func(to string) Overrides {
 		return Overrides{v1alpha1.AnnotationAllowDowngrade: "true", v1alpha1.AnnotationAllowFormatDowngrade: to, v1alpha1.AnnotationAllowProductChange: "true"}
 	}
@@ -211,15 +215,15 @@ func TestJudge(t *testing.T) {
 			want: want{Allowed: true, Reason: finding.VersionAllowed, Tried: true},
 		},
 		"FromAnotherChromaToVecturaDB": {
-			reason: "Nobody has tried it, and no annotation helps.",
+			reason: "Nobody has tried it, and the permissions for going back do not help.",
 			data:   data(t, "chroma 1.5.8"), wanted: "vecturadb 1.0.0-preview.3", overrides: all("1.0.0-preview.3"),
-			want: want{Reason: finding.ProductChangeNotKnown},
+			want: want{Reason: finding.ProductChangeNotKnown, Needed: []Annotation{untried("1.0.0-preview.3")}, Unneeded: []Annotation{consent, downgrade, format("1.0.0-preview.3")}},
 			says: []string{"Change to Chroma 1.5.9 first"},
 		},
 		"ToAnUnknownVecturaDB": {
 			reason: "Nobody has tried it.",
 			data:   data(t, "chroma 1.5.9"), wanted: "vecturadb 1.0.0-preview.4",
-			want: want{Reason: finding.ProductChangeNotKnown},
+			want: want{Reason: finding.ProductChangeNotKnown, Needed: []Annotation{untried("1.0.0-preview.4")}},
 			says: []string{"VecturaDB 1.0.0-preview.2 or VecturaDB 1.0.0-preview.3"},
 		},
 		"UpgradeOfVecturaDB": {
@@ -230,7 +234,33 @@ func TestJudge(t *testing.T) {
 		"UpgradeOfVecturaDBNotKnown": {
 			reason: "Within VecturaDB a newer number says nothing.",
 			data:   data(t, "chroma 1.5.9", "vecturadb 1.0.0-preview.3"), wanted: "vecturadb 1.0.0-preview.4", overrides: all("1.0.0-preview.4"),
-			want: want{Reason: finding.UpgradeNotKnown},
+			want: want{Reason: finding.UpgradeNotKnown, Needed: []Annotation{untried("1.0.0-preview.4")}, Unneeded: []Annotation{consent, downgrade, format("1.0.0-preview.4")}},
+			says: []string{"kubectl chroma allow untested-upgrade demo -n default"},
+		},
+		"UntestedUpgradeAllowed": {
+			reason: "One annotation covers the steps from both products.",
+			data:   data(t, "chroma 1.5.9", "vecturadb 1.0.0-preview.9"), wanted: "vecturadb 1.0.0-preview.10", overrides: only("1.0.0-preview.10"),
+			want: want{Allowed: true, Reason: finding.UntestedUpgradeAllowed},
+		},
+		"UntestedUpgradeToAnotherVersion": {
+			reason: "The annotation allows only its version.",
+			data:   data(t, "vecturadb 1.0.0-preview.9"), wanted: "vecturadb 1.0.0", overrides: only("1.0.0-preview.10"),
+			want: want{Reason: finding.UpgradeNotKnown, Needed: []Annotation{untried("1.0.0")}},
+		},
+		"AfterUntestedUpgrade": {
+			reason: "The version has opened the data, so it starts again without the annotation.",
+			data:   data(t, "chroma 1.5.9", "vecturadb 1.0.0-preview.10"), wanted: "vecturadb 1.0.0-preview.10", overrides: only("1.0.0-preview.10"),
+			want: want{Allowed: true, Reason: finding.VersionAllowed, Unneeded: []Annotation{untried("1.0.0-preview.10")}},
+		},
+		"UntestedUpgradeIsNoDowngrade": {
+			reason: "The annotation covers the step from Chroma, but not the one from the newer VecturaDB.",
+			data:   data(t, "chroma 1.5.9", "vecturadb 1.0.0-preview.10"), wanted: "vecturadb 1.0.0-preview.8", overrides: only("1.0.0-preview.8"),
+			want: want{Reason: finding.DowngradeChangesFormat, Needed: []Annotation{downgrade, format("1.0.0-preview.8")}},
+		},
+		"UntestedUpgradeIsNoWayBack": {
+			reason: "No annotation allows an untested change to Chroma.",
+			data:   data(t, "vecturadb 1.0.0-preview.10"), wanted: "chroma 1.5.9", overrides: only("1.5.9"),
+			want: want{Reason: finding.ProductChangeNotKnown},
 		},
 		"OlderVecturaDB": {
 			reason: "Every unknown preview is a format of its own on the way back.",
@@ -339,7 +369,7 @@ func TestJudge(t *testing.T) {
 }
 
 // ruleOf says, formulated apart from the code under test, which annotations a pair takes: a string of d (downgrade),
-// f (format), p (product), "" for allowed and "no" for never. It uses plain numbers instead of versions.
+// f (format), p (product), u (untested), "" for allowed and "no" for never. It uses plain numbers instead of versions.
 func ruleOf(from, to number) string {
 	switch {
 	case from == to:
@@ -356,13 +386,13 @@ func ruleOf(from, to number) string {
 		if from.value() == 1_005_009 && slices.Contains([]int{2, 3, 5, 9}, to.preview) {
 			return ""
 		}
-		return "no"
+		return "u"
 	case from.vectura && to.vectura:
 		if from.preview == 2 && to.preview == 3 || from.preview >= 2 && from.preview <= 4 && to.preview == 5 {
 			return ""
 		}
 		if to.preview > from.preview {
-			return "no"
+			return "u"
 		}
 		if from.preview == 3 && to.preview == 2 {
 			return "d"
@@ -441,7 +471,7 @@ func TestOverridesOfEachStep(t *testing.T) {
 		for _, to := range numbers() {
 			rule := ruleOf(from, to)
 			d := Data{Versions: map[v1alpha1.Product]Version{from.version().Product: from.version()}, Last: from.version().Product}
-			for mask := range 16 {
+			for mask := range 32 {
 				o, has := Overrides{}, ""
 				if mask&1 != 0 {
 					o[v1alpha1.AnnotationAllowDowngrade], has = "true", has+"d"
@@ -452,17 +482,16 @@ func TestOverridesOfEachStep(t *testing.T) {
 				if mask&4 != 0 {
 					o[v1alpha1.AnnotationAllowProductChange], has = "true", has+"p"
 				}
+				if mask&16 != 0 {
+					o[v1alpha1.AnnotationAllowUntestedUpgrade], has = to.version().String(), has+"u"
+				}
 				if mask&8 != 0 { // Values that are near, and do not count.
-					near := Overrides{v1alpha1.AnnotationAllowDowngrade: "TRUE", v1alpha1.AnnotationAllowFormatDowngrade: "v" + to.version().String(), v1alpha1.AnnotationAllowProductChange: "1"}
-					if o[v1alpha1.AnnotationAllowDowngrade] == "" {
-						o[v1alpha1.AnnotationAllowDowngrade] = near[v1alpha1.AnnotationAllowDowngrade]
+					near := Overrides{
+						v1alpha1.AnnotationAllowDowngrade: "TRUE", v1alpha1.AnnotationAllowFormatDowngrade: "v" + to.version().String(),
+						v1alpha1.AnnotationAllowProductChange: "1", v1alpha1.AnnotationAllowUntestedUpgrade: "true",
 					}
-					if o[v1alpha1.AnnotationAllowFormatDowngrade] == "" {
-						o[v1alpha1.AnnotationAllowFormatDowngrade] = near[v1alpha1.AnnotationAllowFormatDowngrade]
-					}
-					if o[v1alpha1.AnnotationAllowProductChange] == "" {
-						o[v1alpha1.AnnotationAllowProductChange] = near[v1alpha1.AnnotationAllowProductChange]
-					}
+					maps.Copy(near, o)
+					o = near
 				}
 				allowed := rule != "no"
 				for _, need := range rule {
@@ -499,6 +528,7 @@ func anyOverrides(wanted Version) *rapid.Generator[Overrides] {
 			v1alpha1.AnnotationAllowDowngrade:       flag.Draw(t, "downgrade"),
 			v1alpha1.AnnotationAllowProductChange:   flag.Draw(t, "product"),
 			v1alpha1.AnnotationAllowFormatDowngrade: rapid.SampledFrom([]string{"", "1.5.9", wanted.String()}).Draw(t, "format"),
+			v1alpha1.AnnotationAllowUntestedUpgrade: rapid.SampledFrom([]string{"", "true", wanted.String()}).Draw(t, "untested"),
 		}
 	})
 }
@@ -542,6 +572,7 @@ func TestJudgeProperties(t *testing.T) {
 		// A verdict without a remedy has none.
 		if !v.Allowed && len(v.Needed) == 0 {
 			next.Overrides = Overrides{v1alpha1.AnnotationAllowDowngrade: "true", v1alpha1.AnnotationAllowFormatDowngrade: q.Wanted.String(), v1alpha1.AnnotationAllowProductChange: "true"}
+			next.Overrides[v1alpha1.AnnotationAllowUntestedUpgrade] = q.Wanted.String()
 			if Judge(next).Allowed {
 				t.Fatalf("refused forever, and yet allowed with all overrides: %+v", v)
 			}

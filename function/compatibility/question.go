@@ -59,7 +59,10 @@ func (o Overrides) set() []Annotation {
 
 // Allowances are the annotations with which a user allows another version.
 func Allowances() []string {
-	return []string{v1alpha1.AnnotationAllowProductChange, v1alpha1.AnnotationAllowDowngrade, v1alpha1.AnnotationAllowFormatDowngrade}
+	return []string{
+		v1alpha1.AnnotationAllowProductChange, v1alpha1.AnnotationAllowDowngrade, v1alpha1.AnnotationAllowFormatDowngrade,
+		v1alpha1.AnnotationAllowUntestedUpgrade,
+	}
 }
 
 // An Annotation of a Chroma.

@@ -1,7 +1,7 @@
 // Package compatibility says which version of Chroma or VecturaDB can open data that other versions have opened.
 //
 // Chroma can open the data of every older Chroma. A downgrade depends on the data formats. Changes between the products, and
-// upgrades of VecturaDB, are allowed only if a table lists them. Each entry says who has tried it.
+// upgrades of VecturaDB, are allowed if a table lists them. Each entry says who has tried it. A user can allow one other upgrade to VecturaDB.
 package compatibility
 
 import (

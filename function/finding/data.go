@@ -5,8 +5,10 @@ package finding
 // <version> is the version that the spec asks for, <data> the newest one that has opened the data.
 func Data() []Entry {
 	keep := do("To keep the running version", "kubectl chroma upgrade apply <name> -n <namespace> --image <running>")
-	allowed := advise("Choose a version that is allowed on this data: <allowed>. No annotation allows another version.")
-	first := advise("Change to <first> first, and wait until it is ready. The change is allowed only from <first>.")
+	allowed := advise("Choose a version that is allowed on this data: <allowed>.")
+	first := advise("Change to <first> first, and wait until it is ready. The change was tested only from <first>.")
+	untested := do("To allow <untested> after a backup", "kubectl chroma allow untested-upgrade <name> -n <namespace>")
+	const onlyBackup = "An untested version can change the data so that only a backup brings the earlier version back."
 	const chromaOnVecturaDB = "From collections without SPANN, Chroma reads the records, documents " +
 		"and metadata, but not the sparse vectors, which stay in the data. " +
 		"Writes to collections with BM25 fail with the Python client. Other clients write records without their BM25 vectors, " +
@@ -17,6 +19,8 @@ func Data() []Entry {
 		good(ProductChangeAllowed, on(UpgradeBlocked), "Chroma runs on data that VecturaDB has opened. Do not write with Chroma to collections with sparse vectors or BM25.",
 			unneeded()).
 			because("Chroma 1.5.9 cannot read SPANN collections. " + chromaOnVecturaDB),
+		good(UntestedUpgradeAllowed, on(UpgradeBlocked), "An annotation allows <version>, which was never tested on data that <data> has opened.", unneeded()).
+			because(onlyBackup),
 		problem(Downgrade, on(UpgradeBlocked), "Downgrade refused: this data was opened by <data>, newer than <version>.",
 			do("To allow it", "kubectl chroma allow downgrade <name> -n <namespace>"),
 			keep),
@@ -30,10 +34,11 @@ func Data() []Entry {
 			keep).
 			because(chromaOnVecturaDB),
 		problem(ProductChangeNotKnown, on(UpgradeBlocked), "Change refused: <version> was never tested on data that <data> has opened.",
-			allowed,
-			first,
-			keep),
-		problem(UpgradeNotKnown, on(UpgradeBlocked), "Upgrade refused: <version> was never tested on data that <data> has opened.", allowed, first, keep),
+			first, untested, allowed, keep).
+			because(onlyBackup),
+		problem(UpgradeNotKnown, on(UpgradeBlocked), "Upgrade refused: <version> was never tested on data that <data> has opened.",
+			first, untested, allowed, keep).
+			because(onlyBackup),
 		problem(DataVersionUnknown, on(UpgradeBlocked), "It is unknown which version opened this data (incident <incident>). Until you declare the version, the function does not start or replace the server.",
 			do("The last known product is <other-product>. To find and declare a version of <other-product>", "kubectl chroma incident show <name> -n <namespace>"),
 			do("To find the version and declare it", "kubectl chroma incident show <name> -n <namespace>")).

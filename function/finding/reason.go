@@ -166,6 +166,7 @@ const (
 	VersionAllowed         Reason = "VersionAllowed"
 	DowngradeAllowed       Reason = "DowngradeAllowed"
 	ProductChangeAllowed   Reason = "ProductChangeAllowed"
+	UntestedUpgradeAllowed Reason = "UntestedUpgradeAllowed"
 	Downgrade              Reason = "Downgrade"
 	DowngradeChangesFormat Reason = "DowngradeChangesFormat"
 	ProductChange          Reason = "ProductChange"

@@ -31,6 +31,7 @@ annotations that the change needs.`,
 		newPermission(f, "downgrade", "Allow downgrades within one data format, until you revoke it", chroma.AnnotationAllowDowngrade),
 		newPermission(f, "format-downgrade", "Allow downgrades to another data format, until you revoke it", chroma.AnnotationAllowDowngrade, chroma.AnnotationAllowFormatDowngrade),
 		newPermission(f, "product-change", "Allow the change from VecturaDB, a fork of Chroma, back to Chroma", chroma.AnnotationAllowProductChange, chroma.AnnotationAllowDowngrade, chroma.AnnotationAllowFormatDowngrade),
+		newUntestedUpgrade(f),
 		newDataChange(f),
 	)
 }
@@ -88,20 +89,36 @@ func (o *options) singleNode(ctx context.Context, v *live.View) (change.Action, 
 	for _, needed := range verdict.Needed {
 		annotations[needed.Key] = needed.Value
 	}
+	// On data of both products, a downgrade of VecturaDB can also be an untested upgrade from Chroma. That has its own command.
+	_, untested := annotations[chroma.AnnotationAllowUntestedUpgrade]
+	delete(annotations, chroma.AnnotationAllowUntestedUpgrade)
 	isOther := func(key string) bool { return !slices.Contains(o.keys, key) }
 	if len(annotations) == 0 || slices.ContainsFunc(slices.Collect(maps.Keys(annotations)), isOther) {
 		return change.Action{}, exit.Errorf(exit.Refused, "this command does not allow %s: %s", verdict.Image, verdict.Message())
 	}
 	action := o.write(v, fmt.Sprintf("Allow %s on the data of %s?", verdict.Version.Title(), change.Name(v.Object)), annotations)
-	var risks []string
-	for _, found := range verdict.Findings {
-		risks = append(risks, strings.TrimSpace(found.Text()+" "+finding.Lookup(found.Reason).Background))
-	}
-	action.Explanation = strings.Join(risks, "\n")
-	if o.image != "" {
+	action.Explanation = risks(verdict)
+	switch {
+	case untested:
+		action.Next = fmt.Sprintf("kubectl chroma allow untested-upgrade %s --image %s", change.Arguments(v.Object), verdict.Image)
+	case o.image != "":
 		action.Next = fmt.Sprintf("kubectl chroma upgrade apply %s --image %s", change.Arguments(v.Object), o.image)
 	}
 	return action, nil
+}
+
+// risks of a refused image, one on each line.
+func risks(verdict change.Verdict) string {
+	var lines []string
+	var told string
+	for _, found := range verdict.Findings {
+		line := found.Text()
+		if background := finding.Lookup(found.Reason).Background; background != told {
+			line, told = line+" "+background, background
+		}
+		lines = append(lines, strings.TrimSpace(line))
+	}
+	return strings.Join(lines, "\n")
 }
 
 // distributed Chromas have a version that the function compares with what migrated the database.

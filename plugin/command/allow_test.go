@@ -74,6 +74,35 @@ func TestAllow(t *testing.T) {
 	}
 }
 
+func TestAllowUntestedUpgrade(t *testing.T) {
+	args := func(more ...string) []string { return append([]string{"allow", "untested-upgrade", "demo"}, more...) }
+	const blocked, preview = "blocked-upgrade-not-known", "ghcr.io/vecturadb/vecturadb:1.0.0-preview.10"
+	backup := args("--image", preview, "--backup", "--yes")
+	annotated := func(s *fixture.Server) {
+		s.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
+			u.SetAnnotations(map[string]string{"chroma.chromadotnet.org/allow-untested-upgrade": "1.0.0-preview.4"})
+		})
+	}
+	cases := map[string]fixture.Change{
+		"Spec":        {Reason: "The annotation names the version in the spec.", State: blocked, Args: args("--yes"), Want: "take a snapshot", Writes: 1},
+		"NotAsked":    {Reason: "Without a terminal, --yes is required.", State: blocked, Args: args(), Code: exit.Usage},
+		"Ahead":       {Reason: "The user learns how to back up.", State: "backup", Args: args("--image", preview, "--yes"), Want: "kubectl chroma backup create -n default demo", Writes: 1},
+		"Backup":      {Reason: "The annotation follows the backup.", State: "backup", Args: backup, Before: says(result), Fault: job("Complete"), Writes: 2},
+		"BackupFails": {Reason: "Without the backup, nothing is allowed.", State: "backup", Args: backup, Before: says("wrong password"), Fault: job("Failed"), Code: exit.Unhealthy, Want: "was not allowed", Writes: 1},
+		"Downgrade":   {Reason: "A downgrade has its own command.", State: "blocked-downgrade", Args: args("--yes"), Code: exit.Refused, Want: "allow downgrade"},
+		"WayBack":     {Reason: "Nothing allows an untested change to Chroma.", State: "blocked-product-change-not-known", Args: args("--yes"), Code: exit.Refused},
+		"Distributed": {Reason: "A distributed Chroma has no image.", State: "distributed-ready", Args: args("--yes"), Code: exit.Usage},
+		"Revoke":      {Reason: "The permission can be removed.", State: blocked, Before: annotated, Args: args("--revoke"), Writes: 1},
+		"Apply": {
+			Reason: "A refused upgrade names the command.", State: "ready", Args: []string{"upgrade", "apply", "demo", "--image", preview, "--check-registry=false", "--yes"},
+			Code: exit.Refused, Want: "kubectl chroma allow untested-upgrade demo -n default --image " + preview,
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, tc.Test)
+	}
+}
+
 // allowed is a downgrade, as this command has allowed it.
 func allowed(s *fixture.Server) {
 	s.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {

@@ -121,6 +121,7 @@ func permissions() string {
 Without an optional permission, a command still works, and prints a note about what it could not read. A server-side dry run needs the
 same permissions as the real change.
 
+- ` + "`allow untested-upgrade --backup`" + ` also needs the permissions of ` + "`backup create`" + `.
 - ` + "`upgrade apply`" + ` creates a Pod only in a dry run.
 - ` + "`check`" + ` patches ` + "`customresourcedefinitions`" + ` only in a dry run, to show why Crossplane has not applied a definition.
   For a missing CRD, the dry run also needs ` + "`create`" + `.

@@ -33,6 +33,8 @@ func formOf(key string) valueForm {
 		return valueForm{permissionValue, `use "true"`}
 	case chroma.AnnotationAllowFormatDowngrade:
 		return valueForm{versionValue, `use the version to allow, like "1.4.1"`}
+	case chroma.AnnotationAllowUntestedUpgrade:
+		return valueForm{versionValue, `use the version to allow, like "1.0.0-preview.10"`}
 	case chroma.AnnotationAllowDataChange:
 		return valueForm{dataChangeValue, `use "<old> -> <new>", or kubectl chroma allow data-change`}
 	case chroma.AnnotationDeclaredDataVersion:

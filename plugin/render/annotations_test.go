@@ -30,6 +30,8 @@ func TestLintWarnsOfIgnoredAnnotations(t *testing.T) {
 		{ours + "allow-product-change", "false", false},
 		{ours + "allow-format-downgrade", "true", true},
 		{ours + "allow-format-downgrade", "1.0.0-preview.3", false},
+		{ours + "allow-untested-upgrade", "true", true},
+		{ours + "allow-untested-upgrade", "1.0.0-preview.10.post1", false},
 		{ours + "allow-data-change", "true", true},
 		{ours + "allow-data-change", chroma.DataChange("a", "b"), false},
 		{ours + "declared-data-version", "1.4.1", true},

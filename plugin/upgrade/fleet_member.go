@@ -216,6 +216,9 @@ func (f *fleet) cautions(v *live.View, check v1.UpgradeCheck) []string {
 	if check.Reason == string(finding.DowngradeAllowed) {
 		out = append(out, "this is a downgrade, which an annotation allows")
 	}
+	if check.Reason == string(finding.UntestedUpgradeAllowed) {
+		out = append(out, "nobody has tested this upgrade, which an annotation allows")
+	}
 	from, fromErr := image.Parse(specImage(v.Object))
 	if to, err := image.Parse(check.To); err == nil && fromErr == nil && from.Repository != to.Repository {
 		out = append(out, fmt.Sprintf("the repository changes from %s to %s. To keep it, give --image only the version", from.Repository, to.Repository))

@@ -51,6 +51,26 @@ func TestDowngradeNeedsAnnotations(t *testing.T) {
 	}
 }
 
+func TestUntestedUpgradeNeedsAnnotation(t *testing.T) {
+	const preview9, preview10 = "ghcr.io/vecturadb/vecturadb:1.0.0-preview.9", "ghcr.io/vecturadb/vecturadb:1.0.0-preview.10"
+	w := ready(t, preview9)
+	w.apply(chromaOf("demo", preview10, nil))
+	w.annotate("demo", chroma.AnnotationAllowUntestedUpgrade, "1.0.0-preview.11")
+	w.settle()
+	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.UpgradeNotKnown)
+	if got := w.message(finding.UpgradeBlocked); !strings.Contains(got, "kubectl chroma allow untested-upgrade demo -n default") {
+		t.Errorf("message without the command: %s", got)
+	}
+	for _, value := range []string{"1.0.0-preview.10", ""} { // Once the version has run, it needs no permission.
+		w.annotate("demo", chroma.AnnotationAllowUntestedUpgrade, value)
+		w.settle()
+		w.want("demo", finding.UpgradeBlocked, metav1.ConditionFalse, finding.NotBlocked)
+		if got := w.running("demo"); got != preview10 {
+			t.Errorf("running: want %s, got %q", preview10, got)
+		}
+	}
+}
+
 func TestUnneededOverrideIsReported(t *testing.T) {
 	w := ready(t, image159)
 	w.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)

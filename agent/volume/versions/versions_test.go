@@ -59,6 +59,8 @@ func TestJudge(t *testing.T) {
 	}
 	const old, newer, next, vectura = "chroma=1.4.1", "chroma=1.5.8", "chroma=1.5.9", "vecturadb=1.0.0-preview.3"
 	allowDowngrade := map[string]string{v1alpha1.AnnotationAllowDowngrade: v1alpha1.AnnotationTrue}
+	const untested = "vecturadb=1.0.0-preview.10"
+	allowUntested := map[string]string{v1alpha1.AnnotationAllowUntestedUpgrade: "1.0.0-preview.10"}
 	cases := map[string]struct {
 		starts []start
 		want   string
@@ -75,6 +77,8 @@ func TestJudge(t *testing.T) {
 		"UnstartedVersionDoesNotCount":      {[]start{{wanted: newer}, {wanted: next, known: newer, unstarted: true}, {wanted: newer, known: next}}, newer},
 		"UnstartedVersionNeverCountsLater":  {[]start{{wanted: newer}, {wanted: next, known: newer, unstarted: true}, {wanted: newer, known: next, unstarted: true}, {wanted: newer, known: next}}, newer},
 		"VersionOfARunningPodWasChanged":    {[]start{{wanted: newer}, {wanted: newer, known: next}, {wanted: newer, unknown: true}}, next},
+		"UntestedUpgradeOfUnknownData":      {[]start{{wanted: vectura}, {wanted: untested, unknown: true, refused: true}}, vectura},
+		"PermittedUntestedUpgrade":          {[]start{{wanted: vectura}, {wanted: untested, unknown: true, annotations: allowUntested}, {wanted: untested, unknown: true}}, untested},
 		"OtherProduct":                      {[]start{{wanted: next}, {wanted: vectura, known: next}}, next + " " + vectura},
 		"OtherProductThatTheFunctionForgot": {[]start{{wanted: next}, {wanted: vectura, known: next}, {wanted: next, known: next, refused: true}}, next + " " + vectura},
 	}

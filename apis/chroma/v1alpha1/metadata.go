@@ -8,6 +8,8 @@ const (
 	AnnotationAllowFormatDowngrade = Group + "/allow-format-downgrade"
 	// AnnotationAllowProductChange "true" allows the change from VecturaDB back to Chroma.
 	AnnotationAllowProductChange = Group + "/allow-product-change"
+	// AnnotationAllowUntestedUpgrade "<version>" allows the upgrade to this version of VecturaDB, although nobody has tested it on the data.
+	AnnotationAllowUntestedUpgrade = Group + "/allow-untested-upgrade"
 	// AnnotationAllowDataChange "<old> -> <new>" allows another database or bucket of a distributed Chroma.
 	AnnotationAllowDataChange = Group + "/allow-data-change"
 	// AnnotationDeclaredDataVersion "<x.y.z>/<code>" or "<product>:<version>/<code>" declares the version of the data, and
@@ -29,7 +31,7 @@ const (
 // UserAnnotations are all annotations that the function reads on a Chroma. kubectl chroma lint warns of others in our group.
 func UserAnnotations() []string {
 	return []string{
-		AnnotationAllowDowngrade, AnnotationAllowFormatDowngrade, AnnotationAllowProductChange, AnnotationAllowDataChange,
+		AnnotationAllowDowngrade, AnnotationAllowFormatDowngrade, AnnotationAllowProductChange, AnnotationAllowUntestedUpgrade, AnnotationAllowDataChange,
 		AnnotationDeclaredDataVersion, AnnotationAcceptPVC, AnnotationAcceptClaim, AnnotationCompact, AnnotationCompactRemoveFolders,
 	}
 }
