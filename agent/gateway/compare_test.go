@@ -40,7 +40,7 @@ func generate(random *rand.Rand, items string, version int) message {
 
 // TestSameAnswersAsChroma sends generated requests with a token for the whole server.
 func TestSameAnswersAsChroma(t *testing.T) {
-	c, random, requests := startChroma(t), rand.New(rand.NewPCG(1, 1)), 500
+	c, random, requests := startChroma(t, release), rand.New(rand.NewPCG(1, 1)), 500
 	if testing.Short() {
 		requests = 40
 	}
@@ -63,7 +63,7 @@ func TestSameAnswersAsChroma(t *testing.T) {
 
 // TestManyStreams sends as many requests at once as Chroma allows on a new connection.
 func TestManyStreams(t *testing.T) {
-	c := startChroma(t)
+	c := startChroma(t, release)
 	m := message{method: "POST", path: c.items + "/get", body: "{}", header: withToken("limited")}
 	for _, way := range []string{"Gateway", "ProxyWithTLS"} {
 		via, clients := speaking(t, 2), sync.WaitGroup{}

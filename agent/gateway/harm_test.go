@@ -14,7 +14,15 @@ import (
 
 // TestHarmfulRequestsAreRefused sends requests that break Chroma alone. The server must still apply writes afterwards.
 func TestHarmfulRequestsAreRefused(t *testing.T) {
-	c, via := startChroma(t), speaking(t, 1)
+	for _, version := range []string{release, server.VecturaDB} {
+		t.Run(version, func(t *testing.T) { refusesHarm(t, version) })
+	}
+}
+
+func refusesHarm(t *testing.T, version string) {
+	t.Helper()
+	c, via := startChroma(t, version), speaking(t, 1)
+	const sparse = `{"#type":"sparse_vector","indices":[1],"values":[1]}`
 	update := func(metadata, more string) message {
 		return message{method: http.MethodPost, path: c.items + "/update", body: `{"ids":["a"],"metadatas":[{` + metadata + `}]` + more + "}"}
 	}
@@ -28,8 +36,14 @@ func TestHarmfulRequestsAreRefused(t *testing.T) {
 		"Remove the key":  update(`"chroma:document":null`, `,"documents":[null],"uris":["`+strings.Repeat("a", 2<<20)+`"]`),
 		"5462 elements":   update(list(5462), ""),
 		"5460 values":     update(values.String()+`"more":1`, `,"documents":["a"],"uris":["a"]`),
-		"hnsw:M":          {method: http.MethodPost, path: collections, body: `{"name":"other","metadata":{"hnsw:M":0}}`},
-		"max_neighbors":   {method: http.MethodPut, path: c.items, body: `{"new_configuration":{"hnsw":{"max_neighbors":0}}}`},
+		"is not a string": update(`"chroma:document":`+sparse, ""),
+		"32769 indices":   update(`"sparse":{"indices":[1`+strings.Repeat(",1", 1<<15)+`],"values":[]}`, ""),
+		"operations[0]": {
+			method: http.MethodPost, path: c.items + "/conditional/commit",
+			body: `{"operations":[{"operation":"update","payload":` + update(`"chroma:document":7`, "").body + "}]}",
+		},
+		"hnsw:M":        {method: http.MethodPost, path: collections, body: `{"name":"other","metadata":{"hnsw:M":0}}`},
+		"max_neighbors": {method: http.MethodPut, path: c.items, body: `{"new_configuration":{"hnsw":{"max_neighbors":0}}}`},
 	}
 	for way, address := range c.ways {
 		for says, m := range harmful {
@@ -41,10 +55,15 @@ func TestHarmfulRequestsAreRefused(t *testing.T) {
 			}
 		}
 	}
-	for name, m := range map[string]message{
+	harmless := map[string]message{
 		"Largest":          update(values.String()+list(5461), `,"documents":["a"],"uris":["a"]`),
 		"DocumentReplaces": update(`"chroma:document":7`, `,"documents":["\"chroma:document\":7"]`),
-	} {
+	}
+	if server.IsVecturaDB(version) { // Its sparse vectors count neither as values nor as elements.
+		harmless["LargestWithSparse"] = update(values.String()+list(5461)+`,"sparse":`+sparse, `,"documents":["a"],"uris":["a"]`)
+		harmless["SparseURI"] = update(`"chroma:uri":`+sparse, "")
+	}
+	for name, m := range harmless {
 		m.header = withToken("limited")
 		if diff := cmp.Diff(reply{http.StatusOK, "application/json", "{}"}, m.send(t.Context(), via, c.ways["Gateway"])); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", name, diff)

@@ -19,6 +19,9 @@ import (
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
 
+// release of Chroma that the function runs by default.
+const release = "1.5.9"
+
 const collections = "/api/v2/tenants/default_tenant/databases/default_database/collections"
 
 // A chroma is a real server with one collection.
@@ -28,9 +31,9 @@ type chroma struct {
 	ways map[string]string
 }
 
-func startChroma(t *testing.T) chroma {
+func startChroma(t *testing.T, version string) chroma {
 	t.Helper()
-	c := chroma{url: server.Start(t, server.Require(t, "1.5.9"), server.Options{Volume: t.TempDir()}).URL, ways: map[string]string{}}
+	c := chroma{url: server.Start(t, server.Require(t, version), server.Options{Volume: t.TempDir()}).URL, ways: map[string]string{}}
 	items, err := client.New(c.url).CreateCollection(t.Context(), client.Collection{Name: "items"})
 	if err == nil {
 		err = client.New(c.url).Add(t.Context(), items.ID, client.Records{IDs: []string{"a"}, Embeddings: [][]float32{{1, 2}}})

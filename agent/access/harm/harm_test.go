@@ -53,6 +53,9 @@ func examples() map[string]example {
 	operations := func(payloads ...string) string {
 		return `{"operations":[{"payload":` + strings.Join(payloads, `,"operation":"update"},{"payload":`) + `,"operation":"update"}]}`
 	}
+	sparse := func(indices int) string {
+		return `{"indices":[` + repeated("%d", indices) + `],"values":[` + repeated("%d", indices) + "]}"
+	}
 	const index = `{"float_list":{"vector_index":{"config":{"hnsw":{"max_neighbors":0}}}}}`
 	return map[string]example{
 		"Number":           {update, with(`"chroma:document":7`), document},
@@ -86,6 +89,12 @@ func examples() map[string]example {
 		"CommitOfDocument": {commit, operations(`{"metadatas":[{"chroma:document":7}],"documents":["a"]}`, `{"embeddings":[[1,2]]}`), ""},
 		"CommitOfOthers":   {commit, operations(`{"documents":["a"]}`, with(`"chroma:document":7`), `{"documents":["a"]}`), document},
 		"SparseDocument":   {update, with(`"chroma:document":{"#type":"sparse_vector","indices":[1],"values":[1]}`), document},
+		"MostIndices":      {update, with(`"a":` + sparse(mostIndices) + `,"b":` + sparse(1)), ""},
+		"Indices":          {update, with(`"a":` + sparse(mostIndices+1) + `,"b":` + sparse(1)), "has 32769 indices"},
+		"SparseAsList":     {update, with(`"a":[null,[` + repeated("%d", mostIndices+1) + "],[1],null]"), "has 32769 indices"},
+		"CommitOfIndices":  {commit, operations(with(`"a":` + sparse(mostIndices+1))), "has 32769 indices"},
+		"ManySparse":       {update, with(repeated(`"%d":`+sparse(1), mostValues+1)), ""},
+		"TooManySparse":    {update, with(repeated(`"%d":`+sparse(0), mostKeys+1)), "has 32764 keys"},
 		"Configuration":    {create, `{"configuration":{"hnsw":{"max_neighbors":0}}}`, "configuration.hnsw." + neighbors},
 		"NewConfiguration": {"PUT /c", `{"new_configuration":{"hnsw":{"max_neighbors":0}}}`, neighbors},
 		"Metadata":         {create, `{"metadata":{"hnsw:M":100001}}`, "metadata.hnsw:M is 100001"},

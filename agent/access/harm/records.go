@@ -10,11 +10,15 @@ import (
 const (
 	// mostElements of all lists. Each takes six variables.
 	mostElements = 32766 / 6
-	// mostValues that are neither null nor lists. Chroma stores the document and the URI as two more.
+	// mostValues that are neither null, lists nor sparse vectors. Chroma stores the document and the URI as two more.
 	mostValues = mostElements - 2
 	// mostKeys of any kind. The record's ID takes a variable too.
 	mostKeys = 32766 - 3
 )
+
+// mostIndices of a sparse vector. VecturaDB compares each index with each value, and serves no collection meanwhile: this many take two
+// minutes, a million more than a day. It starts again after each restart. The whole vocabulary of SPLADE still fits.
+const mostIndices = 1 << 15
 
 // mostRemembered records of one request. Chroma's clients send at most 5,461.
 const mostRemembered = 1 << 15
@@ -43,7 +47,9 @@ type records struct {
 
 type metadata struct {
 	keys, values, elements int
-	invalidDocument        bool
+	// indices of the longest sparse vector.
+	indices         int
+	invalidDocument bool
 }
 
 func (r *records) see(path []step, token []byte) (skip bool) {
@@ -89,14 +95,16 @@ func (r *records) seeMetadata(record int, inside []step, first byte) {
 	case closes:
 	case len(inside) == 1:
 		m.keys++
-		if first != 'n' && first != '[' {
+		if first != 'n' && first != '[' && first != '{' {
 			m.values++
 		}
 		if inside[0].key == documentKey { // Of two equal keys, the last one counts.
 			m.invalidDocument = first != '"'
 		}
-	case len(inside) == 2:
+	case len(inside) == 2 && inside[1].inList:
 		m.elements++
+	case len(inside) == 3 && inside[1].is("indices", 1):
+		m.indices = max(m.indices, inside[2].index+1)
 	}
 }
 
@@ -109,6 +117,9 @@ func (r *records) judge(record int) {
 		r.refusef(tooMany, record, m.values, "values", mostValues)
 	case m.keys > mostKeys:
 		r.refusef(tooMany, record, m.keys, "keys", mostKeys)
+	case m.indices > mostIndices:
+		r.refusef("A sparse vector in metadatas[%d] has %d indices, which would block the server. Send at most %d in each vector.",
+			record, m.indices, mostIndices)
 	case m.invalidDocument && record >= mostRemembered:
 		r.refuseDocument(record)
 	case m.invalidDocument:
