@@ -55,12 +55,27 @@ func agent(t testing.TB, arguments ...string) *exec.Cmd {
 	return command
 }
 
+func productOf(version string) string {
+	if server.IsVecturaDB(version) {
+		return "vecturadb"
+	}
+	return "chroma"
+}
+
+// withEachProduct runs a test with Chroma, and with VecturaDB.
+func withEachProduct(t *testing.T, test func(t *testing.T, version string)) {
+	t.Helper()
+	for _, version := range []string{version, server.VecturaDB} {
+		t.Run(productOf(version), func(t *testing.T) { test(t, version) })
+	}
+}
+
 // prepare runs the agent as an init container, and returns its termination message.
 func prepare(t testing.TB, folder, version string, arguments ...string) (status v1alpha1.VolumeStatus, exitCode int) {
 	t.Helper()
 	message := filepath.Join(t.TempDir(), "message")
 	command := agent(t, append([]string{
-		"prepare", "--folder=" + folder, "--pvc=1", "--version=chroma=" + version, "--termination-log=" + message,
+		"prepare", "--folder=" + folder, "--pvc=1", "--version=" + productOf(version) + "=" + version, "--termination-log=" + message,
 	}, arguments...)...)
 	output, _ := command.CombinedOutput()
 	text, err := os.ReadFile(message)

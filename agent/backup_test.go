@@ -2,6 +2,7 @@ package main
 
 import (
 	"crypto/tls"
+	"database/sql"
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
@@ -23,8 +24,10 @@ import (
 	"github.com/function-chroma/function-chroma/test/skip"
 )
 
-func TestBackupHasEveryAcknowledgedWrite(t *testing.T) {
-	f := start(t, 1500)
+func TestBackupHasEveryAcknowledgedWrite(t *testing.T) { withEachProduct(t, backupHasEveryWrite) }
+
+func backupHasEveryWrite(t *testing.T, version string) { //nolint:thelper // It is the test.
+	f := startVersion(t, version, 1500)
 	secret := f.store.secret("demo", password)
 	acknowledged, stop := f.write(1500)
 	before := int(acknowledged.Load())
@@ -54,6 +57,12 @@ func TestBackupHasEveryAcknowledgedWrite(t *testing.T) {
 	f.environment(secret)
 	if err := (backup.Restic{Program: restic(t), Scratch: t.TempDir()}).Restore(t.Context(), backup.Latest, plain, func(report.Progress) {}); err != nil {
 		t.Fatal(err)
+	}
+	if server.IsVecturaDB(version) { // It builds a missing index only if the index has no position.
+		database, err := sql.Open("sqlite", filepath.Join(plain, "chroma.sqlite3"))
+		must(t, err)
+		_, err = database.ExecContext(t.Context(), `DELETE FROM max_seq_id WHERE segment_id IN (SELECT id FROM segments WHERE scope = 'VECTOR')`)
+		must(t, err, database.Close())
 	}
 	f.wantRecords(t, plain, before)
 }

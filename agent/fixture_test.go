@@ -28,6 +28,8 @@ type fixture struct {
 	testing.TB
 
 	store *store
+	// version of the server.
+	version string
 	// folder of the volume.
 	folder string
 	// agent is its URL for the plugin, and backups its address for backups.
@@ -42,8 +44,14 @@ type fixture struct {
 
 func start(t testing.TB, records int) fixture {
 	t.Helper()
+	return startVersion(t, version, records)
+}
+
+func startVersion(t testing.TB, version string, records int) fixture {
+	t.Helper()
 	program(t, "restic", "RESTIC")
 	f := fixture{TB: t, backups: server.FreeAddress(t), store: startStore(t), folder: t.TempDir(), password: filepath.Join(t.TempDir(), "password")}
+	f.version = version
 	f.knows(password)
 	f.store.create("demo")
 	f = f.serve()
@@ -61,9 +69,9 @@ func start(t testing.TB, records int) fixture {
 // serve the volume as a Pod does.
 func (f fixture) serve() fixture {
 	f.Helper()
-	prepare(f.TB, f.folder, version)
+	prepare(f.TB, f.folder, f.version)
 	url, stop := watch(f.TB, f.folder, "--password="+f.password, "--backups="+f.backups)
-	running := server.Start(f.TB, server.Require(f.TB, version), server.Options{Volume: f.folder})
+	running := server.Start(f.TB, server.Require(f.TB, f.version), server.Options{Volume: f.folder})
 	f.agent, f.chroma = url, client.New(running.URL)
 	f.stop = func() {
 		server.StopClean(f.TB, running)
@@ -105,9 +113,13 @@ func (f fixture) backup(t testing.TB, secret []string, more ...string) (message 
 
 // arguments of a backup.
 func (f fixture) arguments(t testing.TB) []string {
+	image := "docker.io/chromadb/chroma:" + version
+	if server.IsVecturaDB(f.version) {
+		image = "example.org/vecturadb:" + f.version
+	}
 	return []string{
 		"backup", "--agent=https://" + f.backups, "--folder=" + t.TempDir(), "--uid=demo", "--namespace=apps", "--name=demo",
-		"--image=docker.io/chromadb/chroma:" + version, "--product=chroma", "--keep=last=2",
+		"--image=" + image, "--product=" + productOf(f.version), "--keep=last=2",
 	}
 }
 
@@ -158,7 +170,7 @@ func (f fixture) write(first int) (acknowledged *atomic.Int64, stop func() time.
 // wantRecords in a restored volume, with their vectors.
 func (f fixture) wantRecords(t testing.TB, folder string, least int) {
 	t.Helper()
-	running := server.Start(t, server.Require(t, version), server.Options{Volume: folder})
+	running := server.Start(t, server.Require(t, f.version), server.Options{Volume: folder})
 	defer server.StopClean(t, running)
 	got, err := client.New(running.URL).Get(t.Context(), f.collection, client.Selection{Include: []string{"embeddings"}})
 	if err != nil {

@@ -57,8 +57,10 @@ func byID(t testing.TB, chroma *client.Client, collection string) map[string][]a
 	return all
 }
 
-func TestRestoreToSecond(t *testing.T) {
-	f, ctx := start(t, 0), t.Context()
+func TestRestoreToSecond(t *testing.T) { withEachProduct(t, restoreToSecond) }
+
+func restoreToSecond(t *testing.T, version string) { //nolint:thelper // It is the test.
+	f, ctx := startVersion(t, version, 0), t.Context()
 	secret := f.store.secret("demo", password)
 	create := func(name string) {
 		_, err := f.chroma.CreateCollection(ctx, client.Collection{Name: name})

@@ -2,8 +2,11 @@ package main
 
 import (
 	"encoding/json"
+	"os"
+	"path/filepath"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -12,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func TestStalledServerIsRepaired(t *testing.T) {
@@ -19,14 +23,23 @@ func TestStalledServerIsRepaired(t *testing.T) {
 	for name, tc := range map[string]struct {
 		metadata map[string]any
 		message  string
+		version  string
 	}{
 		"DocumentIsNoText": {
 			map[string]any{"chroma:document": 7},
-			`The agent removed the key chroma:document from a write to "docs", because its value was no text.`,
+			`The agent removed the key chroma:document from a write to "docs", because its value was no text.`, version,
 		},
 		"TooManyItems": {
 			map[string]any{"tags": make([]int, 5462)},
-			`The agent dropped a failed write of one record to "docs", because it had too much metadata.`,
+			`The agent dropped a failed write of one record to "docs", because it had too much metadata.`, version,
+		},
+		"DocumentIsSparseVector": {
+			map[string]any{"chroma:document": map[string]any{"#type": "sparse_vector", "indices": []int{1}, "values": []int{1}}},
+			`The agent removed the key chroma:document from a write to "docs", because its value was no text.`, server.VecturaDB,
+		},
+		"TooManyItemsForVecturaDB": {
+			map[string]any{"tags": make([]int, 5462)},
+			`The agent dropped a failed write of one record to "docs", because it had too much metadata.`, server.VecturaDB,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -38,14 +51,14 @@ func TestStalledServerIsRepaired(t *testing.T) {
 				}
 			}
 			options := volume.Options{KeepLog: true}
-			ok(options.Wanted.UnmarshalText([]byte("chroma=1.5.9")))
+			ok(options.Wanted.UnmarshalText([]byte(productOf(tc.version) + "=" + tc.version)))
 			w := Watch{Watch: arguments.Watch{Folder: t.TempDir()}, state: &sync.Mutex{}}
 			var running *server.Server
 			serve := func() *client.Client {
 				if running != nil {
 					ok(running.Kill())
 				}
-				running = server.Start(t, server.Require(t, "1.5.9"), server.Options{Volume: w.Folder})
+				running = server.Start(t, server.Require(t, tc.version), server.Options{Volume: w.Folder})
 				w.Server = running.URL
 				ok(volume.Keep(t.Context(), w.Folder))
 				return client.New(running.URL)
@@ -93,4 +106,33 @@ func TestStalledServerIsRepaired(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestWatchReportsStall runs the program, which ends to report a changed status.
+func TestWatchReportsStall(t *testing.T) {
+	skip.Slow(t)
+	withEachProduct(t, func(t *testing.T, version string) { //nolint:thelper // It is the test.
+		folder, message := t.TempDir(), filepath.Join(t.TempDir(), "message")
+		must(t, os.WriteFile(message, nil, 0o600)) // The kubelet creates it.
+		prepare(t, folder, version)
+		running := server.Start(t, server.Require(t, version), server.Options{Volume: folder})
+		chroma := client.New(running.URL)
+		docs, err := chroma.CreateCollection(t.Context(), client.Collection{Name: "docs"})
+		must(t, err)
+		add(t, chroma, docs.ID, 0, 1)
+		if chroma.Update(t.Context(), docs.ID, client.Records{IDs: []string{"0"}, Metadatas: []map[string]any{{"chroma:document": 7}}}) == nil {
+			t.Fatal("want a write that the server cannot apply")
+		}
+		command := agent(t, "watch", "--folder="+folder, "--server="+running.URL, "--address=127.0.0.1:0", "--backups=127.0.0.1:0",
+			"--termination-log="+message, "--relayed="+message+".json")
+		defer time.AfterFunc(2*time.Minute, func() { command.Process.Kill() }).Stop()
+		output, _ := command.CombinedOutput()
+		got := v1alpha1.VolumeStatus{}
+		if text, err := os.ReadFile(message); err != nil || json.Unmarshal(text, &got) != nil {
+			t.Fatalf("cannot read the status %s: %v:\n%s", text, err, output)
+		}
+		if diff := cmp.Diff([]any{v1alpha1.VolumeServerStalled, []string{"docs"}, true}, []any{got.State, got.Collections, got.Restart}); diff != "" {
+			t.Errorf("-want, +got:\n%s", diff)
+		}
+	})
 }

@@ -41,11 +41,14 @@ func TestRestartsFailNoRequest(t *testing.T) {
 	if testing.Short() {
 		restarts = 2
 	}
-	for name, withAgent := range map[string]bool{"Direct": false, "BehindAgent": true} {
+	for name, test := range map[string]struct {
+		version   string
+		withAgent bool
+	}{"Direct": {release, false}, "BehindAgent": {release, true}, "VecturaDB": {server.VecturaDB, true}} {
 		t.Run(name, func(t *testing.T) {
-			folder, program, hidden := t.TempDir(), server.Require(t, "1.5.9"), server.FreeAddress(t)
+			folder, program, hidden := t.TempDir(), server.Require(t, test.version), server.FreeAddress(t)
 			address := hidden
-			if withAgent {
+			if test.withAgent {
 				address = server.FreeAddress(t)
 			}
 			pods := 0
@@ -53,7 +56,7 @@ func TestRestartsFailNoRequest(t *testing.T) {
 				pods++
 				ctx, stopAgent := context.WithCancel(t.Context())
 				agent := sync.WaitGroup{}
-				if withAgent {
+				if test.withAgent {
 					listener, proxy := listen(t, address), access.New(&url.URL{Scheme: "http", Host: hidden}, tokens(t), nil)
 					agent.Go(func() { access.Server{}.Serve(ctx, listener, proxy) })
 				}
@@ -101,7 +104,11 @@ func TestRestartsFailNoRequest(t *testing.T) {
 			}
 			clients := sync.WaitGroup{}
 			defer func() { done.Store(true); clients.Wait() }()
-			for _, work := range []func() error{add, add, query, query, open, createAndDelete} {
+			works := []func() error{add, add, query, query, open, createAndDelete}
+			if server.IsVecturaDB(test.version) {
+				works = append(works, forking(t, chroma))
+			}
+			for _, work := range works {
 				clients.Go(func() {
 					for !done.Load() {
 						if err := work(); err != nil {
@@ -133,6 +140,22 @@ func TestRestartsFailNoRequest(t *testing.T) {
 				t.Errorf("records, and writes that the server got: -want, +got:\n%s", diff)
 			}
 		})
+	}
+}
+
+// forking returns a function that forks a collection and deletes the fork. A fork that is sent twice fails, because its name is taken.
+func forking(t *testing.T, chroma *client.Client) func() error {
+	t.Helper()
+	source, err := chroma.CreateCollection(t.Context(), client.Collection{Name: "source"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return func() error {
+		path := "/tenants/default_tenant/databases/default_database/collections/" + source.ID + "/fork"
+		if err := chroma.Call(t.Context(), http.MethodPost, path, map[string]string{"new_name": "fork"}, nil); err != nil {
+			return err
+		}
+		return chroma.DeleteCollection(t.Context(), "fork")
 	}
 }
 
