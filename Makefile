@@ -230,7 +230,7 @@ histories: ## Test repairs, compactions, erasures and restores on random data: H
 	HISTORIES=$(or $(HISTORIES),500) $(TEST) -count=1 -timeout 180m -run 'TestHistories|TestTimelines' ./test/history
 
 .PHONY: applications-test
-applications-test: $(CACHE)/applications/requirements.txt ## Test Chroma's Python client, LangChain and LlamaIndex through the gateway.
+applications-test: $(CACHE)/applications/requirements.txt $(RESTIC) ## Test the Python clients, LangChain and LlamaIndex through the gateway.
 	go build -o $(BIN)/agent ./agent
 	AGENT=$(BIN)/agent PYTHON=$(CACHE)/applications/bin/python $(TEST) -tags tools -count=1 -v ./test/applications
 

@@ -24,7 +24,10 @@ import (
 )
 
 func TestPythonApplications(t *testing.T) {
-	variables := startChroma(t)
+	volume := t.TempDir()
+	chroma := server.Start(t, server.Require(t, "1.5.9"), server.Options{Volume: volume})
+	createTenant(t, chroma)
+	variables := protect(t, volume, chroma, "--backups=127.0.0.1:0")
 	const found, harmful = "A kitten sleeps on the sofa.", "InvalidArgumentError: metadatas[0] has 6000 elements"
 	// results of the steps, or a part of their error.
 	results := func(write string) map[string]string {
@@ -70,16 +73,19 @@ func TestPythonApplications(t *testing.T) {
 	}
 }
 
-// startChroma with its agent and a gateway, with TLS. It returns the variables that all applications share.
-func startChroma(t *testing.T) []string {
+func createTenant(t *testing.T, chroma *server.Server) {
 	t.Helper()
-	volume, whole, limited := t.TempDir(), t.TempDir(), t.TempDir()
-	chroma := server.Start(t, server.Require(t, "1.5.9"), server.Options{Volume: volume})
 	for _, created := range [][2]string{{"/tenants", "acme"}, {"/tenants/acme/databases", "shop"}, {"/tenants/acme/databases", "wiki"}} {
 		if err := client.New(chroma.URL).Call(t.Context(), http.MethodPost, created[0], map[string]string{"name": created[1]}, nil); err != nil {
 			t.Fatal(err)
 		}
 	}
+}
+
+// protect a server with its agent and a gateway, with TLS. It returns the variables that all applications share.
+func protect(t *testing.T, volume string, chroma *server.Server, forWatch ...string) []string {
+	t.Helper()
+	whole, limited := t.TempDir(), t.TempDir()
 	mounted.Secret(t, whole, map[string]string{"reader.audit": "audit"})
 	mounted.Secret(t, limited, map[string]string{
 		"shop":   "{token: shop, tenant: acme, database: shop}",
@@ -100,7 +106,7 @@ func startChroma(t *testing.T) []string {
 		t.Cleanup(func() { command.Wait() })
 		return address
 	}
-	proxy := run("watch", "--folder="+volume, "--server="+chroma.URL, "--backups=127.0.0.1:0")
+	proxy := run(append([]string{"watch", "--folder=" + volume, "--server=" + chroma.URL}, forWatch...)...)
 	gateway := run("gateway", "--server=https://"+proxy, "--hibernated=127.0.0.1:0")
 	probe := client.NewVia("https://"+gateway, secured.Client())
 	for began := time.Now(); probe.Heartbeat(t.Context()) != nil; time.Sleep(50 * time.Millisecond) {
