@@ -21,7 +21,9 @@ var (
 // Migrations that a database has.
 type Migrations compatibility.Migrations
 
-func (m Migrations) String() string { return fmt.Sprintf("sysdb %d, metadb %d, embeddings_queue %d", m.System, m.Metadata, m.Queue) }
+func (m Migrations) String() string {
+	return fmt.Sprintf("sysdb %d, metadb %d, embeddings_queue %d", m.System, m.Metadata, m.Queue)
+}
 
 // ReadImmutable the migrations of the volume in a folder. It writes nothing, so the volume can be mounted read-only. No server may write to the
 // volume meanwhile.
