@@ -226,8 +226,9 @@ trial-power: ## Cut the power of Chroma servers on Linux as root: FAILURES=20 CH
 	go run ./test/power $(if $(FAILURES),-failures $(FAILURES)) $(if $(CHROMA),-version $(CHROMA)) $(if $(FILESYSTEM),-filesystem $(FILESYSTEM))
 
 .PHONY: histories
-histories: ## Test repairs, compactions, erasures and restores on random data: HISTORIES=500 HISTORY_SEED=1.
-	HISTORIES=$(or $(HISTORIES),500) $(TEST) -count=1 -timeout 180m -run 'TestHistories|TestTimelines' ./test/history
+histories: ## Test repairs, compactions, erasures and restores on random data: HISTORIES=500 VECTURADB_HISTORIES=100 HISTORY_SEED=1.
+	HISTORIES=$(or $(HISTORIES),500) VECTURADB_HISTORIES=$(or $(VECTURADB_HISTORIES),100) \
+		$(TEST) -count=1 -timeout 180m -run 'TestHistories|TestTimelines' ./test/history
 
 .PHONY: applications-test
 applications-test: $(CACHE)/applications/requirements.txt $(RESTIC) ## Test the Python clients, LangChain and LlamaIndex through the gateway.

@@ -77,7 +77,12 @@ func (h *history) wantErased(status v1alpha1.VolumeStatus, w *writer) {
 		return
 	}
 	deleted := w.deleted()
-	h.t.Logf("search for %d deleted texts and %d vectors", len(deleted.texts), len(deleted.vectors)/2)
+	sparse, kept := w.sparseTraces()
+	h.t.Logf("search for %d deleted texts, %d vectors and %d parts of sparse vectors", len(deleted.texts), len(deleted.vectors)/2, len(sparse))
+	maps.Copy(deleted.texts, sparse)
+	if len(kept) > 0 && len((&secrets{texts: map[string][][]byte{traceTerm: kept}}).search(h.t, h.folder)) == 0 {
+		h.t.Fatal("the search proves nothing: it does not find the sparse vectors that exist")
+	}
 	for where, folder := range map[string]string{"the volume": h.folder, "a new backup": backUp(h.t, h.folder).unpack(h.t)} {
 		if found := deleted.search(h.t, folder); len(found) > 0 {
 			kind := slices.Min(slices.Collect(maps.Keys(found)))

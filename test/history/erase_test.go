@@ -58,7 +58,7 @@ func (l leak) create(p place, space string, threshold int) (send func(request)) 
 
 // writeAndDelete secrets in each way that a client has.
 func (l leak) writeAndDelete(s *served) {
-	w, lists := l.writer, hasLists(l.version)
+	w, lists := l.writer, hasLists(l.t, l.version)
 	w.chroma = s.client()
 	ids := func(kind string) (all []string) {
 		for range 12 {
@@ -309,7 +309,7 @@ func TestKilledErasureLosesNothing(t *testing.T) {
 	l.prepare(l.folder)
 	times, _ := eraseUntilKilled(t, l.copyOf(l.folder), -1, 0)
 	kills := 0
-	for _, seed := range seeds(t, 4) {
+	for _, seed := range seeds(t, histories(4)) {
 		random, folder := rand.New(rand.NewPCG(seed, 2)), l.copyOf(l.folder)
 		for range 1 + random.IntN(2) {
 			// Long steps get more kills. Counting from a step keeps the kill near its aim on a busy machine.

@@ -55,7 +55,7 @@ func (s *served) differences(p place, want map[string]record) error {
 		got[id] = record{Document: found.Documents[i], Metadata: typed(found.Metadatas[i]), vector: found.Embeddings[i]}
 	}
 	// The server's parser of JSON rounds the last digit of a float.
-	if diff := cmp.Diff(want, got, cmpopts.IgnoreUnexported(record{}), cmpopts.EquateApprox(1e-15, 0)); diff != "" {
+	if diff := cmp.Diff(s.visible(want), got, cmpopts.IgnoreUnexported(record{}), cmpopts.EquateApprox(1e-15, 0)); diff != "" {
 		return fmt.Errorf("-want, +got:\n%.3000s", diff)
 	}
 	vectors := map[string][]float32{}
@@ -64,7 +64,7 @@ func (s *served) differences(p place, want map[string]record) error {
 			return fmt.Errorf("the vector of %q: want %v, got %v", id, head(r.vector), head(got[id].vector))
 		}
 	}
-	return errors.Join(s.searchTexts(chroma, collection, want), s.searchVectors(p, chroma, collection, vectors))
+	return errors.Join(s.searchTexts(chroma, collection, want), s.searchVectors(p, chroma, collection, vectors), s.searchSparse(p, collection.ID, want))
 }
 
 func (s *served) searchTexts(chroma *client.Client, collection client.Collection, records map[string]record) error {

@@ -23,19 +23,21 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/compatibility"
-	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func TestHistories(t *testing.T) {
 	t.Parallel()
-	eachSeed(t, 22, func(t *testing.T, seed uint64) { play(t, seed).judge() })
+	main, _, _ := requested()
+	eachSeed(t, histories(22), func(t *testing.T, seed uint64) { play(t, seed, main).judge() })
 }
 
-func eachSeed(t *testing.T, usual int, test func(t *testing.T, seed uint64)) {
+// histories is the number of seeds that the user asks for, or else the usual one.
+func histories(usual int) string { return cmp.Or(os.Getenv("HISTORIES"), strconv.Itoa(usual)) }
+
+func eachSeed(t *testing.T, count string, test func(t *testing.T, seed uint64)) {
 	t.Helper()
-	for _, seed := range seeds(t, usual) {
+	for _, seed := range seeds(t, count) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			t.Parallel()
 			if seed != 1 {
@@ -46,16 +48,16 @@ func eachSeed(t *testing.T, usual int, test func(t *testing.T, seed uint64)) {
 	}
 }
 
-// seeds of a test: HISTORIES of them, from HISTORY_SEED on.
-func seeds(t *testing.T, usual int) (all []uint64) {
+// seeds of a test: this many, from HISTORY_SEED on.
+func seeds(t *testing.T, count string) (all []uint64) {
 	t.Helper()
-	number := func(variable string, usual int) int {
-		n, err := strconv.Atoi(cmp.Or(os.Getenv(variable), strconv.Itoa(usual)))
+	number := func(text string) int {
+		n, err := strconv.Atoi(text)
 		must(t, err)
 		return n
 	}
-	first := number("HISTORY_SEED", 1)
-	for seed := first; seed < first+number("HISTORIES", usual); seed++ {
+	first := number(cmp.Or(os.Getenv("HISTORY_SEED"), "1"))
+	for seed := first; seed < first+number(count); seed++ {
 		all = append(all, uint64(seed))
 	}
 	return all
@@ -80,26 +82,30 @@ type history struct {
 	replaced bool
 	// falls of the recall in one trial.
 	falls map[string]float64
+	// foreign says that VecturaDB has opened the folder.
+	foreign bool
+	// written is what the clients wrote. It is nil if they wrote no sparse vectors.
+	written contents
 }
 
 func (h *history) prepare(folder string) v1alpha1.VolumeStatus {
 	h.t.Helper()
-	wanted, err := compatibility.ParseVersion(v1alpha1.ProductChroma, h.version)
-	must(h.t, err)
 	h.boots++
 	status, err := volume.Prepare(h.t.Context(), folder, volume.Options{
-		Request: versions.Request{Wanted: wanted}, KeepLog: h.keepLog, Erase: h.erase, Host: state.Host{Boot: strconv.Itoa(h.boots)},
+		Request: versions.Request{Wanted: versionOf(h.t, h.version), Overrides: allowProductChange()},
+		KeepLog: h.keepLog, Erase: h.erase, Host: state.Host{Boot: strconv.Itoa(h.boots)},
 	})
 	must(h.t, err)
 	h.t.Logf("prepare for %s: %s", h.version, report.Message(status))
 	if status.State == v1alpha1.VolumeNotChecked || status.State == v1alpha1.VolumeRefused {
-		h.t.Fatalf("the agent must understand all data of Chroma, got %+v", status)
+		h.t.Fatalf("the agent must understand all data of the server, got %+v", status)
 	}
 	return status
 }
 
 func (h *history) serve(folder string) *served {
-	s := &served{t: h.t, program: server.Require(h.t, h.version), folder: folder}
+	s := &served{t: h.t, program: programOf(h.t, h.version), folder: folder, sparse: hasSparse(h.t, h.version)}
+	h.foreign = h.foreign || s.sparse
 	// The server that migrates an old folder keeps the old columns in some connections, and fails a third of the time, also without the agent.
 	if migrations, _ := chromadb.ReadImmutable(h.t.Context(), folder); migrations.Python() && migrations.Metadata < 4 {
 		s.client()
@@ -152,61 +158,77 @@ func adopt(t *testing.T, archive string) *history {
 	return h
 }
 
-func play(t *testing.T, seed uint64) *history {
+// play a history. Main is the server that mostly runs, and can be empty.
+func play(t *testing.T, seed uint64, main string) *history {
 	t.Helper()
 	random := rand.New(rand.NewPCG(seed, 0))
 	h, servers := &history{t: t, folder: t.TempDir(), model: model{}}, 1+random.IntN(3)
+	lineup, needed := newLineup(t, main), needAny
+	if main != "" {
+		servers++
+	}
 	if random.IntN(4) == 0 {
 		archives, err := filepath.Glob("testdata/*.tar.gz")
 		must(t, err)
 		archive := pick(random, archives...)
 		t.Log(archive)
 		h, servers = adopt(t, archive), random.IntN(3)
+		if main != "" { // Only Chroma opens the data of 0.x.
+			servers, needed = servers+1, needChroma
+		}
 	}
-	releases, w, old := []string{"1.1.1", "1.4.1", "1.5.8", "1.5.9"}, &writer{Rand: random, t: t, model: h.model}, t.TempDir()
+	w, old := &writer{Rand: random, t: t, model: h.model}, t.TempDir()
 	user := rand.New(rand.NewPCG(seed, 3))
 	w.withoutNUL = user.IntN(2) == 0
 	for _, p := range w.places() {
 		w.journal = append(w.journal, request{place: p, verb: "add", ids: slices.Collect(maps.Keys(h.model[p]))})
 	}
-	upgrade := func() {
-		releases = releases[random.IntN(len(releases)):]
-		h.version = releases[0]
-	}
 	h.keepLog = random.IntN(8) > 0
 	for range servers {
-		upgrade()
+		returned := lineup.returned()
+		h.version, needed = lineup.next(random, needed), needAny
 		old, h.protected = h.copyOf(h.folder), false
-		s, withAgent := h.serve(h.folder), random.IntN(2) == 0
+		// Only the agent makes a return to Chroma safe, and the next change to VecturaDB.
+		s, withAgent := h.serve(h.folder), random.IntN(2) == 0 || returned || lineup.returned()
 		if withAgent {
-			h.boots -= len(h.model) % 2 // On the same node, the check is quick.
-			if random.IntN(4) == 0 {
-				h.erase.Request += "again"
-			}
-			status := h.prepare(h.folder)
-			h.wantErased(status, w)
-			h.protected, s = promises(status), h.serveWithAgent(h.folder)
-			if user.IntN(4) == 0 {
-				s = h.poison(user, w, s)
-			}
+			s = h.startProtected(w, user)
 		}
 		t.Log("serve", h.version)
-		w.chroma, w.lists, w.guarded = s.client(), hasLists(h.version), withAgent
+		w.use(s, h.version, lineup)
+		w.guarded, w.keepsSparse = withAgent, lineup.returned() && !h.protected
 		w.write()
 		if withAgent && random.IntN(3) > 0 {
 			must(t, compact(t.Context(), h.folder, 0))
 		}
 		s.stop()
-		if h.maintain(user) || user.IntN(3) == 0 {
+		if !lineup.returned() && h.maintain(user) || user.IntN(3) == 0 {
 			h.protected = withAgent && h.restartOnSameNode(w, user.IntN(2) == 0)
 		}
 	}
 	if h.damaged = random.IntN(3) > 0; h.damaged {
 		h.damageIndexes(random, w.places(), old)
 	}
-	upgrade()
-	h.erase = erase.Erasure{}
+	h.version, h.erase = lineup.next(random, needMain), erase.Erasure{}
+	if w.sparseKeys {
+		h.written = w.journal.contents()
+	}
 	return h
+}
+
+// startProtected by the agent, which erases by chance.
+func (h *history) startProtected(w *writer, user *rand.Rand) *served {
+	h.boots -= len(h.model) % 2 // On the same node, the check is quick.
+	if w.oneIn(4) {
+		h.erase.Request += "again"
+	}
+	status := h.prepare(h.folder)
+	h.wantErased(status, w)
+	h.protected = promises(status)
+	s := h.serveWithAgent(h.folder)
+	if user.IntN(4) == 0 {
+		return h.poison(user, w, s)
+	}
+	return s
 }
 
 // restartOnSameNode, where the check is quick, and say whether the agent promises to lose nothing.
@@ -230,8 +252,6 @@ func (h *history) damageIndexes(random *rand.Rand, places []place, old string) (
 	}
 	return damaged
 }
-
-func hasLists(version string) bool { return strings.HasPrefix(version, "1.5.") }
 
 // segments returns the name of the folder with the index of each collection.
 func (h *history) segments() map[place]string {

@@ -151,6 +151,8 @@ func typedValue(value any) any {
 		}
 		number, _ := value.Int64()
 		return number
+	case map[string]any:
+		return sparseOf(value)
 	case []any:
 		items := make([]any, len(value))
 		for i, item := range value {

@@ -59,6 +59,7 @@ func (h history) trial() map[string]float64 {
 	built := h.graphs(h.folder)
 	s = h.serveWithAgent(h.folder)
 	after := s.views(h.model)
+	s.wantSparse("after the agent", h.written)
 	copied := &bytes.Buffer{}
 	must(t, volume.Export(t.Context(), h.folder, copied))
 	s.stop()
@@ -95,6 +96,7 @@ func (h history) trial() map[string]float64 {
 		alone[p] = v
 	}
 	h.compare("after a restore", alone, s.views(h.model), status, func(p place) bool { return built[p] != "" })
+	s.wantSparse("after a restore", h.written)
 	s.stop()
 	return h.falls
 }

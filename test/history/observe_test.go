@@ -33,6 +33,8 @@ type served struct {
 	program server.Program
 	folder  string
 	running *server.Server
+	// sparse says that the server has sparse vectors.
+	sparse bool
 	// crashes of the server.
 	crashes int
 	// created collections are younger than this server. It has built their indexes alone, so their recall says nothing about the agent.
@@ -97,7 +99,11 @@ func (s *served) view(p place, written map[string][]float32) (v view) {
 	}
 	v.records, v.vectors = map[string]string{}, map[string][]float32{}
 	for i, id := range found.IDs {
-		text, err := json.Marshal([]any{found.Documents[i], found.Metadatas[i]})
+		metadata := map[string]any{}
+		maps.Copy(metadata, found.Metadatas[i])
+		// The journal judges the keys of sparse vectors.
+		maps.DeleteFunc(metadata, func(key string, _ any) bool { return key == keyWords || key == keyTerms })
+		text, err := json.Marshal([]any{found.Documents[i], metadata})
 		must(s.t, err)
 		v.records[id] = string(text)
 	}

@@ -30,16 +30,23 @@ import (
 func TestTimelines(t *testing.T) {
 	t.Parallel()
 	skip.Slow(t)
-	eachSeed(t, len(beginnings), func(t *testing.T, seed uint64) {
-		l := newTimeline(t, seed)
-		for _, agent := range beginnings[seed%uint64(len(beginnings))] {
-			l.run(agent)
-		}
-		for range 1 + l.IntN(2) {
-			l.run(pick(l.Rand, agentNow, agentNow, agentNow, agentNow, agentLater, agentWithoutLog, agentFirst))
-		}
-		l.run(agentNow)
-	})
+	main, _, _ := requested()
+	eachSeed(t, histories(len(beginnings)), func(t *testing.T, seed uint64) { live(t, seed, main) })
+}
+
+// live through a timeline. Main is the server that mostly runs, and can be empty.
+func live(t *testing.T, seed uint64, main string) {
+	t.Helper()
+	l := newTimeline(t, seed)
+	l.servers = newLineup(t, main)
+	for _, agent := range beginnings[seed%uint64(len(beginnings))] {
+		l.run(agent)
+	}
+	for range 1 + l.IntN(2) {
+		l.run(pick(l.Rand, agentNow, agentNow, agentNow, agentNow, agentLater, agentWithoutLog, agentFirst))
+	}
+	l.needed = needMain
+	l.run(agentNow)
 }
 
 // TestPurgedDeletionIsNoHistory: Chroma has deleted the log of records that are gone, and what is left looks like the log of a new collection.
@@ -127,8 +134,9 @@ type timeline struct {
 	writer *writer
 	// user decides on maintenance and on bad entries.
 	user *rand.Rand
-	// versions that can still run.
-	versions []string
+	// servers that can still run, and what the next start needs.
+	servers *lineup
+	needed  need
 	// first is the first second that the journal knows.
 	first int64
 	// promised is the second from which on a backup must restore each time. The value present promises nothing.
@@ -141,6 +149,8 @@ type timeline struct {
 	release string
 	// editedCopy says that the backup of a restore has lost entries.
 	editedCopy bool
+	// needsLog says that only the log shows which sparse vectors the clients of the last server have removed.
+	needsLog bool
 }
 
 func newTimeline(t *testing.T, seed uint64) *timeline {
@@ -148,8 +158,8 @@ func newTimeline(t *testing.T, seed uint64) *timeline {
 	random := rand.New(rand.NewPCG(seed, 1))
 	return &timeline{
 		Rand: random, history: history{t: t, folder: t.TempDir()}, writer: &writer{Rand: random, t: t, model: model{}, plain: true, withoutNUL: seed%3 == 2},
-		user:     rand.New(rand.NewPCG(seed, 3)),
-		versions: []string{"1.1.1", "1.4.1", "1.5.8", "1.5.9"}, first: time.Now().Unix(), promised: present, undated: map[place]bool{},
+		user:    rand.New(rand.NewPCG(seed, 3)),
+		servers: newLineup(t, ""), first: time.Now().Unix(), promised: present, undated: map[place]bool{},
 	}
 }
 
@@ -159,14 +169,7 @@ func (l *timeline) run(with agent) {
 		l.beginWithChroma0()
 		return
 	}
-	if with == agentFirst && l.oldIndexes {
-		with = agentNow
-	}
-	if l.release = ""; with == agentLater { // These releases have a history, so they must keep all promises of today's agent.
-		with, l.release = agentNow, pick(l.Rand, slices.DeleteFunc(releasesWithAgent(l.t), func(one string) bool { return one == firstRelease })...)
-	}
-	l.versions = l.versions[l.IntN(len(l.versions)):]
-	l.version, l.keepLog = l.versions[0], with != agentWithoutLog
+	with = l.choose(with)
 	l.t.Logf("serve %s with %s", l.version, with)
 	l.writer.keepsDropped = with == agentNow && l.release == ""
 	for i := range l.writer.dropped {
@@ -180,7 +183,7 @@ func (l *timeline) run(with agent) {
 	if with != agentNone {
 		s.want("after the start", l.writer.journal.contents())
 	}
-	l.writer.chroma, l.writer.lists = s.client(), hasLists(l.version)
+	l.writer.use(s, l.version, l.servers)
 	l.writer.guarded = with == agentNow || with == agentWithoutLog
 	history, stop := pick(l.Rand, 0, 0, time.Second, 2*time.Second, time.Hour, time.Hour), func() {}
 	if with == agentNow && l.writer.oneIn(2) {
@@ -206,7 +209,7 @@ func (l *timeline) run(with agent) {
 			l.t.Fatalf("after the kill, want intact data, got %+v", status)
 		}
 	}
-	if with != agentWithoutLog && l.writer.oneIn(3) {
+	if with != agentWithoutLog && l.writer.oneIn(3) && !versionOf(l.t, l.version).Format().NeedsIndex {
 		alone := l.serve(backedUp.unpack(l.t))
 		alone.want("in a backup that the server restores alone", l.writer.journal.contents())
 		alone.stop()
@@ -215,6 +218,27 @@ func (l *timeline) run(with agent) {
 		l.restoreEdited(backedUp)
 	}
 	l.restore(with, backedUp, copied)
+}
+
+// choose the next server, and return the agent that prepares it.
+func (l *timeline) choose(with agent) agent {
+	if with == agentFirst && l.oldIndexes {
+		with = agentNow
+	}
+	if earlier := with == agentFirst || with == agentLater; earlier && (l.servers.reached || len(l.servers.chroma) == 0) {
+		with = agentNow
+	} else if earlier {
+		l.needed = needChroma
+	}
+	if l.release = ""; with == agentLater { // These releases have a history, so they must keep all promises of today's agent.
+		with, l.release = agentNow, pick(l.Rand, slices.DeleteFunc(releasesWithAgent(l.t), func(one string) bool { return one == firstRelease })...)
+	}
+	l.needsLog = l.servers.returned()
+	if l.version, l.needed = l.servers.next(l.Rand, l.needed), needAny; l.servers.returned() {
+		with = agentNow
+	}
+	l.keepLog = with != agentWithoutLog
+	return with
 }
 
 // beginWithChroma0. Only the server can tell the documents and the metadata of such a folder.
@@ -235,14 +259,14 @@ func (l *timeline) beginWithChroma0() {
 		}
 		l.writer.journal, l.undated[p] = append(l.writer.journal, request{place: p, verb: "create"}, all), true
 	}
-	l.writer.model, l.oldIndexes = l.model, true
+	l.writer.model, l.oldIndexes, l.needed = l.model, true, needChroma
 }
 
 // start a server. By chance, an index is damaged, or the agent erases.
 func (l *timeline) start(with agent) *served {
 	wasProtected := l.protected
 	// Earlier agents do not notice an edit of the log.
-	if with == agentNow && l.release == "" && l.maintain(l.user) {
+	if with == agentNow && l.release == "" && !l.needsLog && l.maintain(l.user) {
 		l.boots-- // On the same node, the check is quick.
 		l.promised, l.erase, wasProtected = present, erase.Erasure{}, false
 		// A warning about old vectors is no fault: the test compares each vector.
@@ -291,7 +315,7 @@ func (l *timeline) startWithAgent(with agent, wasProtected, damaged bool) *serve
 		l.t.Fatalf("want erased data, got %+v", status.Compact)
 	}
 	l.wantErased(status, l.writer)
-	if l.oldIndexes = l.oldIndexes && l.erase.Request == ""; with == agentNow && wasProtected && !l.oldIndexes {
+	if l.oldIndexes = l.oldIndexes && l.erase.Request == ""; with == agentNow && wasProtected && !l.oldIndexes && l.servers.main == "" {
 		l.wantIntactForEarlierAgents(l.folder)
 	}
 	s := l.serveWithAgent(l.folder)
@@ -494,4 +518,13 @@ func (l *timeline) judgeRestore(folder string, at int64, done log.Rewound) {
 		l.t.Errorf("%s: want %d collections and %d that are left out, got %+v", when, len(want), leftOut, done)
 	}
 	s.want(when, want)
+	if l.servers.returned() && !l.editedCopy { // Chroma does not show the sparse vectors.
+		s.stop()
+		main := history{t: l.t, version: l.servers.main, keepLog: true}
+		later := main.copyOf(folder)
+		main.prepare(later)
+		s = main.serveWithAgent(later)
+		defer s.stop()
+		s.want(when+", with "+main.version, want)
+	}
 }

@@ -35,6 +35,10 @@ type writer struct {
 	plain bool
 	// lists in metadata need Chroma 1.5.
 	lists bool
+	// sparse vectors and forks need VecturaDB. With sparseKeys, Chroma writes other values to the keys of these vectors.
+	sparse, forks, sparseKeys bool
+	// keepsSparse says that clients remove no such key. Without the log, the agent cannot notice that Chroma has removed a sparse vector.
+	keepsSparse bool
 	// guarded says that today's agent keeps new records from inheriting the lists of a deleted collection.
 	guarded bool
 	// sent are all requests, also those that the server has refused or the journal has forgotten. The number of marks makes each text unique.
@@ -62,8 +66,11 @@ func (w *writer) write() {
 func (w *writer) changes(count int) {
 	for range count {
 		w.change(pick(w.Rand, w.places()...))
+		if w.forks && len(w.model) < 6 && w.oneIn(6) {
+			w.fork(pick(w.Rand, w.places()...))
+		}
 	}
-	if p := pick(w.Rand, w.places()...); len(w.model) > 1 && w.oneIn(4) {
+	if p := pick(w.Rand, w.places()...); len(w.model) > 1 && (w.oneIn(4) || w.sparseKeys && len(w.model) > 3) {
 		if !w.guarded {
 			w.deleteLists(p)
 		}
@@ -87,9 +94,14 @@ func (w *writer) create() {
 		collection.Configuration = fmt.Appendf(nil, `{"hnsw":{"space":%q,"max_neighbors":%d,"ef_construction":%d,"sync_threshold":%d}}`, space, links, ef, threshold)
 	}
 	p, began := place(tenant+"/"+database+"/"+collection.Name), time.Now()
-	_, err := w.chroma.In(tenant, database).CreateCollection(w.t.Context(), collection)
-	must(w.t, err)
-	w.t.Logf("create %s/%s/%s: %s %v", tenant, database, collection.Name, collection.Configuration, collection.Metadata)
+	if w.sparse && !w.oneIn(3) {
+		p += pick[place](w.Rand, withSparseIndex, withBM25)
+		must(w.t, w.createWithSparseIndex(p, space, links, ef, threshold))
+	} else {
+		_, err := w.chroma.In(tenant, database).CreateCollection(w.t.Context(), collection)
+		must(w.t, err)
+	}
+	w.t.Logf("create %s: %s %v", p, collection.Configuration, collection.Metadata)
 	w.model[p] = map[string][]float32{}
 	w.journal.add(began, request{place: p, verb: "create"})
 }
@@ -114,7 +126,7 @@ func (w *writer) drop(p place) {
 	tenant, database, name := p.parts()
 	w.t.Log("drop", p)
 	began := time.Now().Unix()
-	if strings.HasPrefix(tenant, "tenant-") {
+	if strings.HasPrefix(tenant, "tenant-") && (!w.sparseKeys || !w.sharesDatabase(p)) {
 		must(w.t, w.chroma.Call(w.t.Context(), http.MethodDelete, "/tenants/"+tenant+"/databases/"+database, nil, nil))
 	} else {
 		must(w.t, w.chroma.In(tenant, database).DeleteCollection(w.t.Context(), name))
@@ -297,6 +309,9 @@ func (w *writer) metadatas(count int, change bool) (all []map[string]any) {
 		}
 		if len(all)%3 == 1 {
 			metadata[keyMarked] = w.mark()
+		}
+		if w.sparseKeys {
+			w.addSparse(metadata, change)
 		}
 		if w.oneIn(10) {
 			metadata = nil
