@@ -21,3 +21,13 @@ func CancelCleanup(ctx context.Context, db sqlite.Writer, collection string) err
 	}
 	return db.Exec(ctx, `DELETE FROM index_cleanup WHERE segment_id IN (SELECT id FROM segments WHERE collection = ?)`, collection)
 }
+
+// SourceOfFork returns the ID of the collection that a fork has copied. Empty: the collection is no fork.
+func SourceOfFork(ctx context.Context, db sqlite.Reader, collection string) (source string, err error) {
+	if tables, err := db.Number(ctx, `SELECT count(*) FROM sqlite_schema WHERE name = 'collection_forks'`); err != nil || tables == 0 {
+		return "", err
+	}
+	err = db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&source) },
+		`SELECT source_collection_id FROM collection_forks WHERE target_collection_id = ?`, collection)
+	return source, err
+}

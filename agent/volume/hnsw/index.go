@@ -148,6 +148,20 @@ func (x *Index) Finished() bool {
 // Cut says whether a file lacks its end. Chroma does not need each of these ends, but VecturaDB refuses such an index.
 func (x *Index) Cut() bool { return x.cut }
 
+// PadLengths with zeros, so that length.bin has a value for each element. Only a cosine index uses the values, but VecturaDB refuses each index
+// whose file is shorter. The file keeps its time, which shows whether the server has finished the index.
+func (x *Index) PadLengths() error {
+	file, size := filepath.Join(x.folder, fileLengths), 4*int64(x.header.Elements) //nolint:gosec // readHeader limits the elements.
+	info, err := os.Stat(file)
+	if err == nil && info.Size() < size {
+		err = errors.Join(os.Truncate(file, size), os.Chtimes(file, time.Time{}, info.ModTime()))
+	}
+	if err != nil {
+		return fmt.Errorf("cannot extend %s: %w", fileLengths, err)
+	}
+	return nil
+}
+
 // mapFile into memory. The kernel reads only the pages that are used, and can free them again.
 func (x *Index) mapFile(name string) ([]byte, error) {
 	file, err := os.Open(filepath.Join(x.folder, name))

@@ -72,11 +72,11 @@ func Rewind(ctx context.Context, db sqlite.Writer, gone deleted.Found, at int64,
 	}
 	for i := range collections {
 		c := &collections[i]
-		later, err := createdLater(ctx, db, c, kept, at)
+		later, cut, err := cutOf(ctx, db, c, kept, at)
 		if err != nil {
 			return err
 		}
-		records, err := rewindCollection(ctx, tables, c, kept, indexOf(gone.Kept, c.ID) >= 0)
+		records, err := rewindCollection(ctx, tables, c, cut, indexOf(gone.Kept, c.ID) >= 0)
 		if err != nil {
 			return fmt.Errorf("cannot restore an earlier time of %q: %w", c.Name, err)
 		}
@@ -93,6 +93,17 @@ func Rewind(ctx context.Context, db sqlite.Writer, gone deleted.Found, at int64,
 		return err
 	}
 	return deleted.Forget(ctx, tables)
+}
+
+// cutOf a collection says whether it is left out, and returns the last entry that stays. A fork exists only once it has all its records.
+func cutOf(ctx context.Context, db sqlite.Reader, c *chromadb.Collection, kept, at int64) (leftOut bool, cut int64, err error) {
+	if leftOut, err = createdLater(ctx, db, c, kept, at); err == nil && !leftOut {
+		leftOut, err = unfinishedFork(ctx, db, c, kept)
+	}
+	if leftOut {
+		return true, 0, err
+	}
+	return false, kept, err
 }
 
 // createdLater says whether a collection was created after a second. If no agent has seen its creation, its first write decides.

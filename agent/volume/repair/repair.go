@@ -41,6 +41,9 @@ func repairCollection(ctx context.Context, db *sqlite.Stopped, collection chroma
 		}
 		defer c.Close()
 	}
+	if found.NeedsIndex && c.index != nil && !c.broken {
+		_ = c.index.PadLengths() // After a failure, the next start tries again.
+	}
 	result := outcomeUnchanged
 	switch c.remedy() {
 	case remedyRebuild:
