@@ -222,7 +222,7 @@ trials: ## Test every pair of versions that npm has. This takes 20 minutes and 3
 	go run ./test/trial/cmd -all
 
 .PHONY: trial-power
-trial-power: ## Cut the power of Chroma servers on Linux as root: FAILURES=20 CHROMA=1.5.9 FILESYSTEM=xfs.
+trial-power: ## Cut the power of Chroma or VecturaDB on Linux as root: FAILURES=20 CHROMA=1.5.9 FILESYSTEM=xfs.
 	go run ./test/power $(if $(FAILURES),-failures $(FAILURES)) $(if $(CHROMA),-version $(CHROMA)) $(if $(FILESYSTEM),-filesystem $(FILESYSTEM))
 
 .PHONY: histories

@@ -12,6 +12,8 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+
+	"github.com/function-chroma/function-chroma/test/server"
 )
 
 const (
@@ -34,7 +36,7 @@ func main() {
 func run(ctx context.Context, arguments []string) error {
 	flags := flag.NewFlagSet("power", flag.ExitOnError)
 	failures := flags.Int("failures", 20, "number of power failures")
-	version := flags.String("version", "", "version of Chroma (default: 1.1.1, 1.4.1 and 1.5.9 in turn)")
+	version := flags.String("version", "", "version of Chroma or VecturaDB (default: 1.1.1, 1.4.1 and 1.5.9 in turn)")
 	filesystem := flags.String("filesystem", "", "ext4 or xfs (default: both in turn)")
 	if err := flags.Parse(arguments); err != nil {
 		return fmt.Errorf("cannot read the flags: %w", err)
@@ -63,8 +65,12 @@ func run(ctx context.Context, arguments []string) error {
 			return fmt.Errorf("acknowledged writes were lost: the disks of the clones are in the XFS image %s", disks.host())
 		}
 	}
+	// VecturaDB syncs its indexes, so it loses nothing without the log either. Chroma then shows that a clone lacks what was not synced.
+	if server.IsVecturaDB(versions[0]) {
+		versions[0] = "1.5.9"
+	}
 	control := result{}
-	for control.lost == 0 && control.failures < *failures {
+	for control.lost == 0 && control.failures < max(*failures, 4*failuresOfControl) {
 		found, err := disks.trial(ctx, versions[0], filesystems[0], failuresOfControl, false)
 		if err != nil {
 			return errors.Join(err, disks.remove())
@@ -74,7 +80,7 @@ func run(ctx context.Context, arguments []string) error {
 	if err := disks.remove(); err != nil {
 		return err
 	}
-	fmt.Printf("\n%s\nWithout the log: %s\n", total, control) //nolint:forbidigo // The result of this command.
+	fmt.Printf("\n%s\nChroma %s without the log: %s\n", total, versions[0], control) //nolint:forbidigo // The result of this command.
 	if control.lost == 0 {
 		return errors.New("the trial proves nothing: it found no loss without the log")
 	}

@@ -17,21 +17,32 @@ type write struct {
 	revision int
 	// text says that an update changes only the documents.
 	text bool
+	// words says what becomes of the sparse vectors.
+	words words
 }
+
+type words int
+
+const (
+	wordsKept words = iota
+	wordsSet
+	wordsRemoved
+)
 
 type verb string
 
 const (
 	create verb = "create"
 	drop   verb = "drop"
+	fork   verb = "fork"
 	add    verb = "add"
 	upsert verb = "upsert"
 	update verb = "update"
 	remove verb = "delete"
 )
 
-// A record has the revisions of its document and its vector.
-type record struct{ document, vector int }
+// A record has the revisions of its document, its vector and its sparse vector. 0: it has none.
+type record struct{ document, vector, words int }
 
 // records that the server must have, by collection and ID.
 type records map[string]map[int]record
@@ -51,6 +62,8 @@ func (r records) apply(w write) {
 	switch w.verb {
 	case create:
 		r[w.collection] = map[int]record{}
+	case fork:
+		r[w.collection] = maps.Clone(r[extra])
 	case drop:
 		delete(r, w.collection)
 	case remove:
@@ -63,21 +76,51 @@ func (r records) apply(w write) {
 			if w.verb == add && exists || w.verb == update && !exists {
 				continue
 			}
-			vector := w.revision
-			if w.text {
-				vector = old.vector
-			}
-			collection[id] = record{w.revision, vector}
+			collection[id] = old.after(w)
 		}
 	}
 }
 
-// extra is a collection that comes and goes.
-const extra = "extra"
+func (r record) after(w write) record {
+	if r.document = w.revision; !w.text {
+		r.vector = w.revision
+	}
+	switch w.words {
+	case wordsSet:
+		r.words = w.revision
+	case wordsRemoved:
+		r.words = 0
+	case wordsKept:
+	}
+	return r
+}
+
+// extra is a collection that comes and goes, and so does its fork.
+const extra, forked = "extra", "forked"
 
 // collections with their distances.
 func collections() map[string]string {
 	return map[string]string{"things": "l2", "texts": "cosine", "goods": "ip", extra: "l2"}
+}
+
+// nextWithSparse also writes sparse vectors, and forks a collection.
+func (r records) nextWithSparse(random *rand.Rand, revision int, forks bool) write {
+	w := r.next(random, revision)
+	switch {
+	case w.verb == create || w.verb == drop:
+	case forks && r[forked] == nil && len(r[extra]) > 0 && random.IntN(3) == 0:
+		w = write{revision: revision, verb: fork, collection: forked}
+	case r[forked] != nil && random.IntN(15) == 0:
+		w = write{revision: revision, verb: drop, collection: forked}
+	default:
+		if w.collection == extra && r[forked] != nil && random.IntN(2) == 0 {
+			w.collection = forked
+		}
+		if w.words = []words{wordsSet, wordsSet, wordsKept, wordsRemoved}[random.IntN(4)]; w.verb == add && w.words == wordsRemoved {
+			w.words = wordsSet
+		}
+	}
+	return w
 }
 
 // next write, at random.

@@ -45,9 +45,15 @@ func (d *disks) trial(ctx context.Context, version, filesystem string, failures 
 	if t.program, err = server.Install(ctx, version); err != nil {
 		return found, err
 	}
-	if t.wanted, err = compatibility.ParseVersion(v1alpha1.ProductChroma, version); err != nil {
+	product := v1alpha1.ProductChroma
+	if server.IsVecturaDB(version) {
+		product = v1alpha1.ProductVecturaDB
+	}
+	if t.wanted, err = compatibility.ParseVersion(product, version); err != nil {
 		return found, err
 	}
+	migrations := t.wanted.Format().Migrations
+	t.writer.sparse, t.writer.forks = migrations.Sparse, migrations.System >= migrationOfForks
 	const disk = "disk"
 	if err := makeImage(ctx, d.image(disk), filesystem, diskSize); err != nil {
 		return found, err
@@ -223,7 +229,7 @@ func (t *trial) check(ctx context.Context, c clone) (found result, writes int, e
 		difference = "all there"
 	}
 	//nolint:forbidigo // The progress of this command.
-	fmt.Printf("%s, %s, keepLog=%t, during %s: started in %.1f s, %s %v, after %d writes: %s\n",
-		t.program, t.filesystem, t.keepLog, c.during, took.Seconds(), status.State, status.Collections, c.acknowledged, difference)
+	fmt.Printf("%s, %s, keepLog=%t, during %s: started in %.1f s, %s %v, after %d writes%s: %s\n",
+		t.program, t.filesystem, t.keepLog, c.during, took.Seconds(), status.State, status.Collections, c.acknowledged, t.writer.summary(c.acknowledged), difference)
 	return found, writes, nil
 }

@@ -19,6 +19,8 @@ type writer struct {
 	mutex sync.Mutex
 	// writes that were acknowledged.
 	writes []write
+	// features of the server.
+	sparse, forks bool
 }
 
 func (w *writer) acknowledged() int {
@@ -32,7 +34,10 @@ func (w *writer) write(ctx context.Context, server string, random *rand.Rand) er
 	chroma, now := client.New(server), replay(w.writes)
 	for ctx.Err() == nil {
 		next := now.next(random, len(w.writes)+1)
-		if err := send(context.WithoutCancel(ctx), chroma, next); err != nil {
+		if w.sparse {
+			next = now.nextWithSparse(random, len(w.writes)+1, w.forks)
+		}
+		if err := send(context.WithoutCancel(ctx), chroma, next, w.sparse); err != nil {
 			return err
 		}
 		now.apply(next)
@@ -43,7 +48,13 @@ func (w *writer) write(ctx context.Context, server string, random *rand.Rand) er
 	return nil
 }
 
-func send(ctx context.Context, chroma *client.Client, w write) error {
+func send(ctx context.Context, chroma *client.Client, w write, sparse bool) error {
+	if w.verb == create && sparse {
+		return createWithSparseIndex(ctx, chroma, w.collection)
+	}
+	if w.verb == fork {
+		return forkExtra(ctx, chroma)
+	}
 	if w.verb == create {
 		_, err := chroma.CreateCollection(ctx, client.Collection{
 			Name: w.collection, Configuration: json.RawMessage(`{"hnsw":{"space":"` + collections()[w.collection] + `"}}`),
@@ -61,6 +72,9 @@ func send(ctx context.Context, chroma *client.Client, w write) error {
 	for _, id := range w.ids {
 		document := strconv.Itoa(w.revision)
 		sent.IDs, sent.Documents = append(sent.IDs, strconv.Itoa(id)), append(sent.Documents, &document)
+		if w.words != wordsKept {
+			sent.Metadatas = append(sent.Metadatas, map[string]any{keyWords: wordsOf(id, record{}.after(w).words)})
+		}
 		if !w.text {
 			sent.Embeddings = append(sent.Embeddings, vectorOf(id, w.revision))
 		}
@@ -81,8 +95,11 @@ func send(ctx context.Context, chroma *client.Client, w write) error {
 // returns the number of writes that the server has.
 func (w *writer) compare(ctx context.Context, server string, c clone) (writes int, difference string) {
 	chroma := client.New(server)
+	if err := w.dropUnacknowledgedFork(ctx, chroma, c); err != nil {
+		return 0, err.Error()
+	}
 	for writes = min(c.begun, len(w.writes)); writes >= c.acknowledged; writes-- {
-		if difference = differ(ctx, chroma, replay(w.writes[:writes])); difference == "" {
+		if difference = differ(ctx, chroma, replay(w.writes[:writes]), w.sparse); difference == "" {
 			return writes, ""
 		}
 	}
@@ -90,7 +107,7 @@ func (w *writer) compare(ctx context.Context, server string, c clone) (writes in
 }
 
 // differ says how the records of a server differ from the wanted ones.
-func differ(ctx context.Context, chroma *client.Client, want records) string {
+func differ(ctx context.Context, chroma *client.Client, want records, sparse bool) string {
 	all, err := chroma.Collections(ctx)
 	if err != nil {
 		return err.Error()
@@ -99,7 +116,11 @@ func differ(ctx context.Context, chroma *client.Client, want records) string {
 		return fmt.Sprintf("%d collections instead of %d", len(all), len(want))
 	}
 	for _, collection := range all {
-		if problem := differIn(ctx, chroma, collection, want[collection.Name]); problem != "" {
+		problem := differIn(ctx, chroma, collection, want[collection.Name])
+		if problem == "" && sparse {
+			problem = differInWords(ctx, chroma, collection, want[collection.Name])
+		}
+		if problem != "" {
 			return collection.Name + ": " + problem
 		}
 	}
