@@ -22,14 +22,17 @@ type gauge struct {
 
 func gauges(found report.Volume) []gauge {
 	all := []gauge{
-		{"chroma_collections", "Number of collections.", float64(found.Collections)},
-		{"chroma_records", "Number of records in all collections.", float64(found.Records)},
 		{"chroma_volume_size_bytes", "Size of the volume.", float64(found.Size)},
 		{"chroma_volume_free_bytes", "Free space of the volume.", float64(found.Free)},
-		{"chroma_log_size_bytes", "Space that Chroma's write-ahead log uses.", float64(found.LogSize)},
-		{"chroma_database_free_bytes", "Free pages of the database. The log can use them, the indexes cannot.", float64(found.FreePages)},
-		{"chroma_index_memory_bytes", "Estimate of the memory that the server needs for all indexes.", float64(found.IndexMemory)},
 		{"chroma_log_compaction_enabled", "Whether the agent compacts the log.", oneIf(found.NotCompacted == "")},
+	}
+	if !found.ContentUnknown {
+		all = append(all,
+			gauge{"chroma_collections", "Number of collections.", float64(found.Collections)},
+			gauge{"chroma_records", "Number of records in all collections.", float64(found.Records)},
+			gauge{"chroma_log_size_bytes", "Space that Chroma's write-ahead log uses.", float64(found.LogSize)},
+			gauge{"chroma_database_free_bytes", "Free pages of the database. The log can use them, the indexes cannot.", float64(found.FreePages)},
+			gauge{"chroma_index_memory_bytes", "Estimate of the memory that the server needs for all indexes.", float64(found.IndexMemory)})
 	}
 	if !found.HistorySince.IsZero() {
 		all = append(all, gauge{"chroma_history_start_timestamp_seconds", "First second that a backup could restore now.", float64(found.HistorySince.Unix())})

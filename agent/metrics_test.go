@@ -151,3 +151,13 @@ func scrape(t *testing.T, url string) string {
 	}
 	return string(text)
 }
+
+func TestUnknownFormatHasNoGaugesOfContent(t *testing.T) {
+	var got []string
+	for _, g := range gauges(report.Volume{ContentUnknown: true}) {
+		got = append(got, g.name)
+	}
+	if diff := cmp.Diff([]string{"chroma_volume_size_bytes", "chroma_volume_free_bytes", "chroma_log_compaction_enabled"}, got); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}

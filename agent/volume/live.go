@@ -49,6 +49,7 @@ func Describe(ctx context.Context, folder string) (found report.Volume, err erro
 	}
 	v, err := chromadb.Open(ctx, folder, sqlite.Beside)
 	if errors.Is(err, chromadb.ErrEmpty) || errors.Is(err, chromadb.ErrUnknownFormat) {
+		found.ContentUnknown = errors.Is(err, chromadb.ErrUnknownFormat)
 		return found, nil
 	}
 	if err != nil {
@@ -68,6 +69,7 @@ func Describe(ctx context.Context, folder string) (found report.Volume, err erro
 	}
 	found.Collections, found.Records, found.VectorSize = u.Collections, u.Records, u.Vectors
 	found.LogSize, found.FreePages, found.IndexMemory = u.Log, u.FreePages, u.Memory
+	found.Settings = describeSettings(ctx, v)
 	if running.Known() {
 		found.Compact = new(u.Erasure())
 		found.Compact.Folders = repair.AsideFolders(folder)

@@ -95,8 +95,8 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 	first := migrations.Python() && options.Wanted.Product == v1alpha1.ProductChroma && request.Unknown
 	request.Unknown = request.Unknown && !first
 	opened := before.Record.After(starts).Written(migrations.Formats(), request)
-	if verdict := opened.Judge(request); !verdict.Allowed {
-		return opened.Refused(verdict), nil
+	if refusal, refused := judge(ctx, v, opened, request, migrations); refused {
+		return refusal, nil
 	}
 	next.Record, next.Doubt = opened.Allow(options.Wanted), options.doubt(opened.Last)
 	edits, _ := chromadb.ReadEdits(ctx, v) // The check reports a damaged database.

@@ -56,6 +56,8 @@ type Format struct {
 	NeedsIndex bool
 	// ExactFloats says that its servers store the floats of metadata without rounding them.
 	ExactFloats bool
+	// Limits of its servers for the settings of a collection.
+	Limits Limits
 	// Differs says how it differs from the format before it.
 	Differs string
 	// Known says how that was found out.
@@ -110,7 +112,7 @@ func Formats() []Format {
 			Name:       "V1",
 			Previews:   []string{"1"},
 			Migrations: Migrations{System: 11, Metadata: 8, Queue: 2, Sparse: true},
-			NeedsIndex: true, ExactFloats: true,
+			NeedsIndex: true, ExactFloats: true, Limits: previewLimits(),
 			Differs: "Format C with the migrations metadb 7 and 8 for sparse vectors, and sysdb 11, which lists the indexes to delete.",
 			Known:   "Tests with the server.",
 		},
@@ -118,7 +120,7 @@ func Formats() []Format {
 			Name:       "V2",
 			Previews:   []string{"2", "3", "3.post1"},
 			Migrations: Migrations{System: 12, Metadata: 8, Queue: 2, Sparse: true},
-			NeedsIndex: true, ExactFloats: true,
+			NeedsIndex: true, ExactFloats: true, Limits: previewLimits(),
 			Differs: "Migration sysdb 12 adds a table of forks.",
 			Known:   "Tests with the three servers.",
 		},

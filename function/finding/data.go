@@ -39,6 +39,19 @@ func Data() []Entry {
 		problem(UpgradeNotKnown, on(UpgradeBlocked), "Upgrade refused: <version> was never tested on data that <data> has opened.",
 			first, untested, allowed, keep).
 			because(onlyBackup),
+		problem(SettingsOutsideLimits, on(UpgradeBlocked), "Change refused: <version> cannot serve the settings of some collections.",
+			do("Correct the collections. Then, to try again", "kubectl chroma restart <retry> -n <namespace>"),
+			advise("Start <no-server> with an image of Chroma first. Correct the collections, and change the image again."),
+			keep).
+			because("The first previews of VecturaDB limit the settings of the vector index. A collection outside a limit fails its requests, and its " +
+				"database cannot be listed. The agent refuses before the new server opens the data, and the last server starts again."),
+		problem(DataFormatUnknown, on(), "Backups, restore to a second, erasure, the guard against inherited data and the protection against power failures may end: "+
+			"this release does not know the data format of <version>.",
+			advise("Update function-chroma, or take snapshots of the volume.")).
+			because("They continue if the server keeps the tables and files that the agent knows. The condition DataIntact says so once the server runs."),
+		problem(BackupsAtRisk, on(), "Do not rely on spec.backup: every backup fails if <version> has changed the data format. "+
+			"Take snapshots of the volume until a backup of this version succeeds.",
+			do("To try a backup once the server runs", "kubectl chroma backup create <name> -n <namespace>")),
 		problem(DataVersionUnknown, on(UpgradeBlocked), "It is unknown which version opened this data (incident <incident>). Until you declare the version, the function does not start or replace the server.",
 			do("The last known product is <other-product>. To find and declare a version of <other-product>", "kubectl chroma incident show <name> -n <namespace>"),
 			do("To find the version and declare it", "kubectl chroma incident show <name> -n <namespace>")).

@@ -182,6 +182,15 @@ const (
 	ProductMismatch        Reason = "ProductMismatch"
 )
 
+// SettingsOutsideLimits is a reason of UpgradeBlocked that only the data can show.
+const SettingsOutsideLimits Reason = "SettingsOutsideLimits"
+
+// Reasons of warnings about a version, before its server has written anything.
+const (
+	DataFormatUnknown Reason = "DataFormatUnknown"
+	BackupsAtRisk     Reason = "BackupsAtRisk"
+)
+
 // UpgradeBlocked says whether the wanted image is held back, and why.
 const UpgradeBlocked ConditionType = "UpgradeBlocked"
 

@@ -1,6 +1,7 @@
 package singlenode
 
 import (
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
@@ -26,6 +27,9 @@ type assessment struct {
 	// heldByAttempt says why a pending version forbids the wanted image. The opened versions may allow it.
 	heldByAttempt finding.Finding
 
+	// refusedSettings says that the agent has refused the image of the spec. Without attempts it has not.
+	refusedSettings chroma.Retry
+
 	// compacts are the requests to compact that have ended.
 	compacts compactResults
 
@@ -43,6 +47,7 @@ func (w world) assess(of blueprint) (assessment, error) {
 		return assessment{}, err
 	}
 	a := assessment{world: w, blueprint: of, config: config, invalidPod: invalidPod(*of.spec), volume: w.findVolume(), edit: w.findEdit(of.spec.Product)}
+	a.refusedSettings = w.refusalOfSettings()
 	a.record = a.withAttempt(w.readRecord(a.volume)).seen(a.edit)
 	a.compacts = w.observedCompacts()
 	a.asksAgent = w.asksVolume(a.record)

@@ -11,6 +11,7 @@
 // history.go and times.go: are history and at valid and enough? compact.go and compactresults.go: what becomes of a request to compact?
 // metadata.go: which labels and annotations of the user change? family.go: does the server listen on IPv6?
 // gateway.go and gatewaystate.go: do clients reach the server through a gateway? restart.go: does the agent need a new Pod?
+// limits.go: has the agent refused an image because of the settings of collections?
 package singlenode
 
 import (
@@ -106,7 +107,7 @@ func (a assessment) result(d decision) (reconcile.Result, error) {
 	}
 	compacts := a.compacts.with(d.pod.compact.ends)
 	conditions = slices.Concat(conditions, a.historyConditions(volume), a.compactConditions(compacts, d.pod.compact))
-	for _, retry := range []chroma.Retry{d.size.retry, a.target.refusedSpec, without} {
+	for _, retry := range []chroma.Retry{d.size.retry, a.target.refusedSpec, a.refusedSettings, without} {
 		if retry.Attempts > 0 {
 			plan.Retries = append(plan.Retries, retry)
 		}

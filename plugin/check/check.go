@@ -61,7 +61,8 @@ lacks a permission, reconciliation hangs silently. If Crossplane has not applied
 
 For a running single-node server, the command creates a collection, writes to it and deletes it. The readiness probe does
 not notice a server that cannot write. With --deep, the command also searches each collection, which finds damaged indexes.
-This loads all indexes into the memory of the server.
+This loads all indexes into the memory of the server. If the server names its product and version, as VecturaDB does, the
+command compares them with the version record.
 
 With spec.gateway, these requests go directly to the server. The command also sends a request through each Pod of the gateway,
 and checks that the Service for clients leads only to these Pods.
@@ -145,6 +146,9 @@ func (c *checker) running(ctx context.Context, argument string) error {
 	if err != nil {
 		c.addf("Access", skipped, "the server was not checked: %v", err)
 		return nil
+	}
+	if v.SingleNode() {
+		c.version(ctx, v)
 	}
 	if v.SingleNode() && c.write {
 		c.writes(ctx, v)

@@ -5,20 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"net/url"
 
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
-
-// named is a database or a collection of the server.
-type named struct {
-	ID   string `json:"id"`
-	Name string `json:"name"`
-	path string
-}
 
 // collections are counted and searched. The heartbeat also succeeds when their indexes are damaged.
 func (c *checker) collections(ctx context.Context, v *live.View) {
@@ -27,14 +19,14 @@ func (c *checker) collections(ctx context.Context, v *live.View) {
 		c.addf(name, skipped, "there is no ready server")
 		return
 	}
-	all, err := c.listCollections(ctx, tenant(v))
+	all, err := v.Collections(ctx, c.server)
 	if err != nil {
 		c.addf(name, skipped, "cannot list them: %v", err)
 		return
 	}
 	bad := 0
 	for _, collection := range all {
-		err := c.search(ctx, collection.path)
+		err := c.search(ctx, collection.Path)
 		refusal := cluster.ServerError{}
 		isRefusal := errors.As(err, &refusal)
 		switch {
@@ -58,42 +50,6 @@ func (c *checker) collections(ctx context.Context, v *live.View) {
 		return
 	}
 	c.addf(name, passed, "searched %d of %d in tenant default_tenant", len(all), len(all))
-}
-
-// listCollections of all databases. The API cannot list the tenants.
-func (c *checker) listCollections(ctx context.Context, tenant string) ([]named, error) {
-	databases, err := c.list(ctx, tenant+"/databases")
-	if err != nil {
-		return nil, err
-	}
-	var all []named
-	for _, database := range databases {
-		collections, err := c.list(ctx, tenant+"/databases/"+url.PathEscape(database.Name)+"/collections")
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, collections...)
-	}
-	return all, nil
-}
-
-// list what a path has, page by page: the settings of a collection take about 2 KB.
-func (c *checker) list(ctx context.Context, path string) ([]named, error) {
-	const size = 200
-	var all []named
-	for {
-		var page []named
-		if err := c.server.Call(ctx, http.MethodGet, fmt.Sprintf("%s?limit=%d&offset=%d", path, size, len(all)), nil, &page); err != nil {
-			return nil, err
-		}
-		for _, one := range page {
-			one.path = path + "/" + one.ID
-			all = append(all, one)
-		}
-		if len(page) < size {
-			return all, nil
-		}
-	}
 }
 
 // search a collection for the vector of one of its records.

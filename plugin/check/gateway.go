@@ -117,7 +117,8 @@ func (c *checker) gatewayPod(ctx context.Context, v *live.View, pod *unstructure
 	}
 	limited, cancel := context.WithTimeout(ctx, gatewayPatience)
 	defer cancel()
-	path := fmt.Sprintf("/api/v1/namespaces/%s/pods/%s:%s:%d/proxy%s", v.Namespace(), live.AccessOf(pod).Scheme(), pod.GetName(), objects.Port, defaultTenant)
+	path := fmt.Sprintf("/api/v1/namespaces/%s/pods/%s:%s:%d/proxy%s", v.Namespace(), live.AccessOf(pod).Scheme(), pod.GetName(), objects.Port,
+		"/api/v2/tenants/"+live.DefaultTenant)
 	switch err := c.server.Call(limited, http.MethodGet, path, nil, nil); {
 	case err == nil:
 		c.addf(name, passed, "%s passes requests on to the server", pod.GetName())

@@ -9,22 +9,9 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
-
-// defaultTenant is the path of the tenant that clients use by default.
-const defaultTenant = "/api/v2/tenants/default_tenant"
-
-// tenant of the server, through the API server's proxy. It avoids a gateway, which would hold the requests to a server that has stopped.
-func tenant(v *live.View) string {
-	service := chroma.ServiceName(v.Name())
-	if v.LeadsToGateway() {
-		service = chroma.ServerServiceName(v.Name())
-	}
-	return fmt.Sprintf("/api/v1/namespaces/%s/services/%s:%s:8000/proxy%s", v.Namespace(), live.AccessOf(v.Pod).Scheme(), service, defaultTenant)
-}
 
 // writes to the server through the API server's proxy, and deletes what it has written.
 func (c *checker) writes(ctx context.Context, v *live.View) {
@@ -34,7 +21,7 @@ func (c *checker) writes(ctx context.Context, v *live.View) {
 		return
 	}
 	collection := fmt.Sprintf("kubectl-chroma-check-%d", v.Now.UnixNano())
-	path := tenant(v) + "/databases/default_database/collections"
+	path := v.ServerPath("/tenants/" + live.DefaultTenant + "/databases/default_database/collections")
 	err := c.record(ctx, path, collection)
 	if apierrors.IsForbidden(err) {
 		c.addf(name, skipped, "%v", err) // The API server refused the user. The server was not reached.

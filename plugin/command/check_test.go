@@ -50,6 +50,9 @@ func (w *world) fault(response http.ResponseWriter, request *http.Request) bool 
 		allowed := w.denied != "*" && w.denied != review.Spec.ResourceAttributes.Resource
 		_ = json.NewEncoder(response).Encode(map[string]any{"status": map[string]any{"allowed": allowed}})
 		return true
+	case strings.HasSuffix(request.URL.Path, "/pre-flight-checks"):
+		_, _ = io.WriteString(response, `{"max_batch_size":5461,"supports_base64_encoding":true}`)
+		return true
 	case strings.Contains(request.URL.Path, "/proxy/"):
 		w.serve(response, request, body)
 		return true

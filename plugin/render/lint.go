@@ -53,7 +53,7 @@ func Lint(ctx context.Context, files Files) ([]v1.Finding, error) {
 		objected := objections(object, expected.conditions)
 		findings = append(findings, objected...)
 		if !hasErrors(objected) {
-			findings = append(findings, before.admit(object, expected)...)
+			findings = append(findings, slices.Concat(before.admit(object, expected), s.unprotected(object))...)
 		}
 		if chosen, _ := s.compositionOf(object); chosen.checksWrongNodes && object.GetKind() == vald.Kind {
 			findings = append(findings, findingFor(object, v1.LevelWarning, finding.Finding{Reason: finding.NodesNotVisible, Detail: "Set require_match to false in " + chosen.String()}))

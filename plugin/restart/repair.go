@@ -88,6 +88,10 @@ func (o *options) askDowntime(ctx context.Context, v *live.View) (string, error)
 	if err != nil {
 		return "", fmt.Errorf("%w\nNothing was changed. To see the log of the agent: kubectl logs -n %s %s -c %s", err, v.Namespace(), v.Pod.GetName(), objects.Watch)
 	}
+	if volume.LacksFigures() {
+		return "The agent does not know the data format, so it can neither check nor repair the indexes. The server only restarts.\n" +
+			v.ClientsDuring(restartTime).Message, nil
+	}
 	return explain(*volume) + "\n" + v.ClientsDuring(restartTime+timeFor(*volume, compared)).Message, nil
 }
 

@@ -101,7 +101,7 @@ func (o *options) server(ctx context.Context, v *live.View) (change.Action, erro
 	if err != nil {
 		return change.Action{}, err
 	}
-	if !slices.Contains(answer.Desired, chroma.RolePod) {
+	if !slices.Contains(answer.Desired, chroma.RolePod) && !triesImageAgain(v, answer) {
 		return refuse(exit.Refused, "the function would not start the server of %s again, so nothing was deleted: %s", name, answer.Condition(string(finding.ServerReady)).Message)
 	}
 	return change.Action{
@@ -109,4 +109,10 @@ func (o *options) server(ctx context.Context, v *live.View) (change.Action, erro
 		Question: fmt.Sprintf("Restart the server of %s? It is not available until the next Pod is ready.", name),
 		Write:    func(ctx context.Context) error { return o.Delete(ctx, v.Pod) },
 	}, nil
+}
+
+// triesImageAgain says whether the function would try an image again that the agent has refused. It records the version before the Pod exists.
+func triesImageAgain(v *live.View, withoutPod *live.Answer) bool {
+	return live.ConditionOf(v.XR, string(finding.UpgradeBlocked)).Reason == string(finding.SettingsOutsideLimits) &&
+		withoutPod.Condition(string(finding.ServerReady)).Reason == string(finding.VersionRecordPending)
 }

@@ -64,6 +64,9 @@ func (v *Volume) prepare(request versions.Request, keepLog bool) chroma.VolumeSt
 	if verdict := record.Judge(request); !verdict.Allowed {
 		return record.Refused(verdict)
 	}
+	if limits := request.Wanted.LimitsAfter(record.Last); len(limits.Outside(v.Settings)) > 0 {
+		return record.RefusedSettings(limits, limits.Outside(v.Settings))
+	}
 	v.Record = record.Allow(request.Wanted)
 	if v.Unreadable {
 		return record.Report(chroma.VolumeStatus{State: chroma.VolumeNotChecked})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/compatibility"
 )
 
 // Volume is the data behind a PVC. It remembers every server that opened it.
@@ -27,6 +28,8 @@ type Volume struct {
 	TooLarge bool
 	// LogKept says that the log can restore the indexes.
 	LogKept bool
+	// Settings of its collections.
+	Settings []compatibility.Setting
 	// Unreadable by the agent.
 	Unreadable bool
 	// Stalled by an entry in the log that no server can apply.
@@ -123,7 +126,7 @@ func (v *Volume) empty() bool { return len(v.Openings) == 0 && !v.Filled }
 func (v *Volume) copied() *Volume {
 	record := v.Record.After(len(v.Openings))
 	record.Starts = 0
-	return &Volume{Filled: !v.empty(), Record: record, LogKept: v.LogKept}
+	return &Volume{Filled: !v.empty(), Record: record, LogKept: v.LogKept, Settings: v.Settings}
 }
 
 func (c *Cluster) open(pvc string, k *container, pod *unstructured.Unstructured) {

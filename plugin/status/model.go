@@ -124,7 +124,7 @@ func chromaPart(v *live.View, out *v1.Status) {
 	}
 	out.Image = v1.Image{Wanted: cmp.Or(of.Spec.Image, of.Status.DefaultImage), LastReady: of.Status.Image, Recovery: of.Status.RecoveryImage}
 	out.Data, out.PVC, out.Volume = dataOf(of), pvcOf(v), volumeOf(v.Volume, of.Status.Volume, memoryLimit(v.Pod))
-	out.Gateway = v.Gateway()
+	out.Gateway, out.Notes = v.Gateway(), append(out.Notes, protectionNotes(v)...)
 	switch {
 	case v.Pod != nil:
 		out.Access = "open to everyone who can reach the Service"

@@ -34,7 +34,7 @@ func volumeOf(volume *report.Volume, status *chroma.VolumeStatus, memoryLimit in
 		Size: volume.Size, Free: volume.Free, Collections: volume.Collections, Records: volume.Records,
 		LogSize: volume.LogSize, LogKept: volume.LogKept, FreePages: volume.FreePages,
 		HistorySince: live.Timestamp(volume.HistorySince), NotCompacted: volume.NotCompacted, OnlyTotals: volume.OnlyTotals,
-		IndexMemory: volume.IndexMemory, MemoryLimit: memoryLimit,
+		IndexMemory: volume.IndexMemory, MemoryLimit: memoryLimit, ContentUnknown: volume.LacksFigures(),
 		NearMemoryLimit: memoryLimit > 0 && volume.IndexMemory > 0 && float64(volume.IndexMemory+serverMemory) > nearLimit*float64(memoryLimit),
 	}
 	if estimate := volume.Compact; estimate != nil {
@@ -45,8 +45,9 @@ func volumeOf(volume *report.Volume, status *chroma.VolumeStatus, memoryLimit in
 		out.WasEmpty, out.WithoutWAL, out.HistoryShortened = volume.Prepared.HadNoData(), volume.Prepared.WithoutWAL, volume.Prepared.HistoryShortened
 	}
 	promises := []chroma.VolumeState{chroma.VolumeEmpty, chroma.VolumeIntact, chroma.VolumeIndexRebuilt}
-	if status != nil && status.State == chroma.VolumeNotChecked && slices.Contains(promises, chroma.VolumeState(out.State)) {
-		out.State, out.Affected = string(status.State), nil
+	withdrawn := out.ContentUnknown || status != nil && status.State == chroma.VolumeNotChecked
+	if withdrawn && slices.Contains(promises, chroma.VolumeState(out.State)) {
+		out.State, out.Affected = string(chroma.VolumeNotChecked), nil
 	}
 	return out
 }
@@ -75,8 +76,12 @@ func (p printer) volume(volume *v1.Volume) {
 		space += ", of which " + size(volume.FreePages) + " inside the database"
 	}
 	p.line("Space", space)
-	p.line("Content", number(volume.Collections, "collection")+", "+number(volume.Records, "record"))
-	if volume.Collections > 0 || !volume.WasEmpty {
+	content := number(volume.Collections, "collection") + ", " + number(volume.Records, "record")
+	if volume.ContentUnknown {
+		content = p.palette.Warn("unknown: the agent cannot read this data format")
+	}
+	p.line("Content", content)
+	if volume.Collections > 0 || !volume.WasEmpty || volume.ContentUnknown {
 		p.line("Indexes", p.indexes(*volume))
 	}
 	switch {

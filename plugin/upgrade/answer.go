@@ -32,6 +32,10 @@ func answer(ctx context.Context, client *cluster.Client, v *live.View, q questio
 	if found.Level() == finding.Waiting || isAboutSize(string(found.Reason)) {
 		found = verdict.Finding()
 	}
+	if found.Level() != finding.Problem {
+		refusal, notes := judgeSettings(ctx, client, v, verdict)
+		found, out.Notes = finding.First(refusal, found), append(out.Notes, notes...)
+	}
 	out.To, out.Allowed, out.Reason, out.Message = verdict.Image, found.Level() != finding.Problem, string(found.Reason), found.Text()
 	if decision.Status["phase"] == string(chroma.PhaseFailed) {
 		out.Notes = append(out.Notes, "the server does not work now: "+decision.Condition(string(finding.ServerReady)).Reason)

@@ -112,6 +112,12 @@ func (o *planOptions) simulate(ctx context.Context, client *cluster.Client, view
 		plan.Refused, plan.Message, plan.Runs = blocked.Reason, blocked.Message, plan.From
 		return plan, nil
 	}
+	verdict := change.VerdictIn(decision, view, o.image)
+	refusal, notes := judgeSettings(ctx, client, view, verdict)
+	if plan.Notes = slices.Concat(plan.Notes, notes); !refusal.None() {
+		plan.Refused, plan.Message, plan.Runs = string(refusal.Reason), refusal.Text(), plan.From
+		return plan, nil
+	}
 	run, err := copied(ctx, client, view, o.factory.Now())
 	if err != nil {
 		return plan, fmt.Errorf("cannot copy %s into a simulated cluster: %w", change.Name(view.Object), err)
@@ -129,7 +135,7 @@ func (o *planOptions) simulate(ctx context.Context, client *cluster.Client, view
 	if err := run.Run(); err != nil {
 		return plan, err
 	}
-	return withResult(plan, view, change.VerdictIn(decision, view, o.image), run, start)
+	return withResult(plan, view, verdict, run, start)
 }
 
 // withResult adds what happened in the simulated cluster to a plan.

@@ -53,6 +53,11 @@ func deciding() []Rule {
 		like("get", "", "serviceaccounts"))
 }
 
+// upgrading adds the settings of the collections, from the agent or the server.
+func upgrading(rules []Rule) []Rule {
+	return both(rules, []Rule{like("get", "", "pods/proxy"), like("get", "", "services/proxy"), like("get", "", "secrets")})
+}
+
 // withAgent adds the agent of the server, and what a Chroma with spec.access or spec.backup has.
 func withAgent(rules []Rule) []Rule {
 	return append(rules, need("get", "", "pods/proxy"), like("get", "", "secrets"), like("get", "networking.k8s.io", "networkpolicies"), like("get", "batch", "cronjobs"))
@@ -165,10 +170,10 @@ func Commands() []Command {
 		{"token create", firm(append(changingTokens(), need("create", "", "secrets"), need("create", "", "pods/proxy")), "get pods")},
 		{"token list", readingTokens()},
 		{"token revoke", append(changingTokens(), like("list", "", "secrets"))},
-		{"upgrade apply", decided(append(deciding(), patch, need("create", "", "pods"), like("get", "batch", "cronjobs"), like("create", "batch", "jobs"), like("get", "batch", "jobs"),
-			like("list", groupChroma, "chromas")))},
-		{"upgrade check", both(decided(deciding()), []Rule{like("list", groupChroma, "chromas")})},
-		{"upgrade plan", append(decided(deciding()), like("list", groupChroma, "chromas"))},
+		{"upgrade apply", upgrading(decided(append(deciding(), patch, need("create", "", "pods"), like("get", "batch", "cronjobs"), like("create", "batch", "jobs"),
+			like("get", "batch", "jobs"), like("list", groupChroma, "chromas"))))},
+		{"upgrade check", both(upgrading(decided(deciding())), []Rule{like("list", groupChroma, "chromas")})},
+		{"upgrade plan", append(upgrading(decided(deciding())), like("list", groupChroma, "chromas"))},
 		{"wake", firm(append(reading(), patch), getXChromas)},
 		{"version", []Rule{like("list", groupPackages, "functions")}},
 		{"volume accept", firm(append(reading(), patch), getPVCs, getXChromas)},

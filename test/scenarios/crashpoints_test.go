@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/skip"
@@ -33,6 +34,12 @@ func deeds() map[string]deed {
 			reason: "The record is raised in two places before the old Pod goes.", image: image159,
 			prepare: func(r *run) { r.create(image158) },
 			do:      func(r *run) { r.ask(image159) },
+		},
+		"RefusedSettings": {
+			reason: "The agent refuses the new image, and the last one starts again.", image: image159,
+			prepare: func(r *run) { r.create(image159); r.exceedLimits() },
+			do:      func(r *run) { r.ask(preview3) },
+			done:    func(r *run) bool { return r.because(finding.UpgradeBlocked) == finding.SettingsOutsideLimits },
 		},
 		"Adoption": {
 			reason: "A PVC that was handed over is pinned, and its record merged.", image: image159,

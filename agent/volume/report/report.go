@@ -2,9 +2,11 @@
 package report
 
 import (
+	"slices"
 	"time"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/compatibility"
 )
 
 const (
@@ -70,6 +72,16 @@ type Volume struct {
 	Version string         `json:"version,omitempty"`
 	// OnlyTotals says that the names of collections are left out, because the caller has no token for the whole server.
 	OnlyTotals bool `json:"onlyTotals,omitempty"`
+	// ContentUnknown says that the agent does not know the data format. Then the JSON has no figure of the database or the log.
+	ContentUnknown bool `json:"contentUnknown,omitempty"`
+	// Settings of the collections. Nil: the agent cannot read them, or is older than this field.
+	Settings *Settings `json:"settings,omitempty"`
+}
+
+// Settings of the collections of a volume.
+type Settings struct {
+	// Outside the limits of some data format. A long list is cut.
+	Outside []compatibility.Setting `json:"outside,omitempty"`
 }
 
 // Totals of a volume are its numbers and states, without the names of collections, and without messages, which can have them.
@@ -80,6 +92,12 @@ func (v Volume) Totals() Volume {
 	}
 	if v.Compact != nil {
 		v.Compact = &CompactEstimate{Frees: v.Compact.Frees, Needs: v.Compact.Needs, Database: v.Compact.Database}
+	}
+	if v.Settings != nil {
+		v.Settings = &Settings{Outside: slices.Clone(v.Settings.Outside)}
+		for i := range v.Settings.Outside {
+			v.Settings.Outside[i].Collection = ""
+		}
 	}
 	if v.Prepared != nil {
 		v.Prepared = v.Prepared.DeepCopy()

@@ -175,6 +175,8 @@ type Volume struct {
 	LogSize int64 `json:"logSize"`
 	// Whether the server keeps the log. Without the log, a damaged index cannot be rebuilt.
 	LogKept bool `json:"logKept"`
+	// Whether the agent cannot read the data format. Then collections, records, logSize and logKept are missing.
+	ContentUnknown bool `json:"contentUnknown,omitempty"`
 	// What the agent found before the server started, like Intact. The states are those of status.volume.state.
 	State string `json:"state,omitempty"`
 	// The names of the collections that this state is about.

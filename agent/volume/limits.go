@@ -1,0 +1,39 @@
+package volume
+
+import (
+	"context"
+	"slices"
+
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/versions"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/compatibility"
+)
+
+// judge the wanted version by the versions before it, and by the settings of the collections. It returns a refusal, if any, and changes nothing.
+func judge(ctx context.Context, db sqlite.Reader, opened versions.Record, request versions.Request, has chromadb.Migrations) (v1alpha1.VolumeStatus, bool) {
+	if verdict := opened.Judge(request); !verdict.Allowed {
+		return opened.Refused(verdict), true
+	}
+	limits := opened.NewLimits(request, has.Sparse)
+	if len(limits) == 0 {
+		return v1alpha1.VolumeStatus{}, false
+	}
+	outside, _ := chromadb.SettingsOutside(ctx, db, limits) // The check reports a database that cannot be read.
+	if len(outside) == 0 {
+		return v1alpha1.VolumeStatus{}, false
+	}
+	return opened.RefusedSettings(limits, outside), true
+}
+
+// describeSettings that some version would refuse. Nil: they cannot be read, as in some data of Chroma 0.4.
+func describeSettings(ctx context.Context, db sqlite.Reader) *report.Settings {
+	const most = 100
+	outside, err := chromadb.SettingsOutside(ctx, db, compatibility.AllLimits())
+	if err != nil {
+		return nil
+	}
+	return &report.Settings{Outside: slices.Clone(outside[:min(most, len(outside))])}
+}

@@ -1,0 +1,72 @@
+package singlenode
+
+import (
+	"cmp"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/function/image"
+)
+
+// Only the agent sees the settings of collections, and only after the old server has stopped. If it refuses an image because of them, the
+// function refuses that image too, so the recovery image starts. When that Pod is lost, the function tries the image again.
+
+// roleSettings marks the retry of an image that cannot serve some collections.
+const roleSettings = "collection-settings"
+
+// refusedForSettings says whether the agent in a Pod found settings outside the limits of the server.
+func refusedForSettings(pod *corev1.Pod) bool {
+	return refusedByAgent(pod) && len(reportOf(pod).Collections) > 0
+}
+
+// refusalOfSettings for the image of the spec. Without attempts there is none.
+func (w world) refusalOfSettings() chroma.Retry {
+	var refusal chroma.Retry
+	if i := slices.IndexFunc(w.chroma.Status.Retries, func(r chroma.Retry) bool { return r.Role == roleSettings }); i >= 0 {
+		refusal = w.chroma.Status.Retries[i]
+	}
+	ended := false
+	switch {
+	case w.pod == nil:
+		ended = refusal.Tried
+	case refusedForSettings(w.pod):
+		refusal = chroma.Retry{
+			Role: roleSettings, Attempts: 1, Last: w.pod.CreationTimestamp,
+			Refused: w.pod.GetAnnotations()[chroma.AnnotationWantedImage], Message: reportOf(w.pod).Message,
+		}
+	case w.pod.GetAnnotations()[chroma.AnnotationWantedImage] != refusal.Refused:
+		refusal.Tried = true
+	default: // The next try has begun, unless the refused Pod is ending.
+		ended = refusal.Tried || w.pod.GetDeletionTimestamp() == nil
+	}
+	if ended || refusal.Refused != cmp.Or(w.chroma.Spec.Image, w.chroma.Status.DefaultImage) || refusal.Attempts == 0 {
+		return chroma.Retry{}
+	}
+	return refusal
+}
+
+// withinLimits refuses an allowed image that the agent has refused.
+func (a assessment) withinLimits(c candidate) candidate {
+	if a.refusedSettings.Attempts == 0 || a.refusedSettings.Refused != c.image || !c.allowed() {
+		return c
+	}
+	facts := finding.Facts{"version": c.release.Version.Title(), "retry": a.chroma.GetName()}
+	if a.chroma.Status.Image == "" { // The data comes from a backup or a clone.
+		facts["retry"], facts["no-server"] = "", a.chroma.GetName()
+	}
+	found := finding.Finding{Reason: finding.SettingsOutsideLimits, Detail: a.refusedSettings.Message, Facts: facts}
+	return candidate{image: c.image, release: c.release, finding: found}
+}
+
+// lastReadyImage takes the place of a recovery image that the record has lost with the attempt, because the refused Pod vanished.
+func (a assessment) lastReadyImage(r record) candidate {
+	release, refused := image.Resolve(a.chroma.Status.Image, r.Last, a.settings.Images.Allowed)
+	if !refused.None() {
+		return candidate{finding: refused}
+	}
+	verdict := r.Judge(release.Version, a.chroma.Status, nil)
+	return candidate{image: a.chroma.Status.Image, release: release, verdict: verdict, finding: verdict.Finding()}
+}

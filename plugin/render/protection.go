@@ -1,0 +1,34 @@
+package render
+
+import (
+	"cmp"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	vald "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/function/image"
+	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+)
+
+// unprotected warns of an image whose data the agent may not understand, and again if the file relies on backups.
+func (s *scene) unprotected(object manifest.Object) []v1.Finding {
+	spec := func(field string) string { return store.Text(object.Unstructured, "spec", field) }
+	with, err := s.settings(object)
+	if err != nil || object.GetKind() == vald.Kind || spec("mode") == string(chroma.ModeDistributed) {
+		return nil
+	}
+	release, _ := image.Resolve(cmp.Or(spec("image"), with.Images.Default), chroma.Product(spec("product")), with.Images.Allowed) // The function objects to it.
+	risk := release.Version.Unprotected()
+	if risk.None() {
+		return nil
+	}
+	warnings := []v1.Finding{findingFor(object, v1.LevelWarning, risk)}
+	if backup, _, _ := unstructured.NestedFieldNoCopy(object.Object, "spec", "backup"); backup != nil {
+		warnings = append(warnings, findingFor(object, v1.LevelWarning, finding.New(finding.BackupsAtRisk, risk.Facts)))
+	}
+	return warnings
+}

@@ -1,0 +1,117 @@
+package scenarios
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/plugin/simulator"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+)
+
+// exceedLimits of VecturaDB in a collection.
+func (w *world) exceedLimits() *simulator.Volume {
+	volume := w.Volume(w.pvc("demo").GetUID())
+	volume.Settings = []compatibility.Setting{{Collection: "docs", Name: "sync_threshold", Value: 10000}}
+	return volume
+}
+
+// wantChromaAgain after a refusal: VecturaDB has never opened the data.
+func (w *world) wantChromaAgain() {
+	w.t.Helper()
+	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
+	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.SettingsOutsideLimits)
+	w.says(finding.UpgradeBlocked, "Collection docs has sync_threshold 10000", "from 2 to 4096", "kubectl chroma restart demo -n default")
+	opened := slices.ContainsFunc(w.Volume(w.pvc("demo").GetUID()).Openings, func(o simulator.Opening) bool { return o.Image != image159 })
+	if status := w.chroma("demo").Status; w.running("demo") != image159 || opened || status.DataProduct != chroma.ProductChroma {
+		w.t.Errorf("want only %s, got %s, another opening: %t, and the record %v", image159, w.running("demo"), opened, status.DataVersions)
+	}
+}
+
+func TestChromaStartsAgainAfterRefusedSettings(t *testing.T) {
+	w := ready(t, image159)
+	volume := w.exceedLimits()
+	began := w.Now()
+	w.apply(chromaOf("demo", preview3, nil))
+	w.reach(func() bool { return len(volume.Openings) > 1 })
+	if took := w.Now().Sub(began); took > time.Minute {
+		t.Errorf("want Chroma again within a minute, got %s", took)
+	}
+	w.settle()
+	w.wantChromaAgain()
+	if got := w.chroma("demo").Status.DataVersions; len(got) > 1 {
+		t.Errorf("want a record without VecturaDB, got %v", got)
+	}
+	answers := len(volume.Answers)
+	w.Advance(3 * time.Hour)
+	if len(volume.Answers) != answers {
+		t.Errorf("want no further try, got %v", volume.Answers)
+	}
+
+	w.restart()
+	w.settle()
+	w.wantChromaAgain()
+
+	volume.Settings = nil
+	w.restart()
+	w.settle()
+	w.want("demo", finding.UpgradeBlocked, metav1.ConditionFalse, finding.NotBlocked)
+	if got, retries := w.running("demo"), w.chroma("demo").Status.Retries; got != preview3 || len(retries) > 0 {
+		t.Errorf("want %s without retries, got %q and %v", preview3, got, retries)
+	}
+}
+
+func TestRevertEndsRefusalOfSettings(t *testing.T) {
+	w := ready(t, image159)
+	w.exceedLimits()
+	w.apply(chromaOf("demo", preview3, nil))
+	w.settle()
+	pod := w.pod("demo").GetUID()
+	w.apply(chromaOf("demo", image159, nil))
+	w.settle()
+	w.want("demo", finding.UpgradeBlocked, metav1.ConditionFalse, finding.NotBlocked)
+	if w.pod("demo").GetUID() != pod || len(w.chroma("demo").Status.Retries) > 0 {
+		t.Errorf("want the same Pod without retries, got %v", w.chroma("demo").Status.Retries)
+	}
+}
+
+// TestChromaStartsAgainAfterRefusedPodVanished before the function saw its report, or after that. The record can keep
+// VecturaDB then, as after any Pod whose end nobody saw.
+func TestChromaStartsAgainAfterRefusedPodVanished(t *testing.T) {
+	cases := map[string]func(*world) bool{
+		"Unseen": func(w *world) bool { return slices.Contains(w.exceedLimits().Answers, chroma.VolumeRefused) },
+		"Seen":   func(w *world) bool { return len(w.chroma("demo").Status.Retries) > 0 },
+	}
+	for name, when := range cases {
+		t.Run(name, func(t *testing.T) {
+			w := ready(t, image159)
+			w.exceedLimits()
+			w.apply(chromaOf("demo", preview3, nil))
+			w.reach(func() bool { return when(w) })
+			if w.pod("demo") != nil {
+				w.must(w.Store().Delete(store.Key{GVK: kindPod, Namespace: namespace, Name: "demo-1"},
+					store.DeleteOptions{Actor: simulator.ActorUser, GracePeriodSeconds: new(int64(0))}))
+			}
+			w.settle()
+			w.wantChromaAgain()
+		})
+	}
+}
+
+func TestCloneWithRefusedSettingsNeedsChroma(t *testing.T) {
+	w := ready(t, image159)
+	w.exceedLimits()
+	w.cloneVolume()
+	w.apply(chromaOf("demo", preview3, nil))
+	w.Advance(10 * time.Minute)
+	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.SettingsOutsideLimits)
+	w.says(finding.UpgradeBlocked, "Collection docs", "Start demo with an image of Chroma")
+	w.apply(chromaOf("demo", image159, nil))
+	w.settle()
+	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
+}
