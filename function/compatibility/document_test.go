@@ -16,7 +16,7 @@ import (
 
 // TestDocumentIsCurrent compares docs/compatibility.md with the tables in the code. UPDATE=1 writes it.
 func TestDocumentIsCurrent(t *testing.T) {
-	document, err := template.New("compatibility.md.tmpl").Funcs(template.FuncMap{"spans": spans, "on": on, "number": number}).ParseFiles("testdata/compatibility.md.tmpl")
+	document, err := template.New("compatibility.md.tmpl").Funcs(template.FuncMap{"spans": spans, "number": number}).ParseFiles("testdata/compatibility.md.tmpl")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,13 +50,19 @@ func TestDocumentIsCurrent(t *testing.T) {
 	}
 }
 
-// compared returns what the trials of the steps compared, each once.
+// compared returns what the trials compared, each once.
 func compared() []string {
 	var texts []string
-	for _, step := range compatibility.Steps() {
-		if !slices.Contains(texts, step.Trial.Compared) {
-			texts = append(texts, step.Trial.Compared)
+	add := func(trial compatibility.Trial) {
+		if !slices.Contains(texts, trial.Compared) {
+			texts = append(texts, trial.Compared)
 		}
+	}
+	for _, step := range compatibility.Steps() {
+		add(step.Trial)
+	}
+	for _, passage := range append(compatibility.Passages(), compatibility.WaysBack()...) {
+		add(passage.Trial)
 	}
 	return texts
 }
@@ -76,13 +82,4 @@ func spans(list []compatibility.Span) string {
 		parts = append(parts, part)
 	}
 	return strings.Join(parts, ", ")
-}
-
-// on writes a trial with its date.
-func on(trial compatibility.Trial) string {
-	text := strings.ToUpper(trial.Compared[:1]) + trial.Compared[1:] + ". Result: " + trial.Outcome + "."
-	if trial.Date != "" {
-		text = trial.Date + ". " + text
-	}
-	return text
 }

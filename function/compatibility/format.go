@@ -92,7 +92,7 @@ func Formats() []Format {
 			Spans:      []Span{{2, 0, 2}},
 			Migrations: Migrations{System: 9, Metadata: 5, Queue: 2},
 			Differs:    "The same migrations as A1, but a collection can have an embedding function that A1 does not know.",
-			Known:      read + ". No server of these versions was available for a test.",
+			Known:      read + ", and tests with the servers 1.2.0 to 1.2.2.",
 		},
 		{
 			Name:       "B",
@@ -158,11 +158,16 @@ func within(spans []Span, v Version) bool {
 	return slices.ContainsFunc(spans, func(span Span) bool { return span.Contains(v) })
 }
 
-// ran returns the versions of Chroma whose servers took part in the trial of all pairs: those whose sources name one
-// of the twenty npm bindings that were run. 1.0.0 to 1.0.8 and 1.2.0 to 1.2.2 have none.
+// hasRun says whether the server of a version took part in the trials. A preview has a format only after its trials.
+func (v Version) hasRun() bool {
+	return within(ran(), v) || v.Product == v1alpha1.ProductVecturaDB && v.Known()
+}
+
+// ran returns the versions of Chroma whose servers took part in the trials: 1.2.0 to 1.2.2, and those whose sources name one of the twenty
+// npm bindings that were run.
 func ran() []Span {
 	return []Span{
-		{0, 9, 13}, {0, 15, 17}, {0, 19, 21}, {1, 0, 1},
+		{0, 9, 13}, {0, 15, 17}, {0, 19, 21}, {1, 0, 1}, {2, 0, 2},
 		{3, 1, 3}, {3, 5, 5}, {4, 0, 1}, {5, 0, 9},
 	}
 }

@@ -193,7 +193,7 @@ func crossing(from, to Version) Crossing {
 	c := Crossing{From: from, To: to}
 	if known, ok := StepBetween(from, to); ok {
 		c.Trial = &known.Trial
-		c.Tried = known.Ran && within(ran(), from) && within(ran(), to)
+		c.Tried = known.Ran && from.hasRun() && to.hasRun()
 	}
 	return c
 }

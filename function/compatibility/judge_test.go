@@ -178,19 +178,19 @@ func TestJudge(t *testing.T) {
 		"TheDangerousOne": {
 			reason: "1.2.2 opens newer data without a message and searches by another distance.",
 			data:   data(t, "chroma 1.5.9"), wanted: "chroma 1.2.2",
-			want: want{Reason: finding.DowngradeChangesFormat, Needed: []Annotation{downgrade, format("1.2.2")}},
+			want: want{Reason: finding.DowngradeChangesFormat, Needed: []Annotation{downgrade, format("1.2.2")}, Tried: true},
 			says: []string{"cosine", "l2"},
 		},
 		"ItsNeighbourPanics": {
 			reason: "1.2.1 still checks the migrations.",
 			data:   data(t, "chroma 1.5.9"), wanted: "chroma 1.2.1",
-			want: want{Reason: finding.DowngradeChangesFormat, Needed: []Annotation{downgrade, format("1.2.1")}},
+			want: want{Reason: finding.DowngradeChangesFormat, Needed: []Annotation{downgrade, format("1.2.1")}, Tried: true},
 			says: []string{"crashes at startup"},
 		},
 		"A2ToA1": {
 			reason: "The migrations are the same, the configurations of collections are not.",
 			data:   data(t, "chroma 1.2.0"), wanted: "chroma 1.1.1",
-			want: want{Reason: finding.DowngradeChangesFormat, Needed: []Annotation{downgrade, format("1.1.1")}},
+			want: want{Reason: finding.DowngradeChangesFormat, Needed: []Annotation{downgrade, format("1.1.1")}, Tried: true},
 			says: []string{"error 500"},
 		},
 		"BackFromAVersionNewerThanTheTable": {
@@ -331,7 +331,7 @@ func TestJudge(t *testing.T) {
 		"AgainToAnOlderVecturaDB": {
 			reason: "The passage from Chroma exists, but VecturaDB's own highest version binds.",
 			data:   data(t, "vecturadb 1.0.0-preview.3", "chroma 1.5.9"), wanted: "vecturadb 1.0.0-preview.2",
-			want: want{Reason: finding.Downgrade, Needed: []Annotation{downgrade}},
+			want: want{Reason: finding.Downgrade, Needed: []Annotation{downgrade}, Tried: true},
 		},
 		"AgainToANewerVecturaDB": {
 			reason: "Both passages exist: from Chroma 1.5.9 and from preview.2.",
@@ -383,12 +383,12 @@ func ruleOf(from, to number) string {
 		}
 		return "df"
 	case !from.vectura && to.vectura:
-		if from.value() == 1_005_009 && slices.Contains([]int{2, 3, 5, 9}, to.preview) {
+		if from.value() == 1_005_009 && slices.Contains([]int{1, 2, 3, 5, 9}, to.preview) {
 			return ""
 		}
 		return "u"
 	case from.vectura && to.vectura:
-		if from.preview == 2 && to.preview == 3 || from.preview >= 2 && from.preview <= 4 && to.preview == 5 {
+		if from.preview >= 1 && from.preview < to.preview && to.preview <= 3 || from.preview >= 2 && from.preview <= 4 && to.preview == 5 {
 			return ""
 		}
 		if to.preview > from.preview {
@@ -399,7 +399,7 @@ func ruleOf(from, to number) string {
 		}
 		return "df"
 	default:
-		if to.value() == 1_005_009 && slices.Contains([]int{2, 3, 4, 5, 9}, from.preview) {
+		if to.value() == 1_005_009 && slices.Contains([]int{1, 2, 3, 4, 5, 9}, from.preview) {
 			return "p"
 		}
 		return "no"

@@ -29,7 +29,7 @@ const (
 	ResultPanics Result = "panics"
 )
 
-// A Step between the data formats of two versions of Chroma.
+// A Step between the data formats of two versions of one product.
 type Step struct {
 	// From is the format of the data.
 	From string
@@ -47,15 +47,23 @@ type Step struct {
 	Trial Trial
 }
 
-// Steps returns the steps between the data formats of Chroma. A step restricted to some versions comes before the one
+// What the trials of test/trial compare.
+const (
+	comparedDense = "Real servers with 1,500 records, after deletes, upserts and a flush of the vector index, a cosine collection with " +
+		"settings and, in C, arrays in the metadata. Compared were counts, ids, documents, metadata, embeddings, settings, " +
+		"vector queries and filters. Then the second server wrote more, and the first server opened the data again"
+	comparedSparse = "The same test, in which VecturaDB also wrote sparse vectors, a BM25 index and, from preview.2 on, a fork. " +
+		"Sparse and hybrid searches were compared too"
+)
+
+// wheelsRan is the date of the trials with the servers that only PyPI has: Chroma 1.2 and VecturaDB.
+const wheelsRan = "2026-12-28"
+
+// Steps returns the steps between the data formats of one product. A step restricted to some versions comes before the one
 // for the rest of its format.
 func Steps() []Step {
 	const (
-		date     = "2026-11-30"
-		compared = "Real servers with 1,500 records, after deletes, upserts and a flush of the vector index, a cosine collection with " +
-			"settings and, in C, arrays in the metadata. Compared were counts, ids, documents, metadata, embeddings, settings, " +
-			"vector queries and filters. Then the second server wrote more, and the first server opened the data again"
-		source    = "The source code of the migrations in the git tags. No server of 1.2.x was available"
+		date      = "2026-11-30"
 		identical = "Both versions return the same records and search results."
 		panics    = "The older server crashes at startup, because it does not know the newer migrations. The data is not damaged: " +
 			"the newer version can still open it."
@@ -65,43 +73,49 @@ func Steps() []Step {
 			"the collections fails with error 500."
 		arrays = "The older server starts, but requests to collections with arrays in their metadata fail with error 400. Failed " +
 			"updates and deletes still take effect later, when a newer version opens the data."
+		forks   = "Preview.1 returns the same records and search results, also those of forks. It cannot create or count forks."
+		kept    = "all records and search results were identical"
+		l2      = "the server starts, and searches a cosine collection with l2: other results, no error"
 		same    = "all records were identical, also when the first version opened the data again"
 		migrate = "all records were identical. After that, the first version crashes at startup, even if nothing was written"
 		refuse  = "all older versions crash at startup, and the data is unchanged"
 	)
 	tried := func(pairs, outcome string) Trial {
-		return Trial{Date: date, Compared: compared, Outcome: pairs + " pairs of versions: " + outcome}
+		return Trial{Date: date, Compared: comparedDense, Outcome: pairs + " pairs of versions: " + outcome}
 	}
-	read := func(outcome string) Trial { return Trial{Date: date, Compared: source, Outcome: outcome} }
+	wheels := func(compared, pairs, outcome string) Trial {
+		return Trial{Date: wheelsRan, Compared: compared, Outcome: pairs + " of versions: " + outcome}
+	}
 	only122 := []Span{{2, 2, 2}}
 	return []Step{
 		{From: "A1", To: "A1", Result: ResultIdentical, Effect: identical, Ran: true, Trial: tried("81", same)},
-		{From: "A1", To: "A2", Result: ResultIdentical, Effect: identical, Trial: read("the same migrations")},
+		{From: "A1", To: "A2", Result: ResultIdentical, Effect: identical, Ran: true, Trial: wheels(comparedDense, "3 pairs", kept)},
 		{From: "A1", To: "B", Result: ResultIdentical, Effect: identical, Ran: true, Trial: tried("54", migrate)},
 		{From: "A1", To: "C", Result: ResultIdentical, Effect: identical, Ran: true, Trial: tried("45", migrate)},
-		{From: "A2", To: "A1", Result: ResultDiffers, Effect: listing, Trial: Trial{Date: date,
-			Compared: "A simulation: 1.1.1 on data with one collection whose embedding function is unknown",
-			Outcome:  "the server starts, but listing the collections fails with error 500"}},
-		{From: "A2", To: "A2", Result: ResultIdentical, Effect: identical, Trial: read("the same migrations")},
-		{From: "A2", To: "B", Result: ResultIdentical, Effect: identical, Trial: read("A1 and A2 have the same migrations")},
-		{From: "A2", To: "C", Result: ResultIdentical, Effect: identical, Trial: read("A1 and A2 have the same migrations")},
+		{From: "A2", To: "A1", Result: ResultDiffers, Effect: listing, Ran: true, Trial: wheels(comparedDense, "2 pairs",
+			"the server starts. With such a collection, listing the collections fails with error 500")},
+		{From: "A2", To: "A2", Result: ResultIdentical, Effect: identical, Ran: true, Trial: wheels(comparedDense, "4 pairs", same)},
+		{From: "A2", To: "B", Result: ResultIdentical, Effect: identical, Ran: true, Trial: wheels(comparedDense, "2 pairs", kept)},
+		{From: "A2", To: "C", Result: ResultIdentical, Effect: identical, Ran: true, Trial: wheels(comparedDense, "2 pairs", kept)},
 		{From: "B", To: "A1", Result: ResultPanics, Effect: panics, Ran: true, Trial: tried("54", refuse)},
-		{From: "B", To: "A2", Only: only122, Result: ResultDiffers, Effect: cosine, Trial: read("1.2.2 no longer checks for unknown migrations")},
-		{From: "B", To: "A2", Result: ResultPanics, Effect: panics, Trial: read("1.2.0 and 1.2.1 check migrations with the code of A1")},
+		{From: "B", To: "A2", Only: only122, Result: ResultDiffers, Effect: cosine, Ran: true, Trial: wheels(comparedDense, "1 pair", l2)},
+		{From: "B", To: "A2", Result: ResultPanics, Effect: panics, Ran: true, Trial: wheels(comparedDense, "2 pairs", refuse)},
 		{From: "B", To: "B", Result: ResultIdentical, Effect: identical, Ran: true, Trial: tried("36", same)},
 		{From: "B", To: "C", Result: ResultIdentical, Effect: identical, Ran: true, Trial: tried("30", same)},
 		{From: "C", To: "A1", Result: ResultPanics, Effect: panics, Ran: true, Trial: tried("45", refuse)},
-		{From: "C", To: "A2", Only: only122, Result: ResultDiffers, Effect: cosine, Trial: Trial{Date: date,
-			Compared: "The source code, and a simulation: 1.1.1 on data of C without the row of the new migration",
-			Outcome:  "the server starts, and searches a cosine collection with l2: other results, no error"}},
-		{From: "C", To: "A2", Result: ResultPanics, Effect: panics, Trial: read("1.2.0 and 1.2.1 check migrations with the code of A1")},
+		{From: "C", To: "A2", Only: only122, Result: ResultDiffers, Effect: cosine, Ran: true, Trial: wheels(comparedDense, "1 pair", l2)},
+		{From: "C", To: "A2", Result: ResultPanics, Effect: panics, Ran: true, Trial: wheels(comparedDense, "2 pairs", refuse)},
 		{From: "C", To: "B", Result: ResultDiffers, Effect: arrays, Ran: true, Trial: tried("30",
 			"all older versions start. Collections with arrays in their metadata answer with error 400, the others are identical. The first version can open the data again")},
 		{From: "C", To: "C", Result: ResultIdentical, Effect: identical, Ran: true, Trial: tried("25", same)},
+		{From: "V1", To: "V1", Result: ResultIdentical, Effect: identical, Ran: true, Trial: wheels(comparedSparse, "1 pair", kept)},
+		{From: "V1", To: "V2", Result: ResultIdentical, Effect: identical, Ran: true, Trial: wheels(comparedSparse, "3 pairs", kept)},
+		{From: "V2", To: "V1", Result: ResultDiffers, Effect: forks, Ran: true, Trial: wheels(comparedSparse, "3 pairs", "only counting forks failed, with error 501")},
+		{From: "V2", To: "V2", Result: ResultIdentical, Effect: identical, Ran: true, Trial: wheels(comparedSparse, "7 pairs", same)},
 	}
 }
 
-// StepBetween returns the step from data of one version of Chroma to another version, if the table has one.
+// StepBetween returns the step from data of one version to another version of its product, if the table has one.
 func StepBetween(from, to Version) (Step, bool) {
 	formatFrom, formatTo := FormatOf(from), FormatOf(to)
 	for _, step := range Steps() {
@@ -118,27 +132,24 @@ type Passage struct {
 	Trial    Trial
 }
 
-// Passages returns the allowed changes to VecturaDB. All others are refused. They rest on the tests of others, or on the table of
-// the original operator: the images are not available to this project.
+// Passages returns the allowed changes to VecturaDB. All others need a user's permission. The rows without a date rest on the table of the
+// original operator: no package has their previews.
 func Passages() []Passage {
-	dense := Trial{
-		Compared: "VecturaDB opened a volume with 200 dense records of Chroma, and added BM25 and sparse vectors",
-		Outcome:  "the dense records kept their ids and search results, and searches found the new vectors",
-	}
-	newer := Trial{
-		Compared: "The newer preview opened dense records, BM25 and sparse vectors of the older one, on a new volume and on data of Chroma 1.5.9",
-		Outcome:  "records and search results were the same, and searches found new records",
-	}
+	kept := Trial{Date: wheelsRan, Compared: comparedSparse, Outcome: "all records and search results were identical"}
 	return []Passage{
-		{From: chroma(1, 5, 9), To: preview("2"), Trial: dense},
-		{From: chroma(1, 5, 9), To: preview("3"), Trial: dense},
-		{From: chroma(1, 5, 9), To: preview("3.post1"), Trial: original()},
+		{From: chroma(1, 5, 9), To: preview("1"), Trial: kept},
+		{From: chroma(1, 5, 9), To: preview("2"), Trial: kept},
+		{From: chroma(1, 5, 9), To: preview("3"), Trial: kept},
+		{From: chroma(1, 5, 9), To: preview("3.post1"), Trial: kept},
 		{From: chroma(1, 5, 9), To: preview("5"), Trial: original()},
 		{From: chroma(1, 5, 9), To: preview("9"), Trial: original()},
-		{From: preview("2"), To: preview("3"), Trial: newer},
-		{From: preview("2"), To: preview("3.post1"), Trial: original()},
+		{From: preview("1"), To: preview("2"), Trial: kept},
+		{From: preview("1"), To: preview("3"), Trial: kept},
+		{From: preview("1"), To: preview("3.post1"), Trial: kept},
+		{From: preview("2"), To: preview("3"), Trial: kept},
+		{From: preview("2"), To: preview("3.post1"), Trial: kept},
 		{From: preview("2"), To: preview("5"), Trial: original()},
-		{From: preview("3"), To: preview("3.post1"), Trial: original()},
+		{From: preview("3"), To: preview("3.post1"), Trial: kept},
 		{From: preview("3"), To: preview("5"), Trial: original()},
 		{From: preview("3.post1"), To: preview("5"), Trial: original()},
 		{From: preview("4"), To: preview("5"), Trial: original()},
@@ -157,13 +168,15 @@ func original() Trial {
 // sparse vectors and SPANN collections.
 func WaysBack() []Passage {
 	partly := Trial{
-		Compared: "Chroma opened data of VecturaDB with dense records, BM25 and sparse vectors, and wrote to it",
-		Outcome:  "Chroma reads records, documents and metadata, but not sparse vectors. Writes to collections with BM25 fail or lose their vectors",
+		Date: wheelsRan, Compared: comparedSparse,
+		Outcome: "Chroma returned all records and dense search results, but no sparse vectors. Sparse and hybrid searches failed with error 501. " +
+			"Afterwards VecturaDB returned everything again",
 	}
 	return []Passage{
+		{From: preview("1"), To: chroma(1, 5, 9), Trial: partly},
 		{From: preview("2"), To: chroma(1, 5, 9), Trial: partly},
 		{From: preview("3"), To: chroma(1, 5, 9), Trial: partly},
-		{From: preview("3.post1"), To: chroma(1, 5, 9), Trial: original()},
+		{From: preview("3.post1"), To: chroma(1, 5, 9), Trial: partly},
 		{From: preview("4"), To: chroma(1, 5, 9), Trial: original()},
 		{From: preview("5"), To: chroma(1, 5, 9), Trial: original()},
 		{From: preview("9"), To: chroma(1, 5, 9), Trial: original()},

@@ -29,8 +29,10 @@ func TestProductChangesEqualTrials(t *testing.T) {
 		"Passages": {
 			reason: "What is not in the table is refused.", table: Passages(),
 			want: []string{
-				"Chroma 1.5.9 to VecturaDB 1.0.0-preview.2", "Chroma 1.5.9 to VecturaDB 1.0.0-preview.3",
+				"Chroma 1.5.9 to VecturaDB 1.0.0-preview.1", "Chroma 1.5.9 to VecturaDB 1.0.0-preview.2", "Chroma 1.5.9 to VecturaDB 1.0.0-preview.3",
 				"Chroma 1.5.9 to VecturaDB 1.0.0-preview.3.post1", "Chroma 1.5.9 to VecturaDB 1.0.0-preview.5", "Chroma 1.5.9 to VecturaDB 1.0.0-preview.9",
+				"VecturaDB 1.0.0-preview.1 to VecturaDB 1.0.0-preview.2", "VecturaDB 1.0.0-preview.1 to VecturaDB 1.0.0-preview.3",
+				"VecturaDB 1.0.0-preview.1 to VecturaDB 1.0.0-preview.3.post1",
 				"VecturaDB 1.0.0-preview.2 to VecturaDB 1.0.0-preview.3", "VecturaDB 1.0.0-preview.2 to VecturaDB 1.0.0-preview.3.post1",
 				"VecturaDB 1.0.0-preview.2 to VecturaDB 1.0.0-preview.5",
 				"VecturaDB 1.0.0-preview.3 to VecturaDB 1.0.0-preview.3.post1", "VecturaDB 1.0.0-preview.3 to VecturaDB 1.0.0-preview.5",
@@ -40,6 +42,7 @@ func TestProductChangesEqualTrials(t *testing.T) {
 		"WaysBack": {
 			reason: "They are in a table of their own, since each needs a user's consent.", table: WaysBack(),
 			want: []string{
+				"VecturaDB 1.0.0-preview.1 to Chroma 1.5.9",
 				"VecturaDB 1.0.0-preview.2 to Chroma 1.5.9", "VecturaDB 1.0.0-preview.3 to Chroma 1.5.9", "VecturaDB 1.0.0-preview.3.post1 to Chroma 1.5.9",
 				"VecturaDB 1.0.0-preview.4 to Chroma 1.5.9", "VecturaDB 1.0.0-preview.5 to Chroma 1.5.9", "VecturaDB 1.0.0-preview.9 to Chroma 1.5.9",
 			},
@@ -49,20 +52,21 @@ func TestProductChangesEqualTrials(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(string(page), "Others made these tests") {
-		t.Errorf("the page does not say whose trials these are")
-	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			if diff := cmp.Diff(tc.want, pairs(tc.table)); diff != "" {
 				t.Errorf("\n%s\n-want, +got:\n%s", tc.reason, diff)
 			}
 			for _, passage := range tc.table {
-				// A trial without a date is one that others made.
-				if trial := passage.Trial; trial.Date != "" || trial.Compared == "" || trial.Outcome == "" {
+				// A row has run here, and has a date, if both versions have a known format.
+				ran, tested := passage.From.Known() && passage.To.Known(), "no"
+				if ran {
+					tested = passage.Trial.Date
+				}
+				if trial := passage.Trial; (trial.Date != "") != ran || trial.Compared == "" || trial.Outcome == "" {
 					t.Errorf("the trial behind %s is not told: %+v", pairs([]Passage{passage}), trial)
 				}
-				if row := "| " + passage.From.Title() + " | " + passage.To.Title() + " | "; !strings.Contains(string(page), row) {
+				if row := "| " + passage.From.Title() + " | " + passage.To.Title() + " | " + tested + " | "; !strings.Contains(string(page), row) {
 					t.Errorf("the page has no row %q", row)
 				}
 			}

@@ -107,14 +107,16 @@ func TestFormatOf(t *testing.T) {
 }
 
 func TestEveryStepHasItsTrial(t *testing.T) {
-	for _, from := range slices.DeleteFunc(Formats(), func(f Format) bool { return len(f.Spans) == 0 }) {
+	for _, from := range Formats() {
+		first := from.Versions()[0]
 		for _, to := range Formats() {
-			for _, span := range to.Spans {
-				for _, target := range span.Versions() {
-					step, ok := StepBetween(from.Spans[0].Versions()[0], target)
-					if !ok || step.Effect == "" || step.Result == "" || step.Trial.Date == "" || step.Trial.Compared == "" || step.Trial.Outcome == "" {
-						t.Errorf("no step with a trial from %s to %s", from.Name, target)
-					}
+			for _, target := range slices.DeleteFunc(to.Versions(), func(v Version) bool { return v.Product != first.Product }) {
+				step, ok := StepBetween(first, target)
+				if !ok || step.Effect == "" || step.Result == "" || step.Trial.Date == "" || step.Trial.Compared == "" || step.Trial.Outcome == "" {
+					t.Errorf("no step with a trial from %s to %s", from.Name, target)
+				}
+				if strings.Contains(step.Effect+from.Differs, "TODO") {
+					t.Errorf("the rows of %s still have a placeholder of make new-format", from.Name)
 				}
 			}
 		}
@@ -133,13 +135,14 @@ func TestOnlyTestedVersionsCountAsTried(t *testing.T) {
 		want     bool
 	}{
 		"Run":               {"Both servers were run.", "chroma 1.0.9", "chroma 1.5.9", true},
-		"FromIsOlder":       {"No binary of 1.0.8 could be had.", "chroma 1.0.8", "chroma 1.5.9", false},
-		"FromA2":            {"No binary of 1.2 could be had.", "chroma 1.2.2", "chroma 1.5.9", false},
-		"ToA2":              {"No binary of 1.2 could be had.", "chroma 1.1.1", "chroma 1.2.0", false},
+		"FromIsOlder":       {"The server of 1.0.8 was not run.", "chroma 1.0.8", "chroma 1.5.9", false},
+		"FromA2":            {"PyPI has the servers of 1.2.", "chroma 1.2.2", "chroma 1.5.9", true},
+		"ToA2":              {"PyPI has the servers of 1.2.", "chroma 1.1.1", "chroma 1.2.0", true},
+		"OlderPreview":      {"Both previews were run.", "vecturadb 1.0.0-preview.3", "vecturadb 1.0.0-preview.1", true},
 		"NoBindingOfItsOwn": {"1.3.4 names no binding that was run.", "chroma 1.3.4", "chroma 1.5.9", false},
 		"Newer":             {"Newer than the table.", "chroma 1.5.9", "chroma 1.6.0", false},
 		"Same":              {"The same version takes no step.", "chroma 1.2.2", "chroma 1.2.2", true},
-		"ByOthers":          {"A trial made by others is one.", "chroma 1.5.9", "vecturadb 1.0.0-preview.2", true},
+		"ByOthers":          {"A trial made by others is one.", "chroma 1.5.9", "vecturadb 1.0.0-preview.5", true},
 		"NoPassage":         {"Nobody has tried it.", "chroma 1.5.8", "vecturadb 1.0.0-preview.2", false},
 	}
 	for name, tc := range cases {

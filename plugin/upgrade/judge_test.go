@@ -15,7 +15,7 @@ func TestUntestedStepIsReported(t *testing.T) {
 		tried    bool
 	}{
 		"Tried":   {reason: "Both servers were run on the same data.", from: "1.4.1", to: "1.5.9", tried: true},
-		"Unrun":   {reason: "No server of 1.2.2 could be had.", from: "1.2.2", to: "1.5.9"},
+		"Unrun":   {reason: "The server of 1.0.8 was not run.", from: "1.0.8", to: "1.5.9"},
 		"Unknown": {reason: "A version newer than the table is its own format.", from: "1.5.9", to: "1.6.0"},
 	}
 	for name, tc := range cases {

@@ -204,7 +204,7 @@ func TestRecoveryImageKeepsItsProduct(t *testing.T) {
 	w.allow(mirror)
 	w.apply(of("1.5.9", chroma.ProductChroma))
 	w.settle()
-	w.apply(of("1.0.0-preview.1", chroma.ProductVecturaDB))
+	w.apply(of("1.0.0-preview.4", chroma.ProductVecturaDB))
 	w.losePod()
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.ProductChangeNotKnown)
 	if got := w.running("demo"); got != mirror+":1.5.9" {

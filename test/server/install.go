@@ -27,12 +27,9 @@ var runScript string
 // Install makes the server of a release ready to run, from the cache when it is there. Its error is an
 // ErrUnavailable when the machine is at fault.
 func Install(ctx context.Context, version string) (Program, error) {
-	if IsVecturaDB(version) {
-		return installVecturaDB(ctx, version)
-	}
 	binding, err := BindingOf(version)
-	if err != nil {
-		return nil, err
+	if err != nil { // PyPI has the other releases of Chroma, and VecturaDB.
+		return installWheel(ctx, version)
 	}
 	node, err := exec.LookPath("node")
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 // Require returns the server of a release. Where it cannot be had the test is skipped, in CI it fails.
 func Require(tb testing.TB, version string) Program {
 	tb.Helper()
-	if IsVecturaDB(version) {
+	if _, err := BindingOf(version); err != nil {
 		skip.Slow(tb) // The quick tests need no Python.
 	}
 	program, err := Install(tb.Context(), version)

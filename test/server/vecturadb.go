@@ -13,7 +13,7 @@ import (
 const VecturaDB = "1.0.0-preview.3.post1"
 
 // runWheel calls the command of the container image, which the native part of the Python package has. It needs no other package.
-const runWheel = `import sys; sys.path.insert(0, sys.argv[1]); import chromadb_rust_bindings; chromadb_rust_bindings.cli(["vecturadb", *sys.argv[2:]])`
+const runWheel = `import sys; sys.path.insert(0, sys.argv[1]); import chromadb_rust_bindings; chromadb_rust_bindings.cli(sys.argv[2:])`
 
 // A Wheel is a release of the Python package vecturadb, for Linux on amd64.
 type Wheel struct {
@@ -38,6 +38,9 @@ func IsVecturaDB(version string) bool { return strings.Contains(version, "-previ
 
 // requirement for pip. Only a version that the tests know has a hash.
 func requirement(version string) string {
+	if !IsVecturaDB(version) {
+		return "chromadb==" + version
+	}
 	line := "vecturadb==" + strings.Replace(version, "-preview.", "rc", 1)
 	for _, wheel := range Wheels() {
 		if wheel.Version == version {
@@ -47,14 +50,21 @@ func requirement(version string) string {
 	return line
 }
 
-// FetchWheel of a version of VecturaDB, and return the folder with its Python packages. The error is an ErrUnavailable when the machine is
-// at fault.
+// productOf a version, which is also the name of its command.
+func productOf(version string) string {
+	if IsVecturaDB(version) {
+		return "vecturadb"
+	}
+	return "chroma"
+}
+
+// FetchWheel of a version, and return the folder with its Python packages. The error is an ErrUnavailable when the machine is at fault.
 func FetchWheel(ctx context.Context, version string) (string, error) {
 	cache, err := cacheFolder()
 	if err != nil {
 		return "", err
 	}
-	return once(cache, "vecturadb-"+version, func(folder string) error {
+	return once(cache, productOf(version)+"-"+version, func(folder string) error {
 		if err := os.WriteFile(filepath.Join(folder, "requirements.txt"), []byte(requirement(version)), 0o600); err != nil {
 			return fmt.Errorf("cannot write the requirements: %w", err)
 		}
@@ -73,7 +83,7 @@ func python(ctx context.Context) (interpreter, library string, err error) {
 	return interpreter, library, nil
 }
 
-func installVecturaDB(ctx context.Context, version string) (Program, error) {
+func installWheel(ctx context.Context, version string) (Program, error) {
 	interpreter, _, err := python(ctx)
 	if err != nil {
 		return nil, err
@@ -82,5 +92,6 @@ func installVecturaDB(ctx context.Context, version string) (Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	return native{name: "vecturadb " + version, words: []string{interpreter, "-I", "-S", "-B", "-c", runWheel, folder}}, nil
+	product := productOf(version)
+	return native{name: product + " " + version, words: []string{interpreter, "-I", "-S", "-B", "-c", runWheel, folder, product}}, nil
 }

@@ -24,7 +24,7 @@ func require(t *testing.T, version string) Release {
 // anything else without being caught.
 func TestBorders(t *testing.T) {
 	skip.Slow(t)
-	// The newest server of A1, B and C: no package has one of A2.
+	// The newest server of A1, B and C. npm has none of A2.
 	versions := []string{"1.1.1", "1.4.1", "1.5.9"}
 	passages := map[string][2]string{}
 	for _, from := range versions {

@@ -19,6 +19,8 @@ const (
 	cosine = "cosine"
 	// named has metadata and names an embedding function.
 	named = "named"
+	// unnamed has an embedding function of the type unknown, where the server takes it.
+	unnamed = "unnamed"
 	// arrays has arrays in its metadata, where the server takes them.
 	arrays = "arrays"
 	// later and laterArrays are made by the second server.
@@ -69,7 +71,7 @@ func write(ctx context.Context, chroma *client.Client) error {
 	if err := fill(ctx, chroma, collection, 0, 20); err != nil {
 		return err
 	}
-	return createArrays(ctx, chroma, arrays)
+	return errors.Join(createUnnamed(ctx, chroma, unnamed), createArrays(ctx, chroma, arrays))
 }
 
 // writeLater writes with the second server: changes to what the first wrote, and collections of its own.
@@ -84,14 +86,14 @@ func writeLater(ctx context.Context, chroma *client.Client) error {
 	if err := change(ctx, chroma, collection.ID, 400); err != nil {
 		return err
 	}
-	created, err := create(ctx, chroma, later, "", nil)
+	created, err := create(ctx, chroma, later, `{"hnsw": {"ef_search": 120}}`, nil)
 	if err != nil {
 		return err
 	}
 	if err := fill(ctx, chroma, created, 0, 30); err != nil {
 		return err
 	}
-	return createArrays(ctx, chroma, laterArrays)
+	return errors.Join(createUnnamed(ctx, chroma, laterPrefix+unnamed), createArrays(ctx, chroma, laterArrays))
 }
 
 // change deletes by ID and by filter, replaces, adds and updates records from a number on.
@@ -124,6 +126,18 @@ func create(ctx context.Context, chroma *client.Client, name, configuration stri
 	}
 	created, err := chroma.CreateCollection(ctx, wanted)
 	return created.ID, err
+}
+
+// createUnnamed makes a collection whose embedding function is unknown, none on a server that refuses it. Chroma takes it from 1.2.0 on.
+func createUnnamed(ctx context.Context, chroma *client.Client, name string) error {
+	collection, err := create(ctx, chroma, name, `{"embedding_function": {"type": "unknown"}}`, nil)
+	if refusal := (*client.Error)(nil); errors.As(err, &refusal) && refusal.Status/100 == http.StatusBadRequest/100 {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return fill(ctx, chroma, collection, 0, 20)
 }
 
 // createArrays makes a collection with arrays in its metadata, none on a server that refuses them. Chroma takes them

@@ -15,21 +15,28 @@ import (
 type Release struct {
 	Program server.Program
 	Version compatibility.Version
+
+	// image says that the program is a container.
+	image bool
 }
 
-// Resolve returns the release that a text names: a version of Chroma or a container image. Versions are run from npm
-// packages, unless there is a container runtime (docker, podman or nerdctl): then from Chroma's image.
+// Resolve returns the release that a text names: a version of Chroma, a preview of VecturaDB, or a container image. Versions are run from
+// packages, unless there is a container runtime (docker, podman or nerdctl): then from the product's image.
 func Resolve(ctx context.Context, text, runtime string) (Release, error) {
-	version, err := compatibility.ParseVersion(v1alpha1.ProductChroma, text)
+	product, repository := v1alpha1.ProductChroma, "docker.io/chromadb/chroma"
+	if server.IsVecturaDB(text) {
+		product, repository = v1alpha1.ProductVecturaDB, "ghcr.io/vecturadb/vecturadb"
+	}
+	version, err := compatibility.ParseVersion(product, text)
 	if err == nil && runtime == "" {
 		program, err := server.Install(ctx, text)
 		return Release{Program: program, Version: version}, err
 	}
 	if err == nil {
-		return Release{Program: server.Container(runtime, "docker.io/chromadb/chroma:"+text), Version: version}, nil
+		return Release{Program: server.Container(runtime, repository+":"+text), Version: version, image: true}, nil
 	}
 	if runtime == "" {
-		return Release{}, fmt.Errorf("cannot run %q without a container runtime: only versions of Chroma have npm packages", text)
+		return Release{}, fmt.Errorf("%q is no version like 1.5.9 or 1.0.0-preview.3, and an image needs a container runtime", text)
 	}
 	reference, err := image.Parse(text)
 	if err != nil {
@@ -42,5 +49,18 @@ func Resolve(ctx context.Context, text, runtime string) (Release, error) {
 	if !refusal.None() {
 		return Release{}, errors.New(refusal.Text())
 	}
-	return Release{Program: server.Container(runtime, reference.String()), Version: version}, nil
+	return Release{Program: server.Container(runtime, reference.String()), Version: version, image: true}, nil
+}
+
+// hasSparse says whether the server takes sparse vectors.
+func (r Release) hasSparse() bool { return r.Version.Product == v1alpha1.ProductVecturaDB }
+
+// roundsLike says whether two servers come from the same kind of build. Those of npm and of PyPI normalize vectors with other rounding errors.
+func (r Release) roundsLike(other Release) bool {
+	_, wheel := server.BindingOf(r.Version.String())
+	_, otherWheel := server.BindingOf(other.Version.String())
+	if r.image || other.image {
+		return r.image == other.image && r.Version.Product == other.Version.Product
+	}
+	return (wheel == nil) == (otherWheel == nil)
 }

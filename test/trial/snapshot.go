@@ -22,15 +22,29 @@ type Answer struct {
 	Text string
 	// Distances of neighbours, in the order of their IDs in Text.
 	Distances []float32
+	// Vectors are components that may differ in their last digit.
+	Vectors []float32
 }
+
+// exactVectors is the question for the vectors of the cosine collection, bit for bit. Only builds of one kind agree on it.
+const exactVectors = "exact vectors"
 
 // equal tells whether two answers are the same. Releases compute distances in another order of additions, so these may
 // differ in the sixth digit.
 func (a Answer) equal(b Answer) bool {
-	const tolerance = 1e-4
-	return a.Text == b.Text && slices.EqualFunc(a.Distances, b.Distances, func(a, b float32) bool {
-		return math.Abs(float64(a)-float64(b)) < tolerance
-	})
+	return a.Text == b.Text && near(a.Distances, b.Distances, 1e-4) && near(a.Vectors, b.Vectors, 1e-6)
+}
+
+func near(a, b []float32, tolerance float64) bool {
+	return slices.EqualFunc(a, b, func(a, b float32) bool { return math.Abs(float64(a)-float64(b)) < tolerance })
+}
+
+// forOtherBuild returns what another kind of build has to answer.
+func (s Snapshot) forOtherBuild() Snapshot {
+	other := maps.Clone(s)
+	other[cosine] = maps.Clone(s[cosine])
+	delete(other[cosine], exactVectors)
+	return other
 }
 
 // refused begins the answer to a question that a server has refused.
@@ -55,8 +69,11 @@ func take(ctx context.Context, chroma *client.Client) (Snapshot, error) {
 				return nil, err
 			}
 			answer := Answer{}
-			if neighbours, ok := said.(client.Neighbours); ok {
-				said, answer.Distances = neighbours.IDs, flat(neighbours.Distances)
+			switch found := said.(type) {
+			case client.Neighbours:
+				said, answer.Distances = found.IDs, flat(found.Distances)
+			case client.Records:
+				said, answer.Vectors = found.IDs, slices.Concat(found.Embeddings...)
 			}
 			text, err := json.Marshal(said)
 			if err != nil {
@@ -111,6 +128,13 @@ func questions(chroma *client.Client, collection client.Collection) map[string]f
 	if collection.Name == arrays || collection.Name == laterArrays {
 		all["records by a word of an array"] = get(client.Selection{Where: where(keyWords, contains, "word-1")})
 	}
+	if collection.Name == cosine {
+		all[exactVectors], all["records"] = all["records"], get(client.Selection{})
+		all["vectors"] = func(ctx context.Context) (any, error) {
+			return chroma.Get(ctx, collection.ID, client.Selection{Include: []string{"embeddings"}})
+		}
+	}
+	maps.Copy(all, sparseQuestions(chroma, collection))
 	return all
 }
 
@@ -158,18 +182,28 @@ func (s Snapshot) refusals() error {
 	return nil
 }
 
+// otherAnswers returns the sorted questions that another snapshot answers otherwise, by collection.
+func (s Snapshot) otherAnswers(other Snapshot) map[string][]string {
+	all := map[string][]string{}
+	for name, answers := range s {
+		for _, question := range slices.Sorted(maps.Keys(answers)) {
+			if !answers[question].equal(other[name][question]) {
+				all[name] = append(all[name], question)
+			}
+		}
+	}
+	return all
+}
+
 // differences tells in a line for each collection what another snapshot has otherwise.
 func (s Snapshot) differences(other Snapshot) []string {
-	lines := []string{}
+	lines, answers := []string{}, s.otherAnswers(other)
 	for _, name := range slices.Sorted(maps.Keys(s)) {
 		if _, found := other[name]; !found {
 			lines = append(lines, fmt.Sprintf("collection %s is gone", name))
 			continue
 		}
-		differ := slices.DeleteFunc(slices.Sorted(maps.Keys(s[name])), func(question string) bool {
-			return s[name][question].equal(other[name][question])
-		})
-		if len(differ) > 0 {
+		if differ := answers[name]; len(differ) > 0 {
 			lines = append(lines, fmt.Sprintf("collection %s answers otherwise to %d of %d questions, first its %s: %s",
 				name, len(differ), len(s[name]), differ[0], contrast(s[name][differ[0]], other[name][differ[0]])))
 		}
@@ -186,7 +220,7 @@ func (s Snapshot) differences(other Snapshot) []string {
 func contrast(before, after Answer) string {
 	was, is := before.Text, after.Text
 	if was == is {
-		was, is = fmt.Sprint(before.Distances), fmt.Sprint(after.Distances)
+		was, is = fmt.Sprint(before.Distances, before.Vectors), fmt.Sprint(after.Distances, after.Vectors)
 	}
 	const ahead, behind = 20, 100
 	start := 0

@@ -33,6 +33,8 @@ type Observation struct {
 	Result compatibility.Result
 	// Details are the differences, or the message of the panic.
 	Details []string
+	// Questions with another answer, by collection.
+	Questions map[string][]string
 }
 
 // Data is what a release wrote for trials.
@@ -49,6 +51,11 @@ func Write(ctx context.Context, from Release, folder string) (*Data, error) {
 	err := with(ctx, from.Program, folder, func(chroma *client.Client) (err error) {
 		if err := write(ctx, chroma); err != nil {
 			return err
+		}
+		if from.hasSparse() {
+			if err := writeSparse(ctx, chroma, ""); err != nil {
+				return err
+			}
 		}
 		// A question that the first server refuses would be refused alike by the others, and compare nothing.
 		data.snapshot, err = take(ctx, chroma)
@@ -69,15 +76,25 @@ func (d *Data) Open(ctx context.Context, to Release, folder string) (Report, err
 	if err := os.CopyFS(folder, os.DirFS(d.folder)); err != nil {
 		return report, fmt.Errorf("cannot copy the data: %w", err)
 	}
-	expected := maps.Clone(d.snapshot)
+	first, expected := d.snapshot, maps.Clone(d.snapshot)
+	if !to.roundsLike(d.from) {
+		first = first.forOtherBuild()
+	}
 	var err error
-	report.Opened, err = observe(ctx, to.Program, folder, d.snapshot, func(chroma *client.Client) error {
+	report.Opened, err = observe(ctx, to.Program, folder, first, func(chroma *client.Client) error {
 		if err := writeLater(ctx, chroma); err != nil {
 			return err
 		}
+		written := []string{records, later, laterArrays, laterPrefix + unnamed}
+		if to.hasSparse() {
+			if err := writeSparseLater(ctx, chroma, d.from.hasSparse()); err != nil {
+				return err
+			}
+			written = append(written, sparse, bm25, laterPrefix+sparse, laterPrefix+bm25, laterPrefix+fork)
+		}
 		// What the second server wrote is as it says, the rest as the first said.
 		snapshot, err := take(ctx, chroma)
-		for _, name := range []string{records, later, laterArrays} {
+		for _, name := range written {
 			if answers, found := snapshot[name]; found {
 				expected[name] = answers
 			}
@@ -105,7 +122,7 @@ func observe(
 			return err
 		}
 		if observation.Details = expected.differences(snapshot); len(observation.Details) > 0 {
-			observation.Result = compatibility.ResultDiffers
+			observation.Result, observation.Questions = compatibility.ResultDiffers, expected.otherAnswers(snapshot)
 		}
 		return more(chroma)
 	})

@@ -23,6 +23,9 @@ func cleanTables() []string {
 	}
 }
 
+// KnowsTable says whether an erasure leaves no deleted record in a table.
+func KnowsTable(name string) bool { return slices.Contains(cleanTables(), name) }
+
 // accountForTables empties SQLite's statistics, which have samples of values, and returns the other tables that can have deleted data.
 // Users can have created them, so they stay.
 func accountForTables(ctx context.Context, db sqlite.Writer) (foreign []string, err error) {
@@ -36,7 +39,7 @@ func accountForTables(ctx context.Context, db sqlite.Writer) (foreign []string, 
 	for _, table := range tables {
 		quoted, rows := `"`+strings.ReplaceAll(table, `"`, `""`)+`"`, int64(0)
 		switch {
-		case slices.Contains(cleanTables(), table):
+		case KnowsTable(table):
 		case strings.HasPrefix(table, "sqlite_stat"):
 			err = db.Exec(ctx, `DELETE FROM `+quoted)
 		default:

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -31,14 +32,14 @@ func main() {
 
 func run(ctx context.Context, arguments []string) error {
 	flags := flag.NewFlagSet("trial", flag.ExitOnError)
-	from := flags.String("from", "", "version of Chroma that writes, or a container image")
-	to := flags.String("to", "", "version of Chroma that opens the data, or a container image")
+	from := flags.String("from", "", "versions or container images that write, separated by commas")
+	to := flags.String("to", "", "versions or container images that open the data, separated by commas")
 	all := flags.Bool("all", false, "try every pair of the servers in npm packages: some 20 minutes, and 3.5 GB in the cache")
-	runtime := flags.String("runtime", "", "container runtime: docker, podman or nerdctl (default: npm packages, no containers)")
+	runtime := flags.String("runtime", "", "container runtime: docker, podman or nerdctl (default: packages of npm or PyPI, no containers)")
 	if err := flags.Parse(arguments); err != nil {
 		return fmt.Errorf("cannot read the flags: %w", err)
 	}
-	froms, tos := []string{*from}, []string{*to}
+	froms, tos := strings.Split(*from, ","), strings.Split(*to, ",")
 	if *all {
 		froms = newestOfEach(server.Bindings())
 		tos = froms
@@ -79,6 +80,9 @@ func try(ctx context.Context, froms, tos []string, runtime string) error {
 			}
 			verdict := trial.Judge(report, compatibility.Steps(), compatibility.Passages())
 			fmt.Fprintln(os.Stdout, verdict)
+			if len(report.Opened.Details)+len(report.Back.Details) > 0 {
+				fmt.Fprintf(os.Stdout, "  %s\n", strings.Join(slices.Concat(report.Opened.Details, report.Back.Details), "\n  "))
+			}
 			rows = append(rows, report.Row(time.Now()))
 			contradicted = contradicted || len(verdict.Contradictions) > 0
 		}
