@@ -221,6 +221,11 @@ trial: ## Test whether a version opens the data of another: FROM=1.4.1 TO=1.5.9.
 trials: ## Test every pair of versions that npm has. This takes 20 minutes and 3.5 GB.
 	go run ./test/trial/cmd -all
 
+.PHONY: new-format
+new-format: ## Test a release, and print its rows for the tables: VERSION=1.5.10, or IMAGE=<image> RUNTIME=docker. HISTORIES=50.
+	go run ./test/trial/newformat -version '$(if $(filter file,$(origin VERSION)),,$(VERSION))' -image '$(IMAGE)' -runtime '$(RUNTIME)' \
+	  $(if $(HISTORIES),-histories $(HISTORIES))
+
 .PHONY: trial-power
 trial-power: ## Cut the power of Chroma or VecturaDB on Linux as root: FAILURES=20 CHROMA=1.5.9 FILESYSTEM=xfs.
 	go run ./test/power $(if $(FAILURES),-failures $(FAILURES)) $(if $(CHROMA),-version $(CHROMA)) $(if $(FILESYSTEM),-filesystem $(FILESYSTEM))

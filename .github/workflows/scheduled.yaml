@@ -34,6 +34,29 @@ jobs:
       with: {go-version: '1.26', check-latest: true}
     - run: sudo env "PATH=$PATH" .ci/run make ${{ matrix.target }}
 
+  # The newest release of each product against our tables. The log ends with the rows that the tables lack.
+  newest:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        repository: [docker.io/chromadb/chroma, ghcr.io/vecturadb/vecturadb]
+    steps:
+    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with: {fetch-depth: 0, persist-credentials: false}
+    - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+      with: {go-version: '1.26', check-latest: true}
+    - shell: bash
+      env:
+        REPOSITORY: ${{ matrix.repository }}
+      # With a tilde, sort puts a preview before its release.
+      run: |
+        tag=$(skopeo list-tags "docker://$REPOSITORY" | jq -r '.Tags[]' | grep -xE '[0-9]+\.[0-9]+\.[0-9]+(-preview\.[0-9]+(\.post[1-9])?)?' |
+          tr - '~' | sort -V | tail -n 1 | tr '~' -)
+        docker pull "$REPOSITORY:$tag"
+        sudo env "PATH=$PATH" .ci/run make new-format "IMAGE=$REPOSITORY:$tag" RUNTIME=docker
+
   # Our objects against Chroma's chart, and our schema and template against Vald's.
   originals:
     runs-on: ubuntu-24.04
