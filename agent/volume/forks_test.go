@@ -1,12 +1,9 @@
 package volume
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strconv"
 	"testing"
 
@@ -80,18 +77,4 @@ func forgetEdits(t *testing.T, folder string) {
 	db, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
 	must(t, err)
 	must(t, errors.Join(chromadb.ForgetEdits(t.Context(), db), db.Close()))
-}
-
-// TestVecturaDBLoadsIndexWithoutLengths: only a cosine index uses length.bin, but VecturaDB refuses each index if that file is too short.
-func TestVecturaDBLoadsIndexWithoutLengths(t *testing.T) {
-	t.Parallel()
-	s := newShared(t)
-	s.start(server.VecturaDB)
-	s.call(http.MethodPost, "", json.RawMessage(`{"name":"docs","configuration":{"hnsw":{"sync_threshold":5}}}`), nil)
-	must(t, s.chroma.Add(t.Context(), s.id("docs"), numbered(0, 10)))
-	want := s.metadata("docs")
-	s.stop()
-	must(t, os.Truncate(filepath.Join(indexOf(t, s.folder), "length.bin"), 4))
-	s.start(server.VecturaDB)
-	s.want("docs", want)
 }

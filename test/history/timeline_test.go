@@ -209,8 +209,11 @@ func (l *timeline) run(with agent) {
 			l.t.Fatalf("after the kill, want intact data, got %+v", status)
 		}
 	}
-	if with != agentWithoutLog && l.writer.oneIn(3) && !versionOf(l.t, l.version).Format().NeedsIndex {
+	if with != agentWithoutLog && l.writer.oneIn(3) {
 		alone := l.serve(backedUp.unpack(l.t))
+		if versionOf(l.t, l.version).Format().NeedsIndex { // As docs/backup.md says.
+			sqlite3(l.t, alone.folder, `DELETE FROM max_seq_id WHERE segment_id IN (SELECT id FROM segments WHERE scope = 'VECTOR')`)
+		}
 		alone.want("in a backup that the server restores alone", l.writer.journal.contents())
 		alone.stop()
 	}

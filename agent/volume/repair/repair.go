@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
@@ -55,13 +56,29 @@ func repairCollection(ctx context.Context, db *sqlite.Stopped, collection chroma
 		err = hnsw.RemoveAside(chromadb.IndexFolder(db, &c.Collection))
 	case remedyNone:
 	}
-	if err == nil && c.losesPosition(result, hnsw.VectorsSize(chromadb.IndexFolder(db, &c.Collection)) > 0, found.NeedsIndex) {
-		err = ForgetIndex(ctx, db, c)
+	if err == nil {
+		err = settlePosition(ctx, db, c, result, found.NeedsIndex)
 	}
 	if err == nil {
 		found.add(c, result)
 	}
 	return err
+}
+
+// settlePosition of an index that has no files, so that the next server loads the collection.
+func settlePosition(ctx context.Context, db sqlite.Writer, c *Check, result outcome, needsIndex bool) error {
+	folder := chromadb.IndexFolder(db, &c.Collection)
+	switch hasFiles := hnsw.VectorsSize(folder) > 0; {
+	case c.losesPosition(result, hasFiles, needsIndex):
+		return ForgetIndex(ctx, db, c)
+	case needsIndex && !hasFiles && c.Indexed != 0 && c.Index == IndexDamaged && result != outcomeNotBuilt:
+		// Vectors are lost. Without the position, the server still serves the records and their documents.
+		if err := errors.Join(hnsw.SetAside(folder), filesystem.Sync(db.Folder())); err != nil {
+			return err
+		}
+		return chromadb.SetPosition(ctx, db, c.VectorSegment, 0)
+	}
+	return nil
 }
 
 // rescue the vectors that the log lacks. Afterwards the log looks complete, so an interruption must not lose the warning about suspect ones,
