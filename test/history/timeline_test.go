@@ -263,6 +263,7 @@ func (l *timeline) beginWithChroma0() {
 		l.writer.journal, l.undated[p] = append(l.writer.journal, request{place: p, verb: "create"}, all), true
 	}
 	l.writer.model, l.oldIndexes, l.needed = l.model, true, needChroma
+	l.replaced = true // An unpacked index can be older than the file of the database.
 }
 
 // start a server. By chance, an index is damaged, or the agent erases.
