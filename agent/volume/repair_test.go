@@ -2,6 +2,7 @@ package volume
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -98,4 +99,18 @@ func TestOldVectorsAreNotHidden(t *testing.T) {
 			t.Errorf("start %d: want a damaged index, got %+v: %v", start+1, status, err)
 		}
 	}
+}
+
+// TestLostUpdateKeepsEarlierVector: without the agent, the server would read the vector from the log.
+func TestLostUpdateKeepsEarlierVector(t *testing.T) {
+	t.Parallel()
+	program := server.Require(t, testVersion)
+	folder, want := documents(t, program, true)
+	execute(t, folder, fmt.Sprintf(`DELETE FROM embeddings_queue WHERE operation = %d`, chromadb.OpUpdate))
+	must(t, os.RemoveAll(indexOf(t, folder)))
+	status, err := Prepare(t.Context(), folder, options())
+	if err != nil || status.State != v1alpha1.VolumeIndexRebuilt || !strings.Contains(status.Message, "can be old") {
+		t.Errorf("want a new index with a warning, got %+v: %v", status, err)
+	}
+	compareContent(t, program, folder, want)
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/server/client"
 	"github.com/function-chroma/function-chroma/test/skip"
@@ -307,8 +308,9 @@ func (l *timeline) startWithAgent(with agent, wasProtected, damaged bool) *serve
 	switch {
 	case l.release == "":
 		status = l.prepareAndErase()
-	case damaged: // The program reads the real boot ID, so only another PVC makes it distrust the files.
-		status = l.prepareWithAgentOf(l.release, l.folder, strconv.FormatUint(l.Uint64(), 10))
+	case damaged: // The program reads the real boot ID, so the volume must remember another one.
+		must(l.t, state.Update(l.folder, func(s *state.State) { s.Host.Boot = strconv.FormatUint(l.Uint64(), 10) }))
+		fallthrough
 	default:
 		status = l.prepareWithAgentOf(l.release, l.folder, "")
 	}
@@ -319,7 +321,7 @@ func (l *timeline) startWithAgent(with agent, wasProtected, damaged bool) *serve
 		l.t.Fatalf("want erased data, got %+v", status.Compact)
 	}
 	l.wantErased(status, l.writer)
-	if l.oldIndexes = l.oldIndexes && l.erase.Request == ""; with == agentNow && wasProtected && !l.oldIndexes && l.servers.main == "" {
+	if l.oldIndexes = l.oldIndexes && l.erase.Request == ""; with == agentNow && l.release == "" && wasProtected && !l.oldIndexes && l.servers.main == "" {
 		l.wantIntactForEarlierAgents(l.folder)
 	}
 	s := l.serveWithAgent(l.folder)

@@ -60,6 +60,8 @@ type Check struct {
 	onlySearchable int
 	// stale counts the records whose vectors are older in the index than in the log.
 	stale int
+	// hasEarlier says that a record has only sourceEarlier.
+	hasEarlier bool
 }
 
 // Rebuildable says whether the index can be built again from the log.
@@ -75,7 +77,8 @@ func (c *Check) Unusable() bool { return c.index == nil || c.index.Torn() }
 
 // suspect says whether vectors that the log lacks come from a damaged index, and could be old or torn.
 func (c *Check) suspect() bool {
-	return c.index != nil && c.broken || c.stale > 0 || c.behind || slices.ContainsFunc(c.aside, func(old asideIndex) bool { return old.broken })
+	return c.index != nil && c.broken || c.stale > 0 || c.behind || c.hasEarlier ||
+		slices.ContainsFunc(c.aside, func(old asideIndex) bool { return old.broken })
 }
 
 // Close the files of a check, and free its memory for the next collection.
@@ -137,6 +140,7 @@ func (c *Check) compare() string {
 		if !available {
 			c.WithoutVector++
 		}
+		c.hasEarlier = c.hasEarlier || !r.logged() && c.sourceOf(id, r) == sourceEarlier
 		switch {
 		case r.stored == 0 && r.index.last != 0:
 			deleted++

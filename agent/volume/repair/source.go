@@ -22,6 +22,8 @@ const (
 	sourceIndex
 	// sourceAside is an index that was set aside.
 	sourceAside
+	// sourceEarlier is the last vector in a log that has lost a later write. Without an index, the server would take it too. It can be old.
+	sourceEarlier
 )
 
 // An asideIndex was set aside at an earlier start.
@@ -51,6 +53,8 @@ func (c *Check) sourceOf(id string, r *record) source {
 		return sourceAside
 	case r.inIndex:
 		return sourceIndex
+	case r.log.vector != 0 && c.index == nil && !c.broken:
+		return sourceEarlier
 	}
 	return sourceNone
 }
@@ -86,8 +90,9 @@ func unlogged(ctx context.Context, db sqlite.Reader, c *Check, add func(id strin
 		case sourceAside:
 			old := c.asideWith(id, r).vectors
 			vector = old.Read(old.Find(id))
-		case sourceUpdate:
-			if err := db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&vector) }, `SELECT vector FROM embeddings_queue WHERE seq_id = ?`, r.updated); err != nil {
+		case sourceUpdate, sourceEarlier:
+			if err := db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&vector) },
+				`SELECT vector FROM embeddings_queue WHERE seq_id = ?`, cmp.Or(r.updated, r.log.vector)); err != nil {
 				return err
 			}
 		}
