@@ -26,7 +26,7 @@ import (
 
 func TestBackupHasEveryAcknowledgedWrite(t *testing.T) { withEachProduct(t, backupHasEveryWrite) }
 
-func backupHasEveryWrite(t *testing.T, version string) { //nolint:thelper // It is the test.
+func backupHasEveryWrite(t *testing.T, version string) {
 	f := startVersion(t, version, 1500)
 	secret := f.store.secret("demo", password)
 	acknowledged, stop := f.write(1500)

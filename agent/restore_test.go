@@ -59,7 +59,7 @@ func byID(t testing.TB, chroma *client.Client, collection string) map[string][]a
 
 func TestRestoreToSecond(t *testing.T) { withEachProduct(t, restoreToSecond) }
 
-func restoreToSecond(t *testing.T, version string) { //nolint:thelper // It is the test.
+func restoreToSecond(t *testing.T, version string) {
 	f, ctx := startVersion(t, version, 0), t.Context()
 	secret := f.store.secret("demo", password)
 	create := func(name string) {

@@ -111,7 +111,7 @@ func TestStalledServerIsRepaired(t *testing.T) {
 // TestWatchReportsStall runs the program, which ends to report a changed status.
 func TestWatchReportsStall(t *testing.T) {
 	skip.Slow(t)
-	withEachProduct(t, func(t *testing.T, version string) { //nolint:thelper // It is the test.
+	withEachProduct(t, func(t *testing.T, version string) {
 		folder, message := t.TempDir(), filepath.Join(t.TempDir(), "message")
 		must(t, os.WriteFile(message, nil, 0o600)) // The kubelet creates it.
 		prepare(t, folder, version)

@@ -44,12 +44,13 @@ func (n *nightly) readThenWrite(ctx context.Context, i int) []error {
 
 // keepRequesting until stop, which returns the failures.
 func (n *nightly) keepRequesting() (stop func() []string) {
-	requesting, done := context.WithCancel(n.t.Context())
+	ctx := n.t.Context()
+	requesting, done := context.WithCancel(ctx)
 	failures := make(chan []string, 1)
 	go func() {
 		var failed []string
 		for sent := 0; requesting.Err() == nil; sent++ {
-			for _, err := range n.readThenWrite(n.t.Context(), sent) {
+			for _, err := range n.readThenWrite(ctx, sent) {
 				if err != nil {
 					failed = append(failed, err.Error())
 				}

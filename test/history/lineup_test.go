@@ -134,7 +134,7 @@ func (l *lineup) returned() bool { return l.reached && l.last != l.main }
 func eachSeedWithVecturaDB(t *testing.T, test func(t *testing.T, seed uint64)) {
 	t.Helper()
 	if skip.Slow(t); os.Getenv(variableServer) != "" {
-		t.Skip("the other histories use the server in " + variableServer)
+		return // The other histories use that server.
 	}
 	eachSeed(t, cmp.Or(os.Getenv("VECTURADB_HISTORIES"), "2"), test)
 }

@@ -100,8 +100,8 @@ func (v sparse) traces() map[string][]byte {
 
 const traceTerm = "sparse term"
 
-func (r record) sparseVectors() (all []sparse) {
-	for _, value := range r.Metadata {
+func (old record) sparseVectors() (all []sparse) {
+	for _, value := range old.Metadata {
 		if v, isSparse := value.(sparse); isSparse {
 			all = append(all, v)
 		}

@@ -14,6 +14,7 @@ import (
 
 // TestServersOfPyPI repeats some rows of the tables with VecturaDB and with Chroma 1.2.
 func TestServersOfPyPI(t *testing.T) {
+	t.Parallel()
 	const first = "1.0.0-preview.1"
 	cases := map[string]struct {
 		reason   string
@@ -65,6 +66,7 @@ func wantOnlySparseLost(t *testing.T, opened Observation) {
 }
 
 func TestProbesFindTheColumnsOfAFormat(t *testing.T) {
+	t.Parallel()
 	for _, number := range []string{"1.5.9", server.VecturaDB} {
 		t.Run(number, func(t *testing.T) {
 			t.Parallel()

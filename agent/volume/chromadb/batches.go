@@ -114,7 +114,7 @@ func RemoveNotes(ctx context.Context, db sqlite.Writer) error {
 	return db.Exec(ctx, `DROP TABLE IF EXISTS function_chroma_batches; DROP TABLE IF EXISTS function_chroma_positions`)
 }
 
-// EndBrokenNotes, whose triggers can fail a write.
+// EndBrokenNotes removes notes that lack a part, whose triggers can fail a write.
 func EndBrokenNotes(ctx context.Context, db sqlite.Writer) error {
 	if notes, err := ReadNotes(ctx, db); err != nil || notes != BrokenNotes {
 		return err

@@ -22,8 +22,12 @@ func Layout(ctx context.Context, db sqlite.Reader) (Migrations, error) {
 	}
 	sparse, err := db.Has(ctx, tableTerms, "dim")
 	known := Migrations(Migrations{Sparse: sparse}.newest().Migrations)
-	if extended, failed := extends(ctx, db, known); err != nil || failed != nil || !extended {
-		return Migrations{}, errors.Join(unknown, err, failed)
+	extended, failed := extends(ctx, db, known)
+	if err := errors.Join(err, failed); err != nil { // An error in reading must not pass for an unknown format, which releases the log.
+		return Migrations{}, err
+	}
+	if !extended {
+		return Migrations{}, unknown
 	}
 	return known, nil
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
@@ -29,7 +30,7 @@ func neighborsPlaces() []neighborsPlace {
 		}
 	}
 	inMetadata := func(table, collection string) neighborsPlace {
-		return neighborsPlace{table: table, column: "int_value", collection: collection, zero: `key = 'hnsw:M' AND int_value = 0`, usual: fmt.Sprint(UsualNeighbors)}
+		return neighborsPlace{table: table, column: "int_value", collection: collection, zero: `key = 'hnsw:M' AND int_value = 0`, usual: strconv.Itoa(UsualNeighbors)}
 	}
 	return []neighborsPlace{
 		inJSON("config_json_str", "vector_index"),

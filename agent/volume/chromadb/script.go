@@ -38,6 +38,7 @@ func usedTable(name string) bool {
 	return slices.Contains([]string{
 		"embeddings", "embedding_metadata", "embedding_metadata_array", "embeddings_queue", "embeddings_queue_config", "max_seq_id",
 		"collections", "collection_metadata", "segments", "segment_metadata", "databases", "tenants", "migrations", "acquire_write",
+		tableSparse, tableTerms, "collection_forks", "index_cleanup",
 	}, name) || strings.HasPrefix(name, "embedding_fulltext") || strings.HasPrefix(name, ownPrefix) || strings.HasPrefix(name, "sqlite_")
 }
 
