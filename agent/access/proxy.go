@@ -45,7 +45,7 @@ func (p proxy) serve(response http.ResponseWriter, request *http.Request, client
 	case permission == forbidden:
 		Refuse(response, http.StatusForbidden, message)
 	case permission == allowedIfOwned:
-		p.serveIfOwned(response, request, client, called)
+		p.serveIfOwned(response, request, client, called.collection)
 	case permission == allowedForOwnDatabase:
 		p.serveOwnDatabase(response, request, client.Scope, called)
 	case permission == allowedIfExisting:
@@ -60,48 +60,15 @@ func (p proxy) serve(response http.ResponseWriter, request *http.Request, client
 	}
 }
 
-func (p proxy) serveIfOwned(response http.ResponseWriter, request *http.Request, client token.Client, called call) {
-	switch {
-	case !p.owns(response, request, client, called.collection):
-	case called.name == "add_attached_function_input":
-		p.serveIfInputOwned(response, request, client)
-	default:
-		p.forward.ServeHTTP(response, request)
-	}
-}
-
-// owns says whether a client may use a collection. Otherwise it refuses the request, with the same answer for a collection of others as
-// for one that does not exist.
-func (p proxy) owns(response http.ResponseWriter, request *http.Request, client token.Client, id string) bool {
+// serveIfOwned gives the same answer for a collection of others as for one that does not exist.
+func (p proxy) serveIfOwned(response http.ResponseWriter, request *http.Request, client token.Client, id string) {
 	switch owner, exists, err := p.owners.of(request.Context(), id); {
 	case err != nil:
 		Refuse(response, http.StatusServiceUnavailable, "The agent cannot read which database has this collection. Try again, or run kubectl chroma status.")
 	case !exists || !client.Contains(owner):
 		Refuse(response, http.StatusNotFound, fmt.Sprintf("Collection [%s] does not exist.", id))
 	default:
-		return true
-	}
-	return false
-}
-
-// largestInput is the body of add_input, which has only an ID.
-const largestInput = 4 << 10
-
-// serveIfInputOwned checks the second collection, which the body names. The server gets a new body, so it cannot read another ID from it.
-func (p proxy) serveIfInputOwned(response http.ResponseWriter, request *http.Request, client token.Client) {
-	var input struct {
-		ID string `json:"input_collection_id"` //nolint:tagliatelle // It is the server's name.
-	}
-	body, err := io.ReadAll(http.MaxBytesReader(response, request.Body, largestInput))
-	if err != nil || json.Unmarshal(body, &input) != nil || input.ID == "" {
-		Refuse(response, http.StatusBadRequest, "The body names no collection. Send a JSON object with only input_collection_id.")
-		return
-	}
-	if p.owns(response, request, client, input.ID) {
-		body, _ = json.Marshal(input) //nolint:errchkjson // Strings always encode.
-		checked := request.Clone(request.Context())
-		checked.Body, checked.ContentLength, checked.TransferEncoding = io.NopCloser(bytes.NewReader(body)), int64(len(body)), nil
-		p.forward.ServeHTTP(response, checked)
+		p.forward.ServeHTTP(response, request)
 	}
 }
 

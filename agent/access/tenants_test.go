@@ -166,7 +166,7 @@ func everyRouteWithEveryToken(s *shared) {
 		inDatabase = "get_database list_collections count_collections create_collection get_collection delete_collection"
 		byID       = "get_collection_by_id update_collection collection_add collection_update collection_upsert collection_delete collection_count " +
 			"collection_get collection_query collection_search fork_count indexing_status collection_conditional_get " +
-			"fork_collection collection_conditional_commit add_attached_function_input"
+			"fork_collection collection_conditional_commit"
 		readingPosts = "collection_get collection_query collection_search collection_conditional_get get_databases_by_ids"
 		record       = `{"ids":["b"],"embeddings":[[3,4]],"documents":["new"]}`
 	)

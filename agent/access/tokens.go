@@ -110,18 +110,34 @@ func (t tokenSet) client(header http.Header) (token.Client, bool) {
 	return client, sent && known
 }
 
-// tokenIn a request. A request with several tokens or with a delayed one has none.
+// mostCredentials in a request. More would let a client try many tokens at once.
+const mostCredentials = 2
+
+// tokenIn a request. A second header can repeat the token, or have credentials for something else, like an ingress. A request with two
+// different tokens of this server, or with a delayed one, has none.
 func (t tokenSet) tokenIn(header http.Header) (hash, bool) {
 	values := slices.Concat(header.Values(authorization), header.Values(v1alpha1.TokenHeader))
-	if len(values) != 1 {
+	if len(values) > mostCredentials {
 		return hash{}, false
 	}
-	text := values[0]
-	if scheme, rest, _ := strings.Cut(text, " "); strings.EqualFold(scheme, "Bearer") {
-		text = rest
+	var found []hash
+	for _, text := range values {
+		if scheme, rest, _ := strings.Cut(text, " "); strings.EqualFold(scheme, "Bearer") {
+			text = rest
+		}
+		if sent := hashOf(text); t.has(sent) && !slices.Contains(found, sent) {
+			found = append(found, sent)
+		}
 	}
-	found := hashOf(text)
-	return found, time.Now().After(t.delayed[found])
+	if len(found) != 1 {
+		return hash{}, false
+	}
+	return found[0], time.Now().After(t.delayed[found[0]])
+}
+
+func (t tokenSet) has(sent hash) bool {
+	_, isClient := t.clients[sent]
+	return isClient || t.derived[sent] || t.limited[sent]
 }
 
 func hashOf(token string) hash { return sha256.Sum256([]byte(token)) }

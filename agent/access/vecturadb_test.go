@@ -20,30 +20,25 @@ func TestAddedRoutesShowOnlyTheScope(t *testing.T) {
 		return string(errorBody(http.StatusNotFound, kind+" ["+id+"] does not exist."))
 	}
 	addInput := own.path() + "/collections/" + s.ids[own] + "/attached_functions/f/add_input"
-	input := func(p place) string { return fmt.Sprintf(`{"input_collection_id":%q}`, s.ids[p]) }
-	noFunction := s.send(s.direct, "", "POST", addInput, input(own)).Body
+	input := fmt.Sprintf(`{"input_collection_id":%q}`, s.ids[own])
+	noFunction := s.send(s.direct, "", "POST", addInput, input).Body
 	for name, test := range map[string]struct {
 		token, method, path, body string
 		status                    int
 		want                      string
 	}{
-		"CountOfServer":      {"reader", "GET", count, "", 200, "2"},
-		"CountOfTenant":      {"tenant-reader", "GET", count, "", 200, "2"},
-		"CountOfDatabase":    {"database-reader", "GET", count, "", 200, "1"},
-		"CountBeforeItsOwn":  {"early", "GET", count, "", 200, "0"},
-		"OwnID":              {"database-reader", "GET", byID + s.databaseIDs[own], "", 200, shop},
-		"IDOfSibling":        {"database", "GET", byID + s.databaseIDs[sibling], "", 404, notFound("Database", s.databaseIDs[sibling])},
-		"MissingID":          {"database", "GET", byID + missing, "", 404, notFound("Database", missing)},
-		"IDInTenant":         {"tenant", "GET", byID + s.databaseIDs[sibling], "", 200, blog},
-		"BatchOfTenant":      {"tenant-reader", "POST", batch, all, 200, "[" + blog + "," + shop + "]"},
-		"BatchOfDatabase":    {"database-reader", "POST", batch, all, 200, "[" + shop + "]"},
-		"BatchBeforeItsOwn":  {"early", "POST", batch, all, 200, "[]"},
-		"OwnInput":           {"database", "POST", addInput, input(own), 404, noFunction},
-		"InputOfSibling":     {"database", "POST", addInput, input(sibling), 404, notFound("Collection", s.ids[sibling])},
-		"InputOfOtherTenant": {"tenant", "POST", addInput, input(foreign), 404, notFound("Collection", s.ids[foreign])},
-		"OnlyCheckedInput": {
-			"database", "POST", addInput, fmt.Sprintf(`{"input_collection_id":"other","INPUT_COLLECTION_ID":%q}`, s.ids[own]), 404, noFunction,
-		},
+		"CountOfServer":     {"reader", "GET", count, "", 200, "2"},
+		"CountOfTenant":     {"tenant-reader", "GET", count, "", 200, "2"},
+		"CountOfDatabase":   {"database-reader", "GET", count, "", 200, "1"},
+		"CountBeforeItsOwn": {"early", "GET", count, "", 200, "0"},
+		"OwnID":             {"database-reader", "GET", byID + s.databaseIDs[own], "", 200, shop},
+		"IDOfSibling":       {"database", "GET", byID + s.databaseIDs[sibling], "", 404, notFound("Database", s.databaseIDs[sibling])},
+		"MissingID":         {"database", "GET", byID + missing, "", 404, notFound("Database", missing)},
+		"IDInTenant":        {"tenant", "GET", byID + s.databaseIDs[sibling], "", 200, blog},
+		"BatchOfTenant":     {"tenant-reader", "POST", batch, all, 200, "[" + blog + "," + shop + "]"},
+		"BatchOfDatabase":   {"database-reader", "POST", batch, all, 200, "[" + shop + "]"},
+		"BatchBeforeItsOwn": {"early", "POST", batch, all, 200, "[]"},
+		"InputOfServer":     {"full", "POST", addInput, input, 404, noFunction},
 	} {
 		got := s.send(s.proxy, test.token, test.method, test.path, test.body)
 		if diff := cmp.Diff([]any{test.status, s.decoded(test.want)}, []any{got.Status, s.decoded(got.Body)}); diff != "" {

@@ -31,6 +31,9 @@ func generate(random *rand.Rand, items string, version int) message {
 	}
 	m := messages[random.IntN(len(messages))]
 	m.header, m.chunked = withToken("valid"), random.IntN(2) == 0
+	if second := pick("", "", "Bearer valid", "Basic YTpi"); second != "" {
+		m.header.Set("Authorization", second)
+	}
 	size, fields := map[int]int{1: 400_000, 2: 8000}[version]>>random.IntN(8), 1+random.IntN(90)
 	for i := range fields {
 		m.header.Set(fmt.Sprint("X-", i), strings.Repeat("v", size/fields))
