@@ -94,9 +94,12 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 	// Every release of Chroma 1.x can be the first one to open this data.
 	first := migrations.Python() && options.Wanted.Product == v1alpha1.ProductChroma && request.Unknown
 	request.Unknown = request.Unknown && !first
-	opened := before.Record.After(starts).Written(migrations.Formats(), request)
+	opened := openedBy(before.Record.After(starts), migrations, request)
 	if refusal, refused := judge(ctx, v, opened, request, migrations); refused {
 		return refusal, nil
+	}
+	if names := unfinishedWrites(ctx, v, opened, options.Wanted); len(names) > 0 {
+		return opened.RefusedWrites(names), nil
 	}
 	next.Record, next.Doubt = opened.Allow(options.Wanted), options.doubt(opened.Last)
 	edits, _ := chromadb.ReadEdits(ctx, v) // The check reports a damaged database.
@@ -119,6 +122,14 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 	status = opened.Report(status)
 	next.Prepared = &status
 	return *next.Status(), handOver(ctx, v, options.Wanted, before.Migration, next)
+}
+
+// openedBy returns the versions that have opened the data, as far as the record, the migrations and the function show them.
+func openedBy(record versions.Record, migrations chromadb.Migrations, request versions.Request) versions.Record {
+	if migrations.Python() {
+		return record.WrittenByPython(request)
+	}
+	return record.Written(migrations.Formats(), request)
 }
 
 // prepareEmpty prepares a volume that no server has opened.

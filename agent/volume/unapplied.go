@@ -9,6 +9,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/versions"
+	"github.com/function-chroma/function-chroma/function/compatibility"
 )
 
 // A Lag is a collection whose log has entries that the server has not applied.
@@ -53,6 +55,24 @@ func lagging(ctx context.Context, db sqlite.Reader) (found []Lag, err error) {
 		}
 	}
 	return found, err
+}
+
+// unfinishedWrites returns the collections with sparse vectors in their log that neither the wanted server nor the agent can apply. It
+// reads only what Chroma needs too, so an error means no more than the unknown format, which the check reports.
+func unfinishedWrites(ctx context.Context, db sqlite.Reader, opened versions.Record, wanted compatibility.Version) (names []string) {
+	if !opened.LeavesSparse(wanted) || !errors.Is(chromadb.CheckMigrations(ctx, db), chromadb.ErrUnknownFormat) {
+		return nil
+	}
+	lags, _ := lagging(ctx, db)
+	for i := range lags {
+		lag, sparse := &lags[i], false
+		_ = eachUnapplied(ctx, db, lag, func(_ int64, m chromadb.Metadata) { sparse = sparse || m.HasSparse() })
+		if sparse {
+			names = append(names, compatibility.CollectionName(lag.Tenant, lag.Database, lag.Name))
+		}
+	}
+	slices.Sort(names)
+	return names
 }
 
 // An obstacle keeps the server from applying an entry of the log.

@@ -7,7 +7,7 @@ func Data() []Entry {
 	keep := do("To keep the running version", "kubectl chroma upgrade apply <name> -n <namespace> --image <running>")
 	allowed := advise("Choose a version that is allowed on this data: <allowed>.")
 	first := advise("Change to <first> first, and wait until it is ready. The change was tested only from <first>.")
-	untested := do("To allow <untested> after a backup", "kubectl chroma allow untested-upgrade <name> -n <namespace>")
+	untested := do("To allow <untested> after a backup or a volume snapshot", "kubectl chroma allow untested-upgrade <name> -n <namespace>")
 	const onlyBackup = "An untested version can change the data so that only a backup brings the earlier version back."
 	const chromaOnVecturaDB = "From collections without SPANN, Chroma reads the records, documents " +
 		"and metadata, but not the sparse vectors, which stay in the data. " +
@@ -45,6 +45,13 @@ func Data() []Entry {
 			keep).
 			because("The first previews of VecturaDB limit the settings of the vector index. A collection outside a limit fails its requests, and its " +
 				"database cannot be listed. The agent refuses before the new server opens the data, and the last server starts again."),
+		problem(SparseWritesUnfinished, on(UpgradeBlocked), "Change refused: <version> would crash on unfinished writes with sparse vectors.",
+			do("Stop your writers, and query each of these collections while VecturaDB runs. Then, to try again",
+				"kubectl chroma restart <retry> -n <namespace>"),
+			advise("Start <no-server> with its last image of VecturaDB first. Query each of these collections, and change the image again."),
+			keep).
+			because("VecturaDB stopped during these writes, and finishes them when a client uses the collection. The agent cannot finish " +
+				"them in a data format that it does not know. It refuses before Chroma opens the data, and the last server starts again."),
 		problem(DataFormatUnknown, on(), "Backups, restore to a second, erasure, the guard against inherited data and the protection against power failures may end: "+
 			"this release does not know the data format of <version>.",
 			advise("Update function-chroma, or take snapshots of the volume.")).

@@ -182,8 +182,11 @@ const (
 	ProductMismatch        Reason = "ProductMismatch"
 )
 
-// SettingsOutsideLimits is a reason of UpgradeBlocked that only the data can show.
-const SettingsOutsideLimits Reason = "SettingsOutsideLimits"
+// Reasons of UpgradeBlocked that only the data can show.
+const (
+	SettingsOutsideLimits  Reason = "SettingsOutsideLimits"
+	SparseWritesUnfinished Reason = "SparseWritesUnfinished"
+)
 
 // Reasons of warnings about a version, before its server has written anything.
 const (

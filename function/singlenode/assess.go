@@ -27,8 +27,8 @@ type assessment struct {
 	// heldByAttempt says why a pending version forbids the wanted image. The opened versions may allow it.
 	heldByAttempt finding.Finding
 
-	// refusedSettings says that the agent has refused the image of the spec. Without attempts it has not.
-	refusedSettings chroma.Retry
+	// refusedImage says that the agent has refused the image of the spec. Without attempts it has not.
+	refusedImage chroma.Retry
 
 	// compacts are the requests to compact that have ended.
 	compacts compactResults
@@ -47,7 +47,7 @@ func (w world) assess(of blueprint) (assessment, error) {
 		return assessment{}, err
 	}
 	a := assessment{world: w, blueprint: of, config: config, invalidPod: invalidPod(*of.spec), volume: w.findVolume(), edit: w.findEdit(of.spec.Product)}
-	a.refusedSettings = w.refusalOfSettings()
+	a.refusedImage = w.refusalOfImage()
 	a.record = a.withAttempt(w.readRecord(a.volume)).seen(a.edit)
 	a.compacts = w.observedCompacts()
 	a.asksAgent = w.asksVolume(a.record)

@@ -101,7 +101,8 @@ func (w world) cannotStart(server *corev1.ContainerStatus) bool {
 	neverCreated := server.State.Terminated != nil
 	// While a Pod with the agent ends, the kubelet forgets a failed pull. If the server has started after all, the next agent finds out.
 	endsAfterAgent := reportOf(w.pod) != nil && w.pod.GetDeletionTimestamp() != nil && server.ContainerID == ""
-	return neverCreated || endsAfterAgent || refusedForSettings(w.pod) || w.agentFailure() != "" || podFinding(w.pod).Reason == finding.ImagePullBackOff
+	return neverCreated || endsAfterAgent || refusedForCollections(w.pod) || w.agentFailure() != "" ||
+		podFinding(w.pod).Reason == finding.ImagePullBackOff
 }
 
 func (a assessment) asksForPodImage() bool {

@@ -107,7 +107,7 @@ func (a assessment) result(d decision) (reconcile.Result, error) {
 	}
 	compacts := a.compacts.with(d.pod.compact.ends)
 	conditions = slices.Concat(conditions, a.historyConditions(volume), a.compactConditions(compacts, d.pod.compact))
-	for _, retry := range []chroma.Retry{d.size.retry, a.target.refusedSpec, a.refusedSettings, without} {
+	for _, retry := range []chroma.Retry{d.size.retry, a.target.refusedSpec, a.refusedImage, without} {
 		if retry.Attempts > 0 {
 			plan.Retries = append(plan.Retries, retry)
 		}

@@ -55,7 +55,7 @@ func (a assessment) defaultImage(r record) candidate {
 
 // recoveryImage was ready on the data, so the rules about versions do not apply. The spec may ask for another product by now.
 func (a assessment) recoveryImage(r record) candidate {
-	if a.refusedSettings.Attempts > 0 && (r.RecoveryImage == "" || r.RecoveryImage == a.refusedSettings.Refused) {
+	if a.refusedImage.Attempts > 0 && (r.RecoveryImage == "" || r.RecoveryImage == a.refusedImage.Refused) {
 		return a.lastReadyImage(r)
 	}
 	release, refused := image.Resolve(r.RecoveryImage, r.Last, a.settings.Images.Allowed)
@@ -69,7 +69,7 @@ func (a assessment) judge(text string, r record) candidate {
 		return candidate{image: text, finding: refused}
 	}
 	verdict := r.Judge(release.Version, a.chroma.Status, a.blueprint.allowances)
-	return a.withinLimits(candidate{image: text, release: release, verdict: verdict, finding: verdict.Finding()})
+	return a.unlessAgentRefused(candidate{image: text, release: release, verdict: verdict, finding: verdict.Finding()})
 }
 
 // imageVerdict on the wanted image, for the plugin. If the image is another one than the last ready one, the verdict also says whether a

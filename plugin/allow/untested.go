@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/plugin/backup"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/exit"
@@ -26,6 +27,7 @@ func newUntestedUpgrade(f factory.Factory) *cobra.Command {
 		Short: "Allow one version of VecturaDB that was never tested on the data",
 		Long: `Allow one version of VecturaDB that was never tested on the data. Back up first: the new version can change the data so that
 only a backup brings the earlier version back. If the spec has the image already, the upgrade starts at once.
+If the agent does not know the data format of the running version, backups fail. Take a volume snapshot instead.
 
 The command writes the version into the annotation ` + chroma.AnnotationAllowUntestedUpgrade + `.
 The annotation allows no other version, no downgrade, and no change back to Chroma.`,
@@ -67,13 +69,17 @@ func (o *untestedOptions) decide(ctx context.Context, v *live.View) (change.Acti
 	if len(verdict.Needed) != 1 || verdict.Needed[0].Key != chroma.AnnotationAllowUntestedUpgrade {
 		return change.Action{}, exit.Errorf(exit.Refused, "this command does not allow %s: %s", verdict.Image, verdict.Message())
 	}
-	action := o.write(v, fmt.Sprintf("Do you have a current backup, and allow %s on the data of %s?", verdict.Version.Title(), name),
+	action := o.write(v, fmt.Sprintf("Do you have a current backup or snapshot, and allow %s on the data of %s?", verdict.Version.Title(), name),
 		map[string]any{chroma.AnnotationAllowUntestedUpgrade: verdict.Needed[0].Value})
 	action.Explanation = risks(verdict)
 	if o.image != "" {
 		action.Next = fmt.Sprintf("kubectl chroma upgrade apply %s --image %s", change.Arguments(v.Object), o.image)
 	}
-	switch {
+	switch obstacle := backupObstacle(v.Chroma.Status.Volume, verdict.Data); {
+	case obstacle != "" && o.backup:
+		return change.Action{}, exit.Errorf(exit.Refused, "cannot back up %s: %s. Omit --backup. %s", name, obstacle, snapshotAdvice(v))
+	case obstacle != "":
+		action.Explanation += fmt.Sprintf("\nBackups are not possible: %s. %s", obstacle, snapshotAdvice(v))
 	case o.backup:
 		annotate := action.Write
 		action.Question = fmt.Sprintf("Back up %s, and allow %s on its data?", name, verdict.Version.Title())
@@ -89,4 +95,27 @@ func (o *untestedOptions) decide(ctx context.Context, v *live.View) (change.Acti
 		action.Explanation += "\nBack up first, with --backup or with: kubectl chroma backup create " + change.Arguments(v.Object) + " --wait"
 	}
 	return action, nil
+}
+
+// backupObstacle says why the agent cannot back up a volume. Empty: nothing is known against it. The migrations of an unknown version stay
+// after a return to Chroma.
+func backupObstacle(volume *chroma.VolumeStatus, data compatibility.Data) string {
+	if volume == nil {
+		return ""
+	}
+	for _, version := range data.Versions {
+		if volume.State == chroma.VolumeNotChecked && !version.Known() {
+			return "the agent does not know the data format"
+		}
+	}
+	if volume.WithoutWAL {
+		return "SQLite's WAL mode does not work on the volume"
+	}
+	return ""
+}
+
+// snapshotAdvice stops the server, because the agent may be unable to repair the snapshot of a running one.
+func snapshotAdvice(v *live.View) string {
+	return "Stop the server, take a snapshot of its volume, and wake it again. To stop it: kubectl chroma hibernate " +
+		change.Arguments(v.Object)
 }

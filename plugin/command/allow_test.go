@@ -93,6 +93,13 @@ func TestAllowUntestedUpgrade(t *testing.T) {
 		"WayBack":     {Reason: "Nothing allows an untested change to Chroma.", State: "blocked-product-change-not-known", Args: args("--yes"), Code: exit.Refused},
 		"Distributed": {Reason: "A distributed Chroma has no image.", State: "distributed-ready", Args: args("--yes"), Code: exit.Usage},
 		"Revoke":      {Reason: "The permission can be removed.", State: blocked, Before: annotated, Args: args("--revoke"), Writes: 1},
+		"UnknownFormat": {
+			Reason: "The agent cannot back up the data of a later preview.", State: "blocked-sparse-writes",
+			Args: args("--image", preview, "--yes"), Want: "Backups are not possible", Writes: 1,
+		},
+		"BackupOfUnknownFormat": {
+			Reason: "A backup that must fail does not start.", State: "blocked-sparse-writes", Args: backup, Code: exit.Refused, Want: "snapshot",
+		},
 		"Apply": {
 			Reason: "A refused upgrade names the command.", State: "ready", Args: []string{"upgrade", "apply", "demo", "--image", preview, "--check-registry=false", "--yes"},
 			Code: exit.Refused, Want: "kubectl chroma allow untested-upgrade demo -n default --image " + preview,

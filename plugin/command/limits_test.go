@@ -78,9 +78,11 @@ func TestUpgradeRefusesSettingsOutsideLimits(t *testing.T) {
 }
 
 func TestRestartTriesRefusedImageAgain(t *testing.T) {
-	server := fixture.Serve(t, fixture.Load(t, "blocked-settings")...)
-	if got := fixture.Run(t, server, "", "restart", "demo", "-n", "default", "--yes"); got.Code != exit.Fine || len(server.Changes()) != 1 {
-		t.Errorf("want the Pod deleted, got %v:\n%s", server.Changes(), got)
+	for _, state := range []string{"blocked-settings", "blocked-sparse-writes"} {
+		server := fixture.Serve(t, fixture.Load(t, state)...)
+		if got := fixture.Run(t, server, "", "restart", "demo", "-n", "default", "--yes"); got.Code != exit.Fine || len(server.Changes()) != 1 {
+			t.Errorf("%s: want the Pod deleted, got %v:\n%s", state, server.Changes(), got)
+		}
 	}
 }
 
@@ -129,6 +131,10 @@ func TestUnknownFormatNamesPromises(t *testing.T) {
 			lint := fixture.Run(t, server, "---\n"+file, "lint", "-f", "-")
 			if text := unwrapped(lint); lint.Code != exit.Fine || strings.Contains(text, promises) != tc.promises || strings.Contains(text, backups) != tc.backups {
 				t.Errorf("want the promises: %t, and the backups: %t, got:\n%s", tc.promises, tc.backups, lint)
+			}
+			plan := fixture.Run(t, server, "", "upgrade", "plan", "demo", "-n", "default", "--image", tc.image)
+			if strings.Contains(unwrapped(plan), promises) != tc.promises {
+				t.Errorf("want the promises: %t, got:\n%s", tc.promises, plan)
 			}
 			server.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
 				_ = unstructured.SetNestedField(u.Object, tc.image, "spec", "image")

@@ -113,6 +113,7 @@ func (o *options) server(ctx context.Context, v *live.View) (change.Action, erro
 
 // triesImageAgain says whether the function would try an image again that the agent has refused. It records the version before the Pod exists.
 func triesImageAgain(v *live.View, withoutPod *live.Answer) bool {
-	return live.ConditionOf(v.XR, string(finding.UpgradeBlocked)).Reason == string(finding.SettingsOutsideLimits) &&
+	reason := finding.Reason(live.ConditionOf(v.XR, string(finding.UpgradeBlocked)).Reason)
+	return (reason == finding.SettingsOutsideLimits || reason == finding.SparseWritesUnfinished) &&
 		withoutPod.Condition(string(finding.ServerReady)).Reason == string(finding.VersionRecordPending)
 }

@@ -67,6 +67,9 @@ func (v *Volume) prepare(request versions.Request, keepLog bool) chroma.VolumeSt
 	if limits := request.Wanted.LimitsAfter(record.Last); len(limits.Outside(v.Settings)) > 0 {
 		return record.RefusedSettings(limits, limits.Outside(v.Settings))
 	}
+	if len(v.Unfinished) > 0 && record.LeavesSparse(request.Wanted) {
+		return record.RefusedWrites(v.Unfinished)
+	}
 	v.Record = record.Allow(request.Wanted)
 	if v.Unreadable {
 		return record.Report(chroma.VolumeStatus{State: chroma.VolumeNotChecked})

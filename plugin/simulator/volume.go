@@ -30,6 +30,8 @@ type Volume struct {
 	LogKept bool
 	// Settings of its collections.
 	Settings []compatibility.Setting
+	// Unfinished are the collections with sparse writes that the agent cannot finish.
+	Unfinished []string
 	// Unreadable by the agent.
 	Unreadable bool
 	// Stalled by an entry in the log that no server can apply.

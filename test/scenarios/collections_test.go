@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -12,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 // exceedLimits of VecturaDB in a collection.
@@ -114,4 +116,47 @@ func TestCloneWithRefusedSettingsNeedsChroma(t *testing.T) {
 	w.apply(chromaOf("demo", image159, nil))
 	w.settle()
 	w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
+}
+
+func TestVecturaDBStartsAgainToFinishWrites(t *testing.T) {
+	const preview9 = "ghcr.io/vecturadb/vecturadb:1.0.0-preview.9"
+	for name, tc := range map[string]struct {
+		first    string
+		vanishes bool
+	}{
+		"OnlyVecturaDB":       {first: preview9},
+		"AfterChroma":         {first: image159},
+		"Vanished":            {first: preview9, vanishes: true},
+		"VanishedAfterChroma": {first: image159, vanishes: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if tc.vanishes {
+				skip.Slow(t)
+			}
+			w := ready(t, tc.first)
+			w.apply(chromaOf("demo", preview9, nil))
+			w.settle()
+			volume := w.Volume(w.pvc("demo").GetUID())
+			volume.Unfinished = []string{"docs"}
+			w.apply(chromaOf("demo", image159, nil))
+			w.annotate("demo", chroma.AnnotationAllowProductChange, chroma.AnnotationTrue)
+			w.reach(func() bool { return slices.Contains(volume.Answers, chroma.VolumeRefused) })
+			if tc.vanishes {
+				w.must(w.Store().Delete(store.Key{GVK: kindPod, Namespace: namespace, Name: "demo-1"},
+					store.DeleteOptions{Actor: simulator.ActorUser, GracePeriodSeconds: new(int64(0))}))
+			}
+			w.settle()
+			w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
+			w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.SparseWritesUnfinished)
+			w.says(finding.UpgradeBlocked, "such writes: docs.", "kubectl chroma restart demo -n default")
+			refused := w.running("demo")
+
+			volume.Unfinished = nil
+			w.restart()
+			w.settle()
+			if diff := cmp.Diff([]string{preview9, image159}, []string{refused, w.running("demo")}); diff != "" {
+				t.Errorf("after the refusal, and after the restart: -want, +got:\n%s", diff)
+			}
+		})
+	}
 }

@@ -57,9 +57,9 @@ func (r Record) After(starts int) Record {
 }
 
 // Written in one of these data formats, by the versions of the record and of the request. A server that ran without the agent can
-// have changed the format, and data that a user restored from elsewhere has no record. Then the first version that writes the format counts.
+// have changed the format, and data that a user restored from elsewhere has no record. Then a version that writes the format counts.
 func (r Record) Written(formats []string, request Request) Record {
-	elsewhere := len(r.Highest)+len(request.Known) == 0 && !request.Unknown && request.Wanted.Product == v1alpha1.ProductChroma
+	elsewhere := r.fromElsewhere(request)
 	r = r.With(request)
 	for _, format := range compatibility.Formats() {
 		if !slices.Contains(formats, format.Name) {
@@ -68,13 +68,38 @@ func (r Record) Written(formats []string, request Request) Record {
 		first := format.Versions()[0]
 		switch {
 		case elsewhere: // Which version of the format opened it last is unknown.
-			r.Highest = raise(nil, first)
+			r.Highest = raise(nil, standIn(format, request.Wanted))
 		case slices.ContainsFunc(r.Highest, first.NewerThan):
 			r.Highest, r.Last = raise(r.Highest, first), first
 		}
 		break
 	}
 	return r
+}
+
+// WrittenByPython is Written for data of Chroma 0.x, which a record cannot name. Each Chroma 1.x migrates it. For another product, it
+// counts as the oldest format.
+func (r Record) WrittenByPython(request Request) Record {
+	if r.fromElsewhere(request) && request.Wanted.Product != v1alpha1.ProductChroma {
+		return r.Written([]string{compatibility.Formats()[0].Name}, request)
+	}
+	return r.With(request)
+}
+
+// fromElsewhere says whether the data never had a record.
+func (r Record) fromElsewhere(request Request) bool {
+	return len(r.Highest)+len(request.Known) == 0 && !request.Unknown
+}
+
+// standIn for the unknown version that wrote a format: the first one that the wanted version may follow, or else the first one.
+func standIn(format compatibility.Format, wanted compatibility.Version) compatibility.Version {
+	all := format.Versions()
+	for _, version := range all {
+		if (Record{Highest: raise(nil, version)}).Judge(Request{Wanted: wanted}).Allowed {
+			return version
+		}
+	}
+	return all[0]
 }
 
 // With the versions that the function knows. The function records a version before its server starts, so a version that was allowed and

@@ -8,6 +8,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/function/finding"
 )
 
 func parse(t *testing.T, list string) (all []compatibility.Version) {
@@ -33,7 +34,7 @@ func TestFormatShowsAnUnseenVersion(t *testing.T) {
 		"Older":                 {highest: "chroma=1.5.9", format: "B", want: "chroma=1.5.9"},
 		"Unknown":               {highest: "chroma=1.4.1", want: "chroma=1.4.1"},
 		"RestoredFromElsewhere": {format: "C", request: Request{Wanted: parse(t, "chroma=1.4.1")[0]}, want: "chroma=1.5.0"},
-		"RestoredForVecturaDB":  {format: "C", request: Request{Wanted: parse(t, "vecturadb=1.0.0-preview.3")[0]}},
+		"RestoredForVecturaDB":  {format: "C", request: Request{Wanted: parse(t, "vecturadb=1.0.0-preview.3")[0]}, want: "chroma=1.5.9"},
 		"RecordOfTheFunction":   {format: "C", request: Request{Wanted: parse(t, "chroma=1.5.9")[0], Known: parse(t, "chroma=1.5.9")}, want: "chroma=1.5.9"},
 		"CopiedFromElsewhere":   {format: "C", request: Request{Wanted: parse(t, "chroma=1.4.1")[0], Known: parse(t, "chroma=1.4.1")}, want: "chroma=1.5.0"},
 		"FunctionLostItsRecord": {format: "C", request: Request{Wanted: parse(t, "chroma=1.5.9")[0], Unknown: true}},
@@ -43,6 +44,39 @@ func TestFormatShowsAnUnseenVersion(t *testing.T) {
 			got := Record{Highest: parse(t, tc.highest)}.Written([]string{tc.format}, tc.request)
 			if diff := cmp.Diff(parse(t, tc.want), got.Highest); diff != "" {
 				t.Errorf("Written(%q): -want, +got:\n%s", tc.format, diff)
+			}
+		})
+	}
+}
+
+func TestDataWithoutRecordIsJudgedByItsFormat(t *testing.T) {
+	const python, preview = "0.x", "vecturadb=1.0.0-preview."
+	for name, tc := range map[string]struct {
+		format, wanted string
+		want           finding.Reason
+	}{
+		"TestedFormat":       {format: "C", wanted: preview + "3"},
+		"OlderFormat":        {format: "B", wanted: preview + "3", want: finding.ProductChangeNotKnown},
+		"UntestedPreview":    {format: "C", wanted: preview + "10", want: finding.ProductChangeNotKnown},
+		"OwnFormat":          {format: "V2", wanted: preview + "3.post1"},
+		"OlderPreview":       {format: "V2", wanted: preview + "1", want: finding.DowngradeChangesFormat},
+		"UntestedUpgrade":    {format: "V2", wanted: preview + "9", want: finding.UpgradeNotKnown},
+		"WayBack":            {format: "V2", wanted: "chroma=1.5.9", want: finding.ProductChange},
+		"PythonForChroma":    {format: python, wanted: "chroma=1.0.0"},
+		"PythonForVecturaDB": {format: python, wanted: preview + "3", want: finding.ProductChangeNotKnown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			request := Request{Wanted: parse(t, tc.wanted)[0]}
+			record := Record{}.Written([]string{tc.format}, request)
+			if tc.format == python {
+				record = Record{}.WrittenByPython(request)
+			}
+			var got finding.Reason
+			if verdict := record.Judge(request); !verdict.Allowed {
+				got = verdict.Finding().Reason
+			}
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("the refusal: -want, +got:\n%s", diff)
 			}
 		})
 	}

@@ -11,30 +11,30 @@ import (
 	"github.com/function-chroma/function-chroma/function/image"
 )
 
-// Only the agent sees the settings of collections, and only after the old server has stopped. If it refuses an image because of them, the
+// Only the agent sees the collections, and only after the old server has stopped. If it refuses an image because of them, the
 // function refuses that image too, so the recovery image starts. When that Pod is lost, the function tries the image again.
 
-// roleSettings marks the retry of an image that cannot serve some collections.
-const roleSettings = "collection-settings"
+// roleCollections marks the retry of an image that cannot serve some collections.
+const roleCollections = "collection-settings"
 
-// refusedForSettings says whether the agent in a Pod found settings outside the limits of the server.
-func refusedForSettings(pod *corev1.Pod) bool {
+// refusedForCollections says whether the agent in a Pod found collections that the server cannot serve.
+func refusedForCollections(pod *corev1.Pod) bool {
 	return refusedByAgent(pod) && len(reportOf(pod).Collections) > 0
 }
 
-// refusalOfSettings for the image of the spec. Without attempts there is none.
-func (w world) refusalOfSettings() chroma.Retry {
+// refusalOfImage for the image of the spec. Without attempts there is none.
+func (w world) refusalOfImage() chroma.Retry {
 	var refusal chroma.Retry
-	if i := slices.IndexFunc(w.chroma.Status.Retries, func(r chroma.Retry) bool { return r.Role == roleSettings }); i >= 0 {
+	if i := slices.IndexFunc(w.chroma.Status.Retries, func(r chroma.Retry) bool { return r.Role == roleCollections }); i >= 0 {
 		refusal = w.chroma.Status.Retries[i]
 	}
 	ended := false
 	switch {
 	case w.pod == nil:
 		ended = refusal.Tried
-	case refusedForSettings(w.pod):
+	case refusedForCollections(w.pod):
 		refusal = chroma.Retry{
-			Role: roleSettings, Attempts: 1, Last: w.pod.CreationTimestamp,
+			Role: roleCollections, Attempts: 1, Last: w.pod.CreationTimestamp,
 			Refused: w.pod.GetAnnotations()[chroma.AnnotationWantedImage], Message: reportOf(w.pod).Message,
 		}
 	case w.pod.GetAnnotations()[chroma.AnnotationWantedImage] != refusal.Refused:
@@ -48,16 +48,19 @@ func (w world) refusalOfSettings() chroma.Retry {
 	return refusal
 }
 
-// withinLimits refuses an allowed image that the agent has refused.
-func (a assessment) withinLimits(c candidate) candidate {
-	if a.refusedSettings.Attempts == 0 || a.refusedSettings.Refused != c.image || !c.allowed() {
+// unlessAgentRefused refuses an allowed image that the agent has refused.
+func (a assessment) unlessAgentRefused(c candidate) candidate {
+	if a.refusedImage.Attempts == 0 || a.refusedImage.Refused != c.image || !c.allowed() {
 		return c
 	}
 	facts := finding.Facts{"version": c.release.Version.Title(), "retry": a.chroma.GetName()}
 	if a.chroma.Status.Image == "" { // The data comes from a backup or a clone.
 		facts["retry"], facts["no-server"] = "", a.chroma.GetName()
 	}
-	found := finding.Finding{Reason: finding.SettingsOutsideLimits, Detail: a.refusedSettings.Message, Facts: facts}
+	found := finding.Finding{Reason: finding.SettingsOutsideLimits, Detail: a.refusedImage.Message, Facts: facts}
+	if version := c.release.Version; version.Known() && len(version.Format().Limits) == 0 {
+		found.Reason = finding.SparseWritesUnfinished
+	}
 	return candidate{image: c.image, release: c.release, finding: found}
 }
 
