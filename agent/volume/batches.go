@@ -9,7 +9,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 )
 
-// A notesChange begins or ends the notes of batches. Nil: they stay as they are.
+// A notesChange begins or ends the notes of batches. Nil: they are unchanged.
 type notesChange func(context.Context, sqlite.Writer) error
 
 // planNotes so that a log has them exactly while it has a history. After edits, the numbers of its entries can have been used again.

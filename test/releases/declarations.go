@@ -107,7 +107,7 @@ func describeJSON(to surface, path string, of types.Type, outer []types.Type) {
 	if pointer, is := of.Underlying().(*types.Pointer); is {
 		of = pointer.Elem()
 	}
-	if custom, _, _ := types.LookupFieldOrMethod(of, true, nil, "MarshalJSON"); custom != nil {
+	if custom, _, _ := types.LookupFieldOrMethod(of, true, nil, "MarshalJSON"); custom != nil && !encodesItsFields(of) {
 		add(typeText(types.Unalias(of)))
 		return
 	}
@@ -211,4 +211,10 @@ func (t tree) routes(ctx context.Context, to surface) error {
 		to.add("agent route", constant.StringVal(pattern))
 	}
 	return nil
+}
+
+// encodesItsFields says whether a type's MarshalJSON writes the fields of its struct. TestVolumesEncodeTheirFields checks that.
+func encodesItsFields(of types.Type) bool {
+	name := types.Unalias(of).String()
+	return strings.HasSuffix(name, "/report.Volume") || strings.HasSuffix(name, "/plugin/api/v1.Volume")
 }

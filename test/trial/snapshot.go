@@ -220,7 +220,10 @@ func (s Snapshot) differences(other Snapshot) []string {
 func contrast(before, after Answer) string {
 	was, is := before.Text, after.Text
 	if was == is {
-		was, is = fmt.Sprint(before.Distances, before.Vectors), fmt.Sprint(after.Distances, after.Vectors)
+		was, is = fmt.Sprint(before.Distances), fmt.Sprint(after.Distances)
+	}
+	if was == is {
+		was, is = fmt.Sprint(before.Vectors), fmt.Sprint(after.Vectors)
 	}
 	const ahead, behind = 20, 100
 	start := 0
