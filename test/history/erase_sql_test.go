@@ -20,6 +20,8 @@ func TestErasureFollowsSQL(t *testing.T) {
 		"Collection": `DELETE FROM collections WHERE name = 'docs'`,
 		"Removed":    `DELETE FROM embedding_metadata WHERE id IN (SELECT id FROM embeddings WHERE embedding_id = 'a')`,
 		"Redacted":   `UPDATE embedding_metadata SET string_value = 'redacted' WHERE id IN (SELECT id FROM embeddings WHERE embedding_id = 'a')`,
+		"RecordOfChroma0": `UPDATE embedding_metadata SET string_value = 'redacted' WHERE id IN (SELECT id FROM embeddings WHERE embedding_id = 'a');
+			UPDATE embeddings SET seq_id = CAST(char(0, 0, 0, 0, 0, 0, 0, seq_id) AS BLOB)`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

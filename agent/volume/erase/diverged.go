@@ -20,17 +20,18 @@ func followTables(ctx context.Context, t chromadb.Tables, c *chromadb.Collection
 	}
 	var suspects []record
 	// SQL clears most records quickly. It cannot compare lists, sparse vectors and rounded floats.
+	// The join uses the IDs, because Chroma 0.x stores the number of a record's last write as a blob.
 	if err := t.Each(ctx, func(columns sqlite.Scanner) error {
 		r := record{}
 		err := columns.Scan(&r.row, &r.entry.Number, &r.entry.Size)
 		suspects = append(suspects, r)
 		return err
 	}, `SELECT e.id, q.seq_id, coalesce(octet_length(q.metadata), 0)
-		FROM embeddings e JOIN embeddings_queue q ON q.seq_id = e.seq_id AND q.topic = ? AND q.id = e.embedding_id
-		WHERE e.segment_id = ? AND (NOT coalesce(json_valid(q.metadata), false) OR (
+		FROM embeddings_queue q CROSS JOIN embeddings e ON e.segment_id = ? AND e.embedding_id = q.id
+		WHERE q.topic = ? AND q.seq_id <= ? AND q.operation != ? AND (NOT coalesce(json_valid(q.metadata), false) OR (
 			SELECT count(*) != (SELECT count(*) FROM embedding_metadata WHERE id = e.id)
 				OR count(*) != total(j.atom = (SELECT coalesce(string_value, int_value, float_value, bool_value) FROM embedding_metadata WHERE id = e.id AND key = j.key))
-			FROM json_each(q.metadata) j WHERE j.type != 'null'))`, c.Topic(), c.MetadataSegment); err != nil {
+			FROM json_each(q.metadata) j WHERE j.type != 'null'))`, c.MetadataSegment, c.Topic(), c.Applied, chromadb.OpDelete); err != nil {
 		return err
 	}
 	return t.Transaction(ctx, func() error {
