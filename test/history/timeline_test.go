@@ -471,6 +471,12 @@ func (l *timeline) restore(with agent, from backup, copied time.Time) {
 		for _, c := range done.LeftOut {
 			l.writer.journal.forget(place(c.Tenant + "/" + c.Database + "/" + c.Name))
 		}
+		// An undated collection without writes stays, even if it was created later.
+		for _, p := range l.writer.places() {
+			if _, known := l.writer.journal.contents()[p]; !known && l.undated[p] && hasPlace(done.Collections, p) {
+				l.writer.journal = slices.Insert(l.writer.journal, 0, request{place: p, verb: "create"})
+			}
+		}
 		l.writer.model = l.writer.journal.contents().vectors()
 	}
 }
