@@ -59,8 +59,10 @@ func TestDataOfChroma0IsProtected(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := adopt(t, archive)
-			if status := h.prepare(h.folder); !promises(status) {
-				t.Fatalf("want protected data, got %+v", status)
+			for range 2 { // The second start finds the agent's tables beside those of Chroma 0.x.
+				if status := h.prepare(h.folder); !promises(status) {
+					t.Fatalf("want protected data, got %+v", status)
+				}
 			}
 			s := h.serveWithAgent(h.folder)
 			(&writer{Rand: rand.New(rand.NewPCG(1, 1)), t: t, model: h.model, chroma: s.client()}).write()
@@ -208,5 +210,27 @@ func TestZeroLengthIsDamageOnlyIfWrong(t *testing.T) {
 	}
 	if status := h.prepare(h.folder); status.State != v1alpha1.VolumeIndexRebuilt || !slices.Equal(status.Collections, []string{"lost"}) {
 		t.Errorf("want a new index only for the lost lengths, got %+v", status)
+	}
+}
+
+// TestStrayLengthsKeepDirections: the server alone still finds the records of a cosine index whose length.bin has other bytes.
+func TestStrayLengthsKeepDirections(t *testing.T) {
+	t.Parallel()
+	skip.Slow(t)
+	for name, stray := range map[string]float32{"Negative": -3, "Zero": 0} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := &history{t: t, folder: t.TempDir(), version: "1.5.9", keepLog: true, damaged: true, model: model{docs: {}}}
+			s := h.serve(h.folder)
+			_, err := s.client().CreateCollection(t.Context(), client.Collection{
+				Name: "docs", Configuration: []byte(`{"hnsw":{"space":"cosine","sync_threshold":40}}`),
+			})
+			must(t, err)
+			h.send(s, "add", 0, 40)
+			s.stop()
+			lengths := hnsw.Encode(slices.Repeat([]float32{stray, 7}, 20))
+			must(t, os.WriteFile(filepath.Join(h.folder, h.segments()[docs], "length.bin"), lengths, 0o600))
+			h.judge()
+		})
 	}
 }

@@ -84,7 +84,7 @@ func highestEdits(ctx context.Context, db sqlite.Reader) (map[string]int64, erro
 		err := row.Scan(&id, &highest)
 		all[id] = highest
 		return err
-	}, `SELECT c.id, highest FROM function_chroma_edits CROSS JOIN collections c ON c.id = substr(topic, ?)`, len((&Collection{}).Topic())+1)
+	}, `SELECT c.id, highest FROM function_chroma_edits e CROSS JOIN collections c ON c.id = substr(e.topic, ?)`, len((&Collection{}).Topic())+1)
 	return all, err
 }
 

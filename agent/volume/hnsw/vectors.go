@@ -54,8 +54,12 @@ func (v Vectors) stored(element Element) (values []byte, factor float32) {
 // Has says whether the index has the vector of an element. Without its length, searches still find the element.
 func (v Vectors) Has(element Element) bool {
 	values, factor := v.stored(element)
-	if values == nil || factor != 0 {
-		return values != nil
+	// The first length.bin of an index has whatever the server's memory had. A negative length would reverse the vector.
+	if values == nil || factor < 0 {
+		return false
+	}
+	if factor != 0 {
+		return true
 	}
 	// The length 0 is right for a vector that is too short. A power failure leaves zeros until the end of a page.
 	start := min(4*int(element-1), len(v.index.lengths))
@@ -83,6 +87,9 @@ func (v Vectors) Read(element Element) []byte {
 	values, factor := v.stored(element)
 	if !v.cosine {
 		return bytes.Clone(values)
+	}
+	if factor == 0 { // The server has divided by this number. With 0, the vector would lose the direction by which searches find it.
+		factor = 1e-30
 	}
 	vector := Decode(values)
 	for i := range vector {
