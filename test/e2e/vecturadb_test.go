@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
@@ -73,9 +72,9 @@ func TestProductChange(t *testing.T) {
 	s.waitCondition("demo", "UpgradeBlocked", "False", "ProductChangeAllowed")
 	s.waitCondition("demo", "DataIntact", "True", "Intact")
 	s.finds("demo", 1500)
-	if shown := s.chromaCommand(0, "compact", "demo", "--yes"); !strings.Contains(shown, "rased") {
-		t.Errorf("want erased data, got:\n%s", shown)
-	}
+	s.chromaCommand(0, "compact", "demo", "--yes")
+	s.waitCondition("demo", "Compacted", "True", "CompactErased")
+	s.waitReady("demo", "1.5.9")
 
 	use(vectura)
 	s.waitVecturaDB("demo")
