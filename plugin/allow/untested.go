@@ -69,8 +69,8 @@ func (o *untestedOptions) decide(ctx context.Context, v *live.View) (change.Acti
 	if len(verdict.Needed) != 1 || verdict.Needed[0].Key != chroma.AnnotationAllowUntestedUpgrade {
 		return change.Action{}, exit.Errorf(exit.Refused, "this command does not allow %s: %s", verdict.Image, verdict.Message())
 	}
-	action := o.write(v, fmt.Sprintf("Do you have a current backup or snapshot, and allow %s on the data of %s?", verdict.Version.Title(), name),
-		map[string]any{chroma.AnnotationAllowUntestedUpgrade: verdict.Needed[0].Value})
+	question := fmt.Sprintf("Do you have a current backup or snapshot, and allow %s on the data of %s?", verdict.Version.Title(), name)
+	action := o.write(v, question, map[string]any{chroma.AnnotationAllowUntestedUpgrade: verdict.Needed[0].Value})
 	action.Explanation = risks(verdict)
 	if o.image != "" {
 		action.Next = fmt.Sprintf("kubectl chroma upgrade apply %s --image %s", change.Arguments(v.Object), o.image)
