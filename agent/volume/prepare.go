@@ -58,6 +58,17 @@ func (o Options) doubt(last compatibility.Version) string {
 	return ""
 }
 
+// server says how the wanted version loads an index.
+func (o Options) server() hnsw.Server {
+	switch {
+	case !o.Wanted.Known():
+		return hnsw.ServerUnknown
+	case o.Wanted.Format().NeedsIndex:
+		return hnsw.ServerStrict
+	}
+	return hnsw.ServerLenient
+}
+
 // Prepare the data in a folder for the next server: judge its version, keep the log, complete it, and build damaged indexes again. The
 // server may start unless the state is Refused.
 func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.VolumeStatus, error) {
@@ -234,7 +245,7 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 	}
 	next := options.Wanted.Format()
 	found := &repair.Report{
-		Log: before.Log, MayCompact: options.KeepLog && options.Wanted.Known(), NeedsIndex: next.NeedsIndex, SuspectVectors: before.SuspectVectors,
+		Log: before.Log, MayCompact: options.KeepLog && options.Wanted.Known(), Server: options.server(), SuspectVectors: before.SuspectVectors,
 	}
 	if edits.Any() { // Nothing may merge, or add to, a log that has wrong entries or has lost its last number.
 		if err := repair.Edited(ctx, db, edits, found); err != nil {
@@ -264,7 +275,7 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 		return nil, err
 	}
 	logged := !found.Kept || before.Log.HasVectors() && edits.Watched
-	if !logged || !before.Trusted(options.Host, starts) || !passQuickCheck(ctx, db, collections, found.Kept) {
+	if !logged || !before.Trusted(options.Host, starts) || !passQuickCheck(ctx, db, collections, found) {
 		if err := repair.Collections(ctx, db, collections, options.Host, found); err != nil {
 			return nil, err
 		}
@@ -320,15 +331,15 @@ func prepareLog(ctx context.Context, db *sqlite.Stopped, edits chromadb.Edits, f
 }
 
 // passQuickCheck of the indexes, and of the log if it is kept.
-func passQuickCheck(ctx context.Context, db sqlite.Reader, collections []chromadb.Collection, kept bool) bool {
-	return sizesFit(db, collections) && (!kept || hasEntryForEachRecord(ctx, db, collections))
+func passQuickCheck(ctx context.Context, db sqlite.Reader, collections []chromadb.Collection, found *repair.Report) bool {
+	return sizesFit(db, collections, found.Server) && (!found.Kept || hasEntryForEachRecord(ctx, db, collections))
 }
 
 // sizesFit is the quick check: the server has written all files of each index, and they have the sizes that their header says.
-func sizesFit(db sqlite.Reader, collections []chromadb.Collection) bool {
+func sizesFit(db sqlite.Reader, collections []chromadb.Collection, server hnsw.Server) bool {
 	for i := range collections {
 		c := &collections[i]
-		if c.VectorType != chromadb.LocalIndex || !hnsw.Fits(chromadb.IndexFolder(db, c), c.Dimension, c.Indexed != 0) {
+		if c.VectorType != chromadb.LocalIndex || !server.Fits(chromadb.IndexFolder(db, c), c.Dimension, c.Indexed) {
 			return false
 		}
 	}

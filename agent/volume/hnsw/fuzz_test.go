@@ -36,6 +36,8 @@ func pickled() []byte {
 	add("label_to_id")
 	text = append(text, opEmptyDict, opMark, opByte, 1)
 	add("a")
+	text = append(text, opByte, 2)
+	add("b")
 	return append(text, opSetItems, opSetItems, opStop)
 }
 
@@ -65,6 +67,7 @@ func TestParseIDs(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			for _, from := range []io.Reader{strings.NewReader(tc.text), iotest.OneByteReader(strings.NewReader(tc.text))} {
 				got, err := parseIDs(from, ids{})
+				got.pairs = 0 // Most of these files have only one direction.
 				if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(ids{})); diff != "" || !errors.Is(err, tc.err) {
 					t.Errorf("parseIDs(...): want the error %v, got %v; -want, +got:\n%s", tc.err, err, diff)
 				}

@@ -49,37 +49,55 @@ const (
 	maxLinks = 1 << 16
 )
 
-// readHeader checks that the header describes elements with the dimension of the collection. The server needs no more to return vectors. So if
-// only the rest is damaged, the header comes back with torn set.
-func readHeader(folder string, dimension int) (h header, torn bool, err error) {
+// A headerState says what is wrong with a header that still describes the elements.
+type headerState int
+
+const (
+	headerWhole headerState = iota
+	// headerTorn has only the sizes of the elements right.
+	headerTorn
+	// headerLong has bytes after its end, which the known servers ignore.
+	headerLong
+)
+
+// readHeader checks that the header describes elements with the dimension of the collection. The server needs no more to return vectors.
+func readHeader(folder string, dimension int, server Server) (h header, state headerState, err error) {
 	text, err := os.ReadFile(filepath.Join(folder, fileHeader))
 	if err != nil {
-		return h, false, missing(folder, fileHeader, err)
+		return h, state, missing(folder, fileHeader, err)
 	}
 	// A power failure leaves zeros or old bytes, but no other version.
 	const laterVersions = 256
-	if version := littleEndian(text[:min(4, len(text))]); version > 1 && version < laterVersions || version == 1 && len(text) > headerSize {
-		return h, false, fmt.Errorf("%w: %s has version %d and %d bytes", ErrUnknown, fileHeader, version, len(text))
+	version := littleEndian(text[:min(4, len(text))])
+	if version > 1 && version < laterVersions || version == 1 && len(text) > headerSize && server == ServerUnknown {
+		return h, state, fmt.Errorf("%w: %s has version %d and %d bytes", ErrUnknown, fileHeader, version, len(text))
 	}
 	_, _ = binary.Decode(append(text, make([]byte, headerSize)...), binary.LittleEndian, &h) // There are enough bytes.
 	links := h.VectorOffset/4 - 1
 	if h.Version != 1 || h.Elements > maxElements || h.VectorOffset%4 != 0 || links > maxLinks ||
 		h.LabelOffset < h.VectorOffset || h.ElementSize != h.LabelOffset+labelSize {
-		return h, false, damaged("%s has impossible values in its %d bytes", fileHeader, len(text))
+		return h, state, damaged("%s has impossible values in its %d bytes", fileHeader, len(text))
 	}
 	// The server crashes on an index without links, so that counts as torn too.
-	torn = len(text) < headerSize || h.OffsetLevel0 != 0 || h.MaxLinks0 != links || h.MaxLinks0 != 2*h.MaxLinks || links == 0
+	if len(text) < headerSize || h.OffsetLevel0 != 0 || h.MaxLinks0 != links || h.MaxLinks0 != 2*h.MaxLinks || links == 0 {
+		state = headerTorn
+	} else if len(text) > headerSize {
+		state = headerLong
+	}
 	h.MaxLinks0, h.MaxLinks = links, links/2
 	if size := h.LabelOffset - h.VectorOffset; size != 4*uint64(dimension) { //nolint:gosec // A dimension is positive.
-		return h, false, fmt.Errorf("%w: a vector of %d dimensions has %d bytes", ErrUnknown, dimension, size)
+		if server != ServerUnknown {
+			return h, state, damaged("%s has vectors of %d dimensions instead of %d", fileHeader, size/4, dimension)
+		}
+		return h, state, fmt.Errorf("%w: a vector of %d dimensions has %d bytes", ErrUnknown, dimension, size)
 	}
-	return h, torn, nil
+	return h, state, nil
 }
 
 // KnownFormat says whether an index could be of a format that this package reads. It reads only the beginnings of files, and works while the
 // server writes them.
 func KnownFormat(folder string, dimension int) bool {
-	if _, _, err := readHeader(folder, dimension); errors.Is(err, ErrUnknown) {
+	if _, _, err := readHeader(folder, dimension, ServerUnknown); errors.Is(err, ErrUnknown) {
 		return false
 	}
 	file, err := os.Open(filepath.Join(folder, fileIDs))

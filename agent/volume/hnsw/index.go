@@ -53,22 +53,31 @@ type Index struct {
 	Labels map[string]uint32
 	// Position in the log that the index has reached at least.
 	Position int64
+	// Checkpoint is the exact position, which only VecturaDB notes with the IDs. 0: there is none.
+	Checkpoint int64
 	// Written is when the server wrote the IDs.
 	Written time.Time
 
-	folder string
-	header header
-	// tornHeader has only the sizes of the elements right.
-	tornHeader bool
+	folder      string
+	header      header
+	headerState headerState
+	// dimension that the IDs name. 0: they name none.
+	dimension uint64
+	// legacy says that the IDs have a position of Chroma 0.x.
+	legacy bool
+	// unpaired says that the dictionary of the IDs is not the reverse of the dictionary of the labels.
+	unpaired bool
 	// total is the last label that the server has given away.
 	total uint64
-	// cut says that a file lacks its end, and interrupted that the server was killed while it wrote them.
+	// cut says that a file ends in the wrong place, and interrupted that the server was killed while it wrote them.
 	cut, interrupted bool
 	// items is the number of labels in the file.
 	items uint64
 
 	// torn is what Verify has found.
 	torn bool
+	// aboveEntry says that Verify has found an element with more levels than the entry point.
+	aboveEntry bool
 	// elements and lengths are the files that Verify has mapped into memory.
 	elements, lengths []byte
 	// positions of the elements that are whole and not deleted, by their labels.
@@ -80,16 +89,24 @@ type Index struct {
 // Open reads the IDs and the header. That takes milliseconds. Damage says that the server cannot load the index.
 // written says whether the server has ever written this index. Before that, the folder has no IDs.
 func Open(folder string, dimension int, written bool) (*Index, error) {
-	return load(folder, dimension, written, ids{})
+	return ServerUnknown.Open(folder, dimension, written)
 }
 
-// Fits says whether Open would find no index, or a finished one. It is faster, because it keeps no IDs.
-func Fits(folder string, dimension int, written bool) bool {
-	x, err := load(folder, dimension, written, ids{onlyCount: true})
-	return errors.Is(err, ErrNone) || err == nil && x.Finished()
+// Open an index as this server reads it.
+func (s Server) Open(folder string, dimension int, written bool) (*Index, error) {
+	return s.load(folder, dimension, written, ids{})
 }
 
-func load(folder string, dimension int, written bool, wanted ids) (*Index, error) {
+// Fits says whether Open would find no index, or a finished one for this position in the log. It is faster, because it keeps no IDs.
+func (s Server) Fits(folder string, dimension int, position int64) bool {
+	x, err := s.load(folder, dimension, position != 0, ids{onlyCount: true})
+	if errors.Is(err, ErrNone) {
+		return s != ServerStrict || Blank(folder, dimension)
+	}
+	return err == nil && x.Finished() && x.At(position) && s.Accepts(x, position)
+}
+
+func (s Server) load(folder string, dimension int, written bool, wanted ids) (*Index, error) {
 	found, err := readIDs(folder, wanted)
 	if errors.Is(err, fs.ErrNotExist) {
 		if err = missing(folder, fileIDs, err); !written && !errors.Is(err, ErrUnknown) {
@@ -102,13 +119,16 @@ func load(folder string, dimension int, written bool, wanted ids) (*Index, error
 	if found.items == 0 {
 		return nil, ErrNone
 	}
-	h, torn, err := readHeader(folder, dimension)
+	h, state, err := readHeader(folder, dimension, s)
 	if err != nil {
 		return nil, err
 	}
 	//nolint:gosec // Numbers of writes are far below 2^63.
-	x := &Index{Labels: found.labels, Position: int64(max(found.position, found.total)), folder: folder, total: found.total}
-	x.header, x.tornHeader, x.cut, x.items = h, torn, torn, found.items
+	x := &Index{
+		Labels: found.labels, Position: int64(max(found.position, found.total)), Checkpoint: int64(found.checkpoint), folder: folder,
+		header: h, headerState: state, cut: state != headerWhole,
+		total: found.total, items: found.items, dimension: found.dimension, unpaired: found.pairs != 0, legacy: found.legacy != 0,
+	}
 	least := map[string]uint64{fileVectors: h.Elements * h.ElementSize, fileLengths: 4 * h.Elements, fileLinks: 4 * h.Elements}
 	for _, file := range slices.Backward(files()) {
 		info, err := os.Stat(filepath.Join(folder, file))
@@ -145,7 +165,10 @@ func (x *Index) Finished() bool {
 	return !x.cut && !x.interrupted && x.items <= x.header.Elements && x.header.Elements <= x.total
 }
 
-// Cut says whether a file lacks its end. Chroma does not need each of these ends, but VecturaDB refuses such an index.
+// At says whether the IDs can be those that the server wrote at a position in the log.
+func (x *Index) At(position int64) bool { return x.Checkpoint == 0 || x.Checkpoint == position }
+
+// Cut says whether a file ends in the wrong place. Chroma does not need each of these ends, but VecturaDB refuses a short file.
 func (x *Index) Cut() bool { return x.cut }
 
 // PadLengths with zeros, so that length.bin has a value for each element. Only a cosine index uses the values, but VecturaDB refuses each index

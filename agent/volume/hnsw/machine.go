@@ -3,6 +3,7 @@ package hnsw
 import (
 	"cmp"
 	"errors"
+	"hash/fnv"
 	"io"
 	"slices"
 )
@@ -45,7 +46,7 @@ func (m *machine) run(op byte, argument []byte) bool {
 		return m.push(value{kind: kindMark})
 	case opString, opShortString:
 		return m.push(value{kind: kindText, text: m.text(argument)})
-	case opByte, opShort, opInt, opLong: // The only negative number is the position of an empty index, which nothing reads.
+	case opByte, opShort, opInt, opLong: // The only negative number is the position of an empty index, which nothing uses.
 		return m.push(value{kind: kindNumber, number: littleEndian(argument)})
 	case opGet, opLongGet:
 		i := littleEndian(argument)
@@ -74,12 +75,20 @@ func (m *machine) run(op byte, argument []byte) bool {
 }
 
 // The keys of the outer dictionary that the machine reads.
-const keyLabels, keyPositions, keyTotal = "id_to_label", "id_to_seq_id", "total_elements_added"
+const (
+	keyLabels     = "id_to_label"
+	keyIDs        = "label_to_id"
+	keyPositions  = "id_to_seq_id"
+	keyTotal      = "total_elements_added"
+	keyCheckpoint = "checkpoint_seq_id"
+	keyLegacy     = "max_seq_id"
+	keyDimension  = "dimensionality"
+)
 
 // text of an argument. If the IDs are only counted, they all get the same text, which needs no memory.
 func (m *machine) text(argument []byte) string {
 	switch string(argument) {
-	case "", keyLabels, keyPositions, keyTotal:
+	case "", keyLabels, keyPositions, keyTotal, keyCheckpoint, keyLegacy, keyDimension:
 	default:
 		if m.found.onlyCount {
 			return "other"
@@ -117,15 +126,39 @@ func (x *ids) set(dictionary string, key, v value) bool {
 	case dictionary == keyLabels:
 		if x.items++; !x.onlyCount {
 			x.labels[key.text] = uint32(v.number) //nolint:gosec // The next statement refuses larger numbers.
+			x.pairs += hashOfPair(key.text, v.number)
 		}
 		return key.kind == kindText && v.kind == kindNumber && v.number < maxElements
+	case dictionary == keyIDs:
+		x.pairs -= hashOfPair(v.text, key.number)
 	case dictionary == keyPositions:
 		x.position = max(x.position, v.number)
-	case dictionary == "" && key.text == keyTotal:
+	case dictionary == "":
+		return x.setOuter(key.text, v)
+	}
+	return true
+}
+
+// setOuter is set for the outer dictionary.
+func (x *ids) setOuter(key string, v value) bool {
+	switch key {
+	case keyCheckpoint:
+		x.checkpoint = v.number
+	case keyLegacy:
+		x.legacy = v.number
+	case keyDimension:
+		x.dimension = v.number
+	case keyTotal:
 		x.total = v.number
 		return v.kind == kindNumber
 	}
 	return true
+}
+
+func hashOfPair(id string, label uint64) uint64 {
+	hash := fnv.New64a()
+	_, _ = hash.Write([]byte(id)) // A hash does not fail.
+	return hash.Sum64() * (2*label + 1)
 }
 
 // result at the end of a pickle.

@@ -40,7 +40,7 @@ func BenchmarkOpen(b *testing.B) {
 		}
 		b.Run(fmt.Sprint(count), func(b *testing.B) {
 			for b.Loop() {
-				Fits(build.folder, dimension, true)
+				ServerLenient.Fits(build.folder, dimension, 1)
 			}
 		})
 	}

@@ -48,6 +48,12 @@ type ids struct {
 	total uint64
 	// position in the log that the index has reached at least.
 	position uint64
+	// checkpoint is the exact position, and dimension that of the vectors. 0: the pickle has none.
+	checkpoint, dimension uint64
+	// legacy is the position that Chroma up to 0.5 kept in the pickle instead of the database.
+	legacy uint64
+	// pairs is 0 if the dictionaries of both directions have the same items. A sum of hashes needs no memory for the second dictionary.
+	pairs uint64
 }
 
 // parseIDs returns ErrUnknown for a whole pickle with other operations or items than Chroma writes.

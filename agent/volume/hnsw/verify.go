@@ -103,10 +103,12 @@ func (x *Index) verifyUpperLevels(text []byte) error {
 		text = text[4+total:]
 	}
 	levels := func(element uint32) int { return len(lists[element]) / int(size) } //nolint:gosec // readHeader limits the links.
-	if x.tornHeader || len(text) > 0 || h.Elements > h.Capacity || uint64(h.EntryPoint) >= h.Elements || levels(h.EntryPoint) != int(h.MaxLevel) {
+	if x.headerState == headerTorn || len(text) > 0 || h.Elements > h.Capacity ||
+		uint64(h.EntryPoint) >= h.Elements || levels(h.EntryPoint) != int(h.MaxLevel) {
 		return damaged("%s and %s do not fit together", fileHeader, fileLinks)
 	}
 	for element, all := range lists {
+		x.aboveEntry = x.aboveEntry || levels(element) > int(h.MaxLevel)
 		for level := range levels(element) {
 			links, valid := x.linksOf(all[uint64(level)*size:], h.MaxLinks)
 			for link := range slices.Chunk(links, 4) {

@@ -50,6 +50,8 @@ type Check struct {
 	WholeIndex bool `json:"-"`
 	// broken says that the files of the index do not fit together.
 	broken bool
+	// refused says that the next server does not take the index as it is, even if it is intact.
+	refused bool
 	// behind says that the files are older than the last write that they should have.
 	behind bool
 	// correctable counts the records that a new index would correct.
@@ -94,15 +96,24 @@ func (c *Check) Close() {
 
 // CheckCollection a collection. It compares the index with the records, and every vector with the log.
 func CheckCollection(ctx context.Context, db sqlite.Reader, collection chromadb.Collection) (*Check, error) {
+	return checkFor(ctx, db, collection, hnsw.ServerUnknown)
+}
+
+// checkFor the server that loads the index next.
+func checkFor(ctx context.Context, db sqlite.Reader, collection chromadb.Collection, server hnsw.Server) (*Check, error) {
 	c := &Check{Collection: collection}
 	if c.VectorType != chromadb.LocalIndex {
 		c.Index, c.Damage = IndexUnknown, "the index has the type "+c.VectorType
 		return c, nil
 	}
-	index, files := hnsw.Open(chromadb.IndexFolder(db, &c.Collection), c.Dimension, false)
+	index, files := server.Open(chromadb.IndexFolder(db, &c.Collection), c.Dimension, false)
 	if files == nil {
 		files = index.Verify()
 		c.index, c.vectors = index, index.Vectors(c.Cosine())
+		c.refused = !server.Accepts(index, c.Indexed)
+	}
+	if files == nil {
+		files = verifyCheckpoint(ctx, db, c)
 	}
 	var damage hnsw.Damage
 	c.broken = errors.As(files, &damage)
@@ -130,6 +141,20 @@ func CheckCollection(ctx context.Context, db sqlite.Reader, collection chromadb.
 		c.Index = IndexIntact
 	}
 	return c, nil
+}
+
+// verifyCheckpoint finds IDs of an earlier time, or of another collection. VecturaDB writes the IDs before it stores their position, so
+// after a kill they can name a later entry of their own collection.
+func verifyCheckpoint(ctx context.Context, db sqlite.Reader, c *Check) error {
+	if c.index.At(c.Indexed) {
+		return nil
+	}
+	later, err := db.Number(ctx, `SELECT count(*) FROM embeddings_queue WHERE seq_id = ? AND seq_id > ? AND topic = ?`,
+		c.index.Checkpoint, c.Indexed, c.Topic())
+	if err != nil || later > 0 {
+		return err
+	}
+	return hnsw.Damage(fmt.Sprintf("the IDs of the index belong to entry %d of the log instead of %d", c.index.Checkpoint, c.Indexed))
 }
 
 // compare the index, with the writes since, and the tables. It returns the differences as a text.

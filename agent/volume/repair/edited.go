@@ -83,7 +83,7 @@ func endLog(ctx context.Context, db sqlite.Writer, c *chromadb.Collection, last 
 }
 
 func correct(ctx context.Context, db *sqlite.Stopped, collection chromadb.Collection, highest int64, found *Report) error {
-	c, err := CheckCollection(ctx, db, collection)
+	c, err := checkFor(ctx, db, collection, found.Server)
 	if err != nil {
 		return err
 	}

@@ -27,7 +27,7 @@ func Collections(ctx context.Context, db *sqlite.Stopped, collections []chromadb
 
 // repairCollection completes the log first, so that an interrupted repair of the index loses nothing.
 func repairCollection(ctx context.Context, db *sqlite.Stopped, collection chromadb.Collection, host state.Host, found *Report) error {
-	c, err := CheckCollection(ctx, db, collection)
+	c, err := checkFor(ctx, db, collection, found.Server)
 	if err != nil {
 		return err
 	}
@@ -37,18 +37,22 @@ func repairCollection(ctx context.Context, db *sqlite.Stopped, collection chroma
 			return err
 		}
 		c.Close()
-		if c, err = CheckCollection(ctx, db, collection); err != nil {
+		if c, err = checkFor(ctx, db, collection, found.Server); err != nil {
 			return err
 		}
 		defer c.Close()
 	}
-	if found.NeedsIndex && c.index != nil && !c.broken {
+	if found.Server == hnsw.ServerStrict && c.index != nil && !c.broken {
 		_ = c.index.PadLengths() // After a failure, the next start tries again.
 	}
 	result := outcomeUnchanged
 	switch c.remedy() {
 	case remedyRebuild:
 		result, err = rebuild(ctx, db, c, host, found)
+	case remedyConvert:
+		if result, err = rebuild(ctx, db, c, host, found); result == outcomeUnchanged {
+			c.Index = IndexDamaged // The server fails this collection.
+		}
 	case remedyConnect:
 		_ = Attempt(ctx, db, c, host) // If it fails, the intact index stays.
 		err = ctx.Err()
@@ -57,7 +61,7 @@ func repairCollection(ctx context.Context, db *sqlite.Stopped, collection chroma
 	case remedyNone:
 	}
 	if err == nil {
-		err = settlePosition(ctx, db, c, result, found.NeedsIndex)
+		err = settlePosition(ctx, db, c, result, found.Server)
 	}
 	if err == nil {
 		found.add(c, result)
@@ -65,13 +69,19 @@ func repairCollection(ctx context.Context, db *sqlite.Stopped, collection chroma
 	return err
 }
 
-// settlePosition of an index that has no files, so that the next server loads the collection.
-func settlePosition(ctx context.Context, db sqlite.Writer, c *Check, result outcome, needsIndex bool) error {
-	folder := chromadb.IndexFolder(db, &c.Collection)
-	switch hasFiles := hnsw.VectorsSize(folder) > 0; {
-	case c.losesPosition(result, hasFiles, needsIndex):
+// settlePosition of an index that has no records, so that the next server loads the collection.
+func settlePosition(ctx context.Context, db sqlite.Writer, c *Check, result outcome, server hnsw.Server) error {
+	folder, strict := chromadb.IndexFolder(db, &c.Collection), server == hnsw.ServerStrict
+	hasFiles := hnsw.VectorsSize(folder) > 0
+	empty := result != outcomeNotBuilt && (!hasFiles || c.index == nil && result == outcomeUnchanged)
+	// A strict server starts from nothing only without a position, and without odd files.
+	refused := strict && empty && (c.Indexed != 0 || !hnsw.Blank(folder, c.Dimension))
+	switch {
+	case c.Rebuildable() && (refused || c.Index == IndexNone && c.Indexed != 0 && !hasFiles):
+		// Without a position, each server reads the whole log. One that does so anyway keeps the position of an index that was left to it,
+		// by which watch finds that index.
 		return ForgetIndex(ctx, db, c)
-	case needsIndex && !hasFiles && c.Indexed != 0 && c.Index == IndexDamaged && result != outcomeNotBuilt:
+	case refused && c.Index != IndexUnknown:
 		// Vectors are lost. Without the position, the server still serves the records and their documents.
 		if err := errors.Join(hnsw.SetAside(folder), filesystem.Sync(db.Folder())); err != nil {
 			return err

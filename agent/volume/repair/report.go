@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -18,6 +19,8 @@ const (
 	remedyRebuild remedy = "Rebuild"
 	// remedyConnect builds an index again that has all vectors, because searches cannot find all of them, or a file lacks its end.
 	remedyConnect remedy = "Connect"
+	// remedyConvert builds an intact index again, because the next server refuses its files.
+	remedyConvert remedy = "Convert"
 	// remedyRemoveAside removes the indexes that were set aside, because the index and the log have all vectors again.
 	remedyRemoveAside remedy = "RemoveAside"
 )
@@ -30,21 +33,14 @@ func (c *Check) remedy() remedy {
 	// If the log has only some vectors, and shows that they are old, a new index would hide that the others are old too.
 	case c.Index == IndexDamaged && c.correctable > 0 && c.onlySearchable == 0 && (c.stale == 0 || c.MissingInLog == 0):
 		return remedyRebuild
+	case c.Index == IndexIntact && c.refused:
+		return remedyConvert
 	case c.Index == IndexIntact && (c.index.Cut() || !c.index.Connected(c.Parameters.Space == "ip")):
 		return remedyConnect
 	case c.Index == IndexIntact && c.MissingInLog == 0:
 		return remedyRemoveAside
 	}
 	return remedyNone
-}
-
-// losesPosition says whether the position of a collection's index must go, because the next server has no index to load. Without a position,
-// each server reads the whole log. One that does so anyway keeps the position of a deleted index, by which watch finds it.
-func (c *Check) losesPosition(result outcome, hasFiles, needsIndex bool) bool {
-	if c.Indexed == 0 || !c.Rebuildable() {
-		return false
-	}
-	return c.Index == IndexNone && (needsIndex || !hasFiles) || result == outcomeLeftToServer && needsIndex
 }
 
 // An outcome says what became of an index.
@@ -84,8 +80,8 @@ type Report struct {
 	Log state.Log
 	// MayCompact says that the agent knows the next server, and has not yet compacted the log to make room.
 	MayCompact bool
-	// NeedsIndex is that of the next server's format.
-	NeedsIndex bool
+	// Server that loads the indexes next.
+	Server hnsw.Server
 	// CompactionFailure says why the log could not be compacted or made whole.
 	CompactionFailure string
 	// HistoryShortened says that the agent has merged entries to make room.
