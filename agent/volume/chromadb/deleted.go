@@ -48,9 +48,10 @@ func deletedTriggers(hasSchema bool) map[string]string {
 	INSERT OR REPLACE INTO function_chroma_settings VALUES (old.collection_id, old.collection_id, ` + values + `); END`,
 		"function_chroma_setting_replaced": `AFTER INSERT ON collection_metadata BEGIN
 	DELETE FROM function_chroma_settings WHERE collection = new.collection_id; END`,
+		// Without a dimension, a collection has no position, so its entries are gone. None of them has created a record.
 		"function_chroma_collection_kept": `BEFORE DELETE ON collections BEGIN
 	INSERT OR REPLACE INTO function_chroma_deleted VALUES (old.id, ` + now + `,
-		NOT EXISTS (SELECT 1 FROM function_chroma_edits WHERE topic = '` + (&Collection{}).Topic() + `' || old.id),
+		old.dimension IS NULL OR NOT EXISTS (SELECT 1 FROM function_chroma_edits WHERE topic = '` + (&Collection{}).Topic() + `' || old.id),
 		(SELECT created FROM function_chroma_collections WHERE id = old.id), (SELECT merged FROM function_chroma_collections WHERE id = old.id),
 		old.name, old.dimension, old.config_json_str, ` + schema + `, old.database_id, NULL, NULL);
 	UPDATE function_chroma_segments SET closed = NULL WHERE collection = old.id; END`,
