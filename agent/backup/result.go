@@ -27,7 +27,7 @@ func (r Result) Message() string { return r.text(r.room()) }
 
 // room for a list, so that all lists fit into the message.
 func (r Result) room() int {
-	if len(r.Rewound.Revived)+len(r.Rewound.Lost) > 0 {
+	if len(r.Rewound.Revived)+len(r.Rewound.Lost)+len(r.Rewound.Unfinished) > 0 {
 		return 240
 	}
 	return 400
@@ -66,7 +66,8 @@ func (r Result) text(room int) string {
 	}
 	add("Deleted collections that came back", namesOf(r.Rewound.Revived), room/2)
 	add("Deleted collections whose history this backup lacks", namesOf(r.Rewound.Lost), room/4)
-	add("Collections left out, because they were created later", namesOf(r.Rewound.LeftOut), room-room/4)
+	add("Collections left out, because they were created later", namesOf(r.Rewound.CreatedLater()), room-room/4)
+	add("Forks left out, because the server was still copying them", namesOf(r.Rewound.Unfinished), room/4)
 	add("Deleted collections that only earlier backups have", lacks, room+room/2)
 	add("Earlier backups that were not searched for deleted collections", unsearched, room/4)
 	return strings.Join(lines, "\n")

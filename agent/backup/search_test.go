@@ -102,5 +102,10 @@ func TestResultFitsTerminationMessage(t *testing.T) {
 		if message = result.Message(); len(message) > 2048 || strings.Count(message, "more in the log") != 5 {
 			t.Errorf("want five short lists, got %d bytes:\n%s", len(message), message)
 		}
+		c.ID = "fork"
+		result.Rewound.Unfinished = slices.Repeat([]chromadb.Collection{c}, 100)
+		if message = result.Message(); len(message) > 2048 || !strings.Contains(message, "still copying") {
+			t.Errorf("want a short list of forks, got %d bytes:\n%s", len(message), message)
+		}
 	}
 }

@@ -57,7 +57,12 @@ func TestRestoreHasNoPartOfFork(t *testing.T) {
 				UPDATE embeddings SET created_at = q.created_at FROM embeddings_queue q WHERE q.seq_id = embeddings.seq_id`,
 				at.Unix()+1, topic, tc.entries))
 			forgetEdits(t, s.folder)
-			copied := s.restore(at)
+			folder, done, err := rewindCopy(t, s.folder, at)
+			must(t, err)
+			if diff := cmp.Diff([]int{2 - len(tc.want), 0}, []int{len(done.Unfinished), len(done.CreatedLater())}); diff != "" {
+				t.Errorf("unfinished forks, and later collections: -want, +got:\n%s", diff)
+			}
+			copied := &shared{t: t, folder: folder}
 			copied.start(server.VecturaDB)
 			collections, err := copied.chroma.Collections(t.Context())
 			must(t, err)

@@ -21,8 +21,10 @@ type Rewound struct {
 	Covered Span
 	// Records that were changed, brought back or removed.
 	Records int
-	// Collections that the copy has now, and those that were left out, because they were created later.
+	// Collections that the copy has now, and those that were left out, because they did not exist yet.
 	Collections, LeftOut []chromadb.Collection
+	// Unfinished are the forks among those left out that the server was still copying. The others were created later.
+	Unfinished []chromadb.Collection
 	// Revived are those of the collections that had been deleted. Lost ones were deleted too, but the log lacks their entries.
 	Revived, Lost []chromadb.Collection
 	// Misplaced counts the writes whose time is on the other side of the cut than their position, because a clock has jumped.
@@ -72,7 +74,7 @@ func Rewind(ctx context.Context, db sqlite.Writer, gone deleted.Found, at int64,
 	}
 	for i := range collections {
 		c := &collections[i]
-		later, cut, err := cutOf(ctx, db, c, kept, at)
+		was, cut, err := cutOf(ctx, db, c, kept, at)
 		if err != nil {
 			return err
 		}
@@ -80,11 +82,13 @@ func Rewind(ctx context.Context, db sqlite.Writer, gone deleted.Found, at int64,
 		if err != nil {
 			return fmt.Errorf("cannot restore an earlier time of %q: %w", c.Name, err)
 		}
-		if done.Records += records; !later {
+		if done.Records += records; was == stageWhole {
 			done.Collections = append(done.Collections, *c)
 			continue
 		}
-		done.LeftOut = append(done.LeftOut, *c)
+		if done.LeftOut = append(done.LeftOut, *c); was == stageCopying {
+			done.Unfinished = append(done.Unfinished, *c)
+		}
 		if err := errors.Join(db.Exec(ctx, `DELETE FROM collections WHERE id = ?`, c.ID), chromadb.ForgetFork(ctx, db, c.ID)); err != nil {
 			return err
 		}
@@ -95,15 +99,30 @@ func Rewind(ctx context.Context, db sqlite.Writer, gone deleted.Found, at int64,
 	return deleted.Forget(ctx, tables)
 }
 
-// cutOf a collection says whether it is left out, and returns the last entry that stays. A fork exists only once it has all its records.
-func cutOf(ctx context.Context, db sqlite.Reader, c *chromadb.Collection, kept, at int64) (leftOut bool, cut int64, err error) {
-	if leftOut, err = createdLater(ctx, db, c, kept, at); err == nil && !leftOut {
-		leftOut, err = unfinishedFork(ctx, db, c, kept)
+// A stage of a collection at a cut.
+type stage int
+
+const (
+	stageAbsent stage = iota
+	// stageCopying is a fork that does not have all its records yet.
+	stageCopying
+	stageWhole
+)
+
+// cutOf a collection returns its stage, and the last entry that stays.
+func cutOf(ctx context.Context, db sqlite.Reader, c *chromadb.Collection, kept, at int64) (was stage, cut int64, err error) {
+	if later, err := createdLater(ctx, db, c, kept, at); err != nil || later {
+		return stageAbsent, 0, err
 	}
-	if leftOut {
-		return true, 0, err
+	if unfinished, err := unfinishedFork(ctx, db, c, kept); err != nil || unfinished {
+		return stageCopying, 0, err
 	}
-	return false, kept, err
+	return stageWhole, kept, nil
+}
+
+// CreatedLater are the collections that were left out, without the unfinished forks.
+func (r Rewound) CreatedLater() []chromadb.Collection {
+	return slices.DeleteFunc(slices.Clone(r.LeftOut), func(c chromadb.Collection) bool { return indexOf(r.Unfinished, c.ID) >= 0 })
 }
 
 // createdLater says whether a collection was created after a second. If no agent has seen its creation, its first write decides.
