@@ -2,6 +2,7 @@ package volume
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
@@ -21,7 +22,14 @@ func judge(ctx context.Context, db sqlite.Reader, opened versions.Record, reques
 	if len(limits) == 0 {
 		return v1alpha1.VolumeStatus{}, false
 	}
-	outside, _ := chromadb.SettingsOutside(ctx, db, limits) // The check reports a database that cannot be read.
+	outside, err := chromadb.SettingsOutside(ctx, db, limits)
+	if err != nil && len(has.Formats()) > 0 { // The check reports an unknown format, which can have other tables.
+		// The function starts the last version again only after a refusal with collections.
+		return opened.Report(v1alpha1.VolumeStatus{
+			State: v1alpha1.VolumeRefused, Collections: []string{"…"},
+			Message: fmt.Sprintf("The agent cannot read the settings of the collections: %v. If this repeats, restore a backup.", err),
+		}), true
+	}
 	if len(outside) == 0 {
 		return v1alpha1.VolumeStatus{}, false
 	}

@@ -129,6 +129,20 @@ func TestSettingsOutsideLimitsAreRefusedUntilFixed(t *testing.T) {
 	}
 }
 
+func TestUnreadableSettingsAreRefused(t *testing.T) {
+	s := newShared(t)
+	s.start(testVersion)
+	s.configure("large", "sync_threshold", 10000)
+	s.stop()
+	execute(t, s.folder, `ALTER TABLE segment_metadata RENAME TO moved`)
+	got, err := Prepare(t.Context(), s.folder, s.options(server.VecturaDB))
+	must(t, err)
+	if diff := cmp.Diff([]any{v1alpha1.VolumeRefused, []string{"…"}, true},
+		[]any{got.State, got.Collections, strings.Contains(got.Message, "segment_metadata")}); diff != "" {
+		t.Errorf("state, collections and cause in %q: -want, +got:\n%s", got.Message, diff)
+	}
+}
+
 // TestLimitsDoNotStopServerThatRan without the agent, or with an older one.
 func TestLimitsDoNotStopServerThatRan(t *testing.T) {
 	s := newShared(t)
