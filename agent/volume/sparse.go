@@ -21,6 +21,7 @@ func applySparse(ctx context.Context, db sqlite.Writer) (message string, err err
 	if err != nil {
 		return "", err
 	}
+	var names []string
 	for i := range lags {
 		sparse := false
 		if err := eachUnapplied(ctx, db, &lags[i], func(_ int64, m chromadb.Metadata) { sparse = sparse || m.HasSparse() }); err != nil {
@@ -32,9 +33,25 @@ func applySparse(ctx context.Context, db sqlite.Writer) (message string, err err
 		if err := tables.ApplyLog(ctx, &lags[i].Collection); err != nil {
 			return "", fmt.Errorf("cannot finish the last writes to %q: %w", lags[i].Name, err)
 		}
-		message += fmt.Sprintf(" The agent finished the last writes to %q, because this server cannot write their sparse vectors.", lags[i].Name)
+		names = append(names, lags[i].Name)
 	}
-	return message, nil
+	return finishedWrites(names), nil
+}
+
+// finishedWrites is one short sentence for any number of collections, because the report has 1,024 bytes.
+func finishedWrites(names []string) string {
+	if len(names) == 0 {
+		return ""
+	}
+	const longest = 64
+	name, others := names[0], ""
+	if len(name) > longest { // The names of collections are ASCII.
+		name = name[:longest] + "…"
+	}
+	if len(names) > 1 {
+		others = fmt.Sprintf(" and %d more", len(names)-1)
+	}
+	return fmt.Sprintf(" The agent finished the last writes to %q%s, because this server cannot write their sparse vectors.", name, others)
 }
 
 // reconcileSparse vectors between a server that has them and one that does not, in either direction. An erasure counts as a server that has
