@@ -19,7 +19,7 @@ import (
 const (
 	// failuresOfDisk is the number of power failures before the next version and a new disk. The default number then tries all three versions.
 	failuresOfDisk = 7
-	// failuresOfControl is the number of power failures without the log. If they lost nothing, the others would prove nothing.
+	// failuresOfControl is the number of power failures of a control. If they lost nothing, the others would prove nothing.
 	failuresOfControl = 3
 )
 
@@ -55,7 +55,7 @@ func run(ctx context.Context, arguments []string) error {
 	total := result{}
 	for i := 0; total.failures < *failures; i++ {
 		count := min(failuresOfDisk, *failures-total.failures)
-		found, err := disks.trial(ctx, versions[i%len(versions)], filesystems[i%len(filesystems)], count, true)
+		found, err := disks.trial(ctx, versions[i%len(versions)], filesystems[i%len(filesystems)], count, setupProtected)
 		if err != nil {
 			return errors.Join(err, disks.remove())
 		}
@@ -65,29 +65,42 @@ func run(ctx context.Context, arguments []string) error {
 			return fmt.Errorf("acknowledged writes were lost: the disks of the clones are in the XFS image %s", disks.host())
 		}
 	}
-	// VecturaDB syncs its indexes, so it loses nothing without the log either. Chroma then shows that a clone lacks what was not synced.
-	if server.IsVecturaDB(versions[0]) {
-		versions[0] = "1.5.9"
-	}
-	control := result{}
-	for control.lost == 0 && control.failures < max(*failures, 4*failuresOfControl) {
-		found, err := disks.trial(ctx, versions[0], filesystems[0], failuresOfControl, false)
-		if err != nil {
-			return errors.Join(err, disks.remove())
-		}
-		control = control.plus(found)
-	}
-	if err := disks.remove(); err != nil {
+	controls, err := disks.controls(ctx, versions[0], filesystems[0], max(*failures, 4*failuresOfControl))
+	fmt.Printf("\n%s\n%s", total, controls) //nolint:forbidigo // The result of this command.
+	if err := errors.Join(err, disks.remove()); err != nil {
 		return err
-	}
-	fmt.Printf("\n%s\nChroma %s without the log: %s\n", total, versions[0], control) //nolint:forbidigo // The result of this command.
-	if control.lost == 0 {
-		return errors.New("the trial proves nothing: it found no loss without the log")
 	}
 	if *failures >= 2*failuresOfDisk && (total.compactions == 0 || total.erasures == 0) {
 		return errors.New("the trial proves too little: it never cut the power during a compaction, or never during compact")
 	}
 	return nil
+}
+
+// controls repeats each setup that must lose writes until it does, and returns a line for each.
+func (d *disks) controls(ctx context.Context, version, filesystem string, most int) (lines string, err error) {
+	type control struct {
+		version string
+		with    setup
+	}
+	all := []control{{version, setupWithoutLog}}
+	if server.IsVecturaDB(version) {
+		all = []control{{version, setupLostSyncs}, {"1.5.9", setupWithoutLog}}
+		lines = "VecturaDB syncs its indexes, so this trial does not show that it needs the log.\n"
+	}
+	for _, c := range all {
+		total := result{}
+		for total.lost == 0 && total.failures < most {
+			found, err := d.trial(ctx, c.version, filesystem, failuresOfControl, c.with)
+			if err != nil {
+				return lines, err
+			}
+			total = total.plus(found)
+		}
+		if lines += fmt.Sprintf("Control, %s %s: %s\n", c.version, c.with, total); total.lost == 0 {
+			return lines, fmt.Errorf("the trial proves nothing: it found no loss %s", c.with)
+		}
+	}
+	return lines, nil
 }
 
 // result of some power failures.
@@ -98,6 +111,6 @@ func (r result) plus(other result) result {
 }
 
 func (r result) String() string {
-	return fmt.Sprintf("%d power failures (%d during a compaction, %d during compact), %d with damaged indexes, %d with lost writes.",
+	return fmt.Sprintf("%d simulated power failures (%d during a compaction, %d during compact), %d with damaged indexes, %d with lost writes.",
 		r.failures, r.compactions, r.erasures, r.repaired, r.lost)
 }

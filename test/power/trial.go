@@ -26,6 +26,20 @@ import (
 // failuresOfServer is the number of clones while one server runs. The last clone is then compacted, with the other failures of the disk.
 const failuresOfServer = 5
 
+// lostWrites is the number of writes that a disk in setupLostSyncs acknowledges after its clone was made.
+const lostWrites = 3
+
+// A setup of a trial. All but the first one are controls, which must lose writes.
+type setup string
+
+const (
+	setupProtected setup = "with the log"
+	// setupWithoutLog shows that a clone lacks what the server has not synced.
+	setupWithoutLog setup = "without the log"
+	// setupLostSyncs shows that the comparison finds lost writes, also of a server that syncs all its files.
+	setupLostSyncs setup = "on a disk that ignores its last syncs"
+)
+
 // trial of a version with a new disk.
 type trial struct {
 	*disks
@@ -33,6 +47,7 @@ type trial struct {
 	program    server.Program
 	wanted     compatibility.Version
 	filesystem string
+	setup      setup
 	keepLog    bool
 	random     *rand.Rand
 	writer     writer
@@ -40,8 +55,8 @@ type trial struct {
 	boot int
 }
 
-func (d *disks) trial(ctx context.Context, version, filesystem string, failures int, keepLog bool) (found result, err error) {
-	t := &trial{disks: d, filesystem: filesystem, keepLog: keepLog, random: rand.New(rand.NewPCG(rand.Uint64(), 0))}
+func (d *disks) trial(ctx context.Context, version, filesystem string, failures int, with setup) (found result, err error) {
+	t := &trial{disks: d, filesystem: filesystem, setup: with, keepLog: with != setupWithoutLog, random: rand.New(rand.NewPCG(rand.Uint64(), 0))}
 	if t.program, err = server.Install(ctx, version); err != nil {
 		return found, err
 	}
@@ -60,7 +75,7 @@ func (d *disks) trial(ctx context.Context, version, filesystem string, failures 
 	}
 	for found.failures < failures {
 		cut := t.cut
-		if found.failures > 0 && keepLog {
+		if found.failures > 0 && t.keepLog {
 			cut = t.cutErasure
 		}
 		clones, err := cut(ctx, disk, min(failuresOfServer, failures-found.failures))
@@ -129,6 +144,12 @@ func (t *trial) cut(ctx context.Context, disk string, times int) (clones []clone
 		c, err := t.cutCompaction(ctx, keeper, disk, fmt.Sprint("clone-", i))
 		if err != nil {
 			return nil, err
+		}
+		if t.setup == setupLostSyncs {
+			for t.writer.acknowledged() < c.begun+lostWrites && len(ended) == 0 {
+				time.Sleep(10 * time.Millisecond)
+			}
+			c.acknowledged, c.begun = c.begun+lostWrites, c.begun+lostWrites
 		}
 		clones = append(clones, c)
 	}
@@ -229,7 +250,7 @@ func (t *trial) check(ctx context.Context, c clone) (found result, writes int, e
 		difference = "all there"
 	}
 	//nolint:forbidigo // The progress of this command.
-	fmt.Printf("%s, %s, keepLog=%t, during %s: started in %.1f s, %s %v, after %d writes%s: %s\n",
-		t.program, t.filesystem, t.keepLog, c.during, took.Seconds(), status.State, status.Collections, c.acknowledged, t.writer.summary(c.acknowledged), difference)
+	fmt.Printf("%s, %s, %s, during %s: started in %.1f s, %s %v, after %d writes%s: %s\n",
+		t.program, t.filesystem, t.setup, c.during, took.Seconds(), status.State, status.Collections, c.acknowledged, t.writer.summary(c.acknowledged), difference)
 	return found, writes, nil
 }
