@@ -9,7 +9,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/skip"
 )
 
-// TestDeletedCollectionWithoutDimensionComesBack: the server has applied none of its entries, so no deleted position announces their deletion.
+// TestDeletedCollectionWithoutDimensionComesBack: the server has applied none of its entries, so it has no position.
 func TestDeletedCollectionWithoutDimensionComesBack(t *testing.T) {
 	t.Parallel()
 	skip.Slow(t)

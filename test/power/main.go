@@ -111,6 +111,7 @@ func (r result) plus(other result) result {
 }
 
 func (r result) String() string {
-	return fmt.Sprintf("%d simulated power failures (%d during a compaction, %d during compact), %d with damaged indexes, %d with lost writes.",
+	return fmt.Sprintf("%d simulated power failures (%d during a compaction, %d during compact), "+
+		"%d with damaged indexes, %d with lost writes.",
 		r.failures, r.compactions, r.erasures, r.repaired, r.lost)
 }

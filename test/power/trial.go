@@ -56,7 +56,8 @@ type trial struct {
 }
 
 func (d *disks) trial(ctx context.Context, version, filesystem string, failures int, with setup) (found result, err error) {
-	t := &trial{disks: d, filesystem: filesystem, setup: with, keepLog: with != setupWithoutLog, random: rand.New(rand.NewPCG(rand.Uint64(), 0))}
+	t := &trial{disks: d, filesystem: filesystem, setup: with, keepLog: with != setupWithoutLog}
+	t.random = rand.New(rand.NewPCG(rand.Uint64(), 0))
 	if t.program, err = server.Install(ctx, version); err != nil {
 		return found, err
 	}
@@ -251,6 +252,7 @@ func (t *trial) check(ctx context.Context, c clone) (found result, writes int, e
 	}
 	//nolint:forbidigo // The progress of this command.
 	fmt.Printf("%s, %s, %s, during %s: started in %.1f s, %s %v, after %d writes%s: %s\n",
-		t.program, t.filesystem, t.setup, c.during, took.Seconds(), status.State, status.Collections, c.acknowledged, t.writer.summary(c.acknowledged), difference)
+		t.program, t.filesystem, t.setup, c.during, took.Seconds(), status.State, status.Collections,
+		c.acknowledged, t.writer.summary(c.acknowledged), difference)
 	return found, writes, nil
 }
