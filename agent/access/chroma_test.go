@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"encoding/json"
 	"errors"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -92,6 +93,9 @@ func TestRoutes(t *testing.T) {
 	for _, wheel := range server.Wheels() {
 		tables[wheel.Version] = routes + addedRoutes
 	}
+	if version, _, _ := server.Requested(); version != "" {
+		tables = map[string]string{version: routes + addedRoutes}
+	}
 	for version, table := range tables {
 		t.Run(version, func(t *testing.T) { compareRoutes(t, version, table) })
 	}
@@ -99,7 +103,7 @@ func TestRoutes(t *testing.T) {
 
 func compareRoutes(t *testing.T, version, table string) {
 	t.Helper()
-	chroma := server.Start(t, server.Require(t, version), server.Options{Volume: t.TempDir()})
+	chroma := server.Start(t, server.RequireOrRequested(t, version), server.Options{Volume: t.TempDir()})
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, chroma.URL+"/openapi.json", nil)
 	if err != nil {
 		t.Fatal(err)
@@ -123,6 +127,9 @@ func compareRoutes(t *testing.T, version, table string) {
 	}
 	for _, route := range parseRoutes(table) {
 		got[route.method+" "+strings.Join(route.segments, "/")] = route.name
+	}
+	if requested, _, _ := server.Requested(); requested != "" { // A new release can lack routes of the table.
+		maps.DeleteFunc(got, func(route, _ string) bool { return want[route] == "" })
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-server, +table:\n%s", diff)

@@ -23,12 +23,13 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func TestHistories(t *testing.T) {
 	t.Parallel()
-	main, _, _ := requested()
+	main, _, _ := server.Requested()
 	eachSeed(t, histories(22), func(t *testing.T, seed uint64) { play(t, seed, main).judge() })
 }
 
@@ -104,7 +105,7 @@ func (h *history) prepare(folder string) v1alpha1.VolumeStatus {
 }
 
 func (h *history) serve(folder string) *served {
-	s := &served{t: h.t, program: programOf(h.t, h.version), folder: folder, sparse: hasSparse(h.t, h.version)}
+	s := &served{t: h.t, program: server.RequireOrRequested(h.t, h.version), folder: folder, sparse: hasSparse(h.t, h.version)}
 	h.foreign = h.foreign || s.sparse
 	// The server that migrates an old folder keeps the old columns in some connections, and fails a third of the time, also without the agent.
 	if migrations, _ := chromadb.ReadImmutable(h.t.Context(), folder); migrations.Python() && migrations.Metadata < 4 {

@@ -14,30 +14,12 @@ import (
 	"github.com/function-chroma/function-chroma/test/skip"
 )
 
-// variableServer names the server that each history mostly uses, and ends with: <version>, or <version>=<runtime>:<image>.
-const variableServer = "HISTORY_SERVER"
-
-// requested by variableServer. The version is empty if there is no request, and the image is empty for a package.
-func requested() (version, runtime, image string) {
-	version, container, _ := strings.Cut(os.Getenv(variableServer), "=")
-	runtime, image, _ = strings.Cut(container, ":")
-	return version, runtime, image
-}
-
-func programOf(t *testing.T, version string) server.Program {
-	t.Helper()
-	if wanted, runtime, image := requested(); version == wanted && image != "" {
-		return server.Container(runtime, image)
-	}
-	return server.Require(t, version)
-}
-
 // versionOf a server, as the agent is told. A version that the table lacks passes for the newest known one of its product. So the histories
 // show whether it has that format.
 func versionOf(t *testing.T, number string) compatibility.Version {
 	t.Helper()
 	product := v1alpha1.ProductChroma
-	if wanted, _, image := requested(); server.IsVecturaDB(number) || number == wanted && strings.Contains(image, "vecturadb") {
+	if wanted, _, image := server.Requested(); server.IsVecturaDB(number) || number == wanted && strings.Contains(image, "vecturadb") {
 		product = v1alpha1.ProductVecturaDB
 	}
 	version, err := compatibility.ParseVersion(product, number)
@@ -133,7 +115,7 @@ func (l *lineup) returned() bool { return l.reached && l.last != l.main }
 // eachSeedWithVecturaDB runs VECTURADB_HISTORIES seeds.
 func eachSeedWithVecturaDB(t *testing.T, test func(t *testing.T, seed uint64)) {
 	t.Helper()
-	if skip.Slow(t); os.Getenv(variableServer) != "" {
+	if skip.Slow(t); os.Getenv(server.VariableRequested) != "" {
 		return // The other histories use that server.
 	}
 	eachSeed(t, cmp.Or(os.Getenv("VECTURADB_HISTORIES"), "2"), test)

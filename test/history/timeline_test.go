@@ -23,6 +23,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
 	"github.com/function-chroma/function-chroma/test/skip"
 )
@@ -31,7 +32,7 @@ import (
 func TestTimelines(t *testing.T) {
 	t.Parallel()
 	skip.Slow(t)
-	main, _, _ := requested()
+	main, _, _ := server.Requested()
 	eachSeed(t, histories(len(beginnings)), func(t *testing.T, seed uint64) { live(t, seed, main) })
 }
 
