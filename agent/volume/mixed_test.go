@@ -2,8 +2,10 @@ package volume
 
 import (
 	"bytes"
+	"database/sql"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -96,6 +98,26 @@ func TestQuickCheckFindsMixedUpIndexes(t *testing.T) {
 			s.start(server.VecturaDB)
 			s.wantVectors(want)
 		})
+	}
+}
+
+// TestForeignIndexFeedsNoLog: the files of another collection have the same IDs, and the log cannot show that their vectors are wrong.
+func TestForeignIndexFeedsNoLog(t *testing.T) {
+	t.Parallel()
+	skip.Slow(t)
+	s := newShared(t)
+	s.mixUp(server.VecturaDB, map[string]mixUp{"mixed": mixUps()["earlier-all"]})
+	const entries = ` FROM embeddings_queue WHERE id = 'id-5' AND substr(topic, -36) = (SELECT id FROM collections WHERE name = 'mixed')`
+	db, err := sql.Open("sqlite", filepath.Join(s.folder, "chroma.sqlite3"))
+	must(t, err)
+	_, err = db.ExecContext(t.Context(), `DELETE`+entries)
+	must(t, errors.Join(err, db.Close()))
+	for range 2 {
+		status, err := Prepare(t.Context(), s.folder, s.options(server.VecturaDB))
+		must(t, err)
+		if logged := texts(t, s.folder, `SELECT id`+entries); status.State != v1alpha1.VolumeIndexDamaged || len(logged) > 0 {
+			t.Fatalf("want a damaged index and no new entry, got %+v and %v", status, logged)
+		}
 	}
 }
 

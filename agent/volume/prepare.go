@@ -140,6 +140,9 @@ func openedBy(record versions.Record, migrations chromadb.Migrations, request ve
 	if migrations.Python() {
 		return record.WrittenByPython(request)
 	}
+	if migrations.Sparse && len(migrations.Formats()) == 0 {
+		return record.WrittenByLaterVecturaDB(request)
+	}
 	return record.Written(migrations.Formats(), request)
 }
 
@@ -275,7 +278,9 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 		return nil, err
 	}
 	logged := !found.Kept || before.Log.HasVectors() && edits.Watched
-	if !logged || !before.Trusted(options.Host, starts) || !passQuickCheck(ctx, db, collections, found) {
+	// Only the full check knows all rules by which a stricter server refuses an index.
+	stricter := next.NeedsIndex && !before.Record.After(starts).Last.Format().NeedsIndex
+	if !logged || stricter || !before.Trusted(options.Host, starts) || !passQuickCheck(ctx, db, collections, found) {
 		if err := repair.Collections(ctx, db, collections, options.Host, found); err != nil {
 			return nil, err
 		}

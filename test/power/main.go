@@ -84,7 +84,7 @@ func (d *disks) controls(ctx context.Context, version, filesystem string, most i
 	}
 	all := []control{{version, setupWithoutLog}}
 	if server.IsVecturaDB(version) {
-		all = []control{{version, setupLostSyncs}, {"1.5.9", setupWithoutLog}}
+		all = []control{{version, setupEarlyClone}, {"1.5.9", setupWithoutLog}}
 		lines = "VecturaDB syncs its indexes, so this trial does not show that it needs the log.\n"
 	}
 	for _, c := range all {

@@ -26,7 +26,7 @@ import (
 // failuresOfServer is the number of clones while one server runs. The last clone is then compacted, with the other failures of the disk.
 const failuresOfServer = 5
 
-// lostWrites is the number of writes that a disk in setupLostSyncs acknowledges after its clone was made.
+// lostWrites is the number of writes that the server acknowledges in setupEarlyClone after the clone was made.
 const lostWrites = 3
 
 // A setup of a trial. All but the first one are controls, which must lose writes.
@@ -36,8 +36,8 @@ const (
 	setupProtected setup = "with the log"
 	// setupWithoutLog shows that a clone lacks what the server has not synced.
 	setupWithoutLog setup = "without the log"
-	// setupLostSyncs shows that the comparison finds lost writes, also of a server that syncs all its files.
-	setupLostSyncs setup = "on a disk that ignores its last syncs"
+	// setupEarlyClone shows that the comparison finds lost writes, also of a server that syncs all its files.
+	setupEarlyClone setup = "with a clone from before its last writes"
 )
 
 // trial of a version with a new disk.
@@ -146,7 +146,7 @@ func (t *trial) cut(ctx context.Context, disk string, times int) (clones []clone
 		if err != nil {
 			return nil, err
 		}
-		if t.setup == setupLostSyncs {
+		if t.setup == setupEarlyClone {
 			for t.writer.acknowledged() < c.begun+lostWrites && len(ended) == 0 {
 				time.Sleep(10 * time.Millisecond)
 			}

@@ -52,6 +52,8 @@ type Check struct {
 	broken bool
 	// refused says that the next server does not take the index as it is, even if it is intact.
 	refused bool
+	// foreignIDs says that the IDs are from another time or collection, so they can lead to the vectors of other records.
+	foreignIDs bool
 	// behind says that the files are older than the last write that they should have.
 	behind bool
 	// correctable counts the records that a new index would correct.
@@ -114,6 +116,7 @@ func checkFor(ctx context.Context, db sqlite.Reader, collection chromadb.Collect
 	}
 	if files == nil {
 		files = verifyCheckpoint(ctx, db, c)
+		c.foreignIDs = files != nil
 	}
 	var damage hnsw.Damage
 	c.broken = errors.As(files, &damage)

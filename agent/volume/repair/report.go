@@ -28,6 +28,8 @@ const (
 // remedy for the index. One that the server can use is replaced only by a better one.
 func (c *Check) remedy() remedy {
 	switch {
+	case c.foreignIDs && c.WithoutVector > 0: // With the right file, the index can still have all vectors.
+		return remedyNone
 	case c.Index == IndexDamaged && c.broken:
 		return remedyRebuild
 	// If the log has only some vectors, and shows that they are old, a new index would hide that the others are old too.

@@ -51,7 +51,7 @@ func (c *Check) sourceOf(id string, r *record) source {
 	// The server ignores the addition of an existing record. But an index that lacks the record takes its vector.
 	case (!r.inIndex || r.addedAgain) && c.asideWith(id, r) != nil:
 		return sourceAside
-	case r.inIndex:
+	case r.inIndex && !c.foreignIDs:
 		return sourceIndex
 	case r.log.vector != 0 && c.index == nil && !c.broken:
 		return sourceEarlier

@@ -86,6 +86,21 @@ func (r Record) WrittenByPython(request Request) Record {
 	return r.With(request)
 }
 
+// WrittenByLaterVecturaDB is Written for an unknown format with sparse vectors. Without a record, no known version may do more with it
+// than with the newest known format.
+func (r Record) WrittenByLaterVecturaDB(request Request) Record {
+	if !r.fromElsewhere(request) || !request.Wanted.Known() {
+		return r.With(request)
+	}
+	r = r.With(request)
+	for _, format := range compatibility.Formats() {
+		if all := format.Versions(); format.Migrations.Sparse {
+			r.Highest = raise(r.Highest, all[len(all)-1])
+		}
+	}
+	return r
+}
+
 // fromElsewhere says whether the data never had a record.
 func (r Record) fromElsewhere(request Request) bool {
 	return len(r.Highest)+len(request.Known) == 0 && !request.Unknown

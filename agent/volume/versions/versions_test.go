@@ -50,7 +50,7 @@ func TestFormatShowsAnUnseenVersion(t *testing.T) {
 }
 
 func TestDataWithoutRecordIsJudgedByItsFormat(t *testing.T) {
-	const python, preview = "0.x", "vecturadb=1.0.0-preview."
+	const python, later, preview = "0.x", "later", "vecturadb=1.0.0-preview."
 	for name, tc := range map[string]struct {
 		format, wanted string
 		want           finding.Reason
@@ -62,14 +62,20 @@ func TestDataWithoutRecordIsJudgedByItsFormat(t *testing.T) {
 		"OlderPreview":       {format: "V2", wanted: preview + "1", want: finding.DowngradeChangesFormat},
 		"UntestedUpgrade":    {format: "V2", wanted: preview + "9", want: finding.UpgradeNotKnown},
 		"WayBack":            {format: "V2", wanted: "chroma=1.5.9", want: finding.ProductChange},
+		"LaterForChroma":     {format: later, wanted: "chroma=1.5.9", want: finding.ProductChange},
+		"LaterForEarlier":    {format: later, wanted: preview + "1", want: finding.DowngradeChangesFormat},
+		"LaterForLater":      {format: later, wanted: preview + "9"},
 		"PythonForChroma":    {format: python, wanted: "chroma=1.0.0"},
 		"PythonForVecturaDB": {format: python, wanted: preview + "3", want: finding.ProductChangeNotKnown},
 	} {
 		t.Run(name, func(t *testing.T) {
 			request := Request{Wanted: parse(t, tc.wanted)[0]}
 			record := Record{}.Written([]string{tc.format}, request)
-			if tc.format == python {
+			switch tc.format {
+			case python:
 				record = Record{}.WrittenByPython(request)
+			case later:
+				record = Record{}.WrittenByLaterVecturaDB(request)
 			}
 			var got finding.Reason
 			if verdict := record.Judge(request); !verdict.Allowed {
