@@ -367,7 +367,8 @@ spec:
                           indexDuration:
                             default: 1h
                             description: IndexDuration is the time between two builds.
-                              Only with manager.
+                              An agent with fewer than 100 new vectors waits up to
+                              an hour. Only with manager.
                             type: string
                           indexSchedule:
                             default: '* * * * *'
@@ -396,8 +397,8 @@ spec:
                             type: boolean
                           saveDuration:
                             default: 1h
-                            description: SaveDuration is the time between two saves.
-                              Only with manager.
+                            description: SaveDuration is the time between two saves
+                              of the indexed vectors. Only with manager and volumes.
                             type: string
                           saveSchedule:
                             default: 0 */3 * * *
@@ -463,9 +464,33 @@ spec:
                         installed the ValdRelease. Missing: the operator has not reported
                         yet.'
                       type: boolean
+                    heldChange:
+                      description: HeldChange is the id of a change that the function
+                        holds, for the annotation vald.vdaas.org/allow-change.
+                      type: string
                     id:
                       description: ID of the cluster.
                       type: string
+                    index:
+                      description: Index has the settings in the ValdRelease, without
+                        manual edits.
+                      properties:
+                        dimension:
+                          description: Dimension of the vectors.
+                          format: int64
+                          type: integer
+                        distanceType:
+                          description: DistanceType is the longest name of the distance
+                            function.
+                          type: string
+                        objectType:
+                          description: ObjectType of the elements of a vector.
+                          type: string
+                      required:
+                      - dimension
+                      - distanceType
+                      - objectType
+                      type: object
                     memory:
                       description: Memory that one agent requests.
                       type: string
@@ -476,6 +501,10 @@ spec:
                       description: 'ProviderConfig that leads to the cluster. Empty:
                         the ValdRelease is beside the ValdOperatorRelease.'
                       type: string
+                    ready:
+                      description: 'Ready says whether the agents and the gateway
+                        serve. Missing: the function cannot see them.'
+                      type: boolean
                     reason:
                       description: Reason that the Vald Helm Operator reports, like
                         InstallSuccessful or UpgradeError.
@@ -486,6 +515,12 @@ spec:
                     role:
                       description: Role of its entry.
                       type: string
+                    servingAgents:
+                      description: ServingAgents is the number of agents when all
+                        of them were last ready. It is missing while Vald does not
+                        serve.
+                      format: int64
+                      type: integer
                     volume:
                       description: Volume is the size of the volume of one agent,
                         if it has one.

@@ -21,6 +21,7 @@ func (c ConditionType) Meaning() string {
 		WaitingCreateVrs:     "Whether every ValdRelease exists.",
 		ValdCompleted:        "Whether the Vald Helm Operator has deployed every ValdRelease.",
 		SwitchPending:        "Whether old Valds still run although the ValdOperatorRelease no longer needs them.",
+		VectorsSaved:         "Whether the agents of Vald save their vectors on volumes regularly. False is only a warning.",
 		FieldsIgnored:        "Whether a ValdOperatorRelease or a distributed Chroma has fields that do not have their full effect.",
 		DefinitionCurrent:    "Whether the CompositeResourceDefinition declares all fields that the function writes into the status.",
 		"Ready":              "Whether all composed resources are ready. Crossplane sets this condition. Other conditions have the reason.",

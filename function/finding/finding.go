@@ -3,6 +3,7 @@
 package finding
 
 import (
+	"fmt"
 	"maps"
 	"strings"
 	"unicode"
@@ -152,4 +153,25 @@ func sentence(text string) string {
 		return text
 	}
 	return text + "."
+}
+
+// Join returns the first finding with the texts of the others. A condition has one reason, which must not hide the others.
+func Join(findings []Finding) Finding {
+	if len(findings) == 0 {
+		return Finding{}
+	}
+	first := findings[0]
+	for _, other := range findings[1:] {
+		first.Detail = strings.TrimSpace(first.Detail + " Also: " + other.Text())
+	}
+	return first
+}
+
+// Few lists the first of many names, so that a message stays readable.
+func Few(names []string) string {
+	const most = 5
+	if len(names) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	}
+	return strings.Join(names, ", ")
 }

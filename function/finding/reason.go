@@ -331,8 +331,46 @@ const (
 
 // Why the phase Completed fails.
 const (
-	ReleaseFailed  Reason = "ReleaseFailed"
-	NoHelmOperator Reason = "NoHelmOperator"
+	ReleaseFailed         Reason = "ReleaseFailed"
+	NoHelmOperator        Reason = "NoHelmOperator"
+	HelmOperatorForbidden Reason = "HelmOperatorForbidden"
+	StatefulSetOutdated   Reason = "StatefulSetOutdated"
+)
+
+// Reasons of UpgradeBlocked for a ValdOperatorRelease.
+const (
+	IndexSettingsChange Reason = "IndexSettingsChange"
+	PVCHasOtherIndex    Reason = "PVCHasOtherIndex"
+	StatefulSetChange   Reason = "StatefulSetChange"
+	AgentsStartEmpty    Reason = "AgentsStartEmpty"
+	FewerAgents         Reason = "FewerAgents"
+	RestartLosesVectors Reason = "RestartLosesVectors"
+)
+
+// Reasons of ServerReady for a ValdOperatorRelease.
+const (
+	ValdServing        Reason = "ValdServing"
+	ValdUpdating       Reason = "ValdUpdating"
+	ValdNotReady       Reason = "ValdNotReady"
+	NoAgents           Reason = "NoAgents"
+	NoNodeWithLabels   Reason = "NoNodeWithLabels"
+	NoSuchStorageClass Reason = "NoSuchStorageClass"
+	ValdPodFailing     Reason = "ValdPodFailing"
+	ValdNotObserved    Reason = "ValdNotObserved"
+	ValdNotObservable  Reason = "ValdNotObservable"
+)
+
+// VectorsSaved says whether the agents of Vald save their vectors. False is only a warning.
+const VectorsSaved ConditionType = "VectorsSaved"
+
+// Reasons of VectorsSaved.
+const (
+	SavedRegularly   Reason = "SavedRegularly"
+	DataDisposable   Reason = "DataDisposable"
+	OnlyInMemory     Reason = "OnlyInMemory"
+	NeverSaved       Reason = "NeverSaved"
+	VolumeTooSmall   Reason = "VolumeTooSmall"
+	IndexNotRecorded Reason = "IndexNotRecorded"
 )
 
 // ConfigWithoutMeaning is the reason of an event.

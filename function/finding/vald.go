@@ -1,11 +1,17 @@
 package finding
 
-import valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+import (
+	"slices"
 
-// Vald is the part of the table for a ValdOperatorRelease. Its conditions have the messages of the Vald Operator instead.
-func Vald() []Entry {
-	edit := do("To change the spec", "kubectl edit valdoperatorrelease <name> -n <namespace>")
-	annotate := "kubectl annotate valdoperatorrelease <name> -n <namespace> --overwrite "
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+)
+
+// Vald is the part of the table for a ValdOperatorRelease.
+func Vald() []Entry { return slices.Concat(valdPhases(), valdChanges(), valdPods(), valdVolumes()) }
+
+// valdPhases is the part of the table for phases, switches and ignored fields. The phases have the messages of the Vald Operator instead.
+func valdPhases() []Entry {
+	edit := do("To change the spec", editVald)
 	operator := "vald-helm-operator-release vald-helm-operator --repo https://vald.vdaas.org/charts -n vald --set namespaced=false"
 	return []Entry{
 		waiting(Progressing, on(WaitingCreateVrs, ValdCompleted), "The function creates the ValdReleases, and the Vald Helm Operator deploys them.",
@@ -15,33 +21,39 @@ func Vald() []Entry {
 		good(Succeeded, on(WaitingClusterCreate, WaitingCreateVrs, ValdCompleted), "The phase is complete."),
 		problem(Failed, on(WaitingClusterCreate, WaitingCreateVrs, ValdCompleted), "The function cannot create or update all ValdReleases.", edit).
 			because("Existing ValdReleases stay unchanged until the cause is fixed. The function creates a deleted ValdRelease again."),
-		problem(ReleaseFailed, on(), "The Vald Helm Operator cannot deploy ValdRelease <release>.",
+		problem(ReleaseFailed, on(), "The Vald Helm Operator cannot deploy ValdRelease <vald-release>.",
+			do("A namespace can have only one Vald. If ValdRelease <other-release> no longer exists, delete what it has left in its cluster",
+				"kubectl delete clusterrole,clusterrolebinding,priorityclass -l app.kubernetes.io/name=vald,app.kubernetes.io/instance=<other-release>"),
 			edit,
-			do("To see the ValdRelease, in its cluster", "kubectl get valdrelease <release> -n <namespace> -o yaml")).
-			because("The objects of all ValdReleases have the same names. So one namespace of a cluster can have only one Vald."),
-		problem(NoHelmOperator, on(), "No Vald Helm Operator seems to run in the cluster of ValdRelease <release>. It has reported nothing.",
+			do("To see the ValdRelease, in its cluster", "kubectl get valdrelease <vald-release> -n <namespace> -o yaml")).
+			because("The log of the Vald Helm Operator has the cause of a failed upgrade."),
+		problem(HelmOperatorForbidden, on(), "The Vald Helm Operator lacks a permission for ValdRelease <vald-release>.",
+			do("To grant it, in that cluster", "kubectl patch clusterrole vald-helm-operator --type json -p",
+				`[{"op":"add","path":"/rules/-","value":{"apiGroups":["vald.vdaas.org"],"resources":["valdreleases/finalizers"],"verbs":["update"]}}]`)).
+			because("With the admission plugin OwnerReferencesPermissionEnforcement, as on OpenShift, the operator must update valdreleases/finalizers."),
+		problem(NoHelmOperator, on(), "No Vald Helm Operator seems to run in the cluster of ValdRelease <vald-release>. It has reported nothing.",
 			do("To install the operator in that cluster", "helm install "+operator+" --create-namespace"),
 			do("If it is installed, but watches only its own namespace", "helm upgrade "+operator+" --reuse-values --version VERSION")),
 		problem(SwitchUnconfirmed, on(SwitchPending), "The new Valds may not have the whole index yet. These old Valds still run: <clusters>.",
-			do("When no client uses the old Valds, delete them", annotate+valdv1.AnnotationConfirmSwitch+"=<ids>")).
+			do("When no client uses the old Valds, delete them", annotateVald+valdv1.AnnotationConfirmSwitch+"=<ids>")).
 			because("An old Vald stays until you confirm the switch, because the function cannot see whether the new Vald has all vectors."),
-		waiting(SuccessorNotDeployed, on(SwitchPending), "These old Valds stay until the new ones are deployed: <clusters>.",
-			do("To delete the old Valds now, even if clients use them", annotate+valdv1.AnnotationSwitchImmediately+"=true")).
+		waiting(SuccessorNotDeployed, on(SwitchPending), "These old Valds stay until the new ones are ready: <clusters>.",
+			do("To delete the old Valds now, even if clients use them", annotateVald+valdv1.AnnotationSwitchImmediately+"=true")).
 			because("With the annotation " + valdv1.AnnotationSwitchImmediately + ", the function deletes old Valds as soon as the new ValdReleases exist, like the Vald Operator."),
 		problem(OldClusterUnreachable, on(SwitchPending), "provider-kubernetes cannot reach the clusters of these old Valds, so the function cannot delete them: <clusters>.",
 			do("To see why", "kubectl describe objects.kubernetes.m.crossplane.io -n <namespace>")),
 		good(SwitchComplete, on(SwitchPending), "Only the Valds of the spec run."),
 		problem(UnknownFields, on(FieldsIgnored), "A ValdRelease does not have these fields, so they have no effect: <fields>.",
-			do("To correct the overlay", "kubectl edit valdoperatorrelease <name> -n <namespace>")).
+			do("To correct the overlay", editVald)).
 			because("An overlay has the structure of a ValdRelease: its agent is in spec.agent."),
 		problem(VolumeSizeKept, on(FieldsIgnored), "The volumes of the agents keep their size in these clusters: <clusters>.",
 			advise("If the current size is enough, set it in spec.agent.persistentVolume.size of the overlay. Only a Vald in a new cluster gets the new size.")).
 			because("Kubernetes cannot change the size of the volumes of an existing StatefulSet. All other changes take effect."),
 		problem(TooFewAgents, on(FieldsIgnored), "spec.vectorEngine.vald.gateway.indexReplica is above the number of agents in these clusters: <clusters>.",
-			do("To lower indexReplica, or to add machines for agents", "kubectl edit valdoperatorrelease <name> -n <namespace>")).
+			do("To lower indexReplica, or to add machines for agents", editVald)).
 			because("The gateway stores each replica of a vector in another agent. So a vector cannot have more replicas than there are agents."),
 		problem(AgentPoolEmpty, on(FieldsIgnored), "nodePools.agent has replicas: 0 for these roles: <roles>. The agents get their number and size from the pool general.",
-			do("To set the number of machines, or to remove the pool agent", "kubectl edit valdoperatorrelease <name> -n <namespace>")).
+			do("To set the number of machines, or to remove the pool agent", editVald)).
 			because("Without require_match, the agents still run only on Nodes of the pool agent. If you remove the pool, they run in the pool general."),
 		problem(NodesNotVisible, on(FieldsIgnored), "node_pool.require_match checks the Nodes of Crossplane's cluster, but delivery: Objects writes the ValdReleases to other clusters.",
 			advise("Ask an administrator to set vald.config.operator.node_pool.require_match to false in the Input of the Composition.")).

@@ -3,8 +3,10 @@ package observe
 import (
 	"strings"
 
+	"google.golang.org/protobuf/encoding/protowire"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/previous"
 )
 
@@ -14,10 +16,10 @@ type Narrower struct{ request change }
 
 // NewNarrower keeps, of the answers to some questions, only the fields at these paths, by the question's name.
 //
-// Of other objects it removes the fields in managedFields, unless package previous reads them, and the spec of the
-// manifest in the status of an Object. They are half of a request.
+// Of other objects it removes the fields in managedFields, and the spec of the manifest in the status of an Object, unless
+// a decider reads them. They are half of a request.
 func NewNarrower(reads map[string][]string) Narrower {
-	resource := unlessManaged(pathsOf(whole, none,
+	resource := unlessReadWhole(pathsOf(whole, none,
 		"metadata.managedFields.fieldsV1", "status.atProvider.manifest.metadata.managedFields", "status.atProvider.manifest.spec"))
 	others, answers := answerOf(resource), make(map[string]change, len(reads))
 	for question, paths := range reads {
@@ -40,16 +42,28 @@ func (n Narrower) Append(out, request []byte) []byte { return n.request(out, req
 // answerOf a question: each Resource that was found.
 func answerOf(resource change) change { return each{fieldValue: each{fieldItems: resource}.of}.of }
 
-// unlessManaged changes the object of a Resource, unless package previous reads the managedFields of its kind.
-func unlessManaged(object change) change {
+// unlessReadWhole changes the object of a Resource, unless a decider reads all of it.
+func unlessReadWhole(object change) change {
 	changed := each{fieldResource: object}
 	return func(out, resource []byte) []byte {
 		content, is := sole(resource, fieldResource)
-		if !is || previous.Reads(schema.FromAPIVersionAndKind(text(content, "apiVersion"), text(content, "kind"))) {
+		if !is || isReadWhole(content) {
 			return whole(out, resource)
 		}
 		return changed.of(out, resource)
 	}
+}
+
+// isReadWhole says whether a decider reads the managedFields of an object, or the spec of the workload that an Object observes.
+func isReadWhole(object []byte) bool {
+	kind := text(object, "kind")
+	if kind == valdv1.KindValdRelease || previous.Reads(schema.FromAPIVersionAndKind(text(object, "apiVersion"), kind)) {
+		return true
+	}
+	for _, field := range []string{"spec", "forProvider", "manifest"} {
+		object = member(object, field, fieldStructValue)
+	}
+	return text(object, "apiVersion") == "apps/v1"
 }
 
 // pathsOf changes the fields of a Struct: those at the end of a path by one change, those beside the paths by another. In a
@@ -84,14 +98,16 @@ func inside(object change) change {
 	return each{fieldStructValue: object, fieldListValue: each{fieldValues: each{fieldStructValue: object}.of}.of}.of
 }
 
-// text of a field of a Struct, the last one of its name as in any map.
-func text(object []byte, field string) string {
-	var content []byte
+// text of a field of a Struct.
+func text(object []byte, field string) string { return string(member(object, field, fieldStringValue)) }
+
+// member returns the value of a field of a Struct, if it has this type. As in any map, the last field of a name counts.
+func member(object []byte, field string, of protowire.Number) (content []byte) {
 	for entry := range values(object, fieldFields) {
 		if name, _ := sole(entry, fieldKey); string(name) == field {
 			value, _ := sole(entry, fieldValue)
-			content, _ = sole(value, fieldStringValue)
+			content, _ = sole(value, of)
 		}
 	}
-	return string(content)
+	return content
 }

@@ -7,13 +7,13 @@ import (
 	"maps"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/vald/config"
 	"github.com/function-chroma/function-chroma/function/vald/release"
+	"github.com/function-chroma/function-chroma/function/vald/values"
 )
 
 // maxNameLength of a ValdRelease: its Helm release puts the name into labels.
@@ -35,6 +35,8 @@ type Release struct {
 	Name string
 	// Manifest of it. The releases of one entry share their spec: it is for reading.
 	Manifest map[string]any
+	// OperatorVolume is the size that the Vald Operator gives a volume, unless the overlay sets one. It can be too small.
+	OperatorVolume string
 }
 
 // Build the ValdReleases: one for each cluster of each active entry, in their order. The template, computed values and the
@@ -64,17 +66,23 @@ func Build(vor *valdv1.ValdOperatorRelease, with config.Config, template map[str
 	// What all entries have in common is built and merged once, and what all clusters of an entry have, once for each.
 	c := computation{vald: &vor.Spec.VectorEngine.Vald, namespace: vor.GetNamespace(), config: with}
 	base = release.Overlay(release.Overlay(nil, base), map[string]any{"spec": c.shared()}) //nolint:goconst // A key of a manifest is written where it stands.
+	base["spec"] = map[string]any(withSaves(values.Of(base), values.Of(overlay), c.vald.Indexer.SaveDuration))
+	computesVolume := c.vald.Agent.PersistentVolume != nil && values.Of(overlay).At(volumeSizePath) == nil
 	releases := make([]Release, 0, clusters)
 	for _, entry := range vor.Spec.Infrastructure {
 		if !entry.Active {
 			continue
 		}
 		merged := release.Overlay(release.Overlay(base, c.entry(entry, capability)), overlay)
+		operatorVolume := ""
+		if computesVolume {
+			operatorVolume = volumeSize(agentMegabytes(entry, with), with.PersistentVolume.BufferRatio, with.PersistentVolume.MinSizeBytes)
+		}
 		for _, cluster := range entry.Clusters {
 			name := ReleaseName(vor.GetNamespace(), cluster.Name)
 			releases = append(releases, Release{
 				Cluster: cluster, Role: entry.Role, Type: entry.Type, Name: name,
-				Manifest: manifest(merged, name, vor.GetNamespace()),
+				Manifest: manifest(merged, name, vor.GetNamespace()), OperatorVolume: operatorVolume,
 			})
 		}
 	}
@@ -186,8 +194,7 @@ func decodeOverlay(raw *apiextensionsv1.JSON) (map[string]any, error) {
 
 // IndexReplicas is the number of agents that should store each vector, after the overlay.
 func (r Release) IndexReplicas() int64 {
-	replicas, _, _ := unstructured.NestedInt64(r.Manifest, "spec", "gateway", "lb", "gateway_config", "index_replica")
-	return replicas
+	return values.Of(r.Manifest).Number("gateway.lb.gateway_config.index_replica", 0)
 }
 
 // manifest of one cluster: its own root and metadata over the shared rest.

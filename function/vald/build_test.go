@@ -22,7 +22,7 @@ func TestWholeReleaseIsUnchanged(t *testing.T) {
 	if err != nil || len(releases) != 1 {
 		t.Fatalf("Build(...): %d releases, %v", len(releases), err)
 	}
-	text, err := yaml.Marshal(releases[0].Manifest)
+	text, err := yaml.Marshal(withoutCorrections(releases[0], example(), config.New()))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -193,7 +193,7 @@ func TestBuildEqualsRecordings(t *testing.T) {
 			}
 			got := map[string]any{}
 			for _, release := range releases {
-				got[release.Name] = normalised(release.Manifest)
+				got[release.Name] = normalised(withoutCorrections(release, r.vor, r.config))
 			}
 			if diff := cmp.Diff(r.want, got); diff != "" {
 				t.Errorf("\nBuild(...): -want, +got:\n%s", diff)

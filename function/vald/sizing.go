@@ -1,15 +1,14 @@
 package vald
 
 import (
-	"maps"
 	"math"
 
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/quantity"
 	"github.com/function-chroma/function-chroma/function/vald/config"
+	"github.com/function-chroma/function-chroma/function/vald/values"
 )
 
 // agentShare of a machine is for agents. The rest is for the system, DaemonSets and the other components.
@@ -32,16 +31,11 @@ type Size struct {
 // The steps are those of the Vald Operator, in float64 and truncated after each, so that moving to this function
 // changes no Pod: 3 cores give a limit of 1799m, not of 1800m.
 func SizeOf(entry valdv1.Infrastructure, volume *valdv1.PersistentVolume, with config.Config) Size {
-	pool, ok := entry.NodePools[valdv1.PoolAgent]
-	if !ok || pool.Replicas == 0 {
-		pool = entry.NodePools[valdv1.PoolGeneral]
-	}
-	perNode := with.NodePool.AgentPodsPerNode
+	pool, perNode := poolOfAgents(entry), with.NodePool.AgentPodsPerNode
 	divisor := float64(max(perNode, 1))
 
 	cores := float64(roundedUp(pool.MachineResource.CPU))
-	bytes := float64(roundedUp(pool.MachineResource.Memory))
-	megabytes := wholeMegabytes(bytes * agentShare / divisor)
+	megabytes := agentMegabytes(entry, with)
 
 	size := Size{
 		Agents:     pool.Replicas * perNode,
@@ -50,42 +44,49 @@ func SizeOf(entry valdv1.Infrastructure, volume *valdv1.PersistentVolume, with c
 		Memory:     resource.NewQuantity(megabytes*1_000_000, resource.DecimalSI).String(),
 	}
 	if volume != nil && volume.Enabled {
-		const gibibyte = 1 << 30
-		needed := max(truncated(float64(megabytes*1_000_000)*with.PersistentVolume.BufferRatio), with.PersistentVolume.MinSizeBytes)
-		gibibytes := min(truncated(math.Ceil(float64(needed)/gibibyte)), math.MaxInt64/gibibyte)
-		size.Volume = resource.NewQuantity(gibibytes*gibibyte, resource.BinarySI).String()
+		size.Volume = volumeSize(megabytes, bufferRatio(with.PersistentVolume), with.PersistentVolume.MinSizeBytes)
 	}
 	return size
+}
+
+func poolOfAgents(entry valdv1.Infrastructure) valdv1.NodePool {
+	if pool := entry.NodePools[valdv1.PoolAgent]; pool.Replicas != 0 {
+		return pool
+	}
+	return entry.NodePools[valdv1.PoolGeneral]
+}
+
+// agentMegabytes returns the memory that one agent requests.
+func agentMegabytes(entry valdv1.Infrastructure, with config.Config) int64 {
+	bytes := float64(roundedUp(poolOfAgents(entry).MachineResource.Memory))
+	return wholeMegabytes(bytes * agentShare / float64(max(with.NodePool.AgentPodsPerNode, 1)))
+}
+
+// volumeSize returns a multiple of an agent's memory, in whole gibibytes.
+func volumeSize(megabytes int64, ratio float64, leastBytes int64) string {
+	const gibibyte = 1 << 30
+	needed := max(truncated(float64(megabytes*1_000_000)*ratio), leastBytes)
+	gibibytes := min(truncated(math.Ceil(float64(needed)/gibibyte)), math.MaxInt64/gibibyte)
+	return resource.NewQuantity(gibibytes*gibibyte, resource.BinarySI).String()
 }
 
 // Size of the agents as the ValdRelease has it, after the overlay.
 func (r Release) Size() Size {
-	at := func(path ...string) string {
-		text, _, _ := unstructured.NestedString(r.Manifest, append([]string{"spec", "agent"}, path...)...)
-		return text
+	v := values.Of(r.Manifest)
+	return Size{
+		Agents:     v.Number("agent.minReplicas", 0),
+		CPULimit:   v.Text("agent.resources.limits.cpu", ""),
+		CPURequest: v.Text("agent.resources.requests.cpu", ""),
+		Memory:     v.Text("agent.resources.requests.memory", ""),
+		Volume:     v.Volume().Size,
 	}
-	agents, _, _ := unstructured.NestedInt64(r.Manifest, "spec", "agent", "minReplicas") //nolint:goconst // A path is written where it stands.
-	size := Size{
-		Agents:     agents,
-		CPULimit:   at("resources", "limits", "cpu"),
-		CPURequest: at("resources", "requests", "cpu"),
-		Memory:     at("resources", "requests", "memory"),
-	}
-	if enabled, _, _ := unstructured.NestedBool(r.Manifest, "spec", "agent", "persistentVolume", "enabled"); enabled {
-		size.Volume = at("persistentVolume", "size")
-	}
-	return size
 }
+
+const volumeSizePath = "agent.persistentVolume.size"
 
 // KeepVolume gives the agents a volume of another size than the computed one.
 func (r Release) KeepVolume(size string) {
-	parent := r.Manifest
-	for _, key := range []string{"spec", "agent", "persistentVolume"} { // Other releases share these maps.
-		child, _ := parent[key].(map[string]any)
-		child = maps.Clone(child)
-		parent[key], parent = child, child
-	}
-	parent["size"] = size
+	r.Manifest["spec"] = map[string]any(values.Of(r.Manifest).With(volumeSizePath, size))
 }
 
 // wholeMegabytes rounds up what was cut to a thousandth of a byte.

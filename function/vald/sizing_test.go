@@ -19,19 +19,19 @@ func TestSizeOf(t *testing.T) {
 		ratio                       float64
 		limit, request, mem, volume string
 	}{
-		"Documentation": {"Sixty hundredths of the machine, by the Pods on it.", "8", "32Gi", 2, 1 << 30, 1.5, "4800m", "2400m", "10308M", "15Gi"},
+		"Documentation": {"Sixty hundredths of the machine, by the Pods on it.", "8", "32Gi", 2, 1 << 30, 1.5, "4800m", "2400m", "10308M", "25Gi"},
 		"Truncated":     {"Floating point: 3 cores give 1799m, as they always did.", "3", "1Gi", 2, 1 << 30, 1.5, "1799m", "899m", "323M", "1Gi"},
 		"Six":           {"Floating point.", "6", "1Gi", 2, 1 << 30, 1.5, "3599m", "1799m", "323M", "1Gi"},
 		"Eleven":        {"Three Pods.", "11", "1Gi", 3, 1 << 30, 1.5, "6600m", "2199m", "215M", "1Gi"},
 		"RoundedUp":     {"Cores are rounded up first.", "250m", "1Gi", 2, 1 << 30, 1.5, "600m", "300m", "323M", "1Gi"},
-		"Whole":         {"Canonical quantities.", "10", "100G", 2, 1 << 30, 1.5, "6", "3", "30G", "42Gi"},
+		"Whole":         {"Canonical quantities.", "10", "100G", 2, 1 << 30, 1.5, "6", "3", "30G", "70Gi"},
 		"Ratio":         {"Of the volume to the memory.", "8", "32Gi", 2, 1 << 30, 2.25, "4800m", "2400m", "10308M", "22Gi"},
 		"Tebibyte":      {"The minimum can be larger.", "8", "32Gi", 2, 1 << 40, 1.5, "4800m", "2400m", "10308M", "1Ti"},
-		"NoDivision":    {"0 Pods per node do not divide.", "8", "32Gi", 0, 1 << 30, 1.5, "4800m", "4800m", "20616M", "29Gi"},
+		"NoDivision":    {"0 Pods per node do not divide.", "8", "32Gi", 0, 1 << 30, 1.5, "4800m", "4800m", "20616M", "49Gi"},
 		"Nonsense":      {"What is no quantity counts as 0.", "many", "lots", 2, 1 << 30, 1.5, "0", "0", "0", "1Gi"},
 		"Smallest":      {"A thousandth of a byte is rounded up twice.", "1m", "1m", 2, 0, 0, "600m", "300m", "1M", "0"},
 		"Exponent":      {"Scientific notation.", "1e1", "1e9", 2, 1 << 30, 1.5, "6", "3", "300M", "1Gi"},
-		"Largest":       {"An exbibyte does not overflow.", "1Ei", "1Ei", 1, 1 << 30, 1.5, "9223372036854775807m", "9223372036854775807m", "691752902765M", "966367642Gi"},
+		"Largest":       {"An exbibyte does not overflow.", "1Ei", "1Ei", 1, 1 << 30, 1.5, "9223372036854775807m", "9223372036854775807m", "691752902765M", "1610612737Gi"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

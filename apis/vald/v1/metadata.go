@@ -6,6 +6,26 @@ const (
 	AnnotationConfirmSwitch = Group + "/confirm-switch"
 	// AnnotationSwitchImmediately "true" deletes old Valds as soon as the new ValdReleases exist, like the Vald Operator.
 	AnnotationSwitchImmediately = Group + "/switch-immediately"
+	// AnnotationAllowChange "<id>,<id>" applies these held changes, each once. The ids are in status.clusters.
+	AnnotationAllowChange = Group + "/allow-change"
+	// AnnotationDisposableData "true" applies all changes, even if they lose vectors.
+	AnnotationDisposableData = Group + "/disposable-data"
+)
+
+// Annotations that the function writes on the PVCs of Vald's agents.
+const (
+	// AnnotationDimension is the dimension of the stored vectors.
+	AnnotationDimension = Group + "/dimension"
+	// AnnotationDistanceType is the distance of the stored index.
+	AnnotationDistanceType = Group + "/distance-type"
+	// AnnotationObjectType is the type of the elements of the stored vectors.
+	AnnotationObjectType = Group + "/object-type"
+)
+
+// Annotations that the function writes on a ValdRelease.
+const (
+	// AnnotationUninstallingSince is the time at which the function disabled all components, before it deletes the ValdRelease.
+	AnnotationUninstallingSince = Group + "/uninstalling-since"
 )
 
 // Labels of a generated ValdRelease.

@@ -115,4 +115,26 @@ type ClusterStatus struct {
 	// Reason that the Vald Helm Operator reports, like InstallSuccessful or UpgradeError.
 	// +optional
 	Reason string `json:"reason,omitempty"`
+	// Ready says whether the agents and the gateway serve. Missing: the function cannot see them.
+	// +optional
+	Ready *bool `json:"ready,omitempty"`
+	// ServingAgents is the number of agents when all of them were last ready. It is missing while Vald does not serve.
+	// +optional
+	ServingAgents int64 `json:"servingAgents,omitempty"`
+	// Index has the settings in the ValdRelease, without manual edits.
+	// +optional
+	Index *Index `json:"index,omitempty"`
+	// HeldChange is the id of a change that the function holds, for the annotation vald.vdaas.org/allow-change.
+	// +optional
+	HeldChange string `json:"heldChange,omitempty"`
+}
+
+// Index has the settings that the stored vectors depend on.
+type Index struct {
+	// Dimension of the vectors.
+	Dimension int64 `json:"dimension"`
+	// DistanceType is the longest name of the distance function.
+	DistanceType string `json:"distanceType"`
+	// ObjectType of the elements of a vector.
+	ObjectType string `json:"objectType"`
 }

@@ -242,12 +242,12 @@ type Indexer struct {
 	// +kubebuilder:validation:Minimum=1
 	Concurrency int64 `json:"concurrency"`
 
-	// IndexDuration is the time between two builds. Only with manager.
+	// IndexDuration is the time between two builds. An agent with fewer than 100 new vectors waits up to an hour. Only with manager.
 	// +optional
 	// +kubebuilder:default="1h"
 	IndexDuration string `json:"indexDuration"`
 
-	// SaveDuration is the time between two saves. Only with manager.
+	// SaveDuration is the time between two saves of the indexed vectors. Only with manager and volumes.
 	// +optional
 	// +kubebuilder:default="1h"
 	SaveDuration string `json:"saveDuration"`

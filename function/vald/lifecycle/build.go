@@ -15,6 +15,9 @@ import (
 	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/function/vald"
 	"github.com/function-chroma/function-chroma/function/vald/config"
+	"github.com/function-chroma/function-chroma/function/vald/health"
+	"github.com/function-chroma/function-chroma/function/vald/hold"
+	"github.com/function-chroma/function-chroma/function/vald/values"
 )
 
 // Messages of the Vald Operator about its build.
@@ -28,9 +31,31 @@ type wish struct {
 	release  vald.Release
 	delivery valdv1.Delivery
 	role     string
+	// manifest is nil while the creation of the ValdRelease is held.
 	manifest map[string]any
 	// newVolume is the size that the spec asks for, if the agents keep another one.
 	newVolume string
+
+	existing installation
+	change   hold.Change
+	held     heldChange
+	health   health.Verdict
+}
+
+// values returns those that the ValdRelease has after this reconciliation.
+func (w wish) values() values.Values {
+	if w.held.exists() {
+		return values.Of(w.release.Manifest)
+	}
+	return w.change.To
+}
+
+// volume returns the one that the agents have, or else the one that they will get.
+func (w wish) volume() values.Volume {
+	if w.change.StatefulSet != nil {
+		return w.change.Volume()
+	}
+	return w.values().Volume()
 }
 
 // build the resources for all clusters. Without any, the outcome says why.
@@ -62,19 +87,44 @@ func (w world) build() ([]wish, outcome) {
 	}
 	wishes := make([]wish, 0, len(releases))
 	for _, release := range releases {
-		delivery := w.delivery(release.Role, release.Type, release.Cluster)
-		wish := wish{release: release, delivery: delivery, role: w.role(delivery)}
-		// Kubernetes refuses another size in the template of an existing StatefulSet, and Helm refuses the whole upgrade then.
-		if size := volumeOf(w.observed[wish.role]); size != "" && release.Size().Volume != "" && release.Size().Volume != size {
-			wish.newVolume = release.Size().Volume
-			release.KeepVolume(size)
-		}
-		if wish.manifest, err = w.manifest(wish); err != nil {
+		wish, err := w.wish(release)
+		if err != nil {
 			return nil, failed(err.Error(), ttlSettled)
 		}
 		wishes = append(wishes, wish)
 	}
 	return wishes, outcome{}
+}
+
+// wish compares a built ValdRelease with what exists. If the change is held, the wish is the existing ValdRelease.
+func (w world) wish(release vald.Release) (wish, error) {
+	delivery := w.delivery(release.Role, release.Type, release.Cluster)
+	out := wish{release: release, delivery: delivery, role: w.role(delivery)}
+	var err error
+	if out.existing, err = w.installation(out); err != nil {
+		return wish{}, err
+	}
+	// Kubernetes refuses another size in the template of an existing StatefulSet, and Helm refuses the whole upgrade then.
+	if size, wanted := out.existing.volumeSize(), release.Size().Volume; size != "" && wanted != "" && !hold.SameQuantity(size, wanted) {
+		release.KeepVolume(size)
+		if size != release.OperatorVolume {
+			out.newVolume = wanted
+		}
+	}
+	object := &unstructured.Unstructured{Object: release.Manifest}
+	generation := labels.Set{w.config.VRS.ManagedGenerationLabel: strconv.FormatInt(w.managedGeneration(), 10)}
+	object.SetLabels(labels.Merge(object.GetLabels(), generation))
+
+	out.change = changeOf(out.existing, values.Of(release.Manifest), w.lastStatus(delivery).Index)
+	out.held = w.heldChange(out)
+	if out.held.exists() && out.existing.resource != nil {
+		out.release.Manifest, out.newVolume = unchangedRelease(out), ""
+	}
+	out.health = w.health(out)
+	if !out.held.exists() || out.existing.resource != nil {
+		out.manifest, err = w.manifest(out)
+	}
+	return out, err
 }
 
 // template that everything is laid over: from the Input, a ConfigMap, a file, or the Vald Operator. It is nil while
@@ -108,9 +158,6 @@ func templateIn(configMap *unstructured.Unstructured, from settings.ConfigMapKey
 // manifest to compose for a ValdRelease: itself, or an Object that writes it to its own cluster.
 func (w world) manifest(wish wish) (map[string]any, error) {
 	release, name := wish.release, wish.delivery.ProviderConfig
-	object := &unstructured.Unstructured{Object: release.Manifest}
-	generation := labels.Set{w.config.VRS.ManagedGenerationLabel: strconv.FormatInt(w.managedGeneration(), 10)}
-	object.SetLabels(labels.Merge(object.GetLabels(), generation))
 	if !w.Settings.Vald.DeliverObjects {
 		return release.Manifest, nil
 	}
@@ -121,7 +168,11 @@ func (w world) manifest(wish wish) (map[string]any, error) {
 		Name: w.name(wish), Namespace: w.vor.GetNamespace(), Manifest: release.Manifest,
 		Labels:           map[string]string{valdv1.LabelManagedResource: protocol.ObjectKind},
 		ReconcileRequest: w.reconcileRequest(w.observed[wish.role]),
-		// Users of the namespace write the ids. A ClusterProviderConfig would let each namespace write to all clusters.
-		Config: settings.ProviderConfig{Kind: "ProviderConfig", Name: name},
+		Config:           providerConfigOf(wish.delivery),
 	}.Resource(), nil
+}
+
+// providerConfigOf is namespaced, because users write the ids. A ClusterProviderConfig would let each namespace write to all clusters.
+func providerConfigOf(delivery valdv1.Delivery) settings.ProviderConfig {
+	return settings.ProviderConfig{Kind: "ProviderConfig", Name: delivery.ProviderConfig}
 }

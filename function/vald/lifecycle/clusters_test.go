@@ -22,11 +22,17 @@ type clusters struct {
 	// reports are the conditions that the operators report. Nil: they are not running.
 	reports []any
 	uid     *int
+	// unready are the ValdReleases whose agents are not ready, by name.
+	unready map[string]bool
+	// frozen leaves the local workloads to the test.
+	frozen bool
+	// observeError is what the provider reports about workloads.
+	observeError string
 }
 
 func newClusters() clusters {
 	return clusters{
-		valds: map[string]types.UID{}, unreachable: map[string]bool{}, alias: map[string]string{}, uid: new(int),
+		valds: map[string]types.UID{}, unreachable: map[string]bool{}, alias: map[string]string{}, uid: new(int), unready: map[string]bool{},
 		reports: []any{map[string]any{"type": "Deployed", "status": "True", "reason": "InstallSuccessful"}},
 	}
 }
@@ -38,6 +44,9 @@ func (c clusters) deploy(objects map[string]*unstructured.Unstructured) {
 		if object.GetKind() == "ValdRelease" && object.Object["status"] == nil && c.reports != nil && controller != nil && controller.UID == "xr-uid" {
 			object.Object["status"] = map[string]any{"conditions": c.reports}
 		}
+	}
+	if !c.frozen {
+		c.install(objects)
 	}
 }
 
@@ -69,6 +78,10 @@ func (c *crossplane) provide(others map[string]map[string]any) {
 		config, vald := c.clusters.vald(object)
 		if c.clusters.unreachable[config] {
 			c.lose(name)
+			continue
+		}
+		if isAuxiliaryObject(object) {
+			c.provideAuxiliary(object)
 			continue
 		}
 		if c.clusters.valds[vald] == "" {

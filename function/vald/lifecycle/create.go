@@ -1,8 +1,7 @@
 package lifecycle
 
 import (
-	"fmt"
-	"strings"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -49,14 +48,16 @@ func (w world) creation(state protocol.State, wishes []wish) outcome {
 		return outcome{state: finding.Failed, found: taken, ttl: ttlRequired}
 	case !refused.None():
 		return outcome{state: finding.Failed, found: refused, ttl: ttlSettled}
+	case slices.ContainsFunc(wishes, func(wish wish) bool { return wish.manifest == nil }):
+		return outcome{state: finding.Failed, found: heldFinding(wishes), ttl: ttlRequired}
 	case len(deleted) > 0:
-		return failed("these were deleted and are created again: "+few(deleted), ttlComposed)
+		return failed("these were deleted and are created again: "+finding.Few(deleted), ttlComposed)
 	case len(deleting) > 0:
-		return failed("these are being deleted and are created again afterwards: "+few(deleting), ttlDeleting)
+		return failed("these are being deleted and are created again afterwards: "+finding.Few(deleting), ttlDeleting)
 	case len(missing) > 0:
 		return outcome{state: finding.Progressing, ttl: ttlComposed}
 	case len(undelivered) > 0:
-		detail := phases()[1].message + " Not yet delivered to their clusters. See the Objects: " + few(undelivered)
+		detail := phases()[1].message + " Not yet delivered to their clusters. See the Objects: " + finding.Few(undelivered)
 		return outcome{state: finding.Progressing, detail: detail, ttl: ttlComposed}
 	}
 	return outcome{state: finding.Succeeded}
@@ -72,13 +73,4 @@ func (w world) conflict(role string) finding.Finding {
 		found.Detail = "Deleting an Object also deletes its ValdRelease in the other cluster."
 	}
 	return found
-}
-
-// few of the names: a message stays readable with many clusters.
-func few(names []string) string {
-	const most = 5
-	if len(names) > most {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
-	}
-	return strings.Join(names, ", ")
 }

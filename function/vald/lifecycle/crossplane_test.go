@@ -33,7 +33,7 @@ type crossplane struct {
 	refs map[string]string
 	// raises: writing refs raises the generation of the XR, as it really does.
 	raises bool
-	// deleted and created in the last reconciliation, kind/name.
+	// deleted and created in the last reconciliation, kind/name, without auxiliary Objects.
 	deleted, created []string
 	uid              int
 	// forbidden are the API server's words on writes of kind/name that it refuses: the reconciliation ends there.
@@ -199,7 +199,9 @@ func (c *crossplane) apply(t fataler, answer reconcile.Result) {
 	}
 	for _, role := range slices.Sorted(maps.Keys(c.refs)) {
 		if _, ok := refs[role]; !ok && c.objects[c.refs[role]] != nil {
-			c.deleted = append(c.deleted, c.refs[role])
+			if !isAuxiliaryObject(c.objects[c.refs[role]]) {
+				c.deleted = append(c.deleted, c.refs[role])
+			}
 			c.remove(c.refs[role])
 		}
 	}
@@ -220,7 +222,9 @@ func (c *crossplane) apply(t fataler, answer reconcile.Result) {
 			return
 		}
 		if existing == nil {
-			c.created = append(c.created, refs[role])
+			if !isAuxiliaryObject(manifest) {
+				c.created = append(c.created, refs[role])
+			}
 			c.uid++
 			manifest.SetUID(types.UID(fmt.Sprintf("uid-%d", c.uid)))
 			manifest.SetGeneration(1)
@@ -241,6 +245,11 @@ func (c *crossplane) apply(t fataler, answer reconcile.Result) {
 		c.objects[refs[role]] = manifest
 	}
 	c.clusters.deploy(c.objects)
+	for _, object := range c.objects {
+		if isAuxiliaryObject(object) && !c.clusters.unreachable[deliveryOf(object).ProviderConfig] {
+			c.provideAuxiliary(object)
+		}
+	}
 	c.writeStatus(answer)
 	c.synced("True", "")
 }
@@ -306,11 +315,11 @@ func (c *crossplane) snapshot() string {
 	return string(text)
 }
 
-// names of the objects of a kind, with their generation label.
+// names of the objects of a kind, with their generation label. Auxiliary Objects are left out.
 func (c *crossplane) names(kind string) map[string]string {
 	out := map[string]string{}
 	for _, object := range c.objects {
-		if object.GetKind() == kind {
+		if object.GetKind() == kind && !isAuxiliaryObject(object) {
 			out[object.GetName()] = object.GetLabels()["managed-generation"]
 		}
 	}

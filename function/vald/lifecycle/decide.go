@@ -2,6 +2,7 @@
 package lifecycle
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -12,7 +13,7 @@ import (
 
 // Times to the next reconciliation.
 const (
-	// ttlSettled: only the template's ConfigMap and the Nodes can change. Crossplane does not watch them.
+	// ttlSettled: only the template's ConfigMap, the Nodes and the Pods can change. Crossplane does not watch them.
 	ttlSettled = time.Minute
 	// ttlRequired while something has to change that Crossplane does not watch.
 	ttlRequired = 10 * time.Second
@@ -37,26 +38,29 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 		wishes, creation = w.build()
 		outcomes = append(outcomes, creation)
 	}
-	state := protocol.Observe(w.input(wishes))
+	auxiliaries := w.auxiliaries(wishes)
+	maps.Copy(requirements, w.requirementsOfWishes(wishes, auxiliaries))
+	state := protocol.Observe(w.input(wishes, auxiliaries))
 	old := switchover{switching: w.vor.Status.OldDeliveries}
-	var optional []reconcile.Condition
+	var resources []protocol.Resource
+	var switching, ofVectors []reconcile.Condition
 	if len(wishes) > 0 { // Otherwise, all that exists is kept.
 		outcomes = append(outcomes[:1], w.progress(state, wishes)...)
 		if old, err = w.replace(wishes); err != nil {
 			return reconcile.Result{}, err
 		}
-		optional = w.switchPending(old)
+		resources = slices.Concat(old.resources, w.wishedResources(wishes), w.auxiliaryResources(auxiliaries))
+		switching = w.switchPending(old)
+		ofVectors = slices.Concat(w.serverReady(wishes), w.upgradeBlocked(wishes), w.vectorsSaved(wishes))
 	}
-	for _, wish := range wishes {
-		old.resources = append(old.resources, protocol.Resource{
-			Role: wish.role, Policy: protocol.Apply, Manifest: wish.manifest, Ready: exists(w.observed[wish.role]),
-		})
-	}
-	plan, err := state.Plan(old.resources)
+	plan, err := state.Plan(resources)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
 	ttl := outcomes[len(outcomes)-1].ttl
+	if slices.ContainsFunc(wishes, w.isChanging) {
+		ttl = min(ttl, ttlRequired)
+	}
 	if plan.Again > 0 {
 		ttl = min(ttl, plan.Again)
 	}
@@ -64,12 +68,35 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 	return reconcile.Result{
 		Resources:    plan.Resources,
 		Requirements: requirements,
-		Conditions:   slices.Concat(conditions, w.fieldsIgnored(wishes), optional),
-		Events:       w.events(conditions[:len(outcomes)]),
+		Conditions:   slices.Concat(conditions, w.fieldsIgnored(wishes), switching, ofVectors),
+		Events:       slices.Concat(w.events(conditions[:len(outcomes)]), warningsOf(state.Events(ofVectors))),
 		Status:       w.status(wishes, conditions, len(outcomes), old.switching, plan.Retries),
-		Ready:        len(outcomes) == len(phases()) && outcomes[2].state == finding.Succeeded,
+		Ready:        len(outcomes) == len(phases()) && outcomes[2].state == finding.Succeeded && w.serves(wishes),
 		TTL:          state.Responsive(ttl),
 	}, nil
+}
+
+// wishedResources applies the ValdReleases, except those whose creation is held.
+func (w world) wishedResources(wishes []wish) (resources []protocol.Resource) {
+	for _, wish := range wishes {
+		if wish.manifest != nil {
+			resources = append(resources, protocol.Resource{
+				Role: wish.role, Policy: protocol.Apply, Manifest: wish.manifest, Ready: exists(w.observed[wish.role]),
+			})
+		}
+	}
+	return resources
+}
+
+// isChanging says whether local Pods or PVCs have yet to change. Crossplane watches neither.
+func (w world) isChanging(of wish) bool {
+	return !w.Settings.Vald.DeliverObjects && wasDeployed(of.existing.resource) &&
+		(of.health.Finding.Level() != finding.Good || len(pvcsToRecord(of)) > 0)
+}
+
+// warningsOf leaves out OnlyInMemory, which is the default and no event.
+func warningsOf(events []reconcile.Event) []reconcile.Event {
+	return slices.DeleteFunc(events, func(event reconcile.Event) bool { return !event.Warning || event.Reason == finding.OnlyInMemory })
 }
 
 // progress of the last two phases.

@@ -108,14 +108,14 @@ func TestOrphanedResourcesAreAdopted(t *testing.T) {
 		c.settle(t)
 		c.provide(nil)
 		c.settle(t)
-		valds := maps.Clone(c.clusters.valds)
+		valds, refs := maps.Clone(c.clusters.valds), c.refs
 		for _, object := range c.objects {
 			object.SetOwnerReferences(nil)
 		}
 		c.refs = map[string]string{}
 		delete(c.xr.Object, "status")
-		if answer := c.settle(t); short(answer) != atRest || len(c.refs) != 4 {
-			t.Errorf("with Objects: %v: want %s and four resources, got %s: %s", objects, atRest, short(answer), answer.Conditions[1].Message)
+		if answer := c.settle(t); short(answer) != atRest || !maps.Equal(refs, c.refs) {
+			t.Errorf("with Objects: %v: want %s and the same resources, got %s: %s", objects, atRest, short(answer), answer.Conditions[1].Message)
 		}
 		if diff := cmp.Diff(valds, c.clusters.valds); diff != "" {
 			t.Errorf("with Objects: %v: Valds: -want, +got:\n%s", objects, diff)
@@ -148,7 +148,7 @@ func TestStatusListsClusters(t *testing.T) {
 		return valdv1.ClusterStatus{
 			Name: name, ID: "id-" + name, Role: role, Active: active, Release: "search-prod-" + name, Created: created,
 			// What the overlay makes of it counts for those that were built.
-			Agents: agents, CPU: "2400m", Memory: "10308M", Volume: "15Gi", Deployed: deployed,
+			Agents: agents, CPU: "2400m", Memory: "10308M", Volume: "25Gi", Deployed: deployed,
 		}
 	}
 	want := []valdv1.ClusterStatus{
@@ -157,6 +157,9 @@ func TestStatusListsClusters(t *testing.T) {
 		cluster("standby-a", "standby", false, false, 12, nil),
 		cluster("blue-a", "blue", true, true, 5, &no),
 		cluster("blue-b", "blue", true, true, 5, nil),
+	}
+	for i, serving := range map[int]int64{0: 5, 1: 5, 3: 0, 4: 0} {
+		want[i].Ready, want[i].ServingAgents, want[i].Index = new(serving > 0), serving, &valdv1.Index{Dimension: 768, DistanceType: "l2", ObjectType: "float"}
 	}
 	if diff := cmp.Diff(want, c.status(t).Clusters); diff != "" {
 		t.Errorf("status.clusters: -want, +got:\n%s", diff)

@@ -1,7 +1,6 @@
 package lifecycle
 
 import (
-	"fmt"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -9,7 +8,6 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/protocol"
-	"github.com/function-chroma/function-chroma/function/vald"
 )
 
 // silence of the Vald Helm Operator after which it is probably not running. It reports within seconds.
@@ -53,17 +51,6 @@ func installed(object *unstructured.Unstructured) *unstructured.Unstructured {
 	return &unstructured.Unstructured{Object: release}
 }
 
-// volumeOf the agents that an observed resource has deployed. Empty: they have none.
-func volumeOf(object *unstructured.Unstructured) string {
-	if protocol.ConditionOf(installed(object), "Deployed").Status != metav1.ConditionTrue {
-		return ""
-	}
-	if object.GetKind() == protocol.ObjectKind {
-		object = protocol.Manifest(object)
-	}
-	return vald.Release{Manifest: object.Object}.Size().Volume
-}
-
 // deployment is the last phase: the Vald Helm Operator has deployed every ValdRelease.
 func (w world) deployment(wishes []wish) outcome {
 	var waiting []string
@@ -75,11 +62,9 @@ func (w world) deployment(wishes []wish) outcome {
 		case reported.deployed():
 			continue
 		case reported.status == metav1.ConditionFalse:
-			found := finding.New(finding.ReleaseFailed, finding.Facts{"release": name})
-			found.Detail = fmt.Sprintf("%s: %s", reported.reason, reported.message)
-			return outcome{state: finding.Failed, found: found, ttl: ttlSettled}
+			return outcome{state: finding.Failed, found: releaseFailure(wish, reported), ttl: ttlSettled}
 		case silent.None() && !reported.begun && !created.IsZero() && w.Now.Sub(created.Time) > silence:
-			silent = finding.New(finding.NoHelmOperator, finding.Facts{"release": name})
+			silent = finding.New(finding.NoHelmOperator, finding.Facts{"vald-release": name})
 		}
 		waiting = append(waiting, name)
 	}
@@ -87,7 +72,7 @@ func (w world) deployment(wishes []wish) outcome {
 	case !silent.None():
 		return outcome{state: finding.Failed, found: silent, ttl: ttlSettled}
 	case len(waiting) > 0:
-		return outcome{state: finding.Progressing, detail: "Waiting until the Vald Helm Operator has deployed: " + few(waiting), ttl: ttlRequired}
+		return outcome{state: finding.Progressing, detail: "Waiting until the Vald Helm Operator has deployed: " + finding.Few(waiting), ttl: ttlRequired}
 	}
 	return outcome{state: finding.Succeeded, ttl: ttlSettled}
 }
@@ -101,5 +86,5 @@ func (w world) reconcileRequest(object *unstructured.Unstructured) string {
 	case reportOf(object).deployed():
 		return object.GetAnnotations()[protocol.AnnotationReconcileRequest]
 	}
-	return w.Now.UTC().Truncate(time.Minute).Format(time.RFC3339)
+	return w.minute()
 }

@@ -60,7 +60,7 @@ func TestCompletedEndsWithDeletion(t *testing.T) {
 	c := newCrossplane(object())
 	c.settle(t)
 	c.remove("ValdRelease/search-prod-green-a")
-	if condition := c.pass(t).Conditions[2]; condition.Reason != finding.Progressing || condition.Message != "Waiting for VRS creation." {
+	if condition := ofPhases(c.pass(t))[2]; condition.Reason != finding.Progressing || condition.Message != "Waiting for VRS creation." {
 		t.Errorf("want Progressing, got %s: %s", condition.Reason, condition.Message)
 	}
 	if answer := c.settle(t); short(answer) != atRest {

@@ -2,7 +2,6 @@ package lifecycle
 
 import (
 	"fmt"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -21,12 +20,7 @@ func (w world) fieldsIgnored(wishes []wish) []reconcile.Condition {
 		}
 		return w.optional(finding.FieldsIgnored, metav1.ConditionFalse, finding.New(finding.FieldsKnown, nil))
 	}
-	// A condition has one reason. A warning that a user tolerates must not hide the others.
-	first := warnings[0]
-	for _, other := range warnings[1:] {
-		first.Detail = strings.TrimSpace(first.Detail + " Also: " + other.Text())
-	}
-	return w.optional(finding.FieldsIgnored, metav1.ConditionTrue, first)
+	return w.optional(finding.FieldsIgnored, metav1.ConditionTrue, finding.Join(warnings))
 }
 
 // warnings about a spec that the function follows all the same.
@@ -34,7 +28,7 @@ func (w world) warnings(wishes []wish) []finding.Finding {
 	var warnings []finding.Finding
 	add := func(why finding.Reason, fact string, names []string) {
 		if len(names) > 0 {
-			warnings = append(warnings, finding.New(why, finding.Facts{fact: few(names)}))
+			warnings = append(warnings, finding.New(why, finding.Facts{fact: finding.Few(names)}))
 		}
 	}
 	add(finding.UnknownFields, "fields", vald.UnknownFields(w.vor))

@@ -43,7 +43,7 @@ func TestWarningStopsNoRelease(t *testing.T) {
 			if tc.reason != "" {
 				want += " FieldsIgnored=True/" + tc.reason
 			}
-			if last := answer.Conditions[len(answer.Conditions)-1]; short(answer) != want || !answer.Ready || !strings.Contains(last.Message, tc.message) {
+			if last := answer.Conditions[len(ofPhases(answer))-1]; short(answer) != want || !answer.Ready || !strings.Contains(last.Message, tc.message) {
 				t.Fatalf("want %s with %q, got %s with %q", want, tc.message, short(answer), last.Message)
 			}
 			release := sent(c.objects["ValdRelease/search-prod-green-a"]).Object
@@ -65,7 +65,7 @@ func TestRequireMatchWithObjectsWarns(t *testing.T) {
 	c.settle(t)
 	c.provide(nil)
 	answer := c.settle(t)
-	if want := atRest + " FieldsIgnored=True/NodesNotVisible"; short(answer) != want || len(answer.Resources) != 4 {
-		t.Errorf("want %s and four Objects, got %s and %d", want, short(answer), len(answer.Resources))
+	if want := atRest + " FieldsIgnored=True/NodesNotVisible"; short(answer) != want || len(c.names("Object")) != 4 {
+		t.Errorf("want %s and four Objects, got %s and %d", want, short(answer), len(c.names("Object")))
 	}
 }

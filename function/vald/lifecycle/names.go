@@ -56,6 +56,25 @@ func (w world) requirements() map[string]reconcile.Requirement {
 	return required
 }
 
+// requirementsOfWishes asks for what exists of each Vald, and for the names of new auxiliary Objects.
+func (w world) requirementsOfWishes(wishes []wish, auxiliaries map[string]protocol.Object) map[string]reconcile.Requirement {
+	required := map[string]reconcile.Requirement{}
+	if len(wishes) > 0 && !w.Settings.Vald.DeliverObjects {
+		required = localQuestions(w.vor.GetNamespace(), wishes[0].change.To)
+	}
+	for _, wish := range wishes {
+		maps.Copy(required, schedulingQuestions(wish))
+	}
+	for role, object := range auxiliaries {
+		if w.Observed[role] == nil {
+			required[askName(role)] = reconcile.Requirement{
+				APIVersion: protocol.ObjectAPIVersion, Kind: protocol.ObjectKind, Namespace: object.Namespace, Name: object.Name,
+			}
+		}
+	}
+	return required
+}
+
 // owner of the composed resources. The Vald Operator marks its ValdReleases, too: they are adopted.
 func (w world) owner() protocol.Owner {
 	return protocol.OwnerOf(w.Request, valdv1.LabelManagedResource, w.kind())

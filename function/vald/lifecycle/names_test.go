@@ -37,11 +37,12 @@ func TestForeignValdReleaseIsNotAdopted(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			c := newCrossplane(object())
+			c.annotate(valdv1.AnnotationDisposableData, "true") // The adoption changes the whole spec.
 			foreign := c.put("{apiVersion: vald.vdaas.org/v1, kind: ValdRelease, metadata: {name: search-prod-green-a, namespace: search-prod, " + tc.metadata + "}, spec: {theirs: true}}")
 			uid, before := foreign.GetUID(), foreign.DeepCopy()
 			answer := c.settle(t)
 			if short(answer) != tc.want || answer.Ready != tc.adopted {
-				t.Errorf("\n%s\nwant %s, got %s: %s", tc.reason, tc.want, short(answer), answer.Conditions[len(answer.Conditions)-1].Message)
+				t.Errorf("\n%s\nwant %s, got %s: %s", tc.reason, tc.want, short(answer), answer.Conditions[len(ofPhases(answer))-1].Message)
 			}
 			after := c.objects["ValdRelease/search-prod-green-a"]
 			if after.GetUID() != uid {

@@ -41,15 +41,18 @@ func TestConditionReportsIgnoredFields(t *testing.T) {
 
 // TestVolumesKeepSize: Kubernetes refuses another size in the template of an existing StatefulSet.
 func TestVolumesKeepSize(t *testing.T) {
-	const message = "The volumes of the agents keep their size in these clusters: green-a (15Gi, not 28Gi), green-b (15Gi, not 28Gi)."
+	const message = "The volumes of the agents keep their size in these clusters: green-a (25Gi, not 47Gi), green-b (25Gi, not 47Gi)."
 	cases := map[string]struct {
 		reason string
 		change func(*crossplane)
 		// want are the sizes of green-a and a new cluster, and the message.
 		want, new, message string
 	}{
-		"Deployed":    {"The StatefulSet exists.", func(*crossplane) {}, "15Gi", "28Gi", message},
-		"NotDeployed": {"No StatefulSet exists yet.", func(c *crossplane) { c.objects["ValdRelease/search-prod-green-a"].Object["status"] = map[string]any{} }, "28Gi", "28Gi", "green-b (15Gi, not 28Gi)"},
+		"Deployed": {"The StatefulSet exists.", func(*crossplane) {}, "25Gi", "47Gi", message},
+		"NotDeployed": {"No StatefulSet exists yet.", func(c *crossplane) {
+			c.objects["ValdRelease/search-prod-green-a"].Object["status"] = map[string]any{}
+			c.clusters.install(c.objects)
+		}, "47Gi", "47Gi", "green-b (25Gi, not 47Gi)"},
 		"NoVolume": {"The volume is switched off.", edited(func(v *valdv1.ValdOperatorRelease) {
 			v.Spec.VectorEngine.Vald.Agent.PersistentVolume.Enabled = false
 		}), "", "", ""},
@@ -67,6 +70,7 @@ func TestVolumesKeepSize(t *testing.T) {
 				green.Clusters = append(green.Clusters, valdv1.Cluster{ID: "id", Name: "new"})
 			})
 			tc.change(c)
+			c.annotate(valdv1.AnnotationDisposableData, "true")
 			answer := c.pass(t)
 			size := func(cluster string) string {
 				release := vald.Release{Manifest: sent(c.objects["ValdRelease/search-prod-"+cluster]).Object}
@@ -76,7 +80,7 @@ func TestVolumesKeepSize(t *testing.T) {
 				t.Errorf("\n%s\nwant %q and %q for a new cluster, got %q and %q", tc.reason, tc.want, tc.new, size("green-a"), size("new"))
 			}
 			got := ""
-			if last := answer.Conditions[len(answer.Conditions)-1]; last.Type == finding.FieldsIgnored {
+			if last := answer.Conditions[len(ofPhases(answer))-1]; last.Type == finding.FieldsIgnored {
 				got = last.Message
 			}
 			if (got == "") != (tc.message == "") || !strings.Contains(got, tc.message) {

@@ -146,7 +146,7 @@ func (w world) clustersProvisioned() outcome {
 		return outcome{state: finding.Pending, detail: "waiting for at least one active infrastructure entry", ttl: ttlSettled}
 	}
 	if len(w.withoutID) > 0 {
-		detail := phases()[0].message + " These clusters have no id in the spec, so the function uses their last ids: " + few(w.withoutID)
+		detail := phases()[0].message + " These clusters have no id in the spec, so the function uses their last ids: " + finding.Few(w.withoutID)
 		return outcome{state: finding.Succeeded, detail: detail}
 	}
 	return outcome{state: finding.Succeeded}

@@ -28,7 +28,7 @@ func TestRandomChanges(t *testing.T) {
 		var serving []string
 
 		check := func(answer reconcile.Result) {
-			now := conditionTypes(answer)[:len(answer.Conditions)-strings.Count(short(answer), "SwitchPending")]
+			now := conditionTypes(answer)[:len(ofPhases(answer))-strings.Count(short(answer), "SwitchPending")-strings.Count(short(answer), "UpgradeBlocked")]
 			if len(now) < len(before) || !slices.Equal(before, now[:len(before)]) {
 				t.Fatalf("a condition disappeared: before %v, now %v", before, now)
 			}
@@ -44,7 +44,7 @@ func TestRandomChanges(t *testing.T) {
 				}
 			}
 			progress := c.xr.Object["status"].(map[string]any)["progress"].(map[string]any)
-			if want := int64(strings.Count(short(answer), "=True/") - strings.Count(short(answer), "SwitchPending=True/")); progress["completed"] != want {
+			if want := int64(strings.Count(short(answer), "=True/Succeeded")); progress["completed"] != want {
 				t.Fatalf("progress says %v of %s", progress, short(answer))
 			}
 		}
@@ -58,7 +58,7 @@ func TestRandomChanges(t *testing.T) {
 			case "operator":
 				c.clusters.reports = map[bool][]any{true: newClusters().reports}[rapid.Bool().Draw(t, "running")]
 			case "confirm":
-				if condition := c.pass(t).Conditions; len(condition) > 3 {
+				if condition := ofPhases(c.pass(t)); len(condition) > 3 {
 					c.annotate(valdv1.AnnotationConfirmSwitch, idIn(condition[3].Message))
 				}
 			case "id":
@@ -130,15 +130,16 @@ func TestRandomChanges(t *testing.T) {
 		c.clusters.reports = newClusters().reports
 		c.edit(func(v *valdv1.ValdOperatorRelease) {
 			v.Spec = object().Spec
-			v.Spec.VectorEngine.Vald.Agent.NGT.Dimension = 99
+			v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 99
 		})
 		var answer reconcile.Result
 		for range 12 {
 			answer = c.pass(t)
 			check(answer)
-			if len(answer.Conditions) > 3 {
+			if len(ofPhases(answer)) > 3 {
 				c.annotate(valdv1.AnnotationConfirmSwitch, idIn(answer.Conditions[3].Message))
 			}
+			c.allowHeld(answer)
 			c.provide(nil)
 			for name, object := range c.objects {
 				if object.GetDeletionTimestamp() != nil {
@@ -154,7 +155,7 @@ func TestRandomChanges(t *testing.T) {
 			t.Fatalf("want %s and four objects of kind %s, got %s and %v", atRest, kind, short(answer), c.snapshotOfObjects())
 		}
 		for name, object := range c.objects {
-			if !strings.Contains(fmt.Sprint(object.Object), "dimension:99") {
+			if object.GetKind() == kind && !isAuxiliaryObject(object) && !strings.Contains(fmt.Sprint(object.Object), "search_edge_size:99") {
 				t.Fatalf("%s does not follow the object", name)
 			}
 		}
@@ -162,7 +163,7 @@ func TestRandomChanges(t *testing.T) {
 }
 
 func conditionTypes(answer reconcile.Result) []finding.ConditionType {
-	out := make([]finding.ConditionType, 0, len(answer.Conditions))
+	out := make([]finding.ConditionType, 0, len(ofPhases(answer)))
 	for _, condition := range answer.Conditions {
 		out = append(out, condition.Type)
 	}

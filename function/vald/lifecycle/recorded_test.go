@@ -29,7 +29,7 @@ type recordedCondition struct {
 
 func recordedConditions(answer reconcile.Result) []recordedCondition {
 	var out []recordedCondition
-	for _, c := range answer.Conditions {
+	for _, c := range ofPhases(answer) {
 		out = append(out, recordedCondition{Type: string(c.Type), Status: string(c.Status), Reason: string(c.Reason), Message: c.Message})
 	}
 	return out

@@ -59,13 +59,13 @@ func TestOtherContentIsTriedAtOnce(t *testing.T) {
 	c := newCrossplane(object())
 	c.settle(t)
 	c.forbidden = map[string]string{"ValdRelease/search-prod-blue-a": "no"}
-	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Agent.NGT.Dimension = 3 })
+	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 3 })
 	c.pass(t)
 	if answer := c.pass(t); short(answer) != provisioned+" WaitingCreateVrs=False/Failed Completed=Unknown/Progressing" || c.objects["ValdRelease/search-prod-blue-a"] == nil {
 		t.Fatalf("want it refused and kept, got %s", short(answer))
 	}
 	c.forbidden = nil
-	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Agent.NGT.Dimension = 4 })
+	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 4 })
 	if answer := c.settle(t); short(answer) != atRest {
 		t.Errorf("want %s, got %s: %s", atRest, short(answer), answer.Conditions[1].Message)
 	}

@@ -61,8 +61,25 @@ func (w world) clusters(wishes []wish) []valdv1.ClusterStatus {
 				deployed := reported.deployed()
 				status.Deployed, status.Reason = &deployed, reported.reason
 			}
+			if known && entry.Active {
+				status = withVectors(status, wish)
+			} else if status.Created {
+				status.Index = w.lastStatus(delivery).Index
+			}
 			clusters = append(clusters, status)
 		}
 	}
 	return clusters
+}
+
+// withVectors adds whether the Vald of a cluster serves, and how it stores its vectors.
+func withVectors(status valdv1.ClusterStatus, of wish) valdv1.ClusterStatus {
+	status.HeldChange, status.ServingAgents, status.Volume = of.held.id, of.health.Served, of.volume().Size
+	if of.change.From != nil {
+		status.Index = new(of.change.From.Index())
+	}
+	if status.Created && of.health.State.Known() {
+		status.Ready = new(of.health.State.Ready())
+	}
+	return status
 }

@@ -2,6 +2,7 @@ package lifecycle
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,10 +13,17 @@ import (
 	"github.com/function-chroma/function-chroma/function/reconcile"
 )
 
+// ofPhases leaves out the conditions about Pods and saves, which have their own tests.
+func ofPhases(answer reconcile.Result) []reconcile.Condition {
+	return slices.DeleteFunc(slices.Clone(answer.Conditions), func(c reconcile.Condition) bool {
+		return c.Type == finding.ServerReady || c.Type == finding.VectorsSaved
+	})
+}
+
 // short form of an answer's conditions: Type=Status/Reason.
 func short(answer reconcile.Result) string {
 	var out []string
-	for _, c := range answer.Conditions {
+	for _, c := range ofPhases(answer) {
 		out = append(out, fmt.Sprintf("%s=%s/%s", c.Type, c.Status, c.Reason))
 	}
 	return strings.Join(out, " ")
@@ -122,9 +130,9 @@ func TestFailureKeepsValdReleases(t *testing.T) {
 
 			tc.change(c)
 			// Beside what makes it wait, a change that would change every ValdRelease.
-			c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Agent.NGT.Dimension = 3 })
+			c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 3 })
 			answer := c.settle(t)
-			if !strings.Contains(short(answer), tc.want) || answer.Ready || len(answer.Conditions) != 3 {
+			if !strings.Contains(short(answer), tc.want) || answer.Ready || len(ofPhases(answer)) != 3 {
 				t.Errorf("\n%s\nwant %s among three conditions, not ready; got %s", tc.reason, tc.want, short(answer))
 			}
 			if diff := cmp.Diff(before, c.snapshotOfObjects()); diff != "" {
@@ -133,12 +141,12 @@ func TestFailureKeepsValdReleases(t *testing.T) {
 
 			c.settings = settings
 			c.xr.Object["spec"] = good.Object["spec"]
-			c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Agent.NGT.Dimension = 4 })
+			c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 4 })
 			if answer = c.settle(t); short(answer) != atRest || !answer.Ready {
 				t.Errorf("\n%s\nafterwards: want %s, got %s", tc.reason, atRest, short(answer))
 			}
 			for _, object := range c.objects {
-				if !strings.Contains(fmt.Sprint(object.Object), "dimension:4") {
+				if object.GetKind() == "ValdRelease" && !strings.Contains(fmt.Sprint(object.Object), "search_edge_size:4") {
 					t.Errorf("\n%s\nafterwards: %s is not changed", tc.reason, object.GetName())
 				}
 			}
@@ -176,14 +184,14 @@ func TestMissingIDKeepsLast(t *testing.T) {
 		for _, entry := range v.Spec.Infrastructure {
 			entry.Clusters[0].ID = ""
 		}
-		v.Spec.VectorEngine.Vald.Agent.NGT.Dimension = 99
+		v.Spec.VectorEngine.Vald.Agent.NGT.SearchEdgeSize = 99
 	})
 	answer := c.settle(t)
 	const want = "Waiting for Cluster Creation. These clusters have no id in the spec, so the function uses their last ids: green-a (id-green-a), blue-a (id-blue-a)"
 	if short(answer) != atRest || answer.Conditions[0].Message != want {
 		t.Errorf("want %s, %q\ngot  %s, %q", atRest, want, short(answer), answer.Conditions[0].Message)
 	}
-	if spec := fmt.Sprint(c.objects["ValdRelease/search-prod-green-a"].Object["spec"]); !strings.Contains(spec, "dimension:99") {
+	if spec := fmt.Sprint(c.objects["ValdRelease/search-prod-green-a"].Object["spec"]); !strings.Contains(spec, "search_edge_size:99") {
 		t.Errorf("the ValdRelease does not follow the object: %s", spec)
 	}
 	if got := c.status(t).Clusters[0].ID; got != "id-green-a" {

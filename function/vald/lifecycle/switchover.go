@@ -8,6 +8,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
@@ -15,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/vald/health"
 )
 
 // An oldVald is no longer in the spec. Its successor is the Vald of the same cluster name, or else all Valds in the spec.
@@ -23,15 +25,17 @@ type oldVald struct {
 	immediately bool
 	// switching: an earlier reconciliation has kept it for its successors.
 	switching bool
-	// settled: the successors were deployed before it left the spec. Then the user only removes a cluster.
+	// settled: the successors were ready before it left the spec. Then the user only removes a cluster.
 	settled bool
-	// created and deployed say how far the successors are.
-	created, deployed bool
-	confirmed         bool
+	// created and ready say how far the successors are.
+	created, ready bool
+	confirmed      bool
 	// same: a successor has the same ValdRelease, because two ids lead to one cluster.
 	same bool
 	// unreachable: provider-kubernetes cannot reach its cluster.
 	unreachable bool
+	// uninstalling: an earlier reconciliation has stopped it.
+	uninstalling bool
 }
 
 // A fate of an old Vald.
@@ -42,7 +46,7 @@ const (
 	deleted fate = iota
 	// detached: only the Object is deleted, not the ValdRelease.
 	detached
-	// awaitsSuccessor until the successors are deployed.
+	// awaitsSuccessor until the successors are ready.
 	awaitsSuccessor
 	// awaitsUser until a user has confirmed the switch.
 	awaitsUser
@@ -57,7 +61,9 @@ func (o oldVald) fate() fate {
 	switch {
 	case o.same:
 		return detached
-	case !o.created, o.switches() && !o.deployed:
+	case o.uninstalling:
+		return deleted
+	case !o.created, o.switches() && !o.ready:
 		return awaitsSuccessor
 	case o.switches() && !o.confirmed:
 		return awaitsUser
@@ -94,7 +100,7 @@ func (w world) replace(wishes []wish) (switchover, error) {
 		next, resource := old.fate(), protocol.Resource{Role: role, Ready: true}
 		switch next {
 		case deleted:
-			resource.Policy = protocol.Delete
+			resource = uninstall(role, object, w.Now)
 		case detached:
 			var err error
 			if resource, err = detach(role, object); err != nil {
@@ -127,25 +133,32 @@ func (w world) old(object *unstructured.Unstructured, wishes []wish) oldVald {
 		immediately: annotations[valdv1.AnnotationSwitchImmediately] == chroma.AnnotationTrue,
 		switching:   slices.Contains(w.vor.Status.OldDeliveries, delivery),
 		confirmed:   slices.Contains(strings.Split(annotations[valdv1.AnnotationConfirmSwitch], ","), w.switchID(object)),
-		settled:     true, created: true, deployed: true,
+		settled:     true, created: true, ready: true,
 		// Without a UID, the provider has created nothing yet.
 		same: lost && uid == "", unreachable: lost || uid == "",
+		uninstalling: isUninstalling(object),
 	}
 	successors := wishes
 	if i := slices.IndexFunc(wishes, func(wish wish) bool { return wish.delivery.Cluster == delivery.Cluster }); i >= 0 {
 		successors = wishes[i : i+1]
 	}
 	for _, wish := range successors {
-		last, successor := w.last[wish.delivery.Cluster], w.observed[wish.role]
+		last, successor := w.lastStatus(wish.delivery), w.observed[wish.role]
 		same := uid != "" && exists(successor) && installed(successor).GetUID() == uid
 		out.same = out.same || same && isObject
 		// Crossplane would delete the only ValdRelease.
 		out.created = out.created && exists(successor) && (!same || isObject)
-		out.deployed = out.deployed && reportOf(successor).deployed()
-		out.settled = out.settled && last.Active && last.ProviderConfig == wish.delivery.ProviderConfig && last.Deployed != nil && *last.Deployed &&
+		out.ready = out.ready && reportOf(successor).deployed() && wish.health.State.Ready()
+		out.settled = out.settled && last.Active && wasReady(last, wish.health) &&
 			!slices.Contains(w.vor.Status.OldDeliveries, wish.delivery) // It has just returned to the spec.
 	}
+	out.settled = out.settled && slices.ContainsFunc(successors, func(wish wish) bool { return wish.health.State.Ready() })
 	return out
+}
+
+// wasReady says whether a Vald was ready before this reconciliation, and has not been seen to fail since.
+func wasReady(last valdv1.ClusterStatus, now health.Verdict) bool {
+	return ptr.Deref(last.Deployed, false) && ptr.Deref(last.Ready, true) && (now.State.Ready() || now.Served > 0)
 }
 
 // switchID of an old Vald is the last part of the UID of its resource, with the generation of the spec. The next Vald of the same cluster
@@ -157,7 +170,7 @@ func (w world) switchID(object *unstructured.Unstructured) string {
 
 // detach a ValdRelease from its Object: once the provider may only observe it, the Object can be deleted without it.
 func detach(role string, object *unstructured.Unstructured) (protocol.Resource, error) {
-	observe := []string{"Observe"}
+	observe := []string{policyObserve}
 	if policies, _, _ := unstructured.NestedStringSlice(object.Object, "spec", "managementPolicies"); slices.Equal(policies, observe) {
 		return protocol.Resource{Role: role, Policy: protocol.Delete}, nil
 	}
@@ -176,7 +189,7 @@ func (w world) switchPending(s switchover) []reconcile.Condition {
 	}{{awaitsUser, finding.SwitchUnconfirmed}, {awaitsCluster, finding.OldClusterUnreachable}, {awaitsSuccessor, finding.SuccessorNotDeployed}}
 	for _, r := range reasons {
 		if clusters := s.waiting[r.fate]; len(clusters) > 0 {
-			return w.optional(finding.SwitchPending, metav1.ConditionTrue, finding.New(r.reason, finding.Facts{"clusters": few(clusters), "ids": strings.Join(s.ids, ",")}))
+			return w.optional(finding.SwitchPending, metav1.ConditionTrue, finding.New(r.reason, finding.Facts{"clusters": finding.Few(clusters), "ids": strings.Join(s.ids, ",")}))
 		}
 	}
 	if _, before := w.before[finding.SwitchPending]; !before {

@@ -17,20 +17,20 @@ func TestFateOfOldVald(t *testing.T) {
 		old    oldVald
 		want   fate
 	}{
-		"Removed":                 {"The user only removes a cluster.", oldVald{settled: true, created: true, deployed: true}, deleted},
+		"Removed":                 {"The user only removes a cluster.", oldVald{settled: true, created: true, ready: true}, deleted},
 		"RemovedWhileOthersFail":  {"The others were deployed before.", oldVald{settled: true, created: true}, deleted},
 		"RemovedWithDeletion":     {"A successor was deleted manually, and is created again.", oldVald{settled: true}, awaitsSuccessor},
 		"SuccessorNotCreated":     {"Crossplane deletes before it applies.", oldVald{}, awaitsSuccessor},
 		"SuccessorNotDeployed":    {"It has no Pods.", oldVald{created: true}, awaitsSuccessor},
 		"ConfirmedTooEarly":       {"It has no Pods.", oldVald{created: true, confirmed: true}, awaitsSuccessor},
-		"SuccessorDeployed":       {"It may have no index.", oldVald{created: true, deployed: true}, awaitsUser},
-		"SuccessorDeployedBefore": {"The switch began earlier.", oldVald{switching: true, settled: true, created: true, deployed: true}, awaitsUser},
-		"Confirmed":               {"The user says that the new Vald has the index.", oldVald{switching: true, created: true, deployed: true, confirmed: true}, deleted},
-		"Unreachable":             {"Its deletion would hang.", oldVald{switching: true, created: true, deployed: true, confirmed: true, unreachable: true}, awaitsCluster},
-		"RemovedUnreachable":      {"Its deletion would hang.", oldVald{settled: true, created: true, deployed: true, unreachable: true}, awaitsCluster},
+		"SuccessorDeployed":       {"It may have no index.", oldVald{created: true, ready: true}, awaitsUser},
+		"SuccessorDeployedBefore": {"The switch began earlier.", oldVald{switching: true, settled: true, created: true, ready: true}, awaitsUser},
+		"Confirmed":               {"The user says that the new Vald has the index.", oldVald{switching: true, created: true, ready: true, confirmed: true}, deleted},
+		"Unreachable":             {"Its deletion would hang.", oldVald{switching: true, created: true, ready: true, confirmed: true, unreachable: true}, awaitsCluster},
+		"RemovedUnreachable":      {"Its deletion would hang.", oldVald{settled: true, created: true, ready: true, unreachable: true}, awaitsCluster},
 		"Immediately":             {"Like the Vald Operator.", oldVald{immediately: true, switching: true, created: true}, deleted},
 		"ImmediatelyNotCreated":   {"The Vald Operator also creates first.", oldVald{immediately: true}, awaitsSuccessor},
-		"Same":                    {"Deleting it would delete the new Vald.", oldVald{immediately: true, same: true, confirmed: true, created: true, deployed: true}, detached},
+		"Same":                    {"Deleting it would delete the new Vald.", oldVald{immediately: true, same: true, confirmed: true, created: true, ready: true}, detached},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -44,6 +44,13 @@ func TestFateOfOldVald(t *testing.T) {
 // annotate the object, as a user would.
 func (c *crossplane) annotate(name, value string) {
 	c.xr.SetAnnotations(map[string]string{name: value})
+}
+
+// valds returns the ValdReleases and their Objects, as kind/name.
+func (c *crossplane) valds() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.objects)), func(name string) bool {
+		return isAuxiliaryObject(c.objects[name]) || c.objects[name].GetLabels()[valdv1.LabelManagedResource] == ""
+	})
 }
 
 // idIn the command that a message ends with.
@@ -89,7 +96,7 @@ func TestSwitchAwaitsConfirmation(t *testing.T) {
 				c.settle(t)
 				c.provide(nil)
 				answer := c.settle(t)
-				if len(answer.Conditions) < 4 {
+				if len(ofPhases(answer)) < 4 {
 					return short(answer)
 				}
 				return answer.Conditions[3].Message
@@ -97,7 +104,7 @@ func TestSwitchAwaitsConfirmation(t *testing.T) {
 			if got := run(); got != atRest {
 				t.Fatalf("before: want %s, got %s", atRest, got)
 			}
-			before := slices.Sorted(maps.Keys(c.objects))
+			before := c.valds()
 			still := func(when, got, want string) {
 				t.Helper()
 				if !strings.Contains(got, want) || !strings.Contains(got, " "+tc.old+".") {
@@ -112,7 +119,7 @@ func TestSwitchAwaitsConfirmation(t *testing.T) {
 			reports := c.clusters.reports
 			c.clusters.reports = nil
 			tc.change(c)
-			still("not deployed", run(), "These old Valds stay until the new ones are deployed:")
+			still("not deployed", run(), "These old Valds stay until the new ones are ready:")
 			c.clusters.reports = reports
 			for range 2 { // The second time, nothing in the status differs from a removed cluster.
 				still("deployed", run(), "These old Valds still run:")
@@ -126,7 +133,7 @@ func TestSwitchAwaitsConfirmation(t *testing.T) {
 			if got := run(); got != "Only the Valds of the spec run." {
 				t.Errorf("\n%s\nconfirmed: got %q", tc.reason, got)
 			}
-			if diff := cmp.Diff(tc.want, slices.Sorted(maps.Keys(c.objects))); diff != "" {
+			if diff := cmp.Diff(tc.want, c.valds()); diff != "" {
 				t.Errorf("\n%s\nconfirmed: -want, +got:\n%s", tc.reason, diff)
 			}
 		})
@@ -203,7 +210,7 @@ func TestUnreachableOldClusterIsNamed(t *testing.T) {
 		c.settle(t)
 		c.provide(nil)
 		answer := c.settle(t)
-		return answer.Conditions[len(answer.Conditions)-1].Message
+		return answer.Conditions[len(ofPhases(answer))-1].Message
 	}
 	step()
 	c.clusters.unreachable["id-green-a"] = true
@@ -290,7 +297,7 @@ func TestConfirmationHoldsForOneSwitch(t *testing.T) {
 		c.settle(t)
 		c.provide(nil)
 		answer := c.settle(t)
-		return answer.Conditions[len(answer.Conditions)-1].Message
+		return answer.Conditions[len(ofPhases(answer))-1].Message
 	}
 	move("id-green-a")
 	c.clusters.unreachable["id-green-a"] = true

@@ -61,7 +61,7 @@ func read(request reconcile.Request) (world, error) {
 }
 
 // input of the protocol.
-func (w world) input(wishes []wish) protocol.Input {
+func (w world) input(wishes []wish, auxiliaries map[string]protocol.Object) protocol.Input {
 	in := protocol.Input{
 		Owner: w.owner(), Observed: maps.Clone(w.observed), Names: map[string]reconcile.Found{}, Content: map[string]string{},
 		Conditions: w.vor.Status.Conditions, Retries: w.vor.Status.Retries, Now: w.Now,
@@ -75,7 +75,19 @@ func (w world) input(wishes []wish) protocol.Input {
 		in.Names[wish.role] = w.Required[askName(wish.role)]
 		in.Content[wish.role] = hash(wish.manifest)
 	}
+	for role, object := range auxiliaries {
+		in.Names[role] = w.Required[askName(role)]
+		in.Content[role] = object.Name
+	}
 	return in
+}
+
+// lastStatus returns the status of a delivery's cluster, unless it describes another delivery.
+func (w world) lastStatus(of valdv1.Delivery) valdv1.ClusterStatus {
+	if last := w.last[of.Cluster]; last.ProviderConfig == of.ProviderConfig {
+		return last
+	}
+	return valdv1.ClusterStatus{}
 }
 
 // managedGeneration is the generation at the last change of the user's spec. Crossplane's own changes raise it, too.

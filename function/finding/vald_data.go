@@ -1,0 +1,90 @@
+package finding
+
+import valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+
+// valdChanges is the part of the table for held changes. The message has the safe way, so that a condition has room for the command.
+func valdChanges() []Entry {
+	const newVald = " To keep the vectors, revert the change. Then create a new Vald in another namespace, and insert them there."
+	held := func(why Reason, message string) Entry {
+		return problem(why, on(UpgradeBlocked), message,
+			do("Until then, the Vald in <clusters> is unchanged. To apply the change anyway", "kubectl chroma allow change vor/<name> -n <namespace>"),
+			do("To allow it without the plugin", annotateVald+valdv1.AnnotationAllowChange+"=<ids>"),
+			do("If you can always insert the vectors again, allow all changes", annotateVald+valdv1.AnnotationDisposableData+"=true"))
+	}
+	return []Entry{
+		held(IndexSettingsChange, "The stored vectors do not fit the changed index: <changes>. They would be lost or searched wrongly."+newVald).
+			because("An agent reads these settings only when it starts. It then deletes each vector of another dimension, and saves the empty index. " +
+				"A saved index keeps its distance and its object type. So after you allow the change, delete the agents' PVCs and Pods."),
+		held(PVCHasOtherIndex, "These PVCs have vectors that do not fit the index: <changes>. They would be lost or searched wrongly. "+
+			"To keep the vectors, use the earlier settings, or another namespace.").
+			because("The PVCs of an earlier Vald or of removed agents stay, and new agents use them. Their annotations record the settings of the index."),
+		held(StatefulSetChange, "Kubernetes cannot change the StatefulSet of the agents: <changes>. You would have to delete it, "+
+			"and new volumes start empty."+newVald).
+			because("The Helm upgrade would fail again and again. After you allow the change, the condition Completed has the next command."),
+		held(AgentsStartEmpty, "The agents would not find their vectors, and start empty: <changes>."+newVald),
+		held(FewerAgents, "Vald would lose the vectors of the removed agents: <changes>. To keep the vectors, you need an indexReplica of 2 or more. "+
+			"Remove only one agent, with agent.minReplicas in the overlay, and run Vald's index correction before and after.").
+			because("Vald moves no vectors between agents, and all replicas of a vector can be in the removed ones. Their PVCs stay."),
+		held(RestartLosesVectors, "The agents have no volumes, and would lose all vectors in the restart for these fields: <changes>."+newVald).
+			because("Kubernetes replaces the agents one by one, and nothing fills them again. A higher indexReplica does not help."),
+		problem(StatefulSetOutdated, on(), "Kubernetes refuses to change the StatefulSet of ValdRelease <vald-release>: <changes>.",
+			do("Revert the change, or delete the StatefulSet in its cluster. That deletes all vectors that are only in memory",
+				"kubectl delete statefulset <agents> -n <namespace>"),
+			do("Existing PVCs keep their StorageClass. To delete them too, with their vectors", "kubectl delete pvc -l app=<agents> -n <namespace>")),
+	}
+}
+
+// valdPods is the part of the table that says whether Vald serves.
+func valdPods() []Entry {
+	pods := do("To see the Pods, in that cluster", "kubectl get pods -l app.kubernetes.io/name=vald -n <namespace>")
+	return []Entry{
+		good(ValdServing, on(ServerReady), "All agents and a gateway are ready."),
+		waiting(ValdUpdating, on(ServerReady), "Vald serves in <clusters>, while Kubernetes replaces or adds agents.", pods).
+			because("With an indexReplica of 1, searches miss the vectors of the agent that restarts."),
+		waiting(ValdNotReady, on(ServerReady), "<component> is not ready in <clusters>.", pods),
+		good(NoAgents, on(ServerReady), "Vald has no agents in <clusters>.", do("To add machines", editVald)),
+		problem(NoNodeWithLabels, on(ServerReady), "No Node has the labels that Pod <pod> needs: <labels>.",
+			do("To see the labels of the Nodes, and then add these with kubectl label node", "kubectl get nodes --show-labels")).
+			because("A Node has one value for the label type. On a single Node, remove the pool agent, so that the agents run in the pool general."),
+		problem(NoSuchStorageClass, on(ServerReady), "The agents need StorageClass <class>, which does not exist.",
+			do("Create it, or choose one of your cluster", "kubectl get storageclass"),
+			do("For another class, delete the ValdOperatorRelease and its pending PVCs, and apply it again. To see the PVCs",
+				"kubectl get pvc -l app=<agents> -n <namespace>")),
+		problem(ValdPodFailing, on(ServerReady), "A Pod of Vald does not start.",
+			do("To see why", "kubectl logs <pod> -c <crashed-container> -n <namespace> --previous"),
+			do("To see its events", "kubectl describe pod <pod> -n <namespace>")).
+			because("Without the index manager, Vald still answers, but it neither indexes nor saves new vectors."),
+		waiting(ValdNotObserved, on(ServerReady), "provider-kubernetes has not read the agents and the gateway in <clusters>.",
+			do("If this lasts, see why", "kubectl describe objects.kubernetes.m.crossplane.io -n <namespace>")),
+		good(ValdNotObservable, on(ServerReady), "It is unknown whether Vald serves in <clusters>. Ready only means that it is deployed.",
+			advise("To observe it, let the user of the ProviderConfig get statefulsets and deployments in the namespace.")),
+	}
+}
+
+// valdVolumes is the part of the table that says what a crash would lose.
+func valdVolumes() []Entry {
+	return []Entry{
+		good(SavedRegularly, on(VectorsSaved), "The agents index new vectors <indexing>, and save indexed vectors <saves>. A crash loses the rest."),
+		good(DataDisposable, on(VectorsSaved), "The function holds no change that loses vectors, because of an annotation.",
+			do("To protect the vectors", annotateVald+valdv1.AnnotationDisposableData+"-")),
+		problem(OnlyInMemory, on(VectorsSaved), "This Vald keeps its data only in memory. An agent that restarts loses all its vectors.",
+			advise("Set spec.vectorEngine.vald.agent.persistentVolume.enabled before you create a Vald."),
+			do("If you can always insert the vectors again", annotateVald+valdv1.AnnotationDisposableData+"=true")),
+		problem(NeverSaved, on(VectorsSaved), "The agents <step> only when they stop. A crash loses the vectors since their start.",
+			do("To set positive durations in spec.vectorEngine.vald.indexer, or to resume its CronJobs", editVald)),
+		problem(VolumeTooSmall, on(VectorsSaved), "The agents request <memory> of memory, but a volume has only <size>. "+
+			"Once an index fills half of its volume, saves fail without an error.",
+			do("Enlarge each PVC to at least <needed>. To list them, in their cluster", "kubectl get pvc -l app=<agents> -n <namespace>")).
+			because("A volume holds the last two saves."),
+		problem(IndexNotRecorded, on(VectorsSaved), "These PVCs have no record of their index: <pvcs>. An agent deletes vectors of another dimension when it starts.",
+			do("Make sure that the dimension was <dimension>. The function records it when the agents run. To count their vectors",
+				"kubectl chroma status vor/<name> -n <namespace>"),
+			do("If this lasts, check provider-kubernetes", "kubectl get objects.kubernetes.m.crossplane.io -n <namespace>")),
+	}
+}
+
+// Commands that change a ValdOperatorRelease.
+const (
+	editVald     = "kubectl edit valdoperatorrelease <name> -n <namespace>"
+	annotateVald = "kubectl annotate valdoperatorrelease <name> -n <namespace> --overwrite "
+)

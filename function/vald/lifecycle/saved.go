@@ -1,0 +1,96 @@
+package lifecycle
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/function/quantity"
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/vald/values"
+)
+
+// vectorsSaved reports what a crash of an agent would lose.
+func (w world) vectorsSaved(wishes []wish) []reconcile.Condition {
+	if w.isDisposable() {
+		return w.optional(finding.VectorsSaved, metav1.ConditionUnknown, finding.New(finding.DataDisposable, nil))
+	}
+	var warnings []finding.Finding
+	for _, wish := range wishes {
+		for _, found := range saveWarnings(wish, w.Now) {
+			if !found.None() && !slices.ContainsFunc(warnings, func(other finding.Finding) bool { return other.Reason == found.Reason }) {
+				warnings = append(warnings, found)
+			}
+		}
+	}
+	if len(warnings) > 0 {
+		return w.optional(finding.VectorsSaved, metav1.ConditionFalse, finding.Join(warnings))
+	}
+	first := wishes[0].values()
+	facts := finding.Facts{"indexing": first.Indexing().String(), "saves": first.Saves().String()}
+	return w.optional(finding.VectorsSaved, metav1.ConditionTrue, finding.New(finding.SavedRegularly, facts))
+}
+
+func saveWarnings(of wish, now time.Time) []finding.Finding {
+	if !of.volume().Exists() {
+		return []finding.Finding{finding.New(finding.OnlyInMemory, nil)}
+	}
+	return []finding.Finding{unrecordedPVCs(of, now), missingTimer(of.values()), smallVolume(of)}
+}
+
+func missingTimer(v values.Values) finding.Finding {
+	switch {
+	case v.Saves().Never():
+		return finding.New(finding.NeverSaved, finding.Facts{"step": "save"})
+	case v.Indexing().Never():
+		return finding.New(finding.NeverSaved, finding.Facts{"step": "index and save the last vectors"})
+	}
+	return finding.Finding{}
+}
+
+// unrecordedPVCs warns of PVCs without a record. A PVC that the running Vald has just created gets a moment for its record.
+func unrecordedPVCs(of wish, now time.Time) finding.Finding {
+	var names []string
+	for _, pvc := range of.change.PVCs {
+		isNew := of.change.Uses(pvc) && now.Sub(pvc.CreationTimestamp.Time) < 2*time.Minute
+		if pvc.Record == nil && of.change.WouldUse(pvc) && !isNew {
+			names = append(names, pvc.Name)
+		}
+	}
+	if len(names) == 0 {
+		return finding.Finding{}
+	}
+	dimension := strconv.FormatInt(of.values().Index().Dimension, 10)
+	return finding.New(finding.IndexNotRecorded, finding.Facts{"pvcs": finding.Few(names), "dimension": dimension})
+}
+
+// smallVolume warns of a volume that cannot hold two saves of an index that fills the agent's memory request.
+func smallVolume(of wish) finding.Finding {
+	memory, err := quantity.Parse(of.release.Size().Memory)
+	size, failed := quantity.Parse(of.volume().Size)
+	if err != nil || failed != nil {
+		return finding.Finding{}
+	}
+	// Users can enlarge the PVCs, but not the template of the StatefulSet.
+	var sizes []resource.Quantity
+	for _, pvc := range of.change.PVCs {
+		if capacity := pvc.Status.Capacity.Storage(); of.change.WouldUse(pvc) && !capacity.IsZero() {
+			sizes = append(sizes, *capacity)
+		}
+	}
+	if len(sizes) > 0 {
+		size = slices.MinFunc(sizes, func(a, b resource.Quantity) int { return a.Cmp(b) })
+	}
+	if size.Value()/2 >= memory.Value() {
+		return finding.Finding{}
+	}
+	const halfGibibyte = 1 << 29
+	return finding.New(finding.VolumeTooSmall, finding.Facts{
+		"memory": memory.String(), "size": size.String(), "needed": fmt.Sprintf("%dGi", memory.Value()/halfGibibyte+1), "agents": of.values().Agents().Name,
+	})
+}

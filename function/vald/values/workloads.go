@@ -1,0 +1,136 @@
+package values
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	"k8s.io/utils/ptr"
+
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+)
+
+// The chart gives these labels to its workloads and their Pods.
+const (
+	// LabelName has the value ChartName.
+	LabelName = "app.kubernetes.io/name"
+	ChartName = "vald"
+	// LabelInstance has the name of the ValdRelease.
+	LabelInstance = "app.kubernetes.io/instance"
+	// LabelApp has the name of the workload. It is the only label of the agents' PVCs.
+	LabelApp = "app"
+)
+
+// KindStatefulSet is the only kind of workload whose agents can have volumes.
+const KindStatefulSet = "StatefulSet"
+
+// A Workload runs one component of Vald.
+type Workload struct {
+	Kind, Name string
+	// Replicas is the least number of Pods. It is 0 if the component is disabled.
+	Replicas int64
+}
+
+// Agents returns the workload of the agents.
+func (v Values) Agents() Workload {
+	return v.workload("agent", Workload{Kind: KindStatefulSet, Name: "vald-agent", Replicas: 20})
+}
+
+// Gateway returns the workload of the load-balancing gateway.
+func (v Values) Gateway() Workload {
+	return v.workload("gateway.lb", Workload{Kind: "Deployment", Name: "vald-lb-gateway", Replicas: 3})
+}
+
+func (v Values) workload(path string, usual Workload) Workload {
+	out := Workload{Kind: v.Text(path+".kind", usual.Kind), Name: v.Text(path+".name", usual.Name)}
+	if v.Flag(path+".enabled", true) {
+		out.Replicas = v.Number(path+".minReplicas", usual.Replicas)
+	}
+	return out
+}
+
+// Ordinal returns the number of the agent that uses a PVC.
+func (w Workload) Ordinal(pvc string) (ordinal int64, ok bool) {
+	suffix, ok := strings.CutPrefix(pvc, w.Name+"-pvc-"+w.Name+"-")
+	ordinal, err := strconv.ParseInt(suffix, 10, 64)
+	return ordinal, ok && err == nil && ordinal >= 0
+}
+
+// Index returns the settings that the stored vectors depend on. Of several names for a distance, it returns the longest.
+func (v Values) Index() valdv1.Index {
+	distance := v.Text("agent.ngt.distance_type", "l2")
+	longNames := map[string]string{
+		"ang": "angle", "ham": "hamming", "cos": "cosine", "poinc": "poincare", "loren": "lorentz", "jac": "jaccard",
+		"spjac": "sparsejaccard", "norml2": "normalizedl2", "normang": "normalizedangle", "normcos": "normalizedcosine",
+		"dotproduct": innerProduct, "dp": innerProduct, "ip": innerProduct,
+	}
+	return valdv1.Index{
+		Dimension:    v.Number("agent.ngt.dimension", 4096),
+		DistanceType: cmp.Or(longNames[distance], distance),
+		ObjectType:   v.Text("agent.ngt.object_type", "float"),
+	}
+}
+
+const innerProduct = "innerproduct"
+
+// WithIndex returns the values with other settings of the index.
+func (v Values) WithIndex(index valdv1.Index) Values {
+	return v.With("agent.ngt", map[string]any{
+		"dimension": index.Dimension, "distance_type": index.DistanceType, "object_type": index.ObjectType,
+	})
+}
+
+// IndexPath returns the folder into which the agents save. Empty: they never save.
+func (v Values) IndexPath() string {
+	if v.Flag("agent.ngt.enable_in_memory_mode", true) {
+		return ""
+	}
+	return v.Text("agent.ngt.index_path", "")
+}
+
+// A Volume describes the PVC of each agent. With the zero value, the vectors of an agent end with its Pod.
+type Volume struct {
+	StorageClass, AccessMode, Size string
+}
+
+// Exists says whether the agents have PVCs.
+func (v Volume) Exists() bool { return v != Volume{} }
+
+// Kind describes the volume without its size.
+func (v Volume) Kind() string {
+	if !v.Exists() {
+		return "none"
+	}
+	return fmt.Sprintf("StorageClass %q with %s", v.StorageClass, v.AccessMode)
+}
+
+// Volume returns the PVC of each agent. The chart ignores persistentVolume for agents that never save.
+func (v Values) Volume() Volume {
+	if v.IndexPath() == "" || !v.Flag("agent.persistentVolume.enabled", false) || v.Agents().Kind != KindStatefulSet {
+		return Volume{}
+	}
+	class, set := v.At("agent.persistentVolume.storageClass").(string)
+	if !set {
+		class = "vald-sc"
+	}
+	return Volume{
+		StorageClass: class,
+		AccessMode:   v.Text("agent.persistentVolume.accessMode", "ReadWriteOncePod"),
+		Size:         v.Text("agent.persistentVolume.size", "100Gi"),
+	}
+}
+
+// VolumeOf returns the PVC of each agent of an existing StatefulSet.
+func VolumeOf(set *appsv1.StatefulSet) Volume {
+	if len(set.Spec.VolumeClaimTemplates) == 0 {
+		return Volume{}
+	}
+	spec := set.Spec.VolumeClaimTemplates[0].Spec
+	out := Volume{StorageClass: ptr.Deref(spec.StorageClassName, ""), Size: spec.Resources.Requests.Storage().String()}
+	if len(spec.AccessModes) > 0 {
+		out.AccessMode = string(spec.AccessModes[0])
+	}
+	return out
+}
