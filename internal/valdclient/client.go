@@ -1,0 +1,131 @@
+// Package valdclient calls an agent or a gateway of Vald. It encodes its few messages itself, so it needs no module of Vald.
+package valdclient
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/status"
+)
+
+// Port is the default gRPC port of all servers of Vald.
+const Port = 8081
+
+// A Client calls one server, without TLS. The context of a call limits its time.
+type Client struct {
+	connection *grpc.ClientConn
+}
+
+// New returns a client for host:port. It connects at the first call.
+func New(address string) (*Client, error) {
+	connection, err := grpc.NewClient("passthrough:///"+address,
+		grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy(), grpc.WithDefaultCallOptions(grpc.ForceCodec(codec{})))
+	if err != nil {
+		return nil, fmt.Errorf("cannot create a client of Vald: %w", err)
+	}
+	return &Client{connection: connection}, nil
+}
+
+// Close ends the connection.
+func (c *Client) Close() { _ = c.connection.Close() }
+
+// IsNotFound says whether Vald has no such vector, or no result of a search.
+func IsNotFound(err error) bool { return status.Code(err) == codes.NotFound }
+
+// IsAlreadyExists says whether an insert met the same id, or an upsert the same vector.
+func IsAlreadyExists(err error) bool { return status.Code(err) == codes.AlreadyExists }
+
+func call[T any](ctx context.Context, c *Client, method string, request message, decode func(message) (T, error)) (out T, err error) {
+	var answer message
+	if err = c.connection.Invoke(ctx, method, request, &answer); err == nil {
+		out, err = decode(answer)
+	}
+	if err != nil {
+		return out, fmt.Errorf("%s: %w", path.Base(method), err)
+	}
+	return out, nil
+}
+
+// Insert adds a vector. It returns the number of agents that took it, which can be below indexReplica.
+func (c *Client) Insert(ctx context.Context, vector Vector) (copies int, err error) {
+	return call(ctx, c, "/vald.v1.Insert/Insert", writeRequest(vector), decodeCopies)
+}
+
+// Upsert is Insert for an id that may exist.
+func (c *Client) Upsert(ctx context.Context, vector Vector) (copies int, err error) {
+	return call(ctx, c, "/vald.v1.Upsert/Upsert", writeRequest(vector), decodeCopies)
+}
+
+func writeRequest(vector Vector) message {
+	return message{}.bytes(1, vector.encode()).bytes(2, message{}.integer(3, vector.Timestamp))
+}
+
+func idRequest(id string) message { return message{}.bytes(1, message{}.bytes(1, []byte(id))) }
+
+// GetObject reads a vector, even if it is not yet indexed.
+func (c *Client) GetObject(ctx context.Context, id string) (Vector, error) {
+	return call(ctx, c, "/vald.v1.Object/GetObject", idRequest(id), decodeVector)
+}
+
+// Remove deletes a vector.
+func (c *Client) Remove(ctx context.Context, id string) error {
+	_, err := call(ctx, c, "/vald.v1.Remove/Remove", idRequest(id).bytes(2, nil), message.fields)
+	return err
+}
+
+// Search returns the nearest indexed vectors.
+func (c *Client) Search(ctx context.Context, values []float32, limit int) ([]Neighbor, error) {
+	const anyRadius, epsilon = -1, 0.1
+	config := message{}.integer(2, int64(limit)).float(3, anyRadius).float(4, epsilon)
+	return call(ctx, c, "/vald.v1.Search/Search", message{}.floats(1, values).bytes(2, config), decodeNeighbors)
+}
+
+// IndexInfo counts the vectors of an agent. A gateway adds up all replicas.
+func (c *Client) IndexInfo(ctx context.Context) (Count, error) {
+	return call(ctx, c, "/vald.v1.Index/IndexInfo", nil, decodeCount)
+}
+
+// IndexDetail counts the vectors of each agent. A gateway leaves out the agents that fail.
+func (c *Client) IndexDetail(ctx context.Context) (map[string]Count, error) {
+	return call(ctx, c, "/vald.v1.Index/IndexDetail", nil, byAgent(decodeCount))
+}
+
+// IndexProperty describes the loaded index of each agent.
+func (c *Client) IndexProperty(ctx context.Context) (map[string]Property, error) {
+	return call(ctx, c, "/vald.v1.Index/IndexProperty", nil, byAgent(decodeProperty))
+}
+
+// CreateAndSaveIndex lets an agent index its new vectors, and write the index to its volume.
+func (c *Client) CreateAndSaveIndex(ctx context.Context) error {
+	const poolSize = 16
+	_, err := call(ctx, c, "/core.v1.Agent/CreateAndSaveIndex", message{}.integer(1, poolSize), message.fields)
+	return err
+}
+
+// ListObjects returns all vectors of an agent, indexed or not. Do not ask a gateway: it reports success although an agent has failed.
+func (c *Client) ListObjects(ctx context.Context) (all []Vector, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	stream, err := c.connection.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true}, "/vald.v1.Object/StreamListObject")
+	if err == nil {
+		err = errors.Join(stream.SendMsg(message{}), stream.CloseSend())
+	}
+	for err == nil {
+		var answer message
+		if err = stream.RecvMsg(&answer); errors.Is(err, io.EOF) {
+			return all, nil
+		}
+		if err == nil {
+			var vector Vector
+			vector, err = decodeListed(answer)
+			all = append(all, vector)
+		}
+	}
+	return nil, fmt.Errorf("StreamListObject: %w", err)
+}

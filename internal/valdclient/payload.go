@@ -1,0 +1,115 @@
+package valdclient
+
+import (
+	"fmt"
+	"strings"
+)
+
+// The numbers of the fields are those of payload.v1 in Vald v1.8.0.
+
+// A Vector is one object of Vald.
+type Vector struct {
+	ID     string
+	Values []float32
+	// Timestamp is in nanoseconds since 1970. In a write, 0 means now.
+	Timestamp int64
+}
+
+func (v Vector) encode() message {
+	return message{}.bytes(1, []byte(v.ID)).floats(2, v.Values).integer(3, v.Timestamp)
+}
+
+func decodeVector(m message) (Vector, error) {
+	f, err := m.fields()
+	if err != nil {
+		return Vector{}, err
+	}
+	values, err := f.floats(2)
+	return Vector{ID: string(f.last(1)), Values: values, Timestamp: f.integer(3)}, err
+}
+
+// decodeListed reads an element of a list, which is a vector or an error.
+func decodeListed(m message) (Vector, error) {
+	f, err := m.fields()
+	if err != nil {
+		return Vector{}, err
+	}
+	if len(f[1]) > 0 {
+		return decodeVector(f.last(1))
+	}
+	failure, err := f.last(2).fields()
+	if err != nil {
+		return Vector{}, err
+	}
+	return Vector{}, fmt.Errorf("the agent cannot read a vector: %s", failure.last(2))
+}
+
+// decodeCopies counts the agents in a location.
+func decodeCopies(m message) (int, error) {
+	f, err := m.fields()
+	return len(f[3]), err
+}
+
+// A Neighbor is one result of a search.
+type Neighbor struct {
+	ID       string
+	Distance float32
+}
+
+func decodeNeighbors(m message) (out []Neighbor, err error) {
+	f, err := m.fields()
+	for _, encoded := range f[2] {
+		result, err := message(encoded).fields()
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, Neighbor{ID: string(result.last(1)), Distance: result.float(2)})
+	}
+	return out, err
+}
+
+// A Count says how many vectors an agent has.
+type Count struct {
+	// Stored vectors are indexed. Uncommitted inserts and removals wait for the next indexing.
+	Stored, Uncommitted int64
+	Indexing, Saving    bool
+}
+
+func decodeCount(m message) (Count, error) {
+	f, err := m.fields()
+	return Count{Stored: f.integer(1), Uncommitted: f.integer(2), Indexing: f.integer(3) != 0, Saving: f.integer(4) != 0}, err
+}
+
+// A Property describes a loaded index. The types have the longest names that a ValdRelease accepts.
+type Property struct {
+	Dimension    int64
+	DistanceType string
+	ObjectType   string
+}
+
+func decodeProperty(m message) (Property, error) {
+	f, err := m.fields()
+	out := Property{Dimension: f.integer(1), ObjectType: strings.ToLower(string(f.last(3))), DistanceType: strings.ToLower(string(f.last(4)))}
+	if out.ObjectType == "halffloat" {
+		out.ObjectType = "float16"
+	}
+	return out, err
+}
+
+// byAgent returns the decoder of a message whose first field maps agents to values.
+func byAgent[T any](decode func(message) (T, error)) func(message) (map[string]T, error) {
+	return func(m message) (map[string]T, error) {
+		f, err := m.fields()
+		out := map[string]T{}
+		for _, encoded := range f[1] {
+			entry, err := message(encoded).fields()
+			if err != nil {
+				return nil, err
+			}
+			if out[string(entry.last(1))], err = decode(entry.last(2)); err != nil {
+				return nil, err
+			}
+		}
+		return out, err
+	}
+}

@@ -1,0 +1,72 @@
+package valdclient
+
+import (
+	"encoding/hex"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+type decoding struct {
+	answer string
+	decode func(message) (any, error)
+	// want is nil for an error.
+	want any
+}
+
+func untyped[T any](decode func(message) (T, error)) func(message) (any, error) {
+	return func(m message) (any, error) { return decode(m) }
+}
+
+// decodings begin with four answers of an agent of Vald v1.8.0. That of the property is shortened.
+func decodings() map[string]decoding {
+	vector := untyped(decodeVector)
+	return map[string]decoding{
+		"Vector": {"0a0161120c0000803f000000400000404018f3e1e4b5e685defa18", vector, Vector{"a", []float32{1, 2, 3}, 1798475766891622643}},
+		"Search": {"12080a01621535f94a3e", untyped(decodeNeighbors), []Neighbor{{"b", 0.19821627}}},
+		"Detail": {"0a0a0a02766d12040802100110011801", untyped(byAgent(decodeCount)), map[string]Count{"vm": {Stored: 2, Uncommitted: 1}}},
+		"Property": {
+			"0a1d0a02766d1217080310201a0948616c66466c6f61742206436f73696e65", untyped(byAgent(decodeProperty)),
+			map[string]Property{"vm": {3, "cosine", "float16"}},
+		},
+		"Unpacked":     {"150000803f1500000040", vector, Vector{Values: []float32{1, 2}}},
+		"Copies":       {"1a01611a0162", untyped(decodeCopies), 2},
+		"Listed":       {"0a030a0161", untyped(decodeListed), Vector{ID: "a"}},
+		"ListedError":  {"12020805", untyped(decodeListed), nil},
+		"Cut":          {"0a0561", vector, nil},
+		"PartOfNumber": {"1203000080", vector, nil},
+	}
+}
+
+func TestDecode(t *testing.T) {
+	for name, tc := range decodings() {
+		t.Run(name, func(t *testing.T) {
+			answer, _ := hex.DecodeString(tc.answer)
+			got, err := tc.decode(answer)
+			if err != nil {
+				got = nil
+			}
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("error %v: -want, +got:\n%s", err, diff)
+			}
+		})
+	}
+}
+
+func FuzzDecode(f *testing.F) {
+	all := decodings()
+	for _, tc := range all {
+		answer, _ := hex.DecodeString(tc.answer)
+		f.Add(answer)
+	}
+	f.Fuzz(func(t *testing.T, answer []byte) {
+		for _, tc := range all {
+			_, _ = tc.decode(answer)
+		}
+		vector, _ := decodeVector(answer)
+		again, err := decodeVector(vector.encode())
+		if diff := cmp.Diff(vector.encode(), again.encode()); err != nil || diff != "" {
+			t.Errorf("error %v: -first, +second:\n%s", err, diff)
+		}
+	})
+}
