@@ -33,6 +33,8 @@ annotations that the change needs.`,
 		newPermission(f, "product-change", "Allow the change from VecturaDB, a fork of Chroma, back to Chroma", chroma.AnnotationAllowProductChange, chroma.AnnotationAllowDowngrade, chroma.AnnotationAllowFormatDowngrade),
 		newUntestedUpgrade(f),
 		newDataChange(f),
+		newChange(f),
+		newDisposableData(f),
 	)
 }
 

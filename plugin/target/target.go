@@ -46,3 +46,18 @@ func Chroma(argument string) (string, error) {
 	}
 	return target.Name, nil
 }
+
+// Vald is Parse for commands that take only ValdOperatorReleases.
+func Vald(argument string) (string, error) {
+	target, err := Parse(argument)
+	if err == nil && target.Kind != cluster.ValdOperatorRelease() {
+		err = exit.Errorf(exit.Usage, "%q names a Chroma, and this command is for a ValdOperatorRelease: vor/%s", argument, target.Name)
+	}
+	return target.Name, err
+}
+
+// IsVald says whether an argument names a ValdOperatorRelease.
+func IsVald(argument string) bool {
+	_, err := Vald(argument)
+	return err == nil
+}
