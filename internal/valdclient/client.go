@@ -17,6 +17,9 @@ import (
 // Port is the default gRPC port of all servers of Vald.
 const Port = 8081
 
+// MaxDimension fills about the 4 MiB that a gRPC message can have by default.
+const MaxDimension = 1_000_000
+
 // A Client calls one server, without TLS. The context of a call limits its time.
 type Client struct {
 	connection *grpc.ClientConn

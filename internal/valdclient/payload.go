@@ -82,9 +82,20 @@ func decodeCount(m message) (Count, error) {
 
 // A Property describes a loaded index. The types have the longest names that a ValdRelease accepts.
 type Property struct {
-	Dimension    int64
+	Dimension int64
+	// DistanceType is what the agent reports, which can be the name of another distance. Compare it with HasDistance.
 	DistanceType string
 	ObjectType   string
+}
+
+// HasDistance says whether the index can have a distance. Vald v1.8.0 numbers the distances differently from NGT, and so reports
+// wrong names. The true name counts too, for a version that corrects this.
+func (p Property) HasDistance(name string) bool {
+	wrong, misnamed := map[string]string{
+		"angle": "hamming", "hamming": "angle", "poincare": "unknown", "lorentz": "unknown",
+		"normalizedangle": "poincare", "normalizedcosine": "lorentz", "innerproduct": "normalizedangle",
+	}[name]
+	return p.DistanceType == name || misnamed && p.DistanceType == wrong
 }
 
 func decodeProperty(m message) (Property, error) {

@@ -70,3 +70,16 @@ func FuzzDecode(f *testing.F) {
 		}
 	})
 }
+
+func TestHasDistanceKnowsWrongNames(t *testing.T) {
+	// An agent of Vald v1.8.0 reported these names.
+	for configured, reported := range map[string]string{
+		"cosine": "cosine", "angle": "hamming", "hamming": "angle", "poincare": "unknown", "lorentz": "unknown",
+		"normalizedangle": "poincare", "normalizedcosine": "lorentz", "innerproduct": "normalizedangle",
+	} {
+		property := Property{DistanceType: reported}
+		if diff := cmp.Diff([]bool{true, false}, []bool{property.HasDistance(configured), property.HasDistance("l2")}); diff != "" {
+			t.Errorf("%s and l2: -want, +got:\n%s", configured, diff)
+		}
+	}
+}
