@@ -37,7 +37,9 @@ func outcomeOf(run *preview.Simulation, composites []manifest.Object, start time
 	for _, object := range all {
 		if store.Text(object, "metadata", "annotations", annotationRole) != "" {
 			o.composed = append(o.composed, plain(object))
-			if manifest := store.At[map[string]any](object, "spec", "forProvider", "manifest"); manifest != nil {
+			// An Object only observes the workloads of Vald, which the Vald Helm Operator creates.
+			manifest := store.At[map[string]any](object, "spec", "forProvider", "manifest")
+			if manifest != nil && manifest["apiVersion"] != "apps/v1" {
 				held[store.KeyOf(&unstructured.Unstructured{Object: manifest})] = true
 			}
 		}
@@ -97,7 +99,9 @@ func (o *outcome) judge(live *unstructured.Unstructured) {
 		return
 	}
 	if status, because, message := simulator.Condition(live, "Ready"); status != "True" {
-		for _, cause := range []finding.ConditionType{finding.ServerReady, finding.WaitingClusterCreate, finding.WaitingCreateVrs, finding.ValdCompleted} {
+		for _, cause := range []finding.ConditionType{
+			finding.WaitingClusterCreate, finding.WaitingCreateVrs, finding.ValdCompleted, finding.ServerReady,
+		} {
 			if status, why, words := simulator.Condition(live, string(cause)); status != "" && status != "True" {
 				because, message = why, words
 				break

@@ -19,7 +19,8 @@ func kindPVC() schema.GroupVersionKind        { return store.Kind("v1", "Persist
 func kindStorageClass() schema.GroupVersionKind {
 	return store.Kind("storage.k8s.io/v1", "StorageClass")
 }
-func kindObject() schema.GroupVersionKind { return kindProviderConfig("Object") }
+func kindValdRelease() schema.GroupVersionKind { return store.Kind("vald.vdaas.org/v1", "ValdRelease") }
+func kindObject() schema.GroupVersionKind      { return kindProviderConfig("Object") }
 
 // kindProviderConfig is ProviderConfig, ClusterProviderConfig, or another kind of provider-kubernetes.
 func kindProviderConfig(kind string) schema.GroupVersionKind {
@@ -31,7 +32,8 @@ func workloads() []schema.GroupVersionKind {
 }
 
 const (
-	kindJob = "Job"
+	kindJob       = "Job"
+	kindDaemonSet = "DaemonSet"
 
 	phaseBound     = string(corev1.ClaimBound)
 	phaseRunning   = string(corev1.PodRunning)

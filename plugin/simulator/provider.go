@@ -79,6 +79,7 @@ func (m *managed) reconcile() error {
 		return failure(fmt.Sprintf("connect failed: cannot get provider config: %s %q not found", config.GVK.GroupKind(), config.Name))
 	}
 	m.manifest = (&unstructured.Unstructured{Object: store.At[map[string]any](m.object, "spec", "forProvider", "manifest")}).DeepCopy()
+	m.manifest.SetName(m.remoteName())
 	external := m.cluster.store.Peek(store.KeyOf(m.manifest))
 	switch {
 	case external == nil:

@@ -148,6 +148,7 @@ func (c *Cluster) Restore(objects []*unstructured.Unstructured) {
 	clear(c.queue.tasks)
 	c.store.Restore(objects)
 	c.ReconcileAll(ActorCrossplane, ActorClaims, ActorScheduler, ActorKubelet, ActorProvider, ActorBinder, ActorQuotas, ActorWorkloads)
+	c.ReconcileAll(ActorHelm)
 	c.Wake(ActorCollector, store.Key{})
 }
 

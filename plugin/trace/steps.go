@@ -3,11 +3,13 @@ package trace
 import (
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/vald/values"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/preview"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
@@ -104,7 +106,7 @@ func statusOf(write simulator.Write) []string {
 	var out []string
 	for _, difference := range write.Differences() {
 		if field, found := strings.CutPrefix(difference.Path, "status."); found && !slices.Contains(internal, field) {
-			out = append(out, field+": "+simulator.Short(difference.After))
+			out = append(out, field+": "+heldChange.ReplaceAllString(simulator.Short(difference.After), "heldChange:ID"))
 		}
 	}
 	return out
@@ -140,6 +142,8 @@ func changeOf(change store.Change) string {
 	switch {
 	case change.Key.GVK.Kind == "Node":
 		return ""
+	case change.Key.GVK.Kind == "Pod" && store.Text(change.After, "metadata", "labels", values.LabelName) == values.ChartName:
+		return "" // The simulator has only some Pods of a Vald.
 	case change.Outcome == store.OutcomeCreated:
 		return "created " + name
 	case change.Outcome == store.OutcomeRemoved:
@@ -156,3 +160,6 @@ func changeOf(change store.Change) string {
 	}
 	return ""
 }
+
+// heldChange matches the id of a held change. That of a simulation allows nothing in a cluster.
+var heldChange = regexp.MustCompile(`heldChange:[0-9a-f]+`)

@@ -15,9 +15,11 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/function-chroma/function-chroma/function/composition"
 	"github.com/function-chroma/function-chroma/function/settings"
+	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/plugin/pipeline"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
@@ -92,6 +94,34 @@ func (s stored) withOwners() stored {
 	return out
 }
 
+// withValds adds ready agents and a gateway for each ValdRelease. The recorded clusters had a chart without workloads.
+func (s stored) withValds() stored {
+	out := slices.Clone(s)
+	for _, release := range s.without(func(o *unstructured.Unstructured) bool { return o.GetKind() != "ValdRelease" }) {
+		add := func(apiVersion, kind, app string, spec, status map[string]any) {
+			key := store.Key{GVK: store.Kind(apiVersion, kind), Namespace: release.GetNamespace(), Name: release.GetName() + "-" + app}
+			object := key.Object(map[string]any{"spec": spec, "status": status})
+			object.SetUID(types.UID(key.String()))
+			object.SetLabels(map[string]string{values.LabelName: values.ChartName, values.LabelInstance: release.GetName(), values.LabelApp: app})
+			out = append(out, object)
+		}
+		v := values.Of(release.Object)
+		for _, workload := range []values.Workload{v.Agents(), v.Gateway()} {
+			spec := map[string]any{"replicas": workload.Replicas}
+			if volume := v.Volume(); volume.Exists() && workload.Kind == values.KindStatefulSet {
+				spec["volumeClaimTemplates"] = []any{map[string]any{"spec": map[string]any{
+					"storageClassName": volume.StorageClass, "accessModes": []any{volume.AccessMode},
+					"resources": map[string]any{"requests": map[string]any{"storage": volume.Size}},
+				}}}
+			}
+			add("apps/v1", workload.Kind, workload.Name, spec, map[string]any{"readyReplicas": workload.Replicas})
+		}
+		ready := map[string]any{"conditions": []any{map[string]any{"type": "Ready", "status": "True"}}}
+		add("v1", "Pod", v.Gateway().Name, map[string]any{"nodeName": "node-1"}, ready)
+	}
+	return out
+}
+
 // A restored cluster is simulated. It has one stored composite with its Composition, and today's function.
 type restored struct {
 	*simulator.Cluster
@@ -146,7 +176,7 @@ func (s stored) restore(t *testing.T, name string) *restored {
 	}
 	r.Restore(append(r.Objects(), s.without(func(o *unstructured.Unstructured) bool {
 		return isComposite(o) && o != xr || o.GetKind() == "Object" && !metav1.IsControlledBy(o, xr)
-	}).withOwners()...))
+	}).withValds().withOwners()...))
 	r.changes = nil
 	return r
 }
