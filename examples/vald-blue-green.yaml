@@ -33,6 +33,12 @@ spec:
       agent:
         ngt:
           dimension: 768
+          searchEdgeSize: 50
+        persistentVolume:
+          enabled: true
+      indexer:
+        indexDuration: 1m
+        saveDuration: 10m
       gateway:
         indexReplica: 3
         ingress:
@@ -72,6 +78,12 @@ spec:
       agent:
         ngt:
           dimension: 768
+          searchEdgeSize: 50
+        persistentVolume:
+          enabled: true
+      indexer:
+        indexDuration: 1m
+        saveDuration: 10m
       gateway:
         indexReplica: 3
         ingress:

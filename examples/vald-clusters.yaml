@@ -57,6 +57,7 @@ spec:
         ngt:
           dimension: 768
           distanceType: cos
+          searchEdgeSize: 50
         persistentVolume:
           enabled: true
       indexer:

@@ -31,6 +31,12 @@ spec:
       agent:
         ngt:
           dimension: 768
+          searchEdgeSize: 50
+        persistentVolume:
+          enabled: true
+      indexer:
+        indexDuration: 1m
+        saveDuration: 10m
       gateway:
         indexReplica: 3
       overlay:

@@ -13,6 +13,7 @@ spec:
         ngt:
           dimension: 384 # The length of your vectors.
           distanceType: cos
+          searchEdgeSize: 50 # With the default of 10, searches miss many of the nearest vectors.
         persistentVolume:
           enabled: true # The function computes the size from the memory of an agent.
           storageClass: standard # A StorageClass of your cluster.
@@ -20,9 +21,12 @@ spec:
         indexReplica: 2 # Two agents store each vector.
         serviceType: ClusterIP
         ingress: {enabled: true, host: products.example.org}
-      indexer: {indexDuration: 10m, saveDuration: 30m}
+      indexer: {indexDuration: 1m, saveDuration: 10m} # Searches find only indexed vectors. A crash loses unsaved ones.
       discoverer: {kind: Deployment}
       defaults: {logLevel: info}
+      overlay:
+        # Otherwise, an agent with fewer than 100 new vectors waits up to an hour.
+        spec: {manager: {index: {indexer: {auto_index_length: 1}}}}
   infrastructure:
     - clusters:
         - {name: shop, id: shop-1} # The ValdRelease is called vald-shop: the namespace and this name.

@@ -373,6 +373,13 @@ const (
 	IndexNotRecorded Reason = "IndexNotRecorded"
 )
 
+// Problems of a running Vald that only the plugin sees.
+const (
+	MetricsAPIMissing     Reason = "MetricsAPIMissing"
+	MetricsAPIUnavailable Reason = "MetricsAPIUnavailable"
+	AgentHasOtherIndex    Reason = "AgentHasOtherIndex"
+)
+
 // ConfigWithoutMeaning is the reason of an event.
 const ConfigWithoutMeaning Reason = "ConfigWithoutMeaning"
 

@@ -7,7 +7,9 @@ import (
 )
 
 // Vald is the part of the table for a ValdOperatorRelease.
-func Vald() []Entry { return slices.Concat(valdPhases(), valdChanges(), valdPods(), valdVolumes()) }
+func Vald() []Entry {
+	return slices.Concat(valdPhases(), valdChanges(), valdPods(), valdVolumes(), valdProbes())
+}
 
 // valdPhases is the part of the table for phases, switches and ignored fields. The phases have the messages of the Vald Operator instead.
 func valdPhases() []Entry {

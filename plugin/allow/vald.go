@@ -62,6 +62,7 @@ func valdCommand(f factory.Factory, key string, decide valdDecision, command *co
 			if o.revoke {
 				action, err = o.remove(ctx, v)
 			} else {
+				v.Answer, _ = v.Ask(ctx, o.Cluster, nil) // Without it, the condition says what is lost.
 				action, err = decide(o, v)
 			}
 			action.UID, action.Next = v.Object.GetUID(), statusCommand(v)+" -w"
@@ -108,7 +109,9 @@ func lossOf(status valdv1.ValdOperatorReleaseStatus, generation int64, answer *l
 		return "", false
 	}
 	blocked := meta.FindStatusCondition(status.Conditions, string(finding.UpgradeBlocked))
-	if blocked == nil || blocked.Status != metav1.ConditionTrue || blocked.ObservedGeneration != generation {
+	synced := meta.FindStatusCondition(status.Conditions, "Synced") // It has the generation of all conditions.
+	reconciled := synced != nil && synced.Status == metav1.ConditionTrue && synced.ObservedGeneration == generation
+	if blocked == nil || blocked.Status != metav1.ConditionTrue || !reconciled {
 		return "", ids == ""
 	}
 	return blocked.Message, true

@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/target"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
@@ -54,8 +55,8 @@ func New(f factory.Factory) *cobra.Command { return NewWith(f, nil) }
 func NewWith(f factory.Factory, more More) *cobra.Command {
 	c := &checker{factory: f, more: more}
 	command := &cobra.Command{
-		Use:   "check [NAME] [-f FILE]",
-		Short: "Check what a Chroma needs, and that its server can write",
+		Use:   "check [NAME | vor/NAME] [-f FILE]",
+		Short: "Check what a Chroma or a Vald needs, and that its server can write",
 		Long: `Check what a Chroma needs: the definitions, the permissions of Crossplane, the function, and the StorageClass. If Crossplane
 lacks a permission, reconciliation hangs silently. If Crossplane has not applied a definition, a dry run shows why.
 
@@ -67,10 +68,14 @@ command compares them with the version record.
 With spec.gateway, these requests go directly to the server. The command also sends a request through each Pod of the gateway,
 and checks that the Service for clients leads only to these Pods.
 
-For a distributed Chroma, it checks the CPUs of the nodes, and prints what the function has found about Postgres and the bucket.`,
+For a distributed Chroma, it checks the CPUs of the nodes, and prints what the function has found about Postgres and the bucket.
+
+For a ValdOperatorRelease, it checks the deployment, the Pods and the metrics API. It compares the index of each agent with the
+ValdRelease. Then it inserts, reads and removes a vector through the gateway. It cannot reach a Vald in another cluster.`,
 		Example: `  kubectl chroma check demo            # permissions, function, server
   kubectl chroma check demo --deep     # search each collection too
-  kubectl chroma check -f chroma.yaml  # before you create it`,
+  kubectl chroma check -f chroma.yaml  # before you create it
+  kubectl chroma check vor/search      # agents, gateway, metrics API`,
 		Args: factory.Arguments(0, 1, "a name, or -f"),
 		RunE: func(command *cobra.Command, args []string) error {
 			if (len(args) == 1) == (len(c.filenames) > 0) {
@@ -80,10 +85,13 @@ For a distributed Chroma, it checks the CPUs of the nodes, and prints what the f
 				return exit.Errorf(exit.Usage, "--deep needs a running server: name a Chroma")
 			}
 			var err error
-			if len(args) == 1 {
-				err = c.running(command.Context(), args[0])
-			} else {
+			switch {
+			case len(args) == 0:
 				err = c.planned(command.Context())
+			case target.IsVald(args[0]):
+				err = c.vald(command.Context(), args[0])
+			default:
+				err = c.running(command.Context(), args[0])
 			}
 			if err != nil {
 				return err
@@ -95,7 +103,7 @@ For a distributed Chroma, it checks the CPUs of the nodes, and prints what the f
 	flags.StringSliceVarP(&c.filenames, "filename", "f", nil, "files with Chromas that do not exist yet; - reads standard input")
 	flags.StringVar(&c.namespace, "crossplane-namespace", "crossplane-system", "the namespace of Crossplane")
 	flags.StringVar(&c.account, "crossplane-account", "crossplane", "the ServiceAccount of Crossplane")
-	flags.BoolVar(&c.write, "write", true, "create a collection in a running server and delete it again; --write=false only reads")
+	flags.BoolVar(&c.write, "write", true, "write test data and delete it; false only reads")
 	flags.BoolVar(&c.deep, "deep", false, "search each collection of a running single-node server")
 	factory.OutputFlag(flags, &c.output)
 	return command

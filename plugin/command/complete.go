@@ -37,6 +37,8 @@ func complete(root *cobra.Command, f factory.Factory) {
 			argument = objects(f, cluster.PersistentVolumeClaim(), name)
 		case strings.Contains(use, "NAME") && command.Parent().Name() == "incident":
 			argument = incidents
+		case use == command.Name()+" vor/NAME":
+			argument = releases
 		case strings.Contains(use, "vor/NAME"):
 			argument = func(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
 				if strings.HasPrefix(typed, "vor/") {

@@ -75,12 +75,21 @@ func TestSharedReasonIsExplainedOnce(t *testing.T) {
 // TestVorExplainsCause: the conditions of a ValdOperatorRelease always have the reason Failed.
 func TestVorExplainsCause(t *testing.T) {
 	cases := map[string][]string{
-		"vald-conflict":     {"NameConflict", "kubectl get valdrelease/default-blue -n default -o yaml"},
-		"vald-not-deployed": {"ReleaseFailed", "one namespace of a cluster can have only one Vald", "kubectl get valdrelease default-blue -n default -o yaml"},
-		"vald-switch":       {"SwitchUnconfirmed", "cannot see whether the new Vald has all vectors"},
+		"vald-conflict":           {"NameConflict", "kubectl get valdrelease/default-blue -n default -o yaml"},
+		"vald-not-deployed":       {"ReleaseFailed", "ValdRelease default-blue", "kubectl get valdrelease default-blue -n default -o yaml"},
+		"vald-no-node":            {"NoNodeWithLabels", "Pod vald-agent-0 needs: namespace=default type=general"},
+		"vald-no-class":           {"NoSuchStorageClass", "StorageClass fast"},
+		"vald-manager-crashes":    {"ValdPodFailing", "kubectl logs vald-manager-index-0 -c vald-manager-index"},
+		"vald-held-dimension":     {"dimension from 768 to 256", "kubectl chroma allow change vor/demo"},
+		"vald-outdated":           {"StatefulSet of ValdRelease default-blue", "kubectl delete statefulset vald-agent"},
+		"vald-operator-forbidden": {"HelmOperatorForbidden", "valdreleases/finalizers"},
+		"vald-switch":             {"SwitchUnconfirmed", "cannot see whether the new Vald has all vectors"},
 	}
 	for state, want := range cases {
 		got := fixture.Run(t, fixture.Serve(t, fixture.Load(t, state)...), "", "explain", "vor/demo", "-n", "default")
+		if strings.Contains(got.Out, "<") || strings.Contains(got.Out, "VERSION") {
+			t.Errorf("%s: want no placeholder, got:\n%s", state, got)
+		}
 		for _, text := range want {
 			if !strings.Contains(strings.Join(strings.Fields(got.Out), " "), text) {
 				t.Errorf("%s: want %q, got:\n%s", state, text, got)

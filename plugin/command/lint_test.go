@@ -19,7 +19,7 @@ spec:
   - {role: blue, type: kind, active: true, clusters: [{id: a, name: a}], nodePools: {general: {replicas: 1, machineResource: {cpu: "4", memory: 16Gi}}}}
   vectorEngine:
     name: demo
-    vald: {agent: {ngt: {dimension: 768}}, `
+    vald: {agent: {ngt: {dimension: 768, searchEdgeSize: 50}, persistentVolume: {enabled: true}}, indexer: {indexDuration: 1m}, `
 
 func TestLint(t *testing.T) {
 	cases := map[string]struct {
@@ -79,7 +79,11 @@ func TestExamplesAreValid(t *testing.T) {
 		t.Fatalf("no examples: %v", err)
 	}
 	for _, example := range examples {
-		if got := fixture.Run(t, nil, "", "lint", "-f", example); got.Code != exit.Fine {
+		got := fixture.Run(t, nil, "", "lint", "-f", example)
+		// The next test has the Valds that need a Composition.
+		isModel := strings.HasSuffix(example, "vald-single.yaml") || strings.HasSuffix(example, "vald-overlay.yaml")
+		warned := isModel && strings.Contains(got.Out, "warning")
+		if got.Code != exit.Fine || warned {
 			t.Errorf("%s: %s", example, got)
 		}
 	}
@@ -89,7 +93,7 @@ func TestExamplesAreValid(t *testing.T) {
 func TestSettingsOfExamplesAreValid(t *testing.T) {
 	for _, example := range []string{"vald-clusters.yaml", "vald-blue-green.yaml"} {
 		got := fixture.Run(t, nil, "", "lint", "-f", "../../examples/"+example, "--composition", "../../examples/settings/vald-delivery.yaml")
-		if got.Code != exit.Fine {
+		if got.Code != exit.Fine || strings.Contains(got.Out, "warning") {
 			t.Errorf("%s: %s", example, got)
 		}
 	}

@@ -84,7 +84,9 @@ func TestLintRepository(t *testing.T) {
 				"access: {tokensSecret: {name: a}, allowFrom: [{podSelector: {}}, {ipBlock: {cidr: 10.0.0.0}}]}")},
 			code: exit.Refused, want: []string{"error: spec.access.allowFrom[1].ipBlock.cidr", "error: spec.backup.schedule", "error: spec.backup.timeZone"},
 		},
-		"ScheduleOfVald": {files: fileTree{"a.yaml": release + "gateway: {indexReplica: 1}, indexer: {saveSchedule: TZ=UTC}}\n"}, want: []string{"warning: indexer.saveSchedule"}},
+		"ScheduleOfVald": {
+			files: fileTree{"a.yaml": fixture.ValdManifest("1m", "1m, saveSchedule: TZ=UTC")}, want: []string{"warning: indexer.saveSchedule"},
+		},
 		"NodesNotVisible": {
 			files:        fileTree{"a.yaml": vald},
 			compositions: compositionNamed("a", "vald.vdaas.org/v1", "ValdOperatorRelease", "vald: {delivery: Objects, config: {operator: {node_pool: {require_match: true}}}}"),

@@ -26,7 +26,11 @@ func TestStatusOfEveryState(t *testing.T) {
 			if server.Has("Deployment", "demo-gateway") {
 				most += 3 // Its Deployment, PodDisruptionBudget and Service.
 			}
-			if requests := server.Requests(); len(requests) > most {
+			// Each agent of a Vald is asked once, and all at the same time.
+			requests := slices.DeleteFunc(server.Requests(), func(request string) bool {
+				return strings.HasSuffix(request, "/portforward")
+			})
+			if len(requests) > most {
 				t.Errorf("status of this Chroma takes at most %d requests, and took %d:\n%s", most, len(requests), strings.Join(requests, "\n"))
 			}
 			fixture.Golden(t, "status/"+name+".table.txt", fixture.Run(t, server, "", "status", "-A").String())

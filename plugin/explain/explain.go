@@ -169,7 +169,7 @@ func conditionsOf(view *live.View, current func(string) string) ([]explanation, 
 				one.nextSteps = append(one.nextSteps, v1.NextStep{Why: fix.Purpose, Command: fix.Line()})
 			}
 		}
-		out = append(out, one)
+		out = grouped(out, one)
 	}
 	if len(out) == 0 {
 		return nil, exit.Errorf(exit.Error, "%s %s has no conditions of the function yet. To see what Crossplane says: kubectl describe %[3]s %[2]s -n %[4]s", view.Object.GetKind(), view.Name(), strings.ToLower(view.Object.GetKind()), view.Namespace())
@@ -177,14 +177,24 @@ func conditionsOf(view *live.View, current func(string) string) ([]explanation, 
 	return out, nil
 }
 
+// grouped adds an explanation after the last one with its reason, so that the reason is explained once.
+func grouped(all []explanation, one explanation) []explanation {
+	for i, other := range slices.Backward(all) {
+		if other.reason == one.reason {
+			return slices.Insert(all, i+1, one)
+		}
+	}
+	return append(all, one)
+}
+
 func explain(reason string) explanation {
 	entry := finding.Lookup(finding.Reason(reason))
-	out := explanation{reason: reason, meaning: strings.TrimSpace(entry.Message + " " + entry.Background)}
+	out := explanation{reason: reason, meaning: strings.TrimSpace(inGeneral(entry.Reason, entry.Message) + " " + entry.Background)}
 	for _, condition := range entry.Conditions {
 		out.conditions = append(out.conditions, string(condition))
 	}
 	for _, fix := range entry.Fixes {
-		out.nextSteps = append(out.nextSteps, v1.NextStep{Why: fix.Purpose, Command: fix.Template()})
+		out.nextSteps = append(out.nextSteps, v1.NextStep{Why: inGeneral(entry.Reason, fix.Purpose), Command: fix.Template()})
 	}
 	return out
 }

@@ -27,11 +27,15 @@ func New(f factory.Factory) *cobra.Command {
 		Long: `Check files against the schema and rules of the API, and the rules of the function. Use it in pull requests and editors.
 Warnings do not change the exit code.
 
+For a ValdOperatorRelease, the command also finds values with which Vald crashes, searches badly or loses vectors. With
+--previous, a change that the function would hold is an error.
+
 To check an image against existing data, use kubectl chroma upgrade check -f FILE.
 
 ` + manifest.Limits(),
 		Example: `  kubectl chroma lint -f chroma.yaml
-  kubectl chroma lint -R -f deploy/ --composition composition.yaml -o json`,
+  kubectl chroma lint -R -f deploy/ --composition composition.yaml -o json
+  git show main:vald.yaml | kubectl chroma lint -f vald.yaml --previous -`,
 		Args: factory.Arguments(0, 0, "files only with -f"),
 		RunE: func(command *cobra.Command, _ []string) error {
 			files.Stdin, files.Namespace = f.Streams.In, f.NamespaceFlag()
@@ -49,6 +53,7 @@ To check an image against existing data, use kubectl chroma upgrade check -f FIL
 		},
 	}
 	files.AddFlags(command)
+	files.AddPreviousFlag(command.Flags())
 	factory.OutputFlag(command.Flags(), &output)
 	return command
 }

@@ -2,15 +2,21 @@ package live
 
 import (
 	"context"
+	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/plugin/cluster"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/target"
+	"github.com/function-chroma/function-chroma/plugin/valdprobe"
 )
 
-// Vald returns the view of the ValdOperatorRelease that an argument names, with the answer of the function.
+// Vald returns the basis of a decision about the ValdOperatorRelease that an argument names.
 func Vald(ctx context.Context, f factory.Factory, argument string) (*cluster.Client, *View, error) {
 	name, err := target.Vald(argument)
 	if err != nil {
@@ -20,7 +26,11 @@ func Vald(ctx context.Context, f factory.Factory, argument string) (*cluster.Cli
 	if err != nil {
 		return nil, nil, err
 	}
-	v, err := Glance(ctx, client, cluster.ValdOperatorRelease(), namespace, name, f.Now())
+	object, err := client.Get(ctx, cluster.ValdOperatorRelease(), namespace, name)
+	if err != nil {
+		return nil, nil, err
+	}
+	v, err := Basis(ctx, client, object, f.Now())
 	return client, v, err
 }
 
@@ -39,4 +49,29 @@ func HeldChanges(status valdv1.ValdOperatorReleaseStatus) string {
 		}
 	}
 	return strings.Join(ids, ",")
+}
+
+// RemoteValds returns the clusters to which an Object has delivered a ValdRelease. The plugin has no credentials for them.
+func (v *View) RemoteValds() (clusters []string) {
+	for _, one := range ValdStatus(v.Object.Object["status"]).Clusters {
+		if one.Created && one.ProviderConfig != "" {
+			clusters = append(clusters, one.Name)
+		}
+	}
+	return clusters
+}
+
+// LocalVald returns the Vald in this cluster, or nil. Only one can run in a namespace: the one with Pods. The error is about the Pods.
+func (v *View) LocalVald(ctx context.Context, client *cluster.Client) (found *valdprobe.Vald, err error) {
+	for _, release := range v.Objects() {
+		if release.GetKind() != valdv1.KindValdRelease || found != nil && len(found.Pods) > 0 {
+			continue
+		}
+		found = &valdprobe.Vald{Values: values.Of(release.Object)}
+		found.Pods, err = v.ask(ctx, client, cluster.Pod(), v.Namespace(), "", values.LabelName+"="+values.ChartName)
+		found.Pods = slices.DeleteFunc(found.Pods, func(pod *unstructured.Unstructured) bool {
+			return pod.GetLabels()[values.LabelInstance] != release.GetName() || Text(pod, "status", "phase") == string(corev1.PodSucceeded)
+		})
+	}
+	return found, err
 }

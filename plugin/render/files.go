@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -39,7 +40,7 @@ type Files struct {
 	// Namespace of objects that name none.
 	Namespace string
 
-	composites, compositions []string
+	composites, compositions, previous []string
 	// required and observed are only for render.
 	required, observed []string
 	recursive, claims  bool
@@ -47,12 +48,16 @@ type Files struct {
 
 // AddFlags to a command.
 func (f *Files) AddFlags(command *cobra.Command) {
-	flags := command.Flags()
-	flags.StringSliceVarP(&f.composites, "filename", "f", nil, "files and folders with Chromas and ValdOperatorReleases; - reads standard input")
+	f.AddSourceFlags(command.Flags(), "Chromas and ValdOperatorReleases")
 	_ = command.MarkFlagRequired("filename")
+	command.Flags().BoolVar(&f.claims, "claims", false, "treat a Chroma as the claim of an XChroma")
+}
+
+// AddSourceFlags adds only the flags that name files.
+func (f *Files) AddSourceFlags(flags *pflag.FlagSet, kinds string) {
+	flags.StringSliceVarP(&f.composites, "filename", "f", nil, "files and folders with "+kinds+"; - reads standard input")
 	flags.BoolVarP(&f.recursive, "recursive", "R", false, "read subfolders too")
 	flags.StringSliceVar(&f.compositions, "composition", nil, "files with Compositions that have settings for the function")
-	flags.BoolVar(&f.claims, "claims", false, "treat a Chroma as the claim of an XChroma")
 }
 
 // scene is the cluster that the files describe.
@@ -61,6 +66,8 @@ type scene struct {
 	objects, composites []manifest.Object
 	// observed are the composed objects of the only composite.
 	observed []manifest.Object
+	// previous are the ValdOperatorReleases of --previous. It is nil without this flag.
+	previous map[store.Key]manifest.Object
 	// others are the objects beside the composites, and byNamespace the same for a simulation that needs them all.
 	others      preview.Pool
 	byNamespace map[string][]manifest.Object
@@ -88,12 +95,13 @@ func (f *Files) scene() (*scene, error) {
 		storage: map[string]corev1.ResourceList{},
 	}
 	var given, compositions, required []manifest.Object
-	var errs [4]error
+	var errs [5]error
 	given, s.incomplete = s.read(f, f.composites)
 	compositions, errs[0] = s.read(f, f.compositions)
 	required, errs[1] = s.read(f, f.required)
 	s.observed, errs[2] = s.read(f, f.observed)
 	s.defaults, errs[3] = definition.NewDefaults()
+	errs[4] = s.readPrevious(f)
 	if err := errors.Join(errs[:]...); err != nil {
 		return nil, errors.Join(s.incomplete, err)
 	}

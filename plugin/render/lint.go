@@ -13,6 +13,7 @@ import (
 	vald "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/vald/values"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/preview"
@@ -54,6 +55,7 @@ func Lint(ctx context.Context, files Files) ([]v1.Finding, error) {
 		findings = append(findings, objected...)
 		if !hasErrors(objected) {
 			findings = append(findings, slices.Concat(before.admit(object, expected), s.unprotected(object))...)
+			findings = superseded(append(findings, s.heldChange(object)...), valdFindings(object, expected))
 		}
 		if chosen, _ := s.compositionOf(object); chosen.checksWrongNodes && object.GetKind() == vald.Kind {
 			findings = append(findings, findingFor(object, v1.LevelWarning, finding.Finding{Reason: finding.NodesNotVisible, Detail: "Set require_match to false in " + chosen.String()}))
@@ -73,6 +75,8 @@ type prediction struct {
 	conditions []reconcile.Condition
 	// composed objects, if a simulation has shown them.
 	composed []store.Key
+	// releases are the values of the ValdReleases among them.
+	releases []values.Values
 }
 
 func (s *scene) predict(ctx context.Context, predictor preview.Predictor, object manifest.Object) (prediction, error) {
@@ -100,6 +104,9 @@ func (s *scene) predictBySimulation(object manifest.Object) (prediction, error) 
 	for _, composed := range run.Objects() {
 		if live != nil && metav1.IsControlledBy(composed, live) {
 			out.composed = append(out.composed, store.KeyOf(composed))
+			if release := valuesOf(composed); release != nil {
+				out.releases = append(out.releases, release)
+			}
 		}
 	}
 	return out, nil
@@ -124,11 +131,15 @@ func objections(object manifest.Object, conditions []reconcile.Condition) []v1.F
 	} {
 		for _, c := range conditions {
 			if level := levelOf(c); c.Type == kind && level != "" {
-				return []v1.Finding{{Source: object.Source, Object: object.Title(), Reason: string(c.Reason), Message: aboutFile(c.Message), Level: level}}
+				return []v1.Finding{findingIn(object, level, c)}
 			}
 		}
 	}
 	return nil
+}
+
+func findingIn(object manifest.Object, level string, c reconcile.Condition) v1.Finding {
+	return v1.Finding{Source: object.Source, Object: object.Title(), Reason: string(c.Reason), Message: aboutFile(c.Message), Level: level}
 }
 
 // findingFor a file. It has no fixes of the function, which are for a cluster.

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
@@ -17,7 +18,17 @@ func behind(v *live.View) bool {
 		return true
 	}
 	observed, _, _ := unstructured.NestedInt64(v.XR.Object, "status", "observedGeneration")
-	return observed < v.XR.GetGeneration() || !copied(v.Object, v.XR) || allowedSince(v)
+	return observed < v.XR.GetGeneration() || !copied(v.Object, v.XR) || allowedSince(v) || changeAllowedSince(v)
+}
+
+// changeAllowedSince tells whether a user has allowed a change of a Vald that is still held.
+func changeAllowedSince(v *live.View) bool {
+	if v.Chroma != nil {
+		return false
+	}
+	held, annotations := live.HeldChanges(live.ValdStatus(v.Object.Object["status"])), v.Object.GetAnnotations()
+	disposable := annotations[valdv1.AnnotationDisposableData] == chroma.AnnotationTrue
+	return held != "" && (disposable || annotations[valdv1.AnnotationAllowChange] == held)
 }
 
 // allowedSince tells whether a user has allowed a downgrade of a distributed Chroma that is still refused. An annotation does

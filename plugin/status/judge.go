@@ -67,11 +67,15 @@ func rules() []rule {
 		{reason: finding.CompositionMissing, condition: synced, statuses: isFalse, when: machinery(finding.CompositionMissing)},
 		{reason: finding.ObjectReplaced, when: func(s situation) bool { return s.replaced }},
 		{reason: finding.NotSynced, condition: synced, statuses: isFalse},
-		{condition: finding.ServerReady, statuses: isFalse},
-		{condition: finding.GatewayReady, statuses: isOpen, when: func(s situation) bool { return s.cutOff }},
+		// An unfinished phase is the cause of a Vald that does not serve.
 		{condition: finding.WaitingClusterCreate, statuses: isOpen},
 		{condition: finding.WaitingCreateVrs, statuses: isOpen},
 		{condition: finding.ValdCompleted, statuses: isOpen},
+		{condition: finding.ServerReady, statuses: isFalse},
+		{condition: finding.GatewayReady, statuses: isOpen, when: func(s situation) bool { return s.cutOff }},
+		{condition: finding.ServerReady, statuses: isOpen, when: func(s situation) bool {
+			return s.condition(finding.ServerReady).Reason == string(finding.ValdNotObserved) && s.condition("Ready").Status != statusTrue
+		}},
 		{reason: finding.NotReconciled, when: func(s situation) bool {
 			return s.condition(finding.ServerReady).Type == "" && s.condition(finding.ValdCompleted).Type == ""
 		}},
@@ -86,6 +90,10 @@ func rules() []rule {
 			return s.condition(finding.DataIntact).Reason != string(finding.LogIncomplete)
 		}},
 		{condition: finding.UpgradeBlocked, statuses: isTrue, serves: true},
+		// Vald answers without its index manager, and during an update.
+		{condition: finding.ServerReady, statuses: []string{statusTrue, statusUnknown}, serves: true, when: func(s situation) bool {
+			return s.condition(finding.ValdCompleted).Type != "" && !fine(s.condition(finding.ServerReady))
+		}},
 		{condition: finding.GatewayReady, statuses: isFalse, serves: true},
 		{condition: finding.SwitchPending, statuses: isTrue, serves: true},
 		{condition: finding.FieldsIgnored, statuses: isTrue, serves: true},

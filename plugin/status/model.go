@@ -63,6 +63,9 @@ func judge(v *live.View, out *v1.Status, conditions []v1.Condition) {
 	out.Healthy, out.Attention = serves, attention.Reason
 	if serves {
 		out.Headline = "Vald is deployed in all active clusters."
+		if server := now.condition(finding.ServerReady); server.Reason == string(finding.ValdNotObservable) {
+			out.Headline += " " + server.Message
+		}
 		if out.Image.Running != "" {
 			out.Headline = out.Image.Running + " runs."
 		}

@@ -133,6 +133,7 @@ func clustersOf(v *live.View) []v1.Cluster {
 			out = append(out, v1.Cluster{
 				Role: entry.Role, Name: cluster.Name, ID: cluster.ID, Active: entry.Active, Old: at >= 0, Release: releaseOf(v, delivery, switching),
 				Deployed: status.Deployed, Reason: status.Reason, Agents: status.Agents, CPU: status.CPU, Memory: status.Memory, Volume: status.Volume,
+				Ready: status.Ready, HeldChange: status.HeldChange,
 			})
 		}
 	}

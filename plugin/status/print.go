@@ -59,6 +59,7 @@ func (p printer) body(s v1.Status) string {
 	p.gateway(s.Gateway)
 	p.components(s)
 	p.clusters(s)
+	p.vald(s)
 	if p.verbose {
 		p.crossplane(s.Crossplane)
 		p.resources(s)
@@ -201,23 +202,27 @@ func (p printer) pod(s v1.Status) {
 		p.line("Name", s.Pod.Name+"  "+p.palette.Warn("cannot be read"))
 		return
 	}
-	state := p.palette.Good("ready")
-	switch {
-	case s.Pod.Deleting:
-		state = p.palette.Warn("stopping")
-	case s.Pod.State != "":
-		state = p.palette.Bad(s.Pod.State)
-	case !s.Pod.Ready:
-		state = p.palette.Warn("not ready")
-	}
+	state := p.podState(*s.Pod)
 	p.line("Name", s.Pod.Name)
-	p.line("State", s.Pod.Phase+", "+state)
+	p.line("State", s.Pod.Phase+", "+state.Paint(state.Text))
 	p.line("Agent", work(s.Pod.Progress))
 	p.line("Node", s.Pod.Node)
 	if s.Pod.Restarts > 0 {
 		p.line("Restarts", p.palette.Warn(strconv.FormatInt(s.Pod.Restarts, 10)))
 	}
 	p.line("Age", p.age(s.Pod.Created))
+}
+
+func (p printer) podState(pod v1.Pod) terminal.Cell {
+	switch {
+	case pod.Deleting:
+		return terminal.Cell{Text: "stopping", Paint: p.palette.Warn}
+	case pod.State != "":
+		return terminal.Cell{Text: pod.State, Paint: p.palette.Bad}
+	case !pod.Ready:
+		return terminal.Cell{Text: "not ready", Paint: p.palette.Warn}
+	}
+	return terminal.Cell{Text: "ready", Paint: p.palette.Good}
 }
 
 func (p printer) gateway(gateway *v1.Gateway) {
@@ -275,6 +280,11 @@ func (p printer) clusters(s v1.Status) {
 		rows = append(rows, row)
 	}
 	p.table("Clusters", rows)
+	for _, cluster := range s.Clusters {
+		if cluster.HeldChange != "" {
+			p.line("Held change", p.palette.Warn(cluster.HeldChange)+" in "+cluster.Name)
+		}
+	}
 }
 
 // sizeOf the agents of a cluster.

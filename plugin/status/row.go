@@ -28,7 +28,9 @@ func summary(object *unstructured.Unstructured, machinery finding.Reason) v1.Sum
 
 // phase of an object. If Crossplane's last reconciliation failed, the state of the server is unknown, and the phase in the status old.
 func phase(object *unstructured.Unstructured) string {
-	if live.ConditionOf(object, string(finding.ServerReady)).Status == statusUnknown {
+	server := live.ConditionOf(object, string(finding.ServerReady))
+	remote := server.Reason == string(finding.ValdNotObserved) || server.Reason == string(finding.ValdNotObservable)
+	if server.Status == statusUnknown && !remote {
 		return statusUnknown
 	}
 	return live.Text(object, "status", "phase")

@@ -51,6 +51,8 @@ func New(f factory.Factory) *cobra.Command {
 The column ATTENTION and the first line of the details have the same reason: what you should know first. "kubectl chroma
 explain REASON" explains it. --verbose adds the composed resources, all conditions, and the events of all parts.
 
+For a ValdOperatorRelease, the command forwards a port to each agent, and shows its vectors and what a crash would lose.
+
 The plugin also runs its own copy of the function, and shows the conditions that this copy would change.
 
 With a name, the command exits with 4 if the server is not ready or Crossplane does not reconcile it. With --watch, it
@@ -59,7 +61,8 @@ ends when the server is ready and has the latest spec. It exits with 3 if the fu
   kubectl chroma status demo            # one Chroma in detail, with fixes
   kubectl chroma status demo --verbose  # with composed resources and events
   kubectl chroma status demo --watch    # follow an upgrade
-  kubectl chroma status demo -o json    # for scripts`,
+  kubectl chroma status demo -o json    # for scripts
+  kubectl chroma status vor/search      # the Pods and vectors of a Vald`,
 		Args: factory.Arguments(0, 1, "at most one name"),
 		RunE: func(command *cobra.Command, args []string) error {
 			if err := o.Complete(args); err != nil {
@@ -172,7 +175,7 @@ func (o *Options) one(ctx context.Context) (v1.Status, error) {
 	view.ReadVolume(ctx, o.client)
 	view.ReadClients(ctx, o.client)
 	view.ReadProgress(ctx, o.client)
-	return modelOf(view), nil
+	return withVald(ctx, o.client, view, modelOf(view)), nil
 }
 
 // absent adds to the error that a ValdOperatorRelease has the name, if one does.

@@ -64,7 +64,7 @@ func (o *Options) follow(ctx context.Context, failure Failure) error {
 		if done {
 			view.ReadVolume(ctx, o.client)
 			view.ReadClients(ctx, o.client)
-			last = modelOf(view)
+			last = withVald(ctx, o.client, view, modelOf(view))
 		}
 		line := last.Headline
 		switch {

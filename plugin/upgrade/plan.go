@@ -21,7 +21,10 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/preview"
+	"github.com/function-chroma/function-chroma/plugin/render"
+	"github.com/function-chroma/function-chroma/plugin/target"
 	"github.com/function-chroma/function-chroma/plugin/trace"
+	"github.com/function-chroma/function-chroma/plugin/valdplan"
 )
 
 type planOptions struct {
@@ -30,12 +33,13 @@ type planOptions struct {
 	output    string
 	trace     bool
 	selection selection
+	files     render.Files
 }
 
 func newPlan(f factory.Factory) *cobra.Command {
 	o := &planOptions{factory: f}
 	command := &cobra.Command{
-		Use:   "plan [NAME] --image IMAGE",
+		Use:   "plan ([NAME] --image IMAGE | -f FILE)",
 		Short: "Preview an upgrade: its downtime, and how to go back",
 		Long: `Preview an upgrade: its downtime, whether requests wait or fail, the new version record, how this change was tested, and
 how to go back.
@@ -44,17 +48,28 @@ The command copies the objects into a simulated cluster and changes the image th
 downtime does not include the time to pull the image and migrate the data.
 
 Without a name, the command prints a table of all Chromas of the namespace, or of those that --selector and
---all-namespaces select.`,
+--all-namespaces select.
+
+With -f, the command says whether the function would hold the ValdOperatorReleases in the files, and what they would lose.
+It compares them with the cluster, and prints the annotation that allows a held change. With --previous, it compares them
+with earlier files, and needs no cluster. It exits with 3 if a change is held.`,
 		Example: `  kubectl chroma upgrade plan demo --image 1.5.9
-
-  # What the function writes in each reconciliation
-  kubectl chroma upgrade plan demo --image 1.5.9 --trace
-
-  # Many Chromas
-  kubectl chroma upgrade plan -A -l tier=test --image 1.5.9`,
+  kubectl chroma upgrade plan demo --image 1.5.9 --trace     # each step
+  kubectl chroma upgrade plan -A -l tier=test --image 1.5.9  # many Chromas
+  kubectl chroma upgrade plan -f vald.yaml                   # a changed Vald`,
 		Args: factory.Arguments(0, 1, "at most one name"),
 		RunE: func(command *cobra.Command, args []string) error {
-			switch {
+			switch has := command.Flags().Changed; {
+			case has("filename") && (len(args) > 0 || has("image") || o.trace || o.selection.isSet()):
+				return exit.Errorf(exit.Usage, "-f cannot be used with a name, --image, --trace, --all, --all-namespaces or --selector")
+			case has("composition") && !has("previous"):
+				return exit.Errorf(exit.Usage, "--composition is for --previous: a cluster has its own Compositions")
+			case has("filename"):
+				return valdplan.Run(command.Context(), f, valdplan.Options{Files: o.files, Offline: has("previous"), Output: o.output})
+			case has("previous"), has("recursive"), len(args) == 1 && target.IsVald(args[0]):
+				return exit.Errorf(exit.Usage, "name the new manifest of the ValdOperatorRelease: kubectl chroma upgrade plan -f FILE")
+			case !has("image"):
+				return exit.Errorf(exit.Usage, `required flag(s) "image" not set`)
 			case len(args) == 0:
 				return o.runFleet(command.Context())
 			case o.selection.isSet():
@@ -66,7 +81,8 @@ Without a name, the command prints a table of all Chromas of the namespace, or o
 	o.selection.addFlags(command.Flags(), "preview")
 	o.selection.joinSelectors(command.Flags())
 	command.Flags().StringVar(&o.image, "image", "", "the new image, or only its version, like 1.5.10")
-	_ = command.MarkFlagRequired("image")
+	o.files.AddSourceFlags(command.Flags(), "changed ValdOperatorReleases")
+	o.files.AddPreviousFlag(command.Flags())
 	command.Flags().BoolVar(&o.trace, "trace", false, "also print each reconciliation")
 	factory.OutputFlag(command.Flags(), &o.output)
 	return command

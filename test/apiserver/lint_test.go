@@ -119,9 +119,13 @@ func TestLintRefusesWhatKubectlRefuses(t *testing.T) {
 		files[name] = named + "spec: {storage: {size: 1Gi}, access: {tokensSecret: {name: a}, allowFrom: [{" + peer + "}]}}\n"
 		composed[name] = "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: a}\nspec: {podSelector: {}, ingress: [{from: [{" + peer + "}]}]}\n"
 	}
+	files["vald-duration"] = fixture.ValdManifest("1m", "1 hour")
+	files["vald-edges"] = fixture.ValdManifest("50", "40000, creationEdgeSize: 0")
+	files["vald-dimension"] = fixture.ValdManifest("768", "5000000000")
 	// The API server accepts these files, and lint gives this reason.
 	onlyLint := map[string]string{
 		"function-image": "ImageNotAllowed", "function-selector": "InvalidSpec", "nested-flow-9000.yaml": "more than 100 levels", "only-cr": "would read only",
+		"vald-duration": "indexDuration", "vald-edges": "searchEdgeSize", "vald-dimension": "dimension",
 	}
 	// Since 1.33, kubectl reads invalid JSON as YAML, and so does lint.
 	client, err := kubectl("version", "--client")

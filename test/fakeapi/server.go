@@ -2,6 +2,7 @@
 package fakeapi
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -39,6 +40,10 @@ type Server struct {
 	Fault Fault
 	// Agent is what the agents of all Pods report. Nil: they do not answer.
 	Agent *report.Volume
+	// Vald answers on the forwarded ports of Vald's Pods, and needs RealTime. Nil: the kubelet cannot be reached.
+	Vald *Vald
+	// MetricsStatus is the HTTP status of the metrics API. Default: 200.
+	MetricsStatus int
 	// RealTime is for commands that also connect to other servers: Run then uses the network and the real clock.
 	RealTime bool
 	// Interrupt the command that runs, as Ctrl-C does.
@@ -76,10 +81,14 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		reply(w, version.Info{GitVersion: "v1.35.4"})
 		return
 	}
+	if r.URL.Path == "/apis/metrics.k8s.io/v1beta1" { // Every user may read this too.
+		w.WriteHeader(cmp.Or(s.MetricsStatus, http.StatusOK))
+		return
+	}
 	s.lock.Lock()
 	s.requests = append(s.requests, r.Method+" "+r.URL.Path)
 	s.lock.Unlock()
-	if s.Fault != nil && s.Fault(w, r) || s.agent(w, r) || s.proxy(w, r) {
+	if s.Fault != nil && s.Fault(w, r) || s.agent(w, r) || s.proxy(w, r) || s.forward(w, r) {
 		return
 	}
 	where, err := Parse(r.URL.Path)

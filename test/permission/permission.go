@@ -77,15 +77,24 @@ func changingTokens() []Rule {
 // view adds the events.
 func view() []Rule { return append(deciding(), like("list", "", "events"), compositeEvents()) }
 
+// vald has what the function reads about a ValdOperatorRelease.
+func vald() []Rule {
+	return []Rule{
+		like("get", groupVald, "valdoperatorreleases"), like("get", groupVald, "valdreleases"), like("list", groupVald, "valdreleases"),
+		like("list", "", "pods"), like("list", "apps", "statefulsets"), like("list", "", "persistentvolumeclaims"), like("list", "", "nodes"),
+		like("get", "storage.k8s.io", "storageclasses"), like("list", groupProvider, "objects"),
+	}
+}
+
 // parts are the objects that distributed Chromas and ValdOperatorReleases are composed of.
 func parts() []Rule {
-	out := []Rule{like("get", groupVald, "valdoperatorreleases")}
+	out := vald()
 	for _, part := range []Rule{
 		{Group: groupVald, Resource: "valdreleases"}, {Group: "apps", Resource: "deployments"}, {Group: "apps", Resource: "statefulsets"},
 		{Group: "batch", Resource: "jobs"}, {Resource: "configmaps"}, {Resource: "services"}, {Resource: "serviceaccounts"},
 		{Group: groupRights, Resource: "roles"}, {Group: groupRights, Resource: "rolebindings"}, {Group: "chroma.cluster", Resource: "memberlists"},
 	} {
-		out = append(out, like("get", part.Group, part.Resource), like("list", part.Group, part.Resource))
+		out = both(out, []Rule{like("get", part.Group, part.Resource), like("list", part.Group, part.Resource)})
 	}
 	return out
 }
@@ -133,17 +142,18 @@ func compositeEvents() Rule {
 // Commands by name. Without a cluster they need no rules.
 func Commands() []Command {
 	patch := need("patch", groupChroma, "chromas")
+	forward := like("create", "", "pods/portforward")
 	return []Command{
-		{"allow", firm(append(reading(), patch), getXChromas)},
+		{"allow", both(firm(append(reading(), patch, like("patch", groupVald, "valdoperatorreleases")), getXChromas), vald())},
 		{"backup create", append(reading(), need("get", "batch", "cronjobs"), need("create", "batch", "jobs"), like("get", "batch", "jobs"), like("list", "", "pods"))},
 		{"backup list", append(reading(), like("list", groupChroma, "chromas"), like("get", "batch", "cronjobs"), like("create", "batch", "jobs"),
 			like("get", "batch", "jobs"), like("list", "", "pods"), like("get", "", "pods/log"))},
-		{"check", append(deciding(),
+		{"check", both(append(deciding(), forward,
 			like("create", "authorization.k8s.io", "subjectaccessreviews"), like("list", "storage.k8s.io", "storageclasses"), like("list", "", "nodes"),
 			like("get", "", "services/proxy"), like("create", "", "services/proxy"), like("delete", "", "services/proxy"), like("get", "", "secrets"),
 			like("get", "", "pods/proxy"), like("list", "discovery.k8s.io", "endpointslices"),
 			like("get", groupCrossplane, "compositeresourcedefinitions"), like("patch", "apiextensions.k8s.io", "customresourcedefinitions"),
-		)},
+		), vald())},
 		{"compact", decided(append(withAgent(deciding()), patch), "list pods", "get nodes")},
 		{"completion", []Rule{
 			like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("list", "", "persistentvolumeclaims"), like("list", "", "namespaces"),
@@ -166,14 +176,15 @@ func Commands() []Command {
 		{"restart", restarting()},
 		{"restore", firm(append(reading(), need("create", groupChroma, "chromas"), like("get", "batch", "cronjobs"), like("create", "batch", "jobs"),
 			like("get", "batch", "jobs"), like("list", "", "pods"), like("get", "", "pods/log")), getPVCs)},
-		{"status", both(append(view(), like("get", "", "secrets"), like("get", "", "pods/proxy"), like("get", "", "pods/log"), like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases")), parts())},
+		{"status", both(append(view(), forward, like("get", "", "secrets"), like("get", "", "pods/proxy"), like("get", "", "pods/log"),
+			like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases")), parts())},
 		{"token create", firm(append(changingTokens(), need("create", "", "secrets"), need("create", "", "pods/proxy")), "get pods")},
 		{"token list", readingTokens()},
 		{"token revoke", append(changingTokens(), like("list", "", "secrets"))},
 		{"upgrade apply", upgrading(decided(append(deciding(), patch, need("create", "", "pods"), like("get", "batch", "cronjobs"), like("create", "batch", "jobs"),
 			like("get", "batch", "jobs"), like("list", groupChroma, "chromas"))))},
 		{"upgrade check", both(upgrading(decided(deciding())), []Rule{like("list", groupChroma, "chromas")})},
-		{"upgrade plan", append(upgrading(decided(deciding())), like("list", groupChroma, "chromas"))},
+		{"upgrade plan", both(append(upgrading(decided(deciding())), like("list", groupChroma, "chromas")), vald())},
 		{"wake", firm(append(reading(), patch), getXChromas)},
 		{"version", []Rule{like("list", groupPackages, "functions")}},
 		{"volume accept", firm(append(reading(), patch), getPVCs, getXChromas)},

@@ -64,6 +64,8 @@ type Status struct {
 	Components []Component `json:"components,omitempty"`
 	// The clusters of a ValdOperatorRelease.
 	Clusters []Cluster `json:"clusters,omitempty"`
+	// The Pods and vectors of a ValdOperatorRelease in this cluster.
+	Vald *Vald `json:"vald,omitempty"`
 	// The composed resources. For a distributed Chroma only with --verbose.
 	Resources []Resource `json:"resources,omitempty"`
 	// A summary of the conditions: Server, Record and Spec, or Postgres, Bucket and Chart for a distributed Chroma.
@@ -281,6 +283,10 @@ type Cluster struct {
 	Deployed *bool `json:"deployed,omitempty"`
 	// The reason that the Vald Helm Operator reports, like InstallError.
 	Reason string `json:"reason,omitempty"`
+	// Whether the agents and the gateway serve. Missing if the function cannot see them.
+	Ready *bool `json:"ready,omitempty"`
+	// The id of the change that the function holds.
+	HeldChange string `json:"heldChange,omitempty"`
 	// The number of agents.
 	Agents int64 `json:"agents,omitempty"`
 	// The CPU that one agent requests.

@@ -33,12 +33,19 @@ spec:
       creation_edge_size: 20
       dimension: 768
       distance_type: l2
-      enable_in_memory_mode: true
+      enable_copy_on_write: true
+      enable_in_memory_mode: false
+      index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 10
+      search_edge_size: 50
     nodeSelector:
       namespace: vald
       type: agent
+    persistentVolume:
+      accessMode: ReadWriteOnce
+      enabled: true
+      size: 25Gi
+      storageClass: standard
     podManagementPolicy: Parallel
     resources:
       limits:
@@ -191,10 +198,10 @@ spec:
       image:
         pullPolicy: IfNotPresent
       indexer:
-        auto_index_check_duration: 1h
+        auto_index_check_duration: 1m
         auto_index_duration_limit: 1h
-        auto_save_index_duration_limit: -1h
-        auto_save_index_wait_duration: 1h
+        auto_save_index_duration_limit: 10m
+        auto_save_index_wait_duration: 10m
         concurrency: 1
       logging:
         format: raw
@@ -264,12 +271,19 @@ spec:
       creation_edge_size: 20
       dimension: 768
       distance_type: l2
-      enable_in_memory_mode: true
+      enable_copy_on_write: true
+      enable_in_memory_mode: false
+      index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 10
+      search_edge_size: 50
     nodeSelector:
       namespace: vald
       type: agent
+    persistentVolume:
+      accessMode: ReadWriteOnce
+      enabled: true
+      size: 25Gi
+      storageClass: standard
     podManagementPolicy: Parallel
     resources:
       limits:
@@ -422,10 +436,10 @@ spec:
       image:
         pullPolicy: IfNotPresent
       indexer:
-        auto_index_check_duration: 1h
+        auto_index_check_duration: 1m
         auto_index_duration_limit: 1h
-        auto_save_index_duration_limit: -1h
-        auto_save_index_wait_duration: 1h
+        auto_save_index_duration_limit: 10m
+        auto_save_index_wait_duration: 10m
         concurrency: 1
       logging:
         format: raw

@@ -37,14 +37,14 @@ spec:
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 10
+      search_edge_size: 50
     nodeSelector:
       namespace: vald
       type: agent
     persistentVolume:
       accessMode: ReadWriteOnce
       enabled: true
-      size: 27Gi
+      size: 44Gi
       storageClass: standard
     podManagementPolicy: Parallel
     resources:
@@ -279,14 +279,14 @@ spec:
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 10
+      search_edge_size: 50
     nodeSelector:
       namespace: vald
       type: agent
     persistentVolume:
       accessMode: ReadWriteOnce
       enabled: true
-      size: 27Gi
+      size: 44Gi
       storageClass: standard
     podManagementPolicy: Parallel
     resources:
@@ -521,14 +521,14 @@ spec:
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 10
+      search_edge_size: 50
     nodeSelector:
       namespace: vald
       type: agent
     persistentVolume:
       accessMode: ReadWriteOnce
       enabled: true
-      size: 27Gi
+      size: 44Gi
       storageClass: standard
     podManagementPolicy: Parallel
     resources:

@@ -37,14 +37,14 @@ spec:
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 10
+      search_edge_size: 50
     nodeSelector:
       namespace: vald
       type: agent
     persistentVolume:
       accessMode: ReadWriteOnce
       enabled: true
-      size: 29Gi
+      size: 49Gi
       storageClass: standard
     podManagementPolicy: Parallel
     resources:
@@ -194,10 +194,11 @@ spec:
       image:
         pullPolicy: IfNotPresent
       indexer:
-        auto_index_check_duration: 10m
+        auto_index_check_duration: 1m
         auto_index_duration_limit: 1h
-        auto_save_index_duration_limit: -1h
-        auto_save_index_wait_duration: 30m
+        auto_index_length: 1
+        auto_save_index_duration_limit: 10m
+        auto_save_index_wait_duration: 10m
         concurrency: 1
       logging:
         format: raw

@@ -1,0 +1,20 @@
+package finding
+
+// valdProbes is the part of the table for what status and check find in a running Vald.
+func valdProbes() []Entry {
+	const (
+		effect = " Requests to Vald time out after an agent is replaced."
+		cause  = "Without metrics.k8s.io, the discoverer stops watching the agents, but stays ready. The gateway then keeps their old addresses."
+	)
+	restart := "kubectl delete pod -l app=vald-discoverer -n <namespace>"
+	return []Entry{
+		problem(MetricsAPIMissing, on(), "The cluster has no metrics API."+effect,
+			do("Install metrics-server, and then restart the discoverer", restart)).because(cause),
+		problem(MetricsAPIUnavailable, on(), "The metrics API of the cluster is unavailable."+effect,
+			do("To see why", "kubectl describe apiservice v1beta1.metrics.k8s.io"),
+			do("When it is available, restart the discoverer", restart)).because(cause),
+		problem(AgentHasOtherIndex, on(), "The loaded index of an agent differs from the ValdRelease.",
+			advise("To keep the vectors, restore the earlier settings before an agent restarts. Otherwise, delete the agents' PVCs and Pods.")).
+			because("An agent reads these settings only when it starts. It then deletes each vector of another dimension."),
+	}
+}

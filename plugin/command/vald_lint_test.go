@@ -1,0 +1,55 @@
+package command_test
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/exit"
+	"github.com/function-chroma/function-chroma/test/fixture"
+)
+
+func TestLintValdValues(t *testing.T) {
+	const overlay = "spec: {}"
+	cases := map[string]struct{ from, to, want string }{
+		"Good":            {"", "", ""},
+		"Duration":        {"1m", "1 hour", "error indexer.indexDuration"},
+		"SaveDuration":    {"1m", "1m, saveDuration: 1d", "error indexer.saveDuration, warning NeverSaved"},
+		"UnusedDuration":  {"1m", "1 hour, manager: false", ""},
+		"Schedule":        {"1m", "1m, manager: false, saveSchedule: hourly", "error indexer.saveSchedule"},
+		"NoEdges":         {"50", "50, creationEdgeSize: 0", "error agent.ngt.creationEdgeSize"},
+		"NegativeEdges":   {"50", "-5", "error agent.ngt.searchEdgeSize"},
+		"TooManyEdges":    {"50", "40000", "error agent.ngt.searchEdgeSize"},
+		"AllEdges":        {"50", "0", ""},
+		"Dimension":       {"768", "5000000000", "error agent.ngt.dimension"},
+		"Sidecar":         {overlay, "spec: {agent: {sidecar: {enabled: true}}}", "error overlay.spec.agent.sidecar.enabled"},
+		"Annotation":      {overlay, "spec: {agent: {podAnnotations: {timeout: long}}}", ""},
+		"DefaultEdges":    {", searchEdgeSize: 50", "", "warning agent.ngt.searchEdgeSize"},
+		"DefaultDuration": {"indexDuration: 1m", "", "warning indexer.indexDuration"},
+		"InMemory":        {"enabled: true", "enabled: false", "warning OnlyInMemory"},
+		"SmallVolume":     {overlay, "spec: {agent: {persistentVolume: {size: 1Gi}}}", "warning VolumeTooSmall"},
+		"OverlayDuration": {
+			overlay, "spec: {agent: {ngt: {auto_index_duration_limit: 1 hour}}}", "error overlay.spec.agent.ngt.auto_index_duration_limit",
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			got := fixture.Run(t, nil, fixture.ValdManifest(tc.from, tc.to), "lint", "-f", "-", "-o", "json")
+			var result v1.LintResult
+			if err := json.Unmarshal([]byte(got.Out), &result); err != nil {
+				t.Fatalf("%v:\n%s", err, got)
+			}
+			var found []string
+			for _, item := range result.Items {
+				found = append(found, item.Level+" "+strings.TrimPrefix(item.Field, "spec.vectorEngine.vald.")+item.Reason)
+			}
+			want := []any{tc.want, strings.HasPrefix(tc.want, "error")}
+			if diff := cmp.Diff(want, []any{strings.Join(found, ", "), got.Code == exit.Refused}); diff != "" {
+				t.Errorf("findings and refusal: -want, +got:\n%s\n%s", diff, got)
+			}
+		})
+	}
+}

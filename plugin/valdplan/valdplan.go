@@ -1,0 +1,90 @@
+// Package valdplan is kubectl chroma upgrade plan -f: whether the function would hold a new manifest of a ValdOperatorRelease.
+package valdplan
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/cluster"
+	"github.com/function-chroma/function-chroma/plugin/exit"
+	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/render"
+	"github.com/function-chroma/function-chroma/plugin/terminal"
+)
+
+// Options say what to compare.
+type Options struct {
+	Files render.Files
+	// Offline compares with the earlier files instead of the cluster.
+	Offline bool
+	Output  string
+}
+
+// Run prints a plan for each ValdOperatorRelease of the files.
+func Run(ctx context.Context, f factory.Factory, o Options) (err error) {
+	o.Files.Stdin, o.Files.Namespace = f.Streams.In, f.NamespaceFlag()
+	compare := withPrevious
+	if !o.Offline {
+		var client *cluster.Client
+		if client, o.Files.Namespace, err = f.ClientAndNamespace(); err != nil {
+			return err
+		}
+		compare = func(change render.ValdChange) (v1.ChangePlan, error) {
+			return withCluster(ctx, client, change, f.Now())
+		}
+	}
+	changes, err := render.ValdChanges(f, o.Files) //nolint:contextcheck // Validator.Validate is a released name without a context.
+	if err != nil {
+		return err
+	}
+	if len(changes) == 0 {
+		return exit.Errorf(exit.Usage, "the files contain no ValdOperatorRelease. For a Chroma: kubectl chroma upgrade check -f FILE")
+	}
+	list := v1.ChangePlanList{Header: v1.HeaderOf(v1.KindChangePlanList)}
+	for _, change := range changes {
+		plan, err := compare(change)
+		if err = cmp.Or(err, ctx.Err()); err != nil {
+			return err
+		}
+		plan.Namespace, plan.Name = change.GetNamespace(), change.GetName()
+		list.Items = append(list.Items, plan)
+	}
+	if err := print(f, o.Output, list); err != nil || !slices.ContainsFunc(list.Items, isBlocked) {
+		return err
+	}
+	return exit.Silent(exit.Refused)
+}
+
+func isBlocked(plan v1.ChangePlan) bool {
+	return plan.Verdict == v1.VerdictHeld || plan.Verdict == v1.VerdictRefused
+}
+
+func print(f factory.Factory, output string, list v1.ChangePlanList) error {
+	if output != "" {
+		return terminal.Document(f.Streams.Out, output, list)
+	}
+	palette := f.Palette()
+	var texts []string
+	for _, plan := range list.Items {
+		verdict := map[v1.Verdict]string{
+			v1.VerdictApplied: palette.Good("can be applied"), v1.VerdictAllowed: palette.Warn("allowed by an annotation"),
+			v1.VerdictHeld: palette.Bad("held"), v1.VerdictRefused: palette.Bad("refused"),
+		}[plan.Verdict]
+		title := palette.Strong(valdv1.Kind + " " + plan.Namespace + "/" + plan.Name)
+		text := strings.TrimSpace(title+"  "+verdict+"  "+plan.Reason) + "\n" +
+			palette.Fields("Why", plan.Message, "Notes", strings.Join(plan.Notes, "\n"))
+		if key, ids, found := strings.Cut(plan.Annotation, "="); found {
+			// Without quotes, YAML reads some ids as numbers.
+			step := v1.NextStep{Why: "To allow this change, add this annotation to the file", Command: fmt.Sprintf("%s: %q", key, ids)}
+			text += palette.Steps([]v1.NextStep{step}, terminal.DefaultWidth)
+		}
+		texts = append(texts, text)
+	}
+	_, err := fmt.Fprint(f.Streams.Out, strings.Join(texts, "\n"))
+	return err
+}

@@ -1,0 +1,128 @@
+package valdprobe
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/function/vald/values"
+	"github.com/function-chroma/function-chroma/internal/valdclient"
+	"github.com/function-chroma/function-chroma/plugin/cluster"
+)
+
+// An Agent is the answer of one agent.
+type Agent struct {
+	valdclient.Count
+
+	Name string
+	// Index is nil if the agent does not describe it.
+	Index *valdclient.Property
+	Err   error
+}
+
+// Agents asks each agent itself, because a gateway silently leaves out those that fail. The time does not grow with their number.
+func (v Vald) Agents(ctx context.Context, client *cluster.Client) []Agent {
+	const atOnce, rounds = 32, 3
+	ctx, cancel := context.WithTimeout(ctx, rounds*min(client.Patience(), time.Hour))
+	defer cancel()
+	pods := v.podsOf(v.Values.Agents())
+	agents := make([]Agent, len(pods))
+	var group errgroup.Group
+	group.SetLimit(atOnce)
+	for i, pod := range pods {
+		group.Go(func() error {
+			agents[i] = v.ask(ctx, client, pod)
+			return nil
+		})
+	}
+	_ = group.Wait() // Each agent has its own error.
+	return agents
+}
+
+func (v Vald) ask(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) Agent {
+	ctx, cancel := context.WithTimeout(ctx, client.Patience())
+	defer cancel()
+	out := Agent{Name: pod.GetName()}
+	server, err := v.connect(ctx, client, "agent", pod)
+	if out.Err = err; err != nil {
+		return out
+	}
+	defer server.Close()
+	if out.Count, out.Err = server.IndexInfo(ctx); out.Err != nil {
+		return out
+	}
+	properties, _ := server.IndexProperty(ctx) // The counts are useful without it.
+	for _, property := range properties {
+		out.Index = &property
+	}
+	return out
+}
+
+// OtherIndex names the agents whose loaded index does not have the wanted settings.
+func OtherIndex(agents []Agent, wanted valdv1.Index) finding.Finding {
+	var others []string
+	for _, agent := range agents {
+		if agent.Index == nil {
+			continue
+		}
+		var differences []string
+		if agent.Index.Dimension != wanted.Dimension {
+			differences = append(differences, fmt.Sprintf("dimension %d instead of %d", agent.Index.Dimension, wanted.Dimension))
+		}
+		if !agent.Index.HasDistance(wanted.DistanceType) {
+			differences = append(differences, "another distanceType than "+wanted.DistanceType)
+		}
+		if agent.Index.ObjectType != wanted.ObjectType {
+			differences = append(differences, fmt.Sprintf("objectType %s instead of %s", agent.Index.ObjectType, wanted.ObjectType))
+		}
+		if len(differences) > 0 {
+			others = append(others, agent.Name+" has "+strings.Join(differences, " and "))
+		}
+	}
+	if len(others) == 0 {
+		return finding.Finding{}
+	}
+	return finding.Finding{Reason: finding.AgentHasOtherIndex, Detail: finding.Few(others)}
+}
+
+// Unanswered names the agents without an answer, and the first cause. Nil: all have answered.
+func Unanswered(agents []Agent) error {
+	var names []string
+	var cause error
+	for _, agent := range agents {
+		if agent.Err != nil {
+			names, cause = append(names, agent.Name), cmp.Or(cause, agent.Err)
+		}
+	}
+	if cause == nil {
+		return nil
+	}
+	return fmt.Errorf("cannot ask %s: %w", finding.Few(names), cause)
+}
+
+// CrashLoss says what a crash of all agents would lose. An agent does not report how many of its indexed vectors it has saved.
+func CrashLoss(agents []Agent, hasVolumes bool, saves values.Timer) string {
+	var stored, unindexed int64
+	for _, agent := range agents {
+		stored, unindexed = stored+agent.Stored, unindexed+agent.Uncommitted
+	}
+	counted := len(agents) > 0 && Unanswered(agents) == nil
+	switch {
+	case !hasVolumes && counted:
+		return fmt.Sprintf("all vectors, because they are only in memory: %d stored and %d not yet indexed", stored, unindexed)
+	case !hasVolumes:
+		return "all vectors, because they are only in memory"
+	case saves.Never():
+		return "all writes since the agents started"
+	case counted:
+		return fmt.Sprintf("the writes that are not yet indexed (%d), and those indexed since the last save (%s)", unindexed, saves)
+	}
+	return fmt.Sprintf("the writes that are not yet indexed, and those indexed since the last save (%s)", saves)
+}
