@@ -78,6 +78,14 @@ data:
       if phase.status == "False" then return because("Degraded", phase) end
       if phase.status ~= "True" then return because("Progressing", phase) end
     end
+    -- Vald can answer although its index manager fails. Earlier releases have no ServerReady.
+    local server, upgrade = condition("ServerReady"), condition("UpgradeBlocked")
+    local fails = {NoNodeWithLabels = true, NoSuchStorageClass = true, ValdPodFailing = true}
+    local waits = {ValdNotReady = true, ValdUpdating = true, ValdNotObserved = true}
+    if fails[server.reason or ""] then return because("Degraded", server) end
+    if upgrade.status == "True" then return because("Degraded", upgrade) end
     if switch.reason == "OldClusterUnreachable" then return because("Degraded", switch) end
+    if waits[server.reason or ""] then return because("Progressing", server) end
+    if server.reason == "NoAgents" or server.reason == "ValdNotObservable" then return because("Healthy", server) end
     if switch.status == "True" then return because("Healthy", switch) end
     return because("Healthy", condition("Completed"))

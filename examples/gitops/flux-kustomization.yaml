@@ -50,6 +50,10 @@ spec:
         c.type in ['Synced', 'WaitingClusterCreate'] ||
         c.type in ['WaitingCreateVrs', 'Completed'] && status.phase != 'WaitingClusterCreate')) ||
       status.?phase.orValue('') == 'Completed' &&
-        status.conditions.exists(c, c.type == 'SwitchPending' && c.reason == 'OldClusterUnreachable')
+        status.conditions.exists(c,
+          c.type == 'ServerReady' && c.reason in ['NoNodeWithLabels', 'NoSuchStorageClass', 'ValdPodFailing'] ||
+          c.type == 'UpgradeBlocked' && c.status == 'True' ||
+          c.type == 'SwitchPending' && c.reason == 'OldClusterUnreachable')
     current: |
-      status.?phase.orValue('') == 'Completed'
+      status.?phase.orValue('') == 'Completed' &&
+      !status.conditions.exists(c, c.type == 'ServerReady' && c.reason in ['ValdNotReady', 'ValdUpdating', 'ValdNotObserved'])

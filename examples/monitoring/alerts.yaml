@@ -91,6 +91,20 @@ spec:
             summary: "A change of Chroma {{ $labels.namespace }}/{{ $labels.chroma }} is blocked: {{ $labels.reason }}"
             description: "See the next step: kubectl chroma explain {{ $labels.chroma }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromaupgradeblocked
+        - alert: ValdNeedsAttention
+          # Ready follows the agents and the gateway. It stays True during a held change, and while the index manager fails.
+          expr: |
+            count by (namespace, valdoperatorrelease) (
+              kube_valdoperatorrelease_status_condition{type="Ready"} == 0
+                or kube_valdoperatorrelease_status_condition{type="ServerReady", reason=~"ValdPodFailing|NoNodeWithLabels"}
+                or kube_valdoperatorrelease_status_condition{type="UpgradeBlocked"} == 1
+            ) unless on (namespace, valdoperatorrelease) kube_valdoperatorrelease_status_condition{reason="NoAgents"}
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: "Vald {{ $labels.namespace }}/{{ $labels.valdoperatorrelease }} is not ready, has a failing Pod, or holds a change"
+            description: "See the cause: kubectl chroma status vor/{{ $labels.valdoperatorrelease }} -n {{ $labels.namespace }}"
+            runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#valdneedsattention
         - alert: CrossplaneDown
           # Meanwhile, conditions keep their last values, so no other alert fires.
           expr: kube_deployment_status_replicas_available{namespace="crossplane-system", deployment="crossplane"} == 0

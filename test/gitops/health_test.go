@@ -103,6 +103,14 @@ func TestHealthOfScenarios(t *testing.T) {
 		"vald-failed":       both(degraded, "Failed"),
 		"vald-conflict":     both(degraded, "Failed"),
 		"vald-not-deployed": both(degraded, "Failed"),
+
+		"vald-held-dimension":  both(degraded, "IndexSettingsChange"),
+		"vald-no-node":         both(degraded, "NoNodeWithLabels"),
+		"vald-manager-crashes": both(degraded, "ValdPodFailing"),
+		"vald-starting":        both(progressing, "ValdNotReady"),
+		"vald-growing":         both(progressing, "ValdUpdating"),
+		"vald-no-agents":       both(healthy, "NoAgents"),
+		"vald-not-observable":  both(healthy, "ValdNotObservable"),
 	}
 	with := newTools(t)
 	for name, want := range cases {
@@ -138,6 +146,19 @@ func TestChecksKnowEveryWait(t *testing.T) {
 		text := string(read(t, file))
 		for _, entry := range finding.Table() {
 			if entry.Level == finding.Waiting && slices.Contains(entry.Conditions, finding.UpgradeBlocked) && !strings.Contains(text, string(entry.Reason)) {
+				t.Errorf("%s lacks the reason %s", file, entry.Reason)
+			}
+		}
+	}
+}
+
+// TestChecksKnowEveryTroubleOfVald finds a new reason of ServerReady that the checks would call healthy.
+func TestChecksKnowEveryTroubleOfVald(t *testing.T) {
+	for _, file := range []string{argoFile, fluxFile} {
+		text := string(read(t, file))
+		for _, entry := range finding.Vald() {
+			trouble := entry.Level != finding.Good && slices.Contains(entry.Conditions, finding.ServerReady)
+			if trouble && !strings.Contains(text, string(entry.Reason)) {
 				t.Errorf("%s lacks the reason %s", file, entry.Reason)
 			}
 		}

@@ -319,6 +319,45 @@ tests:
               summary: "A change of Chroma apps/demo is blocked: Downgrade"
               description: "See the next step: kubectl chroma explain demo -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromaupgradeblocked
+  - name: ValdNeedsAttention
+    interval: 1m
+    input_series:
+      - series: 'kube_valdoperatorrelease_status_condition{namespace="v", valdoperatorrelease="a", type="Ready", reason="Creating"}'
+        values: 0x20
+      - series: 'kube_valdoperatorrelease_status_condition{namespace="v", valdoperatorrelease="b", type="ServerReady", reason="ValdPodFailing"}'
+        values: 1x20
+      - series: 'kube_valdoperatorrelease_status_condition{namespace="v", valdoperatorrelease="c", type="UpgradeBlocked", reason="FewerAgents"}'
+        values: 1x20
+      - series: 'kube_valdoperatorrelease_status_condition{namespace="v", valdoperatorrelease="d", type="Ready", reason="Creating"}'
+        values: 0x20
+      - series: 'kube_valdoperatorrelease_status_condition{namespace="v", valdoperatorrelease="d", type="ServerReady", reason="NoAgents"}'
+        values: 0x20
+      - series: 'kube_valdoperatorrelease_status_condition{namespace="v", valdoperatorrelease="e", type="Ready", reason="Available"}'
+        values: 1x20
+      - series: 'kube_valdoperatorrelease_status_condition{namespace="v", valdoperatorrelease="e", type="VectorsSaved", reason="OnlyInMemory"}'
+        values: 0x20
+      - series: 'kube_valdoperatorrelease_status_condition{namespace="v", valdoperatorrelease="e", type="ServerReady", reason="ValdNotObservable"}'
+        values: 0x20
+    alert_rule_test:
+      - {eval_time: 14m, alertname: ValdNeedsAttention}
+      - eval_time: 15m
+        alertname: ValdNeedsAttention
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: v, valdoperatorrelease: a}
+            exp_annotations:
+              summary: "Vald v/a is not ready, has a failing Pod, or holds a change"
+              description: "See the cause: kubectl chroma status vor/a -n v"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#valdneedsattention
+          - exp_labels: {severity: warning, namespace: v, valdoperatorrelease: b}
+            exp_annotations:
+              summary: "Vald v/b is not ready, has a failing Pod, or holds a change"
+              description: "See the cause: kubectl chroma status vor/b -n v"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#valdneedsattention
+          - exp_labels: {severity: warning, namespace: v, valdoperatorrelease: c}
+            exp_annotations:
+              summary: "Vald v/c is not ready, has a failing Pod, or holds a change"
+              description: "See the cause: kubectl chroma status vor/c -n v"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#valdneedsattention
   - name: CrossplaneDown
     interval: 1m
     input_series:
