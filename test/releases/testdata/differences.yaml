@@ -37,4 +37,3 @@
   - plugin lint requires --filename
   - plugin render requires --filename
   - plugin upgrade apply requires --image
-  - plugin upgrade plan requires --image
