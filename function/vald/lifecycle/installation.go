@@ -45,10 +45,15 @@ func (i installation) volumeSize() string {
 	switch {
 	case i.statefulSet != nil:
 		return values.VolumeOf(i.statefulSet).Size
-	case wasDeployed(i.resource):
+	case wasDeployed(i.resource), i.reportCanBeLate():
 		return values.Of(i.release().Object).Volume().Size
 	}
 	return ""
+}
+
+// reportCanBeLate says whether an Object has no report of the Vald Helm Operator. Vald can run for minutes before the provider reads it.
+func (i installation) reportCanBeLate() bool {
+	return exists(i.resource) && i.resource.GetKind() == protocol.ObjectKind && reportOf(i.resource).status == ""
 }
 
 // localQuestions asks for the objects of the Vald Helm Operator. A namespace has only one Vald, so they are the same for all clusters.
