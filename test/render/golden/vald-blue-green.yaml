@@ -21,6 +21,7 @@ status:
     name: blue
     release: vald-blue
     role: blue
+    volume: 25Gi
   conditions:
   - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: WatchCircuitClosed
@@ -37,6 +38,12 @@ status:
     status: Unknown
     type: WaitingCreateVrs
   - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: The agents index new vectors every 1h, and save indexed vectors every
+      10m. A crash loses the rest.
+    reason: SavedRegularly
+    status: "True"
+    type: VectorsSaved
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: ReconcileSuccess
     status: "True"
     type: Synced
@@ -48,7 +55,7 @@ status:
   progress:
     completed: 1
     total: 3
-  specHash: 127508836c03a70fd93fc8e775a8c072
+  specHash: ec00d9ce3436d90be1a706442eecf614
 ---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
@@ -92,12 +99,19 @@ spec:
       creation_edge_size: 20
       dimension: 768
       distance_type: l2
-      enable_in_memory_mode: true
+      enable_copy_on_write: true
+      enable_in_memory_mode: false
+      index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 10
+      search_edge_size: 50
     nodeSelector:
       namespace: vald
       type: agent
+    persistentVolume:
+      accessMode: ReadWriteOnce
+      enabled: true
+      size: 25Gi
+      storageClass: standard
     podManagementPolicy: Parallel
     resources:
       limits:
@@ -250,10 +264,10 @@ spec:
       image:
         pullPolicy: IfNotPresent
       indexer:
-        auto_index_check_duration: 1h
+        auto_index_check_duration: 1m
         auto_index_duration_limit: 1h
-        auto_save_index_duration_limit: -1h
-        auto_save_index_wait_duration: 1h
+        auto_save_index_duration_limit: 10m
+        auto_save_index_wait_duration: 10m
         concurrency: 1
       logging:
         format: raw

@@ -27,7 +27,7 @@ status:
     name: tokyo
     release: vald-tokyo
     role: hot
-    volume: 27Gi
+    volume: 44Gi
   - active: true
     agents: 24
     cpu: 2400m
@@ -37,7 +37,7 @@ status:
     name: osaka
     release: vald-osaka
     role: hot
-    volume: 27Gi
+    volume: 44Gi
   - active: true
     agents: 12
     cpu: 2400m
@@ -47,7 +47,7 @@ status:
     name: taiwan
     release: vald-taiwan
     role: standby
-    volume: 27Gi
+    volume: 44Gi
   conditions:
   - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: WatchCircuitClosed
@@ -64,6 +64,12 @@ status:
     status: Unknown
     type: WaitingCreateVrs
   - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: The agents index new vectors on the schedule "*/10 * * * *", and save
+      indexed vectors on the schedule "0 */3 * * *". A crash loses the rest.
+    reason: SavedRegularly
+    status: "True"
+    type: VectorsSaved
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: ReconcileSuccess
     status: "True"
     type: Synced
@@ -75,7 +81,7 @@ status:
   progress:
     completed: 1
     total: 3
-  specHash: d22917a2c07c1d069c69d67d0e298fe0
+  specHash: 2d9397072325745eaa409d52feb02017
 ---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
@@ -123,14 +129,14 @@ spec:
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 10
+      search_edge_size: 50
     nodeSelector:
       namespace: vald
       type: agent
     persistentVolume:
       accessMode: ReadWriteOnce
       enabled: true
-      size: 27Gi
+      size: 44Gi
       storageClass: standard
     podManagementPolicy: Parallel
     resources:
@@ -372,14 +378,14 @@ spec:
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 10
+      search_edge_size: 50
     nodeSelector:
       namespace: vald
       type: agent
     persistentVolume:
       accessMode: ReadWriteOnce
       enabled: true
-      size: 27Gi
+      size: 44Gi
       storageClass: standard
     podManagementPolicy: Parallel
     resources:
@@ -621,14 +627,14 @@ spec:
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 10
+      search_edge_size: 50
     nodeSelector:
       namespace: vald
       type: agent
     persistentVolume:
       accessMode: ReadWriteOnce
       enabled: true
-      size: 27Gi
+      size: 44Gi
       storageClass: standard
     podManagementPolicy: Parallel
     resources:

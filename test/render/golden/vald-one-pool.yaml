@@ -37,6 +37,13 @@ status:
     status: Unknown
     type: WaitingCreateVrs
   - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: This Vald keeps its data only in memory. An agent that restarts loses
+      all its vectors. Set spec.vectorEngine.vald.agent.persistentVolume.enabled before
+      you create a Vald.
+    reason: OnlyInMemory
+    status: "False"
+    type: VectorsSaved
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: ReconcileSuccess
     status: "True"
     type: Synced

@@ -21,6 +21,7 @@ status:
     name: tuned
     release: vald-tuned
     role: green
+    volume: 25Gi
   conditions:
   - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: WatchCircuitClosed
@@ -37,6 +38,12 @@ status:
     status: Unknown
     type: WaitingCreateVrs
   - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: The agents index new vectors every 1h, and save indexed vectors every
+      10m. A crash loses the rest.
+    reason: SavedRegularly
+    status: "True"
+    type: VectorsSaved
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: ReconcileSuccess
     status: "True"
     type: Synced
@@ -48,7 +55,7 @@ status:
   progress:
     completed: 1
     total: 3
-  specHash: 1c702e0d0c2a10c9e6081354dc98d087
+  specHash: d51de4c05bccbcc65db4b7e30ff3d32f
 ---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
@@ -93,10 +100,17 @@ spec:
       creation_edge_size: 20
       dimension: 768
       distance_type: l2
-      enable_in_memory_mode: true
+      enable_copy_on_write: true
+      enable_in_memory_mode: false
+      index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 10
+      search_edge_size: 50
     nodeSelector: {}
+    persistentVolume:
+      accessMode: ReadWriteOnce
+      enabled: true
+      size: 25Gi
+      storageClass: standard
     podManagementPolicy: Parallel
     resources:
       limits:
@@ -242,10 +256,10 @@ spec:
       image:
         pullPolicy: IfNotPresent
       indexer:
-        auto_index_check_duration: 1h
+        auto_index_check_duration: 1m
         auto_index_duration_limit: 1h
-        auto_save_index_duration_limit: -1h
-        auto_save_index_wait_duration: 1h
+        auto_save_index_duration_limit: 10m
+        auto_save_index_wait_duration: 10m
         concurrency: 1
       logging:
         format: raw

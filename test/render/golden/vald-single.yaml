@@ -21,7 +21,7 @@ status:
     name: shop
     release: vald-shop
     role: production
-    volume: 29Gi
+    volume: 49Gi
   conditions:
   - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: WatchCircuitClosed
@@ -38,6 +38,12 @@ status:
     status: Unknown
     type: WaitingCreateVrs
   - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: The agents index new vectors every 1m, and save indexed vectors every
+      10m. A crash loses the rest.
+    reason: SavedRegularly
+    status: "True"
+    type: VectorsSaved
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: ReconcileSuccess
     status: "True"
     type: Synced
@@ -49,7 +55,7 @@ status:
   progress:
     completed: 1
     total: 3
-  specHash: 5795ba99f1a62c35a670778ed2119f07
+  specHash: ac21afce31e155a209963e91c2cae139
 ---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
@@ -97,14 +103,14 @@ spec:
       enable_in_memory_mode: false
       index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 10
+      search_edge_size: 50
     nodeSelector:
       namespace: vald
       type: agent
     persistentVolume:
       accessMode: ReadWriteOnce
       enabled: true
-      size: 29Gi
+      size: 49Gi
       storageClass: standard
     podManagementPolicy: Parallel
     resources:
@@ -254,10 +260,11 @@ spec:
       image:
         pullPolicy: IfNotPresent
       indexer:
-        auto_index_check_duration: 10m
+        auto_index_check_duration: 1m
         auto_index_duration_limit: 1h
-        auto_save_index_duration_limit: -1h
-        auto_save_index_wait_duration: 30m
+        auto_index_length: 1
+        auto_save_index_duration_limit: 10m
+        auto_save_index_wait_duration: 10m
         concurrency: 1
       logging:
         format: raw
