@@ -82,6 +82,9 @@ func TestAPISetsDefaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	object := examples(t)["vald-one-pool.yaml/0"]
+	object["spec"].(map[string]any)["vectorEngine"].(map[string]any)["vald"] = map[string]any{
+		"agent": map[string]any{"ngt": map[string]any{"dimension": int64(128)}}, "gateway": map[string]any{"indexReplica": int64(1)},
+	}
 	defaults.Default(object)
 	got, _, _ := unstructured.NestedFieldNoCopy(object, "spec", "vectorEngine", "vald")
 	want := map[string]any{
@@ -101,7 +104,7 @@ func TestAPISetsDefaults(t *testing.T) {
 	}
 	entries, _, _ := unstructured.NestedFieldNoCopy(object, "spec", "infrastructure")
 	machine, _, _ := unstructured.NestedMap(entries.([]any)[0].(map[string]any), "nodePools", "general", "machineResource")
-	if diff := cmp.Diff(map[string]any{"name": "", "cpu": "2", "memory": "4Gi"}, machine); diff != "" {
+	if diff := cmp.Diff(map[string]any{"name": "", "cpu": "2", "memory": "2Gi"}, machine); diff != "" {
 		t.Errorf("\nDefault(...): -want, +got:\n%s", diff)
 	}
 }
