@@ -28,7 +28,7 @@ const prometheus = "127.0.0.1:9090"
 // TestMonitoring runs Prometheus and kube-state-metrics with the files in examples/monitoring. Each query of the dashboard and of the alerts
 // must return data. test/monitoring tests when the alerts fire.
 func TestMonitoring(t *testing.T) {
-	overlap(t, &nodePorts, &valdOperator)
+	overlap(t, &nodePorts)
 	s := newScene(t, 1)
 	if _, err := exec.LookPath("prometheus"); err != nil || s.node == nil {
 		skip.CannotRunf(t, "the test runs Debian's package prometheus on its own node")

@@ -13,8 +13,6 @@ const atOnce = 3
 var (
 	// nodePorts are those of Postgres, the S3 server and Prometheus.
 	nodePorts sync.Mutex
-	// valdOperator watches all namespaces.
-	valdOperator sync.Mutex
 
 	turns       = make(chan struct{}, atOnce)
 	overlapping sync.WaitGroup

@@ -16,6 +16,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/distributed"
+	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/test/releases"
 	"github.com/function-chroma/function-chroma/test/skip"
 )
@@ -203,7 +204,7 @@ func (s *upgrade) createDistributed() {
 // createValds creates "search" with ValdReleases in this cluster, and "delivered" with one that an Object delivers.
 func (s *upgrade) createValds() {
 	s.Helper()
-	s.installValdRelease(s.config.Host)
+	s.installValdRelease(s.config.Host, s.sharedChart())
 	s.Cleanup(func() { // The operator removes its finalizers, and the provider needs its ProviderConfig.
 		if _, err := s.run(contextOf(s.T), nil, "kubectl", "-n", s.namespace, "delete", "valdoperatorreleases", "--all", "--cascade=foreground"); err != nil {
 			s.Error(err)
@@ -213,7 +214,9 @@ func (s *upgrade) createValds() {
 	s.kubectl("create", "rolebinding", "vald", "--role=vald", "--serviceaccount=crossplane-system:provider-kubernetes")
 	s.connect("here", false)
 	installed := "valdoperatorreleases." + valdv1.Group
-	search := s.valdManifest()
+	// Earlier releases computed smaller volumes, and Kubernetes cannot change those of a StatefulSet.
+	s.makeClass(s.namespace, "100Gi", 3)
+	search := values.Values(s.valdManifest()).With(inEngine+atVolumes, true).With(inEngine+atClass, s.namespace)
 	search["spec"].(map[string]any)["crossplane"] = installedComposition(installed)
 	s.apply(search)
 
@@ -223,13 +226,18 @@ func (s *upgrade) createValds() {
 	spec["crossplane"] = installedComposition(s.copyComposition(installed, "delivery", map[string]any{"vald": map[string]any{"delivery": "Objects"}}))
 	entry := spec["infrastructure"].([]any)[0].(map[string]any)
 	entry["clusters"], spec["infrastructure"] = []valdv1.Cluster{{Name: "seoul", ID: "here"}}, []any{entry}
-	s.valdOf(s.delivered)["overlay"] = map[string]any{"spec": map[string]any{"defaults": map[string]any{"time_zone": "Asia/Seoul"}}}
+	s.valdDefaults()["time_zone"] = "Asia/Seoul"
 	s.apply(s.delivered)
 	s.waitValds()
+	s.wait("an agent and a gateway of each Vald", patience, func() (string, bool) {
+		seen := s.kubectl("get", "pods", "-l", "app.kubernetes.io/name=vald", "-o", "jsonpath={..containerStatuses[*].ready}")
+		return seen, strings.Count(seen, "true") == 8
+	})
 }
 
-func (s *upgrade) valdOf(manifest map[string]any) map[string]any {
-	return manifest["spec"].(map[string]any)["vectorEngine"].(map[string]any)["vald"].(map[string]any)
+// valdDefaults are those in the overlay of "delivered".
+func (s *upgrade) valdDefaults() map[string]any {
+	return values.Values(s.delivered).At(inEngine + atOverlay + ".defaults").(map[string]any)
 }
 
 func (s *upgrade) waitValds() {
@@ -341,7 +349,12 @@ func (s *upgrade) checkDistributed() {
 func (s *upgrade) checkValds() {
 	s.Helper()
 	s.waitValds()
-	delete(s.valdOf(s.delivered), "overlay")
+	s.waitConditionOf(kindValdOperatorRelease, "search", "ServerReady", "True", "ValdServing")
+	s.waitConditionOf(kindValdOperatorRelease, "delivered", "Ready", "True", "Available")
+	if held := s.kubectl("get", "valdoperatorreleases", "-o", "jsonpath={..heldChange}"); held != "" {
+		s.Errorf("after the upgrade, the function holds the changes %s", held)
+	}
+	delete(s.valdDefaults(), "time_zone")
 	s.apply(s.delivered)
 	s.wait("the overlay removed", patience, func() (string, bool) {
 		seen := s.kubectl("get", "valdrelease", s.namespace+"-seoul", "-o", "jsonpath={.spec.defaults.time_zone}")

@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -11,14 +12,14 @@ import (
 	"github.com/function-chroma/function-chroma/test/skip"
 )
 
-// TestValdDelivery moves Vald to a second cluster and back. The old Vald stays until the new one is deployed and the command in the status
+// TestValdDelivery moves Vald to a second cluster and back. The old Vald stays until the new one is ready and the command in the status
 // has confirmed the switch. While the old cluster cannot be reached, the status names it.
 func TestValdDelivery(t *testing.T) {
 	s := newScene(t, 0)
 	if s.node == nil {
 		skip.CannotRunf(t, "your own cluster has no second API server")
 	}
-	s.installValdRelease(s.config.Host)
+	s.installValdRelease(s.config.Host, s.standInChart())
 	s.kubectl("create", "role", "vald", "--verb=get,create,patch,update,delete", "--resource=valdreleases.vald.vdaas.org")
 	s.kubectl("create", "rolebinding", "vald", "--role=vald", "--serviceaccount=crossplane-system:provider-kubernetes")
 	s.connect("here", false)
@@ -36,6 +37,17 @@ func TestValdDelivery(t *testing.T) {
 	s.apply(search)
 	s.waitVald("search", valdv1.PhaseCompleted, tokyo)
 
+	t.Log("Observed without a permission, and with only get")
+	s.waitObserved("Unknown", "ValdNotObservable", "True")
+	s.kubectl("create", "role", "observe", "--verb=get", "--resource=statefulsets,deployments")
+	s.kubectl("create", "rolebinding", "observe", "--role=observe", "--serviceaccount=crossplane-system:provider-kubernetes")
+	s.waitObserved("True", "ValdServing", "True")
+	s.kubectl("cordon", cluster.NodeName)
+	s.Cleanup(func() { s.Log(s.run(contextOf(t), nil, "kubectl", "uncordon", cluster.NodeName)) })
+	s.kubectl("delete", "pod", "vald-agent-0")
+	s.waitObserved("False", "ValdNotReady", "False")
+	s.kubectl("uncordon", cluster.NodeName)
+
 	t.Log("Another id")
 	setClusters(0, true, valdv1.Cluster{Name: "tokyo", ID: "there"})
 	s.apply(search)
@@ -43,10 +55,16 @@ func TestValdDelivery(t *testing.T) {
 	s.waitVald("search", valdv1.PhaseWaitingCreateVrs, tokyo)
 	s.startOtherCluster()
 	s.kubectl("--server="+cluster.OtherAddress, "create", "namespace", s.namespace)
-	s.installValdRelease(cluster.OtherAddress)
+	s.installValdRelease(cluster.OtherAddress, s.standInChart())
 	// Otherwise provider-kubernetes waits up to a minute before it tries again.
 	s.kubectl("annotate", "objects.kubernetes.m.crossplane.io", tokyo+".there", "test=served")
 	s.waitVald("search", valdv1.PhaseCompleted, tokyo)
+	// The other cluster has no Nodes and no controllers, so its Vald is not ready until the test says so.
+	s.waitObserved("False", "ValdNotReady", "False")
+	s.waitConditionOf(kindValdOperatorRelease, "search", "SwitchPending", "True", "SuccessorNotDeployed")
+	s.kubectl("--server="+cluster.OtherAddress, "patch", "statefulset/vald-agent", "deployment/vald-lb-gateway", "--subresource=status",
+		"-p", `{"status":{"replicas":1,"readyReplicas":1}}`)
+	s.waitObserved("True", "ValdServing", "True")
 	s.confirmSwitch("tokyo (here)")
 	s.waitVald("search", valdv1.PhaseCompleted)
 	if got := s.otherReleases(); got != tokyo {
@@ -58,6 +76,7 @@ func TestValdDelivery(t *testing.T) {
 	setClusters(1, true, valdv1.Cluster{Name: "osaka", ID: "here"})
 	s.apply(search)
 	s.waitVald("search", valdv1.PhaseCompleted, osaka)
+	s.waitObserved("True", "ValdServing", "True")
 	s.do("stop", cluster.OtherAPIServer)
 	s.kubectl("annotate", "objects.kubernetes.m.crossplane.io", tokyo+".there", "test=stopped", "--overwrite")
 	s.waitConditionOf(kindObject, tokyo+".there", "Synced", "False", "ReconcileError")
@@ -75,6 +94,20 @@ func TestValdDelivery(t *testing.T) {
 	// In this order, the deletion of the namespace does not hang.
 	s.kubectl("delete", "valdoperatorrelease", "search", "--cascade=foreground", "--timeout="+patience.String())
 	s.kubectl("delete", "namespace", s.namespace, "--timeout="+patience.String())
+}
+
+// waitObserved waits for the conditions ServerReady and Ready. The function and the provider each look once a minute.
+func (s *scene) waitObserved(status, reason, ready string) {
+	s.Helper()
+	s.wait("ServerReady="+status+" "+reason, 2*patience, func() (string, bool) {
+		search, err := s.get(s.Context(), kindValdOperatorRelease, s.namespace, "search")
+		if err != nil || search == nil {
+			return fmt.Sprint(err), false
+		}
+		gotStatus, gotReason, message := conditionOf(search, "ServerReady")
+		gotReady, _, _ := conditionOf(search, "Ready")
+		return "Ready=" + gotReady + " " + message, gotStatus == status && gotReason == reason && gotReady == ready
+	})
 }
 
 // confirmSwitch with the command in the status, which names the old Vald.

@@ -5,6 +5,7 @@ package e2e
 import (
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -17,7 +18,14 @@ import (
 )
 
 // installValdRelease and its Helm operator in the cluster with this address. The operator runs until the test ends.
-func (s *scene) installValdRelease(address string) {
+func (s *scene) installValdRelease(address string, chart valdChart) {
+	s.Helper()
+	s.prepareForVald(address)
+	s.startValdOperator(s.kubeconfig(address), chart)
+}
+
+// prepareForVald defines the kind ValdRelease. The node also gets the labels that vald-overlay.yaml selects, and the metrics API.
+func (s *scene) prepareForVald(address string) {
 	s.Helper()
 	definition, err := json.Marshal(valdrelease.Definition())
 	if err != nil {
@@ -31,11 +39,30 @@ func (s *scene) installValdRelease(address string) {
 		output, err := s.tryKubectl("--server="+address, "api-resources", "--api-group="+valdv1.Group, "-o", "name")
 		return output, err == nil && strings.Contains(output, kindValdRelease.resource.Resource)
 	})
-	kubeconfig := filepath.Join(s.TempDir(), "kubeconfig")
-	if err := os.WriteFile(kubeconfig, []byte(s.kubeconfig(address)), 0o600); err != nil {
+	if s.node != nil && address == s.config.Host {
+		s.kubectl("label", "node", cluster.NodeName, "namespace=vald", "type=general")
+		s.kubectl("apply", "--server-side", "-f", s.manifestFile("metrics-api.yaml"))
+	}
+}
+
+func (s *scene) manifestFile(name string) string {
+	return filepath.Join(s.root, "test", "e2e", "manifests", name)
+}
+
+// startValdOperator runs the Helm operator until the test ends. It watches only the namespace of the test.
+func (s *scene) startValdOperator(kubeconfig string, chart valdChart) {
+	s.Helper()
+	watches, err := json.Marshal([]any{map[string]any{
+		"group": valdv1.Group, "version": "v1", "kind": valdv1.KindValdRelease, "chart": chart.folder, "overrideValues": chart.values,
+	}})
+	folder := s.TempDir()
+	for name, content := range map[string][]byte{"watches.yaml": watches, "kubeconfig": []byte(kubeconfig)} {
+		err = errors.Join(err, os.WriteFile(filepath.Join(folder, name), content, 0o600))
+	}
+	if err != nil {
 		s.Fatal(err)
 	}
-	s.start("env", "--chdir="+filepath.Join(s.root, "test", "e2e", "helm-operator"), "KUBECONFIG="+kubeconfig,
+	s.start("env", "--chdir="+folder, "KUBECONFIG=kubeconfig", "WATCH_NAMESPACE="+s.namespace,
 		filepath.Join(s.binaries, "helm-operator"), "run", "--metrics-bind-address=0", "--health-probe-bind-address=0")
 }
 

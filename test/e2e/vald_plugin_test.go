@@ -20,9 +20,9 @@ import (
 
 // TestPluginVald runs every command that supports ValdOperatorReleases.
 func TestPluginVald(t *testing.T) {
-	overlap(t, &valdOperator)
+	overlap(t)
 	s := newScene(t, 0)
-	s.installValdRelease(s.config.Host)
+	s.installValdRelease(s.config.Host, s.sharedChart())
 	search := s.valdManifest()
 	s.apply(search)
 
@@ -36,7 +36,7 @@ func TestPluginVald(t *testing.T) {
 	archive := filepath.Join(t.TempDir(), "report.zip")
 	s.chromaCommand(fine, "report", "vor/search", "-f", archive)
 	s.checkReport(archive, "valdoperatorrelease-search", "valdrelease-"+release("tokyo"), "function-function-chroma")
-	s.says(s.chromaCommand(misused, "check", "vor/search"), "this command is for Chroma")
+	s.chromaCommand(fine, "check", "vor/search")
 
 	t.Log("Rendering")
 	s.checkRendered(search, release("tokyo"), release("osaka"), release("taiwan"))
@@ -67,8 +67,8 @@ func TestPluginVald(t *testing.T) {
 	s.deleteValds()
 }
 
-// checkRendered compares the output of kubectl chroma render with the ValdReleases in the cluster.
-func (s *scene) checkRendered(search map[string]any, names ...string) {
+// rendered returns the specs of the ValdReleases that kubectl chroma render prints, by name.
+func (s *scene) rendered(search map[string]any) map[string]any {
 	s.Helper()
 	text, err := json.Marshal(search)
 	if err != nil {
@@ -78,7 +78,7 @@ func (s *scene) checkRendered(search map[string]any, names ...string) {
 	if err := os.WriteFile(file, text, 0o600); err != nil {
 		s.Fatal(err)
 	}
-	rendered, live := map[string]any{}, map[string]any{}
+	rendered := map[string]any{}
 	decoder := yaml.NewYAMLOrJSONDecoder(strings.NewReader(s.chromaCommand(fine, "render", "-f", file)), 4096)
 	for {
 		object := &unstructured.Unstructured{}
@@ -91,6 +91,13 @@ func (s *scene) checkRendered(search map[string]any, names ...string) {
 			rendered[object.GetName()] = object.Object["spec"]
 		}
 	}
+	return rendered
+}
+
+// checkRendered compares the output of kubectl chroma render with the ValdReleases in the cluster.
+func (s *scene) checkRendered(search map[string]any, names ...string) {
+	s.Helper()
+	rendered, live := s.rendered(search), map[string]any{}
 	for _, name := range names {
 		object, err := s.get(s.Context(), kindValdRelease, s.namespace, name)
 		if err != nil || object == nil {

@@ -4,15 +4,12 @@ package e2e
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/yaml"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 )
@@ -25,9 +22,9 @@ var (
 // TestVald generates a ValdRelease for each cluster, with the schema of Vald's definition. The function restores deleted and edited ValdReleases,
 // deletes those of removed clusters, and never changes those of other owners.
 func TestVald(t *testing.T) {
-	overlap(t, &valdOperator)
+	overlap(t)
 	s := newScene(t, 0)
-	s.installValdRelease(s.config.Host)
+	s.installValdRelease(s.config.Host, s.sharedChart())
 	search := s.valdManifest()
 	release := func(cluster string) string { return s.namespace + "-" + cluster }
 
@@ -90,7 +87,8 @@ func TestVald(t *testing.T) {
 		t.Errorf("the ValdRelease of taiwan changed with the missing id: %v, before %v, after %v", err, before, after)
 	}
 
-	// When its entry is no longer active, the function deletes its ValdRelease.
+	// When its entry is no longer active, the function deletes its ValdRelease, because the other Valds are ready.
+	s.waitConditionOf(kindValdOperatorRelease, "search", "ServerReady", "True", "ValdServing")
 	setStandby(search, false, valdv1.Cluster{Name: "taiwan"})
 	s.apply(search)
 	s.waitVald("search", valdv1.PhaseCompleted, release("tokyo"), release("osaka"))
@@ -115,21 +113,16 @@ func TestVald(t *testing.T) {
 	s.deleteValds()
 }
 
-// valdManifest is the example with three clusters. All ValdReleases are in the cluster of the test.
+// valdManifest is the example with three clusters, each with one small agent and no volume. All are in the cluster of the test.
 func (s *scene) valdManifest() map[string]any {
 	s.Helper()
-	text, err := os.ReadFile(filepath.Join(s.root, "examples", "vald-clusters.yaml"))
-	if err != nil {
-		s.Fatal(err)
-	}
-	out := map[string]any{}
-	if err := yaml.Unmarshal(text, &out); err != nil {
-		s.Fatal(err)
-	}
-	out["metadata"].(map[string]any)["namespace"] = s.namespace
-	delete(out["spec"].(map[string]any), "crossplane")
-	return out
+	overlay := s.readValues("test/e2e/manifests/vald-overlay.yaml").With("agent.minReplicas", 1).With("agent.resources.requests.memory", "20M")
+	return s.readValues("examples/vald-clusters.yaml").With("metadata.namespace", s.namespace).With("spec.crossplane", nil).
+		With(inEngine+atOverlay, map[string]any(overlay)).With(inEngine+atVolumes, false).With(inEngine+"vald.gateway.indexReplica", 1)
 }
+
+// inEngine leads from a manifest to the member vald of a valdSpec.
+const inEngine = "spec.vectorEngine."
 
 // setStandby changes the clusters of the second entry.
 func setStandby(search map[string]any, active bool, clusters ...valdv1.Cluster) {

@@ -19,11 +19,30 @@ import (
 // StorageClass.
 func (s *scene) makeVolumes(count int) {
 	s.Helper()
-	if s.node == nil {
-		return
+	if s.node != nil {
+		s.makeVolumesOf("local", "10Gi", count)
 	}
+}
+
+// makeClass creates a StorageClass with volumes, which no other test can take.
+func (s *scene) makeClass(name, size string, volumes int) {
+	s.Helper()
+	s.applyGlobal(map[string]any{
+		"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": map[string]any{"name": name},
+		"provisioner": "kubernetes.io/no-provisioner", "volumeBindingMode": "WaitForFirstConsumer",
+	})
+	s.Cleanup(func() {
+		if _, err := s.run(contextOf(s.T), nil, "kubectl", "delete", "storageclass", name); err != nil {
+			s.Error(err)
+		}
+	})
+	s.makeVolumesOf(name, size, volumes)
+}
+
+func (s *scene) makeVolumesOf(class, size string, count int) {
+	s.Helper()
 	for i := range count {
-		name := s.unique + "-" + strconv.Itoa(i)
+		name := s.unique + "-" + class + "-" + strconv.Itoa(i)
 		folder := filepath.Join(s.node.Folder(), "volumes", name)
 		if err := os.MkdirAll(folder, 0o755); err != nil {
 			s.Fatalf("cannot create a volume: %v", err)
@@ -31,8 +50,8 @@ func (s *scene) makeVolumes(count int) {
 		volume := &unstructured.Unstructured{Object: map[string]any{
 			"apiVersion": "v1", "kind": "PersistentVolume", "metadata": map[string]any{"name": name},
 			"spec": map[string]any{
-				"capacity": map[string]any{"storage": "10Gi"}, "accessModes": []any{"ReadWriteOnce"},
-				"storageClassName": "local", "persistentVolumeReclaimPolicy": "Retain",
+				"capacity": map[string]any{"storage": size}, "accessModes": []any{"ReadWriteOnce"},
+				"storageClassName": class, "persistentVolumeReclaimPolicy": "Retain",
 				// Kubernetes does not set the Pod's group on hostPath volumes.
 				"local": map[string]any{"path": folder},
 				"nodeAffinity": map[string]any{"required": map[string]any{"nodeSelectorTerms": []any{map[string]any{

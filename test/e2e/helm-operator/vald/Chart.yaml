@@ -1,4 +1,0 @@
-apiVersion: v2
-name: vald
-version: 0.0.0
-description: Replaces Vald's chart in the tests, whose images they cannot pull.

@@ -1,4 +1,0 @@
-- group: vald.vdaas.org
-  version: v1
-  kind: ValdRelease
-  chart: vald

@@ -1,0 +1,269 @@
+//go:build e2e && linux
+
+package e2e
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/yaml"
+
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/function/vald/values"
+	"github.com/function-chroma/function-chroma/test/skip"
+)
+
+// valdPatience covers Vald's large chart, its init containers, and the growing delay after each crash.
+const valdPatience = 4 * time.Minute
+
+// Paths in a valdSpec.
+const (
+	atMachines  = "entry.nodePools.general.replicas"
+	atMemory    = "entry.nodePools.general.machineResource.memory"
+	atDimension = "vald.agent.ngt.dimension"
+	atVolumes   = "vald.agent.persistentVolume.enabled"
+	atClass     = "vald.agent.persistentVolume.storageClass"
+	atSaves     = "vald.indexer.saveDuration"
+	atOverlay   = "vald.overlay.spec"
+	atAgents    = atOverlay + ".agent.minReplicas"
+	atTag       = atOverlay + ".defaults.image.tag"
+)
+
+// A valdSpec has two members: entry is the only one of spec.infrastructure, and vald is spec.vectorEngine.vald.
+type valdSpec = values.Values
+
+// A valdScene has the ValdOperatorRelease "small", with Vald's real servers or with the stand-in.
+type valdScene struct {
+	*scene
+	// spec is the last one that was meant to take effect.
+	spec valdSpec
+	// vectors must not be lost.
+	vectors map[string][]float32
+	// deployed is the last generation of a ValdRelease that Helm was seen to have deployed.
+	deployed string
+}
+
+// newValdScene starts the Helm operator, but applies nothing. The spec is that of vald-one-pool.yaml: two agents with volumes.
+func newValdScene(t *testing.T) *valdScene {
+	t.Helper()
+	s := newValdSceneWithoutOperator(t)
+	s.installValdRelease(s.config.Host, s.chosenChart())
+	s.Cleanup(s.removeVald)
+	return s
+}
+
+func newValdSceneWithoutOperator(t *testing.T) *valdScene {
+	t.Helper()
+	s := &valdScene{scene: newScene(t, 0), vectors: map[string][]float32{}}
+	if s.node == nil {
+		skip.CannotRunf(t, "the test kills processes and reads volumes on its own node")
+	}
+	example := s.readValues("examples/vald-one-pool.yaml")
+	s.spec = valdSpec{"entry": example.At("spec.infrastructure").([]any)[0], "vald": example.At("spec.vectorEngine.vald")}.
+		With(atOverlay, map[string]any(s.readValues("test/e2e/manifests/vald-overlay.yaml"))).
+		With(atSaves, "2s").With(atClass, s.namespace)
+	s.makeClass(s.namespace, "2Gi", 4)
+	return s
+}
+
+func (s *scene) readValues(file string) (out values.Values) {
+	s.Helper()
+	text, err := os.ReadFile(filepath.Join(s.root, file))
+	if err == nil {
+		err = yaml.Unmarshal(text, &out)
+	}
+	if err != nil {
+		s.Fatal(err)
+	}
+	return out
+}
+
+// removeVald must run while the operator does, which has a finalizer.
+func (s *valdScene) removeVald() {
+	if s.Failed() {
+		for _, command := range []string{"get vor -o jsonpath={..status}", "get pods,pvc -o wide", "logs -l app --prefix --ignore-errors"} {
+			s.Log(s.run(contextOf(s.T), nil, "kubectl", strings.Fields(command+" -n "+s.namespace)...))
+		}
+	}
+	if _, err := s.run(contextOf(s.T), nil, "kubectl", "-n", s.namespace, "delete", "vor,valdreleases", "--all"); err != nil {
+		s.Error(err)
+	}
+}
+
+func (s *valdScene) manifestOf(spec valdSpec) map[string]any {
+	return map[string]any{
+		"apiVersion": valdv1.GroupVersion().String(), "kind": valdv1.Kind, "metadata": map[string]any{"name": "small", "namespace": s.namespace},
+		"spec": map[string]any{"infrastructure": []any{spec["entry"]}, "vectorEngine": map[string]any{"name": "small", "vald": spec["vald"]}},
+	}
+}
+
+// propose applies a spec that may be held, and waits until the function has seen it.
+func (s *valdScene) propose(spec valdSpec) {
+	s.Helper()
+	s.apply(s.manifestOf(spec))
+	s.wait("a status for the spec", patience, func() (string, bool) {
+		vor := s.vor()
+		return fmt.Sprint(vor.Status.Conditions), vor.Status.ObservedGeneration == vor.Generation
+	})
+}
+
+// change applies a spec that must not be held, and waits until Vald serves with it.
+func (s *valdScene) change(spec valdSpec) {
+	s.Helper()
+	s.propose(spec)
+	if held := s.condition("UpgradeBlocked"); held.Status == metav1.ConditionTrue {
+		s.Fatalf("a safe change is held: %s", held.Message)
+	}
+	s.spec = spec
+	s.waitServing()
+}
+
+// hold applies a spec that must be held. It returns the message, and leaves the spec applied.
+func (s *valdScene) hold(spec valdSpec, reason string) string {
+	s.Helper()
+	before := s.running()
+	s.propose(spec)
+	held := s.condition("UpgradeBlocked")
+	if held.Status != metav1.ConditionTrue || held.Reason != reason {
+		s.Fatalf("the change is not held for the reason %s: %v", reason, held)
+	}
+	// Crossplane writes the status after the ValdRelease.
+	if diff := cmp.Diff(before, s.running()); diff != "" {
+		s.Fatalf("a held change has changed Vald: -before, +after:\n%s", diff)
+	}
+	return held.Message
+}
+
+// allow applies a spec that must be held, and then runs the command in the message.
+func (s *valdScene) allow(spec valdSpec, reason string) {
+	s.Helper()
+	s.runPrinted(s.hold(spec, reason), "kubectl chroma allow change", "--yes")
+	s.waitFor("UpgradeBlocked", "False", "NotBlocked")
+	s.spec = spec
+}
+
+// runPrinted finds a command by its first words, and runs the rest of that line in a shell.
+func (s *valdScene) runPrinted(output, beginning string, more ...string) {
+	s.Helper()
+	command := regexp.MustCompile(regexp.QuoteMeta(beginning) + ".*").FindString(output)
+	if command == "" {
+		s.Fatalf("the output lacks the command %q:\n%s", beginning, output)
+	}
+	if err := s.shell("timeout 120 " + command + " " + strings.Join(more, " ")); err != nil {
+		s.Fatal(err)
+	}
+}
+
+func (s *valdScene) vor() *valdv1.ValdOperatorRelease {
+	s.Helper()
+	vor := read[valdv1.ValdOperatorRelease](s.scene, kindValdOperatorRelease, "small")
+	if vor == nil {
+		s.Fatal("cannot read the ValdOperatorRelease")
+	}
+	return vor
+}
+
+func (s *valdScene) condition(name string) metav1.Condition {
+	s.Helper()
+	if found := meta.FindStatusCondition(s.vor().Status.Conditions, name); found != nil {
+		return *found
+	}
+	return metav1.Condition{}
+}
+
+// poll is wait with fewer requests, which leaves the cores to Vald.
+func (s *valdScene) poll(what string, check func() (seen string, done bool)) {
+	s.Helper()
+	s.wait(what, valdPatience, func() (string, bool) {
+		seen, done := check()
+		if !done {
+			time.Sleep(time.Second / 2)
+		}
+		return seen, done
+	})
+}
+
+// waitFor returns the message of a condition, once it has this state and these texts.
+func (s *valdScene) waitFor(name string, status metav1.ConditionStatus, reason string, texts ...string) (message string) {
+	s.Helper()
+	s.poll(fmt.Sprint(name, "=", status, " ", reason), func() (string, bool) {
+		found := s.condition(name)
+		message = found.Message
+		done := found.Status == status && found.Reason == reason
+		for _, text := range texts {
+			done = done && strings.Contains(message, text)
+		}
+		return fmt.Sprint(found.Status, " ", found.Reason, " ", message), done
+	})
+	return message
+}
+
+// reconcile saves the time until the function next reads the Pods, which Crossplane does not watch.
+func (s *valdScene) reconcile() {
+	s.Helper()
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{"test":"%d"}}}`, time.Now().UnixNano())
+	vors := s.client.Resource(kindValdOperatorRelease.resource).Namespace(s.namespace)
+	if _, err := vors.Patch(s.Context(), "small", types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
+		s.Fatal(err)
+	}
+}
+
+// listed returns the objects of a kind that have these labels.
+func listed[T any](s *scene, of kind, selector string) []T {
+	s.Helper()
+	list, err := s.client.Resource(of.resource).Namespace(s.namespace).List(s.Context(), metav1.ListOptions{LabelSelector: selector})
+	if err != nil {
+		s.Fatal(err)
+	}
+	out := make([]T, len(list.Items))
+	for i := range out {
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(list.Items[i].Object, &out[i]); err != nil {
+			s.Fatal(err)
+		}
+	}
+	return out
+}
+
+func (s *scene) valdAgents() []corev1.Pod { return listed[corev1.Pod](s, kindPod, "app=vald-agent") }
+
+// agentProcesses differs after each restart of an agent.
+func (s *valdScene) agentProcesses() map[string]string {
+	out := map[string]string{}
+	for _, pod := range s.valdAgents() {
+		out[pod.Name] = fmt.Sprint(pod.UID, pod.DeletionTimestamp)
+		for _, container := range pod.Status.ContainerStatuses {
+			out[pod.Name] += container.ContainerID
+		}
+	}
+	return out
+}
+
+// A valdRelease has the fields of a ValdRelease that the tests read.
+type valdRelease struct {
+	Metadata metav1.ObjectMeta `json:"metadata"`
+	Spec     values.Values     `json:"spec"`
+}
+
+func (s *valdScene) releases() []valdRelease {
+	return listed[valdRelease](s.scene, kindValdRelease, "")
+}
+
+// running differs after a restart of an agent, and after any change to the spec of the ValdRelease.
+func (s *valdScene) running() map[string]string {
+	out := s.agentProcesses()
+	for _, release := range s.releases() {
+		out[release.Metadata.Name] = fmt.Sprint(release.Metadata.UID, release.Metadata.Generation)
+	}
+	return out
+}
