@@ -189,7 +189,8 @@ e2e: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Run the tests on a new, real cluster. 
 # The cluster tests of CI: one for each kind of guarantee, without the slow tests.
 E2E_CI := TestLeavesNothing TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \
   TestRefusals TestWebhook TestDistributedObjects TestVald TestPlan TestPluginClaimVariant TestRestoredPVC \
-  TestDamagedIndexIsRebuilt TestServerStartsWithoutAgent TestMistypedTag TestBackup TestAccess TestMonitoring TestHistory TestChart TestGateway
+  TestDamagedIndexIsRebuilt TestServerStartsWithoutAgent TestMistypedTag TestBackup TestAccess TestMonitoring TestHistory TestChart TestGateway \
+  TestValdKeepsVectors
 
 .PHONY: e2e-oldest e2e-newest
 e2e-oldest: ## Run the cluster tests with the oldest Kubernetes and Helm that we promise.

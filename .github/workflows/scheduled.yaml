@@ -34,6 +34,19 @@ jobs:
       with: {go-version: '1.26', check-latest: true}
     - run: sudo env "PATH=$PATH" .ci/run make ${{ matrix.target }}
 
+  # Vald's official images and its chart, instead of the stand-in.
+  vald:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with: {persist-credentials: false}
+    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with: {repository: vdaas/vald, ref: v1.8.0, path: .cache/original, persist-credentials: false}
+    - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+      with: {go-version: '1.26', check-latest: true}
+    - run: sudo env "PATH=$PATH" .ci/run make e2e RUN=TestVald E2E_VALD_IMAGES=docker.io E2E_VALD_CHECKOUT=.cache/original
+
   # The newest release of each product against our tables. The log ends with the rows that the tables lack.
   newest:
     runs-on: ubuntu-24.04

@@ -26,9 +26,9 @@ type Client struct {
 }
 
 // New returns a client for host:port. It connects at the first call.
-func New(address string) (*Client, error) {
-	connection, err := grpc.NewClient("passthrough:///"+address,
-		grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy(), grpc.WithDefaultCallOptions(grpc.ForceCodec(codec{})))
+func New(address string, options ...grpc.DialOption) (*Client, error) {
+	connection, err := grpc.NewClient("passthrough:///"+address, append(options,
+		grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy(), grpc.WithDefaultCallOptions(grpc.ForceCodec(codec{})))...)
 	if err != nil {
 		return nil, fmt.Errorf("cannot create a client of Vald: %w", err)
 	}

@@ -14,7 +14,7 @@ func TestValdSequences(t *testing.T) {
 	const valds, sequences = 4, 5
 	for i := range uint64(valds) {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
-			overlap(t)
+			t.Parallel()
 			s := newValdScene(t)
 			s.change(s.spec)
 			for seed := i * sequences; seed < (i+1)*sequences; seed++ {
