@@ -19,6 +19,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/settings"
+	"github.com/function-chroma/function-chroma/function/vald/release"
 	"github.com/function-chroma/function-chroma/test/wire"
 )
 
@@ -191,6 +192,10 @@ func (c *crossplane) apply(t fataler, answer reconcile.Result) {
 		manifest := sent(&unstructured.Unstructured{Object: object.Manifest.(map[string]any)})
 		if manifest.GetUID() != "" {
 			t.Fatalf("role %s: a UID in desired has Crossplane loop", object.Role)
+		}
+		unknown := release.Unknown(map[string]any{"spec": manifest.Object["spec"]}, nil)
+		if manifest.GetKind() == valdv1.KindValdRelease && len(unknown) > 0 {
+			t.Fatalf("role %s: server-side apply refuses the fields %v", object.Role, unknown)
 		}
 		if _, twice := refs[object.Role]; twice {
 			t.Fatalf("role %s is there twice", object.Role)

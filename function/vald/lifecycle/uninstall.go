@@ -36,7 +36,6 @@ func uninstall(role string, resource *unstructured.Unstructured, now time.Time) 
 	spec := values.Of(resource.Object)
 	for _, component := range []string{
 		"agent", "discoverer", "gateway.lb", "gateway.filter", "gateway.mirror", "manager.index", "manager.index.operator",
-		"manager.index.readreplica.rotator",
 	} {
 		spec = spec.With(component+".enabled", false)
 	}
