@@ -159,7 +159,7 @@ func templateIn(configMap *unstructured.Unstructured, from settings.ConfigMapKey
 func (w world) manifest(wish wish) (map[string]any, error) {
 	release, name := wish.release, wish.delivery.ProviderConfig
 	if !w.Settings.Vald.DeliverObjects {
-		return release.Manifest, nil
+		return w.withRetry(release.Manifest, w.observed[wish.role]), nil
 	}
 	if invalid := validation.IsDNS1123Subdomain(name); len(invalid) > 0 {
 		return nil, fmt.Errorf("cannot deliver to cluster %s: %q is not a valid name of a ProviderConfig: %s", release.Cluster.Name, name, strings.Join(invalid, ", "))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/vald/values"
 )
 
 // silence of the Vald Helm Operator after which it is probably not running. It reports within seconds.
@@ -75,6 +76,15 @@ func (w world) deployment(wishes []wish) outcome {
 		return outcome{state: finding.Progressing, detail: "Waiting until the Vald Helm Operator has deployed: " + finding.Few(waiting), ttl: ttlRequired}
 	}
 	return outcome{state: finding.Succeeded, ttl: ttlSettled}
+}
+
+// withRetry changes an annotation once a minute while the installation fails, so that the Vald Helm Operator tries again. By itself, it
+// waits up to 17 minutes, and notices neither a new permission nor that the old Vald has left the namespace.
+func (w world) withRetry(manifest map[string]any, observed *unstructured.Unstructured) map[string]any {
+	if reportOf(observed).reason != "InstallError" {
+		return manifest
+	}
+	return values.Values(manifest).With("metadata.annotations", map[string]any{protocol.AnnotationReconcileRequest: w.minute()})
 }
 
 // reconcileRequest makes provider-kubernetes read the operator's report once a minute until Vald is deployed. Otherwise it does so every

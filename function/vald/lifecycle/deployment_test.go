@@ -1,6 +1,7 @@
 package lifecycle
 
 import (
+	"maps"
 	"strings"
 	"testing"
 	"time"
@@ -51,6 +52,22 @@ func TestCompletedMeansDeployed(t *testing.T) {
 					t.Errorf("\n%s\ngot phase %s", tc.reason, got)
 				}
 			})
+		}
+	}
+}
+
+// TestFailedInstallationIsRetried: any write to a ValdRelease ends the growing delay of the Vald Helm Operator.
+func TestFailedInstallationIsRetried(t *testing.T) {
+	for reason, want := range map[string]bool{"InstallError": true, "UpgradeError": false} {
+		c := oneCluster(false)
+		c.clusters.reports = []any{map[string]any{"type": "ReleaseFailed", "status": "True", "reason": reason}}
+		annotations := func() map[string]string {
+			c.now = c.now.Add(time.Minute)
+			c.run(t)
+			return c.objects[onlyRelease].GetAnnotations()
+		}
+		if before, after := annotations(), annotations(); maps.Equal(before, after) == want {
+			t.Errorf("%s: want a change within a minute: %t, got %v and then %v", reason, want, before, after)
 		}
 	}
 }
