@@ -83,7 +83,7 @@ func TestValdIndexSettings(t *testing.T) {
 	s.says(s.kubectl("get", "events", "--field-selector=reason=IndexNotRecorded"), "Warning", "vald-agent-pvc-vald-agent-0")
 	s.waitRecords("3")
 	s.hasAllVectors()
-	s.matches(s.shown(fine, "status", "vor/small"), `vald-agent-0 .* 10\b`, `vald-agent-1 .* 10\b`)
+	s.matches(s.shown(fine, "status", "vor/small"), `vald-agent-0 .* 10 stored`, `vald-agent-1 .* 10 stored`)
 	s.shown(fine, "check", "vor/small")
 
 	t.Log("An allowed dimension")
@@ -94,8 +94,11 @@ func TestValdIndexSettings(t *testing.T) {
 	if lost := s.lost(); len(lost) != 10 {
 		t.Errorf("want to miss the 10 vectors of the restarted agent, but miss %v", lost)
 	}
-	s.matches(s.shown(unhealthy, "check", "vor/small"), `vald-agent-0.*dimension`)
+	s.matches(s.shown(unhealthy, "check", "vor/small"), `(?s)differs from the ValdRelease.*vald-agent-0.*vald-agent-1`)
+	s.kubectl("delete", "pvc,pod", "-l", "app=vald-agent", "--timeout="+patience.String())
+	s.waitServing()
 	s.waitRecords("4")
+	s.chromaCommand(fine, "check", "vor/small", "--write=false")
 }
 
 // TestValdVolumes holds each restart of agents without volumes. It then adds volumes and changes their class, with the printed commands.

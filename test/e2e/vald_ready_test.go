@@ -5,7 +5,6 @@ package e2e
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 )
@@ -28,7 +27,7 @@ func TestValdReady(t *testing.T) {
 	s.makeClass(class, "2Gi", 2)
 	s.isDown("ValdPodFailing", "kubectl logs vald-agent-")
 	s.allow(good, "IndexSettingsChange")
-	s.poll("the new dimension", func() (string, bool) { return "not deployed", s.isDeployed(s.releases()[0]) })
+	s.poll("the new dimension", func() (string, bool) { return "not deployed", s.deployedAgents() != nil })
 	s.restart(s.valdAgents()...)
 
 	t.Log("A rolling update")
@@ -37,7 +36,6 @@ func TestValdReady(t *testing.T) {
 	s.propose(good.With(atTag, otherValdTag))
 	s.poll("the end of the rolling update", func() (string, bool) {
 		s.reconcile()
-		time.Sleep(time.Second / 2)
 		server := s.condition("ServerReady")
 		if now := s.condition("Ready"); now.Status != "True" {
 			t.Fatalf("Ready is %s during a rolling update: %s", now.Status, server.Message)
@@ -87,5 +85,5 @@ func TestValdWithoutMetrics(t *testing.T) {
 		return "it is served", !strings.Contains(s.kubectl("api-versions"), "metrics.k8s.io")
 	})
 	s.says(s.shown(unhealthy, "check", "vor/small"), "metrics-server")
-	s.says(s.shown(unhealthy, "status", "vor/small"), "metrics-server")
+	s.says(s.shown(fine, "status", "vor/small"), "metrics-server")
 }

@@ -3,18 +3,12 @@
 package e2e
 
 import (
-	"bytes"
-	"compress/gzip"
-	"encoding/base64"
-	"encoding/json"
 	"fmt"
-	"time"
+	"hash/crc32"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 )
-
-var kindSecret = kindOf("", "v1", "secrets", "Secret")
 
 // waitServing waits until the Pods have the ValdRelease, and Ready says so.
 func (s *valdScene) waitServing() {
@@ -26,11 +20,7 @@ func (s *valdScene) waitServing() {
 }
 
 func (s *valdScene) rolledOut() (seen string, done bool) {
-	releases := s.releases()
-	if len(releases) != 1 || !s.isDeployed(releases[0]) {
-		return "Helm has not deployed the only ValdRelease", false
-	}
-	set := read[appsv1.StatefulSet](s.scene, kindStatefulSet, "vald-agent")
+	set := s.deployedAgents()
 	if set == nil || set.Status.ObservedGeneration != set.Generation || set.Status.CurrentRevision != set.Status.UpdateRevision {
 		return "the StatefulSet is not current", false
 	}
@@ -50,30 +40,20 @@ func (s *valdScene) rolledOut() (seen string, done bool) {
 	return fmt.Sprint(missing, " Pods are missing"), missing == 0
 }
 
-// isDeployed reads Helm's own record, because the status of a ValdRelease does not say which generation it describes.
-func (s *valdScene) isDeployed(release valdRelease) bool {
+// atMark is an annotation of the agents' StatefulSet, in a ValdRelease. It restarts no Pod.
+const atMark = "agent.annotations.spec"
+
+// marked adds a checksum to a spec, because the status of a ValdRelease does not say which generation it describes.
+func marked(spec valdSpec) valdSpec {
+	return spec.With(atOverlay+"."+atMark, fmt.Sprintf("crc-%x", crc32.ChecksumIEEE(fmt.Append(nil, spec))))
+}
+
+// deployedAgents returns the StatefulSet if it has the only ValdRelease, or else nil. Helm writes it after the Deployments.
+func (s *valdScene) deployedAgents() *appsv1.StatefulSet {
 	s.Helper()
-	generation := fmt.Sprint(release.Metadata.UID, release.Metadata.Generation)
-	if s.deployed == generation {
-		return true
+	releases, set := s.releases(), read[appsv1.StatefulSet](s.scene, kindStatefulSet, "vald-agent")
+	if len(releases) != 1 || set == nil || set.Annotations["spec"] != releases[0].Spec.Text(atMark, "") {
+		return nil
 	}
-	if hasRealVald() {
-		time.Sleep(3 * time.Second) // The record includes the chart, which has several megabytes.
-	}
-	for _, secret := range listed[corev1.Secret](s.scene, kindSecret, "owner=helm,status=deployed,name="+release.Metadata.Name) {
-		var record struct{ Config map[string]any }
-		content, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, bytes.NewReader(secret.Data["release"])))
-		if err == nil {
-			err = json.NewDecoder(content).Decode(&record)
-		}
-		if err != nil {
-			s.Fatalf("cannot read Secret %s: %v", secret.Name, err)
-		}
-		delete(record.Config, "image") // Only the stand-in has this value.
-		got, _ := json.Marshal(record.Config)
-		if want, _ := json.Marshal(release.Spec); bytes.Equal(got, want) {
-			s.deployed = generation
-		}
-	}
-	return s.deployed == generation
+	return set
 }

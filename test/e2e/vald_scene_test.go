@@ -50,8 +50,6 @@ type valdScene struct {
 	spec valdSpec
 	// vectors must not be lost.
 	vectors map[string][]float32
-	// deployed is the last generation of a ValdRelease that Helm was seen to have deployed.
-	deployed string
 }
 
 // newValdScene starts the Helm operator, but applies nothing. The spec is that of vald-one-pool.yaml: two agents with volumes.
@@ -102,6 +100,7 @@ func (s *valdScene) removeVald() {
 }
 
 func (s *valdScene) manifestOf(spec valdSpec) map[string]any {
+	spec = marked(spec)
 	return map[string]any{
 		"apiVersion": valdv1.GroupVersion().String(), "kind": valdv1.Kind, "metadata": map[string]any{"name": "small", "namespace": s.namespace},
 		"spec": map[string]any{"infrastructure": []any{spec["entry"]}, "vectorEngine": map[string]any{"name": "small", "vald": spec["vald"]}},
@@ -114,7 +113,8 @@ func (s *valdScene) propose(spec valdSpec) {
 	s.apply(s.manifestOf(spec))
 	s.wait("a status for the spec", patience, func() (string, bool) {
 		vor := s.vor()
-		return fmt.Sprint(vor.Status.Conditions), vor.Status.ObservedGeneration == vor.Generation
+		synced := meta.FindStatusCondition(vor.Status.Conditions, "Synced") // Crossplane writes the conditions after the other fields.
+		return fmt.Sprint(synced), synced != nil && synced.Status == metav1.ConditionTrue && synced.ObservedGeneration == vor.Generation
 	})
 }
 
@@ -188,7 +188,7 @@ func (s *valdScene) poll(what string, check func() (seen string, done bool)) {
 	s.wait(what, valdPatience, func() (string, bool) {
 		seen, done := check()
 		if !done {
-			time.Sleep(time.Second / 2)
+			time.Sleep(time.Second)
 		}
 		return seen, done
 	})

@@ -29,12 +29,15 @@ type agent struct {
 	}
 	lock    sync.Mutex
 	vectors map[string][]float32
+	// property has the dimension of the saved index, even if the configuration differs.
+	property valdclient.Property
 }
 
 // A savedIndex has its count where Vald has it, because the tests read it.
 type savedIndex struct {
-	NGT     map[string]int       `json:"ngt"`
-	Vectors map[string][]float32 `json:"vectors"`
+	NGT       map[string]int       `json:"ngt"`
+	Vectors   map[string][]float32 `json:"vectors"`
+	Dimension *int64               `json:"dimension"`
 }
 
 func runAgent(ctx context.Context) error {
@@ -45,7 +48,12 @@ func runAgent(ctx context.Context) error {
 	if a.config.Dimension > math.MaxUint32 {
 		return fmt.Errorf("cannot create an index of dimension %d", a.config.Dimension)
 	}
-	if err := readJSON(a.file(), &savedIndex{Vectors: a.vectors}); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	a.property = valdclient.Property{Dimension: a.config.Dimension, DistanceType: a.config.DistanceType, ObjectType: a.config.ObjectType}
+	if a.property.DistanceType == "cos" {
+		a.property.DistanceType = "cosine"
+	}
+	saved := &savedIndex{Vectors: a.vectors, Dimension: &a.property.Dimension}
+	if err := readJSON(a.file(), saved); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	maps.DeleteFunc(a.vectors, func(_ string, values []float32) bool { return int64(len(values)) != a.config.Dimension })
@@ -69,7 +77,8 @@ func (a *agent) save() error {
 	if a.config.InMemory {
 		return nil
 	}
-	content, err := json.Marshal(savedIndex{NGT: map[string]int{"index_count": len(a.vectors)}, Vectors: a.vectors})
+	count := map[string]int{"index_count": len(a.vectors)}
+	content, err := json.Marshal(savedIndex{NGT: count, Vectors: a.vectors, Dimension: &a.property.Dimension})
 	if err = errors.Join(err, os.MkdirAll(filepath.Dir(a.file()), 0o755), os.WriteFile(a.file()+".new", content, 0o644)); err != nil {
 		return err
 	}
@@ -104,11 +113,7 @@ func (a *agent) answer(_ context.Context, method string, request []byte) (answer
 	case "IndexInfo":
 		return one(integer(1, int64(len(a.vectors)))), nil
 	case "IndexProperty":
-		property := valdclient.Property{Dimension: a.config.Dimension, DistanceType: a.config.DistanceType, ObjectType: a.config.ObjectType}
-		if property.DistanceType == "cos" {
-			property.DistanceType = "cosine"
-		}
-		return one(ofAgent(name, encodeProperty(property))), nil
+		return one(ofAgent(name, encodeProperty(a.property))), nil
 	case "CreateAndSaveIndex":
 		return one(), a.save()
 	}

@@ -15,6 +15,7 @@ kind: StatefulSet
 metadata:
   name: {{ $name }}
   labels: {app: vald-agent, app.kubernetes.io/component: agent, {{ include "labels" . }}}
+  annotations: {{ toJson $agent.annotations }}
 spec:
   serviceName: {{ $name }}
   replicas: {{ $agent.minReplicas }}
