@@ -30,7 +30,8 @@ func valdChanges() []Entry {
 		problem(StatefulSetOutdated, on(), "Kubernetes refuses to change the StatefulSet of ValdRelease <vald-release>: <changes>.",
 			do("Revert the change, or delete the StatefulSet in its cluster. That deletes all vectors that are only in memory",
 				"kubectl delete statefulset <agents> -n <namespace>"),
-			do("Existing PVCs keep their StorageClass. To delete them too, with their vectors", "kubectl delete pvc -l app=<agents> -n <namespace>")),
+			do("Existing PVCs keep their StorageClass. To delete them too, with their vectors",
+				"kubectl delete pvc,pod -l app=<agents> -n <namespace>")),
 	}
 }
 
