@@ -31,21 +31,28 @@ spec:
       auto_save_index_duration: -1h
       bulk_insert_chunk_size: 10
       creation_edge_size: 20
-      dimension: 128
+      dimension: 3
       distance_type: l2
-      enable_in_memory_mode: true
+      enable_copy_on_write: true
+      enable_in_memory_mode: false
+      index_path: /var/ngt/index
       object_type: float
-      search_edge_size: 10
+      search_edge_size: 50
     nodeSelector:
       namespace: vald
       type: general
+    persistentVolume:
+      accessMode: ReadWriteOnce
+      enabled: true
+      size: 2Gi
+      storageClass: standard
     podManagementPolicy: Parallel
     resources:
       limits:
         cpu: 1200m
       requests:
-        cpu: 600m
-        memory: 1289M
+        cpu: 50m
+        memory: 645M
     rollingUpdate:
       maxSurge: "1"
       maxUnavailable: "1"
@@ -67,13 +74,13 @@ spec:
       whenUnsatisfiable: DoNotSchedule
   defaults:
     image:
-      tag: nightly
+      tag: v1.8.0
     logging:
       format: raw
       level: warn
       logger: glg
     observability:
-      enabled: true
+      enabled: false
       otlp:
         collector_endpoint: otel-collector.monitoring.svc.cluster.local:4317
       trace:
@@ -94,10 +101,9 @@ spec:
       name: vald
     discoverer:
       discovery_duration: 200ms
-    externalTrafficPolicy: Local
     image:
       pullPolicy: IfNotPresent
-    kind: DaemonSet
+    kind: Deployment
     logging:
       format: raw
       level: warn
@@ -110,12 +116,9 @@ spec:
         cpu: 600m
         memory: 200Mi
       requests:
-        cpu: 200m
+        cpu: 20m
         memory: 65Mi
-    rollingUpdate:
-      maxSurge: 30%
-      maxUnavailable: 0%
-    serviceType: NodePort
+    serviceType: ClusterIP
     tolerations:
     - effect: NoSchedule
       key: namespace
@@ -137,6 +140,7 @@ spec:
       gateway_config:
         index_replica: 1
       hpa:
+        enabled: false
         targetCPUUtilizationPercentage: 80
       image:
         pullPolicy: IfNotPresent
@@ -160,12 +164,12 @@ spec:
           cpu: "2"
           memory: 700Mi
         requests:
-          cpu: 200m
+          cpu: 50m
           memory: 150Mi
       rollingUpdate:
         maxSurge: 25%
         maxUnavailable: 10%
-      serviceType: NodePort
+      serviceType: ClusterIP
       tolerations:
       - effect: NoSchedule
         key: namespace
@@ -190,10 +194,11 @@ spec:
       image:
         pullPolicy: IfNotPresent
       indexer:
-        auto_index_check_duration: 1h
+        auto_index_check_duration: 2s
         auto_index_duration_limit: 1h
-        auto_save_index_duration_limit: -1h
-        auto_save_index_wait_duration: 1h
+        auto_index_length: 1
+        auto_save_index_duration_limit: 1m
+        auto_save_index_wait_duration: 1m
         concurrency: 1
       logging:
         format: raw
@@ -207,7 +212,7 @@ spec:
           cpu: "1"
           memory: 500Mi
         requests:
-          cpu: 200m
+          cpu: 20m
           memory: 80Mi
       saver:
         image:
