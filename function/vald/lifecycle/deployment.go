@@ -1,6 +1,7 @@
 package lifecycle
 
 import (
+	"fmt"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -84,7 +85,8 @@ func (w world) withRetry(manifest map[string]any, observed *unstructured.Unstruc
 	if reportOf(observed).reason != "InstallError" {
 		return manifest
 	}
-	return values.Values(manifest).With("metadata.annotations", map[string]any{protocol.AnnotationReconcileRequest: w.minute()})
+	request := fmt.Sprint(w.minute(), "/", len(w.observed)) // The deletion of an old Vald changes it at once.
+	return values.Values(manifest).With("metadata.annotations", map[string]any{protocol.AnnotationReconcileRequest: request})
 }
 
 // reconcileRequest makes provider-kubernetes read the operator's report once a minute until Vald is deployed. Otherwise it does so every

@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/finding"
 )
 
@@ -69,6 +70,22 @@ func TestFailedInstallationIsRetried(t *testing.T) {
 		if before, after := annotations(), annotations(); maps.Equal(before, after) == want {
 			t.Errorf("%s: want a change within a minute: %t, got %v and then %v", reason, want, before, after)
 		}
+	}
+}
+
+// TestInstallationIsRetriedAfterOldVald: until then, the namespace has no Vald.
+func TestInstallationIsRetriedAfterOldVald(t *testing.T) {
+	const successor = "ValdRelease/search-prod-next"
+	c := oneCluster(false)
+	c.run(t)
+	c.clusters.reports = []any{map[string]any{"type": "ReleaseFailed", "status": "True", "reason": "InstallError"}}
+	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[0].Clusters[0].Name = "next" })
+	c.settle(t)
+	before := c.objects[successor].GetAnnotations()
+	c.annotate(valdv1.AnnotationSwitchImmediately, "true")
+	c.settle(t)
+	if after := c.objects[successor].GetAnnotations(); c.objects[onlyRelease] != nil || maps.Equal(before, after) {
+		t.Errorf("want only the new ValdRelease with another annotation, got %v with %v", c.refs, after)
 	}
 }
 
