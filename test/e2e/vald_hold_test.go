@@ -145,7 +145,8 @@ func TestValdFewerAgents(t *testing.T) {
 	s.insert(s.valdAgents()[2:]...)
 	s.insert(s.gateway())
 	s.fill() // These vectors lack their second replica.
-	s.says(s.hold(s.spec.With(atMachines, 1), "FewerAgents"), "agents from 4 to 2")
+	oneMachine := s.spec.With(atMachines, 1)
+	s.says(s.hold(oneMachine, "FewerAgents"), "agents from 4 to 2")
 	s.hasAllVectors()
 
 	s.correct()
@@ -155,7 +156,7 @@ func TestValdFewerAgents(t *testing.T) {
 		s.hasAllVectors()
 		s.correct()
 	}
-	s.change(s.spec.With(atMachines, 1).With(atAgents, nil))
+	s.change(oneMachine)
 	for _, pod := range s.valdAgents() {
 		if got := len(s.stored(pod)); got != len(s.vectors) {
 			t.Errorf("%s has %d of %d vectors", pod.Name, got, len(s.vectors))

@@ -117,7 +117,9 @@ func TestVald(t *testing.T) {
 func (s *scene) valdManifest() map[string]any {
 	s.Helper()
 	overlay := s.readValues("test/e2e/manifests/vald-overlay.yaml").With("agent.minReplicas", 1).With("agent.resources.requests.memory", "20M")
-	return s.readValues("examples/vald-clusters.yaml").With("metadata.namespace", s.namespace).With("spec.crossplane", nil).
+	example := s.readValues("examples/vald-clusters.yaml")
+	unstructured.RemoveNestedField(example, "spec", "crossplane")
+	return example.With("metadata.namespace", s.namespace).
 		With(inEngine+atOverlay, map[string]any(overlay)).With(inEngine+atVolumes, false).With(inEngine+"vald.gateway.indexReplica", 1)
 }
 
