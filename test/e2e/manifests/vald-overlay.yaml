@@ -10,7 +10,7 @@ defaults:
         readinessProbe: {initialDelaySeconds: 1, periodSeconds: 1, failureThreshold: 10}
         server: {probe_wait_time: 1ms}
 agent: &small
-  nodeSelector: {namespace: vald}
+  nodeSelector: {namespace: vald, type: general}
   podPriority: {enabled: false}
   resources: {requests: {cpu: 20m}}
 discoverer:
