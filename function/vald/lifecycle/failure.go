@@ -25,7 +25,8 @@ func releaseFailure(of wish, reported report) finding.Finding {
 	if match := foreignObject.FindStringSubmatch(reported.message); match != nil {
 		facts["other-release"] = match[1]
 	}
-	if strings.Contains(reported.message, "cannot set blockOwnerDeletion") {
+	// For a moment, the admission plugin refuses any owner of a newly defined kind, whatever the permissions are.
+	if strings.Contains(reported.message, "cannot set blockOwnerDeletion") && !strings.Contains(reported.message, "cannot find RESTMapping") {
 		found.Reason = finding.HelmOperatorForbidden
 	}
 	return found

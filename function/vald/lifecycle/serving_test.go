@@ -103,6 +103,10 @@ func TestFailedReleaseHasCause(t *testing.T) {
 	}{
 		"VolumesOn": {true, "upgrade failed; rollback required", "kubectl delete statefulset search-prod-green-a-vald-agent -n search-prod"},
 		"Unknown":   {false, "upgrade failed; rollback required", "kubectl edit valdoperatorrelease my-vor -n search-prod"},
+		"NewKind": {
+			false, "cannot set blockOwnerDeletion in this case because cannot find RESTMapping for APIVersion vald.vdaas.org/v1",
+			"kubectl edit valdoperatorrelease my-vor -n search-prod",
+		},
 		"Leftover": {
 			false, `ClusterRole "a" in namespace "" exists and cannot be imported: key "meta.helm.sh/release-name" must equal "b": current value is "old"`,
 			"kubectl delete clusterrole,clusterrolebinding,priorityclass -l app.kubernetes.io/name=vald,app.kubernetes.io/instance=old",
