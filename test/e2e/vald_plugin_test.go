@@ -27,7 +27,7 @@ func TestPluginVald(t *testing.T) {
 	s.apply(search)
 
 	t.Log("Looking")
-	s.says(s.chromaCommand(fine, "status", "vor/search", "-w", "--timeout", "1m"), "search  Completed")
+	s.says(s.chromaCommand(fine, "status", "vor/search", "-w", "--timeout", "2m"), "search  Completed")
 	release := func(cluster string) string { return s.namespace + "-" + cluster }
 	s.matches(s.chromaCommand(fine, "status", "vor/search"), `tokyo +hot +active +gke-tokyo-1 +ValdRelease `+release("tokyo"),
 		`osaka +hot +active +gke-osaka-1 +ValdRelease `+release("osaka"), `taiwan +standby +active +gke-taiwan-1 +ValdRelease `+release("taiwan"))

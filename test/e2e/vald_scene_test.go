@@ -102,8 +102,11 @@ func (s *valdScene) removeVald() {
 func (s *valdScene) manifestOf(spec valdSpec) map[string]any {
 	spec = marked(spec)
 	return map[string]any{
-		"apiVersion": valdv1.GroupVersion().String(), "kind": valdv1.Kind, "metadata": map[string]any{"name": "small", "namespace": s.namespace},
-		"spec": map[string]any{"infrastructure": []any{spec["entry"]}, "vectorEngine": map[string]any{"name": "small", "vald": spec["vald"]}},
+		"apiVersion": valdv1.GroupVersion().String(), "kind": valdv1.Kind,
+		"metadata": map[string]any{"name": "small", "namespace": s.namespace},
+		"spec": map[string]any{
+			"infrastructure": []any{spec["entry"]}, "vectorEngine": map[string]any{"name": "small", "vald": spec["vald"]},
+		},
 	}
 }
 

@@ -116,7 +116,8 @@ func TestVald(t *testing.T) {
 // valdManifest is the example with three clusters, each with one small agent and no volume. All are in the cluster of the test.
 func (s *scene) valdManifest() map[string]any {
 	s.Helper()
-	overlay := s.readValues("test/e2e/manifests/vald-overlay.yaml").With("agent.minReplicas", 1).With("agent.resources.requests.memory", "20M")
+	overlay := s.readValues("test/e2e/manifests/vald-overlay.yaml").
+		With("agent.minReplicas", 1).With("agent.resources.requests.memory", "20M")
 	example := s.readValues("examples/vald-clusters.yaml")
 	unstructured.RemoveNestedField(example, "spec", "crossplane")
 	return example.With("metadata.namespace", s.namespace).

@@ -26,7 +26,7 @@ func releaseFailure(of wish, reported report) finding.Finding {
 		facts["other-release"] = match[1]
 	}
 	// For a moment, the admission plugin refuses any owner of a newly defined kind, whatever the permissions are.
-	if strings.Contains(reported.message, "cannot set blockOwnerDeletion") && !strings.Contains(reported.message, "cannot find RESTMapping") {
+	if strings.Contains(reported.message, "cannot set blockOwnerDeletion") && !strings.Contains(reported.message, "RESTMapping") {
 		found.Reason = finding.HelmOperatorForbidden
 	}
 	return found
