@@ -51,7 +51,11 @@ func (b Backup) run(ctx context.Context) (*v1alpha1.BackupStatus, error) {
 	if os.Getenv(backup.PasswordVariable) == "" {
 		return nil, errors.New("the Secret in spec.backup.repositorySecret does not exist, or has no " + backup.PasswordVariable)
 	}
-	copied, scratch := filepath.Join(b.Folder, "copy"), filepath.Join(b.Folder, "scratch")
+	root, err := filepath.Abs(b.Folder) // restic runs in another folder.
+	if err != nil {
+		return nil, fmt.Errorf("cannot find the folder for the copy: %w", err)
+	}
+	copied, scratch := filepath.Join(root, "copy"), filepath.Join(root, "scratch")
 	for _, folder := range []string{copied, scratch} {
 		if err := os.MkdirAll(folder, 0o700); err != nil {
 			return nil, fmt.Errorf("cannot create a folder for the copy: %w", err)

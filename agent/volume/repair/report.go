@@ -123,7 +123,7 @@ func (r *Report) LogComplete() bool {
 func (r *Report) Status() v1alpha1.VolumeStatus {
 	status := r.worst()
 	if len(r.Rebuilt) > 0 && status.State != v1alpha1.VolumeIndexRebuilt {
-		status.Message += fmt.Sprintf(" The index of %q was damaged, and the log has all its vectors.", r.Rebuilt[0])
+		status.Message += fmt.Sprintf(" Damaged indexes that were built again: %d, such as that of %q.", len(r.Rebuilt), r.Rebuilt[0])
 	}
 	if r.SuspectVectors {
 		status.Message += " The agent took vectors from a damaged index, because the log lacked them. Some of them can be old or torn."
