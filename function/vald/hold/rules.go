@@ -23,6 +23,8 @@ type Change struct {
 	StatefulSet *appsv1.StatefulSet
 	// AgentsDown says that no agent runs, so that no vector is in memory.
 	AgentsDown bool
+	// OldAgents is the number of agents of an old Vald that the function would delete for this one, in the same namespace.
+	OldAgents int64
 	// PVCs are those that have the names of the agents' PVCs.
 	PVCs []PVC
 }
@@ -42,6 +44,7 @@ func rules() []rule {
 		{finding.StatefulSetChange, Change.hasStatefulSet, Change.immutableFields},
 		{finding.AgentsStartEmpty, Change.hasVectors, Change.indexLocation},
 		{finding.FewerAgents, Change.hasVectors, Change.removedAgents},
+		{finding.FewerAgents, Change.inheritsPVCs, Change.agentsLeftOut},
 		{finding.RestartLosesVectors, Change.hasVectorsOnlyInPods, Change.podFields},
 	}
 }
@@ -180,6 +183,12 @@ func (c Change) removedAgents() []string {
 		return nil
 	}
 	return difference("agents", before, after)
+}
+
+func (c Change) inheritsPVCs() bool { return c.From == nil && c.wantsVolumes() && len(c.PVCs) > 0 }
+
+func (c Change) agentsLeftOut() []string {
+	return difference("agents", c.OldAgents, min(c.OldAgents, c.To.Agents().Replicas))
 }
 
 // difference describes a changed value.

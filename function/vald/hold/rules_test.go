@@ -70,6 +70,7 @@ func TestRisks(t *testing.T) {
 		"Resources":         {"", "agent: {resources: {requests: {cpu: 600m}}}", restart("agent.resources.requests.cpu")},
 		"SameQuantity":      {"", "agent: {resources: {requests: {cpu: 0.5}}}", risks{}},
 		"Tag":               {"", "defaults: {image: {tag: v2}}", restart("agent.image.tag")},
+		"Registry":          {"", "defaults: {image: {registry: example.org}}", restart("defaults.image.registry")},
 		"TagOfOthers":       {"", "{defaults: {image: {tag: v2}}, agent: {image: {tag: v1}}}", risks{}},
 		"TagWithVolumes":    {volumes, "defaults: {image: {tag: v2}}", risks{}},
 		"Probe":             {"", "defaults: {server_config: {healths: {liveness: {port: 1}}}}", restart("defaults.server_config.healths.liveness.port")},

@@ -53,8 +53,11 @@ func (w world) auxiliaries(wishes []wish) map[string]protocol.Object {
 
 // pvcsToRecord returns the PVCs of running agents whose record is missing or outdated.
 func pvcsToRecord(of wish) (pvcs []hold.PVC) {
+	if set := of.change.StatefulSet; set == nil || set.Status.ReadyReplicas == 0 {
+		return nil // Until an agent has started, the PVCs can still have another index.
+	}
 	for _, pvc := range of.change.PVCs {
-		if of.change.StatefulSet != nil && of.change.Uses(pvc) && (pvc.Record == nil || *pvc.Record != of.change.From.Index()) {
+		if of.change.Uses(pvc) && (pvc.Record == nil || *pvc.Record != of.change.From.Index()) {
 			pvcs = append(pvcs, pvc)
 		}
 	}

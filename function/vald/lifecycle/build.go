@@ -50,6 +50,9 @@ func (w wish) values() values.Values {
 	return w.change.To
 }
 
+// isInstallationHeld says whether a new Vald waits for a permission.
+func (w wish) isInstallationHeld() bool { return w.held.exists() && w.change.From == nil }
+
 // volume returns the one that the agents have, or else the one that they will get.
 func (w wish) volume() values.Volume {
 	if w.change.StatefulSet != nil {
@@ -116,6 +119,7 @@ func (w world) wish(release vald.Release) (wish, error) {
 	object.SetLabels(labels.Merge(object.GetLabels(), generation))
 
 	out.change = changeOf(out.existing, values.Of(release.Manifest), w.lastStatus(delivery).Index)
+	out.change.OldAgents = w.agentsToReplace()
 	out.held = w.heldChange(out)
 	if out.held.exists() && out.existing.resource != nil {
 		out.release.Manifest, out.newVolume = unchangedRelease(out), ""

@@ -54,6 +54,25 @@ func wasDeployed(resource *unstructured.Unstructured) bool {
 	return protocol.ConditionOf(installed(resource), "Deployed").Status == metav1.ConditionTrue
 }
 
+// agentsToReplace returns the number of agents with volumes in a local Vald that has left the spec, and is deleted without a confirmation.
+func (w world) agentsToReplace() (agents int64) {
+	if w.Settings.Vald.DeliverObjects || w.vor.GetAnnotations()[valdv1.AnnotationSwitchImmediately] != chroma.AnnotationTrue {
+		return 0
+	}
+	active := map[string]bool{}
+	for _, entry := range w.vor.Spec.Infrastructure {
+		for _, cluster := range entry.Clusters {
+			active[cluster.Name] = entry.Active
+		}
+	}
+	for _, resource := range w.observed {
+		if v := values.Of(resource.Object); !active[deliveryOf(resource).Cluster] && wasDeployed(resource) && v.Volume().Exists() {
+			agents = max(agents, v.Agents().Replicas)
+		}
+	}
+	return agents
+}
+
 func (w world) isDisposable() bool {
 	return w.vor.GetAnnotations()[valdv1.AnnotationDisposableData] == chroma.AnnotationTrue
 }

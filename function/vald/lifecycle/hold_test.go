@@ -278,3 +278,27 @@ func TestClusterWideObjectsAreRemovedFirst(t *testing.T) {
 		})
 	}
 }
+
+func TestRenameWithFewerAgentsIsHeld(t *testing.T) {
+	c := oneCluster(true)
+	c.putPVC("25Gi")
+	c.run(t)
+	c.annotate(valdv1.AnnotationSwitchImmediately, "true")
+	c.edit(func(v *valdv1.ValdOperatorRelease) { v.Spec.Infrastructure[0].Clusters[0].Name = "next" })
+	withMachines(5, "32Gi")(c)
+	answer := c.run(t)
+	wantReason(t, answer, finding.UpgradeBlocked, finding.FewerAgents)
+	held := c.valds()
+	c.allowHeld(answer)
+	c.run(t)
+	if diff := cmp.Diff([][]string{{onlyRelease}, {"ValdRelease/search-prod-next"}}, [][]string{held, c.valds()}); diff != "" {
+		t.Errorf("before and after the permission: -want, +got:\n%s", diff)
+	}
+}
+
+func TestPVCIsRecordedAfterAgentStarts(t *testing.T) {
+	c := oneCluster(true)
+	c.clusters.unready["search-prod-green-a"] = true
+	c.putPVC("25Gi")
+	wantReason(t, c.run(t), finding.VectorsSaved, finding.IndexNotRecorded)
+}

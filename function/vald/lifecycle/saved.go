@@ -6,12 +6,14 @@ import (
 	"strconv"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/quantity"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/vald/health"
 	"github.com/function-chroma/function-chroma/function/vald/values"
 )
 
@@ -40,7 +42,19 @@ func saveWarnings(of wish, now time.Time) []finding.Finding {
 	if !of.volume().Exists() {
 		return []finding.Finding{finding.New(finding.OnlyInMemory, nil)}
 	}
-	return []finding.Finding{unrecordedPVCs(of, now), missingTimer(of.values()), smallVolume(of)}
+	return []finding.Finding{unrecordedPVCs(of, now), finding.First(missingTimer(of.values()), failingManager(of)), smallVolume(of)}
+}
+
+// failingManager warns if only the index manager would save, and none of its Pods starts.
+func failingManager(of wish) finding.Finding {
+	manager := values.Workload{Name: of.values().Text("manager.index.name", "vald-manager-index")}
+	pod := health.FirstFailing(of.existing.pods, manager)
+	if pod == nil || pod.Labels[values.LabelApp] != manager.Name || health.Count(of.existing.pods, manager).Ready > 0 {
+		return finding.Finding{}
+	}
+	found := missingTimer(of.values().With("manager.index.enabled", false))
+	found.Detail = "The index manager does not start."
+	return found
 }
 
 func missingTimer(v values.Values) finding.Finding {
@@ -57,7 +71,7 @@ func missingTimer(v values.Values) finding.Finding {
 func unrecordedPVCs(of wish, now time.Time) finding.Finding {
 	var names []string
 	for _, pvc := range of.change.PVCs {
-		isNew := of.change.Uses(pvc) && now.Sub(pvc.CreationTimestamp.Time) < 2*time.Minute
+		isNew := pvc.Status.Phase == corev1.ClaimPending || of.change.Uses(pvc) && now.Sub(pvc.CreationTimestamp.Time) < 2*time.Minute
 		if pvc.Record == nil && of.change.WouldUse(pvc) && !isNew {
 			names = append(names, pvc.Name)
 		}

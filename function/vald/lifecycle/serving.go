@@ -3,7 +3,9 @@ package lifecycle
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -56,6 +58,10 @@ func (w world) health(of wish) health.Verdict {
 			missing.StorageClass = asked[askClassOf(of.role)].Name
 		}
 		seen.Failure, seen.AgentFails = health.Cause(pod, missing), pod.Labels[values.LabelApp] == agents.Name
+		// A new, empty agent must not count in the place of one that has vectors.
+		if ordinal, err := strconv.ParseInt(strings.TrimPrefix(pod.Name, agents.Name+"-"), 10, 64); err == nil && ordinal < served {
+			seen.Served = 0
+		}
 	}
 	return health.Judge(seen)
 }
@@ -77,7 +83,17 @@ func (w world) remoteHealth(of wish, served int64) health.Verdict {
 			return health.Verdict{State: health.Pending, Finding: finding.New(finding.ValdNotObserved, nil), Served: served}
 		}
 	}
-	return health.Judge(health.Observation{Agents: pods[agentsPrefix], Gateways: pods[gatewayPrefix], Served: served})
+	return health.Judge(health.Observation{Agents: pods[agentsPrefix], Gateways: pods[gatewayPrefix], Served: served, AgentFails: w.isOverdue(of)})
+}
+
+// agentPatience is the time that each agent of another cluster gets in a rolling update. The function cannot see why its Pod is not ready.
+const agentPatience = 10 * time.Minute
+
+// isOverdue says whether a rolling update has taken too long for the agents that it has replaced.
+func (w world) isOverdue(of wish) bool {
+	before, set := w.before[finding.ServerReady], of.existing.statefulSet
+	return set != nil && before.Reason == string(finding.ValdUpdating) &&
+		w.Now.Sub(before.LastTransitionTime.Time) > time.Duration(max(1, set.Status.UpdatedReplicas))*agentPatience
 }
 
 // remotePods counts the Pods of a StatefulSet, a Deployment or a DaemonSet. The workload of another ValdRelease has the same name.

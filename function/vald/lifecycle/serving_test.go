@@ -3,6 +3,7 @@ package lifecycle
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -123,5 +124,47 @@ func TestFailedReleaseHasCause(t *testing.T) {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestCrashWhileAgentsAreAdded(t *testing.T) {
+	for name, tc := range map[string]struct {
+		app, pod string
+		ready    bool
+		saved    finding.Reason
+	}{
+		"OldAgent": {"vald-agent", "vald-agent-0", false, finding.SavedRegularly},
+		"NewAgent": {"vald-agent", "vald-agent-13", true, finding.SavedRegularly},
+		"Manager":  {"vald-manager-index", "vald-manager-index-a", true, finding.NeverSaved},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := oneCluster(true)
+			c.run(t)
+			c.clusters.frozen = true
+			c.set(onlySet, "spec.replicas", int64(14))
+			c.put(`{apiVersion: v1, kind: Pod, status: {containerStatuses: [{lastState: {terminated: {exitCode: 2}}}]}, metadata: {name: ` + tc.pod + `,
+  namespace: search-prod, labels: {app: ` + tc.app + `, app.kubernetes.io/name: vald, app.kubernetes.io/instance: search-prod-green-a}}}`)
+			answer := c.run(t)
+			wantReason(t, answer, finding.VectorsSaved, tc.saved)
+			if answer.Ready != tc.ready {
+				t.Errorf("want ready: %t, got %t", tc.ready, answer.Ready)
+			}
+		})
+	}
+}
+
+func TestStuckUpdateInOtherClusterEndsReady(t *testing.T) {
+	c := oneCluster(true)
+	c.settings.DeliverObjects = true
+	c.run(t)
+	began, got := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), []bool{}
+	for _, after := range []time.Duration{0, agentPatience, agentPatience + time.Minute, time.Hour} {
+		c.now = began.Add(after)
+		c.set("Object/agents-search-prod-green-a.id-green-a", "status.atProvider.manifest.status",
+			map[string]any{"readyReplicas": int64(11), "updatedReplicas": int64(1), "updateRevision": "next"})
+		got = append(got, c.pass(t).Ready)
+	}
+	if diff := cmp.Diff([]bool{true, true, false, false}, got); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
 	}
 }

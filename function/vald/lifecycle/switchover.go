@@ -147,7 +147,7 @@ func (w world) old(object *unstructured.Unstructured, wishes []wish) oldVald {
 		same := uid != "" && exists(successor) && installed(successor).GetUID() == uid
 		out.same = out.same || same && isObject
 		// Crossplane would delete the only ValdRelease.
-		out.created = out.created && exists(successor) && (!same || isObject)
+		out.created = out.created && exists(successor) && !wish.isInstallationHeld() && (!same || isObject)
 		out.ready = out.ready && reportOf(successor).deployed() && wish.health.State.Ready()
 		out.settled = out.settled && last.Active && wasReady(last, wish.health) &&
 			!slices.Contains(w.vor.Status.OldDeliveries, wish.delivery) // It has just returned to the spec.
