@@ -1,6 +1,10 @@
 package finding
 
-import valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+import (
+	"slices"
+
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+)
 
 // valdChanges is the part of the table for held changes. The message has the safe way, so that a condition has room for the command.
 func valdChanges() []Entry {
@@ -11,13 +15,17 @@ func valdChanges() []Entry {
 			do("To allow it without the plugin", annotateVald+valdv1.AnnotationAllowChange+"=<ids>"),
 			do("If you can always insert the vectors again, allow all changes", annotateVald+valdv1.AnnotationDisposableData+"=true"))
 	}
+	otherIndex := held(PVCHasOtherIndex, "These PVCs have vectors that do not fit the index: <changes>. They would be lost or searched wrongly. "+
+		"To keep the vectors, use the earlier settings, or another namespace.").
+		because("The PVCs of an earlier Vald or of removed agents stay, and new agents use them. Their annotations record the settings of the index.")
+	otherIndex.Conditions = on(UpgradeBlocked, VectorsSaved)
+	otherIndex.Fixes = slices.Insert(otherIndex.Fixes, 2,
+		do("To finish an allowed change, delete the old index with its vectors", "kubectl delete pvc,pod -l app=<agents> -n <namespace>"))
 	return []Entry{
 		held(IndexSettingsChange, "The stored vectors do not fit the changed index: <changes>. They would be lost or searched wrongly."+newVald).
 			because("An agent reads these settings only when it starts. It then deletes each vector of another dimension, and saves the empty index. " +
 				"A saved index keeps its distance and its object type. So after you allow the change, delete the agents' PVCs and Pods."),
-		held(PVCHasOtherIndex, "These PVCs have vectors that do not fit the index: <changes>. They would be lost or searched wrongly. "+
-			"To keep the vectors, use the earlier settings, or another namespace.").
-			because("The PVCs of an earlier Vald or of removed agents stay, and new agents use them. Their annotations record the settings of the index."),
+		otherIndex,
 		held(StatefulSetChange, "Kubernetes cannot change the StatefulSet of the agents: <changes>. You would have to delete it, "+
 			"and new volumes start empty."+newVald).
 			because("The Helm upgrade would fail again and again. After you allow the change, the condition Completed has the next command."),

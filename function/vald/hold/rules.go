@@ -98,7 +98,10 @@ func (c Change) hasVectorsOnlyInPods() bool {
 }
 
 func (c Change) indexSettings() []string {
-	differences := indexDifferences(c.From.Index(), c.To.Index())
+	var differences []string
+	if !c.returnsToRecords() {
+		differences = indexDifferences(c.From.Index(), c.To.Index())
+	}
 	if c.To.Text(algorithm, "") == "faiss" {
 		for _, key := range []string{"dimension", "metric_type", "method_type", "nlist", "m", "nbits_per_idx", "index_path", "enable_in_memory_mode"} {
 			if path := "agent.faiss." + key; !equal(c.From.At(path), c.To.At(path)) {
@@ -109,6 +112,13 @@ func (c Change) indexSettings() []string {
 	return differences
 }
 
+// returnsToRecords says whether all PVCs in use have the wanted index. Then the change undoes an allowed one, and saves their vectors.
+func (c Change) returnsToRecords() bool {
+	return slices.ContainsFunc(c.PVCs, c.Uses) && !slices.ContainsFunc(c.PVCs, func(pvc PVC) bool {
+		return c.Uses(pvc) && (pvc.Record == nil || *pvc.Record != c.To.Index())
+	})
+}
+
 func indexDifferences(from, to valdv1.Index) []string {
 	return slices.Concat(
 		difference("dimension", from.Dimension, to.Dimension),
@@ -117,10 +127,17 @@ func indexDifferences(from, to valdv1.Index) []string {
 }
 
 // recordedSettings compares the PVCs that agents would begin to use.
-func (c Change) recordedSettings() (differences []string) {
+func (c Change) recordedSettings() []string {
+	return c.otherRecords(c.To.Index(), func(pvc PVC) bool { return c.WouldUse(pvc) && !c.Uses(pvc) })
+}
+
+// OutdatedPVCs describes the PVCs in use that still have the index from before an allowed change.
+func (c Change) OutdatedPVCs() []string { return c.otherRecords(c.From.Index(), c.Uses) }
+
+func (c Change) otherRecords(index valdv1.Index, counts func(PVC) bool) (differences []string) {
 	for _, pvc := range c.PVCs {
-		if pvc.Record != nil && c.WouldUse(pvc) && !c.Uses(pvc) && *pvc.Record != c.To.Index() {
-			differences = append(differences, fmt.Sprintf("%s (%s)", pvc.Name, strings.Join(indexDifferences(*pvc.Record, c.To.Index()), ", ")))
+		if pvc.Record != nil && *pvc.Record != index && counts(pvc) {
+			differences = append(differences, fmt.Sprintf("%s (%s)", pvc.Name, strings.Join(indexDifferences(*pvc.Record, index), ", ")))
 		}
 	}
 	return differences

@@ -51,13 +51,13 @@ func (w world) auxiliaries(wishes []wish) map[string]protocol.Object {
 	return out
 }
 
-// pvcsToRecord returns the PVCs of running agents whose record is missing or outdated.
+// pvcsToRecord returns the PVCs of running agents that have no record. A saved index keeps its settings, so a record never changes.
 func pvcsToRecord(of wish) (pvcs []hold.PVC) {
 	if set := of.change.StatefulSet; set == nil || set.Status.ReadyReplicas == 0 {
 		return nil // Until an agent has started, the PVCs can still have another index.
 	}
 	for _, pvc := range of.change.PVCs {
-		if of.change.Uses(pvc) && (pvc.Record == nil || *pvc.Record != of.change.From.Index()) {
+		if of.change.Uses(pvc) && pvc.Record == nil {
 			pvcs = append(pvcs, pvc)
 		}
 	}

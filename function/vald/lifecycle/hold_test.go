@@ -212,9 +212,17 @@ func TestPVCsRememberIndex(t *testing.T) {
 		t.Fatalf("want no resources, got %v", c.refs)
 	}
 	c.allowHeld(answer)
-	if answer := c.run(t); !answer.Ready || pvc.GetAnnotations()[valdv1.AnnotationDimension] != "256" {
-		t.Errorf("want a ready Vald and a new record, got %s and %v", short(answer), pvc.GetAnnotations())
+	answer = c.run(t)
+	wantReason(t, answer, finding.VectorsSaved, finding.PVCHasOtherIndex)
+	next := conditionOf(answer, finding.VectorsSaved).Finding.Fixes()[0].Line()
+	if diff := cmp.Diff("kubectl delete pvc,pod -l app=vald-agent -n search-prod", next); diff != "" {
+		t.Errorf("the next command: -want, +got:\n%s", diff)
 	}
+
+	withDimension(768)(c)
+	answer = c.run(t)
+	wantReason(t, answer, finding.UpgradeBlocked, finding.NotBlocked)
+	wantReason(t, answer, finding.VectorsSaved, finding.SavedRegularly)
 }
 
 func TestVectorsSaved(t *testing.T) {

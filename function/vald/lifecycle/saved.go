@@ -39,10 +39,18 @@ func (w world) vectorsSaved(wishes []wish) []reconcile.Condition {
 }
 
 func saveWarnings(of wish, now time.Time) []finding.Finding {
-	if !of.volume().Exists() {
+	if !of.volume().Exists() || !of.values().Volume().Exists() {
 		return []finding.Finding{finding.New(finding.OnlyInMemory, nil)}
 	}
-	return []finding.Finding{unrecordedPVCs(of, now), finding.First(missingTimer(of.values()), failingManager(of)), smallVolume(of)}
+	return []finding.Finding{outdatedPVCs(of), unrecordedPVCs(of, now), finding.First(missingTimer(of.values()), failingManager(of)), smallVolume(of)}
+}
+
+func outdatedPVCs(of wish) finding.Finding {
+	pvcs := of.change.OutdatedPVCs()
+	if len(pvcs) == 0 {
+		return finding.Finding{}
+	}
+	return finding.New(finding.PVCHasOtherIndex, finding.Facts{"changes": finding.Few(pvcs), "agents": of.values().Agents().Name})
 }
 
 // failingManager warns if only the index manager would save, and none of its Pods starts.
