@@ -45,6 +45,9 @@ func refusesHarm(t *testing.T, version string) {
 		"hnsw:M":        {method: http.MethodPost, path: collections, body: `{"name":"other","metadata":{"hnsw:M":0}}`},
 		"max_neighbors": {method: http.MethodPut, path: c.items, body: `{"new_configuration":{"hnsw":{"max_neighbors":0}}}`},
 	}
+	if !server.IsVecturaDB(version) { // Chroma lacks this route, and can answer 404 before the proxy has read the body.
+		delete(harmful, "operations[0]")
+	}
 	for way, address := range c.ways {
 		for says, m := range harmful {
 			for _, token := range []string{"valid", "limited"} {
