@@ -10,7 +10,7 @@ import (
 
 // TestValdSequences runs 20 random sequences of changes and kills, and gives no permission. The test does not know which changes are
 // safe: the function decides, and no saved vector may be lost. Each Vald runs five sequences, because a new Vald takes long.
-func TestValdSequences(t *testing.T) {
+func TestValdSequences(t *testing.T) { //nolint:tparallel // Its Valds fill the node, so no other test may overlap.
 	const valds, sequences = 4, 5
 	for i := range uint64(valds) {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {

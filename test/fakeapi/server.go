@@ -88,7 +88,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	s.lock.Lock()
 	s.requests = append(s.requests, r.Method+" "+r.URL.Path)
 	s.lock.Unlock()
-	if s.Fault != nil && s.Fault(w, r) || s.agent(w, r) || s.proxy(w, r) || s.forward(w, r) {
+	if s.Fault != nil && s.Fault(w, r) || s.agent(w, r) || s.proxy(w, r) || s.forward(w, r) { //nolint:contextcheck // Each gRPC call has its own context.
 		return
 	}
 	where, err := Parse(r.URL.Path)

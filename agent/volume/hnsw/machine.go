@@ -122,18 +122,18 @@ func (x *ids) set(dictionary string, key, v value) bool {
 	if x.labels == nil && (dictionary == keyLabels || dictionary == "" && key.text == keyLabels && v.kind == kindDictionary) {
 		x.labels = map[string]uint32{}
 	}
-	switch {
-	case dictionary == keyLabels:
+	switch dictionary {
+	case keyLabels:
 		if x.items++; !x.onlyCount {
 			x.labels[key.text] = uint32(v.number) //nolint:gosec // The next statement refuses larger numbers.
 			x.pairs += hashOfPair(key.text, v.number)
 		}
 		return key.kind == kindText && v.kind == kindNumber && v.number < maxElements
-	case dictionary == keyIDs:
+	case keyIDs:
 		x.pairs -= hashOfPair(v.text, key.number)
-	case dictionary == keyPositions:
+	case keyPositions:
 		x.position = max(x.position, v.number)
-	case dictionary == "":
+	case "":
 		return x.setOuter(key.text, v)
 	}
 	return true
