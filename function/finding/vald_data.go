@@ -11,7 +11,7 @@ func valdChanges() []Entry {
 	const newVald = " To keep the vectors, revert the change. Then create a new Vald in another namespace, and insert them there."
 	held := func(why Reason, message string) Entry {
 		return problem(why, on(UpgradeBlocked), message,
-			do("Until then, the Vald in <clusters> is unchanged. To apply the change anyway", "kubectl chroma allow change vor/<name> -n <namespace>"),
+			do("Until then, Vald is unchanged in cluster <clusters>. To apply the change anyway", "kubectl chroma allow change vor/<name> -n <namespace>"),
 			do("To allow it without the plugin", annotateVald+valdv1.AnnotationAllowChange+"=<ids>"),
 			do("If you can always insert the vectors again, allow all changes", annotateVald+valdv1.AnnotationDisposableData+"=true"))
 	}
@@ -48,10 +48,10 @@ func valdPods() []Entry {
 	pods := do("To see the Pods, in that cluster", "kubectl get pods -l app.kubernetes.io/name=vald -n <namespace>")
 	return []Entry{
 		good(ValdServing, on(ServerReady), "All agents and a gateway are ready."),
-		waiting(ValdUpdating, on(ServerReady), "Vald serves in <clusters>, while Kubernetes replaces or adds agents.", pods).
+		waiting(ValdUpdating, on(ServerReady), "Vald serves in cluster <clusters>, while Kubernetes replaces or adds agents.", pods).
 			because("With an indexReplica of 1, searches miss the vectors of the agent that restarts."),
-		waiting(ValdNotReady, on(ServerReady), "<component> is not ready in <clusters>.", pods),
-		good(NoAgents, on(ServerReady), "Vald has no agents in <clusters>.", do("To add machines", editVald)),
+		waiting(ValdNotReady, on(ServerReady), "<component> is not ready in cluster <clusters>.", pods),
+		good(NoAgents, on(ServerReady), "Vald has no agents in cluster <clusters>.", do("To add machines", editVald)),
 		problem(NoNodeWithLabels, on(ServerReady), "No Node has the labels that Pod <pod> needs: <labels>.",
 			do("To see the labels of the Nodes, and then add these with kubectl label node", "kubectl get nodes --show-labels")).
 			because("A Node has one value for the label type. On a single Node, remove the pool agent, so that the agents run in the pool general."),
@@ -63,9 +63,9 @@ func valdPods() []Entry {
 			do("To see why", "kubectl logs <pod> -c <crashed-container> -n <namespace> --previous"),
 			do("To see its events", "kubectl describe pod <pod> -n <namespace>")).
 			because("Without the index manager, Vald still answers, but it neither indexes nor saves new vectors."),
-		waiting(ValdNotObserved, on(ServerReady), "provider-kubernetes has not read the agents and the gateway in <clusters>.",
+		waiting(ValdNotObserved, on(ServerReady), "provider-kubernetes has not read the agents and the gateway in cluster <clusters>.",
 			do("If this lasts, see why", "kubectl describe objects.kubernetes.m.crossplane.io -n <namespace>")),
-		good(ValdNotObservable, on(ServerReady), "It is unknown whether Vald serves in <clusters>. Ready only means that it is deployed.",
+		good(ValdNotObservable, on(ServerReady), "It is unknown whether Vald serves in cluster <clusters>. Ready only means that it is deployed.",
 			advise("To observe it, let the user of the ProviderConfig get statefulsets and deployments in the namespace.")),
 	}
 }

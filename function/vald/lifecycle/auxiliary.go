@@ -1,6 +1,7 @@
 package lifecycle
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -15,18 +16,20 @@ import (
 	"github.com/function-chroma/function-chroma/function/vald/values"
 )
 
-// Auxiliary Objects do what Crossplane cannot: they read the workloads of another cluster, and annotate PVCs. None can delete anything.
+// Auxiliary Objects do what Crossplane cannot: they read objects of another cluster, and annotate PVCs. None can delete anything.
 
 // The roles of auxiliary Objects begin with these.
 const (
 	agentsPrefix  = "agents-"
 	gatewayPrefix = "gateway-"
 	recordPrefix  = "record-"
+	lookupPrefix  = "lookup-"
 )
 
 // isAuxiliary says whether an observed resource is an auxiliary Object.
 func (w world) isAuxiliary(role string) bool {
-	ours := strings.HasPrefix(role, agentsPrefix) || strings.HasPrefix(role, gatewayPrefix) || strings.HasPrefix(role, recordPrefix)
+	prefixes := []string{agentsPrefix, gatewayPrefix, recordPrefix, lookupPrefix}
+	ours := slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(role, prefix) })
 	return ours && w.Marked(role, valdv1.LabelManagedResource, protocol.ObjectKind)
 }
 
@@ -40,6 +43,9 @@ func (w world) auxiliaries(wishes []wish) map[string]protocol.Object {
 	for _, wish := range wishes {
 		for _, pvc := range pvcsToRecord(wish) {
 			add(fit(recordPrefix+pvc.Name, validation.LabelValueMaxLength), w.recorder(pvc, wish.change.From.Index()))
+		}
+		if wish.lookup != lookupNotNeeded {
+			add(observerRole(lookupPrefix, wish.delivery), w.lookupObject(wish))
 		}
 		if !w.Settings.Vald.DeliverObjects || !wasDeployed(wish.existing.resource) {
 			continue
@@ -74,6 +80,9 @@ func (w world) recorder(pvc hold.PVC, index valdv1.Index) protocol.Object {
 }
 
 const policyObserve = "Observe"
+
+// notFoundByProvider is in the message of an observing Object whose target is missing.
+const notFoundByProvider = "external resource does not exist"
 
 // An observedWorkload is in another cluster.
 type observedWorkload struct {

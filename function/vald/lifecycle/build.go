@@ -31,11 +31,12 @@ type wish struct {
 	release  vald.Release
 	delivery valdv1.Delivery
 	role     string
-	// manifest is nil while the creation of the ValdRelease is held.
+	// manifest is nil while the creation of the ValdRelease is held, or waits for its lookup.
 	manifest map[string]any
 	// newVolume is the size that the spec asks for, if the agents keep another one.
 	newVolume string
 
+	lookup   lookupState
 	existing installation
 	change   hold.Change
 	held     heldChange
@@ -107,6 +108,11 @@ func (w world) wish(release vald.Release) (wish, error) {
 	if out.existing, err = w.installation(out); err != nil {
 		return wish{}, err
 	}
+	var found *unstructured.Unstructured
+	out.lookup, found = w.lookup(out)
+	if found != nil {
+		out.existing.resource = found
+	}
 	// Kubernetes refuses another size in the template of an existing StatefulSet, and Helm refuses the whole upgrade then.
 	if size, wanted := out.existing.volumeSize(), release.Size().Volume; size != "" && wanted != "" && !hold.SameQuantity(size, wanted) {
 		release.KeepVolume(size)
@@ -125,7 +131,7 @@ func (w world) wish(release vald.Release) (wish, error) {
 		out.release.Manifest, out.newVolume = unchangedRelease(out), ""
 	}
 	out.health = w.health(out)
-	if !out.held.exists() || out.existing.resource != nil {
+	if out.lookup != lookupPending && (!out.held.exists() || out.existing.resource != nil) {
 		out.manifest, err = w.manifest(out)
 	}
 	return out, err

@@ -19,6 +19,10 @@ func (w world) creation(state protocol.State, wishes []wish) outcome {
 	var missing, undelivered, deleting, deleted []string
 	for _, wish := range wishes {
 		name, observed, last := w.name(wish), w.observed[wish.role], w.last[wish.delivery.Cluster]
+		if wish.lookup == lookupPending {
+			undelivered = append(undelivered, w.lookupName(wish))
+			continue
+		}
 		if observed == nil && last.Created && last.ProviderConfig == wish.delivery.ProviderConfig {
 			deleted = append(deleted, name)
 		}
@@ -48,7 +52,7 @@ func (w world) creation(state protocol.State, wishes []wish) outcome {
 		return outcome{state: finding.Failed, found: taken, ttl: ttlRequired}
 	case !refused.None():
 		return outcome{state: finding.Failed, found: refused, ttl: ttlSettled}
-	case slices.ContainsFunc(wishes, func(wish wish) bool { return wish.manifest == nil }):
+	case slices.ContainsFunc(wishes, func(wish wish) bool { return wish.manifest == nil && wish.held.exists() }):
 		return outcome{state: finding.Failed, found: heldFinding(wishes), ttl: ttlRequired}
 	case len(deleted) > 0:
 		return failed("these were deleted and are created again: "+finding.Few(deleted), ttlComposed)

@@ -77,7 +77,7 @@ func (w world) remoteHealth(of wish, served int64) health.Verdict {
 			pods[target.prefix] = remotePods(installed(observer), of.release.Name)
 		case strings.Contains(synced.Message, "is forbidden"):
 			return health.Verdict{State: health.Forbidden, Finding: finding.New(finding.ValdNotObservable, nil)}
-		case strings.Contains(synced.Message, "external resource does not exist"):
+		case strings.Contains(synced.Message, notFoundByProvider):
 			pods[target.prefix] = health.Pods{Wanted: target.Replicas}
 		default:
 			return health.Verdict{State: health.Pending, Finding: finding.New(finding.ValdNotObserved, nil), Served: served}

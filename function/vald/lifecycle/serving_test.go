@@ -25,7 +25,7 @@ func TestUnreadyPodHasCause(t *testing.T) {
 		objects []string
 		want    string
 	}{
-		"Starting": {"{}", nil, "An agent is not ready in green-a."},
+		"Starting": {"{}", nil, "An agent is not ready in cluster green-a."},
 		"NoNode":   {pending, []string{class}, noNode},
 		"NoClass":  {pending, []string{node}, noClass},
 		"Neither":  {pending, nil, noNode + " Also: " + noClass},

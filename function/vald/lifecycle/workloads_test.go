@@ -58,12 +58,16 @@ func (c clusters) install(objects map[string]*unstructured.Unstructured) {
 }
 
 func isAuxiliaryObject(object *unstructured.Unstructured) bool {
-	return object.GetKind() == protocol.ObjectKind && slices.Contains([]string{"StatefulSet", "Deployment", "PersistentVolumeClaim"}, protocol.Manifest(object).GetKind())
+	return strings.HasPrefix(object.GetName(), lookupPrefix) || object.GetKind() == protocol.ObjectKind && slices.Contains([]string{"StatefulSet", "Deployment", "PersistentVolumeClaim"}, protocol.Manifest(object).GetKind())
 }
 
 // provideAuxiliary annotates a PVC, or reads a workload of another cluster.
 func (c *crossplane) provideAuxiliary(object *unstructured.Unstructured) {
 	manifest := protocol.Manifest(object)
+	if manifest.GetKind() == "ValdRelease" {
+		c.provideLookup(object)
+		return
+	}
 	if pvc := c.objects[key(manifest)]; pvc != nil {
 		pvc.SetAnnotations(labels.Merge(pvc.GetAnnotations(), manifest.GetAnnotations()))
 		return
@@ -73,8 +77,27 @@ func (c *crossplane) provideAuxiliary(object *unstructured.Unstructured) {
 	object.Object["status"] = status
 	_, name, _ := strings.Cut(object.GetName(), "-")
 	for _, delivery := range c.objects {
-		if delivery.GetKind() == protocol.ObjectKind && resourceName(delivery.GetNamespace(), deliveryOf(delivery)) == name {
+		isDelivery := delivery.GetKind() == protocol.ObjectKind && protocol.Manifest(delivery).Object["spec"] != nil
+		if isDelivery && resourceName(delivery.GetNamespace(), deliveryOf(delivery)) == name {
 			status["atProvider"] = map[string]any{"manifest": c.clusters.workloads(protocol.Manifest(delivery))[manifest.GetKind()].Object}
+		}
+	}
+}
+
+// provideLookup reports the ValdRelease that another Object has written to the same cluster.
+func (c *crossplane) provideLookup(lookup *unstructured.Unstructured) {
+	synced := map[string]any{"type": "Synced", "status": "False", "message": "observe failed: external resource does not exist"}
+	status := map[string]any{"conditions": []any{map[string]any{"type": "Ready", "status": "False"}, synced}}
+	lookup.Object["status"] = status
+	_, wanted := c.clusters.vald(lookup)
+	for _, delivery := range c.objects {
+		if delivery.GetKind() != protocol.ObjectKind || isAuxiliaryObject(delivery) || installed(delivery).GetUID() == "" {
+			continue
+		}
+		if _, vald := c.clusters.vald(delivery); vald == wanted {
+			release := installed(delivery).DeepCopy()
+			release.Object["spec"] = protocol.Manifest(delivery).Object["spec"]
+			status["atProvider"], synced["status"], synced["message"] = map[string]any{"manifest": release.Object}, "True", ""
 		}
 	}
 }

@@ -2,7 +2,9 @@
 package values
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -57,4 +59,11 @@ func (v Values) With(path string, value any) Values {
 		value = map[string]any(Values{}.With(rest, value))
 	}
 	return release.Overlay(v, map[string]any{key: value})
+}
+
+// Equal says whether both have the same values. It compares their JSON, in which int64 and float64 look the same.
+func (v Values) Equal(other Values) bool {
+	first, err := json.Marshal(v)
+	second, otherErr := json.Marshal(other)
+	return err == nil && otherErr == nil && bytes.Equal(first, second)
 }
