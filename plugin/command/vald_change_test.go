@@ -125,3 +125,61 @@ func TestValdChangeInFiles(t *testing.T) {
 		})
 	}
 }
+
+func TestValdConfigurationInFiles(t *testing.T) {
+	skip.Slow(t)
+	composition := func(vald string) string {
+		return `
+---
+{apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: custom}, spec: {
+  compositeTypeRef: {apiVersion: vald.vdaas.org/v1, kind: ValdOperatorRelease},
+  pipeline: [{step: vald, functionRef: {name: function-chroma},
+    input: {apiVersion: chroma.fn.crossplane.io/v1beta1, kind: Input, vald: ` + vald + `}}]}}`
+	}
+	template := func(spec string) string {
+		return `{apiVersion: vald.vdaas.org/v1, kind: ValdRelease, spec: ` + spec + `}`
+	}
+	inConfigMap := func(spec string) string {
+		return fixture.ValdManifest() + composition(`{defaultTemplateFrom: {configMap: {name: template, key: vrs}}}`) +
+			"\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: template}, data: {vrs: '" + template(spec) + "'}}"
+	}
+	inline := func(spec string) string {
+		return fixture.ValdManifest() + composition(`{defaultTemplate: `+template(spec)+`}`)
+	}
+	const plain, renamed, harmless = `{agent: {name: vald-agent}}`, `{agent: {name: other}}`, `{defaults: {time_zone: UTC}}`
+	cases := map[string]struct {
+		before, after string
+		want          exit.Code
+	}{
+		"ConfigMap":     {inConfigMap(plain), inConfigMap(renamed), exit.Refused},
+		"SafeConfigMap": {inConfigMap(plain), inConfigMap(harmless), exit.Fine},
+		"Composition":   {inline(plain), inline(renamed), exit.Refused},
+		"WithoutIDs":    {fixture.ValdManifest("id: default, ", ""), fixture.ValdManifest("id: default, ", "", "768", "256"), exit.Refused},
+		"OnlyNewID":     {fixture.ValdManifest("id: default, ", ""), fixture.ValdManifest(), exit.Fine},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			previous := filepath.Join(t.TempDir(), "old.yaml")
+			if err := os.WriteFile(previous, []byte(tc.before), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			verdict := map[exit.Code]string{exit.Fine: "can be applied", exit.Refused: " held "}[tc.want]
+			wantWords(t, fixture.Run(t, nil, tc.after, "upgrade", "plan", "-f", "-", "--previous", previous), tc.want, verdict)
+			advice := map[exit.Code]string{exit.Refused: "kubectl chroma upgrade plan -f FILE"}[tc.want]
+			wantWords(t, fixture.Run(t, nil, tc.after, "lint", "-f", "-", "--previous", previous), tc.want, advice)
+		})
+	}
+	t.Run("Cluster", func(t *testing.T) {
+		server := fixture.Serve(t, fixture.Load(t, "vald-saved")...)
+		plan := func(files string) fixture.Result {
+			files = strings.Replace(files, "\nspec:\n", "\nspec:\n  crossplane: {compositionRef: {name: custom}}\n", 1)
+			return fixture.Run(t, server, files, "upgrade", "plan", "-f", "-", "-n", "default")
+		}
+		wantWords(t, plan(inConfigMap(renamed)), exit.Refused, "agent.name from vald-agent to other")
+		got := plan(fixture.ValdManifest())
+		wantWords(t, got, exit.Fine, "To use those of custom, add it to -f")
+		if strings.Contains(got.String(), "--composition") {
+			t.Errorf("want no advice about a flag that needs --previous, got:\n%s", got)
+		}
+	})
+}

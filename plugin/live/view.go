@@ -277,10 +277,24 @@ func (v *View) Distributed() bool {
 	return v.Chroma != nil && v.Chroma.Spec.Mode == chroma.ModeDistributed
 }
 
+// Assume that objects exist as given, whatever the cluster has under their names.
+func (v *View) Assume(objects ...*unstructured.Unstructured) {
+	v.lock.Lock()
+	defer v.lock.Unlock()
+	for _, object := range objects {
+		question := questionKey(object.GroupVersionKind(), object.GetNamespace(), object.GetName(), "")
+		v.answers[question] = func() ([]*unstructured.Unstructured, error) { return []*unstructured.Unstructured{object}, nil }
+	}
+}
+
+func questionKey(kind schema.GroupVersionKind, namespace, name, labels string) string {
+	return strings.Join([]string{kind.String(), namespace, name, labels}, "|")
+}
+
 // ask for an object by its name, or for objects by their labels, once. Errors are kept too, since the next try could take
 // until the timeout again.
 func (v *View) ask(ctx context.Context, client *cluster.Client, kind schema.GroupVersionKind, namespace, name, labels string) ([]*unstructured.Unstructured, error) {
-	question := strings.Join([]string{kind.String(), namespace, name, labels}, "|")
+	question := questionKey(kind, namespace, name, labels)
 	v.lock.Lock()
 	answer, asked := v.answers[question]
 	if !asked {

@@ -31,6 +31,15 @@ func (p Pool) Add(objects ...*unstructured.Unstructured) {
 	}
 }
 
+// Clone returns a pool with the same objects.
+func (p Pool) Clone() Pool {
+	out := make(Pool, len(p))
+	for shelf, objects := range p {
+		out[shelf] = maps.Clone(objects)
+	}
+	return out
+}
+
 // Find the objects that a requirement asks for, in order of names.
 func (p Pool) Find(wanted reconcile.Requirement) []*unstructured.Unstructured {
 	shelf := p[store.Key{GVK: store.Kind(wanted.APIVersion, wanted.Kind), Namespace: wanted.Namespace}]
@@ -71,6 +80,21 @@ func (s supplied) RunFunction(ctx context.Context, request *fnv1.RunFunctionRequ
 		}
 	}
 	return response, err
+}
+
+// Replace objects of the pool with new versions, in the cluster too.
+func (s *Simulation) Replace(objects ...*unstructured.Unstructured) error {
+	s.others.Add(objects...)
+	for _, object := range objects {
+		if s.Store().Peek(store.KeyOf(object)) == nil {
+			continue // The function has not asked for it.
+		}
+		s.placed[object] = true
+		if err := s.Apply(object); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // supply an object once. This is no step: the object counts as existing from the start.

@@ -55,6 +55,7 @@ type Simulation struct {
 	Steps []Step
 
 	quick  bool
+	others Pool
 	placed map[*unstructured.Unstructured]bool
 	// unsupplied says which of the other objects the cluster has refused.
 	unsupplied error
@@ -70,7 +71,7 @@ type Step struct {
 
 // New simulation.
 func New(with Setting) (*Simulation, error) {
-	s := &Simulation{quick: with.Quick, placed: map[*unstructured.Unstructured]bool{}}
+	s := &Simulation{quick: with.Quick, others: with.Others, placed: map[*unstructured.Unstructured]bool{}}
 	function, err := composition.New(logging.NewNopLogger(), with.Environment, func() time.Time { return s.Now() })
 	if err != nil {
 		return nil, err

@@ -66,8 +66,10 @@ type scene struct {
 	objects, composites []manifest.Object
 	// observed are the composed objects of the only composite.
 	observed []manifest.Object
-	// previous are the ValdOperatorReleases of --previous. It is nil without this flag.
+	// previous are the ValdOperatorReleases, Compositions and ConfigMaps of --previous. It is nil without this flag.
 	previous map[store.Key]manifest.Object
+	// hasCluster says that a real cluster has the Compositions that the files lack.
+	hasCluster bool
 	// others are the objects beside the composites, and byNamespace the same for a simulation that needs them all.
 	others      preview.Pool
 	byNamespace map[string][]manifest.Object

@@ -6,25 +6,31 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/spf13/pflag"
+	"google.golang.org/protobuf/types/known/structpb"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/cluster"
 	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/pipeline"
+	"github.com/function-chroma/function-chroma/plugin/preview"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // AddPreviousFlag adds the flag for the earlier version of the files.
 func (f *Files) AddPreviousFlag(flags *pflag.FlagSet) {
-	flags.StringSliceVar(&f.previous, "previous", nil, "files with the earlier ValdOperatorReleases")
+	flags.StringSliceVar(&f.previous, "previous", nil, "the earlier version of the files")
 }
 
 // readPrevious reads the earlier manifests. Their warnings no longer matter.
@@ -38,10 +44,10 @@ func (s *scene) readPrevious(f *Files) error {
 	}
 	s.previous = map[store.Key]manifest.Object{}
 	for _, object := range objects {
-		if !object.Composite() || object.GetKind() != valdv1.Kind {
+		if object.GetKind() != valdv1.Kind && !isConfiguration(object) {
 			continue
 		}
-		object.Complete(cmp.Or(f.Namespace, simulator.Namespace))
+		object.Complete(namespaceFor(object, cmp.Or(f.Namespace, simulator.Namespace)))
 		key := store.KeyOf(object.Unstructured)
 		if first, twice := s.previous[key]; twice {
 			return exit.Errorf(exit.Usage, "--previous: %s is in %s and in %s. Name only one file", object.Title(), first.Source, object.Source)
@@ -49,6 +55,34 @@ func (s *scene) readPrevious(f *Files) error {
 		s.previous[key] = object
 	}
 	return nil
+}
+
+// isConfiguration says whether an object can change a ValdRelease: a Composition has settings, and a ConfigMap can have the template.
+func isConfiguration(object manifest.Object) bool {
+	return object.GetKind() == kindComposition || object.GroupVersionKind() == cluster.ConfigMap()
+}
+
+// earlier returns the scene with the earlier Compositions and ConfigMaps. Those that --previous lacks count as unchanged.
+func (s *scene) earlier() (*scene, error) {
+	out := *s
+	out.others, out.compositions = s.others.Clone(), map[schema.GroupVersionKind][]composition{}
+	for kind, all := range s.compositions {
+		out.compositions[kind] = slices.DeleteFunc(slices.Clone(all), func(c composition) bool {
+			_, replaced := s.previous[store.Key{GVK: cluster.Composition(), Name: c.name}]
+			return replaced
+		})
+	}
+	for _, key := range slices.SortedFunc(maps.Keys(s.previous), store.Key.Compare) {
+		object := s.previous[key]
+		if key.GVK == cluster.ConfigMap() {
+			out.others.Add(object.Unstructured)
+		}
+		if err := out.addComposition(object); err != nil && !errors.Is(err, pipeline.ErrNoStep) {
+			return nil, fmt.Errorf("--previous: %w", err)
+		}
+	}
+	out.allowAnyNodes()
+	return &out, nil
 }
 
 // A ValdChange is a new manifest of a ValdOperatorRelease, with its defaults.
@@ -64,10 +98,13 @@ func ValdChanges(f factory.Factory, files Files) (changes []ValdChange, err erro
 	if err != nil {
 		return nil, err
 	}
+	s.hasCluster = s.previous == nil
 	if err := s.validate(f); err != nil {
 		return nil, err
 	}
-	s.allowAnyNodes()
+	if !s.hasCluster {
+		s.allowAnyNodes()
+	}
 	for _, object := range s.composites {
 		if object.GetKind() == valdv1.Kind {
 			changes = append(changes, s.changeTo(object))
@@ -91,6 +128,21 @@ func (c ValdChange) HasPrevious() bool {
 	return found
 }
 
+// ConfigMaps returns those of the files in the namespace of the object.
+func (c ValdChange) ConfigMaps() []*unstructured.Unstructured {
+	return c.scene.others.Find(reconcile.Requirement{APIVersion: "v1", Kind: cluster.ConfigMap().Kind, Namespace: c.GetNamespace()})
+}
+
+// InputOf returns the Input of a Composition of the files, and whether the files have that Composition.
+func (c ValdChange) InputOf(name string) (map[string]any, bool) {
+	for _, candidate := range slices.Backward(c.scene.compositions[c.GroupVersionKind()]) {
+		if candidate.name == name {
+			return candidate.input, true
+		}
+	}
+	return nil, false
+}
+
 // ApplyTo gives an existing object the spec of the manifest, and optionally its permissions. It has no other permissions afterwards.
 func (c ValdChange) ApplyTo(existing *unstructured.Unstructured, withPermissions bool) {
 	for _, field := range []string{"infrastructure", "vectorEngine"} {
@@ -107,14 +159,21 @@ func (c ValdChange) ApplyTo(existing *unstructured.Unstructured, withPermissions
 	existing.SetAnnotations(annotations)
 }
 
-// Simulate runs the earlier manifest and then the new one, and returns the conditions. They have no ids, which no cluster would accept.
+// Simulate runs the earlier files and then the new ones, and returns the conditions. They have no ids, which no cluster would accept.
 func (c ValdChange) Simulate(withPermissions bool) ([]reconcile.Condition, error) {
+	earlier, err := c.scene.earlier()
+	if err != nil {
+		return nil, err
+	}
 	key, first := store.KeyOf(c.Unstructured), c.Object
 	if c.HasPrevious() {
-		first = c.scene.changeTo(c.scene.previous[key]).Object
+		first = c.scene.previous[key]
 	}
+	first = earlier.changeTo(first).Object
+	c = c.scene.changeTo(c.Object) // The ids must not reach the caller's object.
+	assumeClusterIDs(first.Unstructured, c.Unstructured)
 	// Only a simulation with steps has the managed fields that remove a value from a ValdRelease.
-	run, err := c.scene.prepare([]manifest.Object{first}, true)
+	run, err := earlier.prepare([]manifest.Object{first}, true)
 	if err == nil {
 		err = run.Run()
 	}
@@ -125,11 +184,46 @@ func (c ValdChange) Simulate(withPermissions bool) ([]reconcile.Condition, error
 	if c.HasPrevious() && !slices.ContainsFunc(run.Objects(), isRelease) {
 		return nil, fmt.Errorf("cannot compare with %s: it gives no ValdRelease. To see why, render that file", first)
 	}
-	apply := func(existing *unstructured.Unstructured) { c.ApplyTo(existing, withPermissions) }
-	if err := errors.Join(run.Edit(key.GVK, key.Namespace, key.Name, simulator.ManagerEdit, apply), run.Run()); err != nil {
+	if err := errors.Join(c.applyIn(run, withPermissions), run.Run()); err != nil {
 		return nil, fmt.Errorf("cannot simulate %s: %w", c.Object, err)
 	}
 	return conditionsOf(run.Store().Peek(key)), nil
+}
+
+// applyIn writes the new manifest, its settings and its ConfigMaps to a simulated cluster, all before the next reconciliation.
+func (c ValdChange) applyIn(run *preview.Simulation, withPermissions bool) error {
+	var input *structpb.Struct
+	if chosen, _ := c.scene.compositionOf(c.Object); chosen.input != nil {
+		var err error
+		if input, err = structpb.NewStruct(chosen.input); err != nil {
+			return fmt.Errorf("cannot encode the Input of %s: %w", chosen, err)
+		}
+	}
+	key := store.KeyOf(c.Unstructured)
+	run.SetInput(key.GVK, input)
+	apply := func(existing *unstructured.Unstructured) { c.ApplyTo(existing, withPermissions) }
+	return errors.Join(run.Replace(c.ConfigMaps()...), run.Edit(key.GVK, key.Namespace, key.Name, simulator.ManagerEdit, apply))
+}
+
+// assumeClusterIDs gives an id to each cluster without one, because another system can write the ids. A name keeps its id in all manifests.
+func assumeClusterIDs(manifests ...*unstructured.Unstructured) {
+	var clusters []map[string]any
+	for _, object := range manifests {
+		for entry := range store.Items(object, "spec", "infrastructure") {
+			clusters = slices.AppendSeq(clusters, store.Items(&unstructured.Unstructured{Object: entry}, "clusters"))
+		}
+	}
+	hasID := func(one map[string]any) bool { return one["id"] != nil && one["id"] != "" }
+	for _, one := range clusters {
+		known := slices.IndexFunc(clusters, func(other map[string]any) bool { return other["name"] == one["name"] && hasID(other) })
+		switch {
+		case hasID(one):
+		case known >= 0:
+			one["id"] = clusters[known]["id"]
+		case one["name"] != nil:
+			one["id"] = one["name"]
+		}
+	}
 }
 
 // heldChange reports what the function holds after the earlier manifest.
@@ -150,6 +244,9 @@ func (s *scene) heldChange(object manifest.Object) []v1.Finding {
 		return nil
 	}
 	found, earlier := findingIn(object, v1.LevelError, held), s.previous[store.KeyOf(object.Unstructured)].GetAnnotations()
+	// kubectl chroma allow change works only after the change is applied.
+	found.Message, _, _ = strings.Cut(found.Message, " Until then, ")
+	found.Message += " To get the annotation that allows the change: kubectl chroma upgrade plan -f FILE"
 	if ids := object.GetAnnotations()[valdv1.AnnotationAllowChange]; ids != "" && ids != earlier[valdv1.AnnotationAllowChange] {
 		found.Level, found.Message = v1.LevelWarning, "The file has a new permission, which only a cluster can verify. "+found.Message
 	}

@@ -34,7 +34,7 @@ func (s *scene) problems(object manifest.Object) ([]v1.Finding, error) {
 		if problems = append(problems, more...); len(more) == 0 {
 			problems = slices.Concat(problems, problemsOfComposed(object), ignoredAnnotations(object), s.countStorage(object))
 		}
-		if _, doubt := s.compositionOf(object); doubt != nil {
+		if _, doubt := s.compositionOf(object); doubt != nil && !s.hasCluster {
 			problems = append(problems, *doubt)
 		}
 	case len(problems) == 0:

@@ -12,9 +12,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/compatibility"
 	"github.com/function-chroma/function-chroma/function/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
@@ -80,8 +82,17 @@ func (p printer) foot(s v1.Status) string { return p.palette.Steps(s.NextSteps, 
 
 func (p printer) head(s v1.Status) {
 	paint := severity(p.palette, s.Attention)
-	fmt.Fprintf(p.out, "%s  %s\n", p.palette.Strong(fmt.Sprintf("%s %s/%s", s.Of, s.Namespace, s.Name)), paint(terminal.Dash(s.Phase)))
+	fmt.Fprintf(p.out, "%s  %s\n", p.palette.Strong(fmt.Sprintf("%s %s/%s", s.Of, s.Namespace, s.Name)), paint(headerState(s)))
 	p.text("  ", s.Headline)
+}
+
+// headerState returns the phase. The phase Completed of a Vald only means that Helm has deployed it, so the header adds if it is down.
+func headerState(s v1.Status) string {
+	isDown := live.Find(s.Conditions, string(finding.ServerReady)).Status == statusFalse
+	if s.Phase == string(valdv1.PhaseCompleted) && isDown {
+		return s.Phase + ", not ready"
+	}
+	return terminal.Dash(s.Phase)
 }
 
 func (p printer) section(title string) { fmt.Fprintf(p.out, "\n%s\n", p.palette.Strong(title)) }

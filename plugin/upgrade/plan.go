@@ -63,7 +63,7 @@ with earlier files, and needs no cluster. It exits with 3 if a change is held.`,
 			case has("filename") && (len(args) > 0 || has("image") || o.trace || o.selection.isSet()):
 				return exit.Errorf(exit.Usage, "-f cannot be used with a name, --image, --trace, --all, --all-namespaces or --selector")
 			case has("composition") && !has("previous"):
-				return exit.Errorf(exit.Usage, "--composition is for --previous: a cluster has its own Compositions")
+				return exit.Errorf(exit.Usage, "--composition is for --previous. To compare a new Composition with the cluster, give it to -f")
 			case has("filename"):
 				return valdplan.Run(command.Context(), f, valdplan.Options{Files: o.files, Offline: has("previous"), Output: o.output})
 			case has("previous"), has("recursive"), len(args) == 1 && target.IsVald(args[0]):

@@ -85,6 +85,13 @@ func withCluster(ctx context.Context, client *cluster.Client, change render.Vald
 	if existing != nil && len(v.Notes) > 0 && (v.Machinery.Step == nil || len(v.Observed) < len(live.References(existing, v.Namespace()))) {
 		return v1.ChangePlan{}, fmt.Errorf("cannot compare %s with the cluster: %s", change.Title(), strings.Join(v.Notes, "; "))
 	}
+	v.Assume(change.ConfigMaps()...)
+	wanted, used := live.CompositionOf(change.Unstructured).Name, v.Machinery.Composition.Name
+	if input, found := change.InputOf(cmp.Or(wanted, used)); found && v.Machinery.Step != nil {
+		v.Machinery.Step.Input = input
+	} else if existing != nil && wanted != "" && wanted != used {
+		v.Notes = append(v.Notes, "the plan uses the settings of the current Composition. To use those of "+wanted+", add it to -f")
+	}
 	plan, err := planOf(func(withPermissions bool) ([]v1.Condition, error) {
 		answer, err := v.Ask(ctx, client, func(xr *unstructured.Unstructured) error {
 			change.ApplyTo(xr, withPermissions)
@@ -113,10 +120,6 @@ func caveats(existing, file *unstructured.Unstructured) (notes []string) {
 	const key = valdv1.AnnotationDisposableData
 	if existing.GetAnnotations()[key] == chroma.AnnotationTrue && file.GetAnnotations()[key] == "" {
 		notes = append(notes, "the object in the cluster has the annotation "+key+". While it stays, the function holds nothing")
-	}
-	reference := []string{"spec", "crossplane", "compositionRef", "name"}
-	if wanted := live.Text(file, reference...); wanted != "" && wanted != live.Text(existing, reference...) {
-		notes = append(notes, "the plan uses the settings of the current Composition, not those of "+wanted)
 	}
 	return notes
 }

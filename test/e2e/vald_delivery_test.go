@@ -7,7 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 	"github.com/function-chroma/function-chroma/test/skip"
 )
@@ -48,6 +51,20 @@ func TestValdDelivery(t *testing.T) {
 	s.waitObserved("False", "ValdNotReady", "False")
 	s.kubectl("uncordon", cluster.NodeName)
 
+	t.Log("Another id for the same cluster, with another dimension")
+	s.connect("alias", false)
+	ngt := store.At[map[string]any](&unstructured.Unstructured{Object: search}, "spec", "vectorEngine", "vald", "agent", "ngt")
+	dimension := ngt["dimension"]
+	ngt["dimension"] = 5
+	setClusters(0, true, valdv1.Cluster{Name: "tokyo", ID: "alias"})
+	s.apply(search)
+	s.waitConditionOf(kindValdOperatorRelease, "search", "UpgradeBlocked", "True", "IndexSettingsChange")
+	s.kubectl("wait", "objects.kubernetes.m.crossplane.io/"+tokyo+".here", "--for=delete", "--timeout="+patience.String())
+	if got := s.kubectl("get", "valdrelease", tokyo, "-o", "jsonpath={.spec.agent.ngt.dimension}"); got != fmt.Sprint(dimension) {
+		t.Fatalf("the ValdRelease has the dimension %s, want %v", got, dimension)
+	}
+	ngt["dimension"] = dimension
+
 	t.Log("Another id")
 	setClusters(0, true, valdv1.Cluster{Name: "tokyo", ID: "there"})
 	s.apply(search)
@@ -65,7 +82,7 @@ func TestValdDelivery(t *testing.T) {
 	s.kubectl("--server="+cluster.OtherAddress, "patch", "statefulset/vald-agent", "deployment/vald-lb-gateway", "--subresource=status",
 		"-p", `{"status":{"replicas":1,"readyReplicas":1}}`)
 	s.waitObserved("True", "ValdServing", "True")
-	s.confirmSwitch("tokyo (here)")
+	s.confirmSwitch("tokyo (alias)")
 	s.waitVald("search", valdv1.PhaseCompleted)
 	if got := s.otherReleases(); got != tokyo {
 		t.Fatalf("the other cluster has the ValdReleases %q, want %s", got, tokyo)
