@@ -18,8 +18,9 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/history"
+	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/mounted"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
@@ -97,7 +98,7 @@ func TestNamesOfCollectionsNeedAToken(t *testing.T) {
 		for _, test := range []struct {
 			path, token string
 			names       int
-		}{{report.PathVolume, "", 0}, {report.PathVolume, "limited", 0}, {report.PathMetrics, "", 0}, {report.PathVolume, access.HistoryToken(token), 5}} {
+		}{{report.PathVolume, "", 0}, {report.PathVolume, "limited", 0}, {report.PathMetrics, "", 0}, {report.PathVolume, history.Token(token), 5}} {
 			request, response := httptest.NewRequestWithContext(t.Context(), http.MethodGet, test.path, nil), httptest.NewRecorder()
 			request.Header.Set(v1alpha1.TokenHeader, test.token)
 			w.forPlugin().ServeHTTP(response, request)

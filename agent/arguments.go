@@ -8,7 +8,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/function-chroma/function-chroma/agent/arguments"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 )
 
 // withoutUnknownFlags returns the arguments without the flags that only a newer release has. The function can be newer than the agent in a running Pod,

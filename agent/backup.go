@@ -19,11 +19,11 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/function-chroma/function-chroma/agent/arguments"
 	"github.com/function-chroma/function-chroma/agent/backup"
 	"github.com/function-chroma/function-chroma/agent/volume"
-	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 // Backup the database of a running server.

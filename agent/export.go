@@ -15,7 +15,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/backup"
 	"github.com/function-chroma/function-chroma/agent/volume"
-	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 // headerAgent has the token of the agent in a response to a backup.

@@ -17,12 +17,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/history"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
-	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/history"
+	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
@@ -94,7 +93,7 @@ func TestHistoryCountsWritesOfServer(t *testing.T) {
 	}{
 		"All":        {token: token, query: history.Query{Interval: time.Hour}, status: http.StatusOK, want: all},
 		"ReadOnly":   {token: readOnly, query: history.Query{Interval: time.Second}, status: http.StatusOK, want: all},
-		"Derived":    {token: access.HistoryToken(readOnly), query: history.Query{Interval: time.Hour}, status: http.StatusOK, want: all},
+		"Derived":    {token: history.Token(readOnly), query: history.Query{Interval: time.Hour}, status: http.StatusOK, want: all},
 		"Since":      {token: token, query: history.Query{Since: mistake, Interval: time.Hour}, status: http.StatusOK, want: counts{"books": {1, 1, 3}}},
 		"Until":      {token: token, query: history.Query{Until: mistake.Add(-time.Second), Interval: time.Hour}, status: http.StatusOK, want: counts{"books": {100, 0, 0}, "films": {7, 0, 0}}},
 		"Collection": {token: token, query: history.Query{Collection: "films", Interval: time.Hour}, status: http.StatusOK, want: counts{"films": {7, 0, 0}}},
@@ -102,7 +101,7 @@ func TestHistoryCountsWritesOfServer(t *testing.T) {
 		"BadQuery":   {token: token, status: http.StatusBadRequest},
 		"NoToken":    {query: history.Query{Interval: time.Hour}, status: http.StatusUnauthorized},
 		"WrongToken": {token: token + "0", query: history.Query{Interval: time.Hour}, status: http.StatusUnauthorized},
-		"WrongBase":  {token: access.HistoryToken(""), query: history.Query{Interval: time.Hour}, status: http.StatusUnauthorized},
+		"WrongBase":  {token: history.Token(""), query: history.Query{Interval: time.Hour}, status: http.StatusUnauthorized},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -124,7 +123,7 @@ func TestHistoryCountsWritesOfServer(t *testing.T) {
 			}
 		})
 	}
-	if status, body := getWithToken(t, "http://"+proxy+"/api/v2/version", access.HistoryToken(token)); status != http.StatusUnauthorized {
+	if status, body := getWithToken(t, "http://"+proxy+"/api/v2/version", history.Token(token)); status != http.StatusUnauthorized {
 		t.Errorf("want the proxy to refuse the token for the history, got %d: %s", status, body)
 	}
 }

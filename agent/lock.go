@@ -13,7 +13,7 @@ import (
 	"github.com/prometheus/procfs"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
-	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 // untilServerEnded is how often watch looks for the sockets of a server that is stopping.

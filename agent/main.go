@@ -12,7 +12,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/function-chroma/function-chroma/agent/arguments"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 )
 
 // CLI has the commands of the agent.

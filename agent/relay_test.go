@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/arguments"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 )
 
 const (

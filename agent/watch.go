@@ -16,15 +16,14 @@ import (
 	"time"
 
 	"golang.org/x/net/netutil"
-
 	"k8s.io/utils/ptr"
 
 	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/arguments"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
-	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 // mostConnections to each port. Each connection can take 0.3 MB.

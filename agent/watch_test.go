@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 // TestDescribedVolume asks for a volume whose records take 2 seconds to count, once a second.

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/function/settings"
-	"github.com/function-chroma/function-chroma/plugin/exit"
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/test/fixture"
 )
 

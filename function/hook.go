@@ -8,8 +8,8 @@ import (
 
 	"k8s.io/client-go/rest"
 
+	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/package/setup"
-	"github.com/function-chroma/function-chroma/plugin/cluster"
 )
 
 // A Hook of the Helm chart runs in the image of the function, so that an installation needs no other image.

@@ -19,12 +19,11 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/composition"
 	"github.com/function-chroma/function-chroma/function/distributed/checks"
-	"github.com/function-chroma/function-chroma/function/image"
 	"github.com/function-chroma/function-chroma/function/observe"
 	"github.com/function-chroma/function-chroma/function/server"
-	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/function/singlenode"
-	"github.com/function-chroma/function-chroma/function/vald/config"
+	"github.com/function-chroma/function-chroma/internal/image"
+	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
 // bytesPerMB as --max-recv-message-size of Crossplane's own functions counts.
@@ -101,7 +100,7 @@ func (c *CLI) serve(ctx context.Context) error {
 	environment := settings.Environment{
 		Input: input, ProviderConfig: c.ProviderConfig,
 		DefaultImage: c.DefaultImage, AllowedImages: c.AllowedImages, ChecksDisabled: c.Checks == checksDisabled, FunctionRevision: revisionOf(host),
-		Vald: config.Environment{DefaultVRSPath: c.DefaultVRSPath, RequireNodePoolMatch: c.RequireNodePoolMatch, NodePoolLabelPrefix: c.NodePoolLabelPrefix},
+		Vald: settings.ValdEnvironment{DefaultVRSPath: c.DefaultVRSPath, RequireNodePoolMatch: c.RequireNodePoolMatch, NodePoolLabelPrefix: c.NodePoolLabelPrefix},
 	}
 	// Otherwise each call would fail with this error.
 	defaults, err := settings.Parse(nil, environment)

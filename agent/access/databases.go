@@ -9,7 +9,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/function-chroma/function-chroma/agent/access/token"
+	"github.com/function-chroma/function-chroma/internal/token"
 )
 
 // largestBatch of databases that the proxy reads. VecturaDB returns at most 1,000.

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/access/token"
+	"github.com/function-chroma/function-chroma/internal/token"
 )
 
 // A Request of a client, as observers see it. It has no data and no token.

@@ -1,20 +1,6 @@
 package access
 
-import (
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/hex"
-	"net/http"
-)
-
-// HistoryToken derives a token that opens only the history and the names of collections, but no data. The agent's port has no TLS, so the
-// plugin sends this token. It does not reveal the client's token, and the proxy refuses it.
-func HistoryToken(token string) string {
-	hash := hashOf(token)
-	mac := hmac.New(sha256.New, hash[:])
-	mac.Write([]byte("history"))
-	return hex.EncodeToString(mac.Sum(nil))
-}
+import "net/http"
 
 // ProtectHistory lets only clients with a token for the whole server through, because the history names the collections of all tenants.
 func ProtectHistory(tokens *Tokens, history http.Handler) http.Handler {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/function-chroma/function-chroma/agent/access/token"
+	"github.com/function-chroma/function-chroma/internal/token"
 )
 
 // An Effect of an operation on the data.

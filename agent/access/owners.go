@@ -6,7 +6,7 @@ import (
 	"sync"
 	"unique"
 
-	"github.com/function-chroma/function-chroma/agent/access/token"
+	"github.com/function-chroma/function-chroma/internal/token"
 )
 
 // mostOwners that the proxy remembers. They take about 10 MB.

@@ -3,7 +3,7 @@ package access
 import (
 	"fmt"
 
-	"github.com/function-chroma/function-chroma/agent/access/token"
+	"github.com/function-chroma/function-chroma/internal/token"
 )
 
 // A permission says what the proxy does with a call.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/function-chroma/function-chroma/agent/access/token"
+	"github.com/function-chroma/function-chroma/internal/token"
 	"github.com/function-chroma/function-chroma/test/mounted"
 )
 

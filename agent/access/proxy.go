@@ -15,8 +15,8 @@ import (
 	"regexp"
 	"strconv"
 
-	"github.com/function-chroma/function-chroma/agent/access/token"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/token"
 )
 
 // HeaderUnchanged in a response with the status 502 says that the request has changed nothing. A gateway can send it again.

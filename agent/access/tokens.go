@@ -8,8 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/access/token"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/history"
+	"github.com/function-chroma/function-chroma/internal/token"
 )
 
 // authorization is the other header in which Chroma's clients send a token.
@@ -58,7 +59,7 @@ type hash = [sha256.Size]byte
 // A tokenSet has the clients by the hash of their token, so that the time of a lookup says nothing about a token.
 type tokenSet struct {
 	clients map[hash]token.Client
-	// derived has the HistoryToken of each token for the whole server.
+	// derived has the history.Token of each token for the whole server.
 	derived map[hash]bool
 	// limited has each token in the Secret of limited tokens, also of an entry that is not accepted.
 	limited map[hash]bool
@@ -79,7 +80,7 @@ func (t tokenSet) delaysAfter(earlier tokenSet, now time.Time) map[hash]time.Tim
 			until = now.Add(untilBothUpdated)
 		}
 		if !client.Limited() && until.After(now) {
-			delayed[hash], delayed[hashOf(HistoryToken(client.Token))] = until, until
+			delayed[hash], delayed[hashOf(history.Token(client.Token))] = until, until
 		}
 	}
 	return delayed
@@ -97,7 +98,7 @@ func newTokenSet(clients []token.Client) tokenSet {
 		}
 		set.clients[hashOf(client.Token)] = client
 		if !client.Limited() {
-			set.derived[hashOf(HistoryToken(client.Token))] = true
+			set.derived[hashOf(history.Token(client.Token))] = true
 		}
 	}
 	return set

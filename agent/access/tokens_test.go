@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/internal/history"
 	"github.com/function-chroma/function-chroma/test/mounted"
 )
 
@@ -78,9 +79,9 @@ func TestNamesNeedATokenForTheWholeServer(t *testing.T) {
 		"OnlyInvalidEntries": {secret(t, map[string]string{"shop": "limited"}), "", want{true, 401}},
 		"Unreadable":         {filepath.Join(t.TempDir(), "missing"), writer, want{true, 401}},
 		"Full":               {shared, writer, want{false, 200}},
-		"DerivedFromReader":  {shared, HistoryToken(reader), want{false, 200}},
+		"DerivedFromReader":  {shared, history.Token(reader), want{false, 200}},
 		"Limited":            {shared, "limited", want{true, 401}},
-		"DerivedFromLimited": {shared, HistoryToken("limited"), want{true, 401}},
+		"DerivedFromLimited": {shared, history.Token("limited"), want{true, 401}},
 	} {
 		tokens, response := NewTokens(whole, test.limited, func(error) {}), httptest.NewRecorder()
 		request := &http.Request{Header: withToken(test.token)}

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/backup/coverage"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/internal/coverage"
 )
 
 // Examined has the times that downloaded snapshots cover, by their IDs. An empty span covers none.

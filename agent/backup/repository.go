@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
-	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 // longestSearch for the snapshots. restic would wait a quarter of an hour for a store that does not answer.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/backup/coverage"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/internal/coverage"
 )
 
 // A Result of a restore to a time.

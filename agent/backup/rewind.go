@@ -11,11 +11,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/backup/coverage"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/internal/coverage"
 )
 
 // fileExamined in the scratch folder has the Examined snapshots. The kubelet repeats a refused restore for ever, and keeps this folder.

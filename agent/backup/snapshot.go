@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/backup/coverage"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/internal/coverage"
 )
 
 // A Source is the Chroma whose data is in a backup.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
-	"github.com/function-chroma/function-chroma/agent/volume/versions"
-	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/internal/versions"
 )
 
 // A Lag is a collection whose log has entries that the server has not applied.

@@ -15,14 +15,14 @@ import (
 	vald "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/observe"
-	"github.com/function-chroma/function-chroma/function/quantity"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/respond"
 	"github.com/function-chroma/function-chroma/function/schema"
-	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/function/singlenode"
 	"github.com/function-chroma/function-chroma/function/vald/config"
 	"github.com/function-chroma/function-chroma/function/vald/lifecycle"
+	"github.com/function-chroma/function-chroma/internal/quantity"
+	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
 // Function composes Chroma and Vald. The same request at the same time gives the same response.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // Times to the next reconciliation.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // history of the versions that migrated the wanted database, oldest first. The Job of a downgrade completes last, but changes nothing

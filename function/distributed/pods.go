@@ -11,8 +11,8 @@ import (
 	netutils "k8s.io/utils/net"
 
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // overdue is how long a Pod may outlive its grace period before its node counts as lost.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
-	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // synced sets the condition by which Crossplane tells what it could not write.

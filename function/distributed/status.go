@@ -2,7 +2,7 @@ package distributed
 
 import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // Endpoint of a distributed Chroma for clients.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/compatibility"
-	"github.com/function-chroma/function-chroma/function/image"
+	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/internal/image"
 )
 
 // Declare the highest version that has run on the data: [<product>:]<version>/<incident>. The error says why the

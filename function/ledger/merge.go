@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
 // Merged is the result of merging two records.

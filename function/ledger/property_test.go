@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
 func anyVersion(t *rapid.T) compatibility.Version {

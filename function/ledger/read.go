@@ -9,7 +9,7 @@ import (
 	"unicode"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
 // FromAnnotations reads the record of a PVC from its annotations.

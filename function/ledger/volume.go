@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
 // lost begins the incidents in which only the record was lost.

@@ -11,10 +11,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // Fit the status of a result to the definition: ask for the schema if it may lack fields, and leave these out.

@@ -2,9 +2,9 @@ package singlenode
 
 import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // An assessment says what the observed objects mean for one blueprint. Its chroma always has the user's spec.

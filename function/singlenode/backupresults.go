@@ -12,8 +12,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // overdue is how long after its time a backup has not succeeded.

@@ -7,8 +7,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/finding"
-	"github.com/function-chroma/function-chroma/function/image"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/image"
 )
 
 // Only the agent sees the collections, and only after the old server has stopped. If it refuses an image because of them, the

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // Each new Pod gets the request in the annotation compact, until the request has ended. The function restarts only a Pod that lacks the

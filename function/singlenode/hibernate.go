@@ -1,6 +1,6 @@
 package singlenode
 
-import "github.com/function-chroma/function-chroma/function/finding"
+import "github.com/function-chroma/function-chroma/internal/finding"
 
 // hibernates says whether the server is to be stopped. A PVC that is being deleted loses its data with its last Pod.
 func (a assessment) hibernates() bool {

@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 func TestLongestGap(t *testing.T) {

@@ -15,10 +15,10 @@ import (
 	"github.com/function-chroma/function-chroma/function/admission"
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
-	"github.com/function-chroma/function-chroma/function/quantity"
 	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/internal/quantity"
+	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
 // A world is what one reconciliation observes. Objects that do not exist, or were not asked for, are nil.

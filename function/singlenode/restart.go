@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // The agent changes the data only before a server starts. So the function replaces a Pod to compact the volume or to repair the log.

@@ -6,11 +6,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // restores says whether the next Pod fills the volume from a backup. Once a server was ready, the volume has its data. If the Chroma is

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // status after this reconciliation, with all fields: Crossplane removes a field that the response leaves out.

@@ -10,8 +10,8 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/ledger"
-	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
 const readyImage, newerImage, olderImage = chromaImage + "1.5.8", chromaImage + "1.5.9", chromaImage + "1.4.1"

@@ -18,6 +18,7 @@ import (
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/vald/config"
+	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/test/recordings"
 )
 
@@ -42,7 +43,7 @@ func readRecording(tb testing.TB, folder string) recording {
 	var document map[string]any
 	decodeFile(tb, filepath.Join(folder, "config.yaml"), &document)
 	var err error
-	if r.config, err = config.Parse(document, config.Environment{}); err != nil {
+	if r.config, err = config.Parse(document, settings.ValdEnvironment{}); err != nil {
 		tb.Fatalf("cannot read the configuration of %s: %v", folder, err)
 	}
 

@@ -18,6 +18,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/vald/config"
 	"github.com/function-chroma/function-chroma/function/vald/release"
+	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/test/recordings"
 	"github.com/function-chroma/function-chroma/test/valdrelease"
 )
@@ -190,7 +191,7 @@ func drawConfig(t *rapid.T) config.Config {
 		"persistent_volume": map[string]any{"buffer_ratio": rapid.Float64Range(0, 100).Draw(t, "buffer_ratio"), "min_size_bytes": rapid.Int64Range(0, 1<<50).Draw(t, "min_size_bytes")},
 		"networking":        map[string]any{"enable_ingress": rapid.Bool().Draw(t, "enable_ingress"), "gateway_ingress_annotations": map[string]any{"a": "b"}},
 	}}
-	with, err := config.Parse(document, config.Environment{})
+	with, err := config.Parse(document, settings.ValdEnvironment{})
 	if err != nil {
 		t.Fatal(err)
 	}

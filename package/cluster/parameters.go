@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	input "github.com/function-chroma/function-chroma/apis/input/v1beta1"
-	"github.com/function-chroma/function-chroma/function/image"
-	"github.com/function-chroma/function-chroma/function/settings"
+	"github.com/function-chroma/function-chroma/internal/image"
+	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
 // The usual values of the parameters.

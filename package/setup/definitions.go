@@ -16,8 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/function-chroma/function-chroma/plugin/cluster"
-	"github.com/function-chroma/function-chroma/plugin/exit"
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
 )
 
 // DefinitionNames are the names of our XRDs, and of the CRDs that Crossplane derives from them. A cluster has only one of the first two XRDs.

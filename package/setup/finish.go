@@ -9,14 +9,16 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/utils/ptr"
 
-	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
 	manifests "github.com/function-chroma/function-chroma/package/cluster"
-	"github.com/function-chroma/function-chroma/plugin/cluster"
-	"github.com/function-chroma/function-chroma/plugin/exit"
 )
 
 const (
@@ -114,7 +116,7 @@ func (i Installation) pending(ctx context.Context, definitions *definitionWatch)
 func troubleOf(of *unstructured.Unstructured) string {
 	name := of.GetKind() + " " + of.GetName()
 	for _, kind := range []string{"Installed", "Healthy"} {
-		switch condition := protocol.ConditionOf(of, kind); {
+		switch condition := conditionOf(of, kind); {
 		case condition.Status == metav1.ConditionTrue:
 		case condition.Message != "":
 			return name + " (" + condition.Message + ")"
@@ -171,4 +173,15 @@ func (i Installation) await(ctx context.Context, step func() (pending string, er
 			return fmt.Errorf("stopped waiting for %s: %w", last, ctx.Err())
 		}
 	}
+}
+
+// conditionOf returns a condition of an object. Its fields are empty if the object has none.
+func conditionOf(object *unstructured.Unstructured, kind string) metav1.Condition {
+	var typed struct {
+		Status struct {
+			Conditions []metav1.Condition `json:"conditions"`
+		} `json:"status"`
+	}
+	_ = runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &typed) // The API server has checked them.
+	return ptr.Deref(meta.FindStatusCondition(typed.Status.Conditions, kind), metav1.Condition{})
 }

@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/function-chroma/function-chroma/internal/cluster"
 	manifests "github.com/function-chroma/function-chroma/package/cluster"
-	"github.com/function-chroma/function-chroma/plugin/cluster"
 )
 
 // Remove the installation, unless a Chroma or a ValdOperatorRelease exists: Kubernetes deletes every XChroma with the Configuration,

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/backup/coverage"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/plugin/exit"
+	"github.com/function-chroma/function-chroma/internal/coverage"
+	"github.com/function-chroma/function-chroma/internal/exit"
 )
 
 const latest = "latest"

@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/package/setup"
-	"github.com/function-chroma/function-chroma/plugin/cluster"
-	"github.com/function-chroma/function-chroma/plugin/exit"
 )
 
 // definitions have to be applied in their current version. reading is the error of a request for a Chroma.

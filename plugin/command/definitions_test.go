@@ -15,9 +15,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
 	manifests "github.com/function-chroma/function-chroma/package/cluster"
-	"github.com/function-chroma/function-chroma/plugin/cluster"
-	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/test/fakeapi"
 	"github.com/function-chroma/function-chroma/test/fixture"
 )

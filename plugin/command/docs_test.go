@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/cobra/doc"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
-	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/command"
 	"github.com/function-chroma/function-chroma/test/permission"
 )
@@ -188,7 +188,7 @@ func resourcesOf(rules []permission.Rule, verb string, optional bool) string {
 
 func reasons() string {
 	var out strings.Builder
-	out.WriteString(`<!-- Generated from function/finding by UPDATE=1 go test ./plugin/command. -->
+	out.WriteString(`<!-- Generated from internal/finding by UPDATE=1 go test ./plugin/command. -->
 
 # Reasons
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/plugin/exit"
+	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/fixture"
 )
 

@@ -12,10 +12,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/history"
-	"github.com/function-chroma/function-chroma/agent/volume/report"
-	"github.com/function-chroma/function-chroma/plugin/exit"
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/history"
+	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/fixture"
 )
 
@@ -181,7 +180,7 @@ func TestHistorySendsOnlyDerivedToken(t *testing.T) {
 				if _ = r.Header.Write(sent); strings.Contains(sent.String()+r.URL.String(), token) {
 					t.Errorf("%s has the token", r.URL.Path)
 				}
-				if r.Header.Get("X-Chroma-Token") == access.HistoryToken(token) {
+				if r.Header.Get("X-Chroma-Token") == history.Token(token) {
 					return false
 				}
 				return tc.fault != nil && tc.fault(w, r) || answeringHistory(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) })(w, r)

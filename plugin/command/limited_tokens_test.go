@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/volume/report"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/plugin/exit"
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/history"
+	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/fixture"
 	"github.com/function-chroma/function-chroma/test/skip"
 )
@@ -37,7 +37,7 @@ func TestAgentGetsDerivedTokenForNames(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			server := fixture.Serve(t, fixture.Load(t, "tokens")...)
 			server.Fault = func(w http.ResponseWriter, r *http.Request) bool {
-				switch known := r.Header.Get(chroma.TokenHeader) == access.HistoryToken("s3cret-admin"); {
+				switch known := r.Header.Get(chroma.TokenHeader) == history.Token("s3cret-admin"); {
 				case !strings.HasSuffix(r.URL.Path, report.PathVolume):
 					return tc.noSecrets && fixture.Forbid("/secrets/")(w, r)
 				case tc.failing && known:

@@ -13,7 +13,7 @@ import (
 
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
-	"github.com/function-chroma/function-chroma/plugin/exit"
+	"github.com/function-chroma/function-chroma/internal/exit"
 )
 
 // How long a command can take to end by itself after Ctrl-C or SIGTERM. A command that reads or computes does not notice them.

@@ -6,7 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/test/fixture"
 	"github.com/function-chroma/function-chroma/test/skip"
 )

@@ -3,7 +3,7 @@ package deprecated
 import (
 	"strings"
 
-	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // listed matches a placeholder that ends a sentence after a colon. The sentence is complete without it.

@@ -11,9 +11,9 @@ import (
 	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
 
-	route "github.com/function-chroma/function-chroma/agent/history"
-	"github.com/function-chroma/function-chroma/agent/volume/report"
-	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	route "github.com/function-chroma/function-chroma/internal/history"
+	"github.com/function-chroma/function-chroma/internal/report"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/live"

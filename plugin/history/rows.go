@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 const (

@@ -6,10 +6,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/function-chroma/function-chroma/agent/access"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
-	"github.com/function-chroma/function-chroma/plugin/cluster"
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/history"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
@@ -56,7 +56,7 @@ func Authorize(ctx context.Context, client *cluster.Client, pod *unstructured.Un
 
 // AuthorizeHistory requests to the agent in a Pod, if it needs a token. The agent's port has no TLS, so it gets a derived token.
 func AuthorizeHistory(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) (*cluster.Client, error) {
-	return authorize(ctx, client, pod, access.HistoryToken)
+	return authorize(ctx, client, pod, history.Token)
 }
 
 func authorize(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured, derive func(token string) string) (*cluster.Client, error) {

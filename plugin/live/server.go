@@ -7,7 +7,7 @@ import (
 	"net/url"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/plugin/cluster"
+	"github.com/function-chroma/function-chroma/internal/cluster"
 )
 
 // DefaultTenant is the tenant that clients use by default. The API cannot list the others.

@@ -6,10 +6,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/function-chroma/function-chroma/agent/arguments"
-	"github.com/function-chroma/function-chroma/agent/volume/report"
-	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/internal/versions"
 )
 
 // runAgent plays the commands restore and prepare of the agent: it returns the exit code and the termination message. It judges with the

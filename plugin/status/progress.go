@@ -5,7 +5,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/internal/report"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 )
 

@@ -26,7 +26,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/access"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
-	"github.com/function-chroma/function-chroma/plugin/exit"
+	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/fixture"
 	"github.com/function-chroma/function-chroma/test/mounted"
 	"github.com/function-chroma/function-chroma/test/server"

@@ -16,8 +16,8 @@ import (
 	"k8s.io/client-go/util/retry"
 
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/plugin/change"
-	"github.com/function-chroma/function-chroma/plugin/cluster"
 )
 
 // An edit of a Secret.

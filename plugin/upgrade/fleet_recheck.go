@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
-	"github.com/function-chroma/function-chroma/plugin/cluster"
-	"github.com/function-chroma/function-chroma/plugin/exit"
 )
 
 // recheckSome members before a write: the first upgrade, and the member whose last check is the oldest. A server can break at

@@ -18,8 +18,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/vald/values"
+	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
-	"github.com/function-chroma/function-chroma/plugin/cluster"
 )
 
 // A Vald is one ValdRelease in the cluster of the client.

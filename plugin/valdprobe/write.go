@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
-	"github.com/function-chroma/function-chroma/plugin/cluster"
 )
 
 // Write inserts a vector through a gateway, reads it and removes it. The second error says why the vector can still exist.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
 // TestGatewayObjectsAreValid for the longest name, in the order in which a gateway is added, hibernates and is removed.

@@ -25,10 +25,10 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/function-chroma/function-chroma/apis/definition"
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
 	manifests "github.com/function-chroma/function-chroma/package/cluster"
 	"github.com/function-chroma/function-chroma/package/setup"
-	"github.com/function-chroma/function-chroma/plugin/cluster"
-	"github.com/function-chroma/function-chroma/plugin/exit"
 	"github.com/function-chroma/function-chroma/test/skip"
 )
 

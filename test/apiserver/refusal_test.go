@@ -17,8 +17,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis"
 	"github.com/function-chroma/function-chroma/apis/definition"
-	"github.com/function-chroma/function-chroma/plugin/cluster"
-	"github.com/function-chroma/function-chroma/plugin/exit"
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
 )
 
 // currentRevision of the Configuration.

@@ -16,8 +16,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/function-chroma/function-chroma/internal/exit"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
-	"github.com/function-chroma/function-chroma/plugin/exit"
 )
 
 // fill the server with Chromas that have this status, which can be nil.

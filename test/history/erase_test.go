@@ -21,10 +21,10 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
-	"github.com/function-chroma/function-chroma/agent/volume/report"
-	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/internal/versions"
 	"github.com/function-chroma/function-chroma/test/server/client"
 	"github.com/function-chroma/function-chroma/test/skip"
 )

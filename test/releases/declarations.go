@@ -32,8 +32,8 @@ func (t tree) load(ctx context.Context, mode packages.LoadMode, patterns ...stri
 
 // declarations adds what the Go types tell: the library, the JSON documents, the exit codes, the annotations and the labels.
 func (t tree) declarations(ctx context.Context, to surface) error {
-	patterns := []string{"./apis/...", "./plugin/api/...", "./plugin/exit", "./function/..."}
-	if answers := "agent/volume/report"; t.has(answers) { // Release B has it below function.
+	patterns := []string{"./apis/...", "./plugin/api/...", "./function/...", "./" + t.firstOf("internal/exit", "plugin/exit")}
+	if answers := t.firstOf("internal/report", "agent/volume/report"); answers != "" { // Release B has it below function.
 		patterns = append(patterns, "./"+answers)
 	}
 	loaded, err := t.load(ctx, 0, patterns...)
@@ -82,7 +82,7 @@ func describeMeaning(to surface, path string, object types.Object) {
 	case *types.Const:
 		value := object.Val().ExactString()
 		switch {
-		case typeText(object.Type()) == "plugin/exit.Code":
+		case strings.HasSuffix(typeText(object.Type()), "/exit.Code"):
 			to.add("exit", value, name)
 		case object.Val().Kind() != constant.String:
 		case strings.HasPrefix(name, "Annotation") && strings.Contains(value, "/"):
@@ -95,7 +95,7 @@ func describeMeaning(to surface, path string, object types.Object) {
 	case *types.TypeName:
 		if header, _, _ := types.LookupFieldOrMethod(object.Type(), false, nil, "Header"); header != nil && ofPlugin {
 			describeJSON(to, "json "+name+" ", object.Type(), nil)
-		} else if strings.HasSuffix(path+"."+name, "/volume/report.Volume") {
+		} else if strings.HasSuffix(path+"."+name, "/report.Volume") {
 			describeJSON(to, "agent answer Volume ", object.Type(), nil)
 		}
 	}

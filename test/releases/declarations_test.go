@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume/report"
+	"github.com/function-chroma/function-chroma/internal/report"
 	api "github.com/function-chroma/function-chroma/plugin/api/v1"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/definition"
 	"github.com/function-chroma/function-chroma/apis/definition/validation"
-	"github.com/function-chroma/function-chroma/function/settings"
+	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
 func TestExamplesAreAcceptedUnchanged(t *testing.T) {

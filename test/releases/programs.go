@@ -40,6 +40,14 @@ type tree struct {
 	built string
 }
 
+// firstOf returns the first folder that the tree has, because packages have moved between releases. Empty: it has none.
+func (t tree) firstOf(folders ...string) string {
+	if i := slices.IndexFunc(folders, t.has); i >= 0 {
+		return folders[i]
+	}
+	return ""
+}
+
 func (t tree) has(path string) bool {
 	_, err := os.Stat(filepath.Join(t.source, path))
 	return err == nil
@@ -63,9 +71,8 @@ func (t tree) build(ctx context.Context, programs ...string) error {
 			if err != nil {
 				return err
 			}
-			if t.has("function/reason") {
-				text = bytes.ReplaceAll(text, []byte("function/finding"), []byte("function/reason"))
-			}
+			reasons := t.firstOf("internal/finding", "function/reason", "function/finding")
+			text = bytes.ReplaceAll(text, []byte("internal/finding"), []byte(reasons))
 			overlay[filepath.Join(t.source, program, "probe_"+probe)] = t.program(probe)
 			if err := os.WriteFile(t.program(probe), text, 0o600); err != nil {
 				return err

@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
 // A history is the truth about the data of one PVC: what happened to it, in order. Nothing in it comes from a version record.

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
-	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/test/server/client"
 	"github.com/function-chroma/function-chroma/test/skip"
 )

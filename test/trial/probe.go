@@ -12,7 +12,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
-	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
-	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )

@@ -1,6 +1,6 @@
 package chromadb
 
-import "github.com/function-chroma/function-chroma/function/compatibility"
+import "github.com/function-chroma/function-chroma/internal/compatibility"
 
 // Formats of package compatibility that have these migrations. None: no known release has them. Formats with the same migrations can still
 // differ.

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
-	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
 // SettingsOutside the limits, sorted by collection. The metadata of a collection does not count: a server reads it only at the creation.

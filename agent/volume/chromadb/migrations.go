@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
-	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
 var (

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 // SQLite gives a new record the row after the highest one, so it uses the rows of deleted records again. The new record, of any tenant, then

@@ -7,8 +7,8 @@ import (
 	"maps"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
-	"github.com/function-chroma/function-chroma/agent/volume/report"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 // A complete log has the vector of each record. A whole log also has the documents and the metadata. If Chroma has deleted a part of the log,

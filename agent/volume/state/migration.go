@@ -1,6 +1,6 @@
 package state
 
-import "github.com/function-chroma/function-chroma/function/compatibility"
+import "github.com/function-chroma/function-chroma/internal/compatibility"
 
 // A Migration of the data by a server that the agent does not know. The record of versions cannot tell whether it has finished: the server
 // counts its start before it migrates.

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
-	"github.com/function-chroma/function-chroma/agent/volume/report"
-	"github.com/function-chroma/function-chroma/agent/volume/versions"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/internal/versions"
 )
 
 // A Host identifies where the files were last written. On the same host, the page cache still has what the last server wrote, so the

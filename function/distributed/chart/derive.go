@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // Derive the values of a Chroma for a version, or find out what is wrong with its spec.

@@ -19,7 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/distributed/chart/v52ce844"
 	"github.com/function-chroma/function-chroma/function/distributed/chart/v93652ec"
-	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 func quantities(cpu, memory string) corev1.ResourceList {

@@ -3,7 +3,7 @@ package chart
 import (
 	"regexp"
 
-	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // Patterns of values that the sysdb gets from a shell command, and that some clients get from a URL. No client decodes them there.

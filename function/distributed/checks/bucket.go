@@ -16,7 +16,7 @@ import (
 	"github.com/aws/smithy-go"
 
 	"github.com/function-chroma/function-chroma/function/distributed"
-	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // checkBucket lists it, as the sysdb does when it starts. The check writes nothing.

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // An answer to one question.

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/function/distributed"
-	"github.com/function-chroma/function-chroma/function/distributed/checks/hosts"
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/hosts"
 )
 
 // A Checker remembers its answers for a while. Several calls can use it at once.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/function-chroma/function-chroma/function/distributed/checks/hosts"
+	"github.com/function-chroma/function-chroma/internal/hosts"
 )
 
 // A dialer connects only to hosts that the policy allows. It checks the address right before it connects, so that a name that

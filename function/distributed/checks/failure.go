@@ -8,8 +8,8 @@ import (
 	"net"
 	"net/http"
 
-	"github.com/function-chroma/function-chroma/function/distributed/checks/hosts"
-	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/hosts"
 )
 
 // failed checks have details of our own. They repeat nothing that the other side sent: otherwise, a user who can create

@@ -14,7 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/function-chroma/function-chroma/function/distributed"
-	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // The migration tool's own record. Atlas, run without a schema in its URL, keeps the table in a schema of the same name,

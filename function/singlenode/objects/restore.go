@@ -5,8 +5,8 @@ import (
 
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
-	"github.com/function-chroma/function-chroma/agent/arguments"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 )
 
 // Restore is the init container that fills a new volume from a backup, before the agent prepares it.

@@ -8,6 +8,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"sigs.k8s.io/yaml"
+
+	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
 func read(t *testing.T, text string) map[string]any {
@@ -86,7 +88,7 @@ operator:
 		t.Run(name, func(t *testing.T) {
 			want := New()
 			tc.want(&want)
-			got, err := Parse(read(t, tc.document), Environment{})
+			got, err := Parse(read(t, tc.document), settings.ValdEnvironment{})
 			if err != nil {
 				t.Fatalf("\n%s\nParse(...): %v", tc.reason, err)
 			}
@@ -129,7 +131,7 @@ func TestUnknownOperatorSettingIsRefused(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			_, err := Parse(read(t, tc.document), Environment{})
+			_, err := Parse(read(t, tc.document), settings.ValdEnvironment{})
 			if err == nil || !strings.Contains(err.Error(), tc.want) {
 				t.Errorf("\n%s\nParse(...): want %q, got %v", tc.reason, tc.want, err)
 			}
@@ -138,10 +140,10 @@ func TestUnknownOperatorSettingIsRefused(t *testing.T) {
 }
 
 func TestInputOverridesEnvironment(t *testing.T) {
-	environment := Environment{DefaultVRSPath: "/env/vrs.yaml", RequireNodePoolMatch: "true", NodePoolLabelPrefix: "env.example.com"}
+	environment := settings.ValdEnvironment{DefaultVRSPath: "/env/vrs.yaml", RequireNodePoolMatch: "true", NodePoolLabelPrefix: "env.example.com"}
 	cases := map[string]struct {
 		reason, document string
-		environment      Environment
+		environment      settings.ValdEnvironment
 		wantPath         string
 		wantPool         NodePool
 		wantErr          string
@@ -149,9 +151,9 @@ func TestInputOverridesEnvironment(t *testing.T) {
 		"Silent": {"The document says nothing.", "operator: {}", environment, "/env/vrs.yaml", NodePool{RequireMatch: true, LabelPrefix: "env.example.com", AgentPodsPerNode: 2}, ""},
 		"Document": {"The document wins, also with zeros.", "operator: {vrs: {default_vrs_path: /doc.yaml}, node_pool: {require_match: false, label_prefix: ''}}", environment,
 			"/doc.yaml", NodePool{AgentPodsPerNode: 2}, ""},
-		"None":      {"No variable is set.", "", Environment{}, "/opt/valdoperatorrelease/config/vrs.yaml", NodePool{AgentPodsPerNode: 2}, ""},
-		"NoBool":    {"Neither true nor false.", "", Environment{RequireNodePoolMatch: "maybe"}, "", NodePool{}, `REQUIRE_NODEPOOL_MATCH: "maybe" is neither true nor false`},
-		"Reference": {"Variables do not refer to others either.", "", Environment{NodePoolLabelPrefix: "$X"}, "", NodePool{}, `NODEPOOL_LABEL_PREFIX: "$X" is not expanded`},
+		"None":      {"No variable is set.", "", settings.ValdEnvironment{}, "/opt/valdoperatorrelease/config/vrs.yaml", NodePool{AgentPodsPerNode: 2}, ""},
+		"NoBool":    {"Neither true nor false.", "", settings.ValdEnvironment{RequireNodePoolMatch: "maybe"}, "", NodePool{}, `REQUIRE_NODEPOOL_MATCH: "maybe" is neither true nor false`},
+		"Reference": {"Variables do not refer to others either.", "", settings.ValdEnvironment{NodePoolLabelPrefix: "$X"}, "", NodePool{}, `NODEPOOL_LABEL_PREFIX: "$X" is not expanded`},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -177,17 +179,17 @@ func TestMissingTemplateFileIsIgnored(t *testing.T) {
 	readFile := func(path string) ([]byte, error) { return files.ReadFile(strings.TrimPrefix(path, "/")) }
 	cases := map[string]struct {
 		reason, document string
-		environment      Environment
+		environment      settings.ValdEnvironment
 		want             []byte
 		wantErr          bool
 	}{
-		"Default":     {"The path that the documentation names.", "", Environment{}, []byte("default"), false},
-		"Document":    {"The path in the document.", "operator: {vrs: {default_vrs_path: /doc.yaml}}", Environment{DefaultVRSPath: "/env.yaml"}, []byte("document"), false},
-		"Environment": {"The path in the environment.", "", Environment{DefaultVRSPath: "/env.yaml"}, []byte("environment"), false},
-		"Absent":      {"No such file: another template counts.", "operator: {vrs: {default_vrs_path: /gone.yaml}}", Environment{}, nil, false},
-		"Empty":       {"An empty file is a file.", "operator: {vrs: {default_vrs_path: /empty.yaml}}", Environment{}, []byte{}, false},
-		"Unreadable":  {"A folder.", "operator: {vrs: {default_vrs_path: /opt}}", Environment{}, nil, true},
-		"Invalid":     {"Parse says what is wrong.", "operator: {unknown: 1}", Environment{}, nil, false},
+		"Default":     {"The path that the documentation names.", "", settings.ValdEnvironment{}, []byte("default"), false},
+		"Document":    {"The path in the document.", "operator: {vrs: {default_vrs_path: /doc.yaml}}", settings.ValdEnvironment{DefaultVRSPath: "/env.yaml"}, []byte("document"), false},
+		"Environment": {"The path in the environment.", "", settings.ValdEnvironment{DefaultVRSPath: "/env.yaml"}, []byte("environment"), false},
+		"Absent":      {"No such file: another template counts.", "operator: {vrs: {default_vrs_path: /gone.yaml}}", settings.ValdEnvironment{}, nil, false},
+		"Empty":       {"An empty file is a file.", "operator: {vrs: {default_vrs_path: /empty.yaml}}", settings.ValdEnvironment{}, []byte{}, false},
+		"Unreadable":  {"A folder.", "operator: {vrs: {default_vrs_path: /opt}}", settings.ValdEnvironment{}, nil, true},
+		"Invalid":     {"Parse says what is wrong.", "operator: {unknown: 1}", settings.ValdEnvironment{}, nil, false},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -230,7 +232,7 @@ func FuzzParse(f *testing.F) {
 		if err := yaml.Unmarshal(text, &document); err != nil {
 			return
 		}
-		config, err := Parse(document, Environment{})
+		config, err := Parse(document, settings.ValdEnvironment{})
 		if err != nil {
 			return
 		}

@@ -9,21 +9,13 @@ import (
 	"strings"
 
 	kjson "sigs.k8s.io/json"
-)
 
-// Environment has the environment variables of the Vald Operator. The document overrides them.
-type Environment struct {
-	// DefaultVRSPath is DEFAULT_VRS_PATH.
-	DefaultVRSPath string
-	// RequireNodePoolMatch is REQUIRE_NODEPOOL_MATCH: true or false.
-	RequireNodePoolMatch string
-	// NodePoolLabelPrefix is NODEPOOL_LABEL_PREFIX.
-	NodePoolLabelPrefix string
-}
+	"github.com/function-chroma/function-chroma/internal/settings"
+)
 
 // Parse the document over the environment over the defaults. Unknown keys, wrong types, and values that the Vald Operator
 // would replace from its environment or from a file are errors.
-func Parse(values map[string]any, environment Environment) (Config, error) {
+func Parse(values map[string]any, environment settings.ValdEnvironment) (Config, error) {
 	values, ignored := withoutProcess(values)
 	if err := refuseReferences("operator", values["operator"]); err != nil {
 		return Config{}, err
@@ -36,7 +28,7 @@ func Parse(values map[string]any, environment Environment) (Config, error) {
 		Operator Config `json:"operator"`
 	}{New()}
 	config := &document.Operator
-	if err := environment.over(config); err != nil {
+	if err := applyEnvironment(config, environment); err != nil {
 		return Config{}, err
 	}
 	unknown, err := kjson.UnmarshalStrict(encoded, &document) // Missing keys keep their values.

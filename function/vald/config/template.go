@@ -9,6 +9,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/yaml"
+
+	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
 // shipped has the values of the Vald Operator's default template.
@@ -28,7 +30,7 @@ var ShippedTemplate = sync.OnceValue(func() map[string]any {
 })
 
 // ReadTemplate reads the file that the configuration names as the default template. Without the file it is nil.
-func ReadTemplate(values map[string]any, environment Environment, readFile func(path string) ([]byte, error)) ([]byte, error) {
+func ReadTemplate(values map[string]any, environment settings.ValdEnvironment, readFile func(path string) ([]byte, error)) ([]byte, error) {
 	config, err := Parse(values, environment)
 	if err != nil {
 		return nil, nil //nolint:nilerr // The first phase reports the error of Parse.

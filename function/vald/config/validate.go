@@ -10,10 +10,12 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
-// over lays the environment over a Config.
-func (e Environment) over(config *Config) error {
+// applyEnvironment lays the environment over a Config.
+func applyEnvironment(config *Config, e settings.ValdEnvironment) error {
 	for _, variable := range []struct {
 		name, value string
 		into        *string

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/function-chroma/function-chroma/function/quantity"
 	"github.com/function-chroma/function-chroma/function/vald/values"
+	"github.com/function-chroma/function-chroma/internal/quantity"
 )
 
 // podFields returns the paths of the changed values that end in the agents' Pod template. It shows no values, because env can have secrets.

@@ -11,8 +11,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/vald/values"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // A Change leads from the ValdRelease that exists to the next one. Only To is required.

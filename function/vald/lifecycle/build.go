@@ -10,14 +10,14 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/protocol"
-	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/function/vald"
 	"github.com/function-chroma/function-chroma/function/vald/config"
 	"github.com/function-chroma/function-chroma/function/vald/health"
 	"github.com/function-chroma/function-chroma/function/vald/hold"
 	"github.com/function-chroma/function-chroma/function/vald/values"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
 // Messages of the Vald Operator about its build.

@@ -18,8 +18,8 @@ import (
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/function/settings"
 	"github.com/function-chroma/function-chroma/function/vald/release"
+	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/test/wire"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // Times to the next reconciliation.

@@ -7,9 +7,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/vald/values"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // silence of the Vald Helm Operator after which it is probably not running. It reports within seconds.

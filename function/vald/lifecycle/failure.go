@@ -5,8 +5,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/vald/hold"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // foreignObject matches Helm's error about an object of another release.

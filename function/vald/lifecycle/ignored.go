@@ -6,9 +6,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/vald"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // fieldsIgnored reports fields that do not have their full effect. The Vald Operator has no such condition, so it appears only if needed.

@@ -6,9 +6,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/vald/values"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 func TestNewIDHoldsOnlyInSameCluster(t *testing.T) {

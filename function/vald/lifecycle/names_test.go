@@ -8,8 +8,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 func TestForeignValdReleaseIsNotAdopted(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/vald"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 func TestConditionReportsIgnoredFields(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/function-chroma/function-chroma/function/settings"
+	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
 func TestSourcesOfTemplate(t *testing.T) {

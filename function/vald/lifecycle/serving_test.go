@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
-	"github.com/function-chroma/function-chroma/function/finding"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 func TestUnreadyPodHasCause(t *testing.T) {

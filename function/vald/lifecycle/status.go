@@ -5,9 +5,9 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/vald"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // status with the conditions of this reconciliation. The phase is the last one that was evaluated, but Completed only if it is.

@@ -12,11 +12,11 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
-	"github.com/function-chroma/function-chroma/function/finding"
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/vald/health"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // An oldVald is no longer in the spec. Its successor is the Vald of the same cluster name, or else all Valds in the spec.

@@ -11,7 +11,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/function-chroma/function-chroma/function/quantity"
+	"github.com/function-chroma/function-chroma/internal/quantity"
 )
 
 // Conform reduces a document of a user to what counts in a ValdRelease: spec, and the labels and annotations of metadata.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"os"
 
-	reasons "github.com/function-chroma/function-chroma/function/finding"
+	reasons "github.com/function-chroma/function-chroma/internal/finding"
 )
 
 func init() {

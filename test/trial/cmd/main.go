@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/trial"
 )
@@ -89,7 +89,7 @@ func try(ctx context.Context, froms, tos []string, runtime string) error {
 	}
 	fmt.Fprintf(os.Stdout, "\n%s\n", strings.Join(rows, "\n"))
 	if contradicted {
-		return errors.New("the tables of function/compatibility say otherwise")
+		return errors.New("the tables of internal/compatibility say otherwise")
 	}
 	return nil
 }

@@ -11,11 +11,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/function-chroma/function-chroma/function/compatibility"
+	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
 const (
-	formatsFile   = "function/compatibility/format.go"
+	formatsFile   = "internal/compatibility/format.go"
 	formatsHeader = "func Formats() []Format {"
 )
 

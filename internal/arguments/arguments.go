@@ -1,0 +1,164 @@
+// Package arguments has the agent's commands and their flags. The function and the plugin write them, and the agent and the simulator read
+// them. The tags are for kong, which parses the agent's own command line.
+//
+// The function compares the arguments with those of running Pods, and older agents read them. So never change how a flag is written, or the
+// order of the flags.
+package arguments
+
+import (
+	"time"
+
+	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/internal/versions"
+)
+
+// The commands that run in a cluster.
+const (
+	CommandPrepare   = "prepare"
+	CommandWatch     = "watch"
+	CommandBackup    = "backup"
+	CommandRestore   = "restore"
+	CommandSnapshots = "snapshots"
+	CommandGateway   = "gateway"
+)
+
+// Prepare a volume for the next server.
+type Prepare struct {
+	Folder  string                  `help:"Folder of the volume." required:""`
+	PVC     string                  `help:"UID of the PVC." name:"pvc"`
+	Version compatibility.Version   `help:"Version of the server, like chroma=1.5.9." required:""`
+	KeepLog bool                    `default:"true" help:"Keep the log, so that a damaged index can be built again."`
+	Known   []compatibility.Version `help:"Versions that opened the data, from the version record of the function." sep:"none"`
+	Last    compatibility.Version   `help:"Version that opened the data last, from the version record of the function."`
+	Unknown bool                    `help:"The function does not know which versions opened the data. Only the volume can decide."`
+	// Annotation can have all annotations of the Chroma. Only those that allow a version are written.
+	Annotation map[string]string `help:"Annotation of the Chroma that allows a version." mapsep:"none"`
+	// Compact is the value of the annotation. The volume remembers it, because this command runs again after a reboot.
+	Compact       string `help:"Give space back and erase deleted data, once for each value."`
+	RemoveFolders bool   `help:"With --compact, also remove the folders *.damaged and lost-*."`
+}
+
+func (p *Prepare) flags() (string, []flag) {
+	return CommandPrepare, []flag{
+		text("folder", &p.Folder),
+		text("pvc", &p.PVC),
+		version("version", &p.Version),
+		boolean("keep-log", &p.KeepLog, true),
+		versionList("known", &p.Known),
+		optional(version("last", &p.Last)),
+		boolean("unknown", &p.Unknown, false),
+		allowances("annotation", &p.Annotation),
+		optional(text("compact", &p.Compact)),
+		boolean("remove-folders", &p.RemoveFolders, false),
+	}
+}
+
+// Request to open the data that the arguments make.
+func (p *Prepare) Request() versions.Request {
+	return versions.Request{Wanted: p.Version, Known: p.Known, Last: p.Last, Unknown: p.Unknown, Overrides: p.Annotation}
+}
+
+// Watch the volume of a running server. An empty field is not written, so the agent uses its default.
+type Watch struct {
+	// Report is no command of its own, because an older agent would fail with an unknown command. It ignores an unknown flag.
+	Report  string `help:"Do nothing but report a changed status of the volume in this folder. The proxy cannot end for that."`
+	Folder  string `help:"Folder of the volume." required:""`
+	Address string `default:":8001" help:"Address at which to answer the plugin."`
+	Backups string `default:":8003" help:"Address at which to answer backups."`
+	Server  string `default:"http://localhost:8000" help:"URL of the server."`
+	// Tokens is empty if the server listens for clients itself.
+	Tokens      string `help:"Folder with the tokens of clients. The agent then is the proxy in front of the server."`
+	Certificate string `help:"Folder with the certificate of the proxy. Without it, the proxy does not use TLS."`
+	// History is a pointer, because a user can choose 0.
+	History *time.Duration `help:"How long the log keeps old states. Default: 48h."`
+	// LimitedTokens have a Secret of their own, which an older agent does not read. It would let them open the whole server.
+	LimitedTokens string `help:"Folder with the tokens for one tenant or database."`
+}
+
+func (w *Watch) flags() (string, []flag) {
+	return CommandWatch, []flag{
+		optional(text("report", &w.Report)),
+		text("folder", &w.Folder),
+		optional(text("address", &w.Address)),
+		optional(text("backups", &w.Backups)),
+		optional(text("server", &w.Server)),
+		optional(text("tokens", &w.Tokens)),
+		optional(text("certificate", &w.Certificate)),
+		duration("history", &w.History),
+		optional(text("limited-tokens", &w.LimitedTokens)),
+	}
+}
+
+// Gateway holds the requests of clients while the server restarts.
+type Gateway struct {
+	Server      string         `help:"URL of the server." required:""`
+	HoldTimeout *time.Duration `help:"How long a request waits for the server. Default: 60s."`
+	// Tokens is empty if the server is open to everyone.
+	Tokens        string `help:"Folder with the tokens of clients. The gateway holds only requests with a valid token."`
+	LimitedTokens string `help:"Folder with the tokens for one tenant or database."`
+	Certificate   string `help:"Folder with the certificate that the gateway and the server share. Without it, neither uses TLS."`
+}
+
+func (g *Gateway) flags() (string, []flag) {
+	return CommandGateway, []flag{
+		text("server", &g.Server),
+		duration("hold-timeout", &g.HoldTimeout),
+		optional(text("tokens", &g.Tokens)),
+		optional(text("limited-tokens", &g.LimitedTokens)),
+		optional(text("certificate", &g.Certificate)),
+	}
+}
+
+// Backup the database of a running server.
+type Backup struct {
+	Agent     string         `help:"URL of the agent beside the server." required:""`
+	Folder    string         `help:"Folder for a temporary copy of the database." required:""`
+	UID       string         `help:"UID of the Chroma." name:"uid" required:""`
+	Namespace string         `help:"Namespace of the Chroma." required:""`
+	Name      string         `help:"Name of the Chroma." required:""`
+	Product   string         `help:"Product of the image."`
+	Image     string         `help:"Image of the server."`
+	Keep      map[string]int `help:"Complete snapshots of this Chroma to keep, like daily=7. Without it, all stay." mapsep:"none"`
+}
+
+func (b *Backup) flags() (string, []flag) {
+	return CommandBackup, []flag{
+		text("agent", &b.Agent),
+		text("folder", &b.Folder),
+		text("uid", &b.UID),
+		text("namespace", &b.Namespace),
+		text("name", &b.Name),
+		text("product", &b.Product),
+		optional(text("image", &b.Image)),
+		counts("keep", &b.Keep),
+	}
+}
+
+// Restore a backup into an empty volume.
+type Restore struct {
+	Folder   string `help:"Folder of the volume." required:""`
+	Of       string `help:"Chroma whose data is in the backup, as NAME or NAMESPACE/NAME." required:""`
+	Snapshot string `default:"latest" help:"ID of the snapshot, or latest."`
+	// Before is a pointer, because a user can name the zero time.
+	Before *time.Time `help:"Restore the latest snapshot from before this time."`
+	At     *time.Time `help:"Restore the records as they were at the end of this second."`
+}
+
+func (r *Restore) flags() (string, []flag) {
+	return CommandRestore, []flag{
+		text("folder", &r.Folder),
+		text("of", &r.Of),
+		optional(text("snapshot", &r.Snapshot)),
+		timestamp("before", &r.Before),
+		timestamp("at", &r.At),
+	}
+}
+
+// Snapshots of a Chroma in the repository.
+type Snapshots struct {
+	Of string `help:"Chroma whose backups to list, as NAMESPACE/NAME." required:""`
+}
+
+func (s *Snapshots) flags() (string, []flag) {
+	return CommandSnapshots, []flag{text("of", &s.Of)}
+}
