@@ -21,6 +21,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/backup"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
@@ -112,7 +113,7 @@ func TestPodWithOnlyIPv6(t *testing.T) {
 	t.Cleanup(func() { watch.Process.Kill(); watch.Wait() })
 	web := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 	for address, want := range map[string]int{
-		"http://" + at(strconv.Itoa(objects.Port)) + "/api/v2/heartbeat":      http.StatusOK,
+		"http://" + at(strconv.Itoa(workload.Port)) + "/api/v2/heartbeat":     http.StatusOK,
 		"http://" + at(strconv.Itoa(report.Port)) + report.PathVolume:         http.StatusOK,
 		"https://" + at(strconv.Itoa(report.PortBackups)) + report.PathExport: http.StatusUnauthorized,
 	} {

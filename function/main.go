@@ -22,6 +22,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/observe"
 	"github.com/function-chroma/function-chroma/function/server"
 	"github.com/function-chroma/function-chroma/function/singlenode"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/image"
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
@@ -101,6 +102,10 @@ func (c *CLI) serve(ctx context.Context) error {
 		Input: input, ProviderConfig: c.ProviderConfig,
 		DefaultImage: c.DefaultImage, AllowedImages: c.AllowedImages, ChecksDisabled: c.Checks == checksDisabled, FunctionRevision: revisionOf(host),
 		Vald: settings.ValdEnvironment{DefaultVRSPath: c.DefaultVRSPath, RequireNodePoolMatch: c.RequireNodePoolMatch, NodePoolLabelPrefix: c.NodePoolLabelPrefix},
+	}
+	if c.Insecure {
+		// Only crossplane composition render calls without TLS. It has no FunctionRevision, so its Pods would lack the agent.
+		environment.AgentImage = workload.ReleaseImage
 	}
 	// Otherwise each call would fail with this error.
 	defaults, err := settings.Parse(nil, environment)

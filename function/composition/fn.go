@@ -58,17 +58,25 @@ func (f *Function) ReadWith(readFile func(path string) ([]byte, error)) { f.read
 // RunFunction answers one call. After a Fatal result Crossplane changes nothing and writes no status, so it is only for
 // requests that cannot be read.
 func (f *Function) RunFunction(ctx context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-	log := f.log.WithValues("tag", req.GetMeta().GetTag())
-	rsp, err := f.run(ctx, req)
-	if err != nil {
-		log.Info("Cannot answer", "error", err.Error())
-		return respond.Fatal(req, err), nil
-	}
-	log.Debug("Answered", "resources", len(rsp.GetDesired().GetResources()))
-	return rsp, nil
+	return f.RunWith(ctx, req, f.Decide), nil
 }
 
-func (f *Function) run(ctx context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+// A Decider computes the result of a request.
+type Decider func(context.Context, reconcile.Request) (reconcile.Result, error)
+
+// RunWith answers one call with another Decider. The plugin's simulation wraps Decide, to answer its questions and see its findings.
+func (f *Function) RunWith(ctx context.Context, req *fnv1.RunFunctionRequest, decide Decider) *fnv1.RunFunctionResponse {
+	log := f.log.WithValues("tag", req.GetMeta().GetTag())
+	rsp, err := f.run(ctx, req, decide)
+	if err != nil {
+		log.Info("Cannot answer", "error", err.Error())
+		return respond.Fatal(req, err)
+	}
+	log.Debug("Answered", "resources", len(rsp.GetDesired().GetResources()))
+	return rsp
+}
+
+func (f *Function) run(ctx context.Context, req *fnv1.RunFunctionRequest, decide Decider) (*fnv1.RunFunctionResponse, error) {
 	with, err := settings.Parse(req.GetInput().AsMap(), f.environment)
 	if err != nil {
 		return nil, err
@@ -77,7 +85,7 @@ func (f *Function) run(ctx context.Context, req *fnv1.RunFunctionRequest) (*fnv1
 	if err != nil {
 		return nil, err
 	}
-	result, err := f.Decide(ctx, request)
+	result, err := decide(ctx, request)
 	if err != nil {
 		return nil, err
 	}

@@ -62,14 +62,14 @@ func (r Record) Data() compatibility.Data {
 	}
 }
 
-// Judge whether a version may open the data of a Chroma, with the given overrides. The status says which image was ready last.
-// A Chroma that was restored or created again has only the recovery image.
-func (r Record) Judge(wanted compatibility.Version, status v1alpha1.ChromaStatus, overrides compatibility.Overrides) compatibility.Verdict {
+// Judge whether a version may open the data of a Chroma, with the given overrides. readyImage is the image that was ready last.
+// A Chroma that was restored or created again has none, but only the recovery image.
+func (r Record) Judge(wanted compatibility.Version, readyImage string, overrides compatibility.Overrides) compatibility.Verdict {
 	data := r.Data()
-	if ready, err := image.Parse(cmp.Or(status.Image, r.RecoveryImage)); err == nil {
+	if ready, err := image.Parse(cmp.Or(readyImage, r.RecoveryImage)); err == nil {
 		data.Ready, _ = image.ExactVersion(ready, wanted.Product)
 	}
-	if status.Image == "" && !data.Ready.OlderThan(r.Versions[wanted.Product]) {
+	if readyImage == "" && !data.Ready.OlderThan(r.Versions[wanted.Product]) {
 		data.Ready = compatibility.Version{} // The highest version can be the recovery image before it is ready.
 	}
 	return compatibility.Judge(compatibility.Question{Data: data, Wanted: wanted, Overrides: overrides})

@@ -54,7 +54,7 @@ func unlessReadWhole(object change) change {
 	}
 }
 
-// isReadWhole says whether a decider reads the managedFields of an object, or the spec of the workload that an Object observes.
+// isReadWhole says whether a decider reads the managedFields of an object, or the spec of what an Object only observes.
 func isReadWhole(object []byte) bool {
 	kind := text(object, "kind")
 	if kind == valdv1.KindValdRelease || previous.Reads(schema.FromAPIVersionAndKind(text(object, "apiVersion"), kind)) {
@@ -63,7 +63,8 @@ func isReadWhole(object []byte) bool {
 	for _, field := range []string{"spec", "forProvider", "manifest"} {
 		object = member(object, field, fieldStructValue)
 	}
-	return text(object, "apiVersion") == "apps/v1"
+	looksUpVald := text(object, "kind") == valdv1.KindValdRelease && member(object, "spec", fieldStructValue) == nil
+	return looksUpVald || text(object, "apiVersion") == "apps/v1"
 }
 
 // pathsOf changes the fields of a Struct: those at the end of a path by one change, those beside the paths by another. In a

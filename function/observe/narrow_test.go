@@ -56,6 +56,16 @@ func managed(t testing.TB, apiVersion, kind string, fields map[string]any) *fnv1
 	})
 }
 
+func lookup(t *testing.T) *fnv1.Resource {
+	t.Helper()
+	found := map[string]any{"kind": "ValdRelease", "spec": map[string]any{"agent": map[string]any{}}}
+	return resource(t, map[string]any{
+		"apiVersion": "kubernetes.m.crossplane.io/v1alpha1", "kind": "Object",
+		"spec":   map[string]any{"forProvider": map[string]any{"manifest": map[string]any{"kind": "ValdRelease"}}},
+		"status": map[string]any{"atProvider": map[string]any{"manifest": found}},
+	})
+}
+
 func someFields() map[string]any {
 	return map[string]any{"f:spec": map[string]any{"f:image": map[string]any{}}}
 }
@@ -118,6 +128,11 @@ func TestNarrow(t *testing.T) {
 				Observed:          &fnv1.State{Composite: pod(t, "xr"), Resources: map[string]*fnv1.Resource{"pod": managed(t, "v1", "Pod", someFields())}},
 				RequiredResources: map[string]*fnv1.Resources{"pvc": {Items: []*fnv1.Resource{managed(t, "v1", "PersistentVolumeClaim", someFields())}}},
 			},
+		},
+		"LookupOfValdRelease": {
+			reason: "The function compares a new ValdRelease with the spec of the one that an Object has looked up.",
+			in:     &fnv1.RunFunctionRequest{Observed: &fnv1.State{Resources: map[string]*fnv1.Resource{"lookup": lookup(t)}}},
+			want:   &fnv1.RunFunctionRequest{Observed: &fnv1.State{Resources: map[string]*fnv1.Resource{"lookup": lookup(t)}}},
 		},
 		"NoneFound": {
 			reason: "An answer without objects is an answer.",

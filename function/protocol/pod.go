@@ -93,3 +93,8 @@ func Lingers(pod corev1.Pod, container string) bool {
 func Terminated(status corev1.ContainerStatus) *corev1.ContainerStateTerminated {
 	return cmp.Or(status.State.Terminated, status.LastTerminationState.Terminated)
 }
+
+// Ended says whether the Pod has ended for good, so that it is replaced.
+func Ended(pod *corev1.Pod) bool {
+	return pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
+}

@@ -108,6 +108,12 @@ func (s State) Refusal(role string) (Refusal, bool) {
 	return refused, ok
 }
 
+// KeepsRefusal says whether the status will still have the refusal of a resource, after a plan that applies the resource or does not.
+func (s State) KeepsRefusal(role string, applied bool) bool {
+	refusal, refused := s.refusals[role]
+	return refused && (refusal.Wait > 0 || s.interrupted || applied && s.Obstacle(role) == None)
+}
+
 // A Policy says what a decider wants of a resource.
 type Policy int
 
@@ -130,6 +136,11 @@ type Resource struct {
 	// Kept is sent with the policy Keep instead of what was sent before.
 	Kept  map[string]any
 	Ready bool
+}
+
+// Applied returns a resource to apply, which counts as ready.
+func Applied(role string, manifest any) Resource {
+	return Resource{Role: role, Policy: Apply, Manifest: manifest, Ready: true}
 }
 
 // A Plan is what to send.

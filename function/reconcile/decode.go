@@ -84,3 +84,12 @@ func without(content map[string]any, key string, parents ...string) map[string]a
 	}
 	return out
 }
+
+// DecodeOptional decodes an object that can be missing. A nil object stays nil.
+func DecodeOptional[T any](object *unstructured.Unstructured, into **T) error {
+	if object == nil {
+		return nil
+	}
+	*into = new(T)
+	return Decode(object, *into)
+}

@@ -87,3 +87,13 @@ func References(xr *unstructured.Unstructured) (all []any) {
 	}
 	return all
 }
+
+// Answered says whether Crossplane has answered all of some questions.
+func Answered(questions map[string]Requirement, answers map[string]Found) bool {
+	for question := range questions {
+		if !answers[question].Answered {
+			return false
+		}
+	}
+	return true
+}

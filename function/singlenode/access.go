@@ -9,8 +9,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/access"
+	"github.com/function-chroma/function-chroma/function/gateway"
 	"github.com/function-chroma/function-chroma/function/protocol"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -19,8 +21,8 @@ import (
 
 // withoutAccess says why a new Pod could not control the access. None: it could, or need not.
 func (w world) withoutAccess() finding.Finding {
-	agent, failed := w.settings.Agent, w.retryOfAgent()
-	known := agent.Image != "" || w.answers[askAgent].Answered
+	agent, failed := w.settings.Agent, w.memory.refusals.agent
+	known := w.answered(workload.AgentQuestions(agent))
 	switch {
 	case w.chroma.Spec.Access == nil:
 		return finding.Finding{}
@@ -42,7 +44,7 @@ func (w world) withoutAccess() finding.Finding {
 // accessState says what keeps a Pod with access control from starting. None: nothing does.
 func (w world) accessState() finding.Finding {
 	access := w.chroma.Spec.Access
-	if access == nil || ended(w.pod) || refusedByAgent(w.pod) {
+	if access == nil || protocol.Ended(w.pod) || refusedByAgent(w.pod) {
 		return finding.Finding{}
 	}
 	if failure := w.agentFailure(); failure != "" {
@@ -68,7 +70,7 @@ func (w world) accessState() finding.Finding {
 // servedAccess is that of the Pod if there is one, because the function can hold back a change of the spec.
 func (w world) servedAccess() *chroma.Access {
 	if w.pod != nil {
-		return objects.AccessOf(w.pod)
+		return access.Of(w.pod)
 	}
 	return w.chroma.Spec.Access
 }
@@ -88,9 +90,9 @@ func (w world) restrictsClients() bool {
 
 // networkPolicy for the peers that the spec allows.
 func (a assessment) networkPolicy(decision) protocol.Resource {
-	manifest := objects.NetworkPolicy(a.chroma.GetName(), a.chroma.GetNamespace(), a.chroma.Spec.Access.AllowFrom)
-	if a.gatewayMayRun() {
-		manifest = objects.CoverGateway(manifest)
+	manifest := access.NetworkPolicy(a.chroma.GetName(), a.chroma.GetNamespace(), a.chroma.Spec.Access.AllowFrom)
+	if a.gateway.MayRun() {
+		manifest = gateway.CoverGateway(manifest)
 	}
 	return protocol.Resource{Policy: protocol.Apply, Manifest: manifest, Ready: true}
 }

@@ -6,18 +6,18 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/admission"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/settings"
@@ -26,17 +26,7 @@ import (
 // The agent runs in the Pod of the server. It must not keep the server from starting: if the agent does not start, the function
 // replaces the Pod with one without the agent, and remembers the image.
 
-// ReleaseImage is the image of the function and of the agent in this release. A preview shows it, because only a cluster knows its own.
-const ReleaseImage = "ghcr.io/function-chroma/function-chroma:v0.1.0"
-
 const (
-	// askAgent for the image of the function, which has the agent too.
-	askAgent = "function-revision"
-	// renderedVersion is the resourceVersion that crossplane composition render gives each composite. There, the function has no
-	// FunctionRevision, and would show a Pod without the agent and without access control.
-	renderedVersion = "999"
-	// roleAgent marks the retry that says why a Pod has no agent.
-	roleAgent = "agent"
 	// retryAgent is when a new Pod tries the same image again.
 	retryAgent = time.Hour
 	// pullTime is how long the server waits for the image of the agent, and crashTime how long after the agent exited.
@@ -49,10 +39,8 @@ func (w world) askForAgent() map[string]reconcile.Requirement {
 	if agent.Disabled || agent.Unavailable() {
 		return map[string]reconcile.Requirement{}
 	}
-	questions := w.askForRules()
-	if agent.Image == "" && agent.FunctionRevision != "" {
-		questions[askAgent] = reconcile.Requirement{APIVersion: "pkg.crossplane.io/v1", Kind: "FunctionRevision", Name: agent.FunctionRevision}
-	}
+	questions := admission.Questions(w.chroma.GetNamespace())
+	maps.Copy(questions, workload.AgentQuestions(agent))
 	return questions
 }
 
@@ -67,12 +55,7 @@ type agentPlan struct {
 // agent of the settings, with the image of the function if they name none. It has only the resources that it cannot do without.
 func (w world) agent() agentPlan {
 	agent := agentPlan{Agent: w.settings.Agent}
-	if revision := w.answers[askAgent].Object(); agent.Image == "" && revision != nil {
-		agent.Image, _, _ = unstructured.NestedString(revision.Object, "status", "resolvedImage")
-	}
-	if agent.Image == "" && w.chroma.GetResourceVersion() == renderedVersion {
-		agent.Image = ReleaseImage
-	}
+	agent.Image = workload.AgentImage(w.settings.Agent, w.answers)
 	if w.chroma.Spec.Access != nil {
 		agent.Resources = agent.ProxyResources
 	}
@@ -82,7 +65,7 @@ func (w world) agent() agentPlan {
 // planAgent for a new Pod. If the Pod gets none, the retry says why.
 func (a assessment) planAgent(next candidate) (agentPlan, chroma.Retry) {
 	agent := a.agent()
-	failed := a.retryOfAgent()
+	failed := a.memory.refusals.agent
 	refusals := a.unpredictedRefusals()
 	var without string
 	switch {
@@ -108,16 +91,6 @@ func (a assessment) planAgent(next candidate) (agentPlan, chroma.Retry) {
 	return a.enlarged(next, agent), chroma.Retry{}
 }
 
-// unpredictedRefusals of the Pod so far. Those of a quota do not count: it can still count the old Pod. Neither do those for a missing
-// ServiceAccount, which a GitOps tool can create after the Chroma.
-func (w world) unpredictedRefusals() int32 {
-	refusal, refused := w.Refusal(chroma.RolePod)
-	if refused && !strings.Contains(refusal.Message, " quota: ") && !strings.Contains(refusal.Message, "error looking up service account") {
-		return max(1, refusal.Attempts)
-	}
-	return 0
-}
-
 // refusesAgent says which quota or LimitRange refuses a Pod only because of the agent.
 func (a assessment) refusesAgent(next candidate, agent agentPlan) string {
 	if a.judgePod(podPlan{next: &next}).Message != "" {
@@ -133,7 +106,7 @@ func (a assessment) prepareArguments(next candidate) arguments.Prepare {
 	restores := a.restores() && (volume == nil || len(volume.Versions) == 0 || volume.State == chroma.VolumeRefused)
 	prepare := arguments.Prepare{
 		Folder: objects.DataPath, PVC: string(a.volume.pinned), Version: next.release.Version, KeepLog: ptr.Deref(a.chroma.Spec.Storage.KeepLog, true),
-		Unknown: a.record.Unknown, Annotation: a.blueprint.allowances, Compact: a.pendingCompact(),
+		Unknown: a.record.Unknown, Annotation: a.blueprint.allowances, Compact: a.compaction.Pending(),
 	}
 	prepare.RemoveFolders = prepare.Compact != "" && a.chroma.GetAnnotations()[chroma.AnnotationCompactRemoveFolders] == prepare.Compact
 	for _, product := range slices.Sorted(maps.Keys(data.Versions)) {
@@ -150,7 +123,7 @@ func (a assessment) prepareArguments(next candidate) arguments.Prepare {
 
 // hasArgumentsFor says whether the agent in the Pod has the same arguments as the next one would have. A request to compact changes no verdict.
 func (a assessment) hasArgumentsFor(next candidate) bool {
-	prepare, had := a.prepareArguments(next), compactOf(a.pod)
+	prepare, had := a.prepareArguments(next), compactArguments(a.pod)
 	prepare.Compact, prepare.RemoveFolders = had.Compact, had.RemoveFolders
 	wanted := arguments.Write(&prepare)
 	return slices.ContainsFunc(a.pod.Spec.InitContainers, func(c corev1.Container) bool { return slices.Equal(c.Args, wanted) })
@@ -158,7 +131,7 @@ func (a assessment) hasArgumentsFor(next candidate) bool {
 
 // asksVolume says whether the agent finds out which versions have opened the data, because the record was lost.
 func (w world) asksVolume(r record) bool {
-	failed := w.retryOfAgent()
+	failed := w.memory.refusals.agent
 	switch agent := w.settings.Agent; {
 	case !r.Lost(), agent.Disabled, agent.Unavailable():
 		return false
@@ -168,22 +141,13 @@ func (w world) asksVolume(r record) bool {
 	return hasAgent(w.pod) && reportOf(w.pod) == nil && w.agentTrouble() == ""
 }
 
-// retryOfAgent in the status. It has no attempts if there is none.
-func (w world) retryOfAgent() chroma.Retry {
-	i := slices.IndexFunc(w.Retries, func(r chroma.Retry) bool { return r.Role == roleAgent })
-	if i < 0 {
-		return chroma.Retry{}
-	}
-	return w.Retries[i]
-}
-
 func (w world) agentFailed(image, why string) chroma.Retry {
-	return chroma.Retry{Role: roleAgent, Attempts: 1, Last: metav1.NewTime(w.Now.UTC().Truncate(time.Second)), Refused: image, Message: why}
+	return chroma.Retry{Attempts: 1, Last: metav1.NewTime(w.Now.UTC().Truncate(time.Second)), Refused: image, Message: why}
 }
 
 // withoutAgent says why the server has no agent, or is about to lose it.
 func (w world) withoutAgent() chroma.Retry {
-	failed := w.retryOfAgent()
+	failed := w.memory.refusals.agent
 	if w.pod != nil && !hasAgent(w.pod) && w.lacksPullSecret() {
 		return chroma.Retry{} // The next Pod may be able to pull the image.
 	}

@@ -12,6 +12,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
@@ -99,6 +100,7 @@ func TestLogOfRunningServer(t *testing.T) {
 			if tc.hadData {
 				a.pod.Annotations = map[string]string{chroma.AnnotationHasData: "true"}
 			}
+			a.reread()
 			if got := a.dataFinding(a.volumeStatus(), chroma.Retry{}).Reason; got != tc.want {
 				t.Errorf("\n%s\nwant %s, got %s", tc.reason, tc.want, got)
 			}
@@ -145,7 +147,7 @@ func TestReleaseImageIsThatOfMakefile(t *testing.T) {
 	value := func(name string) []byte {
 		return regexp.MustCompile(`(?m)^` + name + ` \?= (\S+)$`).FindSubmatch(makefile)[1]
 	}
-	if want := string(value("REGISTRY")) + "/function-chroma:" + string(value("VERSION")); ReleaseImage != want {
-		t.Errorf("set ReleaseImage in agent.go to %s", want)
+	if want := string(value("REGISTRY")) + "/function-chroma:" + string(value("VERSION")); workload.ReleaseImage != want {
+		t.Errorf("set ReleaseImage in function/workload/agent.go to %s", want)
 	}
 }

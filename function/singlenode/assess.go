@@ -2,6 +2,7 @@ package singlenode
 
 import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/compaction"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -30,8 +31,7 @@ type assessment struct {
 	// refusedImage says that the agent has refused the image of the spec. Without attempts it has not.
 	refusedImage chroma.Retry
 
-	// compacts are the requests to compact that have ended.
-	compacts compactResults
+	compaction compaction.Compaction
 
 	// target is set by choose.
 	target target
@@ -49,7 +49,7 @@ func (w world) assess(of blueprint) (assessment, error) {
 	a := assessment{world: w, blueprint: of, config: config, invalidPod: invalidPod(*of.spec), volume: w.findVolume(), edit: w.findEdit(of.spec.Product)}
 	a.refusedImage = w.refusalOfImage()
 	a.record = a.withAttempt(w.readRecord(a.volume)).seen(a.edit)
-	a.compacts = w.observedCompacts()
+	a.compaction = compaction.Observe(w.compactionInput())
 	a.asksAgent = w.asksVolume(a.record)
 	a.wanted = a.wantedImage(a.record)
 	if a.asksAgent {

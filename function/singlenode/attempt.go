@@ -19,7 +19,7 @@ import (
 
 // withAttempt returns the record after the observed state of the Pod. If it has an attempt, no server has started since the attempt began.
 func (a assessment) withAttempt(r record) record {
-	r.attempt = ledger.AttemptInStatus(a.chroma.Status)
+	r.attempt = a.memory.attempt
 	if a.pod != nil {
 		r.attempt = ledger.AttemptOfPod(a.pod.GetAnnotations())
 	}
@@ -58,7 +58,7 @@ func (a assessment) observedEvent(r record) event {
 
 // missingPodState says why there is no Pod.
 func (w world) missingPodState(r record) event {
-	switch inStatus := ledger.FromStatus(w.chroma.Status); {
+	switch inStatus := w.memory.record; {
 	case inStatus == nil, inStatus.Serial != r.Serial: // A user can have restored an older status.
 		return recordInDoubt
 	case w.LastRefused(chroma.RolePod):
@@ -106,7 +106,7 @@ func (w world) cannotStart(server *corev1.ContainerStatus) bool {
 }
 
 func (a assessment) asksForPodImage() bool {
-	return a.pod.GetAnnotations()[chroma.AnnotationWantedImage] == cmp.Or(a.blueprint.spec.Image, a.chroma.Status.DefaultImage)
+	return a.pod.GetAnnotations()[chroma.AnnotationWantedImage] == cmp.Or(a.blueprint.spec.Image, a.memory.defaultImage)
 }
 
 // withEffect of a transition on the versions of the record.
@@ -184,7 +184,7 @@ func (a assessment) nextAttempt(raised record) ledger.Attempt {
 
 // attemptBesidePod is the attempt for the next Pod, while the Pod of an ended attempt still exists.
 func (a assessment) attemptBesidePod() ledger.Attempt {
-	inStatus, stored := ledger.FromStatus(a.chroma.Status), ledger.AttemptInStatus(a.chroma.Status)
+	inStatus, stored := a.memory.record, a.memory.attempt
 	switch {
 	case a.pod == nil, inStatus == nil:
 		return ledger.Attempt{}
@@ -222,7 +222,7 @@ func (a assessment) followsPod(stored ledger.Attempt) bool {
 // has not started if the status names this Pod, and the Pod has only ever run a version that the status has.
 func (a assessment) statusMissedVersion(inStatus ledger.Record) bool {
 	server, wanted := containerOf(a.pod), a.wanted.release.Version
-	unchanged := a.chroma.Status.PodUID == string(a.pod.GetUID()) && server != nil && server.RestartCount == 0 && !a.edit.manual
+	unchanged := a.memory.pod.uid == a.pod.GetUID() && server != nil && server.RestartCount == 0 && !a.edit.manual
 	onlyWantedIsNew := inStatus.Serial < a.record.Serial && !inStatus.Covers(wanted) && a.record.IsRaised(inStatus, wanted)
 	return unchanged && onlyWantedIsNew && inStatus.Covers(a.versionOf(imageOf(a.pod)))
 }
@@ -230,7 +230,7 @@ func (a assessment) statusMissedVersion(inStatus ledger.Record) bool {
 // statusHasEndedAttempt says whether the status still has an attempt whose Pod has vanished. It must lose the attempt before the next Pod
 // is sent: if the API server refused that Pod, the attempt would count again.
 func (a assessment) statusHasEndedAttempt() bool {
-	return !a.record.attempt.Pending() && ledger.AttemptInStatus(a.chroma.Status).State == ledger.Sent
+	return !a.record.attempt.Pending() && a.memory.attempt.State == ledger.Sent
 }
 
 // namesPod says whether the composite names the Pod. Crossplane writes the name before it creates the Pod.

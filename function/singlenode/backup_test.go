@@ -8,8 +8,12 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/backup"
+	"github.com/function-chroma/function-chroma/function/feature"
+	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -37,12 +41,28 @@ func TestBackupReady(t *testing.T) {
 		job.Active = []corev1.ObjectReference{{Name: "demo-backup-1"}}
 		return job
 	}
+	// decide about the backups, while these objects exist.
+	decide := func(a assessment, job batchv1.CronJob, pods []corev1.Pod, volume chroma.VolumeStatus) (feature.Result, backup.Attempts) {
+		plain := func(object any) *unstructured.Unstructured {
+			return &unstructured.Unstructured{Object: *reconcile.Convert[map[string]any](object)}
+		}
+		var found reconcile.Found
+		for _, pod := range pods {
+			found.Objects = append(found.Objects, plain(pod))
+		}
+		a.Observed = map[string]*unstructured.Unstructured{chroma.RoleBackup: plain(job)}
+		a.Names = map[string]reconcile.Found{"backups": found}
+		a.blueprint.spec = &a.chroma.Spec
+		backups, err := backup.Backups{Name: "demo", Created: a.chroma.CreationTimestamp, Spec: a.chroma.Spec.Backup}.Observe(a.State)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return backups.Decide(a.featureInput(finding.BackupReady), a.serverForBackups(decision{volume: &volume}), a.memory.backups)
+	}
 	// after a reconciliation that saw other Pods and another state of the CronJob.
 	after := func(job batchv1.CronJobStatus, pods ...corev1.Pod) func(*assessment) {
 		return func(a *assessment) {
-			earlier := a.world
-			earlier.backups, earlier.backupJob = pods, &batchv1.CronJob{Status: job}
-			earlier.backupResults().writeStatus(&a.chroma.Status)
+			_, a.memory.backups = decide(*a, batchv1.CronJob{Status: job}, pods, chroma.VolumeStatus{})
 		}
 	}
 	evicted := ended(5, corev1.PodFailed, "")
@@ -53,6 +73,7 @@ func TestBackupReady(t *testing.T) {
 		job        batchv1.CronJobStatus
 		volume     chroma.VolumeState
 		withoutWAL bool
+		suspended  bool
 		change     func(*assessment)
 		want       finding.Reason
 		says       string
@@ -61,7 +82,7 @@ func TestBackupReady(t *testing.T) {
 		"Succeeded": {reason: "The Pod reports the result.", backups: []corev1.Pod{ended(350, corev1.PodSucceeded, result)}, want: finding.BackupSucceeded, says: "2026-12-18T03:00:05Z. It has 5000 records in 3 collections (120 MB)"},
 		"PodDeleted": {
 			reason: "The status keeps the result.", want: finding.BackupSucceeded, says: "5000 records",
-			change: func(a *assessment) { a.chroma.Status.Backup = &chroma.BackupStatus{Snapshot: "abcd", Records: 5000} },
+			change: func(a *assessment) { a.memory.backups.Complete = &chroma.BackupStatus{Snapshot: "abcd", Records: 5000} },
 		},
 		"Failed": {
 			reason: "The last one counts.", want: finding.BackupFailed, says: "wrong password",
@@ -111,10 +132,10 @@ func TestBackupReady(t *testing.T) {
 		"Disabled":  {reason: "An administrator disabled the agent.", change: func(a *assessment) { a.settings.Agent.Disabled = true }, want: finding.BackupNeedsAgent, says: "agent.mode to Enabled"},
 		"NeedsLog":  {reason: "The copy would lack vectors.", volume: chroma.VolumeLogIncomplete, want: finding.BackupNeedsLog},
 		"NFS":       {reason: "SQLite cannot copy the database without stopping the writes.", withoutWAL: true, want: finding.BackupNeedsDisk},
-		"Suspended": {reason: "A user suspended the CronJob.", change: func(a *assessment) { a.backupJob.Spec.Suspend = new(true) }, want: finding.BackupSuspended, says: `"suspend":false`},
+		"Suspended": {reason: "A user suspended the CronJob.", suspended: true, want: finding.BackupSuspended, says: `"suspend":false`},
 		"Hibernated": {
 			reason: "The function suspended the CronJob.", want: finding.BackupPending,
-			change: func(a *assessment) { a.backupJob.Spec.Suspend, a.chroma.Spec.Hibernate = new(true), true },
+			suspended: true, change: func(a *assessment) { a.chroma.Spec.Hibernate = true },
 		},
 		"Removed": {reason: "There was no condition.", change: func(a *assessment) { a.chroma.Spec.Backup = nil }},
 	}
@@ -123,16 +144,17 @@ func TestBackupReady(t *testing.T) {
 			a := assessment{world: worldOf(nil, chroma.ChromaStatus{}, nil, nil)}
 			a.Now = now
 			a.chroma.Spec.Backup = &chroma.Backup{}
-			a.backups, a.backupJob = tc.backups, &batchv1.CronJob{Status: tc.job}
-			a.pod = &corev1.Pod{Spec: corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare}}}}
+			a.pod = &corev1.Pod{Spec: corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare, Image: "agent"}}}}
 			if tc.change != nil {
 				tc.change(&a)
 			}
-			got := a.backupFinding(&chroma.VolumeStatus{State: tc.volume, WithoutWAL: tc.withoutWAL}, a.backupResults())
+			job := batchv1.CronJob{Spec: batchv1.CronJobSpec{Suspend: &tc.suspended}, Status: tc.job}
+			result, _ := decide(a, job, tc.backups, chroma.VolumeStatus{State: tc.volume, WithoutWAL: tc.withoutWAL})
+			got := append(result.Conditions, reconcile.Condition{})[0]
 			if got.Reason != tc.want {
 				t.Fatalf("\n%s\nwant %s, got %s", tc.reason, tc.want, got.Reason)
 			}
-			if message := a.backupCondition(got).Message; tc.want != "" && (!strings.Contains(message, tc.says) || strings.Contains(message, "<")) {
+			if message := got.Message; tc.want != "" && (!strings.Contains(message, tc.says) || strings.Contains(message, "<")) {
 				t.Errorf("\n%s\nwant %q in %q", tc.reason, tc.says, message)
 			}
 		})

@@ -2,7 +2,6 @@ package singlenode
 
 import (
 	"cmp"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -14,9 +13,6 @@ import (
 // Only the agent sees the collections, and only after the old server has stopped. If it refuses an image because of them, the
 // function refuses that image too, so the recovery image starts. When that Pod is lost, the function tries the image again.
 
-// roleCollections marks the retry of an image that cannot serve some collections.
-const roleCollections = "collection-settings"
-
 // refusedForCollections says whether the agent in a Pod found collections that the server cannot serve.
 func refusedForCollections(pod *corev1.Pod) bool {
 	return refusedByAgent(pod) && len(reportOf(pod).Collections) > 0
@@ -24,17 +20,14 @@ func refusedForCollections(pod *corev1.Pod) bool {
 
 // refusalOfImage for the image of the spec. Without attempts there is none.
 func (w world) refusalOfImage() chroma.Retry {
-	var refusal chroma.Retry
-	if i := slices.IndexFunc(w.chroma.Status.Retries, func(r chroma.Retry) bool { return r.Role == roleCollections }); i >= 0 {
-		refusal = w.chroma.Status.Retries[i]
-	}
+	refusal := w.memory.refusals.image
 	ended := false
 	switch {
 	case w.pod == nil:
 		ended = refusal.Tried
 	case refusedForCollections(w.pod):
 		refusal = chroma.Retry{
-			Role: roleCollections, Attempts: 1, Last: w.pod.CreationTimestamp,
+			Attempts: 1, Last: w.pod.CreationTimestamp,
 			Refused: w.pod.GetAnnotations()[chroma.AnnotationWantedImage], Message: reportOf(w.pod).Message,
 		}
 	case w.pod.GetAnnotations()[chroma.AnnotationWantedImage] != refusal.Refused:
@@ -42,7 +35,7 @@ func (w world) refusalOfImage() chroma.Retry {
 	default: // The next try has begun, unless the refused Pod is ending.
 		ended = refusal.Tried || w.pod.GetDeletionTimestamp() == nil
 	}
-	if ended || refusal.Refused != cmp.Or(w.chroma.Spec.Image, w.chroma.Status.DefaultImage) || refusal.Attempts == 0 {
+	if ended || refusal.Refused != cmp.Or(w.chroma.Spec.Image, w.memory.defaultImage) || refusal.Attempts == 0 {
 		return chroma.Retry{}
 	}
 	return refusal
@@ -54,7 +47,7 @@ func (a assessment) unlessAgentRefused(c candidate) candidate {
 		return c
 	}
 	facts := finding.Facts{"version": c.release.Version.Title(), "retry": a.chroma.GetName()}
-	if a.chroma.Status.Image == "" { // The data comes from a backup or a clone.
+	if !a.memory.wasReady() { // The data comes from a backup or a clone.
 		facts["retry"], facts["no-server"] = "", a.chroma.GetName()
 	}
 	found := finding.Finding{Reason: finding.SettingsOutsideLimits, Detail: a.refusedImage.Message, Facts: facts}
@@ -66,10 +59,10 @@ func (a assessment) unlessAgentRefused(c candidate) candidate {
 
 // lastReadyImage takes the place of a recovery image that the record has lost with the attempt, because the refused Pod vanished.
 func (a assessment) lastReadyImage(r record) candidate {
-	release, refused := image.Resolve(a.chroma.Status.Image, r.Last, a.settings.Images.Allowed)
+	release, refused := image.Resolve(a.memory.readyImage, r.Last, a.settings.Images.Allowed)
 	if !refused.None() {
 		return candidate{finding: refused}
 	}
-	verdict := r.Judge(release.Version, a.chroma.Status, nil)
-	return candidate{image: a.chroma.Status.Image, release: release, verdict: verdict, finding: verdict.Finding()}
+	verdict := r.Judge(release.Version, a.memory.readyImage, nil)
+	return candidate{image: a.memory.readyImage, release: release, verdict: verdict, finding: verdict.Finding()}
 }

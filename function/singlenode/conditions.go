@@ -3,6 +3,7 @@ package singlenode
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -27,12 +28,13 @@ func Facts(of *chroma.Chroma) finding.Facts {
 	return facts
 }
 
-// facts of the findings. A server that has gone back to the last ready spec needs no advice to go back.
-func (a assessment) facts() finding.Facts {
-	facts := Facts(a.chroma)
-	if a.target.source == fromLastReady {
-		delete(facts, "running")
+// findingFacts returns the facts of the findings. A server that has gone back to the last ready spec needs no advice to go back.
+func (a assessment) findingFacts() finding.Facts {
+	if a.target.source != fromLastReady {
+		return a.facts
 	}
+	facts := maps.Clone(a.facts)
+	delete(facts, "running")
 	return facts
 }
 

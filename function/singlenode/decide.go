@@ -1,17 +1,8 @@
 // Package singlenode decides which objects a single-node Chroma needs. The result depends only on the request.
 //
-// Decide has four steps. observe.go: which objects exist? assess.go: what do they mean for a spec? target.go: what starts if there is no
-// Pod? pod.go and start.go: keep, replace or create the Pod? guard.go: can another server run?
-// Then resources.go, conditions.go and status.go give the result.
-//
-// Each other file has one question. names.go: who owns the names? volume.go: which PVC has the data? record.go: which versions opened it?
-// transitions.go and attempt.go: which have not started? edit.go: who changed the image of the Pod? image.go: which image can run?
-// refused.go: does the API server refuse the Pod? agent.go and larger.go: which agent does it get? report.go: what has the agent found?
-// backup.go, backupresults.go and restore.go: how are backups made and restored? former.go: what becomes of the first release's Objects?
-// history.go and times.go: are history and at valid and enough? compact.go and compactresults.go: what becomes of a request to compact?
-// metadata.go: which labels and annotations of the user change? family.go: does the server listen on IPv6?
-// gateway.go and gatewaystate.go: do clients reach the server through a gateway? restart.go: does the agent need a new Pod?
-// limits.go: has the agent refused an image because of the settings of collections?
+// Decide has five steps. It observes the objects (observe.go), and assesses them for the user's spec (assess.go). It chooses what starts
+// if there is no Pod (target.go), and plans the Pod (pod.go). Then it asks each feature for its part (features.go), and merges the parts.
+// What one reconciliation tells the next is in memory.go. What earlier releases have left is converted in deprecated.go.
 package singlenode
 
 import (
@@ -23,8 +14,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/feature"
+	"github.com/function-chroma/function-chroma/function/gateway"
+	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/singlenode/history"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -35,17 +30,17 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 		return reconcile.Result{}, err
 	}
 	if invalid := w.invalid(); !invalid.None() {
-		return w.unchanged(w.chroma.Status, invalid, ttlSettled)
+		return w.unchanged(nil, invalid, ttlSettled)
 	}
 	if !w.answered(w.questions()) {
-		return w.unchanged(w.chroma.Status, finding.New(finding.Observing, nil), ttlChanging)
+		return w.unchanged(nil, finding.New(finding.Observing, nil), ttlChanging)
 	}
 	asked, err := w.assess(blueprint{spec: &w.chroma.Spec, allowances: w.chroma.GetAnnotations()})
 	if err != nil {
 		return reconcile.Result{}, err
 	}
 	if waiting := w.predecessor(); !waiting.None() {
-		result, err := w.unchanged(w.inherited(), waiting, ttlChanging)
+		result, err := w.unchanged(w.inheritedRecord(), waiting, ttlChanging)
 		result.Image = asked.imageVerdict()
 		return result, err
 	}
@@ -58,83 +53,79 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 	return result, err
 }
 
-// A decision says what changes in this reconciliation.
+// A decision says what changes about the server in this reconciliation.
 type decision struct {
-	pod     podPlan
-	size    sizePlan
-	gateway gatewayPlan
-	// record with the version of the next Pod.
+	pod  podPlan
+	size sizePlan
+	// record has the version of the next Pod.
 	record record
+	// volume is the last report of the agent. It can be nil.
+	volume *chroma.VolumeStatus
+	// routing says whether clients reach the server through the gateway.
+	routing gateway.Routing
 }
 
 func (a assessment) decide() decision {
-	d := decision{pod: a.podPlan(), size: a.planSize(), gateway: a.planGateway(), record: a.record}
+	d := decision{pod: a.podPlan(), size: a.planSize(), record: a.record, volume: a.volumeStatus()}
 	if d.pod.next != nil {
 		d.record = d.record.raised(*d.pod.next)
 	}
 	return d
 }
 
-// result of a decision: the resources, the status and the conditions.
+// result merges the parts of the server and of its features.
 func (a assessment) result(d decision) (reconcile.Result, error) {
-	questions := a.questions()
-	if a.asksForBudget(d) {
-		maps.Copy(questions, a.nameQuestions(true))
-	} else {
-		a = a.withoutLateAnswers()
-	}
-	plan, err := a.Plan(a.desiredResources(d))
+	ofGateway, routing := a.gateway.Decide(a.featureInput(finding.GatewayReady), a.serverForGateway(d))
+	d.routing = routing
+	next := a.nextMemory(d)
+	ofServer, server := a.serverResult(d, next.refusals.agent)
+	ofBackups, attempts := a.backups.Decide(a.featureInput(finding.BackupReady), a.serverForBackups(d), a.memory.backups)
+	ofHistory := history.Decide(a.featureInput(finding.HistoryKept), a.chroma.Spec, historyIn(d.volume))
+	ofCompaction, compactions := a.compaction.Decide(a.featureInput(finding.Compacted), d.pod.compaction)
+	merged := feature.Merge(ofServer, ofBackups, ofGateway, ofHistory, ofCompaction, a.retireFormerObjects())
+
+	plan, err := a.Plan(merged.Resources)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	without := a.withoutAgent()
-	if d.pod.policy == protocol.Apply {
-		without = d.pod.withoutAgent
-	}
-	volume, backups := a.volumeStatus(), a.backupResults()
-	// A conflict or a refused write comes before the state of the Pod: without the Service, clients cannot reach the Pod.
-	_, ofServer := a.splitRetries(d.gateway, plan.Retries)
-	server := finding.First(a.writeFinding(finding.ServerReady, ofServer), d.pod.server)
-	data := a.stallFinding(a.dataFinding(volume, without), d.pod)
-	conditions := conditionsOf(a.facts(), server, a.upgradeFinding(d.pod, d.size), data)
-	backup := finding.First(a.writeFinding(finding.BackupReady, plan.Retries), a.backupFinding(volume, backups))
-	if !backup.None() {
-		conditions = append(conditions, a.backupCondition(backup))
-	}
-	gateway := a.gatewayFinding(d, plan.Retries)
-	if !gateway.None() {
-		conditions = append(conditions, a.gatewayCondition(gateway))
-	}
-	compacts := a.compacts.with(d.pod.compact.ends)
-	conditions = slices.Concat(conditions, a.historyConditions(volume), a.compactConditions(compacts, d.pod.compact))
-	for _, retry := range []chroma.Retry{d.size.retry, a.target.refusedSpec, a.refusedImage, without} {
-		if retry.Attempts > 0 {
-			plan.Retries = append(plan.Retries, retry)
-		}
-	}
-	slices.SortFunc(plan.Retries, func(x, y chroma.Retry) int { return cmp.Compare(x.Role, y.Role) })
-	status := a.status(d, server, plan.Retries)
+	next.backups = attempts
+	next.compactions = compactions
+	next.refusals.writes = plan.Retries
+	next.phase = phaseOf(server, a.memory.wasReady())
 	ready := server.Reason == finding.PodReady
-	if ready && a.leadsToUnreadyGateway(d.gateway) {
-		ready, status.Phase = false, phaseOf(gateway, a.chroma.Status.Phase != chroma.PhaseCreating)
+	if ready && !merged.Unready.None() {
+		ready = false
+		next.phase = phaseOf(merged.Unready, a.memory.phase != chroma.PhaseCreating)
 	}
-	status.Volume = volume
-	backups.writeStatus(status)
-	compacts.writeStatus(status)
-	status.Restored = a.restoreMessage()
-	events := append(a.Events(conditions), a.restoreEvents(status.Restored)...)
-	maps.Copy(questions, d.gateway.questions)
-	maps.Copy(questions, d.pod.questions)
-	maps.Copy(questions, d.size.questions)
-	ttl := min(d.pod.ttl, cmp.Or(plan.Again, ttlSettled), a.unwatchedTTL(d.size, backup, gateway))
 	return reconcile.Result{
-		Resources: plan.Resources, Requirements: questions, Status: status,
-		Conditions: conditions, Events: events, Ready: ready, TTL: a.adjustedTTL(server.Reason, ttl),
+		Resources: plan.Resources, Requirements: merged.Questions, Status: next.encode(), Conditions: merged.Conditions,
+		Events: append(a.Events(merged.Conditions), a.restoreEvents(next.restored)...),
+		Ready:  ready, TTL: a.adjustedTTL(server.Reason, min(merged.TTL, cmp.Or(plan.Again, ttlSettled))),
 	}, nil
 }
 
-// unchanged keeps all resources, and the status except for its phase.
-func (w world) unchanged(status chroma.ChromaStatus, server finding.Finding, ttl time.Duration) (reconcile.Result, error) {
+// serverResult returns the part of the server and its volume, and the finding of the condition ServerReady.
+func (a assessment) serverResult(d decision, withoutAgent chroma.Retry) (feature.Result, finding.Finding) {
+	resources, table := a.desiredResources(d), a.serverTable()
+	for i, row := range table {
+		if slices.Contains(d.routing.Switching, row.Role) {
+			table[i].Refusal = "" // The gateway reports it.
+		}
+	}
+	// A conflict or a refused write comes before the state of the Pod: without the Service, clients cannot reach the Pod.
+	server := finding.First(table.WriteFinding(a.State, resources), d.pod.server)
+	data := a.stallFinding(a.dataFinding(d.volume, withoutAgent), d.pod)
+	questions := a.questions()
+	maps.Copy(questions, d.pod.questions)
+	maps.Copy(questions, d.size.questions)
+	return feature.Result{
+		Resources: resources, Questions: questions, TTL: min(d.pod.ttl, a.unwatchedTTL(d.size)),
+		Conditions: conditionsOf(a.findingFacts(), server, a.upgradeFinding(d.pod, d.size), data),
+	}, server
+}
+
+// unchanged keeps all resources, and the status except for its phase. A record that is not nil replaces the one in the status.
+func (w world) unchanged(inherited *ledger.Record, server finding.Finding, ttl time.Duration) (reconcile.Result, error) {
 	var pod []protocol.Resource
 	if w.Observed[chroma.RolePod] != nil {
 		pod = append(pod, w.keepPod(""))
@@ -143,12 +134,12 @@ func (w world) unchanged(status chroma.ChromaStatus, server finding.Finding, ttl
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	status.Conditions = nil
+	status, previous := w.memory.unchangedStatus(inherited), w.memory.conditions[finding.ServerReady]
 	result := reconcile.Result{
-		Resources: plan.Resources, Requirements: w.questions(), Status: &status, TTL: w.adjustedTTL(server.Reason, ttl),
-		Ready: w.Condition(finding.ServerReady).Status == metav1.ConditionTrue,
+		Resources: plan.Resources, Requirements: w.questions(), Status: status, TTL: w.adjustedTTL(server.Reason, ttl),
+		Ready: previous.Status == metav1.ConditionTrue,
 	}
-	if server.Reason == finding.Observing && w.Condition(finding.ServerReady).Type != "" {
+	if server.Reason == finding.Observing && previous.Exists() {
 		// Each reconciliation begins with such a call, before Crossplane has answered. The conditions stay unchanged.
 		result.Conditions = w.previousConditions()
 		return result, nil
@@ -157,8 +148,9 @@ func (w world) unchanged(status chroma.ChromaStatus, server finding.Finding, ttl
 	if server.Reason == finding.InvalidSpec {
 		upgrade = server
 	}
-	status.Phase, status.ObservedGeneration = phaseOf(server, status.Image != ""), w.chroma.GetGeneration()
-	result.Conditions = conditionsOf(Facts(w.chroma), server, upgrade, finding.Finding{})
+	status.Phase = phaseOf(server, w.memory.wasReady())
+	status.ObservedGeneration = w.chroma.GetGeneration()
+	result.Conditions = conditionsOf(w.facts, server, upgrade, finding.Finding{})
 	result.Events = w.Events(result.Conditions)
 	return result, nil
 }

@@ -6,6 +6,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -37,7 +38,7 @@ func TestLongWaitsAreCheckedLessOften(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			w := world{State: protocol.Observe(protocol.Input{Conditions: tc.conditions, Now: now})}
+			w := world{State: protocol.Observe(protocol.Input{Conditions: tc.conditions, Now: now}), memory: decodeMemory(chroma.ChromaStatus{Conditions: tc.conditions})}
 			if got := w.adjustedTTL(tc.server, tc.ttl); got != tc.want {
 				t.Errorf("\n%s\nadjustedTTL(...): want %s, got %s", tc.reason, tc.want, got)
 			}

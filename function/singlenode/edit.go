@@ -98,7 +98,7 @@ func (w world) manualEdit(observed, wanted string) edit {
 	same := observed == wanted || observed == w.pod.GetAnnotations()[chroma.AnnotationAdmittedImage]
 	status := containerOf(w.pod)
 	restarted := status != nil && status.RestartCount > 0 // The kubelet restarts the container after each change of the image.
-	if same && !restarted && len(w.chroma.Status.DataIncidentsSettled) == 0 {
+	if same && !restarted && (w.memory.record == nil || len(w.memory.record.Settled) == 0) {
 		return edit{} // The image was changed and set back before the kubelet acted.
 	}
 	e := edit{manual: !same || restarted, seen: w.sighting(observed, w.versionOf(observed))}

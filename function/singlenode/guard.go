@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -15,7 +16,7 @@ import (
 // questions are answered. The Pods of the namespace are the only answer that grows with the number of Chromas, so that question comes last.
 func (a assessment) guard(plan podPlan) podPlan {
 	plan.server = finding.Finding{}
-	if node := a.chroma.Status.Node; node != "" {
+	if node := a.memory.pod.node; node != "" {
 		plan.questions[askNode] = askForNode(node)
 		plan.server = a.lostNode(node)
 	}
@@ -37,7 +38,7 @@ func (a assessment) guard(plan podPlan) podPlan {
 // Chroma is hibernated or has a problem.
 func (a assessment) mayHaveRival() bool {
 	usualSteps := []finding.Reason{"", finding.Observing, finding.PVCPending, finding.VersionRecordPending, finding.ConfigPending}
-	justCreated := a.isFirstServer() && slices.Contains(usualSteps, finding.Reason(a.Condition(finding.ServerReady).Reason))
+	justCreated := a.isFirstServer() && slices.Contains(usualSteps, a.memory.server().Reason)
 	exclusive := slices.Contains(a.pvc.Spec.AccessModes, corev1.ReadWriteOncePod) && a.blueprint.spec.PriorityClassName == ""
 	return !justCreated && !exclusive
 }
@@ -45,7 +46,7 @@ func (a assessment) mayHaveRival() bool {
 // isFirstServer says whether this Chroma has created its PVC, and has never had a Pod.
 func (a assessment) isFirstServer() bool {
 	own := strings.HasPrefix(a.pvc.GetAnnotations()[chroma.AnnotationCreatedFor], string(a.Owner.UID)+"/")
-	return own && a.createdEmpty() && a.chroma.Status.Pod == "" && !a.record.opened().HasData()
+	return own && a.createdEmpty() && a.memory.pod.name == "" && !a.record.opened().HasData()
 }
 
 // rival is another Pod that mounts the PVC and has not ended.
@@ -56,7 +57,7 @@ func (a assessment) rival() finding.Finding {
 		mounts := slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
 			return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == pvc
 		})
-		if mounts && !ended(&pod) {
+		if mounts && !protocol.Ended(&pod) {
 			rivals = append(rivals, pod.GetName())
 		}
 	}

@@ -25,7 +25,7 @@ func (c candidate) allowed() bool { return c.verdict.Allowed }
 // wantedImage is that of the spec. Without one it is the default when the Chroma was created, so that a newer function
 // changes no server. For an adopted PVC it is the PVC's recovery image.
 func (a assessment) wantedImage(r record) candidate {
-	kept := a.chroma.Status.DefaultImage
+	kept := a.memory.defaultImage
 	var c candidate
 	if own := cmp.Or(a.blueprint.spec.Image, kept, r.RecoveryImage); own != "" {
 		c = a.judge(own, r)
@@ -68,7 +68,7 @@ func (a assessment) judge(text string, r record) candidate {
 	if !refused.None() {
 		return candidate{image: text, finding: refused}
 	}
-	verdict := r.Judge(release.Version, a.chroma.Status, a.blueprint.allowances)
+	verdict := r.Judge(release.Version, a.memory.readyImage, a.blueprint.allowances)
 	return a.unlessAgentRefused(candidate{image: text, release: release, verdict: verdict, finding: verdict.Finding()})
 }
 
@@ -77,7 +77,7 @@ func (a assessment) judge(text string, r record) candidate {
 func (a assessment) imageVerdict() *reconcile.ImageVerdict {
 	verdict, opened := a.wanted.asVerdict(), a.record.opened()
 	verdict.Data = opened.Data()
-	if ready := a.chroma.Status.Image; a.wanted.allowed() && ready != "" && ready != a.wanted.image {
+	if ready := a.memory.readyImage; a.wanted.allowed() && ready != "" && ready != a.wanted.image {
 		version := a.wanted.release.Version
 		a.blueprint.allowances = nil
 		verdict.WayBack = a.judge(ready, record{Record: opened.Raise(version).Opened(version)}).asVerdict()

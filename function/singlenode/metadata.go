@@ -8,9 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/protocol"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -53,7 +51,7 @@ func (a assessment) relabels() bool {
 	if a.pod == nil || a.pod.GetDeletionTimestamp() != nil || a.record.Newer() {
 		return false
 	}
-	attempts := a.record.attempt.Pending() || ledger.AttemptInStatus(a.chroma.Status).Pending()
+	attempts := a.record.attempt.Pending() || a.memory.attempt.Pending()
 	return !attempts && !a.sentPodMetadata().Equal(a.wantedPodMetadata())
 }
 
@@ -83,7 +81,7 @@ func (a assessment) podContent() string {
 	if metadata.IsEmpty() {
 		return a.userHash()
 	}
-	return a.userHash() + metadataSeparator + objects.Hash(metadata)
+	return a.userHash() + metadataSeparator + protocol.Hash(metadata)
 }
 
 // metadataFinding says which object lacks the user's labels or annotations, because the API server refuses them.

@@ -1,11 +1,9 @@
 package singlenode
 
 import (
-	"encoding/json"
+	"cmp"
 	"errors"
 
-	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -13,11 +11,14 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/admission"
+	"github.com/function-chroma/function-chroma/function/backup"
+	"github.com/function-chroma/function-chroma/function/gateway"
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
-	"github.com/function-chroma/function-chroma/internal/quantity"
+	"github.com/function-chroma/function-chroma/function/workload"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
@@ -25,44 +26,44 @@ import (
 type world struct {
 	protocol.State
 
-	// chroma under the name and namespace that users know. Its UID is that of the composite.
+	// chroma has the name and namespace that users know, and the UID of the composite. It has no status: that is in memory.
 	chroma   *chroma.Chroma
+	memory   memory
 	settings settings.Settings
 	answers  map[string]reconcile.Found
+	// facts are those that every finding about this Chroma has.
+	facts finding.Facts
 	// unreadable says which value of the spec is missing in chroma, because it does not fit its type.
 	unreadable string
-	// wantedResources are the rows of the table that this Chroma needs.
-	wantedResources []composed
 
-	// pod of this Chroma: the composed one, or one that only its name finds, because Crossplane deletes it or an earlier
-	// Chroma left it behind.
+	// pod is the composed Pod, or one that only its name finds, because Crossplane deletes it or an earlier Chroma left it behind.
 	pod *corev1.Pod
 	// intent is what was sent of the Pod before. Nil: the Pod has no managedFields (offline).
 	intent map[string]any
 	// editors have changed the image of the Pod manually.
 	editors []previous.Owner
-	service *corev1.Service
-	pvc     *corev1.PersistentVolumeClaim
-	// pvcOfOthers: something other than provider-kubernetes created the PVC.
+	// namesPod says that the composite names the Pod among its resources.
+	namesPod bool
+	// report is the last one of the agent in the Pod.
+	report *chroma.VolumeStatus
+
+	pvc *corev1.PersistentVolumeClaim
+	// pvcOfOthers says that something other than provider-kubernetes created the PVC.
 	pvcOfOthers bool
+	writers     pvcWriters
+	// acceptances are the values with which a user accepts another PVC.
+	acceptances  []string
+	storageClass *storagev1.StorageClass
+
+	service *corev1.Service
 	// neighbours are all Pods of the namespace.
 	neighbours []corev1.Pod
 	node       *corev1.Node
-	// backupJob makes the backups, in its Pods.
-	backupJob *batchv1.CronJob
-	backups   []corev1.Pod
-	// gateway is the composed Deployment. Its Pods are asked for only while some start or stop.
-	gateway     *appsv1.Deployment
-	gatewayPods []corev1.Pod
-	policy      *networkingv1.NetworkPolicy
-	// liveGateway and liveService are also those that the function is about to adopt, but none that is being deleted.
-	liveGateway *appsv1.Deployment
-	liveService *corev1.Service
-	// namesPod: the composite names the Pod among its resources.
-	namesPod     bool
-	storageClass *storagev1.StorageClass
-	// rules of the namespace for new Pods.
+	// rules are the quotas and LimitRanges of the namespace.
 	rules admission.Rules
+
+	gateway gateway.Gateway
+	backups backup.Backups
 }
 
 func observe(request reconcile.Request) (world, error) {
@@ -72,80 +73,83 @@ func observe(request reconcile.Request) (world, error) {
 	if err := reconcile.Decode(xr, w.chroma); err != nil {
 		return world{}, err
 	}
-	var last any
-	if json.Unmarshal([]byte(w.chroma.Status.LastReadySpec), &last) == nil && quantity.Check(last) != nil {
-		w.chroma.Status.LastReadySpec = "" // No schema checks this text, and the function never writes such a quantity.
+	name, namespace, status := request.Name, request.Namespace, w.chroma.Status
+	w.chroma.SetName(name)
+	w.chroma.SetNamespace(namespace)
+	w.facts = Facts(w.chroma)
+	w.memory = decodeMemory(status)
+	w.chroma.Status = chroma.ChromaStatus{}
+	w.namesPod = namesPod(request.XR, chroma.PodName(name))
+	w.Owner = protocol.OwnerOf(request, chroma.LabelChroma, name)
+
+	spec, with := w.chroma.Spec, w.settings
+	w.gateway = gateway.Gateway{Name: name, Namespace: namespace, Spec: spec.Gateway, Agent: with.Agent, Security: with.Security}
+	w.backups = backup.Backups{
+		Name: name, Namespace: namespace, UID: w.Owner.UID, Created: w.chroma.CreationTimestamp, Spec: spec.Backup, Security: with.Security,
 	}
-	w.chroma.SetName(request.Name)
-	w.chroma.SetNamespace(request.Namespace)
-
-	w.namesPod = namesPod(request.XR, chroma.PodName(request.Name))
-
-	w.Owner = protocol.OwnerOf(request, chroma.LabelChroma, request.Name)
-	observed, gatewayLabels := w.observedResources(request), objects.GatewayLabels(request.Name)
+	gatewayLabels := gateway.Labels(name)
 	w.State = protocol.Observe(protocol.Input{
-		Owner: w.Owner, Labels: objects.Labels(request.Name), Observed: observed, Names: request.Required, Now: request.Now,
-		Conditions: w.chroma.Status.Conditions, Retries: w.chroma.Status.Retries,
+		Owner: w.Owner, Labels: workload.Labels(name), Observed: w.ownResources(request), Names: request.Required, Now: request.Now,
+		Conditions: status.Conditions, Retries: w.memory.refusals.writes,
 		OwnLabels: map[string]map[string]string{chroma.RoleGateway: gatewayLabels, chroma.RoleGatewayBudget: gatewayLabels},
 	})
-
-	pod := observed[chroma.RolePod]
-	if found := request.Required[chroma.RolePod].Object(); pod == nil && found != nil && w.Owner.ObstacleOf(found) != protocol.HeldByAnother {
-		pod = found
-	}
-	if err := w.readIntent(pod); err != nil {
+	if err := w.readServer(); err != nil {
 		return world{}, err
 	}
-	pvc := request.Required[askPVC].Object()
-	w.pvcOfOthers = pvc != nil && createdByOthers(pvc)
-	for _, err := range []error{
-		decode(pod, &w.pod),
-		decode(observed[chroma.RoleService], &w.service),
-		decode(observed[chroma.RoleNetworkPolicy], &w.policy),
-		decode(observed[chroma.RoleGateway], &w.gateway),
-		decode(pvc, &w.pvc),
-		decode(observed[chroma.RoleBackup], &w.backupJob),
-		decode(request.Required[askNode].Object(), &w.node),
-		decode(request.Required[askStorageClass].Object(), &w.storageClass),
-	} {
-		if err != nil {
-			return world{}, err
+	w.convertEarlierReleases()
+	return w, w.readFeatures()
+}
+
+// ownResources returns the observed resources of this function, among those of all steps of the pipeline. A resource with our label
+// counts even if its role is unknown: it is of a later release, and stays.
+func (w world) ownResources(request reconcile.Request) map[string]*unstructured.Unstructured {
+	w.writers = w.readWriters()
+	table := w.table()
+	own := make(map[string]*unstructured.Unstructured, len(request.Observed))
+	for role, object := range request.Observed {
+		if table.Wants(role) || request.Marked(role, chroma.LabelChroma, request.Name) {
+			own[role] = object
 		}
 	}
-	var errs [5]error
-	w.rules.Quotas, errs[0] = reconcile.DecodeAll[corev1.ResourceQuota](request.Required[askQuotas].Objects)
-	w.rules.Limits, errs[1] = reconcile.DecodeAll[corev1.LimitRange](request.Required[askLimitRanges].Objects)
-	w.neighbours, errs[2] = reconcile.DecodeAll[corev1.Pod](request.Required[askNeighbours].Objects)
-	w.backups, errs[3] = reconcile.DecodeAll[corev1.Pod](request.Required[askBackups].Objects)
-	errs[4] = w.observeGateway()
-	w.wantedResources = w.findWantedResources()
-	return w, errors.Join(errs[:]...)
+	return own
 }
 
-// observeGateway reads the answers that only a Chroma with a gateway asks for.
-func (w *world) observeGateway() error {
-	var errs [3]error
-	if w.readsGatewayPods() {
-		w.gatewayPods, errs[0] = reconcile.DecodeAll[corev1.Pod](w.answers[askGatewayPods].Objects)
+// readServer decodes the Pod, its volume and what surrounds them.
+func (w *world) readServer() error {
+	pod := w.Observed[chroma.RolePod]
+	if found := w.answers[chroma.RolePod].Object(); pod == nil && found != nil && w.Owner.ObstacleOf(found) != protocol.HeldByAnother {
+		pod = found
 	}
-	if w.wantsGateway() {
-		errs[1], errs[2] = decode(w.live(chroma.RoleGateway), &w.liveGateway), decode(w.live(chroma.RoleService), &w.liveService)
-	}
-	return errors.Join(errs[:]...)
+	pvc := w.answers[askPVC].Object()
+	w.pvcOfOthers = pvc != nil && createdByOthers(pvc)
+	var rulesErr, neighboursErr error
+	w.rules, rulesErr = admission.RulesIn(w.answers)
+	w.neighbours, neighboursErr = reconcile.DecodeAll[corev1.Pod](w.answers[askNeighbours].Objects)
+	return cmp.Or(
+		w.readIntent(pod),
+		reconcile.DecodeOptional(pod, &w.pod),
+		reconcile.DecodeOptional(w.Observed[chroma.RoleService], &w.service),
+		reconcile.DecodeOptional(pvc, &w.pvc),
+		reconcile.DecodeOptional(w.answers[askNode].Object(), &w.node),
+		reconcile.DecodeOptional(w.answers[askStorageClass].Object(), &w.storageClass),
+		rulesErr, neighboursErr,
+	)
 }
 
-// live object of a role: the observed one, or one that the function adopts. Nil: there is none, or it is being deleted.
-func (w world) live(role string) *unstructured.Unstructured {
-	switch {
-	case w.Observed[role] == nil && w.Owner.ObstacleIn(w.answers[role]) == protocol.None:
-		return w.answers[role].Object()
-	case w.Observed[role] != nil && w.Observed[role].GetDeletionTimestamp() == nil:
-		return w.Observed[role]
+// readFeatures lets each feature decode its own objects.
+func (w *world) readFeatures() error {
+	var policy *networkingv1.NetworkPolicy
+	if err := reconcile.DecodeOptional(w.Observed[chroma.RoleNetworkPolicy], &policy); err != nil {
+		return err
 	}
-	return nil
+	var gatewayErr, backupsErr error
+	w.gateway.Access = w.servedAccess()
+	w.gateway, gatewayErr = w.gateway.Observe(w.State, w.service, policy)
+	w.backups, backupsErr = w.backups.Observe(w.State)
+	return errors.Join(backupsErr, gatewayErr)
 }
 
-// readIntent of the function when it created the Pod, and who has changed the image since.
+// readIntent finds what the function sent when it created the Pod, and who has changed the image since.
 func (w *world) readIntent(pod *unstructured.Unstructured) (err error) {
 	if pod == nil {
 		return nil
@@ -153,17 +157,9 @@ func (w *world) readIntent(pod *unstructured.Unstructured) (err error) {
 	if _, managed := previous.Manager(pod); !managed {
 		return nil
 	}
-	if w.intent, err = previous.Intent(pod); err == nil && ownImage(w.intent) == "" {
+	w.intent, err = previous.Intent(pod)
+	if err == nil && ownImage(w.intent) == "" {
 		w.editors = previous.Owners(pod, objects.ImageField()...)
 	}
 	return err
-}
-
-// decode an object into its type. A nil object stays nil.
-func decode[T any](object *unstructured.Unstructured, into **T) error {
-	if object == nil {
-		return nil
-	}
-	*into = new(T)
-	return reconcile.Decode(object, *into)
 }

@@ -13,6 +13,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/admission"
+	"github.com/function-chroma/function-chroma/function/compaction"
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
@@ -33,8 +35,8 @@ type podPlan struct {
 	correct bool
 	// updateConfig unless a Pod stays.
 	updateConfig bool
-	// compact says why a request to compact does not restart the server.
-	compact compactPlan
+	// compaction says why a request to compact does not restart the server.
+	compaction compaction.HeldRestart
 	// repair says what becomes of the agent's request to restart a stalled server. Empty: there is none.
 	repair string
 	// server says whether the server is ready.
@@ -59,7 +61,9 @@ func (a assessment) podPlan() podPlan {
 		return a.keepWithoutVolume()
 	case a.hibernates():
 		return a.hibernate()
-	case ended(a.pod), refusedByAgent(a.pod), a.agentTrouble() != "", a.dropsCompact():
+	case protocol.Ended(a.pod), refusedByAgent(a.pod), a.agentTrouble() != "":
+		return a.replaceEnded()
+	case compactionCrash(a.pod) != "" && a.compaction.IsRemembered(): // The next Pod has the agent, but not the request.
 		return a.replaceEnded()
 	case a.outdated() && a.target.refusedSpec.Attempts == 0:
 		return a.restartForAgent(a.replace())
@@ -69,7 +73,7 @@ func (a assessment) podPlan() podPlan {
 
 // waitForDeletion of a Pod that Crossplane was told to delete. After a minute, only the user can delete it.
 func (a assessment) waitForDeletion() podPlan {
-	if a.hasLasted(finding.PodTerminating) || a.Condition(finding.ServerReady).Reason == string(finding.PVCInUse) {
+	if a.hasLasted(finding.PodTerminating) || a.memory.server().Reason == finding.PVCInUse {
 		return podPlan{policy: protocol.Delete, server: finding.New(finding.PVCInUse, nil).On("Pod", a.pod.GetName()), ttl: ttlWaiting}
 	}
 	return podPlan{policy: protocol.Delete, server: finding.New(finding.PodTerminating, nil), ttl: ttlSlowStop}
@@ -93,7 +97,7 @@ func (a assessment) outdated() bool {
 // keep the Pod.
 func (a assessment) keep() podPlan {
 	plan := podPlan{server: finding.First(a.restoreState(), a.accessState(), serverState(a.pod, a.Now)), ttl: ttlWaiting}
-	if compacting := a.compactState(); !compacting.None() && plan.server.Reason == finding.PodStarting {
+	if compacting := a.compaction.Running(); !compacting.None() && plan.server.Reason == finding.PodStarting {
 		plan.server.Detail = compacting.Text()
 	}
 	switch {
@@ -101,7 +105,7 @@ func (a assessment) keep() podPlan {
 		plan.ttl = ttlSettled
 	case a.getsAllEvents():
 		plan.ttl = a.ttlOfFirstScheduling()
-	case plan.server.Reason == finding.PodStarting && a.chroma.Status.Image != "": // The circuit breaker can open unnoticed.
+	case plan.server.Reason == finding.PodStarting && a.memory.wasReady(): // The circuit breaker can open unnoticed.
 		plan.ttl = ttlChanging
 	}
 	if a.pvc == nil || !neverBound(a.pvc) || a.pod.Spec.NodeName != "" {
@@ -125,7 +129,7 @@ func (a assessment) keep() podPlan {
 func (a assessment) keepWithoutVolume() podPlan {
 	plan := a.keep()
 	if a.record.Newer() {
-		if ended(a.pod) {
+		if protocol.Ended(a.pod) {
 			plan.server = finding.New(finding.VersionRecordNewer, nil)
 		}
 		return plan
@@ -134,10 +138,10 @@ func (a assessment) keepWithoutVolume() podPlan {
 	waiting := (a.pod.Status.Phase == corev1.PodPending || a.pod.Status.Phase == "") && !runs(a.pod)
 	absent := a.volume.state == volumeAbsent
 	switch {
-	case waiting && a.volume.state != volumeDeleting, ended(a.pod) && absent:
+	case waiting && a.volume.state != volumeDeleting, protocol.Ended(a.pod) && absent:
 		plan.server = a.volumeFinding()
 		return a.remove(plan)
-	case ended(a.pod):
+	case protocol.Ended(a.pod):
 		plan.server, plan.ttl = a.volumeFinding(), a.volumeTTL()
 	}
 	return plan
@@ -168,7 +172,7 @@ func (a assessment) replace() podPlan {
 	other := a.record.attempt.Pending() && asked != next.image
 	inPlace := other && !hasAgent(a.pod) && a.chroma.Spec.Access == nil && asked == imageOf(a.pod)
 	if !inPlace {
-		plan.questions = a.askForRules()
+		plan.questions = admission.Questions(a.chroma.GetNamespace())
 		if a.chroma.Spec.Access != nil {
 			maps.Copy(plan.questions, a.askForAgent())
 		}
@@ -290,6 +294,11 @@ func (a assessment) newPod(plan podPlan) *applycorev1.PodApplyConfiguration {
 		pod = objects.WithIdentity(pod, identity)
 	}
 	return pod
+}
+
+// podTemplate returns the new Pod of a plan, for the rules of the namespace.
+func (a assessment) podTemplate(plan podPlan) corev1.PodTemplateSpec {
+	return *reconcile.Convert[corev1.PodTemplateSpec](a.newPod(plan))
 }
 
 // keepPod sends our previous intent as a compare-and-set on the observed version. When a manual edit falls into this

@@ -1,6 +1,7 @@
 package singlenode
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -9,6 +10,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/workload"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -17,8 +20,6 @@ const (
 	stableAfter = 2 * time.Minute
 	// probedAfter is how long a new server counts as starting. The readiness probe then has had three tries.
 	probedAfter = 15 * time.Second
-	// schedulingTime is how long a Pod without a node counts as starting. The cluster may be adding a node or creating a volume.
-	schedulingTime = 5 * time.Minute
 	// quickCheck is how long the agent works before the condition says so. Most checks are shorter, and each change costs a write.
 	quickCheck = 5 * time.Second
 	// bindingTime is how long a PVC can wait for an existing volume, which needs no StorageClass object.
@@ -27,7 +28,7 @@ const (
 
 // serverState of a Pod.
 func serverState(pod *corev1.Pod, now time.Time) finding.Finding {
-	if ended(pod) {
+	if protocol.Ended(pod) {
 		return endedState(pod)
 	}
 	if isReady(pod) {
@@ -43,7 +44,7 @@ func serverState(pod *corev1.Pod, now time.Time) finding.Finding {
 		}
 	}
 	found := finding.First(podFinding(pod), startingState(pod, now))
-	if found.Reason == finding.Unschedulable && now.Sub(pod.CreationTimestamp.Time) < schedulingTime {
+	if found.Reason == finding.Unschedulable && now.Sub(pod.CreationTimestamp.Time) < workload.SchedulingTime {
 		found.Reason = finding.PodStarting
 	}
 	return found
@@ -60,11 +61,6 @@ func startingState(pod *corev1.Pod, now time.Time) finding.Finding {
 		}
 	}
 	return finding.New(finding.PodStarting, nil)
-}
-
-// ended says whether the Pod has ended for good, so that it is replaced.
-func ended(pod *corev1.Pod) bool {
-	return pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 }
 
 func endedState(pod *corev1.Pod) finding.Finding {
@@ -116,4 +112,40 @@ func containerOf(pod *corev1.Pod) *corev1.ContainerStatus {
 		}
 	}
 	return nil
+}
+
+// prepareStatus returns the status of the agent's init container. Nil: the kubelet has not reported it.
+func prepareStatus(pod *corev1.Pod) *corev1.ContainerStatus {
+	i := slices.IndexFunc(pod.Status.InitContainerStatuses, func(s corev1.ContainerStatus) bool { return s.Name == objects.Prepare })
+	if i < 0 {
+		return nil
+	}
+	return &pod.Status.InitContainerStatuses[i]
+}
+
+// compactArguments returns only the request to compact in the arguments of the agent. The Pod can be nil.
+func compactArguments(pod *corev1.Pod) arguments.Prepare {
+	if pod == nil || !hasAgent(pod) {
+		return arguments.Prepare{}
+	}
+	told, _ := arguments.Parse[arguments.Prepare](objects.AgentOf(pod).Args) // The agent reports a wrong value itself.
+	return arguments.Prepare{Compact: told.Compact, RemoveFolders: told.RemoveFolders}
+}
+
+// compactionCrash says how the agent crashed in a Pod with a request to compact, for example at the memory limit. Empty: it did not.
+// After a reboot of the node, the container has another reason, and the agent continues.
+func compactionCrash(pod *corev1.Pod) string {
+	prepare := prepareStatus(pod)
+	if prepare == nil || compactArguments(pod).Compact == "" {
+		return ""
+	}
+	switch end := protocol.Terminated(*prepare); {
+	case end == nil, refusedByAgent(pod):
+		return ""
+	case end.Reason == "OOMKilled":
+		return "The agent needed more memory than spec.resources.limits allows."
+	case end.Reason == "Error":
+		return fmt.Sprintf("The agent exited with code %d.", end.ExitCode)
+	}
+	return ""
 }

@@ -60,7 +60,10 @@ func impure(path string) bool {
 
 // TestDecisionIsPure checks that the decision depends only on the request.
 func TestDecisionIsPure(t *testing.T) {
-	for _, folder := range []string{".", "../ledger", "../image", "../compatibility", "../finding", "../protocol"} {
+	for _, folder := range []string{
+		".", "../access", "../backup", "../compaction", "../feature", "../gateway", "../ledger", "../protocol", "../workload",
+		"../../internal/image", "../../internal/compatibility", "../../internal/finding",
+	} {
 		for path, file := range sources(t, folder) {
 			if strings.Contains(path, "generate") {
 				continue // A program that writes a page.

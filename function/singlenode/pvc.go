@@ -1,7 +1,6 @@
 package singlenode
 
 import (
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -59,7 +58,7 @@ func (a assessment) knownPVC(size resource.Quantity) objects.PVC {
 // pvcOwner makes Kubernetes delete the PVC with the Chroma. It follows one reconciliation after the status says Delete: the
 // admission policy that protects a PVC right after a change to Retain reads the status.
 func (a assessment) pvcOwner() *protocol.Owner {
-	if a.chroma.Spec.PVCDeletionPolicy != chroma.PVCDelete || a.chroma.Status.PVCDeletionPolicy != chroma.PVCDelete || a.Owner.UID == "" {
+	if a.chroma.Spec.PVCDeletionPolicy != chroma.PVCDelete || a.memory.pvc.deletionPolicy != chroma.PVCDelete || a.Owner.UID == "" {
 		return nil
 	}
 	return &a.Owner
@@ -81,10 +80,7 @@ func (a assessment) pvcDiffers(plan sizePlan) bool {
 // deletionPolicy in effect: Delete as long as the PVC or its manifest has this Chroma as an owner, and already when the
 // next reconciliation sets it.
 func (a assessment) deletionPolicy() chroma.PVCDeletionPolicy {
-	sent := slices.ContainsFunc([]string{chroma.RolePVC, chroma.FormerRolePVC}, func(role string) bool {
-		return a.Observed[role] != nil && a.owns(protocol.Manifest(a.Observed[role]))
-	})
-	if a.chroma.Spec.PVCDeletionPolicy == chroma.PVCDelete || a.pvc != nil && a.owns(a.pvc) || sent {
+	if a.chroma.Spec.PVCDeletionPolicy == chroma.PVCDelete || a.pvc != nil && a.owns(a.pvc) || a.writers.sendOwner {
 		return chroma.PVCDelete
 	}
 	return chroma.PVCRetain

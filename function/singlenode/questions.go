@@ -4,49 +4,38 @@ import (
 	"maps"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/backup"
+	"github.com/function-chroma/function-chroma/function/gateway"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 )
 
 // Questions to Crossplane, beside those for the names of resources, which have the role of the resource.
 const (
-	askPVC           = "persistent-volume-claim"
-	askNeighbours    = "neighbours"
-	askNode          = "node"
-	askStorageClass  = "storage-class"
-	askPriority      = "priority-class"
-	askTokens        = "tokens-secret"
-	askCertificate   = "tls-secret"
-	askAccount       = "service-account"
-	askBackupAccount = "backup-account"
+	askPVC          = "persistent-volume-claim"
+	askNeighbours   = "neighbours"
+	askNode         = "node"
+	askStorageClass = "storage-class"
+	askPriority     = "priority-class"
+	askTokens       = "tokens-secret"
+	askCertificate  = "tls-secret"
+	askAccount      = "service-account"
 )
 
-// AskRepository asks whether the Secret of the backups exists.
-const AskRepository = "repository-secret"
-
-// questions of every reconciliation: the PVC itself, since an Object's copy can be ten minutes old.
+// questions returns what Crossplane must answer before each decision. It asks for the PVC itself, because an Object's copy can be ten
+// minutes old.
 func (w world) questions() map[string]reconcile.Requirement {
 	namespace := w.chroma.GetNamespace()
-	questions := w.nameQuestions(false)
-	maps.Copy(questions, w.askForGateway())
-	questions[askPVC] = reconcile.Requirement{APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: namespace, Name: chroma.PVCName(w.chroma.GetName())}
-	if backup := w.chroma.Spec.Backup; backup != nil {
-		questions[askBackups] = askForBackups(w.chroma)
-		questions[AskRepository] = reconcile.Requirement{APIVersion: "v1", Kind: "Secret", Namespace: namespace, Name: backup.RepositorySecret.Name}
-		if backup.ServiceAccountName != "" {
-			questions[askBackupAccount] = w.askForAccount(backup.ServiceAccountName)
-		}
+	questions := append(w.serverTable(), w.formerTable()...).NameQuestions(w.State, namespace)
+	questions[askPVC] = reconcile.Requirement{
+		APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: namespace, Name: chroma.PVCName(w.chroma.GetName()),
 	}
+	maps.Copy(questions, w.gateway.Questions(w.State))
+	maps.Copy(questions, w.backups.Questions(w.State))
 	return questions
 }
 
-// answered says whether Crossplane has answered all of some questions.
 func (w world) answered(questions map[string]reconcile.Requirement) bool {
-	for question := range questions {
-		if !w.answers[question].Answered {
-			return false
-		}
-	}
-	return true
+	return reconcile.Answered(questions, w.answers)
 }
 
 // ReadOfAnswers are the fields that are read of answers which can be large, by question. No selector finds the Pods that
@@ -54,12 +43,12 @@ func (w world) answered(questions map[string]reconcile.Requirement) bool {
 // name is read.
 func ReadOfAnswers() map[string][]string {
 	return map[string][]string{
-		askNeighbours:         {"apiVersion", "kind", "metadata.name", "metadata.namespace", "metadata.uid", "spec.volumes", "status.phase"},
-		askTokens:             {"apiVersion", "kind", "metadata.name"},
-		askCertificate:        {"apiVersion", "kind", "metadata.name"},
-		askGatewayTokens:      {"apiVersion", "kind", "metadata.name"},
-		askGatewayCertificate: {"apiVersion", "kind", "metadata.name"},
-		AskRepository:         {"apiVersion", "kind", "metadata.name"},
+		askNeighbours:          {"apiVersion", "kind", "metadata.name", "metadata.namespace", "metadata.uid", "spec.volumes", "status.phase"},
+		askTokens:              {"apiVersion", "kind", "metadata.name"},
+		askCertificate:         {"apiVersion", "kind", "metadata.name"},
+		gateway.AskTokens:      {"apiVersion", "kind", "metadata.name"},
+		gateway.AskCertificate: {"apiVersion", "kind", "metadata.name"},
+		backup.AskRepository:   {"apiVersion", "kind", "metadata.name"},
 	}
 }
 

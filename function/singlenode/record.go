@@ -27,7 +27,7 @@ type record struct {
 
 // readRecord of the data. A record in the status counts only for the PVC that it names.
 func (w world) readRecord(v volume) record {
-	status := ledger.FromStatus(w.chroma.Status)
+	status := w.memory.record
 	if v.renewed {
 		status = nil
 	}
@@ -65,7 +65,7 @@ func (w world) readRecord(v volume) record {
 // sentRecord is what provider-kubernetes has to write to a PVC, nil without one. It can be newer than the PVC while the
 // provider is down, and newer than the status when a reconciliation ended early.
 func (w world) sentRecord(pvc types.UID) *ledger.Record {
-	object := w.objectOf(chroma.RoleLedger)
+	object := w.writers.record
 	if found := w.answers[chroma.RoleLedger].Object(); object == nil && found != nil && w.Owner.ObstacleOf(found) != protocol.HeldByAnother {
 		object = found
 	}
@@ -80,20 +80,19 @@ func (w world) sentRecord(pvc types.UID) *ledger.Record {
 	return &sent
 }
 
-// inherited status: it takes over what a deleted Chroma recorded and its PVC does not have yet. The Object with that
-// record is deleted without another write.
-func (w world) inherited() chroma.ChromaStatus {
-	status := w.chroma.Status
+// inheritedRecord returns what a deleted Chroma recorded and its PVC does not have yet, or nil. The Object with that record is deleted
+// without another write.
+func (w world) inheritedRecord() *ledger.Record {
 	if w.pvc == nil || w.pvc.GetDeletionTimestamp() != nil || w.Owner.Succeeds(w.pvc) {
-		return status
+		return nil
 	}
 	uid := w.pvc.GetUID()
 	sent := w.sentRecord(uid)
-	known := ledger.Merge(ledger.FromStatus(status), ledger.FromAnnotations(string(uid), w.pvc.GetAnnotations())).Record
-	if sent != nil && !known.Newer() && sent.Serial > known.Serial {
-		sent.WriteStatus(&status)
+	known := ledger.Merge(w.memory.record, ledger.FromAnnotations(string(uid), w.pvc.GetAnnotations())).Record
+	if sent == nil || known.Newer() || sent.Serial <= known.Serial {
+		return nil
 	}
-	return status
+	return sent
 }
 
 // seen adds what ran in the Pod.
@@ -172,7 +171,7 @@ func (r record) covers(next candidate) bool {
 func (a assessment) recordObject(d decision) protocol.Resource {
 	out := protocol.Resource{Ready: true}
 	object := a.Observed[chroma.RoleLedger]
-	writable := a.volume.state == volumeUsable || a.volume.state == volumeDeleting && a.objectOf(chroma.RoleLedger) != nil
+	writable := a.volume.state == volumeUsable || a.volume.state == volumeDeleting && a.writers.record != nil
 	// The record of a restored PVC names the lost one. It stays until the status names the restored one.
 	if !writable || a.volume.renewed {
 		return out

@@ -2,14 +2,10 @@ package singlenode
 
 import (
 	"strings"
-	"time"
-
-	corev1 "k8s.io/api/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/admission"
 	"github.com/function-chroma/function-chroma/function/protocol"
-	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -17,26 +13,12 @@ import (
 // quotas and LimitRanges, and keeps the old Pod if they forbid the new one. It cannot predict the refusal of a webhook or a
 // policy. After such a refusal, it starts the server with the last spec that was ready.
 
-// Names of the required resources: the quotas and LimitRanges of the namespace.
-const (
-	askQuotas      = "resource-quotas"
-	askLimitRanges = "limit-ranges"
-)
-
-// askForRules asks Crossplane for the rules that the API server applies to a new Pod.
-func (w world) askForRules() map[string]reconcile.Requirement {
-	return map[string]reconcile.Requirement{
-		askQuotas:      {APIVersion: "v1", Kind: "ResourceQuota", Namespace: w.chroma.GetNamespace()},
-		askLimitRanges: {APIVersion: "v1", Kind: "LimitRange", Namespace: w.chroma.GetNamespace()},
-	}
-}
-
 // predictedRefusal of the Pod that replaces the running one.
 func (a assessment) predictedRefusal() finding.Finding {
-	if a.record.attempt.Pending() && podFinding(a.pod).Reason == finding.ImagePullBackOff && imageOf(a.pod) != a.chroma.Status.Image {
+	if a.record.attempt.Pending() && podFinding(a.pod).Reason == finding.ImagePullBackOff && imageOf(a.pod) != a.memory.readyImage {
 		return finding.Finding{} // No server runs. After a real refusal, the last spec that was ready starts.
 	}
-	if !a.answers[askQuotas].Answered || !a.answers[askLimitRanges].Answered {
+	if !a.answered(admission.Questions(a.chroma.GetNamespace())) {
 		return finding.New(finding.Observing, nil)
 	}
 	plan := podPlan{next: &a.wanted}
@@ -52,7 +34,7 @@ func (a assessment) predictedRefusal() finding.Finding {
 
 // judgePod of a plan by the rules of the namespace.
 func (a assessment) judgePod(plan podPlan) admission.Refusal {
-	return a.rules.Judge(*reconcile.Convert[corev1.PodTemplateSpec](a.newPod(plan)), a.pod)
+	return a.rules.Judge(a.podTemplate(plan), a.pod)
 }
 
 // refusedFinding says that the server runs with the last spec that was ready, and how to try the current spec again.
@@ -69,15 +51,11 @@ func (a assessment) refusedFinding() finding.Finding {
 // first refusal: its own write of the Pod's name makes the status conflict. The refused Pod then looks like a Pod that ran unseen.
 func (a assessment) refusalLosesProof() bool {
 	_, refused := a.Refusal(chroma.RolePod)
-	return a.record.attempt.Pending() && a.chroma.Status.Pod != "" && !refused
+	return a.record.attempt.Pending() && a.memory.pod.name != "" && !refused
 }
-
-// recountTime is how long a ResourceQuota may still count the old Pod.
-const recountTime = 10 * time.Second
 
 // waitsForQuota avoids that refusal. The wait ends, because only real refusals start the last spec that was ready.
 func (a assessment) waitsForQuota(plan podPlan) bool {
-	server := a.Condition(finding.ServerReady)
-	waited := server.Reason == string(finding.Observing) && a.Now.Sub(server.LastTransitionTime.Time) > recountTime
+	waited := a.memory.server().Duration(finding.Observing, a.Now) > admission.RecountTime
 	return a.refusalLosesProof() && !waited && a.judgePod(plan).Kind == "ResourceQuota"
 }

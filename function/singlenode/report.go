@@ -11,12 +11,11 @@ import (
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/compaction"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
-	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/internal/image"
 	agentreport "github.com/function-chroma/function-chroma/internal/report"
 )
 
@@ -43,7 +42,7 @@ func reportIn(statuses []corev1.ContainerStatus, container string) (*chroma.Volu
 	if _, known := report.Versions[report.LastProduct]; !known {
 		report.LastProduct, report.LastVersion = "", ""
 	}
-	if report.Compact != nil && compactReason(report.Compact.State) == finding.CompactFailed {
+	if report.Compact != nil && compaction.Reason(report.Compact.State) == finding.CompactFailed {
 		report.Compact.State = chroma.CompactFailed
 	}
 	return report, ended.FinishedAt
@@ -80,41 +79,25 @@ func volumeReason(state chroma.VolumeState) finding.Reason {
 
 // volumeStatus is the last report about the volume, nil while a server runs without the agent.
 func (a assessment) volumeStatus() *chroma.VolumeStatus {
-	if report := a.lastReport(); report != nil {
-		return a.afterEdit(report)
+	if a.report != nil {
+		return a.afterEdit(a.report)
 	}
-	stored := a.chroma.Status.Volume
-	if stored == nil || a.pod != nil && !hasAgent(a.pod) || a.volume.renewed {
+	if a.pod != nil && !hasAgent(a.pod) || a.volume.renewed {
 		return nil
 	}
-	return unlessUnprotected(stored, a.lastReadyVersion(), ptr.Deref(a.chroma.Spec.Storage.KeepLog, true))
+	return a.memory.volume
 }
 
-// lastReadyVersion is the version of status.image, zero if it has none. The spec may ask for another product by now.
-func (w world) lastReadyVersion() compatibility.Version {
-	status, allowed := w.chroma.Status, w.settings.Images.Allowed
-	last, refused := image.Resolve(status.Image, "", allowed)
-	if refused.Reason == finding.UnknownProduct {
-		var spec chroma.ChromaSpec
-		_ = json.Unmarshal([]byte(status.LastReadySpec), &spec) // The first release wrote a summary.
-		last, _ = image.Resolve(status.Image, cmp.Or(spec.Product, status.DataProduct), allowed)
-	}
-	return last.Version
-}
-
-// lastReport in the Pod. While the server runs, a container of the agent ends to report a changed status.
-func (w world) lastReport() *chroma.VolumeStatus {
-	if w.pod == nil {
-		return nil
-	}
-	last, since := reportIn(w.pod.Status.InitContainerStatuses, objects.Prepare)
-	if prepare := objects.AgentOf(w.pod); last != nil && prepare != nil {
-		args, _ := arguments.Parse[arguments.Prepare](prepare.Args) // The agent reports a wrong value itself.
-		last = unlessUnprotected(last, w.preparedVersion(), args.KeepLog)
+// lastReport returns the last report in a Pod. While the server runs, a container of the agent ends to report a changed status.
+// correct changes only the report from before the start of the server.
+func lastReport(pod *corev1.Pod, correct func(*chroma.VolumeStatus) *chroma.VolumeStatus) *chroma.VolumeStatus {
+	last, since := reportIn(pod.Status.InitContainerStatuses, objects.Prepare)
+	if last != nil && hasAgent(pod) {
+		last = correct(last)
 		last.Restart = false // No server has run in this Pod yet, so the request would be that of an earlier Pod.
 	}
 	for _, container := range []string{objects.Watch, objects.Report} {
-		if changed, at := reportIn(w.pod.Status.ContainerStatuses, container); changed != nil && !at.Before(&since) {
+		if changed, at := reportIn(pod.Status.ContainerStatuses, container); changed != nil && !at.Before(&since) {
 			last, since = changed, at
 		}
 	}
@@ -124,18 +107,6 @@ func (w world) lastReport() *chroma.VolumeStatus {
 // preparedVersion is the version for which the agent in the Pod prepares the volume. A webhook or a user can change only the image.
 func (w world) preparedVersion() compatibility.Version {
 	return w.versionOf(w.pod.GetAnnotations()[chroma.AnnotationWantedImage])
-}
-
-// unlessUnprotected corrects an older agent, which calls every new volume Empty, although this state promises protection.
-func unlessUnprotected(status *chroma.VolumeStatus, version compatibility.Version, keepsLog bool) *chroma.VolumeStatus {
-	if status.State != chroma.VolumeEmpty {
-		return status
-	}
-	var older agentreport.Risk
-	if version.Format().Migrations.Sparse && !status.SparseReady {
-		older = agentreport.Doubt("The agent that prepared the volume is of an older release, which does not protect " + version.Title() + ".")
-	}
-	return new(agentreport.UnlessAtRisk(*status, agentreport.UnknownFormat(version), older, agentreport.UnkeptLog(keepsLog)))
 }
 
 // afterEdit withdraws the promise of a report if the Pod runs another product or a version of an unknown data format, and the agent

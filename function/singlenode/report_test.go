@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/access"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
@@ -38,7 +39,7 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 	hibernated := func(image string, keepLog bool) func(*assessment) {
 		return func(a *assessment) {
 			a.pod, a.chroma.Spec.Storage.KeepLog = nil, &keepLog
-			a.chroma.Status.Image, a.chroma.Status.Volume = image, &chroma.VolumeStatus{State: chroma.VolumeEmpty}
+			a.memory.stored.Image, a.memory.stored.Volume = image, &chroma.VolumeStatus{State: chroma.VolumeEmpty}
 		}
 	}
 	cases := map[string]struct {
@@ -113,7 +114,7 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 		},
 		"ProxyAlone": {
 			reason: "The proxy cannot end to report a change.", report: checked, want: "True Intact", promised: true, says: "only after its next start",
-			change: func(a *assessment) { a.pod.Spec.Volumes = []corev1.Volume{{Name: objects.VolumeTokens}} },
+			change: func(a *assessment) { a.pod.Spec.Volumes = []corev1.Volume{{Name: access.VolumeTokens}} },
 		},
 		"ReportBesideProxy": {
 			reason: "The latest report counts.", report: checked, want: "False LogIncomplete",
@@ -138,7 +139,8 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 			if tc.change != nil {
 				tc.change(&a)
 			}
-			found := a.dataFinding(a.volumeStatus(), chroma.Retry{}).With(Facts(a.chroma))
+			a.reread()
+			found := a.dataFinding(a.volumeStatus(), chroma.Retry{}).With(a.facts)
 			if diff := cmp.Diff(tc.want, string(intact(found.Reason))+" "+string(found.Reason)); diff != "" {
 				t.Errorf("\n%s\nDataIntact: -want, +got:\n%s", tc.reason, diff)
 			}

@@ -8,19 +8,34 @@ import (
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/yaml"
 
-	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/function/feature"
+	"github.com/function-chroma/function-chroma/function/reconcile"
 )
 
-func TestRowsOfResourcesTakeEffect(t *testing.T) {
-	for _, row := range composedResources() {
-		if !slices.Contains([]finding.ConditionType{"", finding.ServerReady, finding.BackupReady, finding.GatewayReady}, row.condition) {
-			t.Errorf("%s: the function reports no conflict or refusal in the condition %s", row.role, row.condition)
-		}
-		if row.refusal != "" && (row.content == nil || row.condition == "") {
-			t.Errorf("%s: the refusal %s needs a content and a condition", row.role, row.refusal)
+// withAllFeatures returns a Chroma that wants every composed resource of today's release.
+func withAllFeatures(t *testing.T) (assessment, feature.Table) {
+	t.Helper()
+	xr := &unstructured.Unstructured{}
+	const text = `{kind: Chroma, spec: {storage: {size: 1Gi}, gateway: {}, backup: {schedule: "@daily"}, access: {allowFrom: [{podSelector: {}}]}}}`
+	if err := yaml.Unmarshal([]byte(text), &xr.Object); err != nil {
+		t.Fatal(err)
+	}
+	w, err := observe(reconcile.Request{XR: xr, Name: "demo", Namespace: "default"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return assessment{world: w, blueprint: blueprint{spec: &w.chroma.Spec}, volume: volume{pinned: "pvc"}}, w.table()
+}
+
+func TestEachRefusalHasContent(t *testing.T) {
+	a, table := withAllFeatures(t)
+	for _, row := range table {
+		if row.Refusal != "" && (!row.Wanted || a.contents()[row.Role] == "") {
+			t.Errorf("%s: the refusal %s needs a content, and withAllFeatures must want the resource", row.Role, row.Refusal)
 		}
 	}
 }
@@ -44,8 +59,9 @@ func TestAdmissionPolicyCoversResources(t *testing.T) {
 			rules = append(rules, policy.Spec.MatchConstraints.ResourceRules...)
 		}
 	}
-	for _, row := range composedResources() {
-		resource, _ := meta.UnsafeGuessKindToResource(schema.FromAPIVersionAndKind(row.apiVersion, row.kind))
+	_, table := withAllFeatures(t)
+	for _, row := range table {
+		resource, _ := meta.UnsafeGuessKindToResource(schema.FromAPIVersionAndKind(row.APIVersion, row.Kind))
 		if !slices.ContainsFunc(rules, func(rule admissionv1.NamedRuleWithOperations) bool {
 			return slices.Contains(rule.APIGroups, resource.Group) && slices.Contains(rule.Resources, resource.Resource)
 		}) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/compaction"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -25,7 +26,17 @@ func (a assessment) restartForAgent(plan podPlan) podPlan {
 	return a.restartToRepair(a.restartToCompact(plan))
 }
 
-// restartToRepair the log of a stalled server. The condition DataIntact says what becomes of the agent's request.
+// restartToCompact changes a plan that keeps the Pod, if a request waits and the next Pod can start.
+func (a assessment) restartToCompact(plan podPlan) podPlan {
+	if !a.compaction.NeedsRestart() {
+		return plan
+	}
+	plan, held := a.restart(plan)
+	plan.compaction = compaction.HeldRestart{Waits: held.waits, NoAgent: held.noAgent}
+	return plan
+}
+
+// restartToRepair changes a plan that keeps a stalled server. The condition DataIntact says what becomes of the agent's request.
 func (a assessment) restartToRepair(plan podPlan) podPlan {
 	if !a.asksForRestart() {
 		return plan
@@ -40,8 +51,7 @@ func (a assessment) restartToRepair(plan podPlan) podPlan {
 
 // asksForRestart says whether the agent beside the server does. Only the Pod counts: status.volume can have the report of an earlier Pod.
 func (w world) asksForRestart() bool {
-	report := w.lastReport()
-	return report != nil && report.State == chroma.VolumeServerStalled && report.Restart
+	return w.report != nil && w.report.State == chroma.VolumeServerStalled && w.report.Restart
 }
 
 // restart changes a plan that keeps the Pod, if the next Pod can start with the agent. While the function refuses the image of the spec,
@@ -77,7 +87,7 @@ func (a assessment) restartIfPossible(plan podPlan) (podPlan, heldRestart) {
 		return plan, heldRestart{}
 	}
 	if !obstacle.None() {
-		return plan, heldRestart{waits: obstacle.With(a.facts()).Text()}
+		return plan, heldRestart{waits: obstacle.With(a.findingFacts()).Text()}
 	}
 	agent, without := a.planAgent(next)
 	switch refusal := a.judgePod(podPlan{next: &next, agent: agent}); {
@@ -96,9 +106,9 @@ func (a assessment) stallFinding(found finding.Finding, plan podPlan) finding.Fi
 		return found
 	}
 	next := plan.repair
-	switch report := a.lastReport(); {
+	switch {
 	case next != "":
-	case report != nil && !report.Restart && plan.policy == protocol.Keep:
+	case a.report != nil && !a.report.Restart && plan.policy == protocol.Keep:
 		next = "The agent asks for a restart only once, so the function keeps the server."
 		found = found.With(finding.Facts{"kept-server": a.chroma.GetName()})
 	default:

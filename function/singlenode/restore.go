@@ -21,7 +21,7 @@ func (w world) restores() bool {
 		retained = ledger.FromAnnotations(string(w.pvc.GetUID()), w.pvc.GetAnnotations())
 	}
 	hasData := retained.HasData() && len(retained.Settled) == 0
-	return w.chroma.Spec.Storage.Source != nil && w.chroma.Status.Image == "" && !hasData
+	return w.chroma.Spec.Storage.Source != nil && !w.memory.wasReady() && !hasData
 }
 
 // restoreIdentity is what a Pod needs to reach the repository. Without a ServiceAccount: it needs nothing else than the server. The
@@ -44,7 +44,7 @@ func (w world) restoreIdentity() objects.Identity {
 // restoreState of the Pod. None: the Pod has no restore, or the restore has succeeded. After a reboot of the node, the container runs again on the data.
 func (w world) restoreState() finding.Finding {
 	i := slices.IndexFunc(w.pod.Status.InitContainerStatuses, func(s corev1.ContainerStatus) bool { return s.Name == objects.Restore })
-	if i < 0 || !w.restores() || ended(w.pod) {
+	if i < 0 || !w.restores() || protocol.Ended(w.pod) {
 		return finding.Finding{}
 	}
 	restore := w.pod.Status.InitContainerStatuses[i]
@@ -70,8 +70,8 @@ func (a assessment) restoreMessage() string {
 
 // restoreResult is what the agent has restored. The first message stays: when the container runs again, it only finds the data.
 func (w world) restoreResult() string {
-	if w.chroma.Status.Restored != "" || w.pod == nil {
-		return w.chroma.Status.Restored
+	if w.memory.restored != "" || w.pod == nil {
+		return w.memory.restored
 	}
 	for _, status := range w.pod.Status.InitContainerStatuses {
 		if end := protocol.Terminated(status); status.Name == objects.Restore && end != nil && end.ExitCode == 0 {
@@ -83,7 +83,7 @@ func (w world) restoreResult() string {
 
 // restoreEvents tell a new message. With an older definition, the status cannot keep it, so they end when the server is ready.
 func (a assessment) restoreEvents(message string) []reconcile.Event {
-	if message == "" || a.chroma.Status.Restored != "" || a.chroma.Status.Image != "" {
+	if message == "" || a.memory.restored != "" || a.memory.wasReady() {
 		return nil
 	}
 	return []reconcile.Event{{Reason: finding.Restored, Message: finding.Finding{Reason: finding.Restored, Detail: message}.Message()}}

@@ -1,7 +1,6 @@
 package singlenode
 
 import (
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,14 +10,10 @@ import (
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
-
-// roleSize of the retry for a size that the API server refused.
-const roleSize = "pvc-size"
 
 // A sizePlan says which size the manifest of the PVC gets.
 type sizePlan struct {
@@ -48,7 +43,7 @@ func (a assessment) planSize() sizePlan {
 	}
 	compared := want.Cmp(have)
 	switch {
-	case compared == 0, a.volume.state != volumeUsable, compared < 0 && a.sizedByOthers():
+	case compared == 0, a.volume.state != volumeUsable, compared < 0 && a.writers.sizedByOthers:
 		return plan
 	case a.pvc.Status.Phase != corev1.ClaimBound:
 		return hold(finding.StorageFixed)
@@ -65,8 +60,9 @@ func (a assessment) planSize() sizePlan {
 	if a.storageClass == nil || a.storageClass.GetName() != class || !ptr.Deref(a.storageClass.AllowVolumeExpansion, false) {
 		return hold(finding.StorageNotGrown)
 	}
-	var wait bool
-	if plan.retry, wait = a.retrySize(want.String()); wait {
+	retry, wait := a.retrySize(want.String())
+	plan.retry = retry
+	if wait {
 		plan.held = finding.Finding{Reason: finding.PVCRefused, Detail: plan.retry.Message}
 		return plan
 	}
@@ -74,20 +70,12 @@ func (a assessment) planSize() sizePlan {
 	return plan
 }
 
-// sizedByOthers says whether another tool or a user has set the size of the PVC. They stay its managers while our manifest repeats the size.
-func (w world) sizedByOthers() bool {
-	pvc, name := w.answers[askPVC].Object(), w.chroma.GetName()
-	return pvc != nil && slices.ContainsFunc(previous.Owners(pvc, "spec", "resources", "requests", "storage"), func(owner previous.Owner) bool {
-		return owner.Manager != providerManager+chroma.PVCObjectName(name) && owner.Manager != providerManager+chroma.FormerPVCObjectName(name)
-	})
-}
-
 // retrySize returns the retry of a refused size, and whether to wait before the next try. The provider reports the refusal
 // on its Object while the manifest has the size.
 func (a assessment) retrySize(want string) (chroma.Retry, bool) {
-	var retry chroma.Retry
-	if i := slices.IndexFunc(a.Retries, func(r chroma.Retry) bool { return r.Role == roleSize && r.Refused == want }); i >= 0 {
-		retry = a.Retries[i]
+	retry := a.memory.refusals.size
+	if retry.Refused != want {
+		retry = chroma.Retry{}
 	}
 	if a.Now.Sub(retry.Last.Time) < protocol.Backoff(retry.Attempts) {
 		return retry, true
@@ -96,7 +84,7 @@ func (a assessment) retrySize(want string) (chroma.Retry, bool) {
 		sent, _, _ := unstructured.NestedString(protocol.Manifest(object).Object, "spec", "resources", "requests", "storage")
 		if sent == want {
 			return chroma.Retry{
-				Role: roleSize, Refused: want, Message: protocol.Trouble(object), Attempts: retry.Attempts + 1,
+				Refused: want, Message: protocol.Trouble(object), Attempts: retry.Attempts + 1,
 				Last: metav1.NewTime(a.Now.UTC().Truncate(time.Second)),
 			}, true
 		}

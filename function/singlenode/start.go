@@ -5,6 +5,8 @@ import (
 	"maps"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/admission"
+	"github.com/function-chroma/function-chroma/function/gateway"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
@@ -73,7 +75,7 @@ func (a assessment) pending(next candidate) finding.Finding {
 func (a assessment) create(plan podPlan) podPlan {
 	plan.questions = a.askForAgent()
 	if a.refusalLosesProof() {
-		maps.Copy(plan.questions, a.askForRules())
+		maps.Copy(plan.questions, admission.Questions(a.chroma.GetNamespace()))
 	}
 	if plan = a.guard(plan); !plan.server.None() {
 		return plan
@@ -136,7 +138,7 @@ func (a assessment) configMap(d decision) protocol.Resource {
 	if !d.pod.updateConfig {
 		started := a.pod.GetAnnotations()[chroma.AnnotationConfig]
 		if started == "" && a.Observed[chroma.RoleConfig] != nil {
-			return out // An older version of the function created the Pod, and did not note the content.
+			return out // The Pod does not say with which content it started.
 		}
 		content = cmp.Or(started, a.config)
 	}
@@ -146,8 +148,8 @@ func (a assessment) configMap(d decision) protocol.Resource {
 
 func (a assessment) serviceForClients(d decision) protocol.Resource {
 	manifest := objects.Service(a.chroma.GetName(), a.chroma.GetNamespace(), a.chroma.Spec.Service, a.service)
-	if d.gateway.getsClients {
-		manifest = objects.ToGateway(manifest)
+	if d.routing.ToGateway {
+		manifest = gateway.ToGateway(manifest)
 	}
 	return protocol.Resource{Policy: protocol.Apply, Manifest: manifest, Ready: true}
 }

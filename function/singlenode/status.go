@@ -4,44 +4,47 @@ import (
 	"cmp"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// status after this reconciliation, with all fields: Crossplane removes a field that the response leaves out.
-func (a assessment) status(d decision, server finding.Finding, retries []chroma.Retry) *chroma.ChromaStatus {
-	name := a.chroma.GetName()
-	status := a.chroma.Status
-	status.Conditions = nil
-	status.Phase = phaseOf(server, status.Image != "")
-	status.DefaultImage = a.wanted.kept
-	status.Endpoint, status.PVC = a.endpoint(), chroma.PVCName(name)
-	status.PVCUID, status.AcceptedPVC = string(a.volume.pinned), a.volume.accepted
-	status.SetDeprecatedFields()
-	status.PVCDeletionPolicy = a.deletionPolicy()
-	status.ObservedGeneration = a.chroma.GetGeneration()
-	status.Retries = retries
-	d.record.WriteStatus(&status)
-	a.attemptAfter(d.record, d.pod).WriteStatus(&status)
+// nextMemory returns what the next reconciliation must know about the server and its volume.
+func (a assessment) nextMemory(d decision) memory {
+	next := a.memory
+	next.record = &d.record.Record
+	next.attempt = a.attemptAfter(d.record, d.pod)
+	next.pvc = rememberedPVC{
+		name: chroma.PVCName(a.chroma.GetName()), uid: a.volume.pinned, accepted: a.volume.accepted, deletionPolicy: a.deletionPolicy(),
+	}
+	next.defaultImage = a.wanted.kept
+	next.volume = d.volume
+	next.restored = a.restoreMessage()
+	next.endpoint = a.endpoint()
+	next.generation = a.chroma.GetGeneration()
+	next.refusals = refusals{spec: a.target.refusedSpec, image: a.refusedImage, agent: a.withoutAgent(), size: d.size.retry}
+	if d.pod.policy == protocol.Apply {
+		next.refusals.agent = d.pod.withoutAgent
+	}
 	if a.pod == nil {
-		return &status
+		return next
 	}
-	status.Pod, status.PodUID = a.pod.GetName(), string(a.pod.GetUID())
-	status.Node = cmp.Or(a.pod.Spec.NodeName, status.Node)
-	if isReady(a.pod) && a.pod.GetDeletionTimestamp() == nil {
-		status.Image = imageOf(a.pod)
-		if !a.outdated() {
-			ready := *a.blueprint.spec
-			ready.PodMetadata = nil // The API server may refuse those of the spec.
-			if sent := a.sentPodMetadata(); !sent.IsEmpty() {
-				ready.PodMetadata = &chroma.PodMetadata{Metadata: sent}
-			}
-			status.LastReadySpec = lastReadySpec(ready, a.wanted.image)
+	next.pod = rememberedPod{name: a.pod.GetName(), uid: a.pod.GetUID(), node: cmp.Or(a.pod.Spec.NodeName, a.memory.pod.node)}
+	if !isReady(a.pod) || a.pod.GetDeletionTimestamp() != nil {
+		return next
+	}
+	next.readyImage = imageOf(a.pod)
+	if !a.outdated() {
+		ready := *a.blueprint.spec
+		ready.PodMetadata = nil // The API server may refuse those of the spec.
+		if sent := a.sentPodMetadata(); !sent.IsEmpty() {
+			ready.PodMetadata = &chroma.PodMetadata{Metadata: sent}
 		}
+		next.readySpec = readySpecOf(ready, a.wanted.image)
 	}
-	return &status
+	return next
 }
 
-// phaseOf a Chroma from what was found about its server.
+// phaseOf derives the phase of a Chroma from what was found about its server.
 func phaseOf(server finding.Finding, wasReady bool) chroma.Phase {
 	switch {
 	case server.Reason == finding.Hibernated:

@@ -2,8 +2,6 @@ package singlenode
 
 import (
 	"cmp"
-	"encoding/json"
-	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -43,10 +41,6 @@ type blueprint struct {
 	allowances compatibility.Overrides
 }
 
-// roleSpec marks the retry of a spec whose Pod the API server refused. The status has it while the server runs with the last
-// spec that was ready.
-const roleSpec = "pod-spec"
-
 // refusalsOfSpec is the number of refusals before the server starts with the last spec that was ready. The first refusal can be
 // temporary: the quota still counts the old Pod, or a webhook restarts.
 const refusalsOfSpec = 2
@@ -58,7 +52,7 @@ func choose(asked assessment) (assessment, error) {
 	asked.target = asked.wantedOrRecovery()
 	stored, fallsBack := asked.storedRefusalOfSpec()
 	refusal, refusedOften := asked.repeatedRefusalOfPod()
-	invalid := !asked.invalidPod.None() && (asked.pod == nil || ended(asked.pod)) // A running Pod stays.
+	invalid := !asked.invalidPod.None() && (asked.pod == nil || protocol.Ended(asked.pod)) // A running Pod stays.
 	if !fallsBack && !refusedOften && !invalid {
 		return asked, nil
 	}
@@ -75,8 +69,7 @@ func choose(asked assessment) (assessment, error) {
 	case invalid && last.target.allowed():
 		return last, nil
 	case !fallsBack:
-		refusal.Role = roleSpec // The next reconciliation sees it in the status, and falls back.
-		return asked.withRefusedSpec(refusal.Retry), nil
+		return asked.withRefusedSpec(refusal.Retry), nil // The next reconciliation sees it in the status, and falls back.
 	case asked.endsFallback(stored):
 		return asked, nil
 	case asked.pod != nil:
@@ -104,14 +97,12 @@ func (a assessment) withRefusedSpec(refusal chroma.Retry) assessment {
 
 // storedRefusalOfSpec in the status, if it is about this spec. Beside a Pod, other labels are no other spec, because they restart nothing.
 func (a assessment) storedRefusalOfSpec() (chroma.Retry, bool) {
-	i := slices.IndexFunc(a.Retries, func(r chroma.Retry) bool {
-		hash, _, _ := strings.Cut(r.Refused, metadataSeparator)
-		return r.Role == roleSpec && (r.Refused == a.Content[chroma.RolePod] || a.pod != nil && hash == a.userHash())
-	})
-	if i < 0 {
-		return chroma.Retry{}, false
+	stored := a.memory.refusals.spec
+	hash, _, _ := strings.Cut(stored.Refused, metadataSeparator)
+	if stored.Refused == a.Content[chroma.RolePod] || a.pod != nil && hash == a.userHash() {
+		return stored, true
 	}
-	return a.Retries[i], true
+	return chroma.Retry{}, false
 }
 
 // repeatedRefusalOfPod says whether the API server has refused the Pod often enough to give up the spec.
@@ -131,10 +122,10 @@ func (a assessment) endsFallback(stored chroma.Retry) bool {
 // lastReadyBlueprint from the status, if it gives another Pod than the user's spec. It has no allowances: the user allowed the change to
 // the present spec, not the way back.
 func (a assessment) lastReadyBlueprint(fallsBack bool) (blueprint, bool) {
-	var last chroma.ChromaSpec
-	if err := json.Unmarshal([]byte(a.chroma.Status.LastReadySpec), &last); err != nil {
-		return blueprint{}, false // The first release wrote a summary.
+	if a.memory.readySpec.spec == nil {
+		return blueprint{}, false
 	}
+	last := *a.memory.readySpec.spec
 	// After a rollback, the recovery image can be older than the image of that spec.
 	last.Image = cmp.Or(a.record.opened().RecoveryImage, last.Image)
 	if fallsBack && a.pod != nil { // The Pod has the last ready image. The record can still name the refused one.
@@ -142,16 +133,6 @@ func (a assessment) lastReadyBlueprint(fallsBack bool) (blueprint, bool) {
 	}
 	spec := withPodFields(a.chroma.Spec, last)
 	return blueprint{spec: &spec}, objects.UserHash(&spec, spec.Image) != a.userHash() || !spec.PodMetadata.OrEmpty().Equal(a.chroma.Spec.PodMetadata.OrEmpty())
-}
-
-// lastReadySpec is what a spec says of a Pod that is ready.
-func lastReadySpec(spec chroma.ChromaSpec, image string) string {
-	spec.Image = image
-	encoded, err := json.Marshal(withPodFields(chroma.ChromaSpec{}, spec))
-	if err != nil {
-		return "" // Such a spec always encodes.
-	}
-	return string(encoded)
 }
 
 // withPodFields of another spec: the fields that go back when the API server refuses a Pod. All others stay as the user wants them, above
@@ -170,7 +151,7 @@ func withPodFields(spec, from chroma.ChromaSpec) chroma.ChromaSpec {
 	return spec
 }
 
-// blueprintChroma is the Chroma that the objects of the Pod and its backups are built from.
+// blueprintChroma is the Chroma that the Pod is built from.
 func (a assessment) blueprintChroma() *chroma.Chroma {
 	return &chroma.Chroma{ObjectMeta: metav1.ObjectMeta{Name: a.chroma.GetName(), Namespace: a.chroma.GetNamespace()}, Spec: *a.blueprint.spec}
 }

@@ -24,12 +24,13 @@ func askedFor(t *testing.T, image string, change func(*world)) assessment {
 	if w.settings, err = settings.Parse(nil, settings.Environment{}); err != nil {
 		t.Fatal(err)
 	}
-	w.chroma.Spec.Image, w.chroma.Status.LastReadySpec = image, lastReadySpec(w.chroma.Spec, readyImage)
-	ledger.Record{PVCUID: "pvc", Schema: ledger.Schema}.Raise(ready).Opened(ready).WithRecoveryImage(readyImage).WriteStatus(&w.chroma.Status)
-	w.wantedResources = w.findWantedResources()
+	w.chroma.Spec.Image, w.memory.stored.LastReadySpec = image, readySpecOf(w.chroma.Spec, readyImage).text
+	ledger.Record{PVCUID: "pvc", Schema: ledger.Schema}.Raise(ready).Opened(ready).WithRecoveryImage(readyImage).WriteStatus(&w.memory.stored)
 	if change != nil {
 		change(&w)
 	}
+	w.reread()
+	w.Retries = w.memory.refusals.writes
 	asked, err := w.assess(blueprint{spec: &w.chroma.Spec})
 	if err != nil {
 		t.Fatal(err)
@@ -54,9 +55,9 @@ func TestChoose(t *testing.T) {
 	}
 	invalid := func(w *world) { w.chroma.Spec.NodeSelector = map[string]string{"not a key": "a"} }
 	newerData := func(w *world) {
-		ledger.FromStatus(w.chroma.Status).Raise(versionIn(t, newerImage)).WriteStatus(&w.chroma.Status)
+		ledger.FromStatus(w.memory.stored).Raise(versionIn(t, newerImage)).WriteStatus(&w.memory.stored)
 	}
-	refusedSpec := chroma.Retry{Role: roleSpec, Attempts: refusalsOfSpec}
+	refusedSpec := chroma.Retry{Role: "pod-spec", Attempts: refusalsOfSpec}
 	cases := map[string]struct {
 		image string
 		// retry in the status, about the user's spec.
@@ -71,14 +72,14 @@ func TestChoose(t *testing.T) {
 		"RepeatedRefusal":  {retry: chroma.Retry{Role: chroma.RolePod, Attempts: refusalsOfSpec}, want: choice{fromSpec, newerImage, true, false}},
 		"RefusedSpec":      {retry: refusedSpec, want: choice{fromLastReady, readyImage, true, false}},
 		"LastReadyRuns":    {retry: refusedSpec, change: withPodOf(readyImage), want: choice{fromLastReady, readyImage, true, true}},
-		"LastReadyPodLost": {retry: chroma.Retry{Role: roleSpec, Attempts: refusalsOfSpec, Tried: true}, want: choice{fromSpec, newerImage, false, false}},
+		"LastReadyPodLost": {retry: chroma.Retry{Role: "pod-spec", Attempts: refusalsOfSpec, Tried: true}, want: choice{fromSpec, newerImage, false, false}},
 		"SpecGotItsPod":    {retry: refusedSpec, change: withPodOf(newerImage), want: choice{fromSpec, newerImage, false, false}},
 		"NoOtherSpec":      {image: readyImage, retry: refusedSpec, want: choice{fromSpec, readyImage, false, false}},
 		"LastReadyCannotRead": {
 			retry: refusedSpec, want: choice{fromSpec, newerImage, true, false},
 			change: func(w *world) {
 				newerData(w)
-				w.chroma.Status.RecoveryImage = ""
+				w.memory.stored.RecoveryImage = ""
 			},
 		},
 	}
@@ -88,7 +89,7 @@ func TestChoose(t *testing.T) {
 			chosen, err := choose(askedFor(t, image, func(w *world) {
 				if tc.retry.Role != "" {
 					tc.retry.Refused = objects.UserHash(&w.chroma.Spec, image)
-					w.Retries = []chroma.Retry{tc.retry}
+					w.memory.stored.Retries = []chroma.Retry{tc.retry}
 				}
 				if tc.change != nil {
 					tc.change(w)
@@ -98,7 +99,7 @@ func TestChoose(t *testing.T) {
 				t.Fatal(err)
 			}
 			got := chosen.target
-			if diff := gocmp.Diff(tc.want, choice{got.source, got.image, got.refusedSpec.Role == roleSpec, got.refusedSpec.Tried}); diff != "" {
+			if diff := gocmp.Diff(tc.want, choice{got.source, got.image, got.refusedSpec.Attempts > 0, got.refusedSpec.Tried}); diff != "" {
 				t.Errorf("choose(...): -want, +got:\n%s", diff)
 			}
 		})
@@ -116,8 +117,8 @@ func TestLastReadyBlueprint(t *testing.T) {
 	}{
 		"OtherImage":         {want: &chroma.ChromaSpec{Image: readyImage}},
 		"SameSpec":           {image: readyImage},
-		"SummaryOfOldStatus": {change: func(w *world) { w.chroma.Status.LastReadySpec = "image " + readyImage }},
-		"AfterRollback":      {change: func(w *world) { w.chroma.Status.RecoveryImage = olderImage }, want: &chroma.ChromaSpec{Image: olderImage}},
+		"SummaryOfOldStatus": {change: func(w *world) { w.memory.stored.LastReadySpec = "image " + readyImage }},
+		"AfterRollback":      {change: func(w *world) { w.memory.stored.RecoveryImage = olderImage }, want: &chroma.ChromaSpec{Image: olderImage}},
 		"PodOfFallback":      {change: withPodOf(olderImage), fallsBack: true, want: &chroma.ChromaSpec{Image: olderImage}},
 		"OtherPod":           {change: withPodOf(olderImage), want: &chroma.ChromaSpec{Image: readyImage}},
 		"AccessStays": {

@@ -58,8 +58,8 @@ func (s situation) assess(t *testing.T) assessment {
 	a.chroma.Spec.Image = cmp.Or(s.spec, podImage)
 	a.blueprint.spec = &a.chroma.Spec
 	a.record.Record = opened.Raise(versionIn(t, chromaImage+"1.5.90")).Raise(versionIn(t, podImage)).Raise(versionIn(t, a.chroma.Spec.Image))
-	a.record.WriteStatus(&a.chroma.Status)
-	ledger.Attempt{State: s.stored, Opened: opened}.WriteStatus(&a.chroma.Status)
+	a.record.WriteStatus(&a.memory.stored)
+	ledger.Attempt{State: s.stored, Opened: opened}.WriteStatus(&a.memory.stored)
 	var err error
 	if a.settings, err = settings.Parse(nil, settings.Environment{}); err != nil {
 		t.Fatal(err)
@@ -78,6 +78,7 @@ func (s situation) assess(t *testing.T) assessment {
 	if s.change != nil {
 		s.change(&a)
 	}
+	a.reread()
 	return a
 }
 
@@ -110,7 +111,7 @@ func TestTransitions(t *testing.T) {
 	}
 	statusNotWritten := func(a *assessment) {
 		opened := ledger.Record{PVCUID: "pvc", Schema: ledger.Schema}.Raise(versionIn(t, old)).Opened(versionIn(t, old))
-		opened.WriteStatus(&a.chroma.Status)
+		opened.WriteStatus(&a.memory.stored)
 		a.wanted.release.Version = versionIn(t, a.chroma.Spec.Image)
 		a.record.Record = opened.Raise(a.wanted.release.Version)
 	}
@@ -218,11 +219,12 @@ func TestAttemptEndsIfDeletedPodStarts(t *testing.T) {
 			a.answers = map[string]reconcile.Found{askNode: {Answered: true}}
 			var got []string
 			reconcileOnce := func() {
-				a.record = a.withAttempt(record{Record: *ledger.FromStatus(a.chroma.Status)})
+				a.record = a.withAttempt(record{Record: *ledger.FromStatus(a.memory.stored)})
 				a.wanted = a.wantedImage(record{Record: a.record.opened()})
 				attempt := a.attemptAfter(a.record, podPlan{})
-				a.record.WriteStatus(&a.chroma.Status)
-				attempt.WriteStatus(&a.chroma.Status)
+				a.record.WriteStatus(&a.memory.stored)
+				attempt.WriteStatus(&a.memory.stored)
+				a.reread()
 				got = append(got, fmt.Sprintf("%s, way back: %t", cmp.Or(attempt.State, "none"), a.wanted.allowed()))
 			}
 			reconcileOnce()

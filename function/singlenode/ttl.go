@@ -4,10 +4,10 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -17,7 +17,7 @@ const (
 	// ttlSettled applies while only a user can change something.
 	ttlSettled = time.Minute
 	// ttlWaiting applies while something outside has to change that Crossplane does not watch.
-	ttlWaiting = 10 * time.Second
+	ttlWaiting = feature.TTLWaiting
 	// ttlChanging applies while a change of the function is on its way.
 	ttlChanging = 2 * time.Second
 	// ttlSlowStop applies while a Pod stops: its end is not watched.
@@ -35,14 +35,11 @@ const (
 	quickStop = 5 * time.Second
 )
 
-// unwatchedTTL is short while the function waits for the PVC, a Service, a Secret or the gateway's Pods. Crossplane does not watch them.
-func (a assessment) unwatchedTTL(size sizePlan, backup, gateway finding.Finding) time.Duration {
-	writesPVC := (a.pvcDiffers(size) || a.hasFormerOwner()) && a.Obstacle(chroma.RolePVC) == protocol.None
-	switch {
-	case writesPVC, a.Obstacle(chroma.RoleService) == protocol.Deleting:
+// unwatchedTTL is short while the function waits for the PVC or the Service. Crossplane does not watch them.
+func (a assessment) unwatchedTTL(size sizePlan) time.Duration {
+	writesPVC := a.pvcDiffers(size) && a.Obstacle(chroma.RolePVC) == protocol.None
+	if writesPVC || a.Obstacle(chroma.RoleService) == protocol.Deleting {
 		return ttlChanging
-	case backup.Reason == finding.BackupNeedsSecret, backup.Reason == finding.BackupNeedsAccount, !gateway.None() && gateway.Level() != finding.Good:
-		return ttlWaiting
 	}
 	return ttlSettled
 }
@@ -60,7 +57,7 @@ func ttlOfEnd(now time.Time, pod *corev1.Pod) time.Duration {
 // Hundreds of new Chromas can then wait for an event, instead of keeping Crossplane busy with reconciliations that change nothing.
 // If the breaker is open after all, a change waits for at most a minute.
 func (w world) getsAllEvents() bool {
-	return w.chroma.Status.Node == "" && (w.pod == nil || w.pod.Spec.NodeName == "") && w.Condition("Responsive").Status != metav1.ConditionFalse
+	return w.memory.pod.node == "" && (w.pod == nil || w.pod.Spec.NodeName == "") && !w.memory.eventsDropped()
 }
 
 // ttlOfProvider while the function waits for the PVC or its version record. An Object that the provider has yet to handle causes an event.
@@ -84,11 +81,11 @@ func (w world) ttlOfFirstScheduling() time.Duration {
 // adjustedTTL returns a longer time for a state that lasts, and a shorter one while Crossplane drops watch events.
 func (w world) adjustedTTL(server finding.Reason, ttl time.Duration) time.Duration {
 	// Each try to create a refused Pod changes the conditions too.
-	changed := server != finding.PodRefused && w.Now.Sub(w.Condition(finding.ServerReady).LastTransitionTime.Time) < longWait
+	changed := server != finding.PodRefused && w.Now.Sub(w.memory.server().Since) < longWait
 	switch {
 	case ttl <= ttlChanging && w.hasLasted(server):
 		return ttlWaiting
-	case changed && w.Condition("Responsive").Status == metav1.ConditionFalse: // Users often make several changes in a row.
+	case changed && w.memory.eventsDropped(): // Users often make several changes in a row.
 		return min(ttl, ttlEventsDropped)
 	case changed && !w.getsAllEvents(): // The condition says only in the next reconciliation that Crossplane drops events.
 		return min(ttl, ttlWaiting)
@@ -98,6 +95,5 @@ func (w world) adjustedTTL(server finding.Reason, ttl time.Duration) time.Durati
 
 // hasLasted says whether the server's condition has had a reason for some time, so an old cache cannot be the cause.
 func (w world) hasLasted(server finding.Reason) bool {
-	before := w.Condition(finding.ServerReady)
-	return before.Reason == string(server) && w.Now.Sub(before.LastTransitionTime.Time) > longWait
+	return w.memory.server().Duration(server, w.Now) > longWait
 }

@@ -32,7 +32,22 @@ const (
 	volumeTaken
 )
 
-// A volume with the data.
+// providerManager begins the field managers of provider-kubernetes. The name of the Object follows.
+const providerManager = "provider-kubernetes/"
+
+// pvcWriters are the Objects that write the PVC, and what their field managers show.
+type pvcWriters struct {
+	// pvc and record are nil while they do not exist.
+	pvc, record *unstructured.Unstructured
+	// sendOwner says that a manifest has this Chroma as an owner of the PVC.
+	sendOwner bool
+	// hasStrayOwner says that a manager other than today's Object keeps this Chroma as an owner.
+	hasStrayOwner bool
+	// sizedByOthers says that a user or another tool has set the size. They stay its managers while our manifest repeats the size.
+	sizedByOthers bool
+}
+
+// A volume has the data.
 type volume struct {
 	state volumeState
 	// pinned is the UID of the only PVC that may be used. Empty: none was seen yet.
@@ -44,7 +59,7 @@ type volume struct {
 }
 
 func (w world) findVolume() volume {
-	v := w.accept(volume{pinned: w.pinned(), accepted: w.chroma.Status.AcceptedPVC})
+	v := w.accept(volume{pinned: w.pinned(), accepted: w.memory.pvc.accepted})
 	if w.restored(v.pinned) {
 		v.pinned, v.renewed = w.pvc.GetUID(), true
 	}
@@ -65,11 +80,11 @@ func (w world) findVolume() volume {
 
 // pinned is the UID of the PVC in use: from the status, or, when the status was lost, from the Objects that write the PVC.
 func (w world) pinned() types.UID {
-	if w.chroma.Status.PVCUID != "" {
-		return types.UID(w.chroma.Status.PVCUID)
+	if w.memory.pvc.uid != "" {
+		return w.memory.pvc.uid
 	}
 	uid := w.writtenUID()
-	if w.chroma.Status.AcceptedPVC == chroma.AcceptNewPVCPrefix+string(uid) {
+	if w.memory.pvc.accepted == chroma.AcceptNewPVCPrefix+string(uid) {
 		return "" // The PVC was given up already, and the Object is not up to date.
 	}
 	return uid
@@ -77,8 +92,7 @@ func (w world) pinned() types.UID {
 
 // writtenUID is the UID of the PVC in the manifests of our Objects, other than some.
 func (w world) writtenUID(others ...types.UID) types.UID {
-	for _, role := range []string{chroma.RolePVC, chroma.RoleLedger} {
-		object := w.objectOf(role)
+	for _, object := range []*unstructured.Unstructured{w.writers.pvc, w.writers.record} {
 		if object == nil {
 			continue
 		}
@@ -90,10 +104,10 @@ func (w world) writtenUID(others ...types.UID) types.UID {
 }
 
 // accept applies the annotation accept-pvc once. With this annotation, a user decides which PVC replaces a lost one. A value
-// stays on the Chroma after it took effect, so it must not hide a new value under the annotation's other name.
+// stays on the Chroma after it took effect, so it must not hide a new value.
 func (w world) accept(v volume) volume {
-	for _, key := range []string{chroma.AnnotationAcceptPVC, chroma.AnnotationAcceptClaim} { //nolint:staticcheck // It keeps working.
-		if accepted := w.acceptValue(v, w.chroma.GetAnnotations()[key]); accepted.renewed {
+	for _, value := range w.acceptances {
+		if accepted := w.acceptValue(v, value); accepted.renewed {
 			return accepted
 		}
 	}

@@ -24,7 +24,7 @@ func born() metav1.Time { return metav1.NewTime(time.Date(2026, 1, 1, 0, 0, 0, 0
 // worldOf the Chroma demo with the UID xr, and with a PVC or none. The Objects name a PVC each, if not nil.
 func worldOf(pvc *corev1.PersistentVolumeClaim, status chroma.ChromaStatus, pvcObject, recordObject *unstructured.Unstructured) world {
 	size := resource.MustParse("10Gi")
-	w := world{chroma: &chroma.Chroma{Status: status}, pvc: pvc}
+	w := world{chroma: &chroma.Chroma{}, memory: decodeMemory(status), pvc: pvc}
 	w.chroma.SetName("demo")
 	w.chroma.SetNamespace("default")
 	w.chroma.Spec.Storage = &chroma.Storage{Size: &size}
@@ -32,7 +32,17 @@ func worldOf(pvc *corev1.PersistentVolumeClaim, status chroma.ChromaStatus, pvcO
 		Owner: protocol.Owner{APIVersion: "chroma.chromadotnet.org/v1alpha1", Kind: "Chroma", Name: "demo", UID: "xr"}, Now: born().Time,
 		Observed: map[string]*unstructured.Unstructured{chroma.RolePVC: pvcObject, chroma.RoleLedger: recordObject},
 	})
+	w.reread()
 	return w
+}
+
+// reread derives again what observe does, after a test has changed the stored status or the objects.
+func (w *world) reread() {
+	w.memory = decodeMemory(w.memory.stored)
+	known := *w.chroma
+	known.Status = w.memory.stored
+	w.facts = Facts(&known)
+	w.convertEarlierReleases()
 }
 
 func pvcWith(uid types.UID, change func(*corev1.PersistentVolumeClaim)) *corev1.PersistentVolumeClaim {
@@ -121,6 +131,7 @@ func TestFindVolume(t *testing.T) {
 			}
 			w := worldOf(tc.pvc, chroma.ChromaStatus{PVCUID: tc.pinned, AcceptedPVC: tc.followed}, object, object)
 			w.chroma.SetAnnotations(map[string]string{chroma.AnnotationAcceptPVC: tc.accept})
+			w.reread()
 			if got := w.findVolume(); got.state != tc.want || got.pinned != tc.wantUID {
 				t.Errorf("\n%s\nfindVolume(): want state %d of %q, got %d of %q", tc.reason, tc.want, tc.wantUID, got.state, got.pinned)
 			}
@@ -235,8 +246,8 @@ func TestDeletePVCOnlyIfNeverBound(t *testing.T) {
 				if what == "size" && phase == corev1.ClaimBound {
 					continue // The size can change.
 				}
-				if got := strings.Contains(found.With(Facts(w.chroma)).Message(), "kubectl delete"); got != want {
-					t.Errorf("%s: want the advice to delete the PVC: %v, got %s", what, want, found.With(Facts(w.chroma)).Message())
+				if got := strings.Contains(found.With(w.facts).Message(), "kubectl delete"); got != want {
+					t.Errorf("%s: want the advice to delete the PVC: %v, got %s", what, want, found.With(w.facts).Message())
 				}
 			}
 		})

@@ -1,6 +1,9 @@
 package finding
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // A Fix is what a user can do about a finding.
 type Fix struct {
@@ -16,6 +19,18 @@ func (f Fix) String() string {
 		return f.Purpose
 	}
 	return f.Purpose + ": " + f.Line()
+}
+
+// InFile returns the fix for a composite that is only in a file, where no command can edit or delete it.
+func (f Fix) InFile() string {
+	composites := []string{"chroma", "xchroma", "valdoperatorrelease"}
+	switch c := f.Command; {
+	case len(c) > 2 && c[1] == "edit" && slices.Contains(composites, c[2]):
+		return f.Purpose + ", edit the file."
+	case len(c) > 2 && c[1] == "delete" && slices.Contains(composites, c[2]):
+		return f.Purpose + "."
+	}
+	return f.String()
 }
 
 // Line is the command for a shell.

@@ -39,6 +39,8 @@ type Environment struct {
 	ProviderConfig string
 	// FunctionRevision whose Pod this is. Empty: unknown.
 	FunctionRevision string
+	// AgentImage is the default image of the agent, for a function that runs outside a cluster.
+	AgentImage string
 	// ChecksDisabled (--checks=Disabled) overrules the Input: rendering in CI connects to nothing.
 	ChecksDisabled bool
 	// Vald has the variables that the Vald operator's documentation names.
@@ -70,6 +72,7 @@ func Parse(content map[string]any, environment Environment) (Settings, error) {
 	invalid = append(invalid, parsePVCs(&in, &out.PVCs)...)
 	invalid = append(invalid, parseSecurity(in.Security, &out.Security)...)
 	invalid = append(invalid, parseAgent(in.Agent, environment, &out.Agent)...)
+	out.Agent.Image = cmp.Or(out.Agent.Image, environment.AgentImage)
 	invalid = append(invalid, parseChecks(in.Checks, environment, &out.Checks)...)
 	out.Vald.Environment = environment.Vald
 	invalid = append(invalid, parseVald(in.Vald, &out.Vald)...)

@@ -15,7 +15,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -117,7 +117,7 @@ func (c *checker) gatewayPod(ctx context.Context, v *live.View, pod *unstructure
 	}
 	limited, cancel := context.WithTimeout(ctx, gatewayPatience)
 	defer cancel()
-	path := fmt.Sprintf("/api/v1/namespaces/%s/pods/%s:%s:%d/proxy%s", v.Namespace(), live.AccessOf(pod).Scheme(), pod.GetName(), objects.Port,
+	path := fmt.Sprintf("/api/v1/namespaces/%s/pods/%s:%s:%d/proxy%s", v.Namespace(), live.AccessOf(pod).Scheme(), pod.GetName(), workload.Port,
 		"/api/v2/tenants/"+live.DefaultTenant)
 	switch err := c.server.Call(limited, http.MethodGet, path, nil, nil); {
 	case err == nil:

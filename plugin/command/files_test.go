@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/function-chroma/function-chroma/function/singlenode"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/fixture"
 	"github.com/function-chroma/function-chroma/test/skip"
@@ -63,8 +63,8 @@ func TestFilesOfUsers(t *testing.T) {
 		{command: "lint -f -", stdin: plain + "---\napiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n---\napiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: demo-1}\nspec:\n", code: exit.Refused, want: []string{"spec.resources.requests.storage"}},
 		{command: "render -f namespace-number.yaml", code: exit.Refused, want: []string{"metadata.namespace: must be a string"}},
 		{command: "render -f get-with-status.yaml -o name", want: []string{"pod/demo-1"}},
-		{command: "render -f access.yaml", want: []string{"image: " + singlenode.ReleaseImage, "--tokens=", "secretName: demo-tokens", "secretName: demo-tls"}},
-		{command: "render -f backup.yaml", want: []string{"kind: CronJob", "image: " + singlenode.ReleaseImage}},
+		{command: "render -f access.yaml", want: []string{"image: " + workload.ReleaseImage, "--tokens=", "secretName: demo-tokens", "secretName: demo-tls"}},
+		{command: "render -f backup.yaml", want: []string{"kind: CronJob", "image: " + workload.ReleaseImage}},
 		{command: "render -f - -o name", stdin: distributed + "---\n" + strings.Replace(distributed, "name: dist", "name: rival", 1), code: exit.Unhealthy, want: []string{"DistributedNamespaceTaken"}},
 		{
 			command: "render -f - -o name", code: exit.Unhealthy, want: []string{"does not become ready"},

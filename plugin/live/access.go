@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/access"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/history"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
@@ -30,11 +30,11 @@ func AccessOf(pod *unstructured.Unstructured) Access {
 	}
 	for volume := range store.Items(pod, "spec", "volumes") {
 		switch volume["name"] {
-		case objects.VolumeTokens:
+		case access.VolumeTokens:
 			out.Tokens, _, _ = unstructured.NestedString(volume, "secret", "secretName")
-		case objects.VolumeLimitedTokens:
+		case access.VolumeLimitedTokens:
 			out.LimitedTokens, _, _ = unstructured.NestedString(volume, "secret", "secretName")
-		case objects.VolumeCertificate:
+		case access.VolumeCertificate:
 			out.TLS = true
 		}
 	}

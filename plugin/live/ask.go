@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -15,21 +14,18 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/function/composition"
 	"github.com/function-chroma/function-chroma/function/observe"
 	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/function/singlenode"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/pipeline"
+	"github.com/function-chroma/function-chroma/plugin/predict"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
-
-// rounds of questions after which Crossplane gives up.
-const rounds = 5
 
 // An Answer of the function about the objects as they are.
 type Answer struct {
@@ -101,30 +97,19 @@ func (v *View) askAbout(ctx context.Context, client *cluster.Client, change func
 	if about == withAgent && agent.Unavailable() {
 		agent.Image, _ = agentOf(v.Pod)["image"].(string)
 	}
-	// As Crossplane does: ask again with the objects that the function requires, until it requires no others.
-	for range rounds {
-		result, err := v.function.Decide(ctx, request)
-		if err != nil {
-			return nil, fmt.Errorf("the function cannot decide: %w", err)
-		}
-		if agent.Unavailable() && !agent.Disabled { // Only the function in the cluster can say that it has no agent.
-			result.Conditions = slices.DeleteFunc(result.Conditions, func(c reconcile.Condition) bool {
-				return c.Reason == finding.RestoreNeedsAgent || c.Reason == finding.GatewayNeedsAgent
-			})
-		}
-		if about == onlyImage && result.Image != nil {
-			return answerOf(result)
-		}
-		required, err := v.required(ctx, client, result.Requirements, about)
-		if err != nil {
-			return nil, fmt.Errorf("cannot ask the function: %w", err)
-		}
-		if maps.EqualFunc(required, request.Required, func(_, _ reconcile.Found) bool { return true }) {
-			return answerOf(result)
-		}
-		request.Required = required
+	result, err := predict.Prediction{
+		Decide: v.function.Decide, Source: v.source(client, about),
+		Enough: func(result reconcile.Result) bool { return about == onlyImage && result.Image != nil },
+	}.Run(ctx, request)
+	if err != nil {
+		return nil, fmt.Errorf("cannot ask the function: %w", err)
 	}
-	return nil, fmt.Errorf("the function cannot decide: it asked for more in each of %d rounds", rounds)
+	if agent.Unavailable() && !agent.Disabled { // Only the function in the cluster can say that it has no agent.
+		result.Conditions = slices.DeleteFunc(result.Conditions, func(c reconcile.Condition) bool {
+			return c.Reason == finding.RestoreNeedsAgent || c.Reason == finding.GatewayNeedsAgent
+		})
+	}
+	return answerOf(result)
 }
 
 // AskWith a checker of Postgres and the bucket what the function decides about a new composite.
@@ -155,53 +140,40 @@ func (v *View) request(change func(*unstructured.Unstructured) error, environmen
 			return reconcile.Request{}, err
 		}
 	}
-	// The function in the cluster can be the first release. It has its Objects under other roles, and waits for no new ones.
-	for role, former := range map[string]string{chroma.RolePVC: chroma.FormerRolePVC, chroma.RoleLedger: chroma.FormerRoleLedger} {
-		if object := request.Observed[former]; v.SingleNode() && object != nil && request.Observed[role] == nil {
-			request.Observed[role] = object
-			delete(request.Observed, former)
-		}
+	if v.SingleNode() {
+		renameFormerRoles(request.Observed)
 	}
 	return request, nil
 }
 
-// required objects, read from the API server.
-func (v *View) required(ctx context.Context, client *cluster.Client, of map[string]reconcile.Requirement, about subject) (map[string]reconcile.Found, error) {
-	out := make(map[string]reconcile.Found, len(of))
-	for name, one := range of {
-		kind := schema.FromAPIVersionAndKind(one.APIVersion, one.Kind)
-		if name == singlenode.AskRepository {
-			out[name] = v.repositorySecret(one)
-			continue
+// source reads the objects that the function asks for from the API server.
+func (v *View) source(client *cluster.Client, about subject) predict.Source {
+	return func(ctx context.Context, name string, wanted reconcile.Requirement) ([]*unstructured.Unstructured, error) {
+		kind := schema.FromAPIVersionAndKind(wanted.APIVersion, wanted.Kind)
+		assumed := []*unstructured.Unstructured{store.Key{GVK: kind, Namespace: wanted.Namespace, Name: wanted.Name}.Object(nil)}
+		if name == backup.AskRepository { // The plugin does not read the credentials of the backups.
+			if ConditionOf(v.XR, string(finding.BackupReady)).Reason == string(finding.BackupNeedsSecret) {
+				return nil, nil
+			}
+			return assumed, nil
 		}
-		objects, err := v.ask(ctx, client, kind, one.Namespace, one.Name, labels.Set(one.Labels).String())
-		if v.SingleNode() && (kind == cluster.Secret() || kind == cluster.ServiceAccount()) && apierrors.IsForbidden(err) {
+		objects, err := v.ask(ctx, client, kind, wanted.Namespace, wanted.Name, labels.Set(wanted.Labels).String())
+		switch forbidden := apierrors.IsForbidden(err); {
+		case forbidden && v.SingleNode() && (kind == cluster.Secret() || kind == cluster.ServiceAccount()):
 			v.SecretAssumed = v.SecretAssumed || kind == cluster.Secret() // The function reads only the name.
-			objects, err = []*unstructured.Unstructured{store.Key{GVK: kind, Namespace: one.Namespace, Name: one.Name}.Object(nil)}, nil
-		}
-		if err != nil && (about != onlyImage || !apierrors.IsForbidden(err)) {
+			return assumed, nil
+		case forbidden && about == onlyImage:
+			return nil, nil
+		case err != nil:
 			return nil, err
 		}
-		found := reconcile.Found{Answered: true}
-		for _, object := range objects {
-			sent, err := asSent(object)
-			if err != nil {
+		for i := range objects {
+			if objects[i], err = asSent(objects[i]); err != nil {
 				return nil, err
 			}
-			found.Objects = append(found.Objects, sent)
 		}
-		out[name] = found
+		return objects, nil
 	}
-	return out, nil
-}
-
-// repositorySecret as the function last saw it. The plugin does not read the credentials of the backups.
-func (v *View) repositorySecret(wanted reconcile.Requirement) reconcile.Found {
-	found := reconcile.Found{Answered: true}
-	if ConditionOf(v.XR, string(finding.BackupReady)).Reason != string(finding.BackupNeedsSecret) {
-		found.Objects = append(found.Objects, store.Key{GVK: cluster.Secret(), Namespace: wanted.Namespace, Name: wanted.Name}.Object(nil))
-	}
-	return found
 }
 
 // asSent copies an object as Crossplane sends it: all numbers are float64.

@@ -14,8 +14,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/gateway"
 	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
@@ -49,7 +49,7 @@ func (v *View) LeadsToGateway() bool {
 
 // GatewayPods by name, also those that stop.
 func (v *View) GatewayPods(ctx context.Context, client *cluster.Client) ([]*unstructured.Unstructured, error) {
-	selector := labels.Set(objects.GatewaySelector(v.Name()))
+	selector := labels.Set(gateway.Selector(v.Name()))
 	pods, err := v.ask(ctx, client, cluster.Pod(), v.Namespace(), "", selector.String())
 	slices.SortFunc(pods, func(a, b *unstructured.Unstructured) int { return strings.Compare(a.GetName(), b.GetName()) })
 	return pods, err

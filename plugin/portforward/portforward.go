@@ -13,7 +13,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -85,7 +85,7 @@ func (o *options) explain(ctx context.Context, client *cluster.Client, pod *unst
 
 // podOf the server, or of a frontend of a distributed Chroma. A ready Pod is preferred.
 func podOf(ctx context.Context, client *cluster.Client, object *unstructured.Unstructured) (*unstructured.Unstructured, error) {
-	selector := objects.Selector(object.GetName())
+	selector := workload.ServerSelector(object.GetName())
 	if live.Text(object, "spec", "mode") == string(chroma.ModeDistributed) {
 		selector = labels.Set{chart.LabelApp: "rust-frontend-service"}
 	}

@@ -1,18 +1,15 @@
 package preview
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 
-	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
@@ -57,29 +54,6 @@ func (p Pool) Find(wanted reconcile.Requirement) []*unstructured.Unstructured {
 		}
 	}
 	return out
-}
-
-// supplied is a function whose requirements are placed in the cluster before Crossplane reads them.
-type supplied struct {
-	simulator.Function
-
-	from Pool
-	to   *Simulation
-}
-
-// RunFunction answers one call.
-func (s supplied) RunFunction(ctx context.Context, request *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-	response, err := s.Function.RunFunction(ctx, request)
-	selectors := response.GetRequirements().GetResources()
-	for _, name := range slices.Sorted(maps.Keys(selectors)) {
-		of := selectors[name]
-		for _, object := range s.from.Find(reconcile.Requirement{
-			APIVersion: of.GetApiVersion(), Kind: of.GetKind(), Namespace: of.GetNamespace(), Name: of.GetMatchName(), Labels: of.GetMatchLabels().GetLabels(),
-		}) {
-			s.to.supply(object)
-		}
-	}
-	return response, err
 }
 
 // Replace objects of the pool with new versions, in the cluster too.

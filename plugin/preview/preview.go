@@ -13,6 +13,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	vald "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/composition"
+	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
@@ -56,7 +57,9 @@ type Simulation struct {
 
 	quick  bool
 	others Pool
-	placed map[*unstructured.Unstructured]bool
+	// results are the last ones of the function, by composite.
+	results map[store.Key]reconcile.Result
+	placed  map[*unstructured.Unstructured]bool
 	// unsupplied says which of the other objects the cluster has refused.
 	unsupplied error
 }
@@ -71,7 +74,10 @@ type Step struct {
 
 // New simulation.
 func New(with Setting) (*Simulation, error) {
-	s := &Simulation{quick: with.Quick, others: with.Others, placed: map[*unstructured.Unstructured]bool{}}
+	s := &Simulation{
+		quick: with.Quick, others: with.Others,
+		placed: map[*unstructured.Unstructured]bool{}, results: map[store.Key]reconcile.Result{},
+	}
 	function, err := composition.New(logging.NewNopLogger(), with.Environment, func() time.Time { return s.Now() })
 	if err != nil {
 		return nil, err
@@ -81,7 +87,7 @@ func New(with Setting) (*Simulation, error) {
 		kinds[0] = simulator.Composite{Kind: chroma.GroupVersion().WithKind(chroma.KindXChroma), Claim: chroma.GroupVersionKind()}
 	}
 	for i := range kinds {
-		kinds[i].Function = supplied{Function: function, from: with.Others, to: s}
+		kinds[i].Function = simulated{function: function, in: s}
 		if input := with.Inputs[kinds[i].Kind]; input != nil {
 			if kinds[i].Input, err = structpb.NewStruct(input); err != nil {
 				return nil, fmt.Errorf("cannot encode the Input for %s: %w", kinds[i].Kind.Kind, err)

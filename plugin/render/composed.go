@@ -15,8 +15,8 @@ import (
 	netutils "k8s.io/utils/net"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/singlenode"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/admission"
+	"github.com/function-chroma/function-chroma/function/gateway"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
@@ -31,7 +31,7 @@ func problemsOfComposed(object manifest.Object) []manifest.Problem {
 	}
 	for _, part := range []string{"backup", "gateway"} {
 		resources := as[chroma.Resources](store.At[map[string]any](object.Unstructured, "spec", part, "resources"))
-		errs = append(errs, singlenode.ValidateResources(resources, field.NewPath("spec", part, "resources"))...)
+		errs = append(errs, admission.ValidateResources(resources, field.NewPath("spec", part, "resources"))...)
 	}
 	errs = append(errs, oversizedAnnotations(object)...)
 	index := 0
@@ -53,10 +53,10 @@ func problemsOfComposed(object manifest.Object) []manifest.Problem {
 // smallGateway can be killed while it holds requests, which then fail.
 func smallGateway(object manifest.Object) []manifest.Problem {
 	resources := as[chroma.Resources](store.At[map[string]any](object.Unstructured, "spec", "gateway", "resources"))
-	if limit := resources.Limits.Memory(); limit.Sign() <= 0 || limit.Cmp(resource.MustParse(objects.GatewayMemory)) >= 0 {
+	if limit := resources.Limits.Memory(); limit.Sign() <= 0 || limit.Cmp(resource.MustParse(gateway.Memory)) >= 0 {
 		return nil
 	}
-	message := "the gateway can run out of memory while it holds requests: set at least " + objects.GatewayMemory
+	message := "the gateway can run out of memory while it holds requests: set at least " + gateway.Memory
 	return []manifest.Problem{{Field: "spec.gateway.resources.limits[memory]", Message: message, Warning: true}}
 }
 

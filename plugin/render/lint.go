@@ -3,14 +3,13 @@ package render
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	vald "github.com/function-chroma/function-chroma/apis/vald/v1"
+	runner "github.com/function-chroma/function-chroma/function/composition"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -30,7 +29,7 @@ func Lint(ctx context.Context, files Files) ([]v1.Finding, error) {
 		return nil, err
 	}
 	s.allowAnyNodes()
-	predictor, err := preview.NewPredictor()
+	function, err := preview.NewFunction()
 	if err != nil {
 		return nil, err
 	}
@@ -44,7 +43,7 @@ func Lint(ctx context.Context, files Files) ([]v1.Finding, error) {
 		if !object.Composite() || hasErrors(problems) {
 			continue
 		}
-		expected, err := s.predict(ctx, predictor, object)
+		expected, err := s.predict(ctx, function, object)
 		if ctx.Err() != nil {
 			return nil, errInterrupted
 		}
@@ -79,7 +78,7 @@ type prediction struct {
 	releases []values.Values
 }
 
-func (s *scene) predict(ctx context.Context, predictor preview.Predictor, object manifest.Object) (prediction, error) {
+func (s *scene) predict(ctx context.Context, function *runner.Function, object manifest.Object) (prediction, error) {
 	if object.GetKind() == vald.Kind || s.hasState(object) {
 		return s.predictBySimulation(object)
 	}
@@ -87,7 +86,9 @@ func (s *scene) predict(ctx context.Context, predictor preview.Predictor, object
 	if err != nil {
 		return prediction{}, err
 	}
-	conditions, err := predictor.Conditions(ctx, asNew(object.Unstructured), s.isClaim(object), with, s.others)
+	conditions, err := preview.NewChroma{
+		Object: asNew(object.Unstructured), IsClaim: s.isClaim(object), Settings: with, Others: s.others,
+	}.FirstConditions(ctx, function)
 	return prediction{conditions: conditions}, err
 }
 
@@ -100,7 +101,7 @@ func (s *scene) predictBySimulation(object manifest.Object) (prediction, error) 
 		return prediction{}, fmt.Errorf("cannot simulate the object: %s", wrongValue.ReplaceAllString(err.Error(), ""))
 	}
 	live := run.Store().Peek(store.KeyOf(object.Unstructured))
-	out := prediction{conditions: conditionsOf(live)}
+	out := prediction{conditions: run.Conditions(live)}
 	for _, composed := range run.Objects() {
 		if live != nil && metav1.IsControlledBy(composed, live) {
 			out.composed = append(out.composed, store.KeyOf(composed))
@@ -110,17 +111,6 @@ func (s *scene) predictBySimulation(object manifest.Object) (prediction, error) 
 		}
 	}
 	return out, nil
-}
-
-func conditionsOf(composite *unstructured.Unstructured) []reconcile.Condition {
-	var out []reconcile.Condition
-	for condition := range store.Items(composite, "status", "conditions") {
-		text := func(field string) string { value, _ := condition[field].(string); return value }
-		out = append(out, reconcile.Condition{
-			Type: finding.ConditionType(text("type")), Status: metav1.ConditionStatus(text("status")), Reason: finding.Reason(text("reason")), Message: text("message"),
-		})
-	}
-	return out
 }
 
 // objections in the conditions of a composite: the first refusal, or else a warning.
@@ -139,23 +129,20 @@ func objections(object manifest.Object, conditions []reconcile.Condition) []v1.F
 }
 
 func findingIn(object manifest.Object, level string, c reconcile.Condition) v1.Finding {
-	return v1.Finding{Source: object.Source, Object: object.Title(), Reason: string(c.Reason), Message: aboutFile(c.Message), Level: level}
+	return v1.Finding{Source: object.Source, Object: object.Title(), Reason: string(c.Reason), Message: messageInFile(c), Level: level}
 }
 
 // findingFor a file. It has no fixes of the function, which are for a cluster.
 func findingFor(object manifest.Object, level string, found finding.Finding) v1.Finding {
-	return v1.Finding{Source: object.Source, Object: object.Title(), Reason: string(found.Reason), Message: aboutFile(found.Text()), Level: level}
+	return v1.Finding{Source: object.Source, Object: object.Title(), Reason: string(found.Reason), Message: manifest.MaskCredentials(found.Text()), Level: level}
 }
 
-// Commands at the end of a message that change the composite in a cluster.
-var (
-	editCommand   = regexp.MustCompile(`: kubectl edit (chroma|valdoperatorrelease) .*$`)
-	deleteCommand = regexp.MustCompile(`: kubectl delete x?chroma .*$`)
-)
-
-// aboutFile is a message of the function for an object that is only in a file.
-func aboutFile(message string) string {
-	return manifest.MaskCredentials(deleteCommand.ReplaceAllString(editCommand.ReplaceAllString(message, ", edit the file."), "."))
+// messageInFile returns the message of a condition for an object that is only in a file. Crossplane's own conditions have no finding.
+func messageInFile(c reconcile.Condition) string {
+	if c.Finding.None() {
+		return manifest.MaskCredentials(c.Message)
+	}
+	return manifest.MaskCredentials(c.Finding.MessageInFile())
 }
 
 // levelOf a condition. Empty: it objects to nothing in the files.

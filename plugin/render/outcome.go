@@ -1,16 +1,16 @@
 package render
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
@@ -35,7 +35,7 @@ func outcomeOf(run *preview.Simulation, composites []manifest.Object, start time
 	held := map[store.Key]bool{}
 	all := run.Objects()
 	for _, object := range all {
-		if store.Text(object, "metadata", "annotations", annotationRole) != "" {
+		if simulator.IsComposed(object) {
 			o.composed = append(o.composed, plain(object))
 			// An Object only observes the workloads of Vald, which the Vald Helm Operator creates.
 			manifest := store.At[map[string]any](object, "spec", "forProvider", "manifest")
@@ -50,7 +50,10 @@ func outcomeOf(run *preview.Simulation, composites []manifest.Object, start time
 		}
 	}
 	for _, composite := range composites {
-		o.judge(run.Store().Peek(store.KeyOf(composite.Unstructured)))
+		// A composite of the files is missing if it was being deleted.
+		if live := run.Store().Peek(store.KeyOf(composite.Unstructured)); live != nil {
+			o.judge(live.GetKind()+" "+live.GetName(), run.Conditions(live))
+		}
 	}
 	return o
 }
@@ -84,41 +87,27 @@ func plain(object *unstructured.Unstructured) *unstructured.Unstructured {
 	return out
 }
 
-// judge whether the function refuses a composite, or its server does not become ready.
-func (o *outcome) judge(live *unstructured.Unstructured) {
-	if live == nil {
-		return // The file has a composite that is being deleted.
-	}
-	name := live.GetKind() + " " + live.GetName()
-	if status, because, message := simulator.Condition(live, string(finding.UpgradeBlocked)); status == "True" {
-		o.refused = append(o.refused, fmt.Errorf("%s is refused: %s: %s", name, because, aboutFile(message)))
+// judge notes whether the function refuses a composite, or its server does not become ready.
+func (o *outcome) judge(name string, conditions []reconcile.Condition) {
+	if blocked := conditionIn(conditions, finding.UpgradeBlocked); blocked.Status == metav1.ConditionTrue {
+		o.refused = append(o.refused, fmt.Errorf("%s is refused: %s: %s", name, blocked.Reason, messageInFile(blocked)))
 		return
 	}
-	if status, _, message := simulator.Condition(live, "Synced"); status != "True" {
-		o.unhealthy = append(o.unhealthy, fmt.Errorf("%s is not synced: %s", name, aboutFile(message)))
+	if synced := conditionIn(conditions, conditionSynced); synced.Status != metav1.ConditionTrue {
+		o.unhealthy = append(o.unhealthy, fmt.Errorf("%s is not synced: %s", name, messageInFile(synced)))
 		return
 	}
-	if status, because, message := simulator.Condition(live, "Ready"); status != "True" {
-		for _, cause := range []finding.ConditionType{
-			finding.WaitingClusterCreate, finding.WaitingCreateVrs, finding.ValdCompleted, finding.ServerReady,
-		} {
-			if status, why, words := simulator.Condition(live, string(cause)); status != "" && status != "True" {
-				because, message = why, words
-				break
-			}
+	cause := conditionIn(conditions, "Ready")
+	if cause.Status == metav1.ConditionTrue {
+		return
+	}
+	for _, kind := range []finding.ConditionType{
+		finding.WaitingClusterCreate, finding.WaitingCreateVrs, finding.ValdCompleted, finding.ServerReady,
+	} {
+		if c := conditionIn(conditions, kind); c.Status != "" && c.Status != metav1.ConditionTrue {
+			cause = c
+			break
 		}
-		o.unhealthy = append(o.unhealthy, fmt.Errorf("%s does not become ready: %s: %s", name, because, aboutFile(message)))
 	}
-}
-
-// verdictOf all simulations, with the exit code.
-func verdictOf(outcomes []*outcome) error {
-	var refused, unhealthy []error
-	for _, o := range outcomes {
-		refused, unhealthy = append(refused, o.refused...), append(unhealthy, o.unhealthy...)
-	}
-	if len(refused) > 0 {
-		return exit.With(exit.Refused, errors.Join(slices.Concat(refused, unhealthy)...))
-	}
-	return exit.With(exit.Unhealthy, errors.Join(unhealthy...))
+	o.unhealthy = append(o.unhealthy, fmt.Errorf("%s does not become ready: %s: %s", name, cause.Reason, messageInFile(cause)))
 }

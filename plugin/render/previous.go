@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/spf13/pflag"
 	"google.golang.org/protobuf/types/known/structpb"
@@ -187,7 +186,7 @@ func (c ValdChange) Simulate(withPermissions bool) ([]reconcile.Condition, error
 	if err := errors.Join(c.applyIn(run, withPermissions), run.Run()); err != nil {
 		return nil, fmt.Errorf("cannot simulate %s: %w", c.Object, err)
 	}
-	return conditionsOf(run.Store().Peek(key)), nil
+	return run.Conditions(run.Store().Peek(key)), nil
 }
 
 // applyIn writes the new manifest, its settings and its ConfigMaps to a simulated cluster, all before the next reconciliation.
@@ -245,8 +244,7 @@ func (s *scene) heldChange(object manifest.Object) []v1.Finding {
 	}
 	found, earlier := findingIn(object, v1.LevelError, held), s.previous[store.KeyOf(object.Unstructured)].GetAnnotations()
 	// kubectl chroma allow change works only after the change is applied.
-	found.Message, _, _ = strings.Cut(found.Message, " Until then, ")
-	found.Message += " To get the annotation that allows the change: kubectl chroma upgrade plan -f FILE"
+	found.Message = held.Finding.Text() + " To get the annotation that allows the change: kubectl chroma upgrade plan -f FILE"
 	if ids := object.GetAnnotations()[valdv1.AnnotationAllowChange]; ids != "" && ids != earlier[valdv1.AnnotationAllowChange] {
 		found.Level, found.Message = v1.LevelWarning, "The file has a new permission, which only a cluster can verify. "+found.Message
 	}

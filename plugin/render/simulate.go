@@ -172,7 +172,7 @@ func (s *scene) prepare(composites []manifest.Object, withSteps bool) (*preview.
 		if err != nil {
 			return nil, err
 		}
-		existing = append(append(existing, preview.Furniture(object.Unstructured)...), preview.ProviderConfig(namespace, with.PVCs.ProviderConfig))
+		existing = append(append(existing, preview.Prerequisites(object.Unstructured)...), preview.ProviderConfig(namespace, with.PVCs.ProviderConfig))
 	}
 	existing = append(existing, s.surroundings(namespace)...)
 	for _, object := range composites {

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/compaction"
 	"github.com/function-chroma/function-chroma/function/singlenode"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/exit"
@@ -199,7 +200,7 @@ func pending(v *live.View, request string) status.Pending {
 
 // tellResult prints a complete erasure. Every other result is an error.
 func (o *compactOptions) tellResult(v *live.View, result chroma.CompactResult) error {
-	found := singlenode.CompactFinding(result).With(singlenode.Facts(v.Chroma))
+	found := compaction.Finding(result).With(singlenode.Facts(v.Chroma))
 	lines, code := []string{found.Text()}, exit.Error
 	switch result.State {
 	case chroma.CompactErased:

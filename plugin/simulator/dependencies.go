@@ -32,9 +32,9 @@ type dependencies struct {
 	required *fnv1.Requirements
 }
 
-// track the dependencies of a reconciliation. A quick cluster does so with either line, because it saves calls.
+// track the dependencies of a reconciliation.
 func (r *reconciliation) track(all []desired, required *fnv1.Requirements) {
-	if r.cluster.config.Crossplane == Crossplane23 && !r.cluster.config.Quick {
+	if r.cluster.config.Crossplane == Crossplane23 {
 		return
 	}
 	tracked := dependencies{required: required}

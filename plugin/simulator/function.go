@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
@@ -102,16 +103,13 @@ func (r *reconciliation) call(request *fnv1.RunFunctionRequest) (*fnv1.RunFuncti
 	}
 	request.RequiredResources = seeds
 	var requirements *fnv1.Requirements
-	if c.config.Quick {
-		requirements = tracked
-	}
 	for n := range maxIterations + 1 {
 		response, err := r.callOnce(request, n == 0)
 		if err != nil {
 			return nil, err
 		}
 		fatal := slices.ContainsFunc(response.GetResults(), func(result *fnv1.Result) bool { return result.GetSeverity() == fnv1.Severity_SEVERITY_FATAL })
-		if fatal || proto.Equal(response.GetRequirements(), requirements) || c.config.Quick && within(response.GetRequirements(), requirements) {
+		if fatal || proto.Equal(response.GetRequirements(), requirements) {
 			return response, nil
 		}
 		requirements = response.GetRequirements()
@@ -138,7 +136,7 @@ func (r *reconciliation) call(request *fnv1.RunFunctionRequest) (*fnv1.RunFuncti
 // callOnce calls the function, and records the call.
 func (r *reconciliation) callOnce(request *fnv1.RunFunctionRequest, first bool) (*fnv1.RunFunctionResponse, error) {
 	config, call := r.cluster.config, r.cluster.asked[r.key]
-	if !first || config.Quick || config.Crossplane == Crossplane24 || !call.asksSame(request) {
+	if !first || config.Crossplane == Crossplane24 || !call.asksSame(request) {
 		call = Call{Request: request}
 		call.Response, call.Err = r.kind.Function.RunFunction(context.Background(), request)
 	}
@@ -175,25 +173,34 @@ func (c *Cluster) requireAll(requirements *fnv1.Requirements) (map[string]*fnv1.
 	return required, nil
 }
 
-// require resources, by name or by labels, from the informers. Without a namespace nothing namespaced is found by name.
-func (c *Cluster) require(selector *fnv1.ResourceSelector) (*fnv1.Resources, error) {
-	kind := store.Kind(selector.GetApiVersion(), selector.GetKind())
+// Find returns objects by name or by labels, from the informers. Without a namespace nothing namespaced is found by name.
+func (c *Cluster) Find(wanted reconcile.Requirement) []*unstructured.Unstructured {
+	kind := store.Kind(wanted.APIVersion, wanted.Kind)
 	informer := c.Faults.Informer(kind)
-	found := informer.List(kind, selector.GetNamespace())
-	if c.config.Quick && kind == kindPod() {
-		// The function lists Pods to find others that mount its PVC. The server of another composite has its own PVC.
-		found = slices.DeleteFunc(found, func(o *unstructured.Unstructured) bool {
-			return store.Text(o, "metadata", "annotations", annotationRole) != ""
-		})
+	var found []*unstructured.Unstructured
+	if wanted.Name == "" {
+		found = informer.List(kind, wanted.Namespace)
+	} else {
+		found = append(found, informer.Peek(store.Key{GVK: kind, Namespace: wanted.Namespace, Name: wanted.Name}))
 	}
-	if name := selector.GetMatchName(); name != "" {
-		found = []*unstructured.Unstructured{informer.Peek(store.Key{GVK: kind, Namespace: selector.GetNamespace(), Name: name})}
-	}
-	wanted, out := labels.SelectorFromSet(selector.GetMatchLabels().GetLabels()), &fnv1.Resources{}
-	for _, o := range found {
-		if o == nil || !wanted.Matches(labels.Set(o.GetLabels())) {
-			continue
-		}
+	selector := labels.SelectorFromSet(wanted.Labels)
+	return slices.DeleteFunc(found, func(o *unstructured.Unstructured) bool {
+		return o == nil || !selector.Matches(labels.Set(o.GetLabels()))
+	})
+}
+
+// IsComposed says whether Crossplane has composed an object.
+func IsComposed(object *unstructured.Unstructured) bool {
+	return store.Text(object, "metadata", "annotations", annotationRole) != ""
+}
+
+// require returns the answer to a selector.
+func (c *Cluster) require(selector *fnv1.ResourceSelector) (*fnv1.Resources, error) {
+	out := &fnv1.Resources{}
+	for _, o := range c.Find(reconcile.Requirement{
+		APIVersion: selector.GetApiVersion(), Kind: selector.GetKind(), Namespace: selector.GetNamespace(),
+		Name: selector.GetMatchName(), Labels: selector.GetMatchLabels().GetLabels(),
+	}) {
 		message, err := c.store.Message(o)
 		if err != nil {
 			return nil, err

@@ -3,8 +3,6 @@ package simulator
 import (
 	"slices"
 
-	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -59,16 +57,6 @@ func (c *Cluster) reconcileNow(key store.Key) (done bool) {
 // who else has created a PVC.
 func readByFunction(r store.Request) bool {
 	return r.Verb == store.VerbApply && (r.Actor == ActorCrossplane && previous.Reads(r.Key.GVK) || r.Actor == ActorUser && r.Key.GVK == kindPVC())
-}
-
-// within says whether a function needs no other resources than those that it has got.
-func within(wanted, answered *fnv1.Requirements) bool {
-	for name, selector := range wanted.GetResources() {
-		if !proto.Equal(selector, answered.GetResources()[name]) {
-			return false
-		}
-	}
-	return true
 }
 
 // firstBeside is the first task of the other controllers that is not a timer.

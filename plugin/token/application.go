@@ -13,7 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/token"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -98,7 +98,7 @@ func (a application) holder(secret *corev1.Secret) (string, error) {
 func (a application) edit(secret *corev1.Secret, client token.Client) edit {
 	start := home(client.Scope)
 	data := map[string][]byte{
-		keyHost: []byte(chroma.ServiceName(a.view.Name()) + "." + a.view.Namespace() + ".svc"), keyPort: []byte(strconv.Itoa(objects.Port)),
+		keyHost: []byte(chroma.ServiceName(a.view.Name()) + "." + a.view.Namespace() + ".svc"), keyPort: []byte(strconv.Itoa(workload.Port)),
 		keySSL: []byte(strconv.FormatBool(a.access.TLS)), keyTenant: []byte(start.Tenant), keyDatabase: []byte(start.Database),
 		keyToken: []byte(client.Token), keyCA: a.authority,
 	}

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
@@ -26,9 +26,9 @@ func (k keyring) call(ctx context.Context, pod *unstructured.Unstructured, token
 	ctx, closeTunnel := context.WithCancel(ctx)
 	defer closeTunnel()
 	scheme := live.AccessOf(pod).Scheme()
-	client, base := k.cluster, fmt.Sprintf("/api/v1/namespaces/%s/pods/%s:%s:%d/proxy", pod.GetNamespace(), scheme, pod.GetName(), objects.Port)
+	client, base := k.cluster, fmt.Sprintf("/api/v1/namespaces/%s/pods/%s:%s:%d/proxy", pod.GetNamespace(), scheme, pod.GetName(), workload.Port)
 	if len(k.view.Chroma.Spec.Access.AllowFrom) > 0 {
-		tunnel, err := k.cluster.Tunnel(ctx, pod, scheme, objects.Port)
+		tunnel, err := k.cluster.Tunnel(ctx, pod, scheme, workload.Port)
 		if err != nil {
 			return err
 		}
@@ -67,7 +67,7 @@ func (k keyring) serving(ctx context.Context) ([]*unstructured.Unstructured, err
 }
 
 func isServer(pod *unstructured.Unstructured) bool {
-	return pod.GetLabels()[labelComponent] == objects.Selector("")[labelComponent]
+	return pod.GetLabels()[labelComponent] == workload.ServerSelector("")[labelComponent]
 }
 
 // reminderInterval leaves the kubelet time to act. It is repeated, because the kubelet can see the Pod's change before that of the Secret.

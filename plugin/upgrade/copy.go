@@ -31,7 +31,7 @@ func copied(ctx context.Context, client *cluster.Client, v *live.View, now time.
 		// The Objects of the cluster refer to this one.
 		preview.ProviderConfig("", settings.ProviderConfig{Kind: "ClusterProviderConfig", Name: manifests.Name}),
 	}
-	for _, object := range preview.Furniture(v.Object) {
+	for _, object := range preview.Prerequisites(v.Object) {
 		// Classes and Secrets come from the real cluster. One that is missing there is missing here too.
 		if kind := object.GroupVersionKind(); kind.Kind != "Namespace" {
 			found, err := client.Find(ctx, kind, object.GetNamespace(), object.GetName())

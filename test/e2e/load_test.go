@@ -19,7 +19,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
 
@@ -74,7 +74,7 @@ func (s *scene) newApplication(name, token string, config *tls.Config) *applicat
 	if config != nil {
 		scheme = "https://"
 	}
-	a := &application{scene: s, name: name, token: token, tls: config, address: scheme + net.JoinHostPort(service.Spec.ClusterIP, strconv.Itoa(objects.Port))}
+	a := &application{scene: s, name: name, token: token, tls: config, address: scheme + net.JoinHostPort(service.Spec.ClusterIP, strconv.Itoa(workload.Port))}
 	server := client.NewVia(a.address, a.connect(token, false))
 	s.wait("a route to "+service.Name, patience, func() (string, bool) { // kube-proxy notices a new Service late.
 		err := server.Heartbeat(s.Context())

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/function-chroma/function-chroma/apis/definition"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/plugin/preview"
@@ -146,7 +146,7 @@ func TestHealthAfterFailures(t *testing.T) {
 			pod := w.parse(`{apiVersion: v1, kind: Pod, metadata: {name: backup, namespace: default},
 				spec: {containers: [{name: backup, image: "example.org/agent:v1.0.0"}]},
 				status: {phase: Failed, containerStatuses: [{name: backup, state: {terminated: {message: wrong password}}}]}}`)
-			pod.SetLabels(objects.BackupLabels("demo"))
+			pod.SetLabels(backup.Labels("demo"))
 			must(w.t, w.Apply(pod))
 		}},
 		"Gateway": {want: both(degraded, "GatewayDegraded"), play: func(w *world) {

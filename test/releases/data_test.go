@@ -11,11 +11,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	backups "github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
@@ -84,11 +83,8 @@ func jobArguments(t *testing.T, version string, keep int32) []string {
 	t.Helper()
 	chroma := &v1alpha1.Chroma{ObjectMeta: metav1.ObjectMeta{Namespace: "apps", Name: "demo"}}
 	chroma.Spec.Backup = &v1alpha1.Backup{Keep: &v1alpha1.BackupKeep{Last: keep}}
-	pod := &corev1.Pod{Spec: corev1.PodSpec{
-		InitContainers: []corev1.Container{{Name: objects.Prepare, Image: "running-agent"}},
-		Containers:     []corev1.Container{{Name: objects.Container, Image: imageOf(version)}},
-	}}
-	job := objects.Backups{Of: chroma, UID: "demo-uid", Server: pod, Product: v1alpha1.ProductChroma}.CronJob().Spec.JobTemplate
+	server := backups.Server{Image: imageOf(version), Product: v1alpha1.ProductChroma, AgentImage: "running-agent"}
+	job := backups.Backups{Name: chroma.Name, Namespace: chroma.Namespace, UID: "demo-uid", Spec: chroma.Spec.Backup}.CronJob(server).Spec.JobTemplate
 	container := job.Spec.Template.Spec.Containers[0]
 	if *container.Image != "running-agent" {
 		t.Errorf("want a backup with the image of the running agent, got %s", *container.Image)

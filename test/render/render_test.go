@@ -18,7 +18,7 @@ import (
 	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/yaml"
 
-	"github.com/function-chroma/function-chroma/function/singlenode"
+	"github.com/function-chroma/function-chroma/function/workload"
 )
 
 // updateVariable makes the tests write the golden files. `make render-test UPDATE=1` sets it.
@@ -145,8 +145,8 @@ func TestRenderShowsAgent(t *testing.T) {
 		return nil
 	}
 
-	pod := find(render(read("observed.yaml")), "Pod", singlenode.ReleaseImage, "--tokens=", "secretName: tokens")
-	find(render(read("observed.yaml"), pod), "CronJob", singlenode.ReleaseImage)
+	pod := find(render(read("observed.yaml")), "Pod", workload.ReleaseImage, "--tokens=", "secretName: tokens")
+	find(render(read("observed.yaml"), pod), "CronJob", workload.ReleaseImage)
 }
 
 // folderOf the definition and the Composition of the kind of a composite resource.

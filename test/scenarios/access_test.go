@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/access"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
@@ -92,7 +92,7 @@ func TestPodWithoutLimitedTokensStays(t *testing.T) {
 		}
 		for _, value := range lists {
 			if list := value.GetListValue(); list != nil {
-				list.Values = slices.DeleteFunc(list.Values, func(item *structpb.Value) bool { return strings.Contains(item.String(), objects.VolumeLimitedTokens) })
+				list.Values = slices.DeleteFunc(list.Values, func(item *structpb.Value) bool { return strings.Contains(item.String(), access.VolumeLimitedTokens) })
 			}
 		}
 	}
@@ -107,7 +107,7 @@ func TestPodWithoutLimitedTokensStays(t *testing.T) {
 	named := func(c *chroma.Chroma) { c.Spec.Access.LimitedTokensSecret = &chroma.SecretReference{Name: "teams"} }
 	for _, changes := range [][]func(*chroma.Chroma){{withAccess}, {withAccess, withGateway}, {withAccess, named}} {
 		w.settleWith(image159, changes...)
-		got = append(got, pod{w.pod("demo").GetUID() == first, objects.AccessOf(w.pod("demo")).LimitedTokensSecret})
+		got = append(got, pod{w.pod("demo").GetUID() == first, access.Of(w.pod("demo")).LimitedTokensSecret})
 	}
 	if diff := cmp.Diff([]pod{{Stayed: true}, {Stayed: true}, {Secret: &chroma.SecretReference{Name: "teams"}}}, got); diff != "" {
 		t.Errorf("with this release, with a gateway, and with another Secret: -want, +got:\n%s", diff)
@@ -169,7 +169,7 @@ func TestNoServerIsOpen(t *testing.T) {
 			fault: func(w *world) {
 				w.Admit(func(request *store.Request) error {
 					for volume := range store.Items(request.Object, "spec", "volumes") {
-						if volume["name"] == objects.VolumeTokens && request.Before == nil {
+						if volume["name"] == access.VolumeTokens && request.Before == nil {
 							return store.NewForbidden(request.Key, "denied request: no Secrets in volumes")
 						}
 					}

@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/gateway"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
@@ -114,7 +114,7 @@ func (w *world) addGatewayPod(image string) {
 	pod := store.Key{GVK: kindPod, Namespace: namespace, Name: "demo-gateway-a"}.Object(map[string]any{
 		"spec": map[string]any{"containers": []any{map[string]any{"name": "gateway", "image": image}}},
 	})
-	pod.SetLabels(objects.GatewayLabels("demo"))
+	pod.SetLabels(gateway.Labels("demo"))
 	w.apply(pod)
 }
 
@@ -222,7 +222,7 @@ func TestGatewayStaysWhileServerRestarts(t *testing.T) {
 	w.settleWith(image159, withAccess, withGateway, hibernate)
 	w.want("demo", finding.GatewayReady, metav1.ConditionTrue, finding.GatewayAvailable)
 	service := decode[corev1.Service](t, w.Get(kindService, namespace, "demo-server"))
-	if !objects.LeadsToGateway(service) || service.Spec.Ports[0].TargetPort.StrVal != "hibernated" {
+	if !gateway.LeadsToGateway(service) || service.Spec.Ports[0].TargetPort.StrVal != "hibernated" {
 		t.Errorf("hibernated: want the Service to the server to lead back to the gateway, got %+v", service.Spec)
 	}
 
@@ -286,7 +286,7 @@ func TestGatewayFollowsImageOfAgent(t *testing.T) {
 		step.change()
 		w.settle()
 		_, because, _ := simulator.Condition(w.xr("demo"), string(finding.GatewayReady))
-		if image := objects.GatewayImage(w.gateway()); image != step.image || because != string(step.want) || w.pod("demo").GetUID() != server {
+		if image := w.gateway().Spec.Template.Spec.Containers[0].Image; image != step.image || because != string(step.want) || w.pod("demo").GetUID() != server {
 			t.Errorf("%s: want %s with %s and the same server, got %s with %s", step.name, step.want, step.image, because, image)
 		}
 		w.wantClientsAt("gateway")

@@ -17,6 +17,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/apis/definition"
+	"github.com/function-chroma/function-chroma/function/access"
 	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/observe"
 	"github.com/function-chroma/function-chroma/function/previous"
@@ -660,7 +661,7 @@ func mutants() map[string]mutant {
 			},
 			answer: func(w *seen, a *reconcile.Result) {
 				if w.Observed[chroma.RoleGateway] != nil {
-					send(a, chroma.RoleNetworkPolicy, objects.NetworkPolicy("demo", namespace, w.chroma.Spec.Access.AllowFrom))
+					send(a, chroma.RoleNetworkPolicy, access.NetworkPolicy("demo", namespace, w.chroma.Spec.Access.AllowFrom))
 				}
 			},
 		},

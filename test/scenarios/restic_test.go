@@ -13,7 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/versions"
@@ -118,7 +118,7 @@ func (w *world) endBackup(phase corev1.PodPhase, message string) {
 	pod := store.Key{GVK: kindPod, Namespace: namespace, Name: "backup"}.Object(map[string]any{
 		"spec": map[string]any{"containers": []any{map[string]any{"name": chroma.ComponentBackup, "image": agentImage}}},
 	})
-	pod.SetLabels(objects.BackupLabels("demo"))
+	pod.SetLabels(backup.Labels("demo"))
 	w.apply(pod)
 	pod = w.Get(kindPod, namespace, "backup")
 	pod.Object["status"] = map[string]any{"phase": string(phase), "containerStatuses": []any{map[string]any{

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
@@ -297,7 +298,7 @@ func TestSidecarBlocksNoBackup(t *testing.T) {
 		pod := store.Key{GVK: kindPod, Namespace: namespace, Name: job.name}.Object(map[string]any{
 			"spec": map[string]any{"containers": []any{map[string]any{"name": chroma.ComponentBackup, "image": agentImage}}},
 		})
-		labels := objects.BackupLabels("demo")
+		labels := backup.Labels("demo")
 		labels[batchv1.JobNameLabel] = job.name
 		pod.SetLabels(labels)
 		w.apply(pod)

@@ -8,6 +8,7 @@ import (
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
@@ -20,10 +21,6 @@ const (
 	Watch = "watch"
 	// Report ends to report a changed status of the volume. Only a Pod whose Watch is the proxy has it: the proxy must not end.
 	Report = "report"
-
-	agentProgram  = "/agent"
-	agentPort     = 8001
-	agentPortName = "agent"
 )
 
 // WithAgent adds the agent to a Pod. The arguments tell prepare what the function knows about the data.
@@ -33,22 +30,22 @@ func WithAgent(pod *applycorev1.PodApplyConfiguration, agent settings.Agent, arg
 		return applycorev1.Container().
 			WithName(name).
 			WithImage(agent.Image).
-			WithCommand(agentProgram).
+			WithCommand(workload.AgentProgram).
 			WithArgs(arguments.Write(command)...).
 			WithSecurityContext(server.SecurityContext).
 			WithVolumeMounts(
 				applycorev1.VolumeMount().WithName(volumeData).WithMountPath(DataPath),
-				applycorev1.VolumeMount().WithName(volumeTmp).WithMountPath("/tmp"),
+				applycorev1.VolumeMount().WithName(workload.VolumeTmp).WithMountPath("/tmp"),
 			)
 	}
 	prepare := container(Prepare, &args)
 	prepare.Resources = server.Resources // It ends before the server starts, so the Pod needs no more than without it.
 	watch := container(Watch, &arguments.Watch{Folder: DataPath}).
-		WithPorts(applycorev1.ContainerPort().WithName(agentPortName).WithProtocol(corev1.ProtocolTCP).WithContainerPort(agentPort)).
-		WithResources(resources(agent.Resources.Requests, agent.Resources.Limits))
+		WithPorts(applycorev1.ContainerPort().WithName(workload.AgentPortName).WithProtocol(corev1.ProtocolTCP).WithContainerPort(workload.AgentPort)).
+		WithResources(workload.Resources(agent.Resources.Requests, agent.Resources.Limits))
 	pod.Spec.WithInitContainers(prepare).WithContainers(watch)
 	for _, name := range agent.PullSecrets {
-		addPullSecret(pod.Spec, name)
+		workload.AddPullSecret(pod.Spec, name)
 	}
 	return pod
 }
@@ -72,13 +69,13 @@ func WithReport(pod *applycorev1.PodApplyConfiguration, needs corev1.ResourceReq
 	pod.Spec.WithContainers(applycorev1.Container().
 		WithName(Report).
 		WithImage(*prepare.Image).
-		WithCommand(agentProgram).
+		WithCommand(workload.AgentProgram).
 		WithArgs(arguments.Write(&arguments.Watch{Report: DataPath, Folder: "/none", Address: "127.0.0.1:0", Backups: "127.0.0.1:0"})...).
 		WithSecurityContext(prepare.SecurityContext).
-		WithResources(resources(needs.Requests, needs.Limits)).
+		WithResources(workload.Resources(needs.Requests, needs.Limits)).
 		WithVolumeMounts(
 			applycorev1.VolumeMount().WithName(volumeData).WithMountPath(DataPath).WithReadOnly(true),
-			applycorev1.VolumeMount().WithName(volumeTmp).WithMountPath("/tmp"),
+			applycorev1.VolumeMount().WithName(workload.VolumeTmp).WithMountPath("/tmp"),
 		))
 	return pod
 }

@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/workload"
 )
 
 // The configuration file of the server.
@@ -18,8 +19,6 @@ const (
 	ConfigPath = "/config.yaml"
 	// DataPath is where the volume is mounted.
 	DataPath = "/data"
-	// Port of the server.
-	Port = 8000
 
 	// everyIPv6Address has brackets, because Chroma appends the port. Without it, Chroma listens on IPv4 only.
 	everyIPv6Address = "[::]"
@@ -45,7 +44,7 @@ type otlp struct {
 // ConfigFile is the content of the configuration file. The family is that of the Service: on a node without IPv6, the server cannot listen on IPv6.
 func ConfigFile(name string, spec *chroma.ChromaSpec, family corev1.IPFamily) (string, error) {
 	// Without stdout_tracing a server prints nothing but its banner and panics: not even the errors it answers with.
-	content := file{Port: Port, PersistPath: DataPath, StdoutTracing: true}
+	content := file{Port: workload.Port, PersistPath: DataPath, StdoutTracing: true}
 	if family == corev1.IPv6Protocol {
 		content.ListenAddress = everyIPv6Address
 	}
@@ -72,6 +71,6 @@ func ListensOnIPv6(config string) bool {
 // ConfigMap with the configuration file.
 func ConfigMap(name, namespace, content string) *applycorev1.ConfigMapApplyConfiguration {
 	return applycorev1.ConfigMap(chroma.ConfigName(name), namespace).
-		WithLabels(Labels(name)).
+		WithLabels(workload.Labels(name)).
 		WithData(map[string]string{ConfigKey: content})
 }

@@ -1,14 +1,10 @@
 package objects
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
-	"encoding/json"
-	"fmt"
-
 	corev1 "k8s.io/api/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/protocol"
 )
 
 // userSet is what a user sets of a Pod. Empty fields are left out of the hash, so that a field of a later version replaces
@@ -61,7 +57,7 @@ func UserHash(spec *chroma.ChromaSpec, image string) string {
 	if spec.Resources != nil {
 		set.Requests, set.Limits = canonical(spec.Resources.Requests), canonical(spec.Resources.Limits)
 	}
-	return Hash(set)
+	return protocol.Hash(set)
 }
 
 // canonical quantities: 1024Mi and 1Gi are the same.
@@ -71,14 +67,4 @@ func canonical(list corev1.ResourceList) map[string]string {
 		out[string(name)] = quantity.String()
 	}
 	return out
-}
-
-// Hash of strings, numbers, and structs and maps of them, for telling whether they are still the same.
-func Hash(value any) string {
-	encoded, err := json.Marshal(value)
-	if err != nil {
-		encoded = fmt.Append(nil, value) // Such values always encode.
-	}
-	sum := sha256.Sum256(encoded)
-	return hex.EncodeToString(sum[:8])
 }

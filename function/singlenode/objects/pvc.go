@@ -10,6 +10,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
@@ -88,7 +89,7 @@ func RecordObject(name, namespace string, uid types.UID, record map[string]strin
 // object never has the policy Delete: a deleted Object, a changed Composition or a removed step must not delete the data.
 func object(name, of, namespace string, manifest *applycorev1.PersistentVolumeClaimApplyConfiguration, config settings.ProviderConfig, reconcileRequest string) map[string]any {
 	return protocol.Object{
-		Name: name, Namespace: namespace, Labels: Labels(of), Manifest: manifest,
+		Name: name, Namespace: namespace, Labels: workload.Labels(of), Manifest: manifest,
 		Policies: []string{"Observe", "Create", "Update"}, Config: config, ReconcileRequest: reconcileRequest,
 	}.Resource()
 }

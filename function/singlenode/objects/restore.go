@@ -6,6 +6,7 @@ import (
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 )
 
@@ -42,7 +43,7 @@ func WithRestore(pod *applycorev1.PodApplyConfiguration, source chroma.BackupSou
 		WithArgs(arguments.Write(&command)...).
 		WithSecurityContext(prepare.SecurityContext)
 	restore.Resources, restore.VolumeMounts = prepare.Resources, slices.Clone(prepare.VolumeMounts)
-	pod.Spec.InitContainers = slices.Insert(pod.Spec.InitContainers, 0, *withRepository(restore, source.RepositorySecret.Name))
-	pod.Spec.WithVolumes(repositoryVolume(source.RepositorySecret.Name))
+	pod.Spec.InitContainers = slices.Insert(pod.Spec.InitContainers, 0, *backup.WithRepository(restore, source.RepositorySecret.Name))
+	pod.Spec.WithVolumes(backup.RepositoryVolume(source.RepositorySecret.Name))
 	return pod
 }

@@ -5,19 +5,16 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/intstr"
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/workload"
 )
-
-// PortName of the container and the Service.
-const PortName = "http"
 
 // Service through which clients reach the server. The live one is nil when it does not exist.
 func Service(name, namespace string, spec *chroma.Service, live *corev1.Service) *applycorev1.ServiceApplyConfiguration {
 	kind := corev1.ServiceTypeClusterIP
-	service := applycorev1.Service(chroma.ServiceName(name), namespace).WithLabels(Labels(name))
+	service := applycorev1.Service(chroma.ServiceName(name), namespace).WithLabels(workload.Labels(name))
 	if spec != nil {
 		if spec.Type != "" {
 			kind = spec.Type
@@ -28,10 +25,10 @@ func Service(name, namespace string, spec *chroma.Service, live *corev1.Service)
 	}
 	service.WithSpec(applycorev1.ServiceSpec().
 		WithType(kind).
-		WithSelector(Selector(name)).
+		WithSelector(workload.ServerSelector(name)).
 		// A failing agent makes the Pod unready, while the server works.
 		WithPublishNotReadyAddresses(true).
-		WithPorts(servicePort(PortName, corev1.ProtocolTCP, Port)))
+		WithPorts(workload.ServicePort(workload.PortName, corev1.ProtocolTCP, workload.Port)))
 	if live == nil {
 		return service
 	}
@@ -39,14 +36,10 @@ func Service(name, namespace string, spec *chroma.Service, live *corev1.Service)
 	// Server-side apply cannot remove the port of another manager, only rename it. A new Service could get another address.
 	for _, port := range live.Spec.Ports {
 		name := fmt.Sprintf("%s-%d", strings.ToLower(string(port.Protocol)), port.Port)
-		ours := port.Port == Port && port.Protocol == corev1.ProtocolTCP
-		if !ours && (port.Name == PortName || port.Name == "" || port.Name == name) {
-			service.Spec.WithPorts(servicePort(name, port.Protocol, port.Port))
+		ours := port.Port == workload.Port && port.Protocol == corev1.ProtocolTCP
+		if !ours && (port.Name == workload.PortName || port.Name == "" || port.Name == name) {
+			service.Spec.WithPorts(workload.ServicePort(name, port.Protocol, port.Port))
 		}
 	}
 	return service
-}
-
-func servicePort(name string, protocol corev1.Protocol, number int32) *applycorev1.ServicePortApplyConfiguration {
-	return applycorev1.ServicePort().WithName(name).WithProtocol(protocol).WithPort(number).WithTargetPort(intstr.FromString(PortName))
 }

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	backups "github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/settings"
@@ -30,7 +31,8 @@ func podsOf(t *testing.T, spec string) (server, backup corev1.PodTemplateSpec) {
 	of := &chroma.Chroma{ObjectMeta: metav1.ObjectMeta{Name: "demo", Namespace: "vectors"}, Spec: fromYAML[chroma.ChromaSpec](t, spec)}
 	agent := settings.Agent{Image: "agent:1", PullSecrets: []string{"registry", "agent"}}
 	server = *reconcile.Convert[corev1.PodTemplateSpec](WithAgent(Pod(of, "chroma:1.5.9", chroma.ProductChroma, settings.Security{}), agent, arguments.Prepare{}))
-	job := Backups{Of: of, Server: &corev1.Pod{Spec: server.Spec}}.CronJob()
+	job := backups.Backups{Name: of.Name, Namespace: of.Namespace, Spec: of.Spec.Backup}.
+		CronJob(backups.Server{Spec: of.Spec, AgentImage: agent.Image, PullSecrets: server.Spec.ImagePullSecrets})
 	return server, *reconcile.Convert[corev1.PodTemplateSpec](job.Spec.JobTemplate.Spec.Template)
 }
 

@@ -35,7 +35,7 @@ func (w world) lookup(of wish) (lookupState, *unstructured.Unstructured) {
 		return lookupNotNeeded, nil // No Object can have this name, and the build reports that.
 	}
 	observer := w.Observed[observerRole(lookupPrefix, of.delivery)]
-	if release := installed(observer); release != nil && release.GetUID() != "" {
+	if release := installed(observer); release != nil && values.Of(release.Object) != nil {
 		return lookupAnswered, release
 	}
 	if strings.Contains(protocol.ConditionOf(observer, "Synced").Message, notFoundByProvider) {

@@ -1,4 +1,4 @@
-package singlenode
+package admission
 
 import (
 	"strings"
@@ -73,7 +73,7 @@ func TestInvalidPodIsPredicted(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			got := make([]string, 0, len(tc.want))
-			for _, problem := range validatePod(tc.spec) {
+			for _, problem := range ValidatePod(tc.spec) {
 				got = append(got, problem.Field)
 			}
 			if strings.Join(got, " ") != strings.Join(tc.want, " ") {
@@ -86,9 +86,9 @@ func TestInvalidPodIsPredicted(t *testing.T) {
 // TestInvalidLabelsGiveStableMessage: a condition that changes starts another reconciliation.
 func TestInvalidLabelsGiveStableMessage(t *testing.T) {
 	spec := chroma.ChromaSpec{NodeSelector: map[string]string{"a b": "", "c d": "", "e f": "", "g": "h i", "j": "k l"}}
-	want := invalidPod(spec).Message()
+	want := ValidatePod(spec).ToAggregate().Error()
 	for range 20 {
-		if got := invalidPod(spec).Message(); got != want {
+		if got := ValidatePod(spec).ToAggregate().Error(); got != want {
 			t.Fatalf("want the same message, got:\n%s\n%s", want, got)
 		}
 	}

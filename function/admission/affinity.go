@@ -1,4 +1,4 @@
-package singlenode
+package admission
 
 import (
 	"errors"

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/singlenode"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
@@ -26,12 +26,12 @@ func ProviderConfig(namespace string, of settings.ProviderConfig) *unstructured.
 
 // Release is the FunctionRevision with the image of this release, which has the agent.
 func Release() *unstructured.Unstructured {
-	return store.Key{GVK: cluster.FunctionRevision(), Name: revision}.Object(map[string]any{"status": map[string]any{"resolvedImage": singlenode.ReleaseImage}})
+	return store.Key{GVK: cluster.FunctionRevision(), Name: revision}.Object(map[string]any{"status": map[string]any{"resolvedImage": workload.ReleaseImage}})
 }
 
-// Furniture is what must exist before a composite: its namespace, the classes of its PVC and of its Pod, and the Secrets and
+// Prerequisites returns what must exist before a composite: its namespace, the classes of its PVC and of its Pod, and the Secrets and
 // ServiceAccounts in its spec.
-func Furniture(composite *unstructured.Unstructured) []*unstructured.Unstructured {
+func Prerequisites(composite *unstructured.Unstructured) []*unstructured.Unstructured {
 	var out []*unstructured.Unstructured
 	for _, namespace := range []string{composite.GetNamespace(), store.Text(composite, "spec", "claimRef", "namespace")} {
 		if namespace != "" {

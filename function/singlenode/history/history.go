@@ -1,31 +1,42 @@
-package singlenode
+// Package history says whether users can restore each second that they expect to.
+package history
 
 import (
 	"strings"
 	"time"
 
 	"github.com/robfig/cron/v3"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/protocol"
-	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// historyConditions has the condition HistoryKept, from the first warning on.
-func (a assessment) historyConditions(volume *chroma.VolumeStatus) []reconcile.Condition {
-	found := historyFinding(a.chroma.Spec, volume)
+// A Volume is what the agent has reported about the history.
+type Volume int
+
+// States of the volume.
+const (
+	// Unchanged means that the agent keeps what the spec asks for, or has not reported.
+	Unchanged Volume = iota
+	// Shortened means that the agent gave up old states to free space.
+	Shortened
+)
+
+// Decide returns the condition HistoryKept, from the first warning on.
+func Decide(in feature.Input, spec chroma.ChromaSpec, volume Volume) feature.Result {
+	found := judge(spec, volume)
 	kept := found.Level() == finding.Good
-	if kept && a.Condition(finding.HistoryKept).Type == "" {
-		return nil
+	if kept && !in.Previous.Exists() {
+		return feature.Result{}
 	}
-	return []reconcile.Condition{protocol.Condition(finding.HistoryKept, protocol.Status(kept), found.With(a.facts()))}
+	return feature.Result{Conditions: in.Report(finding.HistoryKept, protocol.Status(kept), found)}
 }
 
-// historyFinding says what keeps users from restoring each second. 0s gets a warning too: elsewhere, it often means "no limit".
-func historyFinding(spec chroma.ChromaSpec, volume *chroma.VolumeStatus) finding.Finding {
+// judge says what keeps users from restoring each second. 0s gets a warning too: elsewhere, it often means "no limit".
+func judge(spec chroma.ChromaSpec, volume Volume) finding.Finding {
 	history, keepsLog, gap := spec.Storage.HistoryOrDefault(), ptr.Deref(spec.Storage.KeepLog, true), time.Duration(0)
 	if spec.Backup != nil {
 		gap = longestGap(spec.Backup.Schedule)
@@ -34,7 +45,7 @@ func historyFinding(spec chroma.ChromaSpec, volume *chroma.VolumeStatus) finding
 	switch {
 	case !keepsLog && spec.Storage.History != nil && history > 0:
 		return finding.New(finding.HistoryWithoutLog, nil)
-	case keepsLog && volume != nil && volume.HistoryShortened && intact(volumeReason(volume.State)) == metav1.ConditionTrue:
+	case keepsLog && volume == Shortened:
 		return finding.New(finding.HistoryShortened, facts)
 	case history < gap:
 		return finding.New(finding.HistoryTooShort, facts)
@@ -42,12 +53,12 @@ func historyFinding(spec chroma.ChromaSpec, volume *chroma.VolumeStatus) finding
 	return finding.New(finding.HistoryAsSpecified, nil)
 }
 
-// durationText as users write it: 48h, and not 48h0m0s.
+// durationText returns a duration as users write it: 48h, and not 48h0m0s.
 func durationText(d time.Duration) string {
 	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(d.String())
 }
 
-// longestGap between two runs of a cron schedule, without daylight saving time. Zero: the schedule is invalid, or never runs.
+// longestGap returns the longest time between two runs of a cron schedule, without daylight saving time. Zero: the schedule is invalid, or never runs.
 func longestGap(schedule string) time.Duration {
 	if strings.Contains(schedule, "=") {
 		return 0 // The parser panics on TZ= without a space after it.
@@ -76,7 +87,7 @@ func longestGap(schedule string) time.Duration {
 	return max(betweenTimes, betweenDays-firstToLast)
 }
 
-// gapWithin a period that begins at midnight: the longest time between two runs, and the time from the first run to the last one.
+// gapWithin searches a period that begins at midnight. It returns the longest time between two runs, and the time from the first run to the last one.
 func gapWithin(schedule cron.Schedule, period time.Duration) (longest, firstToLast time.Duration) {
 	begin := time.Date(2024, time.January, 1, 0, 0, 0, 0, time.UTC)
 	first := schedule.Next(begin.Add(-time.Second))

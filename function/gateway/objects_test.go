@@ -1,4 +1,4 @@
-package objects
+package gateway
 
 import (
 	"strings"
@@ -16,7 +16,9 @@ import (
 	"k8s.io/pod-security-admission/policy"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/access"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
@@ -28,9 +30,9 @@ func TestGatewayPod(t *testing.T) {
 		ImagePullSecrets: []chroma.SecretReference{{Name: "both"}, {Name: "server"}},
 		PodMetadata:      &chroma.PodMetadata{Metadata: chroma.Metadata{Annotations: map[string]string{"of": "server"}}},
 	}
-	pod := reconcile.Convert[corev1.PodTemplateSpec](Gateway{
+	pod := reconcile.Convert[corev1.PodTemplateSpec](Deployment{
 		Name: "demo", Namespace: "vectors", Server: server, Access: &chroma.Access{TokensSecret: chroma.SecretReference{Name: "tokens"}},
-		Agent: settings.Agent{Image: agentImage, PullSecrets: []string{"both", "agent"}},
+		Agent: settings.Agent{Image: "agent:1", PullSecrets: []string{"both", "agent"}},
 		Spec: chroma.Gateway{
 			HoldTimeout: &metav1.Duration{Duration: 5 * time.Minute},
 			PodMetadata: &chroma.PodMetadata{Metadata: chroma.Metadata{Annotations: map[string]string{"mesh": "off"}}},
@@ -54,7 +56,7 @@ func TestGatewayPod(t *testing.T) {
 		"Grace":      {"It drains for 45 s, and then finishes its held requests.", *pod.Spec.TerminationGracePeriodSeconds, int64(360)},
 		"Restricted": {"It meets the strictest standard.", restricted.ForbiddenDetail(), ""},
 		"OpenShift":  {"Without IDs in the settings, the cluster chooses them.", []*int64{security.RunAsUser, security.RunAsGroup, security.FSGroup}, []*int64{nil, nil, nil}},
-		"NoServer":   {"The Services to the server do not select it.", labels.SelectorFromSet(Selector("demo")).Matches(labels.Set(pod.Labels)), false},
+		"NoServer":   {"The Services to the server do not select it.", labels.SelectorFromSet(workload.ServerSelector("demo")).Matches(labels.Set(pod.Labels)), false},
 	} {
 		if diff := cmp.Diff(tc.want, tc.got); diff != "" {
 			t.Errorf("%s: %s\n-want, +got:\n%s", name, tc.reason, diff)
@@ -76,7 +78,7 @@ func TestGatewayResources(t *testing.T) {
 		"TinyServer":  {server: limit("cpu", "20m"), want: "20m 64Mi 20m 256Mi"},
 		"OwnLimit":    {own: limit("memory", "32Mi"), want: "50m 0 0 32Mi"},
 	} {
-		gateway := Gateway{Server: chroma.ChromaSpec{Resources: tc.server}, Spec: chroma.Gateway{Resources: tc.own}}
+		gateway := Deployment{Server: chroma.ChromaSpec{Resources: tc.server}, Spec: chroma.Gateway{Resources: tc.own}}
 		of := reconcile.Convert[corev1.PodTemplateSpec](gateway.Template()).Spec.Containers[0].Resources
 		got := strings.Join([]string{of.Requests.Cpu().String(), of.Requests.Memory().String(), of.Limits.Cpu().String(), of.Limits.Memory().String()}, " ")
 		if got != tc.want {
@@ -88,20 +90,20 @@ func TestGatewayResources(t *testing.T) {
 func TestPolicyCoversGateway(t *testing.T) {
 	client := map[string]string{"app": "api"}
 	peers := []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{MatchLabels: client}}}
-	spec := reconcile.Convert[networkingv1.NetworkPolicy](CoverGateway(NetworkPolicy("demo", "vectors", peers))).Spec
+	spec := reconcile.Convert[networkingv1.NetworkPolicy](CoverGateway(access.NetworkPolicy("demo", "vectors", peers))).Spec
 	selects := func(selector *metav1.LabelSelector, pod map[string]string) bool {
 		parsed, err := metav1.LabelSelectorAsSelector(selector)
 		return err == nil && parsed.Matches(labels.Set(pod))
 	}
-	type access struct {
+	type rights struct {
 		Restricted bool
 		Reaches    []int
 	}
-	got := map[string]access{}
+	got := map[string]rights{}
 	for name, pod := range map[string]map[string]string{
-		"Client": client, "Server": Labels("demo"), "Gateway": GatewayLabels("demo"), "Backup": BackupLabels("demo"), "OtherGateway": GatewayLabels("other"),
+		"Client": client, "Server": workload.Labels("demo"), "Gateway": Labels("demo"), "Backup": workload.ComponentLabels("demo", chroma.ComponentBackup), "OtherGateway": Labels("other"),
 	} {
-		of := access{Restricted: selects(&spec.PodSelector, pod)}
+		of := rights{Restricted: selects(&spec.PodSelector, pod)}
 		for _, rule := range spec.Ingress {
 			for _, port := range rule.Ports {
 				if len(rule.From) > 0 && selects(rule.From[0].PodSelector, pod) {
@@ -111,7 +113,7 @@ func TestPolicyCoversGateway(t *testing.T) {
 		}
 		got[name] = of
 	}
-	want := map[string]access{"Client": {false, []int{8000}}, "Server": {true, nil}, "Gateway": {true, []int{8000, 8004}}, "Backup": {}, "OtherGateway": {}}
+	want := map[string]rights{"Client": {false, []int{8000}}, "Server": {true, nil}, "Gateway": {true, []int{8000, 8004}}, "Backup": {}, "OtherGateway": {}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}

@@ -2,17 +2,20 @@ package singlenode
 
 import (
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 )
 
 // The agent works better with more than it needs: more CPU for backups, and a container that reports beside the proxy. A Pod gets these only
 // if its namespace affords them, so that they never cost a Pod its agent.
+//
+// One preferred size would be simpler. But in a namespace that affords only a size in between, the next Pod would get a smaller agent.
 
-// largerAgents than the needed one, the best first.
+// largerAgents returns the agents that are larger than the needed one, the best first.
 func (w world) largerAgents(needed agentPlan) []agentPlan {
 	var out []agentPlan
 	switch {
@@ -37,13 +40,11 @@ func (a assessment) enlarged(next candidate, needed agentPlan) agentPlan {
 	if len(options) == 0 {
 		return needed
 	}
-	templateOf := func(agent agentPlan) corev1.PodTemplateSpec {
-		return *reconcile.Convert[corev1.PodTemplateSpec](a.newPod(podPlan{next: &next, agent: agent}))
-	}
+	templateOf := func(agent agentPlan) corev1.PodTemplateSpec { return a.podTemplate(podPlan{next: &next, agent: agent}) }
 	smallest := templateOf(needed)
 	var awaited []corev1.PodTemplateSpec
 	if a.chroma.Spec.Backup != nil {
-		job := objects.Backups{Of: a.blueprintChroma(), Server: &corev1.Pod{Spec: smallest.Spec}, Security: a.settings.Security}.CronJob()
+		job := a.backups.CronJob(backupServerOf(&corev1.Pod{Spec: smallest.Spec}, *a.blueprint.spec))
 		awaited = append(awaited, *reconcile.Convert[corev1.PodTemplateSpec](job.Spec.JobTemplate.Spec.Template))
 	}
 	best := slices.IndexFunc(options, func(agent agentPlan) bool { return a.rules.Affords(templateOf(agent), smallest, a.pod, awaited...) })
@@ -59,4 +60,14 @@ func (w world) refusalsOfLargerAgent() int32 {
 		return 0
 	}
 	return 1
+}
+
+// unpredictedRefusals counts the refusals of the Pod that the size of the agent can have caused. Those of a quota do not count: it can still count the old Pod. Neither do those for a missing
+// ServiceAccount, which a GitOps tool can create after the Chroma.
+func (w world) unpredictedRefusals() int32 {
+	refusal, refused := w.Refusal(chroma.RolePod)
+	if refused && !strings.Contains(refusal.Message, " quota: ") && !strings.Contains(refusal.Message, "error looking up service account") {
+		return max(1, refusal.Attempts)
+	}
+	return 0
 }

@@ -1,0 +1,191 @@
+// Package backup decides about the CronJob that backs up a server, and reports the last attempts. The Pods of the CronJob give their
+// result as a termination message.
+package backup
+
+import (
+	"errors"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/utils/ptr"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/admission"
+	"github.com/function-chroma/function-chroma/function/feature"
+	"github.com/function-chroma/function-chroma/function/previous"
+	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/workload"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/settings"
+)
+
+// Names of the questions of the backups.
+const (
+	askPods    = "backups"
+	askAccount = "backup-account"
+	// AskRepository asks whether the Secret of the repository exists.
+	AskRepository = "repository-secret"
+)
+
+// Backups are what a user wants, and after Observe also what exists.
+type Backups struct {
+	Name, Namespace string
+	// UID and Created are those of the composite. They tell its backups from those of a deleted one with the same name.
+	UID     types.UID
+	Created metav1.Time
+	// Spec is nil if the user wants no backups.
+	Spec     *chroma.Backup
+	Security settings.Security
+
+	// cronJob is nil if none exists.
+	cronJob *batchv1.CronJob
+	pods    []corev1.Pod
+}
+
+// A Server is all that the backups know about what they back up.
+type Server struct {
+	// Spec has the nodes and the resources that the Pods of the backups follow, and says whether the server hibernates.
+	Spec chroma.ChromaSpec
+	// Image and Product are stored with each backup.
+	Image   string
+	Product chroma.Product
+	// AgentImage is that of the running agent, which the backups use too. Empty: no agent runs.
+	AgentImage  string
+	PullSecrets []corev1.LocalObjectReference
+	// Obstacle says why the server cannot deliver its data.
+	Obstacle finding.Finding
+	// LacksVectors says that the next backup would be incomplete.
+	LacksVectors bool
+}
+
+// Observe returns the backups with the objects that exist.
+func (b Backups) Observe(state protocol.State) (Backups, error) {
+	jobErr := reconcile.DecodeOptional(state.Observed[chroma.RoleBackup], &b.cronJob)
+	pods, podsErr := reconcile.DecodeAll[corev1.Pod](state.Names[askPods].Objects)
+	b.pods = pods
+	return b, errors.Join(jobErr, podsErr)
+}
+
+// Table declares the composed resources of the backups.
+func (b Backups) Table() feature.Table {
+	return feature.Table{{
+		Role: chroma.RoleBackup, APIVersion: "batch/v1", Kind: "CronJob", Name: chroma.BackupName(b.Name),
+		Wanted: b.Spec != nil, Refusal: finding.BackupRefused,
+	}, {
+		Role: chroma.RoleBackupService, APIVersion: "v1", Kind: "Service", Name: chroma.BackupName(b.Name),
+		Wanted: b.Spec != nil, Refusal: finding.BackupRefused,
+	}}
+}
+
+// Contents identifies what the API server can refuse of each wanted resource, by role. After a refusal, other content is tried at once.
+func (b Backups) Contents() map[string]string {
+	if b.Spec == nil {
+		return nil
+	}
+	schedule := b.Spec.Schedule + " " + b.Spec.TimeZone
+	contents := map[string]string{chroma.RoleBackup: schedule, chroma.RoleBackupService: schedule}
+	if b.Spec.Resources != nil || !b.Spec.PodMetadata.OrEmpty().IsEmpty() {
+		contents[chroma.RoleBackup] += " " + protocol.Hash([]any{b.Spec.Resources, b.Spec.PodMetadata})
+	}
+	return contents
+}
+
+// Questions returns what Crossplane must answer before each decision. Crossplane does not watch the Pods, but the status of the CronJob
+// starts a reconciliation when one ends.
+func (b Backups) Questions(state protocol.State) map[string]reconcile.Requirement {
+	if b.Spec == nil {
+		return nil
+	}
+	questions := b.Table().NameQuestions(state, b.Namespace)
+	questions[askPods] = reconcile.Requirement{
+		APIVersion: "v1", Kind: "Pod", Namespace: b.Namespace, Labels: workload.Selector(b.Name, chroma.ComponentBackup),
+	}
+	questions[AskRepository] = reconcile.Requirement{
+		APIVersion: "v1", Kind: "Secret", Namespace: b.Namespace, Name: b.Spec.RepositorySecret.Name,
+	}
+	if account := string(b.Spec.ServiceAccountName); account != "" {
+		questions[askAccount] = reconcile.Requirement{APIVersion: "v1", Kind: "ServiceAccount", Namespace: b.Namespace, Name: account}
+	}
+	return questions
+}
+
+// Decide what becomes of the backups. It also returns the attempts that the status must remember.
+func (b Backups) Decide(in feature.Input, server Server, remembered Attempts) (feature.Result, Attempts) {
+	resources := b.Table().Deletions()
+	if b.Spec != nil {
+		resources = append(resources, b.planCronJob(in, server), protocol.Applied(chroma.RoleBackupService, Service(b.Name, b.Namespace)))
+	}
+	result, attempts := feature.Result{Resources: in.Writable(resources...)}, b.attempts(remembered, in.Now)
+	found := finding.First(b.Table().WriteFinding(in.State, result.Resources), b.finding(in, server, attempts))
+	if found.None() {
+		return result, attempts
+	}
+	status := metav1.ConditionFalse
+	switch found.Reason {
+	case finding.BackupSucceeded:
+		status = metav1.ConditionTrue
+	case finding.BackupPending, finding.BackupDisabled:
+		status = metav1.ConditionUnknown
+	case finding.BackupNeedsSecret, finding.BackupNeedsAccount:
+		result.TTL = feature.TTLWaiting
+	}
+	result.Conditions = in.Report(finding.BackupReady, status, found.With(finding.Facts{"cronjob": chroma.BackupName(b.Name)}))
+	return result, attempts
+}
+
+// planCronJob follows the running agent. While there is none, or the resources would be invalid, the CronJob is unchanged.
+func (b Backups) planCronJob(in feature.Input, server Server) protocol.Resource {
+	observed := in.Observed[chroma.RoleBackup]
+	// The default resources of a backup are those of the server, so a refused change of these must not reach it.
+	inherited := ptr.Deref(server.Spec.Resources, chroma.Resources{})
+	canInherit := observed == nil || len(admission.ValidateResources(inherited, field.NewPath("spec", "resources"))) == 0
+	if server.AgentImage != "" && len(b.invalid()) == 0 && canInherit {
+		return protocol.Applied(chroma.RoleBackup, b.CronJob(server))
+	}
+	kept := protocol.Resource{Role: chroma.RoleBackup, Ready: true}
+	if server.Spec.Hibernate && observed != nil { // The server stopped before it could hibernate.
+		if intent, err := previous.Intent(observed); err == nil {
+			kept.Kept = runtime.DeepCopyJSON(intent)
+			_ = unstructured.SetNestedField(kept.Kept, true, "spec", "suspend") // The spec is a map.
+		}
+	}
+	return kept
+}
+
+// invalid says what is wrong with the resources of the backups. The admission policy that refuses them can be missing.
+func (b Backups) invalid() field.ErrorList {
+	return admission.ValidateResources(ptr.Deref(b.Spec.Resources, chroma.Resources{}), field.NewPath("spec", "backup", "resources"))
+}
+
+// finding says whether the last backup succeeded, and whether the next one is possible. None: the Chroma never had backups.
+func (b Backups) finding(in feature.Input, server Server, last Attempts) finding.Finding {
+	if b.Spec == nil {
+		if !in.Previous.Exists() {
+			return finding.Finding{}
+		}
+		return finding.New(finding.BackupDisabled, nil)
+	}
+	switch invalid := b.invalid(); {
+	case len(invalid) > 0:
+		return finding.Finding{Reason: finding.BackupInvalid, Detail: invalid.ToAggregate().Error()}
+	case in.Names[AskRepository].Absent():
+		return finding.New(finding.BackupNeedsSecret, finding.Facts{AskRepository: b.Spec.RepositorySecret.Name})
+	case b.Spec.ServiceAccountName != "" && in.Names[askAccount].Absent():
+		return finding.New(finding.BackupNeedsAccount, finding.Facts{askAccount: string(b.Spec.ServiceAccountName)})
+	case !server.Obstacle.None():
+		return server.Obstacle
+	case b.cronJob != nil && ptr.Deref(b.cronJob.Spec.Suspend, false) && !server.Spec.Hibernate:
+		return finding.New(finding.BackupSuspended, nil)
+	}
+	found := last.finding()
+	if server.LacksVectors && found.Level() != finding.Problem {
+		return finding.New(finding.BackupNeedsLog, nil)
+	}
+	return found
+}

@@ -1,0 +1,151 @@
+package backup
+
+import (
+	"strconv"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	applybatchv1 "k8s.io/client-go/applyconfigurations/batch/v1"
+	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
+	"k8s.io/utils/ptr"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/workload"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/report"
+)
+
+const (
+	// volumeRepository has the repository's Secret as files: Google's credentials and certificates are files.
+	volumeRepository = "repository"
+	repositoryPath   = "/repository"
+
+	// missedBackup still begins if the cluster was down at its time. With a shorter time, a cluster that is stopped each night would never have
+	// a backup, and no backup would be overdue.
+	missedBackup = 24 * 3600
+	// longestBackup after which Kubernetes stops a backup that hangs.
+	longestBackup = 24 * 3600
+)
+
+// Labels returns the labels of the Pods that create backups.
+func Labels(name string) map[string]string {
+	return workload.ComponentLabels(name, chroma.ComponentBackup)
+}
+
+// Service lets a backup reach the agent in the Pod of the server.
+func Service(name, namespace string) *applycorev1.ServiceApplyConfiguration {
+	return applycorev1.Service(chroma.BackupName(name), namespace).WithLabels(workload.Labels(name)).WithSpec(applycorev1.ServiceSpec().
+		WithType(corev1.ServiceTypeClusterIP).
+		WithClusterIP(corev1.ClusterIPNone).
+		WithSelector(workload.ServerSelector(name)).
+		WithPublishNotReadyAddresses(true).
+		WithPorts(applycorev1.ServicePort().WithName(chroma.ComponentBackup).WithProtocol(corev1.ProtocolTCP).WithPort(report.PortBackups)))
+}
+
+// CronJob returns the CronJob of the backups. Its Pods mount no volume of the server, so they never keep the server from moving.
+func (b Backups) CronJob(server Server) *applybatchv1.CronJobApplyConfiguration {
+	name, spec := b.Name, b.Spec
+	pod := applycorev1.PodSpec().
+		WithRestartPolicy(corev1.RestartPolicyNever).
+		WithEnableServiceLinks(false).
+		WithAutomountServiceAccountToken(false).
+		WithSecurityContext(workload.PodSecurity(b.Security)).
+		WithContainers(b.container(server)).
+		WithVolumes(
+			applycorev1.Volume().WithName(workload.VolumeTmp).WithEmptyDir(applycorev1.EmptyDirVolumeSource()),
+			RepositoryVolume(spec.RepositorySecret.Name),
+		)
+	workload.OnNodesOf(pod, server.Spec)
+	for _, secret := range server.PullSecrets {
+		workload.AddPullSecret(pod, secret.Name)
+	}
+	if spec.ServiceAccountName != "" {
+		pod.WithServiceAccountName(string(spec.ServiceAccountName))
+	}
+	template := applycorev1.PodTemplateSpec().
+		WithLabels(spec.PodMetadata.OrEmpty().LabelSet()).WithAnnotations(spec.PodMetadata.OrEmpty().Annotations).WithLabels(Labels(name)).WithSpec(pod)
+	concurrency := batchv1.ForbidConcurrent
+	if b.lingers() { // Its Job would hold back the next backups for a day.
+		concurrency = batchv1.ReplaceConcurrent
+	}
+	out := applybatchv1.CronJobSpec().
+		WithSchedule(spec.Schedule).
+		WithConcurrencyPolicy(concurrency).
+		WithStartingDeadlineSeconds(missedBackup).
+		WithJobTemplate(applybatchv1.JobTemplateSpec().WithLabels(Labels(name)).WithSpec(applybatchv1.JobSpec().
+			// A drained node uses up one of three attempts. A failure policy could ignore it, but would wait forever for a lost node.
+			WithBackoffLimit(2).
+			WithActiveDeadlineSeconds(longestBackup).
+			WithTemplate(template)))
+	if spec.TimeZone != "" {
+		out.WithTimeZone(spec.TimeZone)
+	}
+	if server.Spec.Hibernate {
+		out.WithSuspend(true) // Otherwise the field belongs to the user.
+	}
+	return applybatchv1.CronJob(chroma.BackupName(name), b.Namespace).WithLabels(workload.Labels(name)).WithSpec(out)
+}
+
+func (b Backups) container(server Server) *applycorev1.ContainerApplyConfiguration {
+	name, namespace := b.Name, b.Namespace
+	command := arguments.Backup{
+		Agent: "https://" + chroma.BackupName(name) + "." + namespace + ".svc:" + strconv.Itoa(report.PortBackups), Folder: "/tmp",
+		UID: string(b.UID), Namespace: namespace, Name: name, Product: string(server.Product), Image: server.Image,
+	}
+	if keep := b.Spec.Keep; keep != nil {
+		command.Keep = map[string]int{"last": int(keep.Last), "daily": int(keep.Daily), "weekly": int(keep.Weekly), "monthly": int(keep.Monthly)}
+	}
+	return WithRepository(applycorev1.Container().
+		WithName(chroma.ComponentBackup).
+		WithImage(server.AgentImage).
+		WithCommand(workload.AgentProgram).
+		WithArgs(arguments.Write(&command)...).
+		WithSecurityContext(workload.ContainerSecurity()).
+		WithResources(resources(server.Spec.Resources, b.Spec.Resources)).
+		WithVolumeMounts(applycorev1.VolumeMount().WithName(workload.VolumeTmp).WithMountPath("/tmp")), b.Spec.RepositorySecret.Name)
+}
+
+func resources(server, own *chroma.Resources) *applycorev1.ResourceRequirementsApplyConfiguration {
+	requests, limits := defaultResources(ptr.Deref(server, chroma.Resources{}))
+	return workload.WithOwnResources(chroma.Resources{Requests: requests, Limits: limits}, own)
+}
+
+// defaultResources request little, so that a backup fits beside the server. It may use as much as the server, which reads the same data. A
+// quota asks for the same kinds of both.
+func defaultResources(of chroma.Resources) (requests, limits corev1.ResourceList) {
+	requests, limits = corev1.ResourceList{}, corev1.ResourceList{}
+	for name, most := range map[corev1.ResourceName]resource.Quantity{
+		corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("128Mi"),
+	} {
+		server, requested := of.Requests[name]
+		if limit, limited := of.Limits[name]; !requested && limited {
+			server, requested = limit, true
+		}
+		if requested && server.Cmp(most) > 0 {
+			server = most
+		}
+		if requested {
+			requests[name] = server
+		}
+	}
+	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
+		if limit, limited := of.Limits[name]; limited {
+			limits[name] = limit
+		}
+	}
+	return requests, limits
+}
+
+// WithRepository gives a container the Secret of a repository, as environment variables and as files. It is optional: after a restore, users
+// may delete it.
+func WithRepository(container *applycorev1.ContainerApplyConfiguration, secret string) *applycorev1.ContainerApplyConfiguration {
+	return container.
+		WithEnvFrom(applycorev1.EnvFromSource().WithSecretRef(applycorev1.SecretEnvSource().WithName(secret).WithOptional(true))).
+		WithVolumeMounts(applycorev1.VolumeMount().WithName(volumeRepository).WithMountPath(repositoryPath).WithReadOnly(true))
+}
+
+// RepositoryVolume is the volume that WithRepository mounts.
+func RepositoryVolume(secret string) *applycorev1.VolumeApplyConfiguration {
+	return applycorev1.Volume().WithName(volumeRepository).WithSecret(applycorev1.SecretVolumeSource().WithSecretName(secret).WithOptional(true))
+}

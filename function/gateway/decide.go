@@ -1,0 +1,168 @@
+package gateway
+
+import (
+	"maps"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/admission"
+	"github.com/function-chroma/function-chroma/function/feature"
+	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/internal/finding"
+)
+
+// A Placement is what the gateway's objects take from the server.
+type Placement struct {
+	// Spec has the nodes, the ServiceAccount, the pull Secrets and the resources that the gateway's Pods follow.
+	Spec       chroma.ChromaSpec
+	Hibernated bool
+}
+
+// A ServerState says whether the server has a Pod.
+type ServerState int
+
+// States of the server.
+const (
+	ServerAbsent ServerState = iota
+	ServerUnready
+	ServerReady
+)
+
+// A Server is all that the gateway knows about the server behind it.
+type Server struct {
+	Placement
+
+	State ServerState
+	// Created is when its Pod was created.
+	Created time.Time
+	// WasReady says that the server was ready at some time, so that it can have clients.
+	WasReady bool
+	// HealthyFor is how long the status has shown the server ready or hibernated, if it still is.
+	HealthyFor time.Duration
+	// Settled says that the server needs nothing, and that the status shows this.
+	Settled bool
+	// Affinity is what the user wants for the server's Pod. It can be nil.
+	Affinity *corev1.Affinity
+	// RestrictsClients says that the server needs a NetworkPolicy.
+	RestrictsClients bool
+	// Rules are the quotas and LimitRanges of the namespace.
+	Rules admission.Rules
+	// AwaitedPods are Pods of the server that do not exist yet. The gateway leaves them room in the quotas.
+	AwaitedPods []corev1.PodTemplateSpec
+}
+
+// A Routing says how the gateway changes the resources of the decider.
+type Routing struct {
+	// ToGateway lets the Service for clients lead to the gateway.
+	ToGateway bool
+	// Switching are the roles whose next write only adds or removes the gateway. If the API server refuses such a write, the server is
+	// still ready, so the gateway's condition reports the refusal.
+	Switching []string
+}
+
+// A decision has the inputs of Decide, and what it has found so far.
+type decision struct {
+	feature.Input
+
+	gateway Gateway
+	server  Server
+
+	routing Routing
+	// obstacle keeps the gateway from getting the Pods that the spec wants.
+	obstacle  finding.Finding
+	resources []protocol.Resource
+	questions map[string]reconcile.Requirement
+}
+
+// Decide what becomes of the gateway.
+func (g Gateway) Decide(in feature.Input, server Server) (feature.Result, Routing) {
+	d := decision{Input: in, gateway: g, server: server, questions: map[string]reconcile.Requirement{}}
+	table := g.Table()
+	var pods deploymentPlan
+	if g.Spec != nil {
+		pods = d.planDeployment()
+		d.obstacle = pods.obstacle
+		d.routing.ToGateway = d.getsClients()
+		maps.Copy(d.questions, pods.questions)
+	}
+	d.routing.Switching = d.switchingRoles()
+	d.resources = table.Deletions()
+	if table.Wants(chroma.RoleServerService) {
+		manifest := ServerService(g.Name, g.Namespace, server.Hibernated)
+		d.resources = append(d.resources, protocol.Applied(chroma.RoleServerService, manifest))
+	}
+	if pods.deployment != nil {
+		d.resources = append(d.resources, protocol.Applied(chroma.RoleGateway, pods.deployment.Manifest()))
+	}
+	d = d.planBudget()
+	d.resources = in.Writable(d.resources...)
+
+	result, found := feature.Result{Resources: d.resources, Questions: d.questions}, d.finding()
+	if found.None() {
+		return result, d.routing
+	}
+	result.Conditions = d.condition(found)
+	if d.leadsToUnavailableGateway() {
+		result.Unready = found
+	}
+	if found.Level() != finding.Good {
+		result.TTL = feature.TTLWaiting
+	}
+	return result, d.routing
+}
+
+// getsClients says whether the Service for clients should lead to a wanted gateway.
+func (d decision) getsClients() bool {
+	seen, isNew := d.gateway.observed, !d.server.WasReady
+	blocked := !d.obstacle.None() || d.cannotWrite(chroma.RoleGateway) || d.cannotWrite(chroma.RoleServerService)
+	switch leads := LeadsToGateway(seen.liveService); {
+	case d.gateway.hasOtherAccess():
+		return leads && d.server.State != ServerReady
+	case d.gateway.Available():
+		return leads || d.policyAdmitsGateway()
+	case blocked:
+		return false // Clients reach the server directly, which checks their tokens itself.
+	case seen.liveService == nil:
+		return isNew && d.server.State == ServerAbsent
+	default:
+		return leads && (isNew || seen.liveDeployment != nil)
+	}
+}
+
+func (d decision) switchingRoles() (roles []string) {
+	g, seen := d.gateway, d.gateway.observed
+	if g.Spec == nil && !g.hasObjects() {
+		return nil
+	}
+	if seen.policy != nil && CoversGateway(seen.policy) != g.MayRun() {
+		roles = append(roles, chroma.RoleNetworkPolicy)
+	}
+	if seen.service != nil && LeadsToGateway(seen.service) != d.routing.ToGateway {
+		roles = append(roles, chroma.RoleService)
+	}
+	return roles
+}
+
+// cannotWrite says whether the name of a resource is taken, or the API server refuses it.
+func (d decision) cannotWrite(role string) bool {
+	_, refused := d.Refusal(role)
+	return refused || d.Obstacle(role) == protocol.HeldByAnother
+}
+
+func (d decision) policyAdmitsGateway() bool {
+	return !d.server.RestrictsClients || CoversGateway(d.gateway.observed.policy)
+}
+
+// serves says whether clients reach an available gateway, and will continue to.
+func (d decision) serves() bool {
+	return d.routing.ToGateway && d.gateway.Available() && LeadsToGateway(d.gateway.observed.service)
+}
+
+// leadsToUnavailableGateway says whether the Service for clients leads to a gateway that has no ready Pod.
+func (d decision) leadsToUnavailableGateway() bool {
+	seen := d.gateway.observed
+	return (d.routing.ToGateway || seen.deployment != nil && LeadsToGateway(seen.service)) && !d.gateway.Available()
+}

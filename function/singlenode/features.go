@@ -1,0 +1,105 @@
+package singlenode
+
+import (
+	"cmp"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/backup"
+	"github.com/function-chroma/function-chroma/function/compaction"
+	"github.com/function-chroma/function-chroma/function/feature"
+	"github.com/function-chroma/function-chroma/function/gateway"
+	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/singlenode/history"
+	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/internal/finding"
+)
+
+// This file tells each feature the few facts that it needs about the server. The features have their own packages.
+
+// featureInput returns what each feature gets, for the one that reports a condition.
+func (a assessment) featureInput(condition finding.ConditionType) feature.Input {
+	return feature.Input{State: a.State, Facts: a.findingFacts(), Previous: a.memory.conditions[condition], ReadOnly: a.record.Newer()}
+}
+
+// gatewayPlacement returns the spec whose nodes and ServiceAccount the gateway gets. It follows a change only after the server was ready
+// with it. So a change that fails never reaches the gateway, and the gateway keeps its Pods while the server restarts.
+func (a assessment) gatewayPlacement() gateway.Placement {
+	spec := a.memory.readySpec.spec
+	if spec == nil || a.hibernates() {
+		spec = a.blueprint.spec
+	}
+	return gateway.Placement{Spec: withPodFields(chroma.ChromaSpec{}, *spec), Hibernated: a.hibernates()}
+}
+
+func (a assessment) serverForGateway(d decision) gateway.Server {
+	server := gateway.Server{
+		Placement: a.gatewayPlacement(), WasReady: a.memory.wasReady(), Affinity: a.chroma.Spec.Affinity,
+		RestrictsClients: a.restrictsClients(), Rules: a.rules,
+	}
+	switch {
+	case a.pod != nil && isReady(a.pod):
+		server.State, server.Created = gateway.ServerReady, a.pod.CreationTimestamp.Time
+	case a.pod != nil:
+		server.State, server.Created = gateway.ServerUnready, a.pod.CreationTimestamp.Time
+	case a.chroma.Spec.Gateway != nil && len(a.rules.Quotas) > 0:
+		server.AwaitedPods = append(server.AwaitedPods, a.podTemplate(podPlan{next: &a.wanted, agent: a.agent()}))
+	}
+	if found, previous := d.pod.server, a.memory.server(); found.Level() == finding.Good && previous.Reason == found.Reason {
+		reported := a.memory.generation == a.chroma.GetGeneration() && (a.pod == nil || a.memory.pod.uid == a.pod.GetUID())
+		server.HealthyFor = a.Now.Sub(previous.Since)
+		server.Settled = reported && d.pod.ttl == ttlSettled && len(d.pod.questions) == 0
+	}
+	return server
+}
+
+func (a assessment) serverForBackups(d decision) backup.Server {
+	server := backupServerOf(a.pod, *a.blueprint.spec)
+	server.Product = a.record.Last
+	server.LacksVectors = d.volume != nil && (d.volume.State == chroma.VolumeLogIncomplete || d.volume.State == chroma.VolumeIndexDamaged)
+	switch {
+	case a.settings.Agent.Disabled:
+		server.Obstacle = finding.New(finding.BackupNeedsAgent, finding.Facts{"agent-mode": "Enabled"})
+	case a.pod != nil && !hasAgent(a.pod):
+		server.Obstacle = finding.New(finding.BackupNeedsAgent, nil)
+	case d.volume != nil && d.volume.WithoutWAL:
+		server.Obstacle = finding.New(finding.BackupNeedsDisk, nil)
+	}
+	return server
+}
+
+// backupServerOf returns what the backups take from the server's Pod, which can be nil.
+func backupServerOf(pod *corev1.Pod, spec chroma.ChromaSpec) backup.Server {
+	if pod == nil || !hasAgent(pod) {
+		return backup.Server{Spec: spec}
+	}
+	return backup.Server{Spec: spec, Image: imageOf(pod), AgentImage: objects.AgentOf(pod).Image, PullSecrets: pod.Spec.ImagePullSecrets}
+}
+
+// historyIn returns what a report of the agent says about the history. A damaged volume has a condition of its own.
+func historyIn(volume *chroma.VolumeStatus) history.Volume {
+	if volume != nil && volume.HistoryShortened && intact(volumeReason(volume.State)) == metav1.ConditionTrue {
+		return history.Shortened
+	}
+	return history.Unchanged
+}
+
+func (w world) compactionInput() compaction.Input {
+	in := compaction.Input{
+		Request: w.chroma.GetAnnotations()[chroma.AnnotationCompact], Hibernated: w.chroma.Spec.Hibernate,
+		Remembered: w.memory.compactions, Now: w.Now,
+		Agent: compaction.Agent{Request: compactArguments(w.pod).Compact, Report: reportOf(w.pod)},
+	}
+	if in.Agent.Request == "" {
+		return in
+	}
+	in.Agent.Image = objects.AgentOf(w.pod).Image
+	in.Agent.Leaving = w.pod.GetDeletionTimestamp() != nil || protocol.Ended(w.pod)
+	in.Agent.Failure = cmp.Or(compactionCrash(w.pod), w.agentTrouble())
+	if prepare := prepareStatus(w.pod); prepare != nil && prepare.State.Running != nil && !protocol.Ended(w.pod) {
+		in.Agent.State = compaction.AgentWorking
+	}
+	return in
+}

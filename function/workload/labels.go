@@ -1,0 +1,36 @@
+// Package workload has the parts that all Pods and Services of a Chroma share: labels, security, resources and the agent's image.
+package workload
+
+import chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+
+// LabelComponent tells the server from its gateway and its backups.
+const LabelComponent = "app.kubernetes.io/component"
+
+// ComponentServer is the value of LabelComponent for the server.
+const ComponentServer = "server"
+
+// Labels returns the labels of a Chroma's objects.
+func Labels(name string) map[string]string {
+	return map[string]string{
+		chroma.LabelChroma:             name,
+		"app.kubernetes.io/name":       "chroma",
+		"app.kubernetes.io/instance":   name,
+		LabelComponent:                 ComponentServer,
+		"app.kubernetes.io/managed-by": "function-chroma",
+	}
+}
+
+// ComponentLabels returns the labels of a component other than the server. The Services to the server do not select its Pods.
+func ComponentLabels(name, component string) map[string]string {
+	labels := Labels(name)
+	labels[LabelComponent] = component
+	return labels
+}
+
+// Selector selects the Pods of one component.
+func Selector(name, component string) map[string]string {
+	return map[string]string{chroma.LabelChroma: name, LabelComponent: component}
+}
+
+// ServerSelector selects the Pod of the server.
+func ServerSelector(name string) map[string]string { return Selector(name, ComponentServer) }
