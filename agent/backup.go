@@ -98,7 +98,8 @@ func (b Backup) save(ctx context.Context, restic backup.Restic, copied string) (
 		Image: b.Image, Product: b.Product, Format: strings.Join(found.Formats, "/"), Collections: found.Collections, Records: found.Records,
 		Incomplete: backup.Abridged(found.Incomplete), History: found.History,
 	}
-	if contents.Set, err = backup.ListCollections(copied, found.All); err != nil {
+	contents.Set, err = backup.ListCollections(copied, found.All)
+	if err != nil {
 		return nil, err
 	}
 	id, err := restic.Save(ctx, copied, source, contents)

@@ -24,7 +24,7 @@ type Inspect struct {
 
 // Run prints what the volume has.
 func (i Inspect) Run(ctx context.Context, out io.Writer) (err error) {
-	data, err := chromadb.Open(ctx, i.Folder, sqlite.Alone)
+	data, err := chromadb.Open(ctx, i.Folder, sqlite.OpenStopped)
 	if err != nil {
 		return fmt.Errorf("cannot inspect %s: %w", i.Folder, err)
 	}

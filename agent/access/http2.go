@@ -150,7 +150,8 @@ func (c *http2Connection) nextFrame() error {
 		return err //nolint:wrapcheck // It is the error of the connection.
 	}
 	size, kind, flags := int(header[0])<<16|int(header[1])<<8|int(header[2]), header[3], header[4]
-	if c.frames, c.bytes = c.frames+1, c.bytes+size; c.frames > mostEarlyFrames || c.bytes > mostEarlyBytes {
+	c.frames, c.bytes = c.frames+1, c.bytes+size
+	if c.frames > mostEarlyFrames || c.bytes > mostEarlyBytes {
 		return io.EOF
 	}
 	if (kind == headersFrame || kind == continuationFrame) && flags&endsHeaders != 0 {

@@ -131,7 +131,8 @@ func (b *clientBody) Read(part []byte) (int, error) {
 		return 0, io.EOF
 	}
 	n, err := b.Reader.Read(part)
-	if b.ended = errors.Is(err, io.EOF); err != nil && !b.ended {
+	b.ended = errors.Is(err, io.EOF)
+	if err != nil && !b.ended {
 		err = errors.Join(ErrLeft, err)
 	}
 	return n, err

@@ -36,7 +36,8 @@ func ListCollections(folder string, all []chromadb.Collection) (set string, err 
 	if err := errors.Join(missing, unread, json.Unmarshal(text, &state)); err != nil {
 		return "", err
 	}
-	if state[keyCollections], err = json.Marshal(all); err != nil {
+	state[keyCollections], err = json.Marshal(all)
+	if err != nil {
 		return "", err
 	}
 	if text, err = json.Marshal(state); err != nil {
@@ -83,7 +84,7 @@ func (r Restic) collectionsInDatabase(ctx context.Context, id string) (all []chr
 	if _, err := r.run(ctx, r.Scratch, "restore", id, "--no-lock", "--target="+folder, "--include=/"+sqlite.Database+"*"); err != nil {
 		return nil, err
 	}
-	v, err := chromadb.Open(ctx, folder, sqlite.Alone)
+	v, err := chromadb.Open(ctx, folder, sqlite.OpenStopped)
 	if err != nil {
 		return nil, err
 	}

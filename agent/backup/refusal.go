@@ -41,7 +41,8 @@ func (p *problems) Write(part []byte) (int, error) {
 		if repeated == nil || !refusal.MatchString(withoutAddresses(repeated[2])) {
 			continue
 		}
-		if p.refusals[repeated[1]]++; p.refusals[repeated[1]] == mostRefusals {
+		p.refusals[repeated[1]]++
+		if p.refusals[repeated[1]] == mostRefusals {
 			p.hopeless = repeated[2]
 			p.giveUp()
 		}

@@ -143,7 +143,8 @@ type offer struct {
 }
 
 func (o *offer) Read(part []byte) (int, error) {
-	if o.state.CompareAndSwap(offered, accepted); o.state.Load() == withdrawn {
+	o.state.CompareAndSwap(offered, accepted)
+	if o.state.Load() == withdrawn {
 		return 0, errWithdrawn
 	}
 	return o.body.Read(part) //nolint:wrapcheck // It is the error of the client.

@@ -62,7 +62,8 @@ func (h *holder) targetOf(deletion *exchange, address *url.URL) (target, error) 
 	get := &exchange{request: deletion.request.WithContext(deletion.request.Context()), effect: access.Reads, arrived: deletion.arrived}
 	get.request.Method, get.request.URL = http.MethodGet, address
 	response, err := h.deliver(get)
-	if deletion.held += get.held; errors.Is(err, errUnanswered) {
+	deletion.held += get.held
+	if errors.Is(err, errUnanswered) {
 		return target{}, nil // A damaged collection may still be deleted.
 	}
 	if err != nil {

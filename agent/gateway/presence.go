@@ -132,13 +132,15 @@ func (p *presence) search(ctx context.Context) bool {
 		case <-ctx.Done():
 			return true
 		case <-next.C:
-			if next.Reset(untilProbe); running < mostProbes {
+			next.Reset(untilProbe)
+			if running < mostProbes {
 				running++
 				go func() { status, err := p.probe(ctx); results <- result{status, err} }()
 			}
 		case found := <-results:
 			running--
-			if p.up.Store(found.status == http.StatusOK); found.err == nil {
+			p.up.Store(found.status == http.StatusOK)
+			if found.err == nil {
 				if !logged.IsZero() {
 					p.log.InfoContext(ctx, "the server answers", slog.Int("status", found.status), slog.Duration("after", time.Since(began)))
 				}
@@ -166,7 +168,8 @@ func (p *presence) checkUntilLost(ctx context.Context) bool {
 		case <-time.After(untilCheck):
 			go func() {
 				if status, err := p.probe(ctx); ctx.Err() == nil {
-					if p.up.Store(status == http.StatusOK); err != nil {
+					p.up.Store(status == http.StatusOK)
+					if err != nil {
 						failed.Store(true)
 						p.markAway()
 					}

@@ -18,7 +18,7 @@ func CountWrites(ctx context.Context, folder string, p log.Period, found func(re
 	if err != nil {
 		return err
 	}
-	v, err := chromadb.Open(ctx, folder, sqlite.Beside)
+	v, err := chromadb.Open(ctx, folder, sqlite.OpenRunning)
 	if err != nil {
 		return err
 	}

@@ -61,7 +61,7 @@ func restoreAt(t *testing.T, copied []byte, script string, cut, pause int64) res
 	t.Helper()
 	restored, at := &nightly{t: t, folder: t.TempDir()}, time.Now().Add(-time.Hour).Unix()
 	must(t, Import(restored.folder, bytes.NewReader(copied)))
-	db, err := sqlite.Alone(t.Context(), restored.folder)
+	db, err := sqlite.OpenStopped(t.Context(), restored.folder)
 	must(t, err)
 	must(t, db.Exec(t.Context(), `UPDATE function_chroma_history SET since = 1; UPDATE function_chroma_collections SET created = 1;`+script))
 	// The deletion of exactly one chunk follows a pause.

@@ -23,7 +23,7 @@ func TestServersUseBuiltIndex(t *testing.T) {
 			program := server.Require(t, version)
 			names := []string{"plain", "cosine", "product"}
 			folder, _, want := writeData(t, program, true, names)
-			v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
+			v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 			must(t, err)
 			for _, c := range check(t, v) {
 				must(t, os.Truncate(filepath.Join(chromadb.IndexFolder(v, &c.Collection), "header.bin"), 0))
@@ -45,7 +45,7 @@ func TestServersUseBuiltIndex(t *testing.T) {
 				want[name] = contentOf(t, client.New(running.URL), name)
 			}
 			server.StopClean(t, running)
-			v, err = chromadb.Open(t.Context(), folder, sqlite.Alone)
+			v, err = chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 			must(t, err)
 			for name, c := range check(t, v) {
 				if c.Index != repair.IndexIntact || c.Records != len(want[name]) {

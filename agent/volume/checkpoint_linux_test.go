@@ -36,7 +36,7 @@ func TestServerMakesNoCheckpointDuringWrite(t *testing.T) {
 		must(t, err)
 		return after.Size() > before.Size()
 	}
-	v, err := chromadb.Open(t.Context(), folder, sqlite.Beside)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.OpenRunning)
 	must(t, err)
 	defer v.Close()
 	must(t, v.PauseCheckpoints(func() error {
@@ -60,7 +60,7 @@ func TestWriteKeepsLocksOfBackup(t *testing.T) {
 	shared, err := os.Stat(filepath.Join(folder, sqlite.Database+"-shm"))
 	must(t, err)
 	ours := regexp.MustCompile(fmt.Sprintf(`POSIX .* %d \S+:%d 12[3-7] `, os.Getpid(), shared.Sys().(*syscall.Stat_t).Ino))
-	backup, err := chromadb.Open(t.Context(), folder, sqlite.Beside)
+	backup, err := chromadb.Open(t.Context(), folder, sqlite.OpenRunning)
 	must(t, err)
 	defer backup.Close()
 	err = backup.Local(t.Context(), `BEGIN; SELECT count(*) FROM collections`)
@@ -96,14 +96,14 @@ func TestRunningHandleWritesOnlyWithTheLock(t *testing.T) {
 	folder := t.TempDir()
 	_, err := Prepare(t.Context(), folder, options())
 	must(t, err)
-	db, err := sqlite.Beside(t.Context(), folder)
+	db, err := sqlite.OpenRunning(t.Context(), folder)
 	must(t, err)
 	defer db.Close()
 	const statement = `CREATE TABLE written (a)`
 	if err := db.Local(t.Context(), statement); err == nil {
 		t.Error("the handle wrote without the lock")
 	}
-	other, err := sqlite.Beside(t.Context(), folder)
+	other, err := sqlite.OpenRunning(t.Context(), folder)
 	must(t, err)
 	defer other.Close()
 	must(t, db.Write(t.Context(), sqlite.Write{}, func(lent sqlite.Writer) error {

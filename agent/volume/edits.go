@@ -51,6 +51,6 @@ func restores(ctx context.Context, db sqlite.Reader, c *repair.Check, edits chro
 	if !edited || !c.Rebuildable() {
 		return c.Rebuildable(), nil
 	}
-	doubtful, err := repair.Doubtful(ctx, db, c.Collection, highest)
-	return !doubtful, err
+	mayBeOld, err := repair.MayHaveOldVectors(ctx, db, c.Collection, highest)
+	return !mayBeOld, err
 }

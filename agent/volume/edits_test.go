@@ -25,7 +25,7 @@ func (n *nightly) state() state.State {
 // stopped stops the server, and runs a function with its database.
 func (n *nightly) stopped(run func(*sqlite.Stopped) error) {
 	server.StopClean(n.t, n.running)
-	db, err := sqlite.Alone(n.t.Context(), n.folder)
+	db, err := sqlite.OpenStopped(n.t.Context(), n.folder)
 	must(n.t, err)
 	must(n.t, errors.Join(run(db), db.Close()))
 }

@@ -41,7 +41,7 @@ func Export(ctx context.Context, folder string, out io.Writer) (err error) {
 	if err != nil {
 		return fmt.Errorf("cannot export the versions: %w", err)
 	}
-	v, err := chromadb.OpenAny(ctx, folder, sqlite.Beside)
+	v, err := chromadb.OpenAny(ctx, folder, sqlite.OpenRunning)
 	if err != nil {
 		return err
 	}

@@ -114,7 +114,7 @@ func TestCopyCountsWritesInTheLog(t *testing.T) {
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	folder, before := documents(t, program, true)
-	v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 	must(t, err)
 	for _, entry := range []struct {
 		operation int
@@ -145,7 +145,7 @@ func TestOnlyRestorableCopyIsGood(t *testing.T) {
 	if err := Export(t.Context(), folder, copied); !errors.Is(err, ErrJournal) || strings.Contains(err.Error(), "local disk") || copied.Len() > 0 {
 		t.Errorf("without WAL mode on a local disk: want no copy, and the true cause, got %d bytes, %v", copied.Len(), err)
 	}
-	v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 	must(t, err)
 	for _, local := range []bool{false, true} {
 		if withoutWAL, err := v.SetJournal(t.Context(), local); err != nil || withoutWAL == local {

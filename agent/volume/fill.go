@@ -22,7 +22,7 @@ const (
 // Fill an empty volume with the files of a copy, and say whether it was empty. The database comes last, so an interrupted restore starts
 // again from the beginning. A volume with data is unchanged.
 func Fill(ctx context.Context, folder string, restore func(folder string) error) (empty bool, err error) {
-	v, err := chromadb.OpenAny(ctx, folder, sqlite.Alone)
+	v, err := chromadb.OpenAny(ctx, folder, sqlite.OpenStopped)
 	if err == nil {
 		return false, v.Close()
 	}

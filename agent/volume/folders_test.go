@@ -37,7 +37,7 @@ func TestLostDatabaseKeepsIndexes(t *testing.T) {
 	}
 	for _, next := range []string{filepath.Join(other, sqlite.Database), away} {
 		must(t, os.Rename(next, database))
-		v, err := chromadb.OpenAny(t.Context(), folder, sqlite.Alone)
+		v, err := chromadb.OpenAny(t.Context(), folder, sqlite.OpenStopped)
 		must(t, err)
 		must(t, repair.Clean(t.Context(), v))
 		must(t, v.Close())
@@ -64,7 +64,7 @@ func TestOnlyIndexesOfDeletedCollectionsAreRemoved(t *testing.T) {
 		}
 	}
 	must(t, os.WriteFile(filepath.Join(folder, ofUser, "contract.pdf"), nil, 0o600))
-	v, err := chromadb.OpenAny(t.Context(), folder, sqlite.Alone)
+	v, err := chromadb.OpenAny(t.Context(), folder, sqlite.OpenStopped)
 	must(t, err)
 	must(t, errors.Join(repair.Clean(t.Context(), v), v.Close()))
 	entries, err := os.ReadDir(folder)

@@ -79,7 +79,7 @@ func TestRestoreHasNoPartOfFork(t *testing.T) {
 
 func forgetEdits(t *testing.T, folder string) {
 	t.Helper()
-	db, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
+	db, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 	must(t, err)
 	must(t, errors.Join(chromadb.ForgetEdits(t.Context(), db), db.Close()))
 }

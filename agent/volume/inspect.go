@@ -35,7 +35,8 @@ func Inspect(ctx context.Context, db sqlite.Reader) (*Inspection, error) {
 	if migrations, err := chromadb.ReadMigrations(ctx, db); err != nil || migrations != layout {
 		found.Formats = []string{compatibility.FormatUnknown}
 	}
-	if found.Starts, err = chromadb.Starts(ctx, db); err != nil {
+	found.Starts, err = chromadb.Starts(ctx, db)
+	if err != nil {
 		return nil, err
 	}
 	s, err := state.Read(db.Folder())

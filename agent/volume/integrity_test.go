@@ -39,7 +39,7 @@ func TestDamagedDatabaseIsLeftAlone(t *testing.T) {
 	for table := range map[string]bool{"segments": true, "embedding_metadata": true, "embedding_fulltext_search_data": true} {
 		t.Run(table, func(t *testing.T) {
 			folder, _ := documents(t, program, true)
-			v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
+			v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 			must(t, err)
 			page := 0
 			must(t, v.Each(t.Context(), func(row sqlite.Scanner) error { return row.Scan(&page) }, `SELECT rootpage FROM sqlite_schema WHERE name = ?`, table))

@@ -32,7 +32,7 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 	if err != nil {
 		return err
 	}
-	v, err := chromadb.OpenAny(ctx, folder, sqlite.Beside)
+	v, err := chromadb.OpenAny(ctx, folder, sqlite.OpenRunning)
 	if err != nil {
 		return err
 	}
@@ -46,7 +46,8 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 	}
 	next, status := before, before.Message()
 	next.Record = before.Record.After(starts)
-	if next.Migration, err = followMigration(ctx, v, next, compacted.answered); err != nil {
+	next.Migration, err = followMigration(ctx, v, next, compacted.answered)
+	if err != nil {
 		return err
 	}
 	noted := note(&next, compacted) || !next.Migration.Version.IsZero() && before.Migration.Version.IsZero()
@@ -64,30 +65,31 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 		return err
 	}
 	if unknown == nil && !next.Migration.Pending {
-		err = errors.Join(preventReuseBesideServer(ctx, v, next), indexAfterMigration(ctx, v, before), followDeleted(ctx, v, next, compacted.expired))
+		err = errors.Join(preventReuseWhileRunning(ctx, v, next), indexAfterMigration(ctx, v, before), followDeleted(ctx, v, next, compacted.expired))
 		err = errors.Join(err, followBatches(ctx, v, next))
 	}
-	if next.Doubt = doubt(ctx, v, next, unknown); !changed && next.Doubt == before.Doubt {
+	next.Unprotected = whyUnprotected(ctx, v, next, unknown)
+	if !changed && next.Unprotected == before.Unprotected {
 		return err
 	}
 	next.Changed = next.Changed || !bytes.Equal(status, next.Message())
 	return errors.Join(err, state.Write(folder, next))
 }
 
-// doubt says why the data of a running server is not protected. The files decide, once the server has opened them.
-func doubt(ctx context.Context, db sqlite.Reader, s state.State, unknown error) string {
+// whyUnprotected says why the data of a running server is not protected. The files decide, once the server has opened them.
+func whyUnprotected(ctx context.Context, db sqlite.Reader, s state.State, unknown error) string {
 	running := s.Record.Running()
 	switch {
 	case errors.Is(unknown, chromadb.ErrUnknownFormat):
 		return "The server has changed the database to a format that the agent does not know."
 	case unknown != nil, running.IsZero(), len(s.Record.Allowed) > 0, s.Migration.Pending:
-		return s.Doubt
+		return s.Unprotected
 	case running.Known():
 		return ""
 	}
 	collections, err := chromadb.Collections(ctx, db)
 	if err != nil {
-		return s.Doubt
+		return s.Unprotected
 	}
 	for i := range collections {
 		if c := &collections[i]; c.VectorType != chromadb.LocalIndex || c.Indexed != 0 && !hnsw.KnownFormat(chromadb.IndexFolder(db, c), c.Dimension) {
@@ -168,8 +170,8 @@ func switchLog(ctx context.Context, db sqlite.Writer, keep bool) (complete bool,
 	return true, errors.Join(chromadb.ContinueHistory(ctx, db), chromadb.WatchEdits(ctx, db))
 }
 
-// preventReuseBesideServer, if the server has created its tables since its start, or has reset or rebuilt them.
-func preventReuseBesideServer(ctx context.Context, db *sqlite.Running, s state.State) error {
+// preventReuseWhileRunning, if the server has created its tables since its start, or has reset or rebuilt them.
+func preventReuseWhileRunning(ctx context.Context, db *sqlite.Running, s state.State) error {
 	if !s.MayAddTables() {
 		return nil
 	}

@@ -50,7 +50,7 @@ func TestKeep(t *testing.T) {
 	chroma := client.New(running.URL)
 	purge := func(on bool) func() {
 		return func() {
-			v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
+			v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 			must(t, err)
 			must(t, chromadb.SetPurge(t.Context(), v, on))
 			must(t, v.Close())
@@ -79,7 +79,7 @@ func TestKeep(t *testing.T) {
 	for _, step := range steps {
 		step.change()
 		must(t, Keep(t.Context(), folder))
-		v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
+		v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 		must(t, err)
 		kept, err := chromadb.KeepsLog(t.Context(), v)
 		must(t, err)
@@ -142,7 +142,7 @@ func TestInterruptionDistrustsLog(t *testing.T) {
 			ids, err := filepath.Glob(filepath.Join(folder, "*", "index_metadata.pickle"))
 			must(t, err)
 			must(t, os.Chtimes(ids[0], time.Time{}, time.Now().Add(time.Minute))) // The server writes this file last.
-			v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
+			v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 			must(t, err)
 			defer v.Close()
 			starts, err := chromadb.Starts(t.Context(), v)

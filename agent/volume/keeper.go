@@ -39,7 +39,7 @@ type Keeper struct {
 	Answers func(context.Context) bool
 
 	compactor *log.Compactor
-	pace      *log.Beside
+	pace      *log.RunningPace
 	// failed is the collection whose compaction has failed last.
 	failed string
 	// idle is the version of the data in which the last round found nothing more to merge, and when.
@@ -172,15 +172,17 @@ func (k *Keeper) open(ctx context.Context) error {
 			return err
 		}
 	}
-	v, err := chromadb.OpenAny(ctx, k.Folder, sqlite.Beside)
+	v, err := chromadb.OpenAny(ctx, k.Folder, sqlite.OpenRunning)
 	if err != nil {
 		return err
 	}
-	k.pace = &log.Beside{Running: v}
-	if k.compactor, err = log.NewCompactor(ctx, v, k.pace); err != nil {
+	k.pace = &log.RunningPace{Running: v}
+	k.compactor, err = log.NewCompactor(ctx, v, k.pace)
+	if err != nil {
 		return err
 	}
-	if k.pace.Schema, err = v.Number(ctx, `PRAGMA schema_version`); err != nil {
+	k.pace.Schema, err = v.Number(ctx, `PRAGMA schema_version`)
+	if err != nil {
 		return err
 	}
 	if edits, err := chromadb.ReadEdits(ctx, v); err != nil || !edits.Watched || edits.Any() {
@@ -219,7 +221,8 @@ func (k *Keeper) compact(ctx context.Context) (result round, err error) {
 	if err != nil {
 		return round{}, err
 	}
-	if k.idle.since = (time.Time{}); !result.unfinished {
+	k.idle.since = (time.Time{})
+	if !result.unfinished {
 		k.idle.version, k.idle.since = version, now
 	}
 	return result, nil
@@ -238,7 +241,8 @@ func (k *Keeper) merge(ctx context.Context, now time.Time, disk filesystem.Space
 	if k.History > 0 {
 		old.Cutoff = now.Add(-k.History).Unix() - 1 // The last second can have younger entries.
 	}
-	if k.pace.Pause = log.UsualPause; disk.Short() {
+	k.pace.Pause = log.UsualPause
+	if disk.Short() {
 		k.pace.Pause = log.ShortPause
 	}
 	goOn := func() (bool, error) {

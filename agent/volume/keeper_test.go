@@ -83,7 +83,7 @@ func (n *nightly) write(nights int) {
 
 // number that a statement returns, beside the server.
 func (n *nightly) number(statement string, arguments ...any) (found int64) {
-	v, err := chromadb.OpenAny(n.t.Context(), n.folder, sqlite.Beside)
+	v, err := chromadb.OpenAny(n.t.Context(), n.folder, sqlite.OpenRunning)
 	must(n.t, err)
 	must(n.t, v.Write(n.t.Context(), sqlite.Write{Patience: 5 * time.Second}, func(v sqlite.Writer) (err error) {
 		found, err = v.Number(n.t.Context(), statement, arguments...)
@@ -127,7 +127,7 @@ func (n *nightly) nightAt(at time.Time) (string, int) {
 		return "not covered", 0
 	}
 	must(n.t, err)
-	v, err := chromadb.Open(n.t.Context(), folder, sqlite.Alone)
+	v, err := chromadb.Open(n.t.Context(), folder, sqlite.OpenStopped)
 	must(n.t, err)
 	defer v.Close()
 	night := ""
@@ -356,7 +356,7 @@ func TestOldEntriesGiveWayToMissingVectors(t *testing.T) {
 	n.collection = purged.ID
 	n.write(1)
 	server.StopClean(t, n.running)
-	v, err := chromadb.OpenAny(t.Context(), folder, sqlite.Alone)
+	v, err := chromadb.OpenAny(t.Context(), folder, sqlite.OpenStopped)
 	must(t, err)
 	must(t, errors.Join(v.Exec(t.Context(), `VACUUM`), v.Close()))
 	disk, err := filesystem.Read(folder)
@@ -377,7 +377,7 @@ func TestRewindKeepsEachDigit(t *testing.T) {
 	}
 	must(t, n.chroma.Add(t.Context(), n.collection, records))
 	floats := func(folder string) (all []float64) {
-		v, err := chromadb.OpenAny(t.Context(), folder, sqlite.Alone)
+		v, err := chromadb.OpenAny(t.Context(), folder, sqlite.OpenStopped)
 		must(t, err)
 		defer v.Close()
 		must(t, v.Each(t.Context(), func(row sqlite.Scanner) error {
@@ -434,7 +434,7 @@ func TestCompactionWaitsForCheckpoint(t *testing.T) {
 	skip.Slow(t)
 	n := startNightly(t, t.TempDir(), 2)
 	n.write(3)
-	other, err := chromadb.OpenAny(t.Context(), n.folder, sqlite.Beside)
+	other, err := chromadb.OpenAny(t.Context(), n.folder, sqlite.OpenRunning)
 	must(t, err)
 	defer other.Close()
 	keeper := Keeper{Folder: n.folder}
@@ -467,7 +467,7 @@ func TestCompactionWaitsForLongReader(t *testing.T) {
 	t.Parallel()
 	n := startNightly(t, t.TempDir(), 2)
 	n.write(3)
-	reader, err := chromadb.OpenAny(t.Context(), n.folder, sqlite.Alone)
+	reader, err := chromadb.OpenAny(t.Context(), n.folder, sqlite.OpenStopped)
 	must(t, err)
 	defer reader.Close()
 	must(t, reader.Snapshot(t.Context(), func() error {

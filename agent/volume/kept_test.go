@@ -37,7 +37,7 @@ func TestRepairKeepsFilesOfUsers(t *testing.T) {
 		"Blocked":     {files: []string{"/notes"}, step: func(t *testing.T, index string) { t.Helper(); must(t, hnsw.Block(index)) }, want: first},
 		"LeftToServer": {files: []string{"/notes"}, want: first, step: func(t *testing.T, index string) {
 			t.Helper()
-			v, err := chromadb.Open(t.Context(), filepath.Dir(index), sqlite.Alone)
+			v, err := chromadb.Open(t.Context(), filepath.Dir(index), sqlite.OpenStopped)
 			must(t, err)
 			must(t, repair.DeleteIndex(v, check(t, v)["documents"]))
 			must(t, v.Close())

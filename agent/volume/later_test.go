@@ -86,7 +86,7 @@ func TestHarmlessMigrationKeepsBackups(t *testing.T) {
 
 func texts(t *testing.T, folder, query string) (all []string) {
 	t.Helper()
-	db, err := sqlite.Beside(t.Context(), folder)
+	db, err := sqlite.OpenRunning(t.Context(), folder)
 	must(t, err)
 	defer db.Close()
 	must(t, db.Each(t.Context(), func(row sqlite.Scanner) error {
@@ -121,7 +121,7 @@ func TestAdditionsStopNoMigration(t *testing.T) {
 		UNION ALL SELECT replace('CREATE TABLE next AS SELECT * FROM @; DROP TABLE @; ALTER TABLE next RENAME TO @', '@', name) FROM tables
 		UNION ALL SELECT 'CREATE INDEX embeddings_queue_topic ON embeddings_queue (topic)'`)
 	failing := func(t *testing.T, folder string) (failed []string) {
-		db, err := sqlite.Alone(t.Context(), folder)
+		db, err := sqlite.OpenStopped(t.Context(), folder)
 		must(t, err)
 		defer db.Close()
 		undo := errors.New("undo")

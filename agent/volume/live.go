@@ -44,10 +44,11 @@ func Describe(ctx context.Context, folder string) (found report.Volume, err erro
 	found.Prepared, found.Checked, found.BackedUp = s.Status(), s.Checked, s.BackedUp
 	running := s.Record.Running()
 	found.Product, found.Version = running.Product, running.String()
-	if found.NotCompacted = whyNotCompacted(s); s.CompactionFailure != "" {
+	found.NotCompacted = whyNotCompacted(s)
+	if s.CompactionFailure != "" {
 		found.NotCompacted = strings.TrimSpace(found.NotCompacted + " The last try failed: " + s.CompactionFailure + ".")
 	}
-	v, err := chromadb.Open(ctx, folder, sqlite.Beside)
+	v, err := chromadb.Open(ctx, folder, sqlite.OpenRunning)
 	if errors.Is(err, chromadb.ErrEmpty) || errors.Is(err, chromadb.ErrUnknownFormat) {
 		found.ContentUnknown = errors.Is(err, chromadb.ErrUnknownFormat)
 		return found, nil
@@ -60,7 +61,8 @@ func Describe(ctx context.Context, folder string) (found report.Volume, err erro
 	if err := v.Local(ctx, `PRAGMA cache_size = -200`); err != nil {
 		return found, fmt.Errorf("cannot limit the cache: %w", err)
 	}
-	if found.LogKept, err = chromadb.KeepsLog(ctx, v); err != nil && !errors.Is(err, chromadb.ErrEmpty) {
+	found.LogKept, err = chromadb.KeepsLog(ctx, v)
+	if err != nil && !errors.Is(err, chromadb.ErrEmpty) {
 		return found, err
 	}
 	u, err := erase.ReadUsage(ctx, v)
@@ -101,7 +103,7 @@ func BackedUp(folder string, began time.Time) error {
 
 // Unbuilt returns the collections whose index was deleted. The server builds it again at the first request to the collection.
 func Unbuilt(ctx context.Context, folder string) (unbuilt []chromadb.Collection, err error) {
-	v, err := chromadb.Open(ctx, folder, sqlite.Beside)
+	v, err := chromadb.Open(ctx, folder, sqlite.OpenRunning)
 	if errors.Is(err, chromadb.ErrUnknownFormat) {
 		return nil, nil
 	}

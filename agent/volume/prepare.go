@@ -50,8 +50,8 @@ type Options struct {
 	Progress func(report.Progress)
 }
 
-// doubt says why the data may not be protected from the next start on, whatever its files are now. Empty: there is no doubt.
-func (o Options) doubt(last compatibility.Version) string {
+// whyUnprotected says why the data may not be protected from the next start on, whatever its files are now. Empty: it is.
+func (o Options) whyUnprotected(last compatibility.Version) string {
 	if !o.Wanted.Known() && (last.IsZero() || !last.Equal(o.Wanted)) {
 		return fmt.Sprintf("The agent does not know %s. It protects the data if the server keeps a known data format.", o.Wanted.Title())
 	}
@@ -87,7 +87,7 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 	if next.Host.PVC == before.Host.PVC { // A clone has had no backup and no restart yet.
 		next.BackedUp, next.RestartedFor = before.BackedUp, before.RestartedFor
 	}
-	v, err := chromadb.OpenAny(ctx, folder, sqlite.Alone)
+	v, err := chromadb.OpenAny(ctx, folder, sqlite.OpenStopped)
 	if errors.Is(err, chromadb.ErrEmpty) {
 		return prepareEmpty(ctx, folder, options, next)
 	}
@@ -112,7 +112,7 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 	if names := unfinishedWrites(ctx, v, opened, options.Wanted); len(names) > 0 {
 		return opened.RefusedWrites(names), nil
 	}
-	next.Record, next.Doubt = opened.Allow(options.Wanted), options.doubt(opened.Last)
+	next.Record, next.Unprotected = opened.Allow(options.Wanted), options.whyUnprotected(opened.Last)
 	edits, _ := chromadb.ReadEdits(ctx, v) // The check reports a damaged database.
 	status := protect(ctx, v, options, before, starts, &next)
 	if before.IsCopy(options.Host) && !next.Log.HasHistory() { // Its history has yet to begin.
@@ -153,7 +153,7 @@ func prepareEmpty(ctx context.Context, folder string, options Options, next stat
 			State: v1alpha1.VolumeRefused, Message: fmt.Sprintf("The volume has no %s in its top folder, but other files, such as %q.", sqlite.Database, other),
 		}, nil
 	}
-	next.Record, next.Doubt = versions.Record{}.Allow(options.Wanted), options.doubt(compatibility.Version{})
+	next.Record, next.Unprotected = versions.Record{}.Allow(options.Wanted), options.whyUnprotected(compatibility.Version{})
 	next.Prepared = new(report.UnlessAtRisk(v1alpha1.VolumeStatus{State: v1alpha1.VolumeEmpty}, report.UnkeptLog(options.KeepLog)))
 	err := repair.KeepIndexes(folder)
 	if options.Erase.Pending(next.Erased) {
@@ -207,7 +207,8 @@ func eraseIfKnown(ctx context.Context, db *sqlite.Stopped, options Options, last
 	default:
 		kept, _ := chromadb.KeepsLog(ctx, db) // In doubt, the log stays complete.
 		if result := erase.Run(ctx, db, options.Erase, options.Host, kept || next.Log.HasVectors()); ctx.Err() == nil {
-			if next.Erased = result; result.State != v1alpha1.CompactNoSpace {
+			next.Erased = result
+			if result.State != v1alpha1.CompactNoSpace {
 				next.Log = next.Log.After(state.HistoryRegained)
 			}
 		}
@@ -261,12 +262,14 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 			return nil, err
 		}
 	}
-	if found.Kept, found.Full = options.KeepLog && !disk.Full(), disk.Full(); !found.Kept {
+	found.Kept, found.Full = options.KeepLog && !disk.Full(), disk.Full()
+	if !found.Kept {
 		if err := before.Announce(db.Folder(), state.EntriesLost); err != nil {
 			return nil, err
 		}
 	}
-	if found.WithoutWAL, err = db.SetJournal(ctx, disk.Local); err != nil {
+	found.WithoutWAL, err = db.SetJournal(ctx, disk.Local)
+	if err != nil {
 		return nil, err
 	}
 	err = prepareLog(ctx, db, edits, found)

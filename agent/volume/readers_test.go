@@ -22,7 +22,7 @@ import (
 // withoutWAL starts the server again in the journal mode of a network volume.
 func (n *nightly) withoutWAL() {
 	server.StopClean(n.t, n.running)
-	db, err := sqlite.Alone(n.t.Context(), n.folder)
+	db, err := sqlite.OpenStopped(n.t.Context(), n.folder)
 	must(n.t, err)
 	_, err = db.SetJournal(n.t.Context(), false)
 	must(n.t, err)
@@ -72,7 +72,7 @@ func TestKeepFailsNoRequest(t *testing.T) {
 			if !test.wal {
 				n.withoutWAL()
 			}
-			db, err := sqlite.Beside(t.Context(), n.folder)
+			db, err := sqlite.OpenRunning(t.Context(), n.folder)
 			must(t, err)
 			defer db.Close()
 			want, stop := additions(t, n.folder), n.keepRequesting()
@@ -122,7 +122,7 @@ func TestCompactionFailsNoRequest(t *testing.T) {
 
 // entriesUnlocked counts the entries without the write lock.
 func (n *nightly) entriesUnlocked() int64 {
-	db, err := sqlite.Beside(n.t.Context(), n.folder)
+	db, err := sqlite.OpenRunning(n.t.Context(), n.folder)
 	must(n.t, err)
 	defer db.Close()
 	for {
@@ -138,7 +138,7 @@ func besideIdleServer(t *testing.T) (*nightly, *sqlite.Running) {
 	t.Helper()
 	n := startNightly(t, t.TempDir(), 2)
 	n.number(`CREATE TABLE written (a)`)
-	db, err := sqlite.Beside(t.Context(), n.folder)
+	db, err := sqlite.OpenRunning(t.Context(), n.folder)
 	must(t, err)
 	t.Cleanup(func() { must(t, db.Close()) })
 	return n, db
@@ -178,7 +178,7 @@ func TestSlowWriteUnlocksReaders(t *testing.T) {
 func TestWriteLeavesLockOfOwnReader(t *testing.T) {
 	t.Parallel()
 	n, db := besideIdleServer(t)
-	backup, err := sqlite.Beside(t.Context(), n.folder)
+	backup, err := sqlite.OpenRunning(t.Context(), n.folder)
 	must(t, err)
 	defer backup.Close()
 	write := func(withoutReaders bool) error {
@@ -213,7 +213,7 @@ func TestCompactionWaitsForReaderUnlessVolumeIsFull(t *testing.T) {
 			folder, _ := smallVolume(t)
 			n := startNightly(t, folder, 2)
 			n.write(2)
-			backup, err := sqlite.Beside(t.Context(), folder)
+			backup, err := sqlite.OpenRunning(t.Context(), folder)
 			must(t, err)
 			defer backup.Close()
 			var got []int64

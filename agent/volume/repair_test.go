@@ -75,7 +75,7 @@ func TestWarningSurvivesInterruption(t *testing.T) {
 	t.Parallel()
 	folder, _ := documents(t, server.Require(t, testVersion), false)
 	must(t, os.Chtimes(filepath.Join(indexOf(t, folder), "index_metadata.pickle"), time.Time{}, time.Now().Add(-time.Hour)))
-	v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 	must(t, err)
 	_, err = prepare(t.Context(), v, options(), state.State{}, 0)
 	must(t, errors.Join(err, v.Close()))

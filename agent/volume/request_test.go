@@ -50,7 +50,7 @@ func TestRestoreSplitsNoRequest(t *testing.T) {
 			t.Parallel()
 			restored := &nightly{t: t, folder: t.TempDir()}
 			must(t, Import(restored.folder, bytes.NewReader(tc.copied)))
-			db, err := sqlite.Alone(t.Context(), restored.folder)
+			db, err := sqlite.OpenStopped(t.Context(), restored.folder)
 			must(t, err)
 			must(t, db.Exec(t.Context(), `UPDATE embeddings_queue SET created_at = datetime(?1 + (seq_id > ?2) * ?3, 'unixepoch')`, at, tc.cut, tc.later))
 			must(t, db.Exec(t.Context(), `UPDATE embeddings SET created_at = datetime(?1 + (seq_id > ?2) * ?3, 'unixepoch')`, at, tc.created, tc.later))

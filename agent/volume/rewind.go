@@ -29,7 +29,7 @@ type Moment struct {
 // Rewind a copy of the database to an earlier time. It changes only the records that were written later, and Prepare builds the indexes.
 // After an error, discard the copy.
 func Rewind(ctx context.Context, folder string, to Moment) (done log.Rewound, err error) {
-	v, err := chromadb.Open(ctx, folder, sqlite.Alone)
+	v, err := chromadb.Open(ctx, folder, sqlite.OpenStopped)
 	if err != nil {
 		return done, err
 	}
@@ -43,7 +43,8 @@ func Rewind(ctx context.Context, folder string, to Moment) (done log.Rewound, er
 	if err := errors.Join(err, chromadb.EndBrokenNotes(ctx, v)); err != nil {
 		return done, err
 	}
-	if done.Covered, err = coverage(ctx, v, collections, to.Copied); err != nil {
+	done.Covered, err = coverage(ctx, v, collections, to.Copied)
+	if err != nil {
 		return done, err
 	}
 	if !done.Covered.Covers(to.At) {
@@ -70,7 +71,8 @@ func coverage(ctx context.Context, db *sqlite.Stopped, collections []chromadb.Co
 	if edits, err := chromadb.ReadEdits(ctx, db); err != nil || edits.Any() {
 		return covered, err
 	}
-	if covered.From, err = log.TrustedHistory(ctx, db, s); err == nil && covered.From.IsZero() {
+	covered.From, err = log.TrustedHistory(ctx, db, s)
+	if err == nil && covered.From.IsZero() {
 		covered.From, err = deriveHistory(ctx, db, collections)
 	} else if err == nil {
 		covered.From, err = provenSince(ctx, db, collections, covered.From)
@@ -97,7 +99,8 @@ func deriveHistory(ctx context.Context, db *sqlite.Stopped, collections []chroma
 		if err != nil {
 			return time.Time{}, err
 		}
-		if c.Close(); !c.Rebuildable() {
+		c.Close()
+		if !c.Rebuildable() {
 			return time.Time{}, fmt.Errorf("cannot restore an earlier time of %q: %w", c.Name, repair.ErrIncompleteLog)
 		}
 	}

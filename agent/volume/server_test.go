@@ -174,7 +174,7 @@ func writeData(t *testing.T, program server.Program, keepLog bool, names []strin
 	folder, old, want = t.TempDir(), t.TempDir(), map[string]content{}
 	running := server.Start(t, program, server.Options{Volume: folder})
 	if keepLog {
-		v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
+		v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 		must(t, err)
 		must(t, chromadb.KeepLog(t.Context(), v, true))
 		must(t, v.Close())
@@ -277,7 +277,7 @@ func damageAndRepair(t *testing.T, names ...string) {
 	t.Helper()
 	program := server.Require(t, testVersion)
 	folder, old, want := writeData(t, program, true, names)
-	v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 	must(t, err)
 	for name, c := range check(t, v) {
 		if c.Index != repair.IndexIntact || c.MissingInLog != 0 || c.Records != len(want[name]) {
@@ -317,7 +317,7 @@ func TestDamageWithoutLogLosesNoDocuments(t *testing.T) {
 	skip.Slow(t)
 	program := server.Require(t, testVersion)
 	folder, _, want := writeData(t, program, false, []string{"damaged", "intact"})
-	v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 	must(t, err)
 	index := chromadb.IndexFolder(v, &check(t, v)["damaged"].Collection)
 	must(t, os.Truncate(filepath.Join(index, "data_level0.bin"), 100_000))
@@ -366,7 +366,7 @@ func TestBlockedIndexAnswersWithErrors(t *testing.T) {
 	for _, version := range []string{testVersion, "1.1.1"} {
 		program := server.Require(t, version)
 		folder, _ := documents(t, program, true)
-		v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
+		v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 		must(t, err)
 		must(t, hnsw.Block(chromadb.IndexFolder(v, &check(t, v)["documents"].Collection)))
 		must(t, v.Close())
@@ -387,7 +387,7 @@ func TestIntactIndexCompletesTheLog(t *testing.T) {
 	skip.Slow(t)
 	program := server.Require(t, testVersion)
 	folder, _, want := writeData(t, program, false, []string{"plain", "cosine"})
-	v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 	must(t, err)
 	for name, c := range check(t, v) {
 		if c.Index != repair.IndexIntact || c.MissingInLog == 0 {
@@ -418,7 +418,7 @@ func TestCompletedLogRestoresIndex(t *testing.T) {
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	folder, want := documents(t, program, true)
-	v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 	must(t, err)
 	defer v.Close()
 	c := check(t, v)["documents"]
@@ -457,7 +457,7 @@ func TestIgnoredAdditionIsNotTrusted(t *testing.T) {
 	want["documents"]["5"] = record
 	server.StopClean(t, running)
 
-	v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
+	v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 	must(t, err)
 	_, err = repair.CompleteLog(t.Context(), v, check(t, v)["documents"])
 	must(t, err)

@@ -23,7 +23,7 @@ type Lag struct {
 
 // Lagging returns the collections of a running server whose writes are not all applied. Each write lags for a moment.
 func Lagging(ctx context.Context, folder string) (found []Lag, err error) {
-	v, err := chromadb.Open(ctx, folder, sqlite.Beside)
+	v, err := chromadb.Open(ctx, folder, sqlite.OpenRunning)
 	if errors.Is(err, chromadb.ErrEmpty) || errors.Is(err, chromadb.ErrUnknownFormat) {
 		return nil, nil
 	}

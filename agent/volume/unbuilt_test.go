@@ -28,7 +28,7 @@ func TestUnbuiltIndexKeepsLog(t *testing.T) {
 			must(t, os.CopyFS(folder, os.DirFS(data)))
 			prepare := func(links int64, keepLog bool, want v1alpha1.VolumeState) {
 				t.Helper()
-				v, err := chromadb.Open(t.Context(), folder, sqlite.Alone)
+				v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 				must(t, err)
 				err = v.Exec(t.Context(), `UPDATE collections SET schema_str =
 					json_set(schema_str, '$.keys."#embedding".float_list.vector_index.config.hnsw.max_neighbors', ?)`, links)

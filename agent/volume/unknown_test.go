@@ -69,7 +69,7 @@ func indexOf(t *testing.T, folder string) string {
 
 func execute(t *testing.T, folder, statement string) {
 	t.Helper()
-	v, err := chromadb.OpenAny(t.Context(), folder, sqlite.Alone)
+	v, err := chromadb.OpenAny(t.Context(), folder, sqlite.OpenStopped)
 	must(t, err)
 	err = v.Exec(t.Context(), statement)
 	must(t, err)
@@ -149,7 +149,7 @@ func TestFilesDecideProtection(t *testing.T) {
 		message, gotChanged := Changed(folder)
 		status := v1alpha1.VolumeStatus{}
 		must(t, json.Unmarshal(message, &status))
-		v, err := chromadb.OpenAny(t.Context(), folder, sqlite.Alone)
+		v, err := chromadb.OpenAny(t.Context(), folder, sqlite.OpenStopped)
 		must(t, err)
 		defer v.Close()
 		gotKept, err := chromadb.KeepsLog(t.Context(), v)

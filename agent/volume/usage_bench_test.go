@@ -102,7 +102,7 @@ func (s indexShape) write(b *testing.B) (folder string, collections []string) {
 	}
 
 	addToTables(b, folder, len(first.IDs), s.records, next)
-	v, err := chromadb.Open(b.Context(), folder, sqlite.Alone)
+	v, err := chromadb.Open(b.Context(), folder, sqlite.OpenStopped)
 	check(err)
 	check(v.Exec(b.Context(), `UPDATE embeddings_queue SET id = format(?, id)`, idFormat))
 	check(v.Exec(b.Context(), `UPDATE embeddings SET embedding_id = format(?, embedding_id)`, idFormat))

@@ -41,7 +41,7 @@ func Verify(ctx context.Context, folder string) (found Contents, err error) {
 	if err != nil {
 		return found, fmt.Errorf("cannot find the copy: %w", err)
 	}
-	v, err := chromadb.Open(ctx, folder, sqlite.Alone)
+	v, err := chromadb.Open(ctx, folder, sqlite.OpenStopped)
 	if err != nil {
 		return found, err
 	}
@@ -75,7 +75,8 @@ func Verify(ctx context.Context, folder string) (found Contents, err error) {
 	if err != nil || s.Copied.IsZero() || edits.Any() {
 		return found, err
 	}
-	if found.History.From, err = log.TrustedHistory(ctx, v, s); !found.History.From.IsZero() {
+	found.History.From, err = log.TrustedHistory(ctx, v, s)
+	if !found.History.From.IsZero() {
 		found.History.To = secondBefore(s.Copied)
 		found.History.From, err = provenSince(ctx, v, found.All, found.History.From)
 	}

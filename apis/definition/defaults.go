@@ -107,12 +107,14 @@ func newBranch(node *extv1.JSONSchemaProps) (*branch, error) {
 
 	var err error
 	if node.Items != nil && node.Items.Schema != nil {
-		if b.Items, err = newBranch(node.Items.Schema); err != nil {
+		b.Items, err = newBranch(node.Items.Schema)
+		if err != nil {
 			return nil, err
 		}
 	}
 	if node.AdditionalProperties != nil && node.AdditionalProperties.Schema != nil {
-		if b.Values, err = newBranch(node.AdditionalProperties.Schema); err != nil {
+		b.Values, err = newBranch(node.AdditionalProperties.Schema)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -47,10 +47,12 @@ func generate(root string) (map[string][]byte, error) {
 	if err := addDefaults(files); err != nil {
 		return nil, err
 	}
-	if files["docs/fields.md"], err = fieldReference(root); err != nil {
+	files["docs/fields.md"], err = fieldReference(root)
+	if err != nil {
 		return nil, err
 	}
-	if files["docs/annotations.md"], err = annotationReference(runtime.Roots); err != nil {
+	files["docs/annotations.md"], err = annotationReference(runtime.Roots)
+	if err != nil {
 		return nil, err
 	}
 	return files, addInput(files, definitions)
@@ -83,16 +85,19 @@ func addKind(files map[string][]byte, kind Kind, definitions parsed) error {
 	if err != nil {
 		return err
 	}
-	if files[path.Join(kind.Folder, "definition.yaml")], err = namespacedDefinition(definition); err != nil {
+	files[path.Join(kind.Folder, "definition.yaml")], err = namespacedDefinition(definition)
+	if err != nil {
 		return err
 	}
-	if files[path.Join(kind.Folder, "composition.yaml")], err = composition(kind, definition, kind.Name); err != nil {
+	files[path.Join(kind.Folder, "composition.yaml")], err = composition(kind, definition, kind.Name)
+	if err != nil {
 		return err
 	}
 	if kind.ClaimFolder == "" {
 		return nil
 	}
-	if files[path.Join(kind.ClaimFolder, "definition.yaml")], err = claimDefinition(definition); err != nil {
+	files[path.Join(kind.ClaimFolder, "definition.yaml")], err = claimDefinition(definition)
+	if err != nil {
 		return err
 	}
 	files[path.Join(kind.ClaimFolder, "composition.yaml")], err = composition(kind, definition, compositePrefix+kind.Name)

@@ -44,8 +44,8 @@ func (r Rules) Judge(template corev1.PodTemplateSpec, replaced *corev1.Pod) Refu
 	return Refusal{}
 }
 
-// Beside returns the rules as they are once Pods with these templates exist.
-func (r Rules) Beside(awaited ...corev1.PodTemplateSpec) Rules {
+// WithPods returns the rules as they are once Pods with these templates exist.
+func (r Rules) WithPods(awaited ...corev1.PodTemplateSpec) Rules {
 	pods := make([]corev1.Pod, 0, len(awaited))
 	for _, template := range awaited {
 		pods = append(pods, r.WithDefaults(corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}))

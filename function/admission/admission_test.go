@@ -133,7 +133,7 @@ func TestBesideCountsAwaitedPods(t *testing.T) {
 	pod := corev1.PodTemplateSpec{Spec: podOf(container("gateway", nil, amounts("cpu", "1"))).Spec}
 	rules := quotaOf(amounts("requests.cpu", "3"), amounts("requests.cpu", "1"))
 	rules.Quotas[0].Spec.Hard = rules.Quotas[0].Status.Hard
-	got := []string{rules.Beside(pod, pod).Judge(pod, nil).Message, rules.Beside(pod).Judge(pod, nil).Message}
+	got := []string{rules.WithPods(pod, pod).Judge(pod, nil).Message, rules.WithPods(pod).Judge(pod, nil).Message}
 	want := []string{"exceeded quota: team, requested: requests.cpu=1, used: requests.cpu=3, limited: requests.cpu=3", ""}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("beside two Pods and beside one: -want, +got:\n%s", diff)

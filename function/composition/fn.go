@@ -119,7 +119,8 @@ func (f *Function) decideVald(request reconcile.Request) (reconcile.Result, erro
 	if f.readFile != nil {
 		var err error
 		vald := &request.Settings.Vald
-		if vald.DefaultTemplateFile, err = config.ReadTemplate(vald.Config, vald.Environment, f.readFile); err != nil {
+		vald.DefaultTemplateFile, err = config.ReadTemplate(vald.Config, vald.Environment, f.readFile)
+		if err != nil {
 			return reconcile.Result{}, err
 		}
 	}

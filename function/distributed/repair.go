@@ -85,7 +85,8 @@ func (s system) nextRepair(name string, seen symptom) repair {
 	if next.spent() {
 		return next
 	}
-	if next.wait = patience - s.Now.Sub(next.UnreadySince.Time); next.wait > 0 {
+	next.wait = patience - s.Now.Sub(next.UnreadySince.Time)
+	if next.wait > 0 {
 		return next
 	}
 	next.wait, next.due = 0, true

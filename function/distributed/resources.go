@@ -28,7 +28,8 @@ func (s system) resources(c course, repairs map[string]repair) ([]protocol.Resou
 		resource := protocol.Resource{Role: role, Policy: s.policy(role, c), Ready: s.ready(role)}
 		if resource.Policy == protocol.Apply {
 			var err error
-			if resource.Manifest, err = s.manifest(s.wanted[role]); err != nil {
+			resource.Manifest, err = s.manifest(s.wanted[role])
+			if err != nil {
 				return nil, err
 			}
 		}

@@ -85,7 +85,7 @@ func (d decision) quotaMayMissServer() bool {
 func (d decision) predictedRefusal(wanted *Deployment, more int32) finding.Finding {
 	template := *reconcile.Convert[corev1.PodTemplateSpec](wanted.Template())
 	others := slices.Concat(d.server.AwaitedPods, slices.Repeat([]corev1.PodTemplateSpec{template}, int(more)))
-	refusal := d.server.Rules.Beside(others...).Judge(template, nil)
+	refusal := d.server.Rules.WithPods(others...).Judge(template, nil)
 	if refusal.Message == "" {
 		return finding.Finding{}
 	}

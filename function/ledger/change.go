@@ -105,8 +105,8 @@ func (r Record) IsSettled(incident string) bool {
 	return slices.ContainsFunc(r.Settled, func(code string) bool { return isCodeOf(code, incident) })
 }
 
-// A Sighting is another image on a Pod than the function has set, from a manual edit or a webhook.
-type Sighting struct {
+// A ForeignImage is another image on a Pod than the function has set, from a manual edit or a webhook.
+type ForeignImage struct {
 	PodUID string
 	Image  string
 	// Version of the image. The zero Version for one without an exact version or of an unknown product.
@@ -120,14 +120,14 @@ type Sighting struct {
 	Unstarted bool
 }
 
-// Incident code of the sighting, if its version is unknown.
-func (s Sighting) Incident(pvcUID string) string { return Incident(pvcUID, s.PodUID, s.Image) }
+// Incident code of the image, if its version is unknown.
+func (s ForeignImage) Incident(pvcUID string) string { return Incident(pvcUID, s.PodUID, s.Image) }
 
-// Observe returns the record after a sighting. A newer version raises it. An older one of the same product changes nothing:
+// Observe returns the record after the function has seen a foreign image. A newer version raises it. An older one of the same product changes nothing:
 // the newer one has opened the data already. It is an incident if the image has no version or another product, or if its
 // upgrade is not known. The record keeps what it knows of the image. An open or settled incident changes nothing. While
 // the version is unknown, any other image is a new incident, which needs its own declaration.
-func (r Record) Observe(seen Sighting) Record {
+func (r Record) Observe(seen ForeignImage) Record {
 	incident := seen.Incident(r.PVCUID)
 	if r.IsOpen(incident) || r.IsSettled(incident) {
 		return r

@@ -257,7 +257,7 @@ func TestNewerRecordStartsNothing(t *testing.T) {
 	}
 	for name, changed := range map[string]Record{
 		"Raise":             newer.Raise(version(t, "chroma 1.5.9")),
-		"Observe":           newer.Observe(Sighting{PodUID: "p", Image: "c:latest"}),
+		"Observe":           newer.Observe(ForeignImage{PodUID: "p", Image: "c:latest"}),
 		"WithRecoveryImage": newer.WithRecoveryImage("c:1.5.9"),
 		"Declare":           declared(newer, "1.5.9/abcd2345-1"),
 	} {
@@ -603,22 +603,22 @@ func TestIncidents(t *testing.T) {
 		}
 	}
 
-	first := known(t, 3, "chroma 1.5.9").Observe(Sighting{PodUID: pod, Image: image})
+	first := known(t, 3, "chroma 1.5.9").Observe(ForeignImage{PodUID: pod, Image: image})
 	if !first.Unknown || first.Incident != incident+"-4" || first.Serial != 4 {
 		t.Fatalf("an incident makes the version unknown: %+v", first)
 	}
-	if diff := cmp.Diff(first, first.Observe(Sighting{PodUID: pod, Image: image})); diff != "" {
+	if diff := cmp.Diff(first, first.Observe(ForeignImage{PodUID: pod, Image: image})); diff != "" {
 		t.Errorf("the next reconciliation raises the same incident again: -want, +got:\n%s", diff)
 	}
 	ended := declared(first, "1.5.9/"+first.Incident)
 	if ended.Unknown || !ended.IsSettled(incident) {
 		t.Fatalf("a declaration settles the pair: %+v", ended)
 	}
-	if diff := cmp.Diff(ended, ended.Observe(Sighting{PodUID: pod, Image: image})); diff != "" {
+	if diff := cmp.Diff(ended, ended.Observe(ForeignImage{PodUID: pod, Image: image})); diff != "" {
 		t.Errorf("a settled pair is no incident while its Pod still runs: -want, +got:\n%s", diff)
 	}
-	second := ended.Observe(Sighting{PodUID: pod, Image: "c:dev"})
-	third := second.Observe(Sighting{PodUID: pod, Image: image})
+	second := ended.Observe(ForeignImage{PodUID: pod, Image: "c:dev"})
+	third := second.Observe(ForeignImage{PodUID: pod, Image: image})
 	if third.Incident == first.Incident || third.Incident == second.Incident || !third.IsOpen(incident) {
 		t.Errorf("the pair that comes back after another one is another incident: %s, %s, %s", first.Incident, second.Incident, third.Incident)
 	}
@@ -632,72 +632,72 @@ func TestObserve(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		record Record
-		seen   Sighting
+		seen   ForeignImage
 		want   Record // with the incident "*": that of the sighting
 	}{
 		"NewerVersion": {
 			reason: "A hand edit to a newer exact version raises the ledger.",
-			record: known(t, 3, "chroma 1.5.8"), seen: Sighting{Version: v("chroma 1.5.9")},
+			record: known(t, 3, "chroma 1.5.8"), seen: ForeignImage{Version: v("chroma 1.5.9")},
 			want: known(t, 4, "chroma 1.5.9"),
 		},
 		"Unstarted": {
 			reason: "A version that has not started allows no change to VecturaDB.",
-			record: known(t, 3, "chroma 1.5.8"), seen: Sighting{Version: v("chroma 1.5.9"), Unstarted: true},
+			record: known(t, 3, "chroma 1.5.8"), seen: ForeignImage{Version: v("chroma 1.5.9"), Unstarted: true},
 			want: ahead(known(t, 4, "chroma 1.5.9"), "chroma"),
 		},
 		"OlderVersion": {
 			reason: "An older one changes nothing: the highest counts.",
-			record: known(t, 3, "chroma 1.5.9"), seen: Sighting{Version: v("chroma 1.5.8")},
+			record: known(t, 3, "chroma 1.5.9"), seen: ForeignImage{Version: v("chroma 1.5.8")},
 			want: known(t, 3, "chroma 1.5.9"),
 		},
 		"NoVersion": {
 			reason: "An image without a version makes the version unknown.",
-			record: known(t, 3, "chroma 1.5.9"), seen: Sighting{},
+			record: known(t, 3, "chroma 1.5.9"), seen: ForeignImage{},
 			want: unknown(known(t, 4, "chroma 1.5.9"), "*"),
 		},
 		"OtherProduct": {
 			reason: "A manual edit to another product is an incident, even along a passage, and what is known of it is kept.",
-			record: known(t, 3, "chroma 1.5.9"), seen: Sighting{Version: v("vecturadb 1.0.0-preview.3")},
+			record: known(t, 3, "chroma 1.5.9"), seen: ForeignImage{Version: v("vecturadb 1.0.0-preview.3")},
 			want: unknown(known(t, 4, "chroma 1.5.9", "vecturadb 1.0.0-preview.3"), "*"),
 		},
 		"AlongAPassage": {
 			reason: "Within VecturaDB a passage that is known raises the ledger.",
-			record: known(t, 3, "vecturadb 1.0.0-preview.2"), seen: Sighting{Version: v("vecturadb 1.0.0-preview.3")},
+			record: known(t, 3, "vecturadb 1.0.0-preview.2"), seen: ForeignImage{Version: v("vecturadb 1.0.0-preview.3")},
 			want: known(t, 4, "vecturadb 1.0.0-preview.3"),
 		},
 		"AlongNoPassage": {
 			reason: "Within VecturaDB a passage that nobody has tried is an incident.",
-			record: known(t, 3, "vecturadb 1.0.0-preview.3"), seen: Sighting{Version: v("vecturadb 1.0.0-preview.4")},
+			record: known(t, 3, "vecturadb 1.0.0-preview.3"), seen: ForeignImage{Version: v("vecturadb 1.0.0-preview.4")},
 			want: unknown(known(t, 4, "vecturadb 1.0.0-preview.4"), "*"),
 		},
 		"NewerChromaOnDataOfVecturaDB": {
 			reason: "After the return from VecturaDB a newer Chroma is an ordinary upgrade.",
-			record: known(t, 3, "vecturadb 1.0.0-preview.3", "chroma 1.5.9"), seen: Sighting{Version: v("chroma 1.5.10")},
+			record: known(t, 3, "vecturadb 1.0.0-preview.3", "chroma 1.5.9"), seen: ForeignImage{Version: v("chroma 1.5.10")},
 			want: known(t, 4, "vecturadb 1.0.0-preview.3", "chroma 1.5.10"),
 		},
 		"Unwitnessed": {
 			reason: "The wanted image again, after another user owned it and the container restarted.",
-			record: known(t, 3, "chroma 1.5.9"), seen: Sighting{Version: v("chroma 1.5.9"), Unwitnessed: true},
+			record: known(t, 3, "chroma 1.5.9"), seen: ForeignImage{Version: v("chroma 1.5.9"), Unwitnessed: true},
 			want: unknown(known(t, 4, "chroma 1.5.9"), "*"),
 		},
 		"NewerWhileUnknown": {
 			reason: "What is learned is kept. A declaration for the open incident does not cover the other image.",
-			record: unknown(known(t, 3, "chroma 1.5.8"), "abcd2345-3"), seen: Sighting{Version: v("chroma 1.5.9")},
+			record: unknown(known(t, 3, "chroma 1.5.8"), "abcd2345-3"), seen: ForeignImage{Version: v("chroma 1.5.9")},
 			want: unknown(known(t, 4, "chroma 1.5.9"), "*"),
 		},
 		"OtherProductWithoutVersion": {
 			reason: "VecturaDB ran last, in an unknown version. The recovery image may not read its data.",
-			record: recovering(known(t, 3, "chroma 1.5.9"), "c:1.5.9"), seen: Sighting{Product: v1alpha1.ProductVecturaDB},
+			record: recovering(known(t, 3, "chroma 1.5.9"), "c:1.5.9"), seen: ForeignImage{Product: v1alpha1.ProductVecturaDB},
 			want: unknown(of(known(t, 4, "chroma 1.5.9"), v1alpha1.ProductVecturaDB), "*"),
 		},
 		"AfterSettledOne": {
 			reason: "If the image of the settled incident appears again, that is a new incident.",
-			record: settled(known(t, 3, "chroma 1.5.8"), "abcd2345-3"), seen: Sighting{Version: v("chroma 1.5.9")},
+			record: settled(known(t, 3, "chroma 1.5.8"), "abcd2345-3"), seen: ForeignImage{Version: v("chroma 1.5.9")},
 			want: known(t, 4, "chroma 1.5.9"),
 		},
 		"FirstOnNewData": {
 			reason: "On new data any exact version is only a version.",
-			record: known(t, 0), seen: Sighting{Version: v("vecturadb 1.0.0-preview.4")},
+			record: known(t, 0), seen: ForeignImage{Version: v("vecturadb 1.0.0-preview.4")},
 			want: known(t, 1, "vecturadb 1.0.0-preview.4"),
 		},
 	}
@@ -719,7 +719,7 @@ func TestObserve(t *testing.T) {
 }
 
 func TestDeclaredImageIsNoNewIncident(t *testing.T) {
-	seen := Sighting{PodUID: "pod-1", Image: "v:1.0.0-preview.3", Version: version(t, "vecturadb 1.0.0-preview.3")}
+	seen := ForeignImage{PodUID: "pod-1", Image: "v:1.0.0-preview.3", Version: version(t, "vecturadb 1.0.0-preview.3")}
 	r := known(t, 3, "chroma 1.5.9").Observe(seen)
 	d, err := r.Declare("chroma:1.5.9/" + r.Incident)
 	if err != nil {

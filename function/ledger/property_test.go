@@ -33,9 +33,9 @@ func step(t *rapid.T, r Record) Record {
 	case 0:
 		return r.Raise(anyVersion(t))
 	case 1:
-		return r.Observe(Sighting{PodUID: pod, Image: image})
+		return r.Observe(ForeignImage{PodUID: pod, Image: image})
 	case 2:
-		return r.Observe(Sighting{PodUID: pod, Image: image, Version: anyVersion(t), Unwitnessed: rapid.Bool().Draw(t, "unwitnessed")})
+		return r.Observe(ForeignImage{PodUID: pod, Image: image, Version: anyVersion(t), Unwitnessed: rapid.Bool().Draw(t, "unwitnessed")})
 	case 3:
 		return r.WithRecoveryImage(image)
 	default:

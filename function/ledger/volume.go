@@ -54,7 +54,7 @@ func (r Record) Joined(found v1alpha1.VolumeStatus, started compatibility.Versio
 		// If the agent refused the server, the record can name its product as the last one, but it has not opened the data.
 		refused := found.State == v1alpha1.VolumeRefused && volume.Last != r.Last
 		declared := refused && !restores && !r.Unknown && len(r.Settled) > 0 && !slices.Contains(r.Ahead, r.Last)
-		doubt, changed := digest("volume", r.PVCUID, string(r.Last)), r.Lost() || refused
+		contradiction, changed := digest("volume", r.PVCUID, string(r.Last)), r.Lost() || refused
 		for product, version := range volume.Versions {
 			if next.raise(version) {
 				next.setAhead(product, false)
@@ -62,10 +62,10 @@ func (r Record) Joined(found v1alpha1.VolumeStatus, started compatibility.Versio
 			}
 		}
 		switch {
-		case !changed, r.Unknown && !r.Lost(), declared && r.IsSettled(doubt):
+		case !changed, r.Unknown && !r.Lost(), declared && r.IsSettled(contradiction):
 			return
 		case declared:
-			next.suspect(doubt)
+			next.suspect(contradiction)
 			return
 		}
 		for product, version := range volume.Versions {

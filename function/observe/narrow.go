@@ -69,7 +69,7 @@ func isReadWhole(object []byte) bool {
 
 // pathsOf changes the fields of a Struct: those at the end of a path by one change, those beside the paths by another. In a
 // list, a path applies to each item.
-func pathsOf(beside, end change, paths ...string) change {
+func pathsOf(others, end change, paths ...string) change {
 	below := map[string][]string{}
 	for _, path := range paths {
 		name, rest, _ := strings.Cut(path, ".")
@@ -79,7 +79,7 @@ func pathsOf(beside, end change, paths ...string) change {
 	for name, rest := range below {
 		fields[name] = end
 		if rest[0] != "" {
-			fields[name] = each{fieldValue: inside(pathsOf(beside, end, rest...))}.of
+			fields[name] = each{fieldValue: inside(pathsOf(others, end, rest...))}.of
 		}
 	}
 	return each{fieldFields: func(out, entry []byte) []byte {
@@ -90,7 +90,7 @@ func pathsOf(beside, end change, paths ...string) change {
 		if change, is := fields[string(name)]; is {
 			return change(out, entry)
 		}
-		return beside(out, entry)
+		return others(out, entry)
 	}}.of
 }
 

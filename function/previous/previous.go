@@ -131,7 +131,8 @@ func ownedOf(value any, set map[string]any) (any, error) {
 		case "f":
 			if field, exists := object[name]; exists {
 				var err error
-				if owned[name], err = ownedOf(field, subset); err != nil {
+				owned[name], err = ownedOf(field, subset)
+				if err != nil {
 					return nil, err
 				}
 			}
@@ -148,7 +149,8 @@ func ownedOf(value any, set map[string]any) (any, error) {
 				continue
 			}
 			var err error
-			if items[i], err = ownedOf(item, subset); err != nil {
+			items[i], err = ownedOf(item, subset)
+			if err != nil {
 				return nil, err
 			}
 		}

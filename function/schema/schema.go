@@ -29,7 +29,7 @@ func Fit(request reconcile.Request, result reconcile.Result) (reconcile.Result, 
 	result.Status = status // Encoded once.
 	before := protocol.ConditionOf(request.XR, string(finding.DefinitionCurrent))
 	older := before.Type != "" && before.Reason != string(finding.StatusDeclared)
-	if !older && !doubted(request, result) {
+	if !older && !needsSchema(request, result) {
 		return result, nil
 	}
 	result.AskSchema = true

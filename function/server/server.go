@@ -83,7 +83,8 @@ func New(ctx context.Context, fn fnv1.FunctionRunnerServiceServer, o Options, lo
 	metrics.InitializeMetrics(s.grpc)
 
 	if o.MetricsAddress != "" {
-		if s.scraper, err = newScraper(ctx, o.MetricsAddress, metrics, refusals); err != nil {
+		s.scraper, err = newScraper(ctx, o.MetricsAddress, metrics, refusals)
+		if err != nil {
 			return nil, errors.Join(err, calls.Close())
 		}
 	}

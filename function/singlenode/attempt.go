@@ -47,7 +47,7 @@ func after(step transition, opened ledger.Record) ledger.Attempt {
 func (a assessment) observedEvent(r record) event {
 	switch {
 	case r.attempt.Opened.PVCUID != r.PVCUID, r.Newer(), r.Unknown:
-		return recordInDoubt
+		return recordUnreliable
 	case a.pod == nil:
 		return a.missingPodState(r)
 	case a.edit.manual, a.edit.seen != nil:
@@ -60,7 +60,7 @@ func (a assessment) observedEvent(r record) event {
 func (w world) missingPodState(r record) event {
 	switch inStatus := w.memory.record; {
 	case inStatus == nil, inStatus.Serial != r.Serial: // A user can have restored an older status.
-		return recordInDoubt
+		return recordUnreliable
 	case w.LastRefused(chroma.RolePod):
 		return podForbidden
 	case r.attempt.State != ledger.Recorded, w.namesPod:
@@ -135,7 +135,7 @@ func (a assessment) withReport(r record, report chroma.VolumeStatus) record {
 		started = a.versionOf(imageOf(a.pod))
 	}
 	if r.Lost() && edited != nil && r.IsSettled(edited.Incident(r.PVCUID)) {
-		return r.afterReport(reportInDoubt, nil) // The report is older than the edit, so the user must declare the version again.
+		return r.afterReport(reportUnreliable, nil) // The report is older than the edit, so the user must declare the version again.
 	}
 	r = r.with(r.Joined(report, started, a.restores()))
 	if edited == nil && !r.Unknown && !started.IsZero() && started.String() == report.LastVersion { // The volume names no repository.
@@ -146,7 +146,7 @@ func (a assessment) withReport(r record, report chroma.VolumeStatus) record {
 	case r.attempt.Pending() && opened.Equal(opened.Joined(report, started, a.restores())):
 		return r.afterReport(reportAgrees, onVolume)
 	case onVolume == nil, len(r.Settled) > 0: // What a user declared stays, although the volume does not show it.
-		return r.afterReport(reportInDoubt, onVolume)
+		return r.afterReport(reportUnreliable, onVolume)
 	}
 	return r.afterReport(reportAdds, onVolume)
 }
@@ -175,15 +175,15 @@ func (a assessment) attemptAfter(raised record, plan podPlan) ledger.Attempt {
 
 // nextAttempt begins after the last one has ended. The Pod of the last one can still exist.
 func (a assessment) nextAttempt(raised record) ledger.Attempt {
-	attempt := a.attemptBesidePod()
+	attempt := a.attemptOfNextPod()
 	if !attempt.Pending() && raised.Serial > a.record.Serial {
 		return after(transitionOn(ledger.NoAttempt, versionRecorded), a.record.Record)
 	}
 	return attempt
 }
 
-// attemptBesidePod is the attempt for the next Pod, while the Pod of an ended attempt still exists.
-func (a assessment) attemptBesidePod() ledger.Attempt {
+// attemptOfNextPod is the attempt for the next Pod, while the Pod of an ended attempt still exists.
+func (a assessment) attemptOfNextPod() ledger.Attempt {
 	inStatus, stored := a.memory.record, a.memory.attempt
 	switch {
 	case a.pod == nil, inStatus == nil:
@@ -200,7 +200,7 @@ func (a assessment) attemptBesidePod() ledger.Attempt {
 func (a assessment) attemptWithoutPod() ledger.Attempt {
 	switch {
 	case !a.record.attempt.Pending():
-		return a.attemptBesidePod()
+		return a.attemptOfNextPod()
 	case a.pod != nil && a.asksForPodImage():
 		return ledger.Attempt{}
 	}

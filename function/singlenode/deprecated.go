@@ -127,7 +127,7 @@ func unlessUnprotected(status *chroma.VolumeStatus, version compatibility.Versio
 	}
 	var older report.Risk
 	if version.Format().Migrations.Sparse && !status.SparseReady {
-		older = report.Doubt("The agent that prepared the volume is of an older release, which does not protect " + version.Title() + ".")
+		older = report.Unprotected("The agent that prepared the volume is of an older release, which does not protect " + version.Title() + ".")
 	}
 	return new(report.UnlessAtRisk(*status, report.UnknownFormat(version), older, report.UnkeptLog(keepsLog)))
 }

@@ -30,7 +30,7 @@ type edit struct {
 	// cause says who changed the image and when. It helps a user to find the version that ran.
 	cause string
 	// seen is an image that ran on the data and is not in the version record.
-	seen *ledger.Sighting
+	seen *ledger.ForeignImage
 	// allowed says whether the seen image is from an allowed repository.
 	allowed bool
 	// editedImageReady says that the container runs the manually set image and is ready. Until the kubelet acts, the old image is ready.
@@ -77,7 +77,7 @@ func (w world) findEdit(product chroma.Product) edit {
 // webhookEdit is a change of the image by a webhook. If only the digest is left, the version is unknown.
 func (w world) webhookEdit(observed, wanted string) edit {
 	ran := w.versionOf(observed)
-	e := edit{seen: w.sighting(observed, ran)}
+	e := edit{seen: w.foreignImage(observed, ran)}
 	e.cause = fmt.Sprintf("A webhook changed the image to %s at %s.", observed, w.pod.GetCreationTimestamp().UTC().Format(time.RFC3339))
 	if w.pod.GetAnnotations()[chroma.AnnotationAdmittedImage] != observed {
 		e.admitted = observed
@@ -101,7 +101,7 @@ func (w world) manualEdit(observed, wanted string) edit {
 	if same && !restarted && (w.memory.record == nil || len(w.memory.record.Settled) == 0) {
 		return edit{} // The image was changed and set back before the kubelet acted.
 	}
-	e := edit{manual: !same || restarted, seen: w.sighting(observed, w.versionOf(observed))}
+	e := edit{manual: !same || restarted, seen: w.foreignImage(observed, w.versionOf(observed))}
 	e.seen.Unstarted = e.seen.Unstarted || !restarted && w.pod.GetDeletionTimestamp() != nil
 	for _, editor := range w.editors {
 		e.cause = fmt.Sprintf("The field manager %s changed the image to %s at %s.", editor.Manager, observed, editor.Since)
@@ -118,10 +118,10 @@ func (w world) manualEdit(observed, wanted string) edit {
 	return e
 }
 
-func (w world) sighting(observed string, version compatibility.Version) *ledger.Sighting {
+func (w world) foreignImage(observed string, version compatibility.Version) *ledger.ForeignImage {
 	status := containerOf(w.pod)
 	unstarted := status == nil || status.ContainerID == "" && status.LastTerminationState.Terminated == nil && status.RestartCount == 0
-	return &ledger.Sighting{PodUID: string(w.pod.GetUID()), Image: observed, Version: version, Unstarted: unstarted}
+	return &ledger.ForeignImage{PodUID: string(w.pod.GetUID()), Image: observed, Version: version, Unstarted: unstarted}
 }
 
 // versionOf an image on the Pod, zero when it is not known. A mirror changes neither product nor version, so the product is

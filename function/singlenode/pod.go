@@ -176,7 +176,8 @@ func (a assessment) replace() podPlan {
 		if a.chroma.Spec.Access != nil {
 			maps.Copy(plan.questions, a.askForAgent())
 		}
-		if plan.blocked = finding.First(a.missing(a.blueprint.spec, plan.questions), a.withoutAccess(), a.predictedRefusal()); !plan.blocked.None() {
+		plan.blocked = finding.First(a.missing(a.blueprint.spec, plan.questions), a.withoutAccess(), a.predictedRefusal())
+		if !plan.blocked.None() {
 			plan.ttl = ttlWaiting
 			return plan
 		}
@@ -196,7 +197,8 @@ func (a assessment) replace() podPlan {
 	}
 	if node := a.pod.Spec.NodeName; node != "" {
 		plan.questions[askNode] = askForNode(node)
-		if plan.blocked = a.lostNode(node); !plan.blocked.None() {
+		plan.blocked = a.lostNode(node)
+		if !plan.blocked.None() {
 			return plan
 		}
 	}

@@ -119,7 +119,7 @@ func (a assessment) afterEdit(status *chroma.VolumeStatus) *chroma.VolumeStatus 
 	if runs.Known() && runs.Product == prepared.Product || !runs.IsZero() && runs.Equal(prepared) {
 		return status
 	}
-	return new(agentreport.UnlessAtRisk(*status, agentreport.Doubt("The Pod has another image than the agent expected.")))
+	return new(agentreport.UnlessAtRisk(*status, agentreport.Unprotected("The Pod has another image than the agent expected.")))
 }
 
 // dataFinding says whether the data is intact. None: that is not known yet.

@@ -40,7 +40,8 @@ func (a assessment) start() podPlan {
 			return plan
 		}
 	}
-	if plan.server = a.pending(next); !plan.server.None() {
+	plan.server = a.pending(next)
+	if !plan.server.None() {
 		if plan.server.Reason == finding.PodRefused {
 			plan.ttl = ttlSettled // The next try comes earlier, if it is due earlier.
 		}
@@ -80,7 +81,8 @@ func (a assessment) create(plan podPlan) podPlan {
 	if plan = a.guard(plan); !plan.server.None() {
 		return plan
 	}
-	if plan.server = a.withoutAccess(); !plan.server.None() {
+	plan.server = a.withoutAccess()
+	if !plan.server.None() {
 		plan.ttl = ttlWaiting
 		return plan
 	}

@@ -55,14 +55,14 @@ const (
 	reportAgrees event = "ReportAgrees"
 	// reportAdds: the volume shows other versions, or the Pod has no attempt.
 	reportAdds event = "ReportAdds"
-	// reportInDoubt: the volume shows no versions, or it cannot show the version that a user declared.
-	reportInDoubt event = "ReportInDoubt"
+	// reportUnreliable: the volume shows no versions, or it cannot show the version that a user declared.
+	reportUnreliable event = "ReportInDoubt"
 )
 
 // Other events.
 const (
-	// recordInDoubt: the version record is unknown, newer than this function, of another PVC, or newer than the status.
-	recordInDoubt event = "RecordInDoubt"
+	// recordUnreliable: the version record is unknown, newer than this function, of another PVC, or newer than the status.
+	recordUnreliable event = "RecordInDoubt"
 	// versionRecorded: the function adds a version to the record.
 	versionRecorded event = "VersionRecorded"
 	// earlierPodStays: the Pod from before the attempt still exists.

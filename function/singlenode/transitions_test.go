@@ -149,8 +149,8 @@ func TestTransitions(t *testing.T) {
 		"InvalidPod":          {situation{stored: sent, change: refusedByAPI}, false, false, sent, podForbidden, recorded, all},
 		"SentAndNeverSeen":    {situation{stored: sent}, false, false, sent, podVanished, none, all},
 		"NamedAndNeverSeen":   {situation{stored: recorded, change: func(a *assessment) { a.namesPod = true }}, false, false, recorded, podVanished, none, all},
-		"RestoredOlderStatus": {situation{stored: recorded, change: func(a *assessment) { a.record.Serial++ }}, false, false, recorded, recordInDoubt, none, all},
-		"AnotherPVC":          {situation{pod: unpulled, change: func(a *assessment) { a.record.PVCUID = "other" }}, false, false, waiting, recordInDoubt, none, all},
+		"RestoredOlderStatus": {situation{stored: recorded, change: func(a *assessment) { a.record.Serial++ }}, false, false, recorded, recordUnreliable, none, all},
+		"AnotherPVC":          {situation{pod: unpulled, change: func(a *assessment) { a.record.PVCUID = "other" }}, false, false, waiting, recordUnreliable, none, all},
 		"ManualEdit":          {situation{pod: unpulled, change: func(a *assessment) { a.edit.manual = true }}, false, false, waiting, podEdited, none, all},
 
 		"NoNode":               {situation{pod: unscheduled}, false, false, waiting, podUnscheduled, waiting, onlyPod},
@@ -164,7 +164,7 @@ func TestTransitions(t *testing.T) {
 		"VolumeAgrees":           {situation{pod: reported("1.5.9")}, false, false, waiting, reportAgrees, waiting, all},
 		"VolumeIsNewer":          {situation{pod: reported("1.5.10")}, false, false, waiting, reportAdds, waiting, all},
 		"VolumeWithoutAttempt":   {situation{pod: both(reported("1.5.9"), ofEarlierAttempt)}, false, false, none, reportAdds, waiting, all},
-		"VolumeAfterDeclaration": {situation{pod: reported("1.5.10"), change: func(a *assessment) { a.record.Settled = []string{"code"} }}, false, false, waiting, reportInDoubt, none, all},
+		"VolumeAfterDeclaration": {situation{pod: reported("1.5.10"), change: func(a *assessment) { a.record.Settled = []string{"code"} }}, false, false, waiting, reportUnreliable, none, all},
 
 		"Runs":                   {situation{pod: running}, false, false, waiting, podRunning, none, onlyPod},
 		"RunsAndNextImage":       {situation{pod: running, spec: chromaImage + "1.5.91"}, false, false, waiting, podRunning, none, "Chroma 1.5.91"},
@@ -178,7 +178,7 @@ func TestTransitions(t *testing.T) {
 		untested = slices.DeleteFunc(untested, func(row transition) bool { return row.from == tc.from && row.on == tc.on })
 		t.Run(name, func(t *testing.T) {
 			a := tc.assess(t)
-			if observed := a.record; !slices.Contains([]event{versionRecorded, earlierPodStays, podSent, reportAgrees, reportAdds, reportInDoubt}, tc.on) {
+			if observed := a.record; !slices.Contains([]event{versionRecorded, earlierPodStays, podSent, reportAgrees, reportAdds, reportUnreliable}, tc.on) {
 				observed.attempt = ledger.Attempt{State: tc.from, Opened: ledger.Record{PVCUID: "pvc"}}
 				if got := a.observedEvent(observed); got != tc.on {
 					t.Errorf("want the event %s, got %s", tc.on, got)

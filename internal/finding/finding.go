@@ -96,7 +96,8 @@ func (f Finding) fixes(all []Fix) []Fix {
 	for _, fix := range all {
 		filled := Fix{}
 		var known bool
-		if filled.Purpose, known = f.fill(fix.Purpose); !known {
+		filled.Purpose, known = f.fill(fix.Purpose)
+		if !known {
 			continue
 		}
 		for _, argument := range fix.Command {

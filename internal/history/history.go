@@ -46,14 +46,17 @@ func ParseQuery(encoded string) (Query, error) {
 		return Query{}, fmt.Errorf("cannot read the query: %w", err)
 	}
 	q := Query{Interval: time.Hour, Collection: values.Get("collection")}
-	if q.Since, err = parseTime(values, "since"); err != nil {
+	q.Since, err = parseTime(values, "since")
+	if err != nil {
 		return Query{}, err
 	}
-	if q.Until, err = parseTime(values, "until"); err != nil {
+	q.Until, err = parseTime(values, "until")
+	if err != nil {
 		return Query{}, err
 	}
 	if values.Has("interval") {
-		if q.Interval, err = time.ParseDuration(values.Get("interval")); err != nil || !IsInterval(q.Interval) {
+		q.Interval, err = time.ParseDuration(values.Get("interval"))
+		if err != nil || !IsInterval(q.Interval) {
 			return Query{}, errors.New("interval must be " + IntervalRule)
 		}
 	}

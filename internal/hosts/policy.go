@@ -25,10 +25,12 @@ type rule struct {
 func Parse(allowed, denied []string) (Policy, error) {
 	var policy Policy
 	var err error
-	if policy.allowed, err = parse("allowed", allowed); err != nil {
+	policy.allowed, err = parse("allowed", allowed)
+	if err != nil {
 		return Policy{}, err
 	}
-	if policy.denied, err = parse("denied", denied); err != nil {
+	policy.denied, err = parse("denied", denied)
+	if err != nil {
 		return Policy{}, err
 	}
 	return policy, nil

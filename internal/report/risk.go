@@ -19,8 +19,8 @@ type Risk struct {
 	message string
 }
 
-// Doubt is the risk that the agent does not know what the server writes. The message says why. Empty: there is no doubt.
-func Doubt(message string) Risk {
+// Unprotected is the risk that the agent does not know what the server writes. The message says why. Empty: there is no such risk.
+func Unprotected(message string) Risk {
 	if message == "" {
 		return Risk{}
 	}
@@ -32,7 +32,7 @@ func UnknownFormat(version compatibility.Version) Risk {
 	if version.IsZero() || compatibility.FormatOf(version) != compatibility.FormatUnknown {
 		return Risk{}
 	}
-	return Doubt("The data format of " + version.Title() + " is unknown.")
+	return Unprotected("The data format of " + version.Title() + " is unknown.")
 }
 
 // UnkeptLog is the risk of a server that does not keep its log.

@@ -24,18 +24,18 @@ func TestUnlessAtRisk(t *testing.T) {
 		risks  []Risk
 		want   status
 	}{
-		"NoRisk":      {empty, []Risk{Doubt(""), format("1.5.9"), UnknownFormat(compatibility.Version{}), UnkeptLog(true)}, empty},
-		"DamageStays": {damaged, []Risk{Doubt("Why."), UnkeptLog(false)}, damaged},
+		"NoRisk":      {empty, []Risk{Unprotected(""), format("1.5.9"), UnknownFormat(compatibility.Version{}), UnkeptLog(true)}, empty},
+		"DamageStays": {damaged, []Risk{Unprotected("Why."), UnkeptLog(false)}, damaged},
 		"FirstRiskCounts": {
 			empty, []Risk{format("99.0.0"), UnkeptLog(false)},
 			status{State: chroma.VolumeNotChecked, Message: "The data format of Chroma 99.0.0 is unknown.", WasEmpty: true},
 		},
 		"UnkeptLog": {
-			status{State: chroma.VolumeIntact}, []Risk{Doubt(""), UnkeptLog(false)},
+			status{State: chroma.VolumeIntact}, []Risk{Unprotected(""), UnkeptLog(false)},
 			status{State: chroma.VolumeLogIncomplete, Message: "Chroma does not keep the log."},
 		},
 		"OtherFactsStay": {
-			status{State: chroma.VolumeIndexRebuilt, Collections: []string{"a"}, WithoutWAL: true, LastVersion: "1.5.9"}, []Risk{Doubt("Why.")},
+			status{State: chroma.VolumeIndexRebuilt, Collections: []string{"a"}, WithoutWAL: true, LastVersion: "1.5.9"}, []Risk{Unprotected("Why.")},
 			status{State: chroma.VolumeNotChecked, Message: "Why.", WithoutWAL: true, LastVersion: "1.5.9"},
 		},
 	}

@@ -93,7 +93,8 @@ func parseImages(in *input.Input, environment Environment, out *Settings) field.
 		allowed, from = in.Images.Allowed, path.Child("allowed")
 	}
 	var err error
-	if out.Images.Allowed, err = image.ParseAllowList(allowed); err != nil {
+	out.Images.Allowed, err = image.ParseAllowList(allowed)
+	if err != nil {
 		return field.ErrorList{field.Invalid(from, allowed, err.Error())}
 	}
 	if in.Images != nil {
@@ -101,7 +102,8 @@ func parseImages(in *input.Input, environment Environment, out *Settings) field.
 		for repository, product := range in.Images.Products {
 			products[repository] = chroma.Product(product)
 		}
-		if out.Images.Allowed, err = out.Images.Allowed.WithProducts(products); err != nil {
+		out.Images.Allowed, err = out.Images.Allowed.WithProducts(products)
+		if err != nil {
 			return field.ErrorList{field.Invalid(path.Child("products"), in.Images.Products, err.Error())}
 		}
 	}

@@ -17,10 +17,12 @@ func parseVald(in *input.Vald, out *Vald) field.ErrorList {
 	}
 	path, invalid := field.NewPath("vald"), field.ErrorList{}
 	var err *field.Error
-	if out.Config, err = document(in.Config, path.Child("config")); err != nil {
+	out.Config, err = document(in.Config, path.Child("config"))
+	if err != nil {
 		invalid = append(invalid, err)
 	}
-	if out.DefaultTemplate, err = document(in.DefaultTemplate, path.Child("defaultTemplate")); err != nil {
+	out.DefaultTemplate, err = document(in.DefaultTemplate, path.Child("defaultTemplate"))
+	if err != nil {
 		invalid = append(invalid, err)
 	}
 	if from := in.DefaultTemplateFrom; from != nil {

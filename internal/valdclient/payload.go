@@ -117,7 +117,8 @@ func byAgent[T any](decode func(message) (T, error)) func(message) (map[string]T
 			if err != nil {
 				return nil, err
 			}
-			if out[string(entry.last(1))], err = decode(entry.last(2)); err != nil {
+			out[string(entry.last(1))], err = decode(entry.last(2))
+			if err != nil {
 				return nil, err
 			}
 		}

@@ -89,7 +89,8 @@ func imagesOf(tag name.Tag, options ...remote.Option) ([]v1.Image, error) {
 	}
 	images := make([]v1.Image, len(digests))
 	for i, one := range digests {
-		if images[i], err = remote.Image(tag.Digest(one.Digest.String()), options...); err != nil {
+		images[i], err = remote.Image(tag.Digest(one.Digest.String()), options...)
+		if err != nil {
 			return nil, fmt.Errorf("cannot get the image: %w", err)
 		}
 	}

@@ -81,12 +81,12 @@ func (r Release) Push(ctx context.Context) error {
 	}
 
 	for _, c := range configurations() {
-		beside, err := name.NewRepository(strings.TrimSuffix(r.Function.Name(), "function-chroma")+c.Name, name.StrictValidation)
+		sibling, err := name.NewRepository(strings.TrimSuffix(r.Function.Name(), "function-chroma")+c.Name, name.StrictValidation)
 		if err != nil {
 			return fmt.Errorf("cannot name the package %s: %w", c.Name, err)
 		}
 
-		if err := r.push(ctx, beside, r.configurationPackage(c)); err != nil {
+		if err := r.push(ctx, sibling, r.configurationPackage(c)); err != nil {
 			return err
 		}
 	}

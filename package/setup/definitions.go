@@ -154,7 +154,8 @@ func (w *definitionWatch) pending(ctx context.Context, revision string) ([]strin
 		return nil, nil
 	}
 	definitions, err := Definitions(ctx, w.Client)
-	if w.unreadable = apierrors.IsForbidden(err); w.unreadable {
+	w.unreadable = apierrors.IsForbidden(err)
+	if w.unreadable {
 		w.Tell("note: the definitions are not checked: " + err.Error())
 		return nil, nil
 	}

@@ -56,7 +56,8 @@ func valdCommand(f factory.Factory, key string, decide valdDecision, command *co
 	command.RunE = func(command *cobra.Command, args []string) error {
 		return o.Run(command.Context(), func(ctx context.Context) (action change.Action, err error) {
 			var v *live.View
-			if o.Cluster, v, err = live.Vald(ctx, f, args[0]); err != nil {
+			o.Cluster, v, err = live.Vald(ctx, f, args[0])
+			if err != nil {
 				return action, err
 			}
 			if o.revoke {

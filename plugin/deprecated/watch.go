@@ -89,10 +89,12 @@ func (w *watchable) command(name, long string, run func(context.Context) error) 
 				return exit.Errorf(exit.Usage, "--watch cannot be used with --output")
 			}
 			var err error
-			if w.target, err = target.Parse(args[0]); err != nil {
+			w.target, err = target.Parse(args[0])
+			if err != nil {
 				return err
 			}
-			if w.client, w.namespace, err = w.factory.ClientAndNamespace(); err != nil {
+			w.client, w.namespace, err = w.factory.ClientAndNamespace()
+			if err != nil {
 				return err
 			}
 			return run(command.Context())

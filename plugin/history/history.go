@@ -53,7 +53,8 @@ writes, this takes minutes. Deleted collections are not counted. With spec.acces
 	flags.Func("since", "the first `time`, like 2026-12-18T09:00:00Z, or 2h for two hours ago; default: the start of the history", moment(&o.query.Since))
 	flags.Func("until", "the last `time`, in the same way; default: now", moment(&o.query.Until))
 	flags.Func("interval", fmt.Sprintf("the `duration` of a row, like 1s or 1h; default: the shortest that gives at most %d rows", mostRows), func(text string) (err error) {
-		if o.query.Interval, err = time.ParseDuration(text); err != nil || !route.IsInterval(o.query.Interval) {
+		o.query.Interval, err = time.ParseDuration(text)
+		if err != nil || !route.IsInterval(o.query.Interval) {
 			return errors.New("must be " + route.IntervalRule)
 		}
 		return nil
@@ -85,7 +86,8 @@ func (o *options) run(ctx context.Context, argument string) error {
 	if err := whyNoAgent(v); err != nil {
 		return err
 	}
-	if v.Volume, err = live.AskAgent(ctx, client, v.Pod); err != nil {
+	v.Volume, err = live.AskAgent(ctx, client, v.Pod)
+	if err != nil {
 		return err
 	}
 	query, err := o.withinHistory(v)
@@ -153,9 +155,10 @@ func (o *options) find(ctx context.Context, of agent, query route.Query) (result
 		return result{}, err
 	}
 	found := result{query: query, rows: inOrder(rows)}
-	if found.deletion, err = findDeletion(found.rows, func(row report.Activity, interval time.Duration) ([]report.Activity, error) {
+	found.deletion, err = findDeletion(found.rows, func(row report.Activity, interval time.Duration) ([]report.Activity, error) {
 		return of.count(ctx, route.Query{Since: row.First, Until: row.Last, Interval: interval, Collection: row.Collection})
-	}); err != nil {
+	})
+	if err != nil {
 		return result{}, err
 	}
 	if o.query.Interval == 0 {

@@ -125,7 +125,8 @@ func (o *options) readInput() error {
 
 func (o *options) action(ctx context.Context, manifests cluster.Manifests) (change.Action, error) {
 	var err error
-	if o.Cluster, err = o.Client(); err != nil {
+	o.Cluster, err = o.Client()
+	if err != nil {
 		return change.Action{}, err
 	}
 	if o.DryRun != "client" {

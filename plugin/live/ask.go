@@ -136,7 +136,8 @@ func (v *View) request(change func(*unstructured.Unstructured) error, environmen
 	}
 	request := observe.New(xr, with, v.Now)
 	for role, object := range v.Observed {
-		if request.Observed[role], err = asSent(object); err != nil {
+		request.Observed[role], err = asSent(object)
+		if err != nil {
 			return reconcile.Request{}, err
 		}
 	}
@@ -168,7 +169,8 @@ func (v *View) source(client *cluster.Client, about subject) predict.Source {
 			return nil, err
 		}
 		for i := range objects {
-			if objects[i], err = asSent(objects[i]); err != nil {
+			objects[i], err = asSent(objects[i])
+			if err != nil {
 				return nil, err
 			}
 		}

@@ -89,7 +89,8 @@ func New(with Setting) (*Simulation, error) {
 	for i := range kinds {
 		kinds[i].Function = simulated{function: function, in: s}
 		if input := with.Inputs[kinds[i].Kind]; input != nil {
-			if kinds[i].Input, err = structpb.NewStruct(input); err != nil {
+			kinds[i].Input, err = structpb.NewStruct(input)
+			if err != nil {
 				return nil, fmt.Errorf("cannot encode the Input for %s: %w", kinds[i].Kind.Kind, err)
 			}
 		}

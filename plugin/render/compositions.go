@@ -108,7 +108,7 @@ func (s *scene) compositionOf(object manifest.Object) (composition, *manifest.Pr
 	matching := slices.DeleteFunc(slices.Clone(all), func(c composition) bool {
 		return name != "" && c.name != name || name == "" && !labels.SelectorFromSet(selector).Matches(c.labels)
 	})
-	doubt := func(format string, args ...any) *manifest.Problem {
+	warning := func(format string, args ...any) *manifest.Problem {
 		return &manifest.Problem{Field: field, Warning: true, Message: fmt.Sprintf(format, args...)}
 	}
 	// Crossplane writes this name into each object that uses the Composition of our package.
@@ -117,9 +117,9 @@ func (s *scene) compositionOf(object manifest.Object) (composition, *manifest.Pr
 	case len(matching) == 1, len(all) == 0 && (name == packaged || name == "" && len(selector) == 0):
 		return last(matching), nil
 	case len(matching) > 1:
-		return last(matching), doubt("%d Compositions match, so the result uses %s. Name one here, and give only one of that name.", len(matching), last(matching))
+		return last(matching), warning("%d Compositions match, so the result uses %s. Name one here, and give only one of that name.", len(matching), last(matching))
 	}
-	return last(all), doubt("the files do not have this Composition, so the result uses %s. Give it with --composition.", last(all))
+	return last(all), warning("the files do not have this Composition, so the result uses %s. Give it with --composition.", last(all))
 }
 
 func last(all []composition) composition {

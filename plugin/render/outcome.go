@@ -1,6 +1,7 @@
 package render
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
@@ -110,4 +112,16 @@ func (o *outcome) judge(name string, conditions []reconcile.Condition) {
 		}
 	}
 	o.unhealthy = append(o.unhealthy, fmt.Errorf("%s does not become ready: %s: %s", name, cause.Reason, messageInFile(cause)))
+}
+
+// verdictOf all simulations, with the exit code.
+func verdictOf(outcomes []*outcome) error {
+	var refused, unhealthy []error
+	for _, o := range outcomes {
+		refused, unhealthy = append(refused, o.refused...), append(unhealthy, o.unhealthy...)
+	}
+	if len(refused) > 0 {
+		return exit.With(exit.Refused, errors.Join(slices.Concat(refused, unhealthy)...))
+	}
+	return exit.With(exit.Unhealthy, errors.Join(unhealthy...))
 }

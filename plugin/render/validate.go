@@ -34,8 +34,8 @@ func (s *scene) problems(object manifest.Object) ([]v1.Finding, error) {
 		if problems = append(problems, more...); len(more) == 0 {
 			problems = slices.Concat(problems, problemsOfComposed(object), ignoredAnnotations(object), s.countStorage(object))
 		}
-		if _, doubt := s.compositionOf(object); doubt != nil && !s.hasCluster {
-			problems = append(problems, *doubt)
+		if _, warning := s.compositionOf(object); warning != nil && !s.hasCluster {
+			problems = append(problems, *warning)
 		}
 	case len(problems) == 0:
 		if problems = problemsOfOther(object); len(problems) == 0 {
@@ -75,7 +75,8 @@ func (s *scene) problemsOfComposite(object manifest.Object) ([]manifest.Problem,
 	}
 	kind := s.definition(object)
 	if s.validators[kind] == nil {
-		if s.validators[kind], err = validation.New(kind); err != nil {
+		s.validators[kind], err = validation.New(kind)
+		if err != nil {
 			return nil, err
 		}
 	}

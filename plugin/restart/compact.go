@@ -136,7 +136,8 @@ func (o *compactOptions) readVolume(ctx context.Context, v *live.View) (err erro
 	if o.volume != nil {
 		return nil
 	}
-	if o.volume, err = live.AskAgent(ctx, o.Cluster, v.Pod); err != nil {
+	o.volume, err = live.AskAgent(ctx, o.Cluster, v.Pod)
+	if err != nil {
 		return fmt.Errorf("%w\nNothing was changed. To see the log of the agent: kubectl logs -n %s %s -c %s", err, v.Namespace(), v.Pod.GetName(), objects.Watch)
 	}
 	return nil

@@ -59,7 +59,8 @@ func (o *options) repair(ctx context.Context, v *live.View) (change.Action, erro
 		return change.Action{}, exit.Errorf(exit.Unhealthy, "%s has no agent, which checks the volume. To see why: kubectl chroma explain %s", change.Name(v.Pod), change.Arguments(v.Object))
 	}
 	if o.downtime == "" { // The explanation stays the same while clients write.
-		if o.downtime, err = o.askDowntime(ctx, v); err != nil {
+		o.downtime, err = o.askDowntime(ctx, v)
+		if err != nil {
 			return change.Action{}, err
 		}
 	}

@@ -38,7 +38,8 @@ func (v *Volume) compacted(told arguments.Prepare) chroma.CompactResult {
 		v.Folders = 0
 	}
 	result := chroma.CompactResult{State: chroma.CompactErased, Freed: v.Deleted, Folders: v.Folders}
-	if v.Deleted = 0; v.Folders > 0 {
+	v.Deleted = 0
+	if v.Folders > 0 {
 		result.State = chroma.CompactIncomplete
 	}
 	return result

@@ -50,8 +50,8 @@ type ImageFault struct {
 	Exits    bool
 	ExitCode int64
 	OOM      bool
-	// Beside says that only containers beside the first one of a Pod misbehave, and no init containers.
-	Beside bool
+	// OnlySideContainers says that only containers beside the first one of a Pod misbehave, and no init containers.
+	OnlySideContainers bool
 	// NeverReady runs, and fails its readiness probe.
 	NeverReady bool
 	// IgnoresTerm runs until the end of the grace period.

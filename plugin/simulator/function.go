@@ -166,7 +166,8 @@ func (c *Cluster) requireAll(requirements *fnv1.Requirements) (map[string]*fnv1.
 	required := map[string]*fnv1.Resources{}
 	for name, selector := range requirements.GetResources() {
 		var err error
-		if required[name], err = c.require(selector); err != nil {
+		required[name], err = c.require(selector)
+		if err != nil {
 			return nil, fmt.Errorf("fetching resources for %s: %w", name, err)
 		}
 	}

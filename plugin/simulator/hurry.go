@@ -3,7 +3,6 @@ package simulator
 import (
 	"slices"
 
-
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
@@ -15,7 +14,7 @@ import (
 func (c *Cluster) Hurry(steps int) bool {
 	// rest lets the other controllers work.
 	rest := func() {
-		for task, found := c.queue.firstBeside(ActorCrossplane); found && steps > 0; task, found = c.queue.firstBeside(ActorCrossplane) {
+		for task, found := c.queue.firstOfOthers(ActorCrossplane); found && steps > 0; task, found = c.queue.firstOfOthers(ActorCrossplane) {
 			steps--
 			c.queue.take(task)
 			c.Run(task)
@@ -59,8 +58,8 @@ func readByFunction(r store.Request) bool {
 	return r.Verb == store.VerbApply && (r.Actor == ActorCrossplane && previous.Reads(r.Key.GVK) || r.Actor == ActorUser && r.Key.GVK == kindPVC())
 }
 
-// firstBeside is the first task of the other controllers that is not a timer.
-func (q *queue) firstBeside(controller string) (first Task, found bool) {
+// firstOfOthers is the first task of the other controllers that is not a timer.
+func (q *queue) firstOfOthers(controller string) (first Task, found bool) {
 	var when due
 	for task, d := range q.tasks {
 		if task.Controller != controller && !d.timer && (!found || d.before(when)) {

@@ -18,24 +18,24 @@ type otherContainer struct {
 	corev1.ContainerStatus
 	attempts
 
-	beside    bool
-	arguments []string
+	sideContainer bool
+	arguments     []string
 }
 
 // initialize runs the init containers of a Pod one after the other, and says whether all have ended. Once the first container runs, the others
-// beside it start.
+// sideContainer it start.
 func (c *Cluster) initialize(pod *unstructured.Unstructured, k *container) bool {
 	if k.others == nil {
 		of := as[corev1.Pod](pod).Spec
 		for i, spec := range slices.Concat(of.InitContainers, of.Containers[1:]) {
 			k.others = append(k.others, &otherContainer{
 				ContainerStatus: corev1.ContainerStatus{Name: spec.Name, Image: spec.Image, State: waitingFor("PodInitializing")},
-				beside:          i >= len(of.InitContainers), arguments: spec.Args,
+				sideContainer:   i >= len(of.InitContainers), arguments: spec.Args,
 			})
 		}
 	}
 	for _, one := range k.others {
-		if one.beside && !k.running() {
+		if one.sideContainer && !k.running() {
 			return true
 		}
 		if !c.runOther(pod, k, one) {
@@ -48,16 +48,16 @@ func (c *Cluster) initialize(pod *unstructured.Unstructured, k *container) bool 
 // runOther runs one container, and says whether the next one may start.
 func (c *Cluster) runOther(pod *unstructured.Unstructured, k *container, one *otherContainer) bool {
 	fault := c.Faults.Container("", one.Image)
-	if fault.Beside && !one.beside {
+	if fault.OnlySideContainers && !one.sideContainer {
 		fault = ImageFault{}
 	}
 	switch running, ended := one.State.Running, one.State.Terminated; {
-	case running != nil && one.beside && !fault.Exits:
+	case running != nil && one.sideContainer && !fault.Exits:
 		return true
 	case running != nil:
 		if wait := running.StartedAt.Add(initTime + c.compactTime(k.pvcs, one.arguments)).Sub(c.Now()); wait > 0 {
 			c.Later(Task{ActorKubelet, k.key}, wait)
-			return one.beside
+			return one.sideContainer
 		}
 		c.endOther(pod, k, one, fault)
 		return false
@@ -77,7 +77,7 @@ func (c *Cluster) runOther(pod *unstructured.Unstructured, k *container, one *ot
 		c.backOff(k.key, &one.attempts)
 	} else {
 		one.State = corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(c.Now())}}
-		one.Started, one.Ready = new(true), one.beside
+		one.Started, one.Ready = new(true), one.sideContainer
 		c.Later(Task{ActorKubelet, k.key}, initTime)
 	}
 	c.reportOthers(pod, k)
@@ -93,7 +93,7 @@ func (c *Cluster) endOther(pod *unstructured.Unstructured, k *container, one *ot
 		ended.ExitCode, ended.Message = c.runAgent(k.pvcs, one.arguments)
 	}
 	one.State, one.Ready = corev1.ContainerState{Terminated: ended}, ended.ExitCode == 0
-	if !one.Ready || one.beside {
+	if !one.Ready || one.sideContainer {
 		ended.Reason = "Error"
 		one.State, one.LastTerminationState = waitingFor("CrashLoopBackOff"), one.State
 		one.Ready, one.Started = false, new(false)
@@ -103,9 +103,9 @@ func (c *Cluster) endOther(pod *unstructured.Unstructured, k *container, one *ot
 	c.reportOthers(pod, k)
 }
 
-// EndBeside ends the last container beside the server with a termination message, as the agent does to report a change. The container
+// EndSideContainer ends the last container beside the server with a termination message, as the agent does to report a change. The container
 // runs again at once. EndBeside says whether the Pod has such a container, and its kubelet answers.
-func (c *Cluster) EndBeside(pod types.UID, message string) bool {
+func (c *Cluster) EndSideContainer(pod types.UID, message string) bool {
 	live := c.store.ByUID(pod)
 	at := slices.IndexFunc(c.containers, func(k *container) bool { return k.uid == string(pod) && k.running() && len(k.others) > 0 })
 	if live == nil || at < 0 || c.Faults.Lost(c.containers[at].node) {
@@ -113,7 +113,7 @@ func (c *Cluster) EndBeside(pod types.UID, message string) bool {
 	}
 	k := c.containers[at]
 	one := k.others[len(k.others)-1]
-	if !one.beside || one.State.Running == nil {
+	if !one.sideContainer || one.State.Running == nil {
 		return false
 	}
 	one.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{
@@ -142,7 +142,7 @@ func (k *container) report(status map[string]any) bool {
 	ready, initial, reports := true, []any{}, []any{reportOf(&k.ContainerStatus)}
 	for _, one := range k.others {
 		ready = ready && one.Ready
-		if one.beside {
+		if one.sideContainer {
 			reports = append(reports, reportOf(&one.ContainerStatus))
 		} else {
 			initial = append(initial, reportOf(&one.ContainerStatus))

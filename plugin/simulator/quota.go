@@ -64,7 +64,8 @@ func (c *Cluster) countQuota(key store.Key) {
 	status := corev1.ResourceQuotaStatus{Hard: quota.Spec.Hard, Used: admission.Used(quota, c.typedPods(key.Namespace))}
 	counted := c.draftOf(live, ActorQuotas, managerControllers)
 	var err error
-	if counted.object.Object["status"], err = runtime.DefaultUnstructuredConverter.ToUnstructured(&status); err == nil {
+	counted.object.Object["status"], err = runtime.DefaultUnstructuredConverter.ToUnstructured(&status)
+	if err == nil {
 		_ = counted.updateStatus() // A change of a Pod counts again.
 	}
 }

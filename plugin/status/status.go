@@ -90,7 +90,8 @@ func (o *Options) Complete(args []string) error {
 	o.palette = o.factory.Palette()
 	if len(args) == 1 {
 		o.argument = args[0]
-		if o.target, err = target.Parse(o.argument); err != nil {
+		o.target, err = target.Parse(o.argument)
+		if err != nil {
 			return err
 		}
 	}

@@ -91,7 +91,8 @@ func (o *createOptions) decide(ctx context.Context, v *live.View, wanted token.C
 	c := &creation{keyring: k, options: o, editor: editor{Options: &o.Options, namespace: v.Namespace(), log: o.Streams.ErrOut}}
 	var exists bool
 	action := change.Action{Write: c.run}
-	if c.client, exists, err = k.resume(k.clients, wanted); err != nil {
+	c.client, exists, err = k.resume(k.clients, wanted)
+	if err != nil {
 		return change.Action{}, err
 	}
 	if err := k.whyNotUsable(wanted); err != nil {
@@ -100,7 +101,8 @@ func (o *createOptions) decide(ctx context.Context, v *live.View, wanted token.C
 	if secret := k.access.SecretOf(wanted); exists {
 		action.Notes = []string{fmt.Sprintf("client %s exists with these permissions, and keeps its token", wanted.Name)}
 	} else {
-		if action.Notes, err = c.editor.otherWriters(ctx, secret); err != nil {
+		action.Notes, err = c.editor.otherWriters(ctx, secret)
+		if err != nil {
 			return change.Action{}, err
 		}
 		action.Notes = append(action.Notes, sharedWith(k.sharers(ctx, secret))...)
@@ -142,14 +144,16 @@ func (k keyring) whyNotUsable(client token.Client) error {
 }
 
 func (c *creation) planApplication(ctx context.Context, action *change.Action) (err error) {
-	if c.application, err = c.newApplication(ctx, c.options.secret); err != nil {
+	c.application, err = c.newApplication(ctx, c.options.secret)
+	if err != nil {
 		return err
 	}
 	secret, exists, err := c.editor.read(ctx, c.options.secret)
 	if err != nil || !exists {
 		return err
 	}
-	if c.replaced, err = c.application.holder(secret); err != nil {
+	c.replaced, err = c.application.holder(secret)
+	if err != nil {
 		return err
 	}
 	if c.replaced != c.client.Name {
@@ -185,7 +189,8 @@ func (c *creation) addClient(secret *corev1.Secret, _ bool) (edit, error) {
 	if err != nil {
 		return edit{}, err
 	}
-	if c.client = client; exists {
+	c.client = client
+	if exists {
 		return edit{}, nil
 	}
 	return edit{data: map[string][]byte{client.Name: client.Value()}, summary: "client " + client.Name + " has " + permissions(client)}, nil

@@ -69,7 +69,8 @@ func (o *checkOptions) complete(args []string) error {
 		return err
 	}
 	if len(args) == 1 {
-		if o.name, err = target.Chroma(args[0]); err != nil {
+		o.name, err = target.Chroma(args[0])
+		if err != nil {
 			return err
 		}
 		if o.selection.isSet() || len(o.filenames) > 0 {

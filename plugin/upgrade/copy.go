@@ -47,7 +47,8 @@ func copied(ctx context.Context, client *cluster.Client, v *live.View, now time.
 	if node := live.Text(v.Pod, "spec", "nodeName"); node != "" {
 		objects = append(objects, preview.Node(node))
 	}
-	if run.Faults, err = faultsOf(run.Faults, v.Pod); err != nil {
+	run.Faults, err = faultsOf(run.Faults, v.Pod)
+	if err != nil {
 		return nil, err
 	}
 	if err := run.Place(objects...); err != nil {

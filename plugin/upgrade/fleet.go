@@ -35,8 +35,8 @@ type fleet struct {
 	tags map[string]func() (string, error)
 	// failure is the first member that failed.
 	failure *member
-	// doubts are the new servers that have had a problem, and have not passed yet.
-	doubts map[*member]bool
+	// troubled are the new servers that have had a problem, and have not passed yet.
+	troubled map[*member]bool
 	// passed are the members that have passed their check in this run, and first is the first that it upgraded.
 	passed []*member
 	first  *member
@@ -55,7 +55,7 @@ func (o *applyOptions) runFleet(ctx context.Context) error {
 		return err
 	}
 	o.Cluster = client
-	f := &fleet{applyOptions: o, tags: map[string]func() (string, error){}, doubts: map[*member]bool{}}
+	f := &fleet{applyOptions: o, tags: map[string]func() (string, error){}, troubled: map[*member]bool{}}
 	if len(objects) == 0 {
 		f.say(o.selection.nothingFound(namespace))
 	}
@@ -72,7 +72,8 @@ func (o *applyOptions) runFleet(ctx context.Context) error {
 		f.failure = failed[0]
 	}
 	f.printNotes()
-	if f.total = len(f.in(v1.UpgradeStarted, v1.UpgradePending)); f.total > 0 && f.failure == nil && !o.Dry() {
+	f.total = len(f.in(v1.UpgradeStarted, v1.UpgradePending))
+	if f.total > 0 && f.failure == nil && !o.Dry() {
 		if err := f.confirm(ctx); err != nil {
 			return err
 		}
@@ -137,7 +138,7 @@ func (f *fleet) inParallel(ctx context.Context, limit int, members []*member, wo
 // mayContinue tells whether no member has failed. While a new server has a problem, it waits for the result.
 func (f *fleet) mayContinue(ctx context.Context) bool {
 	for ctx.Err() == nil {
-		if failed, doubtful := f.troubles(); failed || !doubtful {
+		if failed, hadTrouble := f.troubles(); failed || !hadTrouble {
 			return !failed
 		}
 		select {
@@ -149,17 +150,17 @@ func (f *fleet) mayContinue(ctx context.Context) bool {
 }
 
 // troubles of all members: whether one has failed, and whether one may still fail after a problem.
-func (f *fleet) troubles() (failed, doubtful bool) {
+func (f *fleet) troubles() (failed, hadTrouble bool) {
 	f.lock.Lock()
 	defer f.lock.Unlock()
-	return f.failure != nil, len(f.doubts) > 0
+	return f.failure != nil, len(f.troubled) > 0
 }
 
 // finish the work on a member.
 func (f *fleet) finish(m *member) {
 	f.lock.Lock()
 	defer f.lock.Unlock()
-	delete(f.doubts, m)
+	delete(f.troubled, m)
 	if m.State == v1.UpgradePending || m.State == v1.UpgradeStarted {
 		return // The run has stopped.
 	}
@@ -192,12 +193,12 @@ func (f *fleet) upgrade(ctx context.Context, m *member) {
 		f.recheckSome(ctx)
 		before := *m
 		v := f.reassess(ctx, m)
-		switch failed, doubtful := f.troubles(); {
+		switch failed, hadTrouble := f.troubles(); {
 		case ctx.Err() != nil:
 			*m = before
 		case m.State == v1.UpgradeStarted: // Another user or another run was faster.
 			f.await(ctx, m, v1.UpgradeCurrent)
-		case m.State != v1.UpgradePending, failed, doubtful:
+		case m.State != v1.UpgradePending, failed, hadTrouble:
 		case needsBackup:
 			needsBackup = false
 			if err := backup.Create(ctx, &f.single(m, f.outputOf(m)).Options, v); err != nil && ctx.Err() == nil {
@@ -222,8 +223,8 @@ func (f *fleet) replaceServer(ctx context.Context, m *member, v *live.View) {
 
 // await the new server of a member. If it passes the check, the member gets the state.
 func (f *fleet) await(ctx context.Context, m *member, passed v1.UpgradeState) {
-	var trial probation
-	var seen sighting
+	var trial stabilityCheck
+	var seen observation
 	err := f.single(m, f.outputOf(m)).Watch(ctx, f.Timeout, "a server that stays ready", func(ctx context.Context) (string, bool, error) {
 		object, err := f.Cluster.Find(ctx, cluster.Chroma(), m.Namespace, m.Name)
 		if err != nil {
@@ -251,8 +252,8 @@ func (f *fleet) await(ctx context.Context, m *member, passed v1.UpgradeState) {
 			m.fail(seen.reason, exit.With(exit.Unhealthy, errors.New(seen.message)))
 		case serverStarting:
 		}
-		if trial.doubtful {
-			f.doubt(m)
+		if trial.hadTrouble {
+			f.markTroubled(m)
 		}
 		if seen.state == serverWorking {
 			return "ready, and must stay ready for " + stableFor.String(), m.State != v1.UpgradeStarted, nil
@@ -267,10 +268,10 @@ func (f *fleet) await(ctx context.Context, m *member, passed v1.UpgradeState) {
 	}
 }
 
-func (f *fleet) doubt(m *member) {
+func (f *fleet) markTroubled(m *member) {
 	f.lock.Lock()
 	defer f.lock.Unlock()
-	f.doubts[m] = true
+	f.troubled[m] = true
 }
 
 // lookUpTag is findTag, once for each image.

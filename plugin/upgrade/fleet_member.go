@@ -54,7 +54,7 @@ func (m *member) hasPassed() bool {
 }
 
 // sight the new server of a member. It fails if the upgrade has cost the data its protection.
-func (m *member) sight(v *live.View) sighting {
+func (m *member) sight(v *live.View) observation {
 	seen := sight(v, m.To)
 	if message := unchecked(v); seen.state == serverWorking && m.wasChecked && message != "" {
 		seen.state, seen.reason, seen.message = serverFailing, string(finding.NotChecked), message
@@ -77,7 +77,8 @@ func (m *member) fail(reason string, err error) {
 
 // reject a member whose image is unchanged. The reason is for a refusal.
 func (m *member) reject(reason string, err error) {
-	if m.code = exit.CodeOf(err); m.code == exit.Refused {
+	m.code = exit.CodeOf(err)
+	if m.code == exit.Refused {
 		m.set(v1.UpgradeRefused, reason, err.Error())
 		return
 	}

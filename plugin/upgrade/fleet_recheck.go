@@ -55,25 +55,25 @@ func (f *fleet) recheck(ctx context.Context, m *member) {
 	}
 	f.lock.Lock()
 	defer f.lock.Unlock()
-	delete(f.doubts, m)
+	delete(f.troubled, m)
 	if m.State == v1.UpgradeFailed {
 		f.report("[again]", m)
 	}
 }
 
 // glance at the server of a member. Gone: the member is no longer for this command. After an error or a change of the image, the
-// sighting is empty, and the whole check says why.
-func (f *fleet) glance(ctx context.Context, m *member) (seen sighting, gone bool) {
+// observation is empty, and the whole check says why.
+func (f *fleet) glance(ctx context.Context, m *member) (seen observation, gone bool) {
 	object, err := f.Cluster.Find(ctx, cluster.Chroma(), m.Namespace, m.Name)
 	if err != nil {
-		return sighting{}, false
+		return observation{}, false
 	}
 	if reason, _ := f.exclusion(m, object); reason != "" {
-		return sighting{}, true
+		return observation{}, true
 	}
 	v, err := f.view(ctx, object)
 	if err != nil || specImage(object) != m.To {
-		return sighting{}, false
+		return observation{}, false
 	}
 	return m.sight(v), false
 }

@@ -35,8 +35,8 @@ const (
 	serverFailing
 )
 
-// A sighting of a server at one moment.
-type sighting struct {
+// An observation of a server at one moment.
+type observation struct {
 	state serverState
 	// reason and message say why the server does not work with the image.
 	reason, message string
@@ -53,12 +53,12 @@ type process struct {
 }
 
 // suspect tells whether the server has a problem, or has had one. Kubernetes may still correct it.
-func (s sighting) suspect() bool {
+func (s observation) suspect() bool {
 	return s.state == serverFailing || s.process.restarts > 0 || s.reason == string(finding.PodNotReady) || s.reason == string(finding.PodFailed)
 }
 
 // sight a server that should work with an image.
-func sight(v *live.View, image string) sighting {
+func sight(v *live.View, image string) observation {
 	running, exists := processOf(v, image)
 	seen := stateOf(v, exists && serves(v, image))
 	if exists {
@@ -68,20 +68,20 @@ func sight(v *live.View, image string) sighting {
 }
 
 // stateOf a server, which may answer with the new image already.
-func stateOf(v *live.View, answers bool) sighting {
+func stateOf(v *live.View, answers bool) observation {
 	ready := live.ConditionOf(v.XR, string(finding.ServerReady))
 	if reason, message := damage(v); reason != "" {
-		return sighting{state: serverFailing, reason: reason, message: message}
+		return observation{state: serverFailing, reason: reason, message: message}
 	}
 	if answers && ready.Status == "True" {
 		since, err := time.Parse(time.RFC3339, ready.Since)
-		return sighting{state: serverWorking, proven: err == nil && v.Now.Sub(since) > provenAfter}
+		return observation{state: serverWorking, proven: err == nil && v.Now.Sub(since) > provenAfter}
 	}
 	now := status.Of(v)
 	if now.Attention == "" || isAboutSize(now.Attention) {
-		return sighting{reason: "OldServer", message: "The old server still runs."}
+		return observation{reason: "OldServer", message: "The old server still runs."}
 	}
-	out := sighting{reason: now.Attention, message: now.Headline + " " + explainAdvice(v)}
+	out := observation{reason: now.Attention, message: now.Headline + " " + explainAdvice(v)}
 	if finding.Lookup(finding.Reason(now.Attention)).Level == finding.Problem {
 		out.state = serverFailing
 	}
@@ -160,22 +160,22 @@ func explainAdvice(v *live.View) string {
 	return "To see why: kubectl chroma explain " + change.Arguments(v.Object)
 }
 
-// A probation decides from the sightings of a new server whether it has passed or failed.
-type probation struct {
+// A stabilityCheck decides from the observations of a new server whether it has passed or failed.
+type stabilityCheck struct {
 	// process that has worked since workingSince.
 	process      process
 	workingSince time.Time
 	// failingSince is the first problem. A server that crashes is ready or starting in between.
 	failingSince time.Time
-	// doubtful: a sighting was suspect, or the new Pod was replaced.
-	doubtful bool
+	// hadTrouble: an observation was suspect, or the new Pod was replaced.
+	hadTrouble bool
 }
 
-// after another sighting, the server has passed, has failed, or is still starting.
-func (p *probation) after(seen sighting, now time.Time) serverState {
-	// The function can replace a failed Pod between two sightings.
+// after another observation, the server has passed, has failed, or is still starting.
+func (p *stabilityCheck) after(seen observation, now time.Time) serverState {
+	// The function can replace a failed Pod between two observations.
 	replaced := p.process.pod != "" && p.process.pod != seen.process.pod
-	p.doubtful = p.doubtful || replaced || seen.suspect()
+	p.hadTrouble = p.hadTrouble || replaced || seen.suspect()
 	if seen.state != serverWorking || seen.process != p.process {
 		p.process, p.workingSince = seen.process, now
 	}

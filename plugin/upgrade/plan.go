@@ -130,7 +130,8 @@ func (o *planOptions) simulate(ctx context.Context, client *cluster.Client, view
 	}
 	verdict := change.VerdictIn(decision, view, o.image)
 	refusal, notes := judgeSettings(ctx, client, view, verdict)
-	if plan.Notes = slices.Concat(plan.Notes, notes); !refusal.None() {
+	plan.Notes = slices.Concat(plan.Notes, notes)
+	if !refusal.None() {
 		plan.Refused, plan.Message, plan.Runs = string(refusal.Reason), refusal.Text(), plan.From
 		return plan, nil
 	}

@@ -31,7 +31,8 @@ func Run(ctx context.Context, f factory.Factory, o Options) (err error) {
 	compare := withPrevious
 	if !o.Offline {
 		var client *cluster.Client
-		if client, o.Files.Namespace, err = f.ClientAndNamespace(); err != nil {
+		client, o.Files.Namespace, err = f.ClientAndNamespace()
+		if err != nil {
 			return err
 		}
 		compare = func(change render.ValdChange) (v1.ChangePlan, error) {

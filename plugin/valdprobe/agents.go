@@ -51,11 +51,13 @@ func (v Vald) ask(ctx context.Context, client *cluster.Client, pod *unstructured
 	defer cancel()
 	out := Agent{Name: pod.GetName()}
 	server, err := v.connect(ctx, client, "agent", pod)
-	if out.Err = err; err != nil {
+	out.Err = err
+	if err != nil {
 		return out
 	}
 	defer server.Close()
-	if out.Count, out.Err = server.IndexInfo(ctx); out.Err != nil {
+	out.Count, out.Err = server.IndexInfo(ctx)
+	if out.Err != nil {
 		return out
 	}
 	properties, _ := server.IndexProperty(ctx) // The counts are useful without it.

@@ -154,10 +154,12 @@ func readCheckout(checkout string) (upstream, error) {
 		}
 	}
 	var err error
-	if u.frontend, err = os.ReadFile(filepath.Join(checkout, "rust", "frontend", "sample_configs", "distributed.yaml")); err != nil {
+	u.frontend, err = os.ReadFile(filepath.Join(checkout, "rust", "frontend", "sample_configs", "distributed.yaml"))
+	if err != nil {
 		return upstream{}, fmt.Errorf("cannot read the frontend's config file: %w", err)
 	}
-	if u.worker, err = os.ReadFile(filepath.Join(checkout, "rust", "worker", "chroma_config.yaml")); err != nil {
+	u.worker, err = os.ReadFile(filepath.Join(checkout, "rust", "worker", "chroma_config.yaml"))
+	if err != nil {
 		return upstream{}, fmt.Errorf("cannot read the worker's config file: %w", err)
 	}
 	return u, nil

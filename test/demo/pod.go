@@ -62,7 +62,8 @@ func (p *pod) termination() string { return filepath.Join(p.folder, "termination
 
 // start the server, and the agent beside it.
 func (p *pod) start(ctx context.Context) (err error) {
-	if p.running, err = server.Run(ctx, p.program, server.Options{Volume: p.volume()}); err != nil {
+	p.running, err = server.Run(ctx, p.program, server.Options{Volume: p.volume()})
+	if err != nil {
 		return err
 	}
 	port, err := server.FreePort(ctx)

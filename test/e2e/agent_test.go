@@ -177,7 +177,7 @@ func TestNewVolumeWithoutLogIsNotProtected(t *testing.T) {
 // stopKeepingLog of a running server, as `chroma vacuum` does.
 func (s *scene) stopKeepingLog(name string) {
 	s.Helper()
-	data, err := chromadb.Open(s.Context(), s.folderOf(name), sqlite.Alone)
+	data, err := chromadb.Open(s.Context(), s.folderOf(name), sqlite.OpenStopped)
 	if err != nil {
 		s.Fatal(err)
 	}

@@ -131,7 +131,8 @@ func (s *Server) list(w http.ResponseWriter, r *http.Request, where Location) {
 	items, count, more := []any{}, 0, ""
 	for _, object := range s.objects {
 		if where.matches(object) && selector.Matches(labels.Set(object.GetLabels())) && chosen.Matches(texts{object}) {
-			if count++; count <= first {
+			count++
+			if count <= first {
 				continue
 			}
 			if limit > 0 && len(items) == limit {

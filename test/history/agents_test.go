@@ -166,7 +166,7 @@ func (h *history) wantIntactForEarlierAgents(folder string) {
 // firstAgentMisjudges says whether the first agent takes all these collections for damaged, whichever agent ran before it. It misses the
 // index of a restored collection without records, and expects normalized vectors after Chroma has forgotten the space cosine of 0.x.
 func (h *history) firstAgentMisjudges(folder string, names []string) bool {
-	db, err := chromadb.Open(h.t.Context(), folder, sqlite.Alone)
+	db, err := chromadb.Open(h.t.Context(), folder, sqlite.OpenStopped)
 	must(h.t, err)
 	defer db.Close()
 	inspection, err := volume.Inspect(h.t.Context(), db)

@@ -120,7 +120,7 @@ func TestIndexThatWasSetAsideComesBack(t *testing.T) {
 			s.client()
 			s.stop()
 			index := filepath.Join(h.folder, h.segments()[docs])
-			v, err := chromadb.Open(t.Context(), h.folder, sqlite.Alone)
+			v, err := chromadb.Open(t.Context(), h.folder, sqlite.OpenStopped)
 			must(t, err)
 			must(t, errors.Join(chromadb.KeepLog(t.Context(), v, tc.keepLog), v.Close(), hnsw.SetAside(index)))
 			h.send(s, "update", 0, 20)

@@ -82,7 +82,8 @@ func (r records) apply(w write) {
 }
 
 func (r record) after(w write) record {
-	if r.document = w.revision; !w.text {
+	r.document = w.revision
+	if !w.text {
 		r.vector = w.revision
 	}
 	switch w.words {
@@ -116,7 +117,8 @@ func (r records) nextWithSparse(random *rand.Rand, revision int, forks bool) wri
 		if w.collection == extra && r[forked] != nil && random.IntN(2) == 0 {
 			w.collection = forked
 		}
-		if w.words = []words{wordsSet, wordsSet, wordsKept, wordsRemoved}[random.IntN(4)]; w.verb == add && w.words == wordsRemoved {
+		w.words = []words{wordsSet, wordsSet, wordsKept, wordsRemoved}[random.IntN(4)]
+		if w.verb == add && w.words == wordsRemoved {
 			w.words = wordsSet
 		}
 	}

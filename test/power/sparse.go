@@ -96,7 +96,8 @@ func differInWords(ctx context.Context, chroma *client.Client, collection client
 		keyWords, len(matches)+1)), &found); err != nil {
 		return err.Error()
 	}
-	if slices.Sort(matches); wrong > 0 || !slices.Equal(matches, slices.Sorted(slices.Values(found.IDs[0]))) {
+	slices.Sort(matches)
+	if wrong > 0 || !slices.Equal(matches, slices.Sorted(slices.Values(found.IDs[0]))) {
 		return fmt.Sprintf("%d sparse vectors are wrong, and a sparse search finds %d records for %d", wrong, len(found.IDs[0]), len(matches))
 	}
 	return ""

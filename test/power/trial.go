@@ -58,14 +58,16 @@ type trial struct {
 func (d *disks) trial(ctx context.Context, version, filesystem string, failures int, with setup) (found result, err error) {
 	t := &trial{disks: d, filesystem: filesystem, setup: with, keepLog: with != setupWithoutLog}
 	t.random = rand.New(rand.NewPCG(rand.Uint64(), 0))
-	if t.program, err = server.Install(ctx, version); err != nil {
+	t.program, err = server.Install(ctx, version)
+	if err != nil {
 		return found, err
 	}
 	product := v1alpha1.ProductChroma
 	if server.IsVecturaDB(version) {
 		product = v1alpha1.ProductVecturaDB
 	}
-	if t.wanted, err = compatibility.ParseVersion(product, version); err != nil {
+	t.wanted, err = compatibility.ParseVersion(product, version)
+	if err != nil {
 		return found, err
 	}
 	migrations := t.wanted.Format().Migrations

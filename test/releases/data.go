@@ -51,7 +51,8 @@ type moment struct {
 
 // pass the moment: remember the contents, and then change them.
 func (m *moment) pass(ctx context.Context, chroma *client.Client) (err error) {
-	if m.Contents, err = read(ctx, chroma); err != nil {
+	m.Contents, err = read(ctx, chroma)
+	if err != nil {
 		return err
 	}
 	m.Second = endSecond()
@@ -95,7 +96,8 @@ func (d data) record(ctx context.Context, with agent) error {
 			if err != nil {
 				return err
 			}
-			if recorded.Volume, err = read(ctx, chroma); err != nil {
+			recorded.Volume, err = read(ctx, chroma)
+			if err != nil {
 				return err
 			}
 			for _, name := range names {

@@ -84,7 +84,7 @@ func TestServerStartsWithoutMirroredAgent(t *testing.T) {
 func TestCrashingAgentKeepsServerReady(t *testing.T) {
 	w := ready(t, image159)
 	pod := w.pod("demo").GetUID()
-	w.SetImageFault(agentImage, simulator.ImageFault{Exits: true, ExitCode: 2, Beside: true})
+	w.SetImageFault(agentImage, simulator.ImageFault{Exits: true, ExitCode: 2, OnlySideContainers: true})
 	w.settle()
 	if status, _, _ := simulator.Condition(w.Get(kindPod, namespace, "demo-1"), "Ready"); status != "False" {
 		t.Fatalf("the agent does not crash: Pod Ready=%s", status)
@@ -102,7 +102,7 @@ func TestCrashedServerRestartsBesideCrashingAgent(t *testing.T) {
 	r.did(r.createXR(nil))
 	r.settle()
 	pod := r.pod("demo").GetUID()
-	r.SetImageFault(agentImage, simulator.ImageFault{Exits: true, ExitCode: 2, Beside: true})
+	r.SetImageFault(agentImage, simulator.ImageFault{Exits: true, ExitCode: 2, OnlySideContainers: true})
 	r.spec.Spec.Image = image141
 	r.did(r.applySpec())
 	r.settle()
@@ -118,7 +118,7 @@ func TestCrashedServerRestartsBesideCrashingAgent(t *testing.T) {
 // TestProductChangesAfterCrashingAgent: only the Pod was unready, but the server was ready on its data.
 func TestProductChangesAfterCrashingAgent(t *testing.T) {
 	r := newRun(t, 1, realFunction)
-	r.SetImageFault(agentImage, simulator.ImageFault{Exits: true, ExitCode: 2, Beside: true})
+	r.SetImageFault(agentImage, simulator.ImageFault{Exits: true, ExitCode: 2, OnlySideContainers: true})
 	r.spec.Spec.Image = image159
 	r.did(r.createXR(nil))
 	r.reach(func() bool { return r.because(finding.ServerReady) == finding.PodReady }) // The agent has not started again yet.

@@ -17,7 +17,7 @@ import (
 func (w *world) report(status chroma.VolumeStatus) bool {
 	message, _ := json.Marshal(status) // A status always encodes.
 	pod := w.pod("demo")
-	return pod != nil && w.EndBeside(pod.GetUID(), string(message))
+	return pod != nil && w.EndSideContainer(pod.GetUID(), string(message))
 }
 
 // stall the server, whose agent reports it.

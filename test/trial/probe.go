@@ -34,7 +34,8 @@ func (d *Data) Probe(ctx context.Context, folder string) (Traits, error) {
 		return traits, err
 	}
 	defer db.Close()
-	if traits.Scripts, err = texts(ctx, db, `SELECT dir || ' ' || filename FROM migrations ORDER BY dir, version`); err != nil {
+	traits.Scripts, err = texts(ctx, db, `SELECT dir || ' ' || filename FROM migrations ORDER BY dir, version`)
+	if err != nil {
 		return traits, err
 	}
 	tables, err := texts(ctx, db, `SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage > 0 ORDER BY name`)
@@ -54,7 +55,8 @@ func (d *Data) Probe(ctx context.Context, folder string) (Traits, error) {
 		return traits, fmt.Errorf("cannot copy the data without its indexes: %w", err)
 	}
 	return traits, with(ctx, d.from.Program, folder, func(chroma *client.Client) (err error) {
-		if traits.Format.ExactFloats, err = keepsFloats(ctx, chroma); err != nil {
+		traits.Format.ExactFloats, err = keepsFloats(ctx, chroma)
+		if err != nil {
 			return err
 		}
 		traits.Format.NeedsIndex, err = failsQuery(ctx, chroma)

@@ -104,7 +104,8 @@ func (d *Data) Open(ctx context.Context, to Release, folder string) (Report, err
 	if err != nil {
 		return report, err
 	}
-	if report.Left, err = chromadb.ReadImmutable(ctx, folder); err != nil {
+	report.Left, err = chromadb.ReadImmutable(ctx, folder)
+	if err != nil {
 		return report, err
 	}
 	report.Back, err = observe(ctx, d.from.Program, folder, expected, func(*client.Client) error { return nil })
@@ -121,7 +122,8 @@ func observe(
 		if err != nil {
 			return err
 		}
-		if observation.Details = expected.differences(snapshot); len(observation.Details) > 0 {
+		observation.Details = expected.differences(snapshot)
+		if len(observation.Details) > 0 {
 			observation.Result, observation.Questions = compatibility.ResultDiffers, expected.otherAnswers(snapshot)
 		}
 		return more(chroma)

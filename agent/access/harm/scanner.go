@@ -110,7 +110,8 @@ func (s *scanner) close() {
 		s.path = s.path[:len(s.path)-1]
 	}
 	s.expectsKey = false
-	if s.show(); len(s.path) == 0 {
+	s.show()
+	if len(s.path) == 0 {
 		s.state = ended
 	}
 }

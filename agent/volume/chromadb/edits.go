@@ -62,7 +62,8 @@ func (e Edits) Of(collection string) (highest int64, edited bool) {
 
 // ReadEdits since the last call of WatchEdits.
 func ReadEdits(ctx context.Context, db sqlite.Reader) (found Edits, err error) {
-	if found.Watched, err = db.Has(ctx, "function_chroma_edits", "topic"); err != nil {
+	found.Watched, err = db.Has(ctx, "function_chroma_edits", "topic")
+	if err != nil {
 		return found, err
 	}
 	if !found.Watched {

@@ -143,7 +143,8 @@ func parseValueWith(text json.RawMessage, parseFloat func(json.Number) (float64,
 		return value{}, ErrMetadata
 	}
 	found := value{}
-	if found.Items, found.IsList = parsed.([]any); !found.IsList {
+	found.Items, found.IsList = parsed.([]any)
+	if !found.IsList {
 		found.Items = []any{parsed}
 	}
 	floats := slices.ContainsFunc(found.Items, func(item any) bool {

@@ -23,7 +23,7 @@ func Owners(ctx context.Context, folder, id string, found func(id, tenant, datab
 }
 
 func readOwners(ctx context.Context, folder, id string, found func(id, tenant, database string)) (err error) {
-	v, err := OpenAny(ctx, folder, sqlite.Beside)
+	v, err := OpenAny(ctx, folder, sqlite.OpenRunning)
 	if errors.Is(err, ErrEmpty) {
 		return nil
 	}

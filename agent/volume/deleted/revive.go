@@ -26,7 +26,8 @@ func After(ctx context.Context, db sqlite.Reader, at int64) (found Found, err er
 	err = db.Each(ctx, func(row sqlite.Scanner) error {
 		c, existed, whole, later := chromadb.Collection{}, false, false, false
 		err := row.Scan(&c.ID, &c.Name, &c.Database, &c.Tenant, &existed, &whole, &later)
-		if found.Any = true; existed && whole && c.Database != "" {
+		found.Any = true
+		if existed && whole && c.Database != "" {
 			found.Kept = append(found.Kept, c)
 		} else if existed {
 			found.Lost = append(found.Lost, c)

@@ -85,10 +85,12 @@ func earlierResult(ctx context.Context, db sqlite.Reader, request string) (resul
 
 // eraseDatabase and its indexes, and return what can still have deleted data.
 func eraseDatabase(ctx context.Context, db *sqlite.Stopped, host state.Host, keepsLog bool) (left remains, err error) {
-	if left.collections, err = eraseRecords(ctx, db, host, keepsLog); err != nil {
+	left.collections, err = eraseRecords(ctx, db, host, keepsLog)
+	if err != nil {
 		return left, err
 	}
-	if left.tables, err = accountForTables(ctx, db); err != nil {
+	left.tables, err = accountForTables(ctx, db)
+	if err != nil {
 		return left, err
 	}
 	if err := shrink(ctx, db, left.collections); err != nil {
@@ -143,7 +145,7 @@ func eraseRecords(ctx context.Context, db *sqlite.Stopped, host state.Host, keep
 	if err != nil {
 		return nil, err
 	}
-	compactor, err := log.NewCompactor(ctx, db, log.Alone{Stopped: db})
+	compactor, err := log.NewCompactor(ctx, db, log.StoppedPace{Stopped: db})
 	if err != nil {
 		return nil, err
 	}

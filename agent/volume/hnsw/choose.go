@@ -46,7 +46,8 @@ func (s *searcher) choose(element uint32, candidates []candidate, level, most in
 	open, limits, gaps, factor := s.elements, s.limits, s.distances, slack(level)
 	s.gapsTo(limits, s.products, element, open)
 	for len(open) > 0 {
-		if s.chosen = append(s.chosen, open[0]); len(s.chosen) == most {
+		s.chosen = append(s.chosen, open[0])
+		if len(s.chosen) == most {
 			break
 		}
 		s.gapsTo(gaps, s.products, open[0], open[1:])

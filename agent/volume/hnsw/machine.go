@@ -124,7 +124,8 @@ func (x *ids) set(dictionary string, key, v value) bool {
 	}
 	switch dictionary {
 	case keyLabels:
-		if x.items++; !x.onlyCount {
+		x.items++
+		if !x.onlyCount {
 			x.labels[key.text] = uint32(v.number) //nolint:gosec // The next statement refuses larger numbers.
 			x.pairs += hashOfPair(key.text, v.number)
 		}

@@ -66,7 +66,8 @@ func (p *points) center() []float32 {
 				values = append(values, value)
 			}
 		}
-		if slices.Sort(values); len(values) > 0 {
+		slices.Sort(values)
+		if len(values) > 0 {
 			center[i] = values[len(values)/2]
 		}
 	}

@@ -100,7 +100,8 @@ func (g *graph) keepGoodLinks() {
 	incoming := g.incoming()
 	var linked []uint32
 	for element := range g.count() {
-		if g.linked[element] = g.linked[element] && int(incoming[element]) > g.m/4; g.linked[element] {
+		g.linked[element] = g.linked[element] && int(incoming[element]) > g.m/4
+		if g.linked[element] {
 			linked = append(linked, element)
 		}
 	}

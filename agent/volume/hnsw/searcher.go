@@ -75,7 +75,8 @@ func (s *searcher) descend(element uint32, to int) candidate {
 
 // nearest elements to an element on a level, sorted by distance, at most ef. The result is valid until the next search.
 func (s *searcher) nearest(element uint32, from candidate, level, ef int) []candidate {
-	if s.search++; s.search == 0 {
+	s.search++
+	if s.search == 0 {
 		clear(s.seen)
 		s.search = 1
 	}

@@ -171,8 +171,9 @@ func (k *Compactor) readWindow(ctx context.Context, c *chromadb.Collection, at *
 	at.next = 0
 	for i, one := range found {
 		if old.inFuture(one.Written) && one.Number > at.aged {
-			if at.aged, err = k.Number(ctx, `SELECT iif(unixepoch(created_at) <= ?, seq_id, 0) FROM embeddings_queue
-				WHERE topic = ? AND seq_id > ? AND unixepoch(created_at) <= ? ORDER BY seq_id LIMIT 1`, old.Cutoff, c.Topic(), one.Number, old.now); err != nil {
+			at.aged, err = k.Number(ctx, `SELECT iif(unixepoch(created_at) <= ?, seq_id, 0) FROM embeddings_queue
+				WHERE topic = ? AND seq_id > ? AND unixepoch(created_at) <= ? ORDER BY seq_id LIMIT 1`, old.Cutoff, c.Topic(), one.Number, old.now)
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -270,7 +271,8 @@ func (k *Compactor) Shorten(ctx context.Context, collections []chromadb.Collecti
 	// The first step costs no history: it merges what an earlier call has left before the start of the history.
 	for kept := max(0, now.Unix()-since.Unix()); ; kept = kept * 3 / 4 {
 		old := AnyAge(now)
-		if old.window = smallWindow; kept > 0 {
+		old.window = smallWindow
+		if kept > 0 {
 			old.Cutoff = now.Unix() - kept
 		}
 		for i := range collections {

@@ -51,7 +51,8 @@ func unfinishedFork(ctx context.Context, db sqlite.Reader, c *chromadb.Collectio
 	err = chromadb.EachRecord(ctx, db, &chromadb.Collection{ID: source}, func(id string, changes []chromadb.Change) error {
 		changes, _ = chromadb.UpTo(changes, began)
 		if life := chromadb.LifeOf(changes); len(life) > 0 && life[0].Written <= created {
-			if p.wanted++; page[id] {
+			p.wanted++
+			if page[id] {
 				p.next++
 			}
 		}

@@ -58,7 +58,8 @@ func planMerge(ctx context.Context, db sqlite.Reader, c *chromadb.Collection, id
 		m.kept, m.vector = life[len(life)-1], source.Number
 	}
 	for _, one := range changes {
-		if m.until = max(m.until, one.Written); one != m.kept {
+		m.until = max(m.until, one.Written)
+		if one != m.kept {
 			m.dropped = append(m.dropped, one.Number)
 		}
 	}
@@ -71,7 +72,8 @@ func planMerge(ctx context.Context, db sqlite.Reader, c *chromadb.Collection, id
 		}
 	}
 	var err error
-	if m.metadata, err = mergedMetadata(ctx, db, life); errors.Is(err, chromadb.ErrMetadata) {
+	m.metadata, err = mergedMetadata(ctx, db, life)
+	if errors.Is(err, chromadb.ErrMetadata) {
 		return m, errUnmerged
 	}
 	return m, err

@@ -10,12 +10,12 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
-// Alone is the pace before the server starts.
-type Alone struct{ *sqlite.Stopped }
+// StoppedPace is the pace before the server starts.
+type StoppedPace struct{ *sqlite.Stopped }
 
-func (Alone) largest() int { return math.MaxInt }
+func (StoppedPace) largest() int { return math.MaxInt }
 
-func (a Alone) write(ctx context.Context, _ *chromadb.Collection, next func(sqlite.Writer) (bool, error), finish func(sqlite.Writer) error) error {
+func (a StoppedPace) write(ctx context.Context, _ *chromadb.Collection, next func(sqlite.Writer) (bool, error), finish func(sqlite.Writer) error) error {
 	const few = 100 // For so few merges, removing the triggers costs more than it saves.
 	more := true
 	merge := func(most int) (err error) {
@@ -56,8 +56,8 @@ const (
 // ErrOutdated says that the database is no longer what a merge was planned for.
 var ErrOutdated = errors.New("the collection or the settings of the database have changed")
 
-// Beside is the pace beside a running server.
-type Beside struct {
+// RunningPace is the pace beside a running server.
+type RunningPace struct {
 	*sqlite.Running
 
 	// Schema is the version of the tables that the agent has checked.
@@ -75,9 +75,9 @@ type Beside struct {
 	urgent time.Time
 }
 
-func (*Beside) largest() int { return 2 << 20 }
+func (*RunningPace) largest() int { return 2 << 20 }
 
-func (b *Beside) write(ctx context.Context, c *chromadb.Collection, next func(sqlite.Writer) (bool, error), finish func(sqlite.Writer) error) error {
+func (b *RunningPace) write(ctx context.Context, c *chromadb.Collection, next func(sqlite.Writer) (bool, error), finish func(sqlite.Writer) error) error {
 	began := time.Time{}
 	if err := b.transaction(ctx, func(db sqlite.Writer) error {
 		began = time.Now()
@@ -110,7 +110,7 @@ func (b *Beside) write(ctx context.Context, c *chromadb.Collection, next func(sq
 
 // transaction in a moment without readers, so that it fails no request. If the volume is almost full, readers delay it only briefly:
 // otherwise the server would soon have to delete the log.
-func (b *Beside) transaction(ctx context.Context, write func(sqlite.Writer) error) error {
+func (b *RunningPace) transaction(ctx context.Context, write func(sqlite.Writer) error) error {
 	began := false
 	once := func(db sqlite.Writer) error {
 		began = true
@@ -128,12 +128,12 @@ func (b *Beside) transaction(ctx context.Context, write func(sqlite.Writer) erro
 	return b.Write(ctx, sqlite.Write{Stop: b.Stop, Unsynced: true, WithoutReaders: true, Insist: longestWait}, write)
 }
 
-func (b *Beside) withoutReaders() sqlite.Write {
+func (b *RunningPace) withoutReaders() sqlite.Write {
 	return sqlite.Write{Patience: waitForReaders, Stop: b.Stop, Unsynced: true, WithoutReaders: true}
 }
 
 // hurryIfFull stops waiting for readers for a while if the volume is almost full.
-func (b *Beside) hurryIfFull(ctx context.Context) error {
+func (b *RunningPace) hurryIfFull(ctx context.Context) error {
 	disk, err := sqlite.Space(ctx, b)
 	if err == nil && disk.Full() {
 		b.urgent = time.Now().Add(longestWait)
@@ -141,7 +141,7 @@ func (b *Beside) hurryIfFull(ctx context.Context) error {
 	return err
 }
 
-func (b *Beside) stopped() bool {
+func (b *RunningPace) stopped() bool {
 	select {
 	case <-b.Stop:
 		return true
@@ -152,7 +152,7 @@ func (b *Beside) stopped() bool {
 
 // unchanged returns errOutdated if the server has migrated or reset the database, may delete the log, or has deleted the collection. Other
 // collections then get the numbers of its entries. The same holds if another program has edited the log.
-func (b *Beside) unchanged(ctx context.Context, db sqlite.Reader, c *chromadb.Collection) error {
+func (b *RunningPace) unchanged(ctx context.Context, db sqlite.Reader, c *chromadb.Collection) error {
 	schema, err := db.Number(ctx, `PRAGMA schema_version`)
 	if err != nil || schema != b.Schema {
 		return errors.Join(ErrOutdated, err)
@@ -170,12 +170,13 @@ func (b *Beside) unchanged(ctx context.Context, db sqlite.Reader, c *chromadb.Co
 }
 
 // checkpointIfIdle keeps the WAL small.
-func (b *Beside) checkpointIfIdle(ctx context.Context) error {
+func (b *RunningPace) checkpointIfIdle(ctx context.Context) error {
 	version, err := b.Version(ctx)
 	if version != b.version {
 		b.version, b.writes = version, 0
 	}
-	if b.writes++; err != nil || b.writes%writesPerCheckpoint != 0 {
+	b.writes++
+	if err != nil || b.writes%writesPerCheckpoint != 0 {
 		return err
 	}
 	_, err = b.Checkpoint(ctx, sqlite.CheckpointPassive)
@@ -187,7 +188,7 @@ const LongWAL = 8000
 
 // WaitsForReader says whether a compaction should not begin because of a reader, like a backup. A write that gives up waiting for the reader
 // would have to start again from the first entry.
-func (b *Beside) WaitsForReader(ctx context.Context) (waits bool, err error) {
+func (b *RunningPace) WaitsForReader(ctx context.Context) (waits bool, err error) {
 	if long, err := b.hasLongWAL(ctx); err != nil || long {
 		return long, err
 	}
@@ -202,7 +203,7 @@ func (b *Beside) WaitsForReader(ctx context.Context) (waits bool, err error) {
 }
 
 // hasLongWAL says whether a reader keeps the WAL from being reused. Each write would then take more space.
-func (b *Beside) hasLongWAL(ctx context.Context) (bool, error) {
+func (b *RunningPace) hasLongWAL(ctx context.Context) (bool, error) {
 	for _, kind := range []sqlite.Checkpoint{sqlite.CheckpointNone, sqlite.CheckpointPassive} {
 		if left, err := b.Checkpoint(ctx, kind); err != nil || left < LongWAL {
 			return false, err

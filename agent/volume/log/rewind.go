@@ -82,11 +82,13 @@ func Rewind(ctx context.Context, db sqlite.Writer, gone deleted.Found, at int64,
 		if err != nil {
 			return fmt.Errorf("cannot restore an earlier time of %q: %w", c.Name, err)
 		}
-		if done.Records += records; was == stageWhole {
+		done.Records += records
+		if was == stageWhole {
 			done.Collections = append(done.Collections, *c)
 			continue
 		}
-		if done.LeftOut = append(done.LeftOut, *c); was == stageCopying {
+		done.LeftOut = append(done.LeftOut, *c)
+		if was == stageCopying {
 			done.Unfinished = append(done.Unfinished, *c)
 		}
 		if err := errors.Join(db.Exec(ctx, `DELETE FROM collections WHERE id = ?`, c.ID), chromadb.ForgetFork(ctx, db, c.ID)); err != nil {

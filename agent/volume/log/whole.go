@@ -30,7 +30,8 @@ func MakeWhole(ctx context.Context, db *sqlite.Stopped, collections []chromadb.C
 	surveys, size := make([]survey, len(collections)), 0
 	for i := range collections {
 		report.Advance(ctx, report.StepCompleteHistory, "", i, len(collections))
-		if surveys[i], err = surveyOf(ctx, tables, &collections[i]); err != nil {
+		surveys[i], err = surveyOf(ctx, tables, &collections[i])
+		if err != nil {
 			return err
 		}
 		since, size = max(since, surveys[i].since()), size+surveys[i].size
@@ -108,7 +109,8 @@ func readCompletion(ctx context.Context, t chromadb.Tables, r partialRecord) (co
 	logged := make([]chromadb.Metadata, len(r.life))
 	for i, c := range r.life {
 		var err error
-		if logged[i], err = chromadb.LoggedMetadata(ctx, t, c); errors.Is(err, chromadb.ErrMetadata) {
+		logged[i], err = chromadb.LoggedMetadata(ctx, t, c)
+		if errors.Is(err, chromadb.ErrMetadata) {
 			logged[i] = chromadb.Metadata{"": []byte("0")} // No record has this key, so the tables replace the entry.
 		} else if err != nil {
 			return completion{}, err

@@ -135,7 +135,8 @@ func checkFor(ctx context.Context, db sqlite.Reader, collection chromadb.Collect
 		return c, nil
 	}
 	differences := c.compare()
-	switch c.Damage = cmp.Or(string(damage), differences); {
+	c.Damage = cmp.Or(string(damage), differences)
+	switch {
 	case c.Damage != "":
 		c.Index = IndexDamaged
 	case c.index == nil:

@@ -92,11 +92,12 @@ func correct(ctx context.Context, db *sqlite.Stopped, collection chromadb.Collec
 		return nil
 	}
 	// An index that a power failure has left old looks the same. Entries that the index never got are lost.
-	suspect := highest > c.Indexed && c.hasDoubtful(highest)
+	suspect := highest > c.Indexed && c.mayHaveOldVectors(highest)
 	for _, r := range c.records {
 		suspect = suspect || c.correctionOf(r, highest) == correctionOutdated
 	}
-	if found.SuspectVectors = found.SuspectVectors || suspect; suspect {
+	found.SuspectVectors = found.SuspectVectors || suspect
+	if suspect {
 		if err := state.Update(db.Folder(), func(s *state.State) { s.SuspectVectors = true }); err != nil {
 			return err
 		}
@@ -126,8 +127,8 @@ func (c *Check) correctRecord(ctx context.Context, db sqlite.Writer, r *record, 
 	return err
 }
 
-// hasDoubtful says whether a record can have got its vector from an edited entry: the log has none, or only one before the last write.
-func (c *Check) hasDoubtful(highest int64) bool {
+// mayHaveOldVectors says whether a record can have got its vector from an edited entry: the log has none, or only one before the last write.
+func (c *Check) mayHaveOldVectors(highest int64) bool {
 	for _, r := range c.records {
 		if r.stored != 0 && r.log.vector != r.stored && r.log.vector < highest {
 			return true
@@ -136,12 +137,12 @@ func (c *Check) hasDoubtful(highest int64) bool {
 	return false
 }
 
-// Doubtful says whether the edited log of a collection can have old vectors. Only the index can tell, and a copy has none.
-func Doubtful(ctx context.Context, db sqlite.Reader, collection chromadb.Collection, highest int64) (bool, error) {
+// MayHaveOldVectors says whether the edited log of a collection can have old vectors. Only the index can tell, and a copy has none.
+func MayHaveOldVectors(ctx context.Context, db sqlite.Reader, collection chromadb.Collection, highest int64) (bool, error) {
 	c, err := CheckCollection(ctx, db, collection)
 	if err != nil {
 		return false, err
 	}
 	defer c.Close()
-	return c.hasDoubtful(highest), nil
+	return c.mayHaveOldVectors(highest), nil
 }

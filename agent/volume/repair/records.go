@@ -85,7 +85,8 @@ func readRecords(ctx context.Context, db sqlite.Reader, c *Check) error {
 		for id, label := range c.index.Labels {
 			r := &unused[0]
 			c.records[id], unused, r.element = r, unused[1:], c.vectors.OfLabel(label)
-			if r.inIndex = c.vectors.Has(r.element); r.inIndex {
+			r.inIndex = c.vectors.Has(r.element)
+			if r.inIndex {
 				r.index = write{last: 1, vector: 1}
 			}
 		}

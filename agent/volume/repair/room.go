@@ -43,14 +43,15 @@ func compactComplete(ctx context.Context, db *sqlite.Stopped, whole bool) error 
 		if err != nil {
 			return err
 		}
-		if c.Close(); c.Rebuildable() {
+		c.Close()
+		if c.Rebuildable() {
 			complete = append(complete, collection)
 		}
 	}
 	if len(complete) == 0 {
 		return nil
 	}
-	compactor, err := log.NewCompactor(ctx, db, log.Alone{Stopped: db})
+	compactor, err := log.NewCompactor(ctx, db, log.StoppedPace{Stopped: db})
 	if err != nil {
 		return err
 	}
@@ -72,7 +73,8 @@ func compactComplete(ctx context.Context, db *sqlite.Stopped, whole bool) error 
 // can have had other writes since the copy. After a failure, the log still protects the records, and the next start tries again.
 func PrepareHistory(ctx context.Context, db *sqlite.Stopped, collections []chromadb.Collection, copied bool, found *Report) {
 	var err error
-	if found.Log = found.Log.After(state.VectorsProven); !found.Log.HasHistory() {
+	found.Log = found.Log.After(state.VectorsProven)
+	if !found.Log.HasHistory() {
 		if err = log.MakeWhole(ctx, db, collections); errors.Is(err, log.ErrNoRoom) && found.MayCompact {
 			MakeRoom(ctx, db, found)
 			err = log.MakeWhole(ctx, db, collections)

@@ -77,7 +77,8 @@ func (s *connectionSet) closeLater(database string, file *os.File) {
 func (s *connectionSet) remove(database string) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if s.count[database]--; s.count[database] > 0 {
+	s.count[database]--
+	if s.count[database] > 0 {
 		return
 	}
 	for _, file := range s.files[database] {

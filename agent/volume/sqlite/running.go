@@ -19,8 +19,8 @@ type Running struct {
 	shared *os.File
 }
 
-// Beside opens the database in a folder that a server may be using.
-func Beside(ctx context.Context, folder string) (*Running, error) {
+// OpenRunning opens the database in a folder that a server may be using.
+func OpenRunning(ctx context.Context, folder string) (*Running, error) {
 	c, err := connect(ctx, folder, modeRead)
 	if err != nil {
 		return nil, err

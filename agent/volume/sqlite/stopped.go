@@ -10,8 +10,8 @@ import (
 // Stopped is the database while no server uses it.
 type Stopped struct{ writer }
 
-// Alone opens the database in a folder that no server uses. SQLite then completes or undoes a write that a power failure interrupted.
-func Alone(ctx context.Context, folder string) (*Stopped, error) {
+// OpenStopped opens the database in a folder that no server uses. SQLite then completes or undoes a write that a power failure interrupted.
+func OpenStopped(ctx context.Context, folder string) (*Stopped, error) {
 	return stopped(ctx, folder, modeWrite)
 }
 
@@ -30,7 +30,7 @@ func stopped(ctx context.Context, folder string, m mode) (*Stopped, error) {
 
 // Reconnect after another file has replaced the database.
 func (s *Stopped) Reconnect(ctx context.Context) error {
-	next, err := Alone(context.WithoutCancel(ctx), s.folder)
+	next, err := OpenStopped(context.WithoutCancel(ctx), s.folder)
 	if err != nil {
 		return err
 	}

@@ -42,8 +42,8 @@ type State struct {
 	Migration Migration `json:"migration,omitzero"`
 	// Prepared is the last status. While the server runs, only its log can change it.
 	Prepared *v1alpha1.VolumeStatus `json:"prepared,omitempty"`
-	// Doubt says why the data may not be protected, although it was intact before the server started.
-	Doubt string `json:"doubt,omitempty"`
+	// Unprotected says why the data may not be protected, although it was intact before the server started.
+	Unprotected string `json:"doubt,omitempty"`
 	// SuspectVectors says that the log has got vectors of a damaged index, and that no status has said so yet.
 	SuspectVectors bool `json:"suspectVectors,omitempty"`
 	// Stall of the running server. Nil: there is none.
@@ -63,7 +63,7 @@ func (s State) Status() *v1alpha1.VolumeStatus {
 	if s.Prepared == nil {
 		return nil
 	}
-	status := s.Stall.report(report.UnlessAtRisk(*s.Prepared, report.Doubt(s.Doubt)))
+	status := s.Stall.report(report.UnlessAtRisk(*s.Prepared, report.Unprotected(s.Unprotected)))
 	status.HistoryShortened, status.Compact = s.Log == LogShortened, s.Erased
 	return &status
 }
@@ -88,7 +88,7 @@ func (s State) MayAddTables() bool {
 
 // StillOnlyInLog is OnlyInLog, unless an earlier release has set it only because it did not know the version of the server.
 func (s State) StillOnlyInLog() bool {
-	unknownVersion := s.Prepared != nil && s.Prepared.State == v1alpha1.VolumeNotChecked && !s.KeepLog && s.Doubt == ""
+	unknownVersion := s.Prepared != nil && s.Prepared.State == v1alpha1.VolumeNotChecked && !s.KeepLog && s.Unprotected == ""
 	return s.OnlyInLog && !unknownVersion
 }
 

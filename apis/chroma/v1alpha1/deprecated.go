@@ -65,7 +65,8 @@ func (s *ChromaStatus) UnmarshalJSON(text []byte) error {
 		return nil
 	}
 	var err error
-	if s.Components, err = componentsOf(stored.Components); err != nil {
+	s.Components, err = componentsOf(stored.Components)
+	if err != nil {
 		return fmt.Errorf("cannot read status.components: %w", err)
 	}
 	return nil

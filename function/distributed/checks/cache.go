@@ -131,7 +131,8 @@ func (c *cache) run(ctx context.Context, namespace string, of *entry, ask func(c
 	close(of.done)
 	of.done = nil
 	c.total--
-	if c.underWay[namespace]--; c.underWay[namespace] == 0 {
+	c.underWay[namespace]--
+	if c.underWay[namespace] == 0 {
 		delete(c.underWay, namespace)
 	}
 }

@@ -60,7 +60,8 @@ func (c *Checker) askPostgres(ctx context.Context, through dialer, attempt *atte
 		return given, fmt.Errorf("cannot connect: %w", err)
 	}
 	defer conn.Close(ctx)
-	if given.revision, err = readRevision(ctx, conn); err != nil {
+	given.revision, err = readRevision(ctx, conn)
+	if err != nil {
 		return given, err
 	}
 	given.database = readIdentity(ctx, conn)

@@ -105,7 +105,8 @@ func (w world) wish(release vald.Release) (wish, error) {
 	delivery := w.delivery(release.Role, release.Type, release.Cluster)
 	out := wish{release: release, delivery: delivery, role: w.role(delivery)}
 	var err error
-	if out.existing, err = w.installation(out); err != nil {
+	out.existing, err = w.installation(out)
+	if err != nil {
 		return wish{}, err
 	}
 	var found *unstructured.Unstructured

@@ -27,7 +27,8 @@ func overlay(live, last, intent map[string]any) {
 		}
 		existing, _ := live[field].(map[string]any)
 		owned, _ := value.(map[string]any)
-		if overlay(existing, owned, nil); len(existing) == 0 {
+		overlay(existing, owned, nil)
+		if len(existing) == 0 {
 			delete(live, field)
 		}
 	}

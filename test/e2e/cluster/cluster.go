@@ -91,10 +91,12 @@ func Start(ctx context.Context, options Options) (*Cluster, error) {
 // find a cluster that was kept.
 func (c *Cluster) find() error {
 	var err error
-	if c.supervisor, err = c.readPID(supervisorFile); err != nil {
+	c.supervisor, err = c.readPID(supervisorFile)
+	if err != nil {
 		return err
 	}
-	if c.init, err = c.readPID(initFile); err != nil {
+	c.init, err = c.readPID(initFile)
+	if err != nil {
 		return err
 	}
 	for _, pid := range []int{c.supervisor, c.init} {
@@ -144,7 +146,8 @@ func (c *Cluster) supervise(ctx context.Context) error {
 	go func() { ended <- cmd.Wait() }()
 
 	for {
-		if c.init, err = c.readPID(initFile); err == nil {
+		c.init, err = c.readPID(initFile)
+		if err == nil {
 			return nil
 		}
 		select {

@@ -93,7 +93,8 @@ func writePKI(folder string) error {
 func newAuthority(folder string) (*authority, error) {
 	ca := &authority{folder: folder}
 	var err error
-	if ca.key, _, err = ca.newKey("ca"); err != nil {
+	ca.key, _, err = ca.newKey("ca")
+	if err != nil {
 		return nil, err
 	}
 	ca.certificate = &x509.Certificate{

@@ -124,7 +124,8 @@ func startNode(ctx context.Context, options Options) (*exec.Cmd, error) {
 		return nil, err
 	}
 	self := cmd.Path
-	if cmd.Path, err = exec.LookPath("dumb-init"); err != nil {
+	cmd.Path, err = exec.LookPath("dumb-init")
+	if err != nil {
 		return nil, fmt.Errorf("cannot start the node: %w", err)
 	}
 	cmd.Args = []string{"dumb-init", "--", self}

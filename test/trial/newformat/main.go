@@ -71,7 +71,8 @@ func (c *candidate) examine(ctx context.Context, release trial.Release, folder s
 	if err != nil {
 		return err
 	}
-	if c.traits, err = in(folder, func(empty string) (trial.Traits, error) { return own.Probe(ctx, empty) }); err != nil {
+	c.traits, err = in(folder, func(empty string) (trial.Traits, error) { return own.Probe(ctx, empty) })
+	if err != nil {
 		return err
 	}
 	if err := c.try(ctx, own, release, folder); err != nil {

@@ -11,12 +11,12 @@ import (
 // patience with a field that is not in the status yet. A refused status is tried again after 1, 2, 4 and 8 s.
 const patience = 3 * time.Second
 
-// doubted says whether the API server may have refused a field: it is not in the status, which was written some time ago.
+// needsSchema says whether the API server may have refused a field: it is not in the status, which was written some time ago.
 // Crossplane 2.3 loses its own conditions together with the status, so nothing else shows the refusal.
 //
 // A result that adds a resource was not tried yet, and the first call for a new composite only asks questions. A busy Crossplane has only
 // been late with them, and the schema would make it later still.
-func doubted(request reconcile.Request, result reconcile.Result) bool {
+func needsSchema(request reconcile.Request, result reconcile.Result) bool {
 	observed, _, _ := unstructured.NestedFieldNoCopy(request.XR.Object, "status")
 	references := len(reconcile.References(request.XR))
 	firstCall := references == 0 && len(request.Required) == 0 && len(result.Requirements) > 0
