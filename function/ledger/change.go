@@ -15,6 +15,17 @@ func (r Record) Raise(version compatibility.Version) Record {
 	return r.change(func(next *Record) { next.open(version, true) })
 }
 
+// RaiseWithPermission is Raise for a version that needs a permission. A return to an earlier product is ahead too, so that Judge asks for
+// the permission until the server is ready.
+func (r Record) RaiseWithPermission(version compatibility.Version) Record {
+	return r.change(func(next *Record) {
+		next.open(version, true)
+		if version.Product != r.Last {
+			next.setAhead(version.Product, true)
+		}
+	})
+}
+
 // open the data with a version, or record it ahead of its Pod. The version can change the data so that the recovery image cannot read
 // it any more.
 func (r *Record) open(version compatibility.Version, ahead bool) {
@@ -59,9 +70,10 @@ func (r Record) recoveryVersion() compatibility.Version {
 
 // IsRaised says whether this is the earlier record, raised for the version and otherwise unchanged.
 func (r Record) IsRaised(earlier Record, version compatibility.Version) bool {
-	raised := earlier.Raise(version)
-	raised.RecoveryImage = r.RecoveryImage
-	return r.sameContent(raised)
+	return slices.ContainsFunc([]Record{earlier.Raise(version), earlier.RaiseWithPermission(version)}, func(raised Record) bool {
+		raised.RecoveryImage = r.RecoveryImage
+		return r.sameContent(raised)
+	})
 }
 
 // WithOnly returns the record in which one version is all that was added to an earlier record. It drops versions that never started.

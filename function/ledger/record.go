@@ -5,13 +5,11 @@
 package ledger
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
-	"github.com/function-chroma/function-chroma/internal/image"
 )
 
 // Schema of the records that this package writes.
@@ -60,19 +58,6 @@ func (r Record) Data() compatibility.Data {
 		Unknown:  r.Unknown || r.Newer(),
 		Incident: r.Incident,
 	}
-}
-
-// Judge whether a version may open the data of a Chroma, with the given overrides. readyImage is the image that was ready last.
-// A Chroma that was restored or created again has none, but only the recovery image.
-func (r Record) Judge(wanted compatibility.Version, readyImage string, overrides compatibility.Overrides) compatibility.Verdict {
-	data := r.Data()
-	if ready, err := image.Parse(cmp.Or(readyImage, r.RecoveryImage)); err == nil {
-		data.Ready, _ = image.ExactVersion(ready, wanted.Product)
-	}
-	if readyImage == "" && !data.Ready.OlderThan(r.Versions[wanted.Product]) {
-		data.Ready = compatibility.Version{} // The highest version can be the recovery image before it is ready.
-	}
-	return compatibility.Judge(compatibility.Question{Data: data, Wanted: wanted, Overrides: overrides})
 }
 
 // Covers says whether the record already says that the version may have run, as the product that runs now. A Pod with

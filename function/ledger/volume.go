@@ -44,8 +44,8 @@ func (r Record) OnVolume(found v1alpha1.VolumeStatus) *Record {
 
 // Joined with what the agent found on the volume. The highest version counts, and an incident ends in which only the record was lost.
 // started is the version that has opened the data since. The volume does not show a server that ran without the agent. So if it contradicts
-// a declared product, the user decides again, unless the next Pod restores a backup.
-func (r Record) Joined(found v1alpha1.VolumeStatus, started compatibility.Version, restores bool) Record {
+// a declared product, the user decides again.
+func (r Record) Joined(found v1alpha1.VolumeStatus, started compatibility.Version) Record {
 	volume := r.OnVolume(found)
 	if volume == nil {
 		return r
@@ -53,8 +53,8 @@ func (r Record) Joined(found v1alpha1.VolumeStatus, started compatibility.Versio
 	return r.change(func(next *Record) {
 		// If the agent refused the server, the record can name its product as the last one, but it has not opened the data.
 		refused := found.State == v1alpha1.VolumeRefused && volume.Last != r.Last
-		declared := refused && !restores && !r.Unknown && len(r.Settled) > 0 && !slices.Contains(r.Ahead, r.Last)
-		contradiction, changed := digest("volume", r.PVCUID, string(r.Last)), r.Lost() || refused
+		declared := refused && !r.Unknown && len(r.Settled) > 0 && !slices.Contains(r.Ahead, r.Last)
+		contradiction, changed := r.contradiction(), r.Lost() || refused
 		for product, version := range volume.Versions {
 			if next.raise(version) {
 				next.setAhead(product, false)
@@ -70,7 +70,8 @@ func (r Record) Joined(found v1alpha1.VolumeStatus, started compatibility.Versio
 		}
 		for product, version := range volume.Versions {
 			// Another product has followed, so no server will show this version ready. While it is ahead, a later report can drop it.
-			if product != volume.Last && version.Equal(next.Versions[product]) {
+			// After a refusal, the volume is the only proof that the change to its last product has happened.
+			if (product != volume.Last || refused) && version.Equal(next.Versions[product]) {
 				next.setAhead(product, false)
 			}
 		}
@@ -81,3 +82,9 @@ func (r Record) Joined(found v1alpha1.VolumeStatus, started compatibility.Versio
 		}
 	})
 }
+
+// contradiction returns the incident in which the volume shows another product as the last one than a user declared.
+func (r Record) contradiction() string { return digest("volume", r.PVCUID, string(r.Last)) }
+
+// OverrulesVolume says whether a user has declared the last product again, although the volume contradicts it.
+func (r Record) OverrulesVolume() bool { return r.IsSettled(r.contradiction()) }

@@ -75,7 +75,7 @@ func TestJoined(t *testing.T) {
 			if tc.started != "" {
 				started = version(t, tc.started)
 			}
-			if diff := cmp.Diff(tc.want, tc.record.Joined(tc.volume, started, false)); diff != "" {
+			if diff := cmp.Diff(tc.want, tc.record.Joined(tc.volume, started)); diff != "" {
 				t.Errorf("\n%s\nJoined(%v): -want, +got:\n%s", tc.reason, tc.volume, diff)
 			}
 		})

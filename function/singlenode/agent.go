@@ -103,7 +103,7 @@ func (a assessment) refusesAgent(next candidate, agent agentPlan) string {
 // only the backup says which versions have opened it: a user may have declared the image of a Pod that never started.
 func (a assessment) prepareArguments(next candidate) arguments.Prepare {
 	data, volume := a.record.opened(), a.volumeStatus()
-	restores := a.restores() && (volume == nil || len(volume.Versions) == 0 || volume.State == chroma.VolumeRefused)
+	restores := a.restores() && !data.OverrulesVolume() && (volume == nil || len(volume.Versions) == 0 || volume.State == chroma.VolumeRefused)
 	prepare := arguments.Prepare{
 		Folder: objects.DataPath, PVC: string(a.volume.pinned), Version: next.release.Version, KeepLog: ptr.Deref(a.chroma.Spec.Storage.KeepLog, true),
 		Unknown: a.record.Unknown, Annotation: a.blueprint.allowances, Compact: a.compaction.Pending(),

@@ -3,6 +3,7 @@ package singlenode
 import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compaction"
+	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -21,7 +22,9 @@ type assessment struct {
 	volume volume
 	edit   edit
 	record record
-	// asksAgent which versions have opened the volume, because the record was lost. Only the agent can start the server.
+	// readiness has the versions that were ready on the data.
+	readiness ledger.Readiness
+	// asksAgent says that the agent must find out which versions have opened the volume, because the record was lost. Only the agent can start the server.
 	asksAgent bool
 	// wanted is the image of the blueprint, and recovery the image that was ready last.
 	wanted, recovery candidate
@@ -37,6 +40,14 @@ type assessment struct {
 	target target
 }
 
+// recordForVerdict leaves the verdict on lost versions to the agent.
+func (a assessment) recordForVerdict() record {
+	if a.asksAgent {
+		return a.record.withoutIncident()
+	}
+	return a.record
+}
+
 // userHash of the blueprint's Pod with the wanted image.
 func (a assessment) userHash() string { return objects.UserHash(a.blueprint.spec, a.wanted.image) }
 
@@ -48,15 +59,16 @@ func (w world) assess(of blueprint) (assessment, error) {
 	}
 	a := assessment{world: w, blueprint: of, config: config, invalidPod: invalidPod(*of.spec), volume: w.findVolume(), edit: w.findEdit(of.spec.Product)}
 	a.refusedImage = w.refusalOfImage()
-	a.record = a.withAttempt(w.readRecord(a.volume)).seen(a.edit)
+	a.record, a.readiness = w.readRecord(a.volume)
+	a.readiness = a.readiness.With(a.edit.seenReady())
+	a.record = a.withAttempt(a.record).seen(a.edit)
+	a.readiness = a.readiness.With(a.record.NotAhead(false)...)
 	a.compaction = compaction.Observe(w.compactionInput())
 	a.asksAgent = w.asksVolume(a.record)
-	a.wanted = a.wantedImage(a.record)
-	if a.asksAgent {
-		a.wanted = a.wantedImage(a.record.withoutIncident())
-	}
-	if a.record.podImageIsRecoveryImage(a.edit, a.wanted.release.Version) {
+	a.wanted = a.wantedImage(a.recordForVerdict())
+	if a.record.RecoveryImage != a.edit.readyImage && a.record.podImageIsRecoveryImage(a.edit, a.wanted.release.Version) {
 		a.record = a.record.with(a.record.WithRecoveryImage(a.edit.readyImage))
+		a.wanted = a.wantedImage(a.recordForVerdict()) // A version that has run needs no permission any more.
 	}
 	a.recovery = a.recoveryImage(a.record)
 	if a.record.attempt.Pending() && !a.wanted.allowed() {

@@ -137,13 +137,13 @@ func (a assessment) withReport(r record, report chroma.VolumeStatus) record {
 	if r.Lost() && edited != nil && r.IsSettled(edited.Incident(r.PVCUID)) {
 		return r.afterReport(reportUnreliable, nil) // The report is older than the edit, so the user must declare the version again.
 	}
-	r = r.with(r.Joined(report, started, a.restores()))
+	r = r.with(r.Joined(report, started))
 	if edited == nil && !r.Unknown && !started.IsZero() && started.String() == report.LastVersion { // The volume names no repository.
 		r = r.recoverWith(a.pod.GetAnnotations()[chroma.AnnotationWantedImage], started)
 	}
 	opened, onVolume := r.attempt.Opened, r.OnVolume(report)
 	switch {
-	case r.attempt.Pending() && opened.Equal(opened.Joined(report, started, a.restores())):
+	case r.attempt.Pending() && opened.Equal(opened.Joined(report, started)):
 		return r.afterReport(reportAgrees, onVolume)
 	case onVolume == nil, len(r.Settled) > 0: // What a user declared stays, although the volume does not show it.
 		return r.afterReport(reportUnreliable, onVolume)

@@ -63,6 +63,6 @@ func (a assessment) lastReadyImage(r record) candidate {
 	if !refused.None() {
 		return candidate{finding: refused}
 	}
-	verdict := r.Judge(release.Version, a.memory.readyImage, nil)
+	verdict := a.verdict(r, release.Version, nil)
 	return candidate{image: a.memory.readyImage, release: release, verdict: verdict, finding: verdict.Finding()}
 }

@@ -109,6 +109,12 @@ func (a assessment) retireFormerObjects() feature.Result {
 	return result
 }
 
+// readinessOfEarlierRecord returns the readiness of a PVC without that annotation. An earlier release, the original operator or a user
+// wrote its record, and counted each version as ready that is not ahead.
+func readinessOfEarlierRecord(recorded ledger.Record) ledger.Readiness {
+	return ledger.Readiness{}.With(recorded.NotAhead(!recorded.Lost())...)
+}
+
 // lastReadyVersion returns the version of the last ready image, zero if it has none. The spec may ask for another product by now.
 func (w world) lastReadyVersion() compatibility.Version {
 	ready, allowed := w.memory.readyImage, w.settings.Images.Allowed

@@ -41,6 +41,14 @@ type edit struct {
 	readyImage string
 }
 
+// seenReady returns the version of the ready server. It is zero while the ready container can still have the image before an edit.
+func (e edit) seenReady() ledger.Ready {
+	if e.manual && !e.editedImageReady {
+		return ledger.Ready{}
+	}
+	return ledger.Ready{Version: e.opened, Seen: true}
+}
+
 // findEdit of the image with managedFields. If the function no longer manages the image, a user changed it. If the image differs from the one
 // that the function applied, a webhook changed it.
 func (w world) findEdit(product chroma.Product) edit {

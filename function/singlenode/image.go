@@ -3,6 +3,7 @@ package singlenode
 import (
 	"cmp"
 
+	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -68,8 +69,12 @@ func (a assessment) judge(text string, r record) candidate {
 	if !refused.None() {
 		return candidate{image: text, finding: refused}
 	}
-	verdict := r.Judge(release.Version, a.memory.readyImage, a.blueprint.allowances)
+	verdict := a.verdict(r, release.Version, a.blueprint.allowances)
 	return a.unlessAgentRefused(candidate{image: text, release: release, verdict: verdict, finding: verdict.Finding()})
+}
+
+func (a assessment) verdict(r record, wanted compatibility.Version, allowances compatibility.Overrides) compatibility.Verdict {
+	return r.Judge(ledger.Request{Wanted: wanted, Overrides: allowances, ReadyImage: a.memory.readyImage, Readiness: a.readiness})
 }
 
 // imageVerdict on the wanted image, for the plugin. If the image is another one than the last ready one, the verdict also says whether a
@@ -80,7 +85,9 @@ func (a assessment) imageVerdict() *reconcile.ImageVerdict {
 	if ready := a.memory.readyImage; a.wanted.allowed() && ready != "" && ready != a.wanted.image {
 		version := a.wanted.release.Version
 		a.blueprint.allowances = nil
-		verdict.WayBack = a.judge(ready, record{Record: opened.Raise(version).Opened(version)}).asVerdict()
+		a.readiness = a.readiness.With(ledger.Ready{Version: version, Seen: true})
+		afterwards := opened.Raise(version).Opened(version).WithRecoveryImage(a.wanted.image)
+		verdict.WayBack = a.judge(ready, record{Record: afterwards}).asVerdict()
 	}
 	return verdict
 }

@@ -25,8 +25,8 @@ type record struct {
 	ignored string
 }
 
-// readRecord of the data. A record in the status counts only for the PVC that it names.
-func (w world) readRecord(v volume) record {
+// readRecord returns the version record of the data, and its readiness. A record in the status counts only for the PVC that it names.
+func (w world) readRecord(v volume) (record, ledger.Readiness) {
 	status := w.memory.record
 	if v.renewed {
 		status = nil
@@ -35,11 +35,11 @@ func (w world) readRecord(v volume) record {
 	if w.pvc == nil || v.pinned != w.pvc.GetUID() {
 		switch {
 		case status != nil:
-			return record{Record: *status}
+			return record{Record: *status}, w.readReadiness(v.pinned, *status)
 		case sent != nil:
-			return record{Record: *sent}
+			return record{Record: *sent}, w.readReadiness(v.pinned, *sent)
 		}
-		return record{}
+		return record{}, nil
 	}
 	annotations := maps.Clone(w.pvc.GetAnnotations())
 	if !w.createdEmpty() {
@@ -54,17 +54,43 @@ func (w world) readRecord(v volume) record {
 	if err != nil && r.Unknown {
 		r.ignored = "Annotation ignored: " + err.Error()
 	}
+	readiness := w.readReadiness(v.pinned, r.Record)
+	if r.Unknown && !declared.Unknown {
+		readiness = readiness.With(ledger.Ready{Version: declared.Versions[declared.Last], Seen: true})
+	}
 	if r.Lost() && !declared.Unknown && w.pod != nil && !refusedByAgent(w.pod) {
 		if version := w.versionOf(imageOf(w.pod)); !version.IsZero() {
 			declared = declared.Raise(version) // The agent may just have let it open the data.
 		}
 	}
-	return r.with(declared)
+	return r.with(declared), readiness
+}
+
+// readReadiness merges the copy on the PVC with the one that is on its way there.
+func (w world) readReadiness(pvc types.UID, recorded ledger.Record) ledger.Readiness {
+	var onPVC ledger.Readiness
+	if w.pvc != nil && w.pvc.GetUID() == pvc {
+		onPVC = ledger.ReadinessIn(w.pvc.GetAnnotations())
+	}
+	sent := ledger.ReadinessIn(w.sentAnnotations(pvc))
+	if onPVC == nil && sent == nil {
+		return readinessOfEarlierRecord(recorded)
+	}
+	return onPVC.With(slices.Collect(maps.Values(sent))...)
 }
 
 // sentRecord is what provider-kubernetes has to write to a PVC, nil without one. It can be newer than the PVC while the
 // provider is down, and newer than the status when a reconciliation ended early.
 func (w world) sentRecord(pvc types.UID) *ledger.Record {
+	annotations := w.sentAnnotations(pvc)
+	if annotations[chroma.AnnotationDataRecord] == "" {
+		return nil
+	}
+	return new(ledger.FromAnnotations(string(pvc), annotations))
+}
+
+// sentAnnotations returns those in the manifest that writes the record to a PVC.
+func (w world) sentAnnotations(pvc types.UID) map[string]string {
 	object := w.writers.record
 	if found := w.answers[chroma.RoleLedger].Object(); object == nil && found != nil && w.Owner.ObstacleOf(found) != protocol.HeldByAnother {
 		object = found
@@ -73,11 +99,10 @@ func (w world) sentRecord(pvc types.UID) *ledger.Record {
 		return nil
 	}
 	manifest := protocol.Manifest(object)
-	if manifest.GetUID() != pvc || manifest.GetAnnotations()[chroma.AnnotationDataRecord] == "" {
+	if manifest.GetUID() != pvc {
 		return nil
 	}
-	sent := ledger.FromAnnotations(string(pvc), manifest.GetAnnotations())
-	return &sent
+	return manifest.GetAnnotations()
 }
 
 // inheritedRecord returns what a deleted Chroma recorded and its PVC does not have yet, or nil. The Object with that record is deleted
@@ -134,6 +159,10 @@ func (r record) raised(next candidate) record {
 	if r.Unknown {
 		return r
 	}
+	if next.verdict.Permitted {
+		// The image does not become the recovery image, which starts without a verdict and would outlast its permission.
+		return r.with(r.RaiseWithPermission(next.release.Version))
+	}
 	return r.with(r.Raise(next.release.Version)).recoverWith(next.image, next.release.Version)
 }
 
@@ -177,6 +206,7 @@ func (a assessment) recordObject(d decision) protocol.Resource {
 		return out
 	}
 	annotations := d.record.Annotations()
+	annotations[chroma.AnnotationDataReady] = a.readiness.String()
 	differs := false
 	for key, value := range annotations {
 		differs = differs || a.pvc.GetAnnotations()[key] != value

@@ -46,6 +46,7 @@ func Judge(q Question) Verdict {
 	v.Needed, v.Unneeded = missing(wanted, set), unneeded(wanted, set)
 	v.Allowed = len(v.Needed) == 0
 	if v.Allowed {
+		v.Permitted = len(refused) > 0
 		v.Findings = allowed(q, refused)
 	}
 	return v
@@ -97,7 +98,10 @@ func judgeStep(from, to Version, data Data) step {
 		}
 		return judgeDowngrade(from, to, neverReady)
 	case to.Product == v1alpha1.ProductVecturaDB:
-		return judgePassage(from, to, slices.Contains(data.Ahead, from.Product))
+		// Once VecturaDB has followed Chroma, it no longer matters how far that Chroma had come.
+		followed := from.Product != to.Product && data.Last == to.Product
+		notReady := slices.Contains(data.Ahead, from.Product) || slices.Contains(data.Unproven, from.Product)
+		return judgePassage(from, to, notReady && !followed)
 	}
 	return step{Crossing: crossing(from, to)} // Every tested upgrade of Chroma kept the data.
 }

@@ -21,6 +21,9 @@ type Data struct {
 	// Ahead are the products whose highest version was recorded, but was not ready yet. Its server may have migrated the data,
 	// so the version counts for downgrades. It allows no change to VecturaDB: the data may still be of an older version.
 	Ahead []v1alpha1.Product
+	// Unproven are the products whose highest version may have been ready, but was not seen so. It counts for downgrades like one that
+	// was ready. Like a version that is ahead, it allows no change to VecturaDB.
+	Unproven []v1alpha1.Product
 	// Ready is the version that was ready last. Zero: none is known.
 	Ready Version
 	// Unknown says whether an unknown version may have opened the data.
@@ -74,6 +77,8 @@ type Annotation struct {
 type Verdict struct {
 	// Allowed says whether the wanted version may open the data.
 	Allowed bool
+	// Permitted says that only annotations allow it.
+	Permitted bool
 	// Findings are never empty. The first one is the reason of the verdict.
 	Findings []finding.Finding
 	// Needed are the annotations that would allow the version and are missing, or have another value. With

@@ -161,6 +161,9 @@ func (r Record) Judge(request Request) compatibility.Verdict {
 		if request.Unknown || !slices.ContainsFunc(request.Known, version.Equal) {
 			data.Versions[version.Product] = version
 		}
+		if request.Unknown { // The volume shows that a server has started, but not that it was ready.
+			data.Unproven = append(data.Unproven, version.Product)
+		}
 	}
 	again := !r.Last.IsZero() && r.Last.Equal(request.Wanted)
 	if again || len(data.Versions) == 0 && !data.Unknown {

@@ -157,13 +157,19 @@ func (s *valdScene) kill(pods ...corev1.Pod) {
 			s.Fatalf("cannot find the process of %s", pod.Name)
 		}
 	}
-	s.restart(pods...)
+	// The kubelet restarts the container meanwhile. If that agent misses its SIGTERM, Vald's grace period keeps the Pod for 40 minutes.
+	s.deletePods(pods, "--grace-period=1")
 }
 
 // restart stops agents cleanly, and waits until Vald serves again.
 func (s *valdScene) restart(pods ...corev1.Pod) {
 	s.Helper()
-	command := []string{"delete", "pod"}
+	s.deletePods(pods)
+}
+
+func (s *valdScene) deletePods(pods []corev1.Pod, flags ...string) {
+	s.Helper()
+	command := append([]string{"delete", "pod"}, flags...)
 	for _, pod := range pods {
 		command = append(command, pod.Name)
 	}

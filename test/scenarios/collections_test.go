@@ -111,6 +111,10 @@ func TestCloneWithRefusedSettingsNeedsChroma(t *testing.T) {
 	w.cloneVolume()
 	w.apply(chromaOf("demo", preview3, nil))
 	w.Advance(10 * time.Minute)
+	// The volume does not show that its Chroma was ready.
+	w.says(finding.UpgradeBlocked, "Change to Chroma 1.5.9 first")
+	w.annotate("demo", chroma.AnnotationAllowUntestedUpgrade, "1.0.0-preview.3")
+	w.Advance(10 * time.Minute)
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.SettingsOutsideLimits)
 	w.says(finding.UpgradeBlocked, "Collection docs", "Start demo with an image of Chroma")
 	w.apply(chromaOf("demo", image159, nil))

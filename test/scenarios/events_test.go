@@ -49,36 +49,12 @@ func (o *oracle) noteRequest() {
 	h.add(&fact{kind: factRequested, at: o.w.Now(), version: version, container: container{image: o.seen.image}, requester: o.seen.xr, permissions: o.seen.permissions})
 }
 
-// noteDoubt when the function is called with a Pod that cannot prove which versions never started. Its image was edited, its cache
-// is stale, or it was not seen ready and has since restarted, ended or become outdated.
-func (o *oracle) noteDoubt() {
-	if o.seen.cachedPVC == nil {
-		return
-	}
-	h, pod := o.historyOf(o.seen.cachedPVC.GetUID()), o.seen.cachedPod
-	doubt := o.seen.isStale(kindPod) || pod != nil && (!composedImage(pod) || containerOf(pod).image != pod.GetAnnotations()[chroma.AnnotationWantedImage])
-	if last := h.unconfirmedPod(); last != nil && !doubt {
-		doubt = containerOf(pod) != last.container || last.container.image != o.seen.image || pod.GetDeletionTimestamp() != nil || hasExited(pod)
-	}
-	if doubt {
-		h.doubtRequests()
-	}
-}
-
-// doubtAllRequests after an event that concerns every volume.
-func (o *oracle) doubtAllRequests() {
-	for _, h := range o.histories {
-		h.doubtRequests()
-	}
-}
-
 // noteFailedReconciliation, which has not written the function's status. If it has found a Pod refused, the function cannot tell that an
 // earlier Pod ran and vanished since the last status.
 func (o *oracle) noteFailedReconciliation(r *simulator.Reconciliation) {
 	if len(r.Writes) == 0 {
 		return
 	}
-	o.doubtAllRequests()
 	if !slices.ContainsFunc(r.Writes, func(w simulator.Write) bool { return w.Key.GVK == kindPod && apierrors.IsForbidden(w.Err) }) {
 		return
 	}
@@ -125,7 +101,6 @@ func (o *oracle) noteDeclaration(c store.Change) {
 	}
 	for _, pvc := range pvcs {
 		h := o.historyOf(pvc)
-		h.doubtRequests()
 		h.eachPlaces(func(p *places) { p.declared = true })
 		h.add(&fact{kind: factDeclared, at: o.w.Now(), version: version, container: containerOf(o.w.Get(kindPod, namespace, "demo-1"))})
 	}
@@ -239,9 +214,6 @@ func (o *oracle) noteObservedPod(h *history, pod *unstructured.Unstructured) {
 	if last.ready && readyContainer(pod) == last.container {
 		last.readinessIn.status = true
 		last.readyAsRequested = last.readyAsRequested || last.container.image == o.seen.image
-		for _, f := range h.facts {
-			f.superseded = f.superseded || last.container.image == o.seen.image
-		}
 	}
 	if !last.notedByAgent || readyContainer(pod) != last.container {
 		return
@@ -267,17 +239,6 @@ func (o *oracle) noteReadiness(pod *unstructured.Unstructured) {
 	}
 }
 
-// noteRefusal of the agent in a Pod that restores a backup.
-func (o *oracle) noteRefusal(pod *unstructured.Unstructured) {
-	composed := o.composedPods[pod.GetUID()]
-	if composed == nil || !composed.needsBackup {
-		return
-	}
-	if volume := o.w.Volume(composed.pvc); volume != nil && slices.Contains(volume.Answers[min(composed.answers, len(volume.Answers)):], chroma.VolumeRefused) {
-		o.historyOf(composed.pvc).overruleEdits()
-	}
-}
-
 // A composedPod is a Pod as Crossplane wrote it.
 type composedPod struct {
 	*fact
@@ -288,8 +249,6 @@ type composedPod struct {
 	staleCache bool
 	// needsBackup says that the server must not start on an empty volume.
 	needsBackup bool
-	// answers that the agent had given about the volume before this Pod.
-	answers int
 }
 
 // noteComposedPod of a Pod. A webhook may have rewritten its image, so the annotation says what the function asked for.
@@ -310,9 +269,6 @@ func (o *oracle) noteComposedPod(pod *unstructured.Unstructured) {
 	// If the function keeps a Pod that is gone before the write, Crossplane creates the Pod again.
 	if kept := o.composedPods[seen.pod.pod]; kept != nil && kept.container.image == image {
 		composed.pvc, composed.permissions, composed.versionIn = kept.pvc, kept.permissions, kept.versionIn
-	}
-	if volume := o.w.Volume(composed.pvc); volume != nil {
-		composed.answers = len(volume.Answers)
 	}
 	o.composedPods[pod.GetUID()] = composed
 	o.historyOf(composed.pvc).add(composed.fact)
@@ -394,11 +350,9 @@ func (o *oracle) saveFacts() map[*fact]fact {
 
 // noteRestoredCluster: the data keeps its history, but the status and the PVC have only what they had in the snapshot.
 func (o *oracle) noteRestoredCluster(saved map[*fact]fact) {
-	defer o.doubtAllRequests()
 	for _, h := range o.histories {
 		for _, f := range h.facts {
 			before, existed := saved[f]
-			f.superseded = before.superseded || !existed && f.superseded
 			if !existed {
 				before.versionIn.missing, before.readinessIn.missing = excuseClusterRestored, excuseClusterRestored
 				f.recordLost = true
@@ -429,16 +383,6 @@ func containerOf(pod *unstructured.Unstructured) container {
 		return container{pod.GetUID(), image}
 	}
 	return container{}
-}
-
-// hasExited says whether a server has ended in a Pod.
-func hasExited(pod *unstructured.Unstructured) bool {
-	for server := range store.Items(pod, "status", "containerStatuses") {
-		state, _ := server["state"].(map[string]any)
-		before, _ := server["lastState"].(map[string]any)
-		return state["terminated"] != nil || before["terminated"] != nil
-	}
-	return false
 }
 
 // readyContainer of the server, zero if it is not ready. A crashing agent beside it makes only the Pod unready.

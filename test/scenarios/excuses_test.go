@@ -8,8 +8,6 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-
-	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
 // An excuse is a documented limit: an event after which the function cannot keep a rule. No check accepts a violation in any other way.
@@ -19,15 +17,11 @@ const (
 	excuseEditUnrecorded excuse = iota
 	excuseEditBehindCache
 	excuseEditMistaken
-	excuseEditOverruled
 	excuseEditNeverStarted
 	excuseRecordLost
 	excuseClusterRestored
 	excusePVCReplaced
 	excuseReadinessUnrecorded
-	excuseReadinessAssumed
-	excuseLastReadyForgotten
-	excuseRequestCounts
 	excuseStartUnseen
 	excuseStalePod
 	excuseStalePVC
@@ -40,15 +34,11 @@ var excuseNames = [...]string{
 	excuseEditUnrecorded:      "EditUnrecorded",
 	excuseEditBehindCache:     "EditBehindCache",
 	excuseEditMistaken:        "EditMistaken",
-	excuseEditOverruled:       "EditOverruled",
 	excuseEditNeverStarted:    "EditNeverStarted",
 	excuseRecordLost:          "RecordLost",
 	excuseClusterRestored:     "ClusterRestored",
 	excusePVCReplaced:         "PVCReplaced",
 	excuseReadinessUnrecorded: "ReadinessUnrecorded",
-	excuseReadinessAssumed:    "ReadinessAssumed",
-	excuseLastReadyForgotten:  "LastReadyForgotten",
-	excuseRequestCounts:       "RequestCounts",
 	excuseStartUnseen:         "StartUnseen",
 	excuseStalePod:            "StalePod",
 	excuseStalePVC:            "StalePVC",
@@ -82,33 +72,17 @@ func (o *oracle) violateUnlessf(e excuse, applies bool, broken rule, format stri
 // this fact, so the rest of the history must still allow the start.
 func (h *history) misreadings(before dataState, f *fact, s start) map[excuse]dataState {
 	assumed := map[excuse]dataState{}
-	if f.kind == factRequested && f.inDoubt && before.compatible(f.version, f.permissions) {
-		assumed[excuseRequestCounts] = before.raised(f.version, false, s)
-	}
 	if f.mistakenForEdit && f.recordLost {
 		assumed[excuseEditMistaken] = before.opened(f.version, true, s)
 	}
 	if f.kind != factOpened {
 		return assumed
 	}
-	if f.overruled {
-		reordered := before.after(f, s)
-		reordered.lastProduct, reordered.lastOpened, reordered.lastReady = before.lastProduct, before.lastOpened, before.lastReady
-		assumed[excuseEditOverruled] = reordered
-	}
 	if h.hides(f, s) {
 		assumed[f.versionIn.missing] = before
 	}
 	if f.ready && !f.readinessIn.anywhere() {
 		assumed[excuseReadinessUnrecorded] = before.opened(f.version, false, s)
-	}
-	if !f.ready && (!f.byFunction || f.recordLost) {
-		assumed[excuseReadinessAssumed] = before.opened(f.version, true, s)
-	}
-	if f.ready && (!f.byFunction || f.statusLost) {
-		forgotten := before.after(f, s)
-		forgotten.lastReady = compatibility.Version{}
-		assumed[excuseLastReadyForgotten] = forgotten
 	}
 	return assumed
 }

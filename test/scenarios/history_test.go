@@ -53,22 +53,17 @@ type fact struct {
 	notedByAgent bool
 	// mistakenForEdit says that the agent has noted this composed version, but an edited image has opened the data in its place.
 	mistakenForEdit bool
-	// overruled says that the agent has contradicted the declared product of this edit, before a Chroma from a backup was ready.
-	overruled bool
 	// ready says that the server became ready. readyAsRequested adds that a reconciliation saw it while the spec had its version.
 	ready, readyAsRequested bool
 
 	// versionIn and readinessIn say where the function had the chance to record the version and the readiness.
 	versionIn, readinessIn places
-	// statusLost and recordLost say that a user has since removed the status, or the version record on the PVC.
-	statusLost, recordLost bool
+	// recordLost says that a user has since removed the version record on the PVC.
+	recordLost bool
 	// counted says that the report has the excuse for a version record without this fact, and countedUnknown that it has such a
 	// record that is unknown.
 	counted, countedUnknown bool
 
-	// inDoubt says that an event may have destroyed the proof that a requested version never started. After superseded, no event can:
-	// a reconciliation has seen a later server ready.
-	inDoubt, superseded bool
 	// reconciled says that a reconciliation has written the status since the Pod was composed.
 	reconciled bool
 }
@@ -113,53 +108,13 @@ func (h *history) eachPlaces(change func(*places)) {
 	}
 }
 
-// doubtRequests that are not superseded.
-func (h *history) doubtRequests() {
-	for _, f := range h.facts {
-		f.inDoubt = f.inDoubt || f.kind == factRequested && !f.superseded
-	}
-}
-
-// unconfirmedPod is the last composed Pod, unless a reconciliation has since seen the requested server ready.
-func (h *history) unconfirmedPod() *fact {
-	for _, f := range slices.Backward(h.facts) {
-		if f.kind == factComposed && !f.superseded {
-			return f
-		}
-	}
-	return nil
-}
-
-// overruleEdits to another product than the one that the agent noted last, if a user has declared a version since.
-func (h *history) overruleEdits() {
-	var edits []*fact
-	declared := false
-	for _, f := range slices.Backward(h.facts) {
-		declared = declared || f.kind == factDeclared
-		if f.notedByAgent {
-			for _, edit := range edits {
-				edit.overruled = edit.overruled || edit.version.Product != f.version.Product
-			}
-			return
-		}
-		if declared && f.kind == factOpened && !f.byFunction {
-			edits = append(edits, f)
-		}
-	}
-}
-
 // loseStatus of the Chroma that used the PVC.
 func (h *history) loseStatus() {
-	h.doubtRequests()
 	h.eachPlaces(func(p *places) { p.status, p.object = false, false })
-	for _, f := range h.facts {
-		f.statusLost = true
-	}
 }
 
 // loseAnnotations of the PVC.
 func (h *history) loseAnnotations() {
-	h.doubtRequests()
 	h.eachPlaces(func(p *places) {
 		if p.pvc {
 			p.pvc, p.missing, p.declared = false, excuseRecordLost, false
@@ -205,9 +160,6 @@ func (h *history) String() string {
 			fmt.Fprintf(out, " byFunction=%t notedByAgent=%t ready=%t version in %v, readiness in %v", f.byFunction, f.notedByAgent, f.ready, f.versionIn, f.readinessIn)
 		} else if len(f.permissions) > 0 {
 			fmt.Fprint(out, " ", f.permissions)
-		}
-		if f.inDoubt {
-			fmt.Fprint(out, " in doubt")
 		}
 	}
 	return out.String()

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/faults"
@@ -69,17 +70,6 @@ func limits() map[excuse]func(*run) {
 			r.Advance(time.Minute)
 			r.did(r.deletePod(nil))
 		},
-		excuseEditOverruled: func(r *run) {
-			r.create(image141)
-			r.did(r.restoreBackup(nil))
-			r.Advance(time.Minute)
-			r.must(r.SetImage(namespace, "demo-1", preview3))
-			r.Advance(time.Minute)
-			r.recreate(preview3, time.Minute)
-			r.declareAs("vecturadb:1.0.0-preview.3")
-			r.reach(func() bool { return refusedByAgent(r) })
-			r.did(r.ask(image141))
-		},
 		excuseRecordLost: func(r *run) {
 			r.setAgent("Disabled")
 			r.create(image159)
@@ -116,31 +106,6 @@ func limits() map[excuse]func(*run) {
 			r.did(r.ask(image141))
 			r.Advance(10 * time.Second)
 			r.SetFunctionDown(false)
-		},
-		excuseReadinessAssumed: func(r *run) {
-			r.create(image158)
-			r.SetImageFault(image159, simulator.ImageFault{NeverReady: true})
-			r.must(r.SetImage(namespace, "demo-1", image159))
-			r.Advance(time.Minute)
-			r.did(r.deletePod(nil))
-			r.did(r.ask(preview3))
-		},
-		excuseLastReadyForgotten: func(r *run) {
-			r.create(image141)
-			r.SetImageFault(image159, simulator.ImageFault{NeverReady: true})
-			r.did(r.ask(image159))
-			r.Advance(time.Minute)
-			r.recreate(image122, time.Minute)
-			r.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)
-		},
-		excuseRequestCounts: func(r *run) {
-			r.create(imagePreview2)
-			r.SetUnschedulable(true)
-			r.annotate("demo", chroma.AnnotationAllowProductChange, chroma.AnnotationTrue)
-			r.did(r.ask(image159))
-			r.Advance(10 * time.Second)
-			r.recreate(image159, time.Minute) // Without the permission.
-			r.SetUnschedulable(false)
 		},
 		excuseStartUnseen: func(r *run) {
 			r.setAgent("Disabled")
@@ -217,7 +182,61 @@ func TestEachExcuseIsNeeded(t *testing.T) {
 	}
 }
 
-// TestRemovedPermissionStopsPendingVersion: nothing has cast doubt on the request, so RequestCounts does not apply.
+// TestUncertainHistoryAllowsNothing plays stories in which the function cannot know what has run. It refuses, and names the next step.
+func TestUncertainHistoryAllowsNothing(t *testing.T) {
+	for name, tc := range map[string]struct {
+		story func(*run)
+		want  finding.Reason
+	}{
+		"VolumeContradictsDeclaration": {func(r *run) {
+			r.create(image141)
+			r.did(r.restoreBackup(nil))
+			r.Advance(time.Minute)
+			r.must(r.SetImage(namespace, "demo-1", preview3))
+			r.Advance(time.Minute)
+			r.recreate(preview3, time.Minute)
+			r.declareAs("vecturadb:1.0.0-preview.3")
+			r.reach(func() bool { return refusedByAgent(r) })
+			r.did(r.ask(image141))
+		}, finding.DataVersionUnknown},
+		"EditWasNeverReady": {func(r *run) {
+			r.create(image158)
+			r.SetImageFault(image159, simulator.ImageFault{NeverReady: true})
+			r.must(r.SetImage(namespace, "demo-1", image159))
+			r.Advance(time.Minute)
+			r.did(r.deletePod(nil))
+			r.did(r.ask(preview3))
+		}, finding.ProductChangeNotKnown},
+		"StatusLostLastReady": {func(r *run) {
+			r.create(image141)
+			r.SetImageFault(image159, simulator.ImageFault{NeverReady: true})
+			r.did(r.ask(image159))
+			r.Advance(time.Minute)
+			r.recreate(image122, time.Minute)
+			r.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)
+		}, finding.DowngradeChangesFormat},
+		"PermissionRevoked": {func(r *run) {
+			r.create(imagePreview2)
+			r.SetUnschedulable(true)
+			r.annotate("demo", chroma.AnnotationAllowProductChange, chroma.AnnotationTrue)
+			r.did(r.ask(image159))
+			r.Advance(10 * time.Second)
+			r.recreate(image159, time.Minute) // Without the permission.
+			r.SetUnschedulable(false)
+		}, finding.ProductChange},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRun(t, 1, realFunction)
+			tc.story(r)
+			r.Advance(time.Minute)
+			r.check(t)
+			if diff := cmp.Diff([]any{tc.want, []excuse(nil)}, []any{r.because(finding.UpgradeBlocked), r.excuses()}); diff != "" {
+				t.Errorf("the refusal and the excuses: -want, +got:\n%s\n%s", diff, r.story())
+			}
+		})
+	}
+}
+
 func TestRemovedPermissionStopsPendingVersion(t *testing.T) {
 	for name, moment := range map[string]func(*run) bool{
 		"OldPodRuns": func(r *run) bool { return r.chroma("demo").Status.DataAttempt != nil },

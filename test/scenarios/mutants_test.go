@@ -568,7 +568,11 @@ func mutants() map[string]mutant {
 			},
 			observe: func(w *seen) {
 				w.chroma.Status.DataAhead = nil
-				w.edit("persistent-volume-claim", func(pvc *unstructured.Unstructured) { pvc.SetAnnotations(unannotated(pvc, chroma.AnnotationDataAhead)) })
+				w.edit("persistent-volume-claim", func(pvc *unstructured.Unstructured) {
+					annotations := unannotated(pvc, chroma.AnnotationDataAhead)
+					annotations[chroma.AnnotationDataReady] = annotations[chroma.AnnotationDataVersions]
+					pvc.SetAnnotations(annotations)
+				})
 			},
 		},
 		"StartHibernated": {

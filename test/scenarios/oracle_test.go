@@ -162,7 +162,6 @@ func (o *oracle) asked(req *fnv1.RunFunctionRequest) {
 	o.noteTrueState()
 	o.noteCache()
 	o.noteRequest()
-	o.noteDoubt()
 }
 
 func fieldAt(s *structpb.Struct, path ...string) *structpb.Struct {
@@ -283,13 +282,9 @@ func (o *oracle) oneServer(uid string, volume *simulator.Volume) {
 func (o *oracle) podChanged(c store.Change) {
 	if c.After != nil {
 		o.noteReadiness(c.After)
-		o.noteRefusal(c.After)
 	}
 	if c.Actor != "crossplane" {
 		o.noteEdit(c)
-		if c.Outcome == store.OutcomeMarked || c.Outcome == store.OutcomeRemoved && c.Before.GetDeletionTimestamp() == nil {
-			o.doubtAllRequests() // The Chroma still names the Pod, as if the next one had vanished.
-		}
 		return
 	}
 	switch c.Outcome {

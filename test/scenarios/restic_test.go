@@ -294,6 +294,11 @@ func TestDeclaredVersionIsNotOfBackup(t *testing.T) {
 			w.SetImageFault(agentImage, simulator.ImageFault{})
 			w.apply(chromaOf("demo", preview3, restored))
 			w.settle()
+			if incident := w.chroma("demo").Status.DataVersionUnknownIncident; tc.edited == preview3 {
+				w.says(finding.UpgradeBlocked, "The agent found that Chroma 1.5.8 opened the volume last")
+				w.annotate("demo", chroma.AnnotationDeclaredDataVersion, "chroma:1.5.8/"+incident)
+				w.settle()
+			}
 			w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.ProductChangeNotKnown)
 			if w.running("demo") == preview3 {
 				t.Errorf("VecturaDB opened data of Chroma 1.5.8, which was never tested")

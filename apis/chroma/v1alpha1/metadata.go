@@ -55,6 +55,9 @@ const (
 	AnnotationDataSchema = Group + "/data-schema"
 	// AnnotationDataAhead is the list of the products whose recorded version has not been ready yet.
 	AnnotationDataAhead = Group + "/data-ahead"
+	// AnnotationDataReady has the highest version of each product that was ready on the data, like chroma=1.5.9. A version ends with
+	// ":assumed" if the function knows it only from the volume or from a manual edit.
+	AnnotationDataReady = Group + "/data-ready"
 	// AnnotationRecoveryImage is the last image that was ready on the data. If no image was ready in this data format, it is the
 	// image that is not ready yet. It restarts the server while the wanted image is refused.
 	AnnotationRecoveryImage = Group + "/recovery-image"
