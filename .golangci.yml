@@ -9,7 +9,6 @@ linters:
   default: all
   disable:
   - cyclop # gocognit measures complexity better: it accepts a long flat switch.
-  - depguard # No package is forbidden.
   - embeddedstructfieldcheck # White space is a matter of taste.
   - err113 # Only errors that callers distinguish are declared.
   - errname # Errors have the names of the domain.
@@ -22,7 +21,6 @@ linters:
   - gocyclo # See cyclop.
   - inamedparam # A context needs no name.
   - ireturn # Some functions return one of several types.
-  - lll # gofmt does not wrap code, and struct tags cannot be wrapped.
   - maintidx # See funlen.
   - mnd # Numbers in tables need no names.
   - nilerr # Some errors only say that there is nothing to report, or that the user has stopped the command.
@@ -40,6 +38,30 @@ linters:
   - wsl # Replaced by wsl_v5.
   - wsl_v5 # White space is a matter of taste.
   settings:
+    depguard:
+      # No program imports another, except that the plugin runs the function. ARCHITECTURE.md has the picture.
+      rules:
+        shared:
+          files: ['${base-path}/apis/**', '${base-path}/internal/**', '${base-path}/package/**', '!$test']
+          deny:
+          - &agent {pkg: github.com/function-chroma/function-chroma/agent, desc: Move what you need to internal.}
+          - &function {pkg: github.com/function-chroma/function-chroma/function, desc: Move what you need to internal.}
+          - &plugin {pkg: github.com/function-chroma/function-chroma/plugin, desc: Move what you need to internal.}
+        agent:
+          files: ['${base-path}/agent/**', '!$test']
+          deny: [*function, *plugin]
+        function:
+          files: ['${base-path}/function/**', '!$test']
+          deny: [*agent, *plugin]
+        plugin:
+          files: ['${base-path}/plugin/**', '!$test']
+          deny: [*agent]
+        features:
+          files: ['${base-path}/function/{access,backup,compaction,feature,gateway,workload}/**', '!$test']
+          deny:
+          - {pkg: github.com/function-chroma/function-chroma/function/singlenode, desc: A feature gets what it needs as input.}
+          - {pkg: github.com/function-chroma/function-chroma/function/distributed, desc: A feature gets what it needs as input.}
+          - {pkg: github.com/function-chroma/function-chroma/function/vald, desc: A feature gets what it needs as input.}
     dupword:
       ignore: [coordinator, kubectl] # A program and its only argument; a comment before a command.
     exhaustive:
@@ -62,6 +84,8 @@ linters:
       disable:
       - fieldalignment # Fields are in reading order.
       - shadow # Inner scopes declare their own err.
+    lll:
+      line-length: 120
     misspell:
       ignore-rules: [clas, defualt] # Typing errors of users, in tests.
     nolintlint:
@@ -116,6 +140,11 @@ linters:
     # Tests repeat values, contain generated keys and run programs that they built.
     - path: _test\.go$
       linters: [dupl, errcheck, errchkjson, forcetypeassert, gochecknoglobals, gocognit, gosec, musttag, perfsprint, protogetter, unparam, wrapcheck]
+    # The other packages still have longer lines. Add a package here when you have wrapped it.
+    - path-except: ^(function/(access|backup|compaction|feature|gateway|ledger|singlenode|workload)|plugin/(predict|preview))/
+      linters: [lll]
+    - path: _test\.go$
+      linters: [lll]
     # Tests run their own programs and files, and report the context themselves.
     - path: ^test/
       linters: [gosec, wrapcheck]
