@@ -13,18 +13,33 @@ import (
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
-// NetworkPolicy lets only some peers reach the port for clients. The ports of the agent stay open for backups, Prometheus, and the plugin,
-// which comes from the API server: no NetworkPolicy can name its address.
-func NetworkPolicy(name, namespace string, allowFrom []networkingv1.NetworkPolicyPeer) *applynetworkingv1.NetworkPolicyApplyConfiguration {
+// NetworkPolicy lets only some peers reach the port for clients. The ports of the agent stay open for backups,
+// Prometheus, and the plugin, which comes from the API server: no NetworkPolicy can name its address.
+func NetworkPolicy(
+	name, namespace string,
+	allowFrom []networkingv1.NetworkPolicyPeer,
+) *applynetworkingv1.NetworkPolicyApplyConfiguration {
 	clients := applynetworkingv1.NetworkPolicyIngressRule().WithPorts(PolicyPort(workload.Port))
 	for _, peer := range allowFrom {
 		clients.WithFrom(reconcile.Convert[applynetworkingv1.NetworkPolicyPeerApplyConfiguration](peer))
 	}
-	return applynetworkingv1.NetworkPolicy(chroma.NetworkPolicyName(name), namespace).WithLabels(workload.Labels(name)).WithSpec(
+	return applynetworkingv1.NetworkPolicy(
+		chroma.NetworkPolicyName(name),
+		namespace,
+	).WithLabels(
+		workload.Labels(name),
+	).WithSpec(
 		applynetworkingv1.NetworkPolicySpec().
 			WithPodSelector(applymetav1.LabelSelector().WithMatchLabels(workload.ServerSelector(name))).
 			WithPolicyTypes(networkingv1.PolicyTypeIngress).
-			WithIngress(clients, applynetworkingv1.NetworkPolicyIngressRule().WithPorts(PolicyPort(workload.AgentPort), PolicyPort(report.PortBackups))))
+			WithIngress(
+				clients,
+				applynetworkingv1.NetworkPolicyIngressRule().WithPorts(
+					PolicyPort(workload.AgentPort),
+					PolicyPort(report.PortBackups),
+				),
+			),
+	)
 }
 
 // PolicyPort returns a TCP port of a NetworkPolicy.

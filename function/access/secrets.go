@@ -21,7 +21,12 @@ const (
 type Folders struct{ Tokens, LimitedTokens, Certificate string }
 
 // Mount gives a container of a Chroma the Secrets of spec.access.
-func Mount(pod *applycorev1.PodSpecApplyConfiguration, container *applycorev1.ContainerApplyConfiguration, name string, spec chroma.Access) Folders {
+func Mount(
+	pod *applycorev1.PodSpecApplyConfiguration,
+	container *applycorev1.ContainerApplyConfiguration,
+	name string,
+	spec chroma.Access,
+) Folders {
 	mount := func(volume *applycorev1.VolumeApplyConfiguration, path string) string {
 		pod.WithVolumes(volume)
 		container.WithVolumeMounts(applycorev1.VolumeMount().WithName(*volume.Name).WithMountPath(path).WithReadOnly(true))
@@ -50,7 +55,11 @@ func Of(pod *corev1.Pod) *chroma.Access {
 	if secrets[VolumeTokens] == nil {
 		return nil
 	}
-	return &chroma.Access{TokensSecret: *secrets[VolumeTokens], LimitedTokensSecret: secrets[VolumeLimitedTokens], TLSSecret: secrets[VolumeCertificate]}
+	return &chroma.Access{
+		TokensSecret:        *secrets[VolumeTokens],
+		LimitedTokensSecret: secrets[VolumeLimitedTokens],
+		TLSSecret:           secrets[VolumeCertificate],
+	}
 }
 
 // secretVolume is not optional: without the Secret, the Pod does not start.

@@ -22,7 +22,8 @@ import (
 // overdue is how long after its time a backup has not succeeded.
 const overdue = time.Hour
 
-// Attempts are the last attempts to back up. Kubernetes deletes their Pods, so the status keeps the results. Nil: there is none.
+// Attempts are the last attempts to back up. Kubernetes deletes their Pods, so the status keeps the results. Nil: there
+// is none.
 type Attempts struct {
 	// Complete is the last backup that restores all records.
 	Complete *chroma.BackupStatus
@@ -57,7 +58,8 @@ func backupPhase(pod corev1.Pod) corev1.PodPhase {
 	return protocol.PhaseWithoutSidecars(pod, chroma.ComponentBackup)
 }
 
-// lingers says whether the CronJob waits only for Pods whose backup has ended. The sidecar of a service mesh keeps them running.
+// lingers says whether the CronJob waits only for Pods whose backup has ended. The sidecar of a service mesh keeps them
+// running.
 func (b Backups) lingers() bool {
 	active := ptr.Deref(b.cronJob, batchv1.CronJob{}).Status.Active
 	for _, job := range active {
@@ -73,8 +75,10 @@ func (b Backups) lingers() bool {
 // savedBy returns the backup that a Pod reports in its termination message. Nil: it has saved none.
 func savedBy(pod corev1.Pod) *chroma.BackupStatus {
 	saved := &chroma.BackupStatus{}
-	if json.Unmarshal([]byte(protocol.TerminationMessage(pod, chroma.ComponentBackup)), saved) != nil || saved.Snapshot == "" ||
-		backupPhase(pod) != corev1.PodSucceeded && len(saved.IncompleteCollections()) == 0 { // The Pod of an incomplete backup fails.
+	if json.Unmarshal([]byte(protocol.TerminationMessage(pod, chroma.ComponentBackup)), saved) != nil ||
+		saved.Snapshot == "" ||
+		// The Pod of an incomplete backup fails.
+		backupPhase(pod) != corev1.PodSucceeded && len(saved.IncompleteCollections()) == 0 {
 		return nil
 	}
 	return saved
@@ -88,12 +92,20 @@ func laterBackup(a, b *chroma.BackupStatus) *chroma.BackupStatus {
 	return a
 }
 
-// failureAfter returns the last failure after a backup. Of two with the same time, it returns the one that has the cause.
-func (b Backups) failureAfter(last *chroma.BackupStatus, remembered *chroma.BackupFailure, now time.Time) *chroma.BackupFailure {
+// failureAfter returns the last failure after a backup. Of two with the same time, it returns the one that has the
+// cause.
+func (b Backups) failureAfter(
+	last *chroma.BackupStatus,
+	remembered *chroma.BackupFailure,
+	now time.Time,
+) *chroma.BackupFailure {
 	var failures []chroma.BackupFailure
 	for _, pod := range b.pods {
 		if backupPhase(pod) == corev1.PodFailed && savedBy(pod) == nil {
-			failures = append(failures, chroma.BackupFailure{Type: chroma.BackupFailed, Time: pod.CreationTimestamp, Message: causeOfFailure(pod)})
+			failures = append(
+				failures,
+				chroma.BackupFailure{Type: chroma.BackupFailed, Time: pod.CreationTimestamp, Message: causeOfFailure(pod)},
+			)
 		}
 	}
 	job := ptr.Deref(b.cronJob, batchv1.CronJob{}).Status
@@ -102,7 +114,8 @@ func (b Backups) failureAfter(last *chroma.BackupStatus, remembered *chroma.Back
 			failures = append(failures, *failure)
 		}
 	}
-	// The time of a backup is from the clock of its node, so the CronJob's time counts too. Older Pods are those of a deleted Chroma.
+	// The time of a backup is from the clock of its node, so the CronJob's time counts too. Older Pods are those of a
+	// deleted Chroma.
 	ends := []*metav1.Time{job.LastSuccessfulTime, &b.Created}
 	if last != nil {
 		ends = append(ends, &last.Time)
@@ -116,7 +129,8 @@ func (b Backups) failureAfter(last *chroma.BackupStatus, remembered *chroma.Back
 	return new(slices.MaxFunc(failures, func(a, b chroma.BackupFailure) int { return a.Time.Compare(b.Time.Time) }))
 }
 
-// scheduledFailure is how the last scheduled Job has failed, unless a backup followed it. The Job can have left no Pod. Nil: it still has time.
+// scheduledFailure is how the last scheduled Job has failed, unless a backup followed it. The Job can have left no Pod.
+// Nil: it still has time.
 func scheduledFailure(job batchv1.CronJobStatus, now time.Time) *chroma.BackupFailure {
 	switch scheduled := job.LastScheduleTime; {
 	case scheduled == nil:
@@ -160,7 +174,11 @@ func (a Attempts) finding() finding.Finding {
 	case a.Complete == nil:
 		return finding.New(finding.BackupPending, nil)
 	case a.Complete.RepositoryDamage != "":
-		return finding.Finding{Reason: finding.BackupRepositoryDamaged, Detail: a.Complete.RepositoryDamage, Facts: finding.Facts{"time": complete}}
+		return finding.Finding{
+			Reason: finding.BackupRepositoryDamaged,
+			Detail: a.Complete.RepositoryDamage,
+			Facts:  finding.Facts{"time": complete},
+		}
 	}
 	return finding.Finding{Reason: finding.BackupSucceeded, Detail: a.Complete.Message, Facts: finding.Facts{
 		"time": complete, "size": strconv.FormatInt(max(1, a.Complete.Size/1e6), 10) + " MB",

@@ -1,5 +1,5 @@
-// Package backup decides about the CronJob that backs up a server, and reports the last attempts. The Pods of the CronJob give their
-// result as a termination message.
+// Package backup decides about the CronJob that backs up a server, and reports the last attempts. The Pods of the
+// CronJob give their result as a termination message.
 package backup
 
 import (
@@ -83,7 +83,8 @@ func (b Backups) Table() feature.Table {
 	}}
 }
 
-// Contents identifies what the API server can refuse of each wanted resource, by role. After a refusal, other content is tried at once.
+// Contents identifies what the API server can refuse of each wanted resource, by role. After a refusal, other content
+// is tried at once.
 func (b Backups) Contents() map[string]string {
 	if b.Spec == nil {
 		return nil
@@ -96,8 +97,8 @@ func (b Backups) Contents() map[string]string {
 	return contents
 }
 
-// Questions returns what Crossplane must answer before each decision. Crossplane does not watch the Pods, but the status of the CronJob
-// starts a reconciliation when one ends.
+// Questions returns what Crossplane must answer before each decision. Crossplane does not watch the Pods, but the
+// status of the CronJob starts a reconciliation when one ends.
 func (b Backups) Questions(state protocol.State) map[string]reconcile.Requirement {
 	if b.Spec == nil {
 		return nil
@@ -110,7 +111,12 @@ func (b Backups) Questions(state protocol.State) map[string]reconcile.Requiremen
 		APIVersion: "v1", Kind: "Secret", Namespace: b.Namespace, Name: b.Spec.RepositorySecret.Name,
 	}
 	if account := string(b.Spec.ServiceAccountName); account != "" {
-		questions[askAccount] = reconcile.Requirement{APIVersion: "v1", Kind: "ServiceAccount", Namespace: b.Namespace, Name: account}
+		questions[askAccount] = reconcile.Requirement{
+			APIVersion: "v1",
+			Kind:       "ServiceAccount",
+			Namespace:  b.Namespace,
+			Name:       account,
+		}
 	}
 	return questions
 }
@@ -119,7 +125,11 @@ func (b Backups) Questions(state protocol.State) map[string]reconcile.Requiremen
 func (b Backups) Decide(in feature.Input, server Server, remembered Attempts) (feature.Result, Attempts) {
 	resources := b.Table().Deletions()
 	if b.Spec != nil {
-		resources = append(resources, b.planCronJob(in, server), protocol.Applied(chroma.RoleBackupService, Service(b.Name, b.Namespace)))
+		resources = append(
+			resources,
+			b.planCronJob(in, server),
+			protocol.Applied(chroma.RoleBackupService, Service(b.Name, b.Namespace)),
+		)
 	}
 	result, attempts := feature.Result{Resources: in.Writable(resources...)}, b.attempts(remembered, in.Now)
 	found := finding.First(b.Table().WriteFinding(in.State, result.Resources), b.finding(in, server, attempts))
@@ -135,11 +145,16 @@ func (b Backups) Decide(in feature.Input, server Server, remembered Attempts) (f
 	case finding.BackupNeedsSecret, finding.BackupNeedsAccount:
 		result.TTL = feature.TTLWaiting
 	}
-	result.Conditions = in.Report(finding.BackupReady, status, found.With(finding.Facts{"cronjob": chroma.BackupName(b.Name)}))
+	result.Conditions = in.Report(
+		finding.BackupReady,
+		status,
+		found.With(finding.Facts{"cronjob": chroma.BackupName(b.Name)}),
+	)
 	return result, attempts
 }
 
-// planCronJob follows the running agent. While there is none, or the resources would be invalid, the CronJob is unchanged.
+// planCronJob follows the running agent. While there is none, or the resources would be invalid, the CronJob is
+// unchanged.
 func (b Backups) planCronJob(in feature.Input, server Server) protocol.Resource {
 	observed := in.Observed[chroma.RoleBackup]
 	// The default resources of a backup are those of the server, so a refused change of these must not reach it.
@@ -160,10 +175,14 @@ func (b Backups) planCronJob(in feature.Input, server Server) protocol.Resource 
 
 // invalid says what is wrong with the resources of the backups. The admission policy that refuses them can be missing.
 func (b Backups) invalid() field.ErrorList {
-	return admission.ValidateResources(ptr.Deref(b.Spec.Resources, chroma.Resources{}), field.NewPath("spec", "backup", "resources"))
+	return admission.ValidateResources(
+		ptr.Deref(b.Spec.Resources, chroma.Resources{}),
+		field.NewPath("spec", "backup", "resources"),
+	)
 }
 
-// finding says whether the last backup succeeded, and whether the next one is possible. None: the Chroma never had backups.
+// finding says whether the last backup succeeded, and whether the next one is possible. None: the Chroma never had
+// backups.
 func (b Backups) finding(in feature.Input, server Server, last Attempts) finding.Finding {
 	if b.Spec == nil {
 		if !in.Previous.Exists() {

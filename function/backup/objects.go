@@ -21,8 +21,8 @@ const (
 	volumeRepository = "repository"
 	repositoryPath   = "/repository"
 
-	// missedBackup still begins if the cluster was down at its time. With a shorter time, a cluster that is stopped each night would never have
-	// a backup, and no backup would be overdue.
+	// missedBackup still begins if the cluster was down at its time. With a shorter time, a cluster that is stopped each
+	// night would never have a backup, and no backup would be overdue.
 	missedBackup = 24 * 3600
 	// longestBackup after which Kubernetes stops a backup that hangs.
 	longestBackup = 24 * 3600
@@ -35,15 +35,31 @@ func Labels(name string) map[string]string {
 
 // Service lets a backup reach the agent in the Pod of the server.
 func Service(name, namespace string) *applycorev1.ServiceApplyConfiguration {
-	return applycorev1.Service(chroma.BackupName(name), namespace).WithLabels(workload.Labels(name)).WithSpec(applycorev1.ServiceSpec().
-		WithType(corev1.ServiceTypeClusterIP).
-		WithClusterIP(corev1.ClusterIPNone).
-		WithSelector(workload.ServerSelector(name)).
-		WithPublishNotReadyAddresses(true).
-		WithPorts(applycorev1.ServicePort().WithName(chroma.ComponentBackup).WithProtocol(corev1.ProtocolTCP).WithPort(report.PortBackups)))
+	return applycorev1.Service(
+		chroma.BackupName(name),
+		namespace,
+	).WithLabels(
+		workload.Labels(name),
+	).WithSpec(
+		applycorev1.ServiceSpec().
+			WithType(corev1.ServiceTypeClusterIP).
+			WithClusterIP(corev1.ClusterIPNone).
+			WithSelector(workload.ServerSelector(name)).
+			WithPublishNotReadyAddresses(true).
+			WithPorts(
+				applycorev1.ServicePort().WithName(
+					chroma.ComponentBackup,
+				).WithProtocol(
+					corev1.ProtocolTCP,
+				).WithPort(
+					report.PortBackups,
+				),
+			),
+	)
 }
 
-// CronJob returns the CronJob of the backups. Its Pods mount no volume of the server, so they never keep the server from moving.
+// CronJob returns the CronJob of the backups. Its Pods mount no volume of the server, so they never keep the server
+// from moving.
 func (b Backups) CronJob(server Server) *applybatchv1.CronJobApplyConfiguration {
 	name, spec := b.Name, b.Spec
 	pod := applycorev1.PodSpec().
@@ -64,7 +80,9 @@ func (b Backups) CronJob(server Server) *applybatchv1.CronJobApplyConfiguration 
 		pod.WithServiceAccountName(string(spec.ServiceAccountName))
 	}
 	template := applycorev1.PodTemplateSpec().
-		WithLabels(spec.PodMetadata.OrEmpty().LabelSet()).WithAnnotations(spec.PodMetadata.OrEmpty().Annotations).WithLabels(Labels(name)).WithSpec(pod)
+		WithLabels(
+			spec.PodMetadata.OrEmpty().LabelSet(),
+		).WithAnnotations(spec.PodMetadata.OrEmpty().Annotations).WithLabels(Labels(name)).WithSpec(pod)
 	concurrency := batchv1.ForbidConcurrent
 	if b.lingers() { // Its Job would hold back the next backups for a day.
 		concurrency = batchv1.ReplaceConcurrent
@@ -74,7 +92,8 @@ func (b Backups) CronJob(server Server) *applybatchv1.CronJobApplyConfiguration 
 		WithConcurrencyPolicy(concurrency).
 		WithStartingDeadlineSeconds(missedBackup).
 		WithJobTemplate(applybatchv1.JobTemplateSpec().WithLabels(Labels(name)).WithSpec(applybatchv1.JobSpec().
-			// A drained node uses up one of three attempts. A failure policy could ignore it, but would wait forever for a lost node.
+			// A drained node uses up one of three attempts. A failure policy could ignore it, but would wait forever for a lost
+			// node.
 			WithBackoffLimit(2).
 			WithActiveDeadlineSeconds(longestBackup).
 			WithTemplate(template)))
@@ -90,11 +109,20 @@ func (b Backups) CronJob(server Server) *applybatchv1.CronJobApplyConfiguration 
 func (b Backups) container(server Server) *applycorev1.ContainerApplyConfiguration {
 	name, namespace := b.Name, b.Namespace
 	command := arguments.Backup{
-		Agent: "https://" + chroma.BackupName(name) + "." + namespace + ".svc:" + strconv.Itoa(report.PortBackups), Folder: "/tmp",
+		Agent: "https://" + chroma.BackupName(
+			name,
+		) + "." + namespace + ".svc:" + strconv.Itoa(
+			report.PortBackups,
+		), Folder: "/tmp",
 		UID: string(b.UID), Namespace: namespace, Name: name, Product: string(server.Product), Image: server.Image,
 	}
 	if keep := b.Spec.Keep; keep != nil {
-		command.Keep = map[string]int{"last": int(keep.Last), "daily": int(keep.Daily), "weekly": int(keep.Weekly), "monthly": int(keep.Monthly)}
+		command.Keep = map[string]int{
+			"last":    int(keep.Last),
+			"daily":   int(keep.Daily),
+			"weekly":  int(keep.Weekly),
+			"monthly": int(keep.Monthly),
+		}
 	}
 	return WithRepository(applycorev1.Container().
 		WithName(chroma.ComponentBackup).
@@ -103,7 +131,9 @@ func (b Backups) container(server Server) *applycorev1.ContainerApplyConfigurati
 		WithArgs(arguments.Write(&command)...).
 		WithSecurityContext(workload.ContainerSecurity()).
 		WithResources(resources(server.Spec.Resources, b.Spec.Resources)).
-		WithVolumeMounts(applycorev1.VolumeMount().WithName(workload.VolumeTmp).WithMountPath("/tmp")), b.Spec.RepositorySecret.Name)
+		WithVolumeMounts(
+			applycorev1.VolumeMount().WithName(workload.VolumeTmp).WithMountPath("/tmp"),
+		), b.Spec.RepositorySecret.Name)
 }
 
 func resources(server, own *chroma.Resources) *applycorev1.ResourceRequirementsApplyConfiguration {
@@ -111,8 +141,8 @@ func resources(server, own *chroma.Resources) *applycorev1.ResourceRequirementsA
 	return workload.WithOwnResources(chroma.Resources{Requests: requests, Limits: limits}, own)
 }
 
-// defaultResources request little, so that a backup fits beside the server. It may use as much as the server, which reads the same data. A
-// quota asks for the same kinds of both.
+// defaultResources request little, so that a backup fits beside the server. It may use as much as the server, which
+// reads the same data. A quota asks for the same kinds of both.
 func defaultResources(of chroma.Resources) (requests, limits corev1.ResourceList) {
 	requests, limits = corev1.ResourceList{}, corev1.ResourceList{}
 	for name, most := range map[corev1.ResourceName]resource.Quantity{
@@ -137,15 +167,26 @@ func defaultResources(of chroma.Resources) (requests, limits corev1.ResourceList
 	return requests, limits
 }
 
-// WithRepository gives a container the Secret of a repository, as environment variables and as files. It is optional: after a restore, users
-// may delete it.
-func WithRepository(container *applycorev1.ContainerApplyConfiguration, secret string) *applycorev1.ContainerApplyConfiguration {
+// WithRepository gives a container the Secret of a repository, as environment variables and as files. It is optional:
+// after a restore, users may delete it.
+func WithRepository(
+	container *applycorev1.ContainerApplyConfiguration,
+	secret string,
+) *applycorev1.ContainerApplyConfiguration {
 	return container.
-		WithEnvFrom(applycorev1.EnvFromSource().WithSecretRef(applycorev1.SecretEnvSource().WithName(secret).WithOptional(true))).
-		WithVolumeMounts(applycorev1.VolumeMount().WithName(volumeRepository).WithMountPath(repositoryPath).WithReadOnly(true))
+		WithEnvFrom(
+			applycorev1.EnvFromSource().WithSecretRef(applycorev1.SecretEnvSource().WithName(secret).WithOptional(true)),
+		).
+		WithVolumeMounts(
+			applycorev1.VolumeMount().WithName(volumeRepository).WithMountPath(repositoryPath).WithReadOnly(true),
+		)
 }
 
 // RepositoryVolume is the volume that WithRepository mounts.
 func RepositoryVolume(secret string) *applycorev1.VolumeApplyConfiguration {
-	return applycorev1.Volume().WithName(volumeRepository).WithSecret(applycorev1.SecretVolumeSource().WithSecretName(secret).WithOptional(true))
+	return applycorev1.Volume().WithName(
+		volumeRepository,
+	).WithSecret(
+		applycorev1.SecretVolumeSource().WithSecretName(secret).WithOptional(true),
+	)
 }

@@ -1,7 +1,7 @@
 // Package compaction follows a user's request to compact the data, from the annotation to its result.
 //
-// Each new Pod gets the request, until the request has ended. The decider restarts only a Pod that lacks the request, and whose agent has
-// reported that the volume does not know it. So one request restarts the server at most once.
+// Each new Pod gets the request, until the request has ended. The decider restarts only a Pod that lacks the request,
+// and whose agent has reported that the volume does not know it. So one request restarts the server at most once.
 package compaction
 
 import (
@@ -112,7 +112,8 @@ func (c Compaction) NeedsRestart() bool {
 	return c.Pending() != "" && c.Pending() != c.in.Agent.Request
 }
 
-// IsRemembered says whether the status has a result for the agent's request. Only then does the next Pod go without this request.
+// IsRemembered says whether the status has a result for the agent's request. Only then does the next Pod go without
+// this request.
 func (c Compaction) IsRemembered() bool {
 	return c.in.Remembered.progressOf(c.in.Agent.Request) == chroma.CompactDone
 }
@@ -134,7 +135,8 @@ type HeldRestart struct {
 	NoAgent string
 }
 
-// Decide returns the condition Compacted, from the first request on. It also returns the results that the status must remember.
+// Decide returns the condition Compacted, from the first request on. It also returns the results that the status must
+// remember.
 func (c Compaction) Decide(in feature.Input, held HeldRestart) (feature.Result, Results) {
 	results := c.results
 	if held.NoAgent != "" {
@@ -144,9 +146,16 @@ func (c Compaction) Decide(in feature.Input, held HeldRestart) (feature.Result, 
 	switch progress := results.progressOf(c.in.Request); {
 	case !found.None():
 	case progress == chroma.CompactInvalid:
-		status, found = metav1.ConditionFalse, finding.New(finding.CompactInvalid, finding.Facts{"rule": chroma.CompactRequestRule})
+		status, found = metav1.ConditionFalse, finding.New(
+			finding.CompactInvalid,
+			finding.Facts{"rule": chroma.CompactRequestRule},
+		)
 	case progress == chroma.CompactPending:
-		found = finding.Finding{Reason: finding.CompactPending, Facts: finding.Facts{"request": c.in.Request}, Detail: held.Waits}
+		found = finding.Finding{
+			Reason: finding.CompactPending,
+			Facts:  finding.Facts{"request": c.in.Request},
+			Detail: held.Waits,
+		}
 		if c.in.Hibernated {
 			found.Detail = "The Chroma is hibernated."
 		}

@@ -9,7 +9,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// mostEarlier is the number of earlier requests in the status. After kubectl chroma compact, a GitOps tool can write the old value from Git again.
+// mostEarlier is the number of earlier requests in the status. After kubectl chroma compact, a GitOps tool can write
+// the old value from Git again.
 const mostEarlier = 20
 
 // Results are the requests to compact that have ended.
@@ -24,7 +25,8 @@ func (r Results) progressOf(request string) chroma.CompactProgress {
 	return progress
 }
 
-// with adds a result, which can be nil. The volume repeats its last one, even after later requests that never reached it.
+// with adds a result, which can be nil. The volume repeats its last one, even after later requests that never reached
+// it.
 func (r Results) with(result *chroma.CompactResult) Results {
 	if result == nil || slices.Contains(r.Earlier, result.Request) {
 		return r
@@ -38,7 +40,10 @@ func (r Results) with(result *chroma.CompactResult) Results {
 
 // remembering moves a request to the end, so that it is forgotten last.
 func (r Results) remembering(request string) Results {
-	earlier := append(slices.DeleteFunc(slices.Clone(r.Earlier), func(other string) bool { return other == request }), request)
+	earlier := append(
+		slices.DeleteFunc(slices.Clone(r.Earlier), func(other string) bool { return other == request }),
+		request,
+	)
 	r.Earlier = earlier[max(0, len(earlier)-mostEarlier):]
 	return r
 }
@@ -48,7 +53,10 @@ func Finding(result chroma.CompactResult) finding.Finding {
 	const megabyte = 1_000_000
 	facts := finding.Facts{
 		"request": result.Request,
-		"freed":   fmt.Sprintf("%d MB", max(0, result.Freed)/megabyte), "needed": fmt.Sprintf("%d MB", (result.Needed+megabyte-1)/megabyte),
+		"freed": fmt.Sprintf(
+			"%d MB",
+			max(0, result.Freed)/megabyte,
+		), "needed": fmt.Sprintf("%d MB", (result.Needed+megabyte-1)/megabyte),
 	}
 	if result.Folders > 0 {
 		facts["folders"] = strconv.FormatInt(result.Folders, 10)

@@ -1,8 +1,8 @@
 // Package feature has the contract between a decider and its features, like the gateway or the backups.
 //
-// A feature first declares a Table of its composed resources, and the questions that Crossplane must answer. Then it gets an Input and
-// the few facts that it needs about the server, and returns a Result. The decider merges the results. So a feature never sees the state
-// of a decider, and can serve more than one.
+// A feature first declares a Table of its composed resources, and the questions that Crossplane must answer. Then it
+// gets an Input and the few facts that it needs about the server, and returns a Result. The decider merges the results.
+// So a feature never sees the state of a decider, and can serve more than one.
 package feature
 
 import (
@@ -40,7 +40,11 @@ func (in Input) Writable(resources ...protocol.Resource) []protocol.Resource {
 }
 
 // Report returns a condition with a finding.
-func (in Input) Report(kind finding.ConditionType, status metav1.ConditionStatus, found finding.Finding) []reconcile.Condition {
+func (in Input) Report(
+	kind finding.ConditionType,
+	status metav1.ConditionStatus,
+	found finding.Finding,
+) []reconcile.Condition {
 	return []reconcile.Condition{protocol.Condition(kind, status, found.With(in.Facts))}
 }
 
@@ -72,7 +76,8 @@ func Merge(results ...Result) Result {
 	return merged
 }
 
-// A Condition is what the function reported in the last reconciliation. It has no message, because no decision reads our own messages.
+// A Condition is what the function reported in the last reconciliation. It has no message, because no decision reads
+// our own messages.
 type Condition struct {
 	Status metav1.ConditionStatus
 	Reason finding.Reason
@@ -83,7 +88,11 @@ type Condition struct {
 func Conditions(stored []metav1.Condition) map[finding.ConditionType]Condition {
 	conditions := make(map[finding.ConditionType]Condition, len(stored))
 	for _, c := range stored {
-		conditions[finding.ConditionType(c.Type)] = Condition{Status: c.Status, Reason: finding.Reason(c.Reason), Since: c.LastTransitionTime.Time}
+		conditions[finding.ConditionType(c.Type)] = Condition{
+			Status: c.Status,
+			Reason: finding.Reason(c.Reason),
+			Since:  c.LastTransitionTime.Time,
+		}
 	}
 	return conditions
 }

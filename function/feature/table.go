@@ -10,7 +10,8 @@ import (
 
 // A Row declares a composed resource.
 type Row struct {
-	// Role is the name of the resource in the composition. It is also the name of the question for the resource's own name.
+	// Role is the name of the resource in the composition. It is also the name of the question for the resource's own
+	// name.
 	Role                   string
 	APIVersion, Kind, Name string
 	// Wanted says whether the resource should exist.
@@ -27,13 +28,18 @@ func (t Table) Wants(role string) bool {
 	return slices.ContainsFunc(t, func(row Row) bool { return row.Wanted && row.Role == role })
 }
 
-// NameQuestions asks who has the names of the wanted resources that are not observed. Without the answer, server-side apply would take
-// over the object of another owner.
+// NameQuestions asks who has the names of the wanted resources that are not observed. Without the answer, server-side
+// apply would take over the object of another owner.
 func (t Table) NameQuestions(state protocol.State, namespace string) map[string]reconcile.Requirement {
 	questions := map[string]reconcile.Requirement{}
 	for _, row := range t {
 		if row.Wanted && state.Observed[row.Role] == nil {
-			questions[row.Role] = reconcile.Requirement{APIVersion: row.APIVersion, Kind: row.Kind, Namespace: namespace, Name: row.Name}
+			questions[row.Role] = reconcile.Requirement{
+				APIVersion: row.APIVersion,
+				Kind:       row.Kind,
+				Namespace:  namespace,
+				Name:       row.Name,
+			}
 		}
 	}
 	return questions
@@ -72,7 +78,10 @@ func (t Table) WriteFinding(state protocol.State, sent []protocol.Resource) find
 		return conflict
 	}
 	for _, row := range t {
-		applied := slices.ContainsFunc(sent, func(r protocol.Resource) bool { return r.Role == row.Role && r.Policy == protocol.Apply })
+		applied := slices.ContainsFunc(
+			sent,
+			func(r protocol.Resource) bool { return r.Role == row.Role && r.Policy == protocol.Apply },
+		)
 		if row.Wanted && row.Refusal != "" && state.KeepsRefusal(row.Role, applied) {
 			refusal, _ := state.Refusal(row.Role)
 			return refusal.Finding(row.Refusal, state.Owner)

@@ -14,11 +14,12 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// The ClusterRole of an installation can be older than the function, and then lacks PodDisruptionBudgets. Crossplane never answers a
-// question about such a kind, and the whole reconciliation times out. So the gateway asks for the name of its budget last: when the
-// server needs nothing, and the status already says what is missing.
+// The ClusterRole of an installation can be older than the function, and then lacks PodDisruptionBudgets. Crossplane
+// never answers a question about such a kind, and the whole reconciliation times out. So the gateway asks for the name
+// of its budget last: when the server needs nothing, and the status already says what is missing.
 //
-// A setting of the installation would be simpler. But users who upgrade only the function would lack it, and get no more budgets.
+// A setting of the installation would be simpler. But users who upgrade only the function would lack it, and get no
+// more budgets.
 
 // lacksBudget says whether the PodDisruptionBudget is all that a gateway with clients still needs.
 func (d decision) lacksBudget() bool {
@@ -59,8 +60,15 @@ func (d decision) planBudget() decision {
 
 // Budget lets a drain evict one Pod of the gateway at a time. A Pod that is not ready holds up no drain.
 func Budget(name, namespace string) *applypolicyv1.PodDisruptionBudgetApplyConfiguration {
-	return applypolicyv1.PodDisruptionBudget(chroma.GatewayName(name), namespace).WithLabels(Labels(name)).WithSpec(applypolicyv1.PodDisruptionBudgetSpec().
-		WithSelector(podSelector(name)).
-		WithMaxUnavailable(intstr.FromInt32(1)).
-		WithUnhealthyPodEvictionPolicy(policyv1.AlwaysAllow))
+	return applypolicyv1.PodDisruptionBudget(
+		chroma.GatewayName(name),
+		namespace,
+	).WithLabels(
+		Labels(name),
+	).WithSpec(
+		applypolicyv1.PodDisruptionBudgetSpec().
+			WithSelector(podSelector(name)).
+			WithMaxUnavailable(intstr.FromInt32(1)).
+			WithUnhealthyPodEvictionPolicy(policyv1.AlwaysAllow),
+	)
 }

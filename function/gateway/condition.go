@@ -49,9 +49,13 @@ func (d decision) refusedSwitch() finding.Finding {
 	return finding.Finding{}
 }
 
-// rolloutFinding describes the Pods of the gateway. An available gateway stays so while a Pod is replaced in the usual time.
+// rolloutFinding describes the Pods of the gateway. An available gateway stays so while a Pod is replaced in the usual
+// time.
 func (d decision) rolloutFinding() finding.Finding {
-	available := finding.New(finding.GatewayAvailable, finding.Facts{"hold-timeout": d.gateway.Spec.HoldTimeoutOrDefault().String()})
+	available := finding.New(
+		finding.GatewayAvailable,
+		finding.Facts{"hold-timeout": d.gateway.Spec.HoldTimeoutOrDefault().String()},
+	)
 	deployment := d.gateway.observed.deployment
 	if deployment == nil || rolledOut(deployment) {
 		if d.serves() {
@@ -105,7 +109,8 @@ func (d decision) condition(found finding.Finding) []reconcile.Condition {
 	return d.Report(finding.GatewayReady, status, found)
 }
 
-// replicaFailure says why the API server refuses the Pods of a Deployment. None: it does not, or there is no Deployment.
+// replicaFailure says why the API server refuses the Pods of a Deployment. None: it does not, or there is no
+// Deployment.
 func replicaFailure(deployment *appsv1.Deployment) finding.Finding {
 	failure := deploymentCondition(deployment, appsv1.DeploymentReplicaFailure)
 	if failure.Status != corev1.ConditionTrue {
@@ -119,7 +124,10 @@ func replicaFailure(deployment *appsv1.Deployment) finding.Finding {
 	return finding.Finding{Reason: finding.GatewayPodsRefused, Detail: message}
 }
 
-func deploymentCondition(deployment *appsv1.Deployment, kind appsv1.DeploymentConditionType) appsv1.DeploymentCondition {
+func deploymentCondition(
+	deployment *appsv1.Deployment,
+	kind appsv1.DeploymentConditionType,
+) appsv1.DeploymentCondition {
 	for _, condition := range ptr.Deref(deployment, appsv1.Deployment{}).Status.Conditions {
 		if condition.Type == kind {
 			return condition
@@ -131,5 +139,7 @@ func deploymentCondition(deployment *appsv1.Deployment, kind appsv1.DeploymentCo
 // rolledOut says whether a Deployment has all its Pods, and no older ones.
 func rolledOut(deployment *appsv1.Deployment) bool {
 	wanted, status := ptr.Deref(deployment.Spec.Replicas, 1), deployment.Status
-	return status.ObservedGeneration >= deployment.GetGeneration() && status.Replicas == wanted && status.UpdatedReplicas == wanted && status.AvailableReplicas == wanted
+	return status.ObservedGeneration >= deployment.GetGeneration() && status.Replicas == wanted &&
+		status.UpdatedReplicas == wanted &&
+		status.AvailableReplicas == wanted
 }

@@ -58,8 +58,8 @@ type Server struct {
 type Routing struct {
 	// ToGateway lets the Service for clients lead to the gateway.
 	ToGateway bool
-	// Switching are the roles whose next write only adds or removes the gateway. If the API server refuses such a write, the server is
-	// still ready, so the gateway's condition reports the refusal.
+	// Switching are the roles whose next write only adds or removes the gateway. If the API server refuses such a write,
+	// the server is still ready, so the gateway's condition reports the refusal.
 	Switching []string
 }
 

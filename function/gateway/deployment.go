@@ -37,7 +37,8 @@ func (d decision) planDeployment() deploymentPlan {
 		return plan
 	}
 	wanted := &Deployment{
-		Name: g.Name, Namespace: g.Namespace, Spec: *g.Spec, Server: d.server.Spec, Access: g.Access, Agent: g.Agent, Security: g.Security,
+		Name: g.Name, Namespace: g.Namespace, Spec: *g.Spec, Server: d.server.Spec, Access: g.Access, Agent: g.Agent,
+		Security: g.Security,
 	}
 	wanted.Agent.Image = workload.AgentImage(g.Agent, d.Names)
 	if g.Agent.Disabled || wanted.Agent.Image == "" {
@@ -68,7 +69,8 @@ func (d decision) planDeployment() deploymentPlan {
 			wanted.Spec.Replicas = &running
 		}
 	}
-	// The gateway must not send tokens to the Service of another owner, or run before the NetworkPolicy restricts its clients.
+	// The gateway must not send tokens to the Service of another owner, or run before the NetworkPolicy restricts its
+	// clients.
 	prepared := g.observed.hasServerService && d.policyAdmitsGateway()
 	if wanted.Spec.ReplicasOrDefault() > 0 && (live != nil || prepared) {
 		plan.deployment = wanted
@@ -78,10 +80,12 @@ func (d decision) planDeployment() deploymentPlan {
 
 // quotaMayMissServer says whether a quota may not count a new Pod of the server yet.
 func (d decision) quotaMayMissServer() bool {
-	return len(d.server.Rules.Quotas) > 0 && d.server.State == ServerUnready && d.Now.Sub(d.server.Created) < admission.RecountTime
+	return len(d.server.Rules.Quotas) > 0 && d.server.State == ServerUnready &&
+		d.Now.Sub(d.server.Created) < admission.RecountTime
 }
 
-// predictedRefusal says which rule refuses more Pods. They must leave the server its part of a quota, also during a rollout.
+// predictedRefusal says which rule refuses more Pods. They must leave the server its part of a quota, also during a
+// rollout.
 func (d decision) predictedRefusal(wanted *Deployment, more int32) finding.Finding {
 	template := *reconcile.Convert[corev1.PodTemplateSpec](wanted.Template())
 	others := slices.Concat(d.server.AwaitedPods, slices.Repeat([]corev1.PodTemplateSpec{template}, int(more)))
@@ -111,7 +115,10 @@ func (d decision) missingSecret() finding.Finding {
 func (g Gateway) invalid(server *corev1.Affinity) finding.Finding {
 	var problem string
 	spec := g.Spec
-	resources := admission.ValidateResources(ptr.Deref(spec.Resources, chroma.Resources{}), field.NewPath("spec", "gateway", "resources"))
+	resources := admission.ValidateResources(
+		ptr.Deref(spec.Resources, chroma.Resources{}),
+		field.NewPath("spec", "gateway", "resources"),
+	)
 	replicas, hold := spec.ReplicasOrDefault(), spec.HoldTimeoutOrDefault()
 	reserved := spec.PodMetadata.OrEmpty().ReservedKeys()
 	switch {
@@ -124,7 +131,8 @@ func (g Gateway) invalid(server *corev1.Affinity) finding.Finding {
 	case len(resources) > 0:
 		problem = resources.ToAggregate().Error()
 	case g.isAvoidedBy(server):
-		problem = "spec.affinity.podAntiAffinity also selects the Pods of the gateway, which could keep the server from its node: " +
+		problem = "spec.affinity.podAntiAffinity also selects the Pods of the gateway, which could keep the server from " +
+			"its node: " +
 			"add app.kubernetes.io/component: server to its labelSelector"
 	default:
 		return finding.Finding{}
@@ -136,9 +144,13 @@ func (g Gateway) invalid(server *corev1.Affinity) finding.Finding {
 func (g Gateway) isAvoidedBy(server *corev1.Affinity) bool {
 	rules := ptr.Deref(ptr.Deref(server, corev1.Affinity{}).PodAntiAffinity, corev1.PodAntiAffinity{})
 	gateway := labels.Merge(g.Spec.PodMetadata.OrEmpty().LabelSet(), Labels(g.Name))
-	return slices.ContainsFunc(rules.RequiredDuringSchedulingIgnoredDuringExecution, func(term corev1.PodAffinityTerm) bool {
-		selector, err := metav1.LabelSelectorAsSelector(term.LabelSelector)
-		here := len(term.Namespaces) == 0 || term.NamespaceSelector != nil || slices.Contains(term.Namespaces, g.Namespace)
-		return err == nil && here && selector.Matches(gateway) && !slices.Contains(term.MatchLabelKeys, workload.LabelComponent)
-	})
+	return slices.ContainsFunc(
+		rules.RequiredDuringSchedulingIgnoredDuringExecution,
+		func(term corev1.PodAffinityTerm) bool {
+			selector, err := metav1.LabelSelectorAsSelector(term.LabelSelector)
+			here := len(term.Namespaces) == 0 || term.NamespaceSelector != nil || slices.Contains(term.Namespaces, g.Namespace)
+			return err == nil && here && selector.Matches(gateway) &&
+				!slices.Contains(term.MatchLabelKeys, workload.LabelComponent)
+		},
+	)
 }

@@ -1,8 +1,9 @@
 // Package gateway decides about the Pods that hold the requests of clients while a server restarts.
 //
-// A gateway is added in this order: the Service to the server and the NetworkPolicy, the Deployment, the Service for clients, and the
-// PodDisruptionBudget. It is removed in the reverse order. Each step waits until the one before it is observed. The Service for clients
-// and the NetworkPolicy belong to the decider, which changes them as the Routing says.
+// A gateway is added in this order: the Service to the server and the NetworkPolicy, the Deployment, the Service for
+// clients, and the PodDisruptionBudget. It is removed in the reverse order. Each step waits until the one before it is
+// observed. The Service for clients and the NetworkPolicy belong to the decider, which changes them as the Routing
+// says.
 package gateway
 
 import (
@@ -56,13 +57,18 @@ type observed struct {
 	// pods are asked for only while some start or stop.
 	pods         []corev1.Pod
 	podsAnswered bool
-	// liveDeployment and liveService can also be objects that the function is about to adopt, but none that is being deleted.
+	// liveDeployment and liveService can also be objects that the function is about to adopt, but none that is being
+	// deleted.
 	liveDeployment *appsv1.Deployment
 	liveService    *corev1.Service
 }
 
 // Observe returns the gateway with the objects that exist. The Service for clients and the NetworkPolicy can be nil.
-func (g Gateway) Observe(state protocol.State, service *corev1.Service, policy *networkingv1.NetworkPolicy) (Gateway, error) {
+func (g Gateway) Observe(
+	state protocol.State,
+	service *corev1.Service,
+	policy *networkingv1.NetworkPolicy,
+) (Gateway, error) {
 	g.observed = observed{
 		service: service, policy: policy,
 		hasServerService: state.Observed[chroma.RoleServerService] != nil, podsAnswered: state.Names[askPods].Answered,
@@ -79,7 +85,8 @@ func (g Gateway) Observe(state protocol.State, service *corev1.Service, policy *
 	return g, errors.Join(errs[:]...)
 }
 
-// liveObject returns the observed object of a role, or one that the function adopts. Nil: there is none, or it is being deleted.
+// liveObject returns the observed object of a role, or one that the function adopts. Nil: there is none, or it is being
+// deleted.
 func liveObject(state protocol.State, role string) *unstructured.Unstructured {
 	switch object := state.Observed[role]; {
 	case object == nil && state.Owner.ObstacleIn(state.Names[role]) == protocol.None:
@@ -92,7 +99,8 @@ func liveObject(state protocol.State, role string) *unstructured.Unstructured {
 
 // Table declares the composed resources of the gateway.
 func (g Gateway) Table() feature.Table {
-	// A removed gateway stays until clients reach the server directly. Its stopping Pods still send requests to the server.
+	// A removed gateway stays until clients reach the server directly. Its stopping Pods still send requests to the
+	// server.
 	keepsPods := g.Spec != nil || g.observed.deployment != nil && LeadsToGateway(g.observed.service)
 	keepsService := g.Spec != nil || g.observed.hasServerService && g.MayRun()
 	return feature.Table{{
@@ -102,12 +110,14 @@ func (g Gateway) Table() feature.Table {
 		Role: chroma.RoleGateway, APIVersion: "apps/v1", Kind: "Deployment", Name: chroma.GatewayName(g.Name),
 		Wanted: keepsPods, Refusal: finding.GatewayRefused,
 	}, {
-		Role: chroma.RoleGatewayBudget, APIVersion: "policy/v1", Kind: "PodDisruptionBudget", Name: chroma.GatewayName(g.Name),
+		Role: chroma.RoleGatewayBudget, APIVersion: "policy/v1", Kind: "PodDisruptionBudget",
+		Name:   chroma.GatewayName(g.Name),
 		Wanted: keepsPods, Refusal: finding.GatewayRefused,
 	}}
 }
 
-// Contents identifies what the API server can refuse of each wanted resource, by role. After a refusal, other content is tried at once.
+// Contents identifies what the API server can refuse of each wanted resource, by role. After a refusal, other content
+// is tried at once.
 func (g Gateway) Contents(server Placement) map[string]string {
 	contents, table := map[string]string{}, g.Table()
 	if table.Wants(chroma.RoleServerService) {
@@ -125,7 +135,12 @@ func (g Gateway) Questions(state protocol.State) map[string]reconcile.Requiremen
 	rows, _ := splitBudget(g.Table())
 	questions := rows.NameQuestions(state, g.Namespace)
 	if g.readsPods() {
-		questions[askPods] = reconcile.Requirement{APIVersion: "v1", Kind: "Pod", Namespace: g.Namespace, Labels: Selector(g.Name)}
+		questions[askPods] = reconcile.Requirement{
+			APIVersion: "v1",
+			Kind:       "Pod",
+			Namespace:  g.Namespace,
+			Labels:     Selector(g.Name),
+		}
 	}
 	if g.Spec != nil {
 		maps.Copy(questions, workload.AgentQuestions(g.Agent))
@@ -138,7 +153,12 @@ func (g Gateway) secretQuestions() map[string]reconcile.Requirement {
 	if g.Access == nil {
 		return nil
 	}
-	secret := reconcile.Requirement{APIVersion: "v1", Kind: "Secret", Namespace: g.Namespace, Name: g.Access.TokensSecret.Name}
+	secret := reconcile.Requirement{
+		APIVersion: "v1",
+		Kind:       "Secret",
+		Namespace:  g.Namespace,
+		Name:       g.Access.TokensSecret.Name,
+	}
 	questions := map[string]reconcile.Requirement{AskTokens: secret}
 	if g.Access.TLSSecret != nil {
 		secret.Name = g.Access.TLSSecret.Name
@@ -177,7 +197,8 @@ func (g Gateway) Available() bool {
 		g.observed.hasServerService
 }
 
-// hasOtherAccess says whether the gateway has other Secrets than the server, so that it refuses valid tokens or cannot connect.
+// hasOtherAccess says whether the gateway has other Secrets than the server, so that it refuses valid tokens or cannot
+// connect.
 func (g Gateway) hasOtherAccess() bool {
 	if g.observed.deployment == nil {
 		return false
@@ -188,7 +209,10 @@ func (g Gateway) hasOtherAccess() bool {
 	if len(pods) == 0 { // They are only read during a rollout.
 		pods = []corev1.Pod{{Spec: g.observed.deployment.Spec.Template.Spec}}
 	}
-	return !slices.ContainsFunc(pods, func(pod corev1.Pod) bool { return g.secretNames(access.Of(&pod)) == g.secretNames(g.Access) })
+	return !slices.ContainsFunc(
+		pods,
+		func(pod corev1.Pod) bool { return g.secretNames(access.Of(&pod)) == g.secretNames(g.Access) },
+	)
 }
 
 // secretNames returns the names of all Secrets of an access. Without access, they are empty.
@@ -196,7 +220,11 @@ func (g Gateway) secretNames(of *chroma.Access) [3]string {
 	if of == nil {
 		return [3]string{}
 	}
-	return [3]string{of.TokensSecret.Name, of.LimitedTokensSecretName(g.Name), ptr.Deref(of.TLSSecret, chroma.SecretReference{}).Name}
+	return [3]string{
+		of.TokensSecret.Name,
+		of.LimitedTokensSecretName(g.Name),
+		ptr.Deref(of.TLSSecret, chroma.SecretReference{}).Name,
+	}
 }
 
 func isReady(pod corev1.Pod) bool {

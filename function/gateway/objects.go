@@ -56,15 +56,29 @@ type Deployment struct {
 	Security settings.Security
 }
 
-// Manifest returns the Deployment. A Pod stops only after its successor is ready, so a change that does not work costs no Pod.
+// Manifest returns the Deployment. A Pod stops only after its successor is ready, so a change that does not work costs
+// no Pod.
 func (d Deployment) Manifest() *applyappsv1.DeploymentApplyConfiguration {
-	rolling := applyappsv1.RollingUpdateDeployment().WithMaxUnavailable(intstr.FromInt32(0)).WithMaxSurge(intstr.FromInt32(1))
-	return applyappsv1.Deployment(chroma.GatewayName(d.Name), d.Namespace).WithLabels(Labels(d.Name)).WithSpec(applyappsv1.DeploymentSpec().
-		WithReplicas(d.Spec.ReplicasOrDefault()).
-		WithRevisionHistoryLimit(1). // The function would undo a rollback.
-		WithSelector(podSelector(d.Name)).
-		WithStrategy(applyappsv1.DeploymentStrategy().WithType(appsv1.RollingUpdateDeploymentStrategyType).WithRollingUpdate(rolling)).
-		WithTemplate(d.Template()))
+	rolling := applyappsv1.RollingUpdateDeployment().WithMaxUnavailable(
+		intstr.FromInt32(0),
+	).WithMaxSurge(
+		intstr.FromInt32(1),
+	)
+	return applyappsv1.Deployment(
+		chroma.GatewayName(d.Name),
+		d.Namespace,
+	).WithLabels(
+		Labels(d.Name),
+	).WithSpec(
+		applyappsv1.DeploymentSpec().
+			WithReplicas(d.Spec.ReplicasOrDefault()).
+			WithRevisionHistoryLimit(1). // The function would undo a rollback.
+			WithSelector(podSelector(d.Name)).
+			WithStrategy(
+				applyappsv1.DeploymentStrategy().WithType(appsv1.RollingUpdateDeploymentStrategyType).WithRollingUpdate(rolling),
+			).
+			WithTemplate(d.Template()),
+	)
 }
 
 // Template returns the template of the gateway's Pods.
@@ -100,12 +114,18 @@ func (d Deployment) Template() *applycorev1.PodTemplateSpecApplyConfiguration {
 		scheme = "https"
 	}
 	container.WithArgs(arguments.Write(&arguments.Gateway{
-		Server: scheme + "://" + chroma.ServerServiceName(d.Name) + "." + d.Namespace + ".svc:" + strconv.Itoa(workload.Port), HoldTimeout: &hold,
+		Server: scheme + "://" + chroma.ServerServiceName(
+			d.Name,
+		) + "." + d.Namespace + ".svc:" + strconv.Itoa(
+			workload.Port,
+		), HoldTimeout: &hold,
 		Tokens: folders.Tokens, LimitedTokens: folders.LimitedTokens, Certificate: folders.Certificate,
 	})...)
 	metadata := d.Spec.PodMetadata.OrEmpty()
 	return applycorev1.PodTemplateSpec().
-		WithLabels(metadata.LabelSet()).WithAnnotations(metadata.Annotations).WithLabels(Labels(d.Name)).WithSpec(pod.WithContainers(container))
+		WithLabels(
+			metadata.LabelSet(),
+		).WithAnnotations(metadata.Annotations).WithLabels(Labels(d.Name)).WithSpec(pod.WithContainers(container))
 }
 
 func (d Deployment) container() *applycorev1.ContainerApplyConfiguration {
@@ -117,10 +137,16 @@ func (d Deployment) container() *applycorev1.ContainerApplyConfiguration {
 		WithName(chroma.ComponentGateway).
 		WithImage(d.Agent.Image).
 		WithCommand(workload.AgentProgram).
-		WithPorts(port(workload.PortName, workload.Port), port(workload.AgentPortName, workload.AgentPort), port(hibernatedPortName, chroma.GatewayPortHibernated)).
+		WithPorts(
+			port(workload.PortName, workload.Port),
+			port(workload.AgentPortName, workload.AgentPort),
+			port(hibernatedPortName, chroma.GatewayPortHibernated),
+		).
 		WithSecurityContext(workload.ContainerSecurity()).
 		WithResources(workload.WithOwnResources(defaultResources(d.Server.Resources), d.Spec.Resources)).
-		WithReadinessProbe(workload.Probe(2, 5).WithHTTPGet(applycorev1.HTTPGetAction().WithPath(chroma.GatewayReadyPath).WithPort(agent))).
+		WithReadinessProbe(
+			workload.Probe(2, 5).WithHTTPGet(applycorev1.HTTPGetAction().WithPath(chroma.GatewayReadyPath).WithPort(agent)),
+		).
 		WithLivenessProbe(workload.Probe(10, 6).WithTCPSocket(applycorev1.TCPSocketAction().WithPort(agent)))
 }
 
@@ -130,8 +156,11 @@ const Memory = "256Mi"
 // defaultResources limit the CPU only if that of the server is limited: a quota may demand it.
 func defaultResources(server *chroma.Resources) chroma.Resources {
 	out := chroma.Resources{
-		Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("64Mi")},
-		Limits:   corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(Memory)},
+		Requests: corev1.ResourceList{
+			corev1.ResourceCPU:    resource.MustParse("50m"),
+			corev1.ResourceMemory: resource.MustParse("64Mi"),
+		},
+		Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(Memory)},
 	}
 	if limit, limited := ptr.Deref(server, chroma.Resources{}).Limits[corev1.ResourceCPU]; limited {
 		out.Limits[corev1.ResourceCPU] = smaller(limit, resource.MustParse("1"))
@@ -149,9 +178,14 @@ func smaller(a, b resource.Quantity) resource.Quantity {
 
 // needsMoreThan says whether the Pods request or limit more of some resource than those of a Deployment.
 func (d Deployment) needsMoreThan(deployment *appsv1.Deployment) bool {
-	wanted, had := *reconcile.Convert[corev1.ResourceRequirements](d.container().Resources), containerOf(deployment).Resources
+	wanted, had := *reconcile.Convert[corev1.ResourceRequirements](d.container().Resources), containerOf(
+		deployment,
+	).Resources
 	exceeds := func(a, b corev1.ResourceList) bool {
-		return slices.ContainsFunc(slices.Collect(maps.Keys(a)), func(name corev1.ResourceName) bool { return b.Name(name, "").Cmp(a[name]) < 0 })
+		return slices.ContainsFunc(
+			slices.Collect(maps.Keys(a)),
+			func(name corev1.ResourceName) bool { return b.Name(name, "").Cmp(a[name]) < 0 },
+		)
 	}
 	return exceeds(wanted.Requests, had.Requests) || exceeds(wanted.Limits, had.Limits)
 }
@@ -167,18 +201,31 @@ func containerOf(deployment *appsv1.Deployment) corev1.Container {
 	return corev1.Container{}
 }
 
-// ServerService lets the gateway reach the server. For a hibernated Chroma, it leads to a port of the gateway itself: so the
-// gateway knows at once that no server will come, and needs no new Pods.
+// ServerService lets the gateway reach the server. For a hibernated Chroma, it leads to a port of the gateway itself:
+// so the gateway knows at once that no server will come, and needs no new Pods.
 func ServerService(name, namespace string, hibernated bool) *applycorev1.ServiceApplyConfiguration {
-	selector, port := workload.ServerSelector(name), workload.ServicePort(workload.PortName, corev1.ProtocolTCP, workload.Port)
+	selector, port := workload.ServerSelector(
+		name,
+	), workload.ServicePort(
+		workload.PortName,
+		corev1.ProtocolTCP,
+		workload.Port,
+	)
 	if hibernated {
 		selector, port = Selector(name), port.WithTargetPort(intstr.FromString(hibernatedPortName))
 	}
-	return applycorev1.Service(chroma.ServerServiceName(name), namespace).WithLabels(workload.Labels(name)).WithSpec(applycorev1.ServiceSpec().
-		WithType(corev1.ServiceTypeClusterIP).
-		WithSelector(selector).
-		WithPublishNotReadyAddresses(true).
-		WithPorts(port))
+	return applycorev1.Service(
+		chroma.ServerServiceName(name),
+		namespace,
+	).WithLabels(
+		workload.Labels(name),
+	).WithSpec(
+		applycorev1.ServiceSpec().
+			WithType(corev1.ServiceTypeClusterIP).
+			WithSelector(selector).
+			WithPublishNotReadyAddresses(true).
+			WithPorts(port),
+	)
 }
 
 // ToGateway lets the Service for clients lead to the ready Pods of the gateway.
@@ -192,15 +239,21 @@ func LeadsToGateway(service *corev1.Service) bool {
 	return service != nil && service.Spec.Selector[workload.LabelComponent] == chroma.ComponentGateway
 }
 
-// CoverGateway extends the NetworkPolicy of the server to the gateway. So the write that lets the gateway reach the server also restricts
-// who can reach the gateway.
-func CoverGateway(policy *applynetworkingv1.NetworkPolicyApplyConfiguration) *applynetworkingv1.NetworkPolicyApplyConfiguration {
+// CoverGateway extends the NetworkPolicy of the server to the gateway. So the write that lets the gateway reach the
+// server also restricts who can reach the gateway.
+func CoverGateway(
+	policy *applynetworkingv1.NetworkPolicyApplyConfiguration,
+) *applynetworkingv1.NetworkPolicyApplyConfiguration {
 	name := policy.Labels[chroma.LabelChroma]
 	policy.Spec.
 		WithPodSelector(reconcile.Convert[applymetav1.LabelSelectorApplyConfiguration](metav1.LabelSelector{
 			MatchLabels: map[string]string{chroma.LabelChroma: name},
 			MatchExpressions: []metav1.LabelSelectorRequirement{
-				{Key: workload.LabelComponent, Operator: metav1.LabelSelectorOpIn, Values: []string{workload.ComponentServer, chroma.ComponentGateway}},
+				{
+					Key:      workload.LabelComponent,
+					Operator: metav1.LabelSelectorOpIn,
+					Values:   []string{workload.ComponentServer, chroma.ComponentGateway},
+				},
 			},
 		})).
 		WithIngress(applynetworkingv1.NetworkPolicyIngressRule().
@@ -211,7 +264,9 @@ func CoverGateway(policy *applynetworkingv1.NetworkPolicyApplyConfiguration) *ap
 
 // CoversGateway says whether a NetworkPolicy has what CoverGateway adds. A nil policy does not.
 func CoversGateway(policy *networkingv1.NetworkPolicy) bool {
-	return policy != nil && slices.ContainsFunc(policy.Spec.PodSelector.MatchExpressions, func(r metav1.LabelSelectorRequirement) bool {
-		return r.Key == workload.LabelComponent && r.Operator == metav1.LabelSelectorOpIn && slices.Contains(r.Values, chroma.ComponentGateway)
-	})
+	return policy != nil &&
+		slices.ContainsFunc(policy.Spec.PodSelector.MatchExpressions, func(r metav1.LabelSelectorRequirement) bool {
+			return r.Key == workload.LabelComponent && r.Operator == metav1.LabelSelectorOpIn &&
+				slices.Contains(r.Values, chroma.ComponentGateway)
+		})
 }

@@ -17,12 +17,13 @@ const (
 	Recorded AttemptState = "Recorded"
 	// Sent means that the function has sent the Pod to Crossplane, and has not seen it yet. The status has the attempt.
 	Sent AttemptState = "Sent"
-	// Waiting means that the Pod exists, and no server has started in it. Only the Pod has the attempt, so that it ends if the Pod vanishes.
+	// Waiting means that the Pod exists, and no server has started in it. Only the Pod has the attempt, so that it ends if
+	// the Pod vanishes.
 	Waiting AttemptState = "Waiting"
 )
 
-// An Attempt to start a server with a version that is recorded but has not started. The versions of a Record include it, so
-// a program that reads only them is on the safe side.
+// An Attempt to start a server with a version that is recorded but has not started. The versions of a Record include
+// it, so a program that reads only them is on the safe side.
 type Attempt struct {
 	State AttemptState
 	// Opened is the record without the versions of the attempt.
@@ -34,10 +35,12 @@ func (a Attempt) Pending() bool { return a.State != NoAttempt }
 
 // SameOpened says whether two attempts began with the same record.
 func (a Attempt) SameOpened(other Attempt) bool {
-	return a.Pending() && other.Pending() && a.Opened.Equal(other.Opened) && a.Opened.RecoveryImage == other.Opened.RecoveryImage
+	return a.Pending() && other.Pending() && a.Opened.Equal(other.Opened) &&
+		a.Opened.RecoveryImage == other.Opened.RecoveryImage
 }
 
-// AttemptOfPod reads the attempt that a Pod belongs to. The annotation is created with the Pod, so it does not depend on a later write.
+// AttemptOfPod reads the attempt that a Pod belongs to. The annotation is created with the Pod, so it does not depend
+// on a later write.
 func AttemptOfPod(annotations map[string]string) Attempt {
 	return attemptOf(Waiting, Parse(annotations[v1alpha1.AnnotationDataBefore]))
 }
@@ -54,11 +57,14 @@ func (a Attempt) PodAnnotations() map[string]string {
 func AttemptInStatus(status v1alpha1.ChromaStatus) Attempt {
 	stored := status.DataAttempt
 	if stored == nil {
-		return attemptInText(status.DataBefore) //nolint:staticcheck // An earlier release, or its definition, has only this field.
+		return attemptInText(
+			status.DataBefore,
+		) //nolint:staticcheck // An earlier release, or its definition, has only this field.
 	}
 	return attemptOf(AttemptState(stored.State), FromStatus(v1alpha1.ChromaStatus{
-		DataRecord: stored.Record, DataProduct: stored.Product, DataVersion: stored.Versions[stored.Product], DataVersions: stored.Versions,
-		DataAhead: stored.Ahead, DataIncidentsSettled: stored.IncidentsSettled, RecoveryImage: stored.RecoveryImage,
+		DataRecord: stored.Record, DataProduct: stored.Product, DataVersion: stored.Versions[stored.Product],
+		DataVersions: stored.Versions,
+		DataAhead:    stored.Ahead, DataIncidentsSettled: stored.IncidentsSettled, RecoveryImage: stored.RecoveryImage,
 	}))
 }
 

@@ -15,8 +15,8 @@ func (r Record) Raise(version compatibility.Version) Record {
 	return r.change(func(next *Record) { next.open(version, true) })
 }
 
-// RaiseWithPermission is Raise for a version that needs a permission. A return to an earlier product is ahead too, so that Judge asks for
-// the permission until the server is ready.
+// RaiseWithPermission is Raise for a version that needs a permission. A return to an earlier product is ahead too, so
+// that Judge asks for the permission until the server is ready.
 func (r Record) RaiseWithPermission(version compatibility.Version) Record {
 	return r.change(func(next *Record) {
 		next.open(version, true)
@@ -26,8 +26,8 @@ func (r Record) RaiseWithPermission(version compatibility.Version) Record {
 	})
 }
 
-// open the data with a version, or record it ahead of its Pod. The version can change the data so that the recovery image cannot read
-// it any more.
+// open the data with a version, or record it ahead of its Pod. The version can change the data so that the recovery
+// image cannot read it any more.
 func (r *Record) open(version compatibility.Version, ahead bool) {
 	if !r.recovers(version) {
 		r.RecoveryImage = ""
@@ -38,21 +38,22 @@ func (r *Record) open(version compatibility.Version, ahead bool) {
 	r.Last = version.Product
 }
 
-// recovers says whether the recovery image was ready on the data and can read what a version has written. A newer version
-// takes the place of an image that was not ready yet.
+// recovers says whether the recovery image was ready on the data and can read what a version has written. A newer
+// version takes the place of an image that was not ready yet.
 func (r Record) recovers(version compatibility.Version) bool {
 	recovery := r.recoveryVersion()
 	return !recovery.IsZero() && recovery.Reads(version) && (!r.needsReadyImage() || !recovery.OlderThan(version))
 }
 
-// RecoversBetterWith says whether an image that a user set, and that was ready, takes the place of the recovery image. It must read the
-// data. If the recovery image was ready too, only an upgrade to the highest version replaces it.
+// RecoversBetterWith says whether an image that a user set, and that was ready, takes the place of the recovery image.
+// It must read the data. If the recovery image was ready too, only an upgrade to the highest version replaces it.
 func (r Record) RecoversBetterWith(ready compatibility.Version) bool {
 	upgrade := ready.Equal(r.Versions[r.Last]) && r.recoveryVersion().OlderThan(ready)
 	return ready.Reads(r.Versions[r.Last]) && (r.needsReadyImage() || upgrade)
 }
 
-// needsReadyImage says whether the highest version was never ready, and the record has no recovery image of another version.
+// needsReadyImage says whether the highest version was never ready, and the record has no recovery image of another
+// version.
 func (r Record) needsReadyImage() bool {
 	recovery := r.recoveryVersion()
 	return slices.Contains(r.Ahead, r.Last) && (recovery.IsZero() || recovery.Equal(r.Versions[r.Last]))
@@ -70,13 +71,17 @@ func (r Record) recoveryVersion() compatibility.Version {
 
 // IsRaised says whether this is the earlier record, raised for the version and otherwise unchanged.
 func (r Record) IsRaised(earlier Record, version compatibility.Version) bool {
-	return slices.ContainsFunc([]Record{earlier.Raise(version), earlier.RaiseWithPermission(version)}, func(raised Record) bool {
-		raised.RecoveryImage = r.RecoveryImage
-		return r.sameContent(raised)
-	})
+	return slices.ContainsFunc(
+		[]Record{earlier.Raise(version), earlier.RaiseWithPermission(version)},
+		func(raised Record) bool {
+			raised.RecoveryImage = r.RecoveryImage
+			return r.sameContent(raised)
+		},
+	)
 }
 
-// WithOnly returns the record in which one version is all that was added to an earlier record. It drops versions that never started.
+// WithOnly returns the record in which one version is all that was added to an earlier record. It drops versions that
+// never started.
 func (r Record) WithOnly(earlier Record, started compatibility.Version) Record {
 	undone := earlier.Raise(started)
 	if r.Unknown || undone.Unknown || started.IsZero() || !slices.Equal(r.Settled, earlier.Settled) ||
@@ -125,8 +130,8 @@ type ForeignImage struct {
 	Version compatibility.Version
 	// Product of an image without an exact version. Empty if it is unknown, too.
 	Product v1alpha1.Product
-	// Unwitnessed says that another image may have run in between: the Pod has the wanted image again, but another manager set
-	// it, and the container has restarted.
+	// Unwitnessed says that another image may have run in between: the Pod has the wanted image again, but another manager
+	// set it, and the container has restarted.
 	Unwitnessed bool
 	// Unstarted says that the image has not started.
 	Unstarted bool
@@ -135,10 +140,11 @@ type ForeignImage struct {
 // Incident code of the image, if its version is unknown.
 func (s ForeignImage) Incident(pvcUID string) string { return Incident(pvcUID, s.PodUID, s.Image) }
 
-// Observe returns the record after the function has seen a foreign image. A newer version raises it. An older one of the same product changes nothing:
-// the newer one has opened the data already. It is an incident if the image has no version or another product, or if its
-// upgrade is not known. The record keeps what it knows of the image. An open or settled incident changes nothing. While
-// the version is unknown, any other image is a new incident, which needs its own declaration.
+// Observe returns the record after the function has seen a foreign image. A newer version raises it. An older one of
+// the same product changes nothing: the newer one has opened the data already. It is an incident if the image has no
+// version or another product, or if its upgrade is not known. The record keeps what it knows of the image. An open or
+// settled incident changes nothing. While the version is unknown, any other image is a new incident, which needs its
+// own declaration.
 func (r Record) Observe(seen ForeignImage) Record {
 	incident := seen.Incident(r.PVCUID)
 	if r.IsOpen(incident) || r.IsSettled(incident) {
@@ -159,8 +165,8 @@ func (r Record) Observe(seen ForeignImage) Record {
 	})
 }
 
-// follows says whether the change to a version is a known one within the same product. It needs no permission here: the version
-// has already run.
+// follows says whether the change to a version is a known one within the same product. It needs no permission here: the
+// version has already run.
 func (r Record) follows(version compatibility.Version) bool {
 	if len(r.Versions) == 0 {
 		return true

@@ -14,8 +14,9 @@ import (
 // Declare the highest version that has run on the data: [<product>:]<version>/<incident>. The error says why the
 // declaration is ignored; the record is unchanged then.
 //
-// A declaration ends only the incident that it names. Without a product, x.y.z-preview.N means VecturaDB, and x.y.z means
-// Chroma. After VecturaDB, x.y.z could mean either, and is ignored. A version older than the recorded one is ignored, too.
+// A declaration ends only the incident that it names. Without a product, x.y.z-preview.N means VecturaDB, and x.y.z
+// means Chroma. After VecturaDB, x.y.z could mean either, and is ignored. A version older than the recorded one is
+// ignored, too.
 func (r Record) Declare(value string) (Record, error) {
 	if value == "" {
 		return r, nil

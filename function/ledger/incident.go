@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// Incident identifies what made the version unknown: an image on a Pod. Users type its code, which ends with the serial of the
-// first record that has the incident. Serials only rise, so that no two incidents have the same code.
+// Incident identifies what made the version unknown: an image on a Pod. Users type its code, which ends with the serial
+// of the first record that has the incident. Serials only rise, so that no two incidents have the same code.
 func Incident(pvcUID, podUID, image string) string {
 	return digest("pod", pvcUID, podUID, image)
 }

@@ -21,8 +21,9 @@ type Request struct {
 
 // Judge whether a version may open the data.
 //
-// The function records a version before it starts, so the last change in the record may never have happened. The wanted version must be
-// allowed both with and without that change. So a permission is needed until the server that it permits was ready.
+// The function records a version before it starts, so the last change in the record may never have happened. The wanted
+// version must be allowed both with and without that change. So a permission is needed until the server that it permits
+// was ready.
 func (r Record) Judge(request Request) compatibility.Verdict {
 	judge := func(data compatibility.Data) compatibility.Verdict {
 		for product, version := range data.Versions {
@@ -31,7 +32,10 @@ func (r Record) Judge(request Request) compatibility.Verdict {
 			}
 		}
 		// After a return to a product, its version is ahead although it was ready before.
-		data.Ahead = slices.DeleteFunc(slices.Clone(data.Ahead), func(p chroma.Product) bool { return !slices.Contains(data.Unproven, p) })
+		data.Ahead = slices.DeleteFunc(
+			slices.Clone(data.Ahead),
+			func(p chroma.Product) bool { return !slices.Contains(data.Unproven, p) },
+		)
 		return compatibility.Judge(compatibility.Question{Data: data, Wanted: request.Wanted, Overrides: request.Overrides})
 	}
 	data := r.Data()

@@ -37,7 +37,8 @@ func Merge(status *Record, pvc Record) Merged {
 	}
 }
 
-// With a record that is on its way to the PVC. It counts if its serial is higher, or if the PVC has a damaged copy of it.
+// With a record that is on its way to the PVC. It counts if its serial is higher, or if the PVC has a damaged copy of
+// it.
 func (m Merged) With(onItsWay Record) Merged {
 	switch {
 	case m.Record.Newer() || onItsWay.PVCUID != m.Record.PVCUID:

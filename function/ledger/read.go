@@ -14,8 +14,9 @@ import (
 
 // FromAnnotations reads the record of a PVC from its annotations.
 //
-// Without a record, a PVC that this function created is empty: the function writes the record before it creates a Pod. For any
-// other PVC without a record of its own, the version is unknown. It is also unknown if a part of the record cannot be read.
+// Without a record, a PVC that this function created is empty: the function writes the record before it creates a Pod.
+// For any other PVC without a record of its own, the version is unknown. It is also unknown if a part of the record
+// cannot be read.
 func FromAnnotations(pvcUID string, annotations map[string]string) Record {
 	value := func(key string) string { return strings.TrimSpace(annotations[key]) } // Users edit these manually.
 	written := text{
@@ -66,7 +67,8 @@ type text struct {
 	number, schema, version, product, versions, ahead, incident, settled, recoveryImage string
 }
 
-// read the text as the record of a PVC. created says that the function created the PVC, so that no record means no data.
+// read the text as the record of a PVC. created says that the function created the PVC, so that no record means no
+// data.
 func (t text) read(pvcUID string, created bool) Record {
 	r := Record{PVCUID: pvcUID, Schema: Schema, RecoveryImage: t.recoveryImage}
 	uid, serial, numbered := parseNumber(t.number)
@@ -101,8 +103,13 @@ func (t text) read(pvcUID string, created bool) Record {
 // unreadable returns the record as unknown, with an incident that depends on everything that is written.
 func (t text) unreadable(r Record) Record {
 	r.Unknown = true
-	r.Incident = lostAfter(t.incident) + code(digest("record", r.PVCUID, t.number, t.schema, t.version, t.product, t.versions, t.ahead, t.incident,
-		t.settled, t.recoveryImage), r.Serial)
+	r.Incident = lostAfter(
+		t.incident,
+	) + code(
+		digest("record", r.PVCUID, t.number, t.schema, t.version, t.product, t.versions, t.ahead, t.incident,
+			t.settled, t.recoveryImage),
+		r.Serial,
+	)
 	return r
 }
 
@@ -127,7 +134,8 @@ func (t text) readVersions(r *Record) bool {
 	}
 	_, known := r.Versions[v1alpha1.Product(last)]
 	// An incident can be an image without a version, whose product is known.
-	incident := t.version == "" && isCode(t.incident) && (last == string(v1alpha1.ProductChroma) || last == string(v1alpha1.ProductVecturaDB))
+	incident := t.version == "" && isCode(t.incident) &&
+		(last == string(v1alpha1.ProductChroma) || last == string(v1alpha1.ProductVecturaDB))
 	if known || incident || last == "" {
 		r.Last = v1alpha1.Product(last)
 		return complete

@@ -9,9 +9,11 @@ import (
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
-// Readiness has the highest version of each product that was ready on the data. A Record forgets that version when it gets a newer one.
+// Readiness has the highest version of each product that was ready on the data. A Record forgets that version when it
+// gets a newer one.
 //
-// Readiness only rises, so its copies merge in any order, and need no serial. It is in an annotation of the PVC, beside the Record.
+// Readiness only rises, so its copies merge in any order, and need no serial. It is in an annotation of the PVC, beside
+// the Record.
 type Readiness map[chroma.Product]Ready
 
 // Ready is a version that was ready, or may have been.
@@ -24,7 +26,8 @@ type Ready struct {
 // assumed ends a version in the annotation that was not seen ready.
 const assumed = ":assumed"
 
-// ReadinessIn reads the annotations of a PVC or of its manifest. It is nil if they lack the annotation. Unreadable entries do not count.
+// ReadinessIn reads the annotations of a PVC or of its manifest. It is nil if they lack the annotation. Unreadable
+// entries do not count.
 func ReadinessIn(annotations map[string]string) Readiness {
 	text, exists := annotations[chroma.AnnotationDataReady]
 	if !exists {

@@ -1,7 +1,8 @@
 // Package ledger has the version record of a single-node Chroma: which versions may have opened its data.
 //
-// The record is in the status of the Chroma and in annotations of the PVC. Both have a new version before its Pod is created. So
-// if one of them is lost, the other one is still correct. Only WithOnly lowers a version, and every change raises the serial.
+// The record is in the status of the Chroma and in annotations of the PVC. Both have a new version before its Pod is
+// created. So if one of them is lost, the other one is still correct. Only WithOnly lowers a version, and every change
+// raises the serial.
 package ledger
 
 import (
@@ -40,7 +41,8 @@ type Record struct {
 	RecoveryImage string
 }
 
-// Newer says whether a newer version of this function wrote the record. The function keeps it unchanged, and starts nothing.
+// Newer says whether a newer version of this function wrote the record. The function keeps it unchanged, and starts
+// nothing.
 func (r Record) Newer() bool { return r.Schema > Schema }
 
 // Empty says whether nothing has run on the data.
@@ -67,8 +69,8 @@ func (r Record) Covers(version compatibility.Version) bool {
 	return ok && !r.Unknown && !r.Newer() && r.Last == version.Product && !version.NewerThan(highest)
 }
 
-// Equal says whether two records are the same, including the serial. A record without a recovery image equals one with an
-// image: a definition that is older than the field keeps the image out of the status.
+// Equal says whether two records are the same, including the serial. A record without a recovery image equals one with
+// an image: a definition that is older than the field keeps the image out of the status.
 func (r Record) Equal(o Record) bool {
 	if r.RecoveryImage == "" || o.RecoveryImage == "" {
 		r.RecoveryImage, o.RecoveryImage = "", ""
@@ -79,7 +81,10 @@ func (r Record) Equal(o Record) bool {
 // sameContent says whether two records say the same of the data.
 func (r Record) sameContent(o Record) bool {
 	return r.Last == o.Last && r.Unknown == o.Unknown && r.Incident == o.Incident && r.RecoveryImage == o.RecoveryImage &&
-		slices.Equal(r.Settled, o.Settled) && slices.Equal(r.Ahead, o.Ahead) && maps.EqualFunc(r.Versions, o.Versions, compatibility.Version.Equal)
+		slices.Equal(
+			r.Settled,
+			o.Settled,
+		) && slices.Equal(r.Ahead, o.Ahead) && maps.EqualFunc(r.Versions, o.Versions, compatibility.Version.Equal)
 }
 
 // next returns a copy of the record with the next serial.

@@ -11,18 +11,24 @@ import (
 // lost begins the incidents in which only the record was lost.
 const lost = "record-"
 
-// lostAfter other incidents is what an incident begins with. The volume does not show an image that a user set manually.
+// lostAfter other incidents is what an incident begins with. The volume does not show an image that a user set
+// manually.
 func lostAfter(incidents ...string) string {
-	if slices.ContainsFunc(incidents, func(incident string) bool { return incident != "" && !strings.HasPrefix(incident, lost) }) {
+	if slices.ContainsFunc(
+		incidents,
+		func(incident string) bool { return incident != "" && !strings.HasPrefix(incident, lost) },
+	) {
 		return ""
 	}
 	return lost
 }
 
-// Lost says whether the version is unknown only because the record was lost, or contradicts itself. Then the volume can still show it.
+// Lost says whether the version is unknown only because the record was lost, or contradicts itself. Then the volume can
+// still show it.
 func (r Record) Lost() bool { return r.Unknown && strings.HasPrefix(r.Incident, lost) }
 
-// OnVolume returns the record with only those versions that the agent found on the volume. It is nil if the volume shows none.
+// OnVolume returns the record with only those versions that the agent found on the volume. It is nil if the volume
+// shows none.
 func (r Record) OnVolume(found v1alpha1.VolumeStatus) *Record {
 	if r.Newer() || len(found.Versions) == 0 && !found.HadNoData() {
 		return nil
@@ -42,9 +48,9 @@ func (r Record) OnVolume(found v1alpha1.VolumeStatus) *Record {
 	return &r
 }
 
-// Joined with what the agent found on the volume. The highest version counts, and an incident ends in which only the record was lost.
-// started is the version that has opened the data since. The volume does not show a server that ran without the agent. So if it contradicts
-// a declared product, the user decides again.
+// Joined with what the agent found on the volume. The highest version counts, and an incident ends in which only the
+// record was lost. started is the version that has opened the data since. The volume does not show a server that ran
+// without the agent. So if it contradicts a declared product, the user decides again.
 func (r Record) Joined(found v1alpha1.VolumeStatus, started compatibility.Version) Record {
 	volume := r.OnVolume(found)
 	if volume == nil {
@@ -69,8 +75,8 @@ func (r Record) Joined(found v1alpha1.VolumeStatus, started compatibility.Versio
 			return
 		}
 		for product, version := range volume.Versions {
-			// Another product has followed, so no server will show this version ready. While it is ahead, a later report can drop it.
-			// After a refusal, the volume is the only proof that the change to its last product has happened.
+			// Another product has followed, so no server will show this version ready. While it is ahead, a later report can
+			// drop it. After a refusal, the volume is the only proof that the change to its last product has happened.
 			if (product != volume.Last || refused) && version.Equal(next.Versions[product]) {
 				next.setAhead(product, false)
 			}

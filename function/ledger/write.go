@@ -7,8 +7,8 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
-// Annotations of the PVC with the record. Empty ones are written, too. If they were left out, server-side apply would keep
-// values that another manager has written. Nil for a newer record: its annotations must not change.
+// Annotations of the PVC with the record. Empty ones are written, too. If they were left out, server-side apply would
+// keep values that another manager has written. Nil for a newer record: its annotations must not change.
 func (r Record) Annotations() map[string]string {
 	if r.Newer() {
 		return nil
@@ -26,8 +26,8 @@ func (r Record) Annotations() map[string]string {
 	}
 }
 
-// WriteStatus writes the record into a status. The zero Record removes it. A newer record is not written: the status has
-// to keep what it held.
+// WriteStatus writes the record into a status. The zero Record removes it. A newer record is not written: the status
+// has to keep what it held.
 func (r Record) WriteStatus(status *v1alpha1.ChromaStatus) {
 	if r.Newer() {
 		return
@@ -46,8 +46,8 @@ func (r Record) WriteStatus(status *v1alpha1.ChromaStatus) {
 	status.RecoveryImage = r.RecoveryImage
 }
 
-// StatusFields are the fields of a status with the record. A status has all of them or none. The recovery image does not belong
-// to them: if the status lacks it, that of the PVC counts.
+// StatusFields are the fields of a status with the record. A status has all of them or none. The recovery image does
+// not belong to them: if the status lacks it, that of the PVC counts.
 func StatusFields() []string {
 	return []string{
 		"dataRecord", "dataSchema", "dataVersion", "dataProduct", "dataVersions", "dataAhead",

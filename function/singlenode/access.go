@@ -16,8 +16,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// With spec.access, the agent is a proxy in front of the server, and checks the tokens of clients. The server listens on localhost only. So
-// without the agent, nobody can reach the server.
+// With spec.access, the agent is a proxy in front of the server, and checks the tokens of clients. The server listens
+// on localhost only. So without the agent, nobody can reach the server.
 
 // withoutAccess says why a new Pod could not control the access. None: it could, or need not.
 func (w world) withoutAccess() finding.Finding {
@@ -35,8 +35,12 @@ func (w world) withoutAccess() finding.Finding {
 	case w.agent().Image == "":
 		return finding.Finding{Reason: finding.AccessNeedsAgent, Detail: "The function does not know its own image."}
 	// Only a restart by a user tries the same image again.
-	case w.pod != nil && !hasAgent(w.pod) && failed.Refused != "" && path.Base(failed.Refused) == path.Base(w.agent().Image):
-		return finding.Finding{Reason: finding.AccessNeedsAgent, Detail: failed.Message + " The next restart of the server tries it again."}
+	case w.pod != nil && !hasAgent(w.pod) && failed.Refused != "" &&
+		path.Base(failed.Refused) == path.Base(w.agent().Image):
+		return finding.Finding{
+			Reason: finding.AccessNeedsAgent,
+			Detail: failed.Message + " The next restart of the server tries it again.",
+		}
 	}
 	return finding.Finding{}
 }
@@ -54,7 +58,10 @@ func (w world) accessState() finding.Finding {
 	if i := slices.IndexFunc(w.pod.Status.ContainerStatuses, isWatch); i >= 0 && !isReady(w.pod) {
 		watch := w.pod.Status.ContainerStatuses[i]
 		if found := findingOf(watch); watch.State.Running == nil && !found.None() {
-			return finding.Finding{Reason: finding.AccessNeedsAgent, Detail: fmt.Sprintf("The agent does not run (%s).", found.Reason)}
+			return finding.Finding{
+				Reason: finding.AccessNeedsAgent,
+				Detail: fmt.Sprintf("The agent does not run (%s).", found.Reason),
+			}
 		}
 	}
 	// The kubelet waits for the Secrets before it starts a container.

@@ -23,8 +23,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
-// The agent runs in the Pod of the server. It must not keep the server from starting: if the agent does not start, the function
-// replaces the Pod with one without the agent, and remembers the image.
+// The agent runs in the Pod of the server. It must not keep the server from starting: if the agent does not start, the
+// function replaces the Pod with one without the agent, and remembers the image.
 
 const (
 	// retryAgent is when a new Pod tries the same image again.
@@ -52,7 +52,8 @@ type agentPlan struct {
 	report *corev1.ResourceRequirements
 }
 
-// agent of the settings, with the image of the function if they name none. It has only the resources that it cannot do without.
+// agent of the settings, with the image of the function if they name none. It has only the resources that it cannot do
+// without.
 func (w world) agent() agentPlan {
 	agent := agentPlan{Agent: w.settings.Agent}
 	agent.Image = workload.AgentImage(w.settings.Agent, w.answers)
@@ -75,7 +76,8 @@ func (a assessment) planAgent(next candidate) (agentPlan, chroma.Retry) {
 		without = "The function does not know its own image."
 	case a.restores(), a.chroma.Spec.Access != nil:
 		// Without the agent, the server would start without its data, or open to everyone.
-	case path.Base(failed.Refused) == path.Base(agent.Image) && a.Now.Sub(failed.Last.Time) < retryAgent: // A webhook can name a mirror.
+	case path.Base(failed.Refused) == path.Base(agent.Image) &&
+		a.Now.Sub(failed.Last.Time) < retryAgent: // A webhook can name a mirror.
 		return agentPlan{}, failed
 	case refusals > a.refusalsOfLargerAgent():
 		without = "The API server refused the Pod with the agent."
@@ -99,16 +101,20 @@ func (a assessment) refusesAgent(next candidate, agent agentPlan) string {
 	return a.judgePod(podPlan{next: &next, agent: agent}).Message
 }
 
-// prepareArguments tell the agent which server follows, and what the function knows about the data. Until a server may open the restored data,
-// only the backup says which versions have opened it: a user may have declared the image of a Pod that never started.
+// prepareArguments tell the agent which server follows, and what the function knows about the data. Until a server may
+// open the restored data, only the backup says which versions have opened it: a user may have declared the image of a
+// Pod that never started.
 func (a assessment) prepareArguments(next candidate) arguments.Prepare {
 	data, volume := a.record.opened(), a.volumeStatus()
-	restores := a.restores() && !data.OverrulesVolume() && (volume == nil || len(volume.Versions) == 0 || volume.State == chroma.VolumeRefused)
+	restores := a.restores() && !data.OverrulesVolume() &&
+		(volume == nil || len(volume.Versions) == 0 || volume.State == chroma.VolumeRefused)
 	prepare := arguments.Prepare{
-		Folder: objects.DataPath, PVC: string(a.volume.pinned), Version: next.release.Version, KeepLog: ptr.Deref(a.chroma.Spec.Storage.KeepLog, true),
+		Folder: objects.DataPath, PVC: string(a.volume.pinned), Version: next.release.Version,
+		KeepLog: ptr.Deref(a.chroma.Spec.Storage.KeepLog, true),
 		Unknown: a.record.Unknown, Annotation: a.blueprint.allowances, Compact: a.compaction.Pending(),
 	}
-	prepare.RemoveFolders = prepare.Compact != "" && a.chroma.GetAnnotations()[chroma.AnnotationCompactRemoveFolders] == prepare.Compact
+	prepare.RemoveFolders = prepare.Compact != "" &&
+		a.chroma.GetAnnotations()[chroma.AnnotationCompactRemoveFolders] == prepare.Compact
 	for _, product := range slices.Sorted(maps.Keys(data.Versions)) {
 		if restores || product != data.Last && slices.Contains(data.Ahead, product) && len(data.Settled) == 0 {
 			continue // It was never ready. Only the volume, or a user, can say whether it has opened the data last.
@@ -121,12 +127,16 @@ func (a assessment) prepareArguments(next candidate) arguments.Prepare {
 	return prepare
 }
 
-// hasArgumentsFor says whether the agent in the Pod has the same arguments as the next one would have. A request to compact changes no verdict.
+// hasArgumentsFor says whether the agent in the Pod has the same arguments as the next one would have. A request to
+// compact changes no verdict.
 func (a assessment) hasArgumentsFor(next candidate) bool {
 	prepare, had := a.prepareArguments(next), compactArguments(a.pod)
 	prepare.Compact, prepare.RemoveFolders = had.Compact, had.RemoveFolders
 	wanted := arguments.Write(&prepare)
-	return slices.ContainsFunc(a.pod.Spec.InitContainers, func(c corev1.Container) bool { return slices.Equal(c.Args, wanted) })
+	return slices.ContainsFunc(
+		a.pod.Spec.InitContainers,
+		func(c corev1.Container) bool { return slices.Equal(c.Args, wanted) },
+	)
 }
 
 // asksVolume says whether the agent finds out which versions have opened the data, because the record was lost.

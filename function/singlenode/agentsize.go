@@ -10,10 +10,11 @@ import (
 	"github.com/function-chroma/function-chroma/function/reconcile"
 )
 
-// The agent works better with more than it needs: more CPU for backups, and a container that reports beside the proxy. A Pod gets these only
-// if its namespace affords them, so that they never cost a Pod its agent.
+// The agent works better with more than it needs: more CPU for backups, and a container that reports beside the proxy.
+// A Pod gets these only if its namespace affords them, so that they never cost a Pod its agent.
 //
-// One preferred size would be simpler. But in a namespace that affords only a size in between, the next Pod would get a smaller agent.
+// One preferred size would be simpler. But in a namespace that affords only a size in between, the next Pod would get a
+// smaller agent.
 
 // largerAgents returns the agents that are larger than the needed one, the best first.
 func (w world) largerAgents(needed agentPlan) []agentPlan {
@@ -47,26 +48,33 @@ func (a assessment) enlarged(next candidate, needed agentPlan) agentPlan {
 		job := a.backups.CronJob(backupServerOf(&corev1.Pod{Spec: smallest.Spec}, *a.blueprint.spec))
 		awaited = append(awaited, *reconcile.Convert[corev1.PodTemplateSpec](job.Spec.JobTemplate.Spec.Template))
 	}
-	best := slices.IndexFunc(options, func(agent agentPlan) bool { return a.rules.Affords(templateOf(agent), smallest, a.pod, awaited...) })
+	best := slices.IndexFunc(
+		options,
+		func(agent agentPlan) bool { return a.rules.Affords(templateOf(agent), smallest, a.pod, awaited...) },
+	)
 	if best < 0 {
 		return needed
 	}
 	return options[best]
 }
 
-// refusalsOfLargerAgent is the number of tries that a larger agent adds before a Pod goes without the agent. With spec.access, none does.
+// refusalsOfLargerAgent is the number of tries that a larger agent adds before a Pod goes without the agent. With
+// spec.access, none does.
 func (w world) refusalsOfLargerAgent() int32 {
-	if agent := w.agent(); agent.Disabled || agent.Unavailable() || w.chroma.Spec.Access != nil || len(w.largerAgents(agent)) == 0 {
+	if agent := w.agent(); agent.Disabled || agent.Unavailable() || w.chroma.Spec.Access != nil ||
+		len(w.largerAgents(agent)) == 0 {
 		return 0
 	}
 	return 1
 }
 
-// unpredictedRefusals counts the refusals of the Pod that the size of the agent can have caused. Those of a quota do not count: it can still count the old Pod. Neither do those for a missing
-// ServiceAccount, which a GitOps tool can create after the Chroma.
+// unpredictedRefusals counts the refusals of the Pod that the size of the agent can have caused. Those of a quota do
+// not count: it can still count the old Pod. Neither do those for a missing ServiceAccount, which a GitOps tool can
+// create after the Chroma.
 func (w world) unpredictedRefusals() int32 {
 	refusal, refused := w.Refusal(chroma.RolePod)
-	if refused && !strings.Contains(refusal.Message, " quota: ") && !strings.Contains(refusal.Message, "error looking up service account") {
+	if refused && !strings.Contains(refusal.Message, " quota: ") &&
+		!strings.Contains(refusal.Message, "error looking up service account") {
 		return max(1, refusal.Attempts)
 	}
 	return 0

@@ -24,7 +24,8 @@ type assessment struct {
 	record record
 	// readiness has the versions that were ready on the data.
 	readiness ledger.Readiness
-	// asksAgent says that the agent must find out which versions have opened the volume, because the record was lost. Only the agent can start the server.
+	// asksAgent says that the agent must find out which versions have opened the volume, because the record was lost. Only
+	// the agent can start the server.
 	asksAgent bool
 	// wanted is the image of the blueprint, and recovery the image that was ready last.
 	wanted, recovery candidate
@@ -57,7 +58,14 @@ func (w world) assess(of blueprint) (assessment, error) {
 	if err != nil {
 		return assessment{}, err
 	}
-	a := assessment{world: w, blueprint: of, config: config, invalidPod: invalidPod(*of.spec), volume: w.findVolume(), edit: w.findEdit(of.spec.Product)}
+	a := assessment{
+		world:      w,
+		blueprint:  of,
+		config:     config,
+		invalidPod: invalidPod(*of.spec),
+		volume:     w.findVolume(),
+		edit:       w.findEdit(of.spec.Product),
+	}
 	a.refusedImage = w.refusalOfImage()
 	a.record, a.readiness = w.readRecord(a.volume)
 	a.readiness = a.readiness.With(a.edit.seenReady())

@@ -17,7 +17,8 @@ import (
 
 // This file finds the events for transitions.go, and carries out the effects.
 
-// withAttempt returns the record after the observed state of the Pod. If it has an attempt, no server has started since the attempt began.
+// withAttempt returns the record after the observed state of the Pod. If it has an attempt, no server has started since
+// the attempt began.
 func (a assessment) withAttempt(r record) record {
 	r.attempt = a.memory.attempt
 	if a.pod != nil {
@@ -72,7 +73,8 @@ func (w world) missingPodState(r record) event {
 // podState of an existing Pod with the image that the function gave it.
 func (a assessment) podState() event {
 	server := cmp.Or(containerOf(a.pod), &corev1.ContainerStatus{})
-	exited := server.RestartCount > 0 || server.LastTerminationState.Terminated != nil || server.State.Terminated != nil && server.ContainerID != ""
+	exited := server.RestartCount > 0 || server.LastTerminationState.Terminated != nil ||
+		server.State.Terminated != nil && server.ContainerID != ""
 	switch {
 	case exited && !hasAgent(a.pod):
 		return podExitedWithoutAgent
@@ -99,7 +101,8 @@ func (a assessment) podState() event {
 func (w world) cannotStart(server *corev1.ContainerStatus) bool {
 	// Before the kubelet removes a Pod, it reports a container that it never created as terminated.
 	neverCreated := server.State.Terminated != nil
-	// While a Pod with the agent ends, the kubelet forgets a failed pull. If the server has started after all, the next agent finds out.
+	// While a Pod with the agent ends, the kubelet forgets a failed pull. If the server has started after all, the next
+	// agent finds out.
 	endsAfterAgent := reportOf(w.pod) != nil && w.pod.GetDeletionTimestamp() != nil && server.ContainerID == ""
 	return neverCreated || endsAfterAgent || refusedForCollections(w.pod) || w.agentFailure() != "" ||
 		podFinding(w.pod).Reason == finding.ImagePullBackOff
@@ -128,17 +131,22 @@ func (a assessment) withEffect(r record, of effect) record {
 	return r
 }
 
-// withReport adds the versions that the agent found on the volume. If the attempt began without them, it begins again with the volume's versions.
+// withReport adds the versions that the agent found on the volume. If the attempt began without them, it begins again
+// with the volume's versions.
 func (a assessment) withReport(r record, report chroma.VolumeStatus) record {
 	started, edited := compatibility.Version{}, a.edit.seen
 	if report.State != chroma.VolumeRefused {
 		started = a.versionOf(imageOf(a.pod))
 	}
 	if r.Lost() && edited != nil && r.IsSettled(edited.Incident(r.PVCUID)) {
-		return r.afterReport(reportUnreliable, nil) // The report is older than the edit, so the user must declare the version again.
+		return r.afterReport(
+			reportUnreliable,
+			nil,
+		) // The report is older than the edit, so the user must declare the version again.
 	}
 	r = r.with(r.Joined(report, started))
-	if edited == nil && !r.Unknown && !started.IsZero() && started.String() == report.LastVersion { // The volume names no repository.
+	if edited == nil && !r.Unknown && !started.IsZero() &&
+		started.String() == report.LastVersion { // The volume names no repository.
 		r = r.recoverWith(a.pod.GetAnnotations()[chroma.AnnotationWantedImage], started)
 	}
 	opened, onVolume := r.attempt.Opened, r.OnVolume(report)
@@ -207,8 +215,8 @@ func (a assessment) attemptWithoutPod() ledger.Attempt {
 	return a.record.attempt
 }
 
-// followsPod says whether an attempt is for the next Pod, not for the observed one. It must have begun with a record that has the
-// Pod's version. Both attempts can have begun with the same record.
+// followsPod says whether an attempt is for the next Pod, not for the observed one. It must have begun with a record
+// that has the Pod's version. Both attempts can have begun with the same record.
 func (a assessment) followsPod(stored ledger.Attempt) bool {
 	opened, version := stored.Opened, a.versionOf(imageOf(a.pod))
 	if version.IsZero() { // No attempt is for such an image: a user has declared its version.
@@ -218,8 +226,9 @@ func (a assessment) followsPod(stored ledger.Attempt) bool {
 		opened.Serial < a.record.Serial && a.record.IsRaised(opened, a.wanted.release.Version))
 }
 
-// statusMissedVersion says whether the wanted version was recorded, but Crossplane could not write the status afterwards. That version
-// has not started if the status names this Pod, and the Pod has only ever run a version that the status has.
+// statusMissedVersion says whether the wanted version was recorded, but Crossplane could not write the status
+// afterwards. That version has not started if the status names this Pod, and the Pod has only ever run a version that
+// the status has.
 func (a assessment) statusMissedVersion(inStatus ledger.Record) bool {
 	server, wanted := containerOf(a.pod), a.wanted.release.Version
 	unchanged := a.memory.pod.uid == a.pod.GetUID() && server != nil && server.RestartCount == 0 && !a.edit.manual
@@ -227,8 +236,8 @@ func (a assessment) statusMissedVersion(inStatus ledger.Record) bool {
 	return unchanged && onlyWantedIsNew && inStatus.Covers(a.versionOf(imageOf(a.pod)))
 }
 
-// statusHasEndedAttempt says whether the status still has an attempt whose Pod has vanished. It must lose the attempt before the next Pod
-// is sent: if the API server refused that Pod, the attempt would count again.
+// statusHasEndedAttempt says whether the status still has an attempt whose Pod has vanished. It must lose the attempt
+// before the next Pod is sent: if the API server refused that Pod, the attempt would count again.
 func (a assessment) statusHasEndedAttempt() bool {
 	return !a.record.attempt.Pending() && a.memory.attempt.State == ledger.Sent
 }

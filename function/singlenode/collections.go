@@ -10,8 +10,9 @@ import (
 	"github.com/function-chroma/function-chroma/internal/image"
 )
 
-// Only the agent sees the collections, and only after the old server has stopped. If it refuses an image because of them, the
-// function refuses that image too, so the recovery image starts. When that Pod is lost, the function tries the image again.
+// Only the agent sees the collections, and only after the old server has stopped. If it refuses an image because of
+// them, the function refuses that image too, so the recovery image starts. When that Pod is lost, the function tries
+// the image again.
 
 // refusedForCollections says whether the agent in a Pod found collections that the server cannot serve.
 func refusedForCollections(pod *corev1.Pod) bool {
@@ -57,7 +58,8 @@ func (a assessment) unlessAgentRefused(c candidate) candidate {
 	return candidate{image: c.image, release: c.release, finding: found}
 }
 
-// lastReadyImage takes the place of a recovery image that the record has lost with the attempt, because the refused Pod vanished.
+// lastReadyImage takes the place of a recovery image that the record has lost with the attempt, because the refused Pod
+// vanished.
 func (a assessment) lastReadyImage(r record) candidate {
 	release, refused := image.Resolve(a.memory.readyImage, r.Last, a.settings.Images.Allowed)
 	if !refused.None() {

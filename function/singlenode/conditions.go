@@ -28,7 +28,8 @@ func Facts(of *chroma.Chroma) finding.Facts {
 	return facts
 }
 
-// findingFacts returns the facts of the findings. A server that has gone back to the last ready spec needs no advice to go back.
+// findingFacts returns the facts of the findings. A server that has gone back to the last ready spec needs no advice to
+// go back.
 func (a assessment) findingFacts() finding.Facts {
 	if a.target.source != fromLastReady {
 		return a.facts
@@ -66,7 +67,10 @@ func (w world) previousConditions() []reconcile.Condition {
 	var out []reconcile.Condition
 	for _, kind := range []finding.ConditionType{finding.ServerReady, finding.UpgradeBlocked} {
 		if c := w.Condition(kind); c.Type != "" {
-			out = append(out, reconcile.Condition{Type: kind, Status: c.Status, Reason: finding.Reason(c.Reason), Message: c.Message})
+			out = append(
+				out,
+				reconcile.Condition{Type: kind, Status: c.Status, Reason: finding.Reason(c.Reason), Message: c.Message},
+			)
 		}
 	}
 	return out
@@ -89,8 +93,12 @@ func (a assessment) upgradeFinding(pod podPlan, size sizePlan) finding.Finding {
 		case a.edit.seen != nil && a.record.IsOpen(a.edit.seen.Incident(a.record.PVCUID)):
 			found.Detail = a.edit.cause
 		case a.record.Unknown && refusedByAgent(a.pod) && volume.LastProduct != "" && volume.LastProduct != a.record.Last:
-			found.Detail = fmt.Sprintf("The agent found that %s %s opened the volume last, not %s.", compatibility.Title(volume.LastProduct),
-				volume.Versions[volume.LastProduct], a.record.Versions[a.record.Last].Title())
+			found.Detail = fmt.Sprintf(
+				"The agent found that %s %s opened the volume last, not %s.",
+				compatibility.Title(volume.LastProduct),
+				volume.Versions[volume.LastProduct],
+				a.record.Versions[a.record.Last].Title(),
+			)
 		}
 		found.Detail = strings.TrimSpace(found.Detail + " " + a.record.ignored)
 		return found

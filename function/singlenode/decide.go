@@ -1,8 +1,9 @@
 // Package singlenode decides which objects a single-node Chroma needs. The result depends only on the request.
 //
-// Decide has five steps. It observes the objects (observe.go), and assesses them for the user's spec (assess.go). It chooses what starts
-// if there is no Pod (target.go), and plans the Pod (pod.go). Then it asks each feature for its part (features.go), and merges the parts.
-// What one reconciliation tells the next is in memory.go. What earlier releases have left is converted in deprecated.go.
+// Decide has five steps. It observes the objects (observe.go), and assesses them for the user's spec (assess.go). It
+// chooses what starts if there is no Pod (target.go), and plans the Pod (pod.go). Then it asks each feature for its
+// part (features.go), and merges the parts. What one reconciliation tells the next is in memory.go. What earlier
+// releases have left is converted in deprecated.go.
 package singlenode
 
 import (
@@ -124,8 +125,13 @@ func (a assessment) serverResult(d decision, withoutAgent chroma.Retry) (feature
 	}, server
 }
 
-// unchanged keeps all resources, and the status except for its phase. A record that is not nil replaces the one in the status.
-func (w world) unchanged(inherited *ledger.Record, server finding.Finding, ttl time.Duration) (reconcile.Result, error) {
+// unchanged keeps all resources, and the status except for its phase. A record that is not nil replaces the one in the
+// status.
+func (w world) unchanged(
+	inherited *ledger.Record,
+	server finding.Finding,
+	ttl time.Duration,
+) (reconcile.Result, error) {
 	var pod []protocol.Resource
 	if w.Observed[chroma.RolePod] != nil {
 		pod = append(pod, w.keepPod(""))

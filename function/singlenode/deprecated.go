@@ -22,9 +22,10 @@ import (
 
 // This file converts what earlier releases have left, so that no decision knows about releases.
 //
-// The first release gave the two Objects of the PVC other roles and names. They count until today's Objects exist, and are deleted then.
-// The name of an Object is also its field manager, and only that manager's apply removes its fields. So a former Object that gave the
-// PVC its owner has to apply once more, without the owner. If it is gone already, the function creates it again.
+// The first release gave the two Objects of the PVC other roles and names. They count until today's Objects exist, and
+// are deleted then. The name of an Object is also its field manager, and only that manager's apply removes its fields.
+// So a former Object that gave the PVC its owner has to apply once more, without the owner. If it is gone already, the
+// function creates it again.
 
 func (w *world) convertEarlierReleases() {
 	w.writers = w.readWriters()
@@ -66,7 +67,10 @@ func (w world) readWriters() pvcWriters {
 	}
 	if w.owns(pvc) {
 		owners := previous.Owners(pvc, "metadata", "ownerReferences", `k:{"uid":`+strconv.Quote(string(w.Owner.UID))+`}`)
-		writers.hasStrayOwner = slices.ContainsFunc(owners, func(owner previous.Owner) bool { return owner.Manager == formerManager })
+		writers.hasStrayOwner = slices.ContainsFunc(
+			owners,
+			func(owner previous.Owner) bool { return owner.Manager == formerManager },
+		)
 	}
 	return writers
 }
@@ -74,10 +78,12 @@ func (w world) readWriters() pvcWriters {
 func (w world) formerTable() feature.Table {
 	name := w.chroma.GetName()
 	return feature.Table{{
-		Role: chroma.FormerRolePVC, APIVersion: protocol.ObjectAPIVersion, Kind: protocol.ObjectKind, Name: chroma.FormerPVCObjectName(name),
+		Role: chroma.FormerRolePVC, APIVersion: protocol.ObjectAPIVersion, Kind: protocol.ObjectKind,
+		Name:   chroma.FormerPVCObjectName(name),
 		Wanted: w.Observed[chroma.FormerRolePVC] != nil || w.writers.hasStrayOwner,
 	}, {
-		Role: chroma.FormerRoleLedger, APIVersion: protocol.ObjectAPIVersion, Kind: protocol.ObjectKind, Name: chroma.FormerLedgerObjectName(name),
+		Role: chroma.FormerRoleLedger, APIVersion: protocol.ObjectAPIVersion, Kind: protocol.ObjectKind,
+		Name:   chroma.FormerLedgerObjectName(name),
 		Wanted: w.Observed[chroma.FormerRoleLedger] != nil,
 	}}
 }
@@ -93,8 +99,8 @@ func (a assessment) retireFormerObjects() feature.Result {
 	}
 	switch {
 	case a.volume.state == volumeUsable && a.writers.hasStrayOwner:
-		// Today's Object has a manager of its own, which sets the owner if the policy is still Delete. The two apply in any order,
-		// so the PVC can lack its owner for a moment. That only keeps a PVC which was to be deleted.
+		// Today's Object has a manager of its own, which sets the owner if the policy is still Delete. The two apply in any
+		// order, so the PVC can lack its owner for a moment. That only keeps a PVC which was to be deleted.
 		pvc := a.knownPVC(*a.pvc.Spec.Resources.Requests.Storage())
 		pvc.Owner, pvc.Metadata = nil, chroma.Metadata{} // Nobody could remove the user's keys from a manager that is gone.
 		request := protocol.ReconcileRequest(a.Observed[chroma.FormerRolePVC], a.pvc, true)
@@ -109,31 +115,38 @@ func (a assessment) retireFormerObjects() feature.Result {
 	return result
 }
 
-// readinessOfEarlierRecord returns the readiness of a PVC without that annotation. An earlier release, the original operator or a user
-// wrote its record, and counted each version as ready that is not ahead.
+// readinessOfEarlierRecord returns the readiness of a PVC without that annotation. An earlier release, the original
+// operator or a user wrote its record, and counted each version as ready that is not ahead.
 func readinessOfEarlierRecord(recorded ledger.Record) ledger.Readiness {
 	return ledger.Readiness{}.With(recorded.NotAhead(!recorded.Lost())...)
 }
 
-// lastReadyVersion returns the version of the last ready image, zero if it has none. The spec may ask for another product by now.
+// lastReadyVersion returns the version of the last ready image, zero if it has none. The spec may ask for another
+// product by now.
 func (w world) lastReadyVersion() compatibility.Version {
 	ready, allowed := w.memory.readyImage, w.settings.Images.Allowed
 	last, refused := image.Resolve(ready, "", allowed)
 	if refused.Reason == finding.UnknownProduct {
-		product := cmp.Or(ptr.Deref(w.memory.readySpec.spec, chroma.ChromaSpec{}).Product, ptr.Deref(w.memory.record, ledger.Record{}).Last)
+		product := cmp.Or(
+			ptr.Deref(w.memory.readySpec.spec, chroma.ChromaSpec{}).Product,
+			ptr.Deref(w.memory.record, ledger.Record{}).Last,
+		)
 		last, _ = image.Resolve(ready, product, allowed)
 	}
 	return last.Version
 }
 
-// unlessUnprotected corrects an older agent, which calls every new volume Empty, although this state promises protection.
+// unlessUnprotected corrects an older agent, which calls every new volume Empty, although this state promises
+// protection.
 func unlessUnprotected(status *chroma.VolumeStatus, version compatibility.Version, keepsLog bool) *chroma.VolumeStatus {
 	if status.State != chroma.VolumeEmpty {
 		return status
 	}
 	var older report.Risk
 	if version.Format().Migrations.Sparse && !status.SparseReady {
-		older = report.Unprotected("The agent that prepared the volume is of an older release, which does not protect " + version.Title() + ".")
+		older = report.Unprotected(
+			"The agent that prepared the volume is of an older release, which does not protect " + version.Title() + ".",
+		)
 	}
 	return new(report.UnlessAtRisk(*status, report.UnknownFormat(version), older, report.UnkeptLog(keepsLog)))
 }

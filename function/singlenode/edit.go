@@ -33,7 +33,8 @@ type edit struct {
 	seen *ledger.ForeignImage
 	// allowed says whether the seen image is from an allowed repository.
 	allowed bool
-	// editedImageReady says that the container runs the manually set image and is ready. Until the kubelet acts, the old image is ready.
+	// editedImageReady says that the container runs the manually set image and is ready. Until the kubelet acts, the old
+	// image is ready.
 	editedImageReady bool
 	// opened is the version of the ready Pod, which has opened the data.
 	opened compatibility.Version
@@ -41,7 +42,8 @@ type edit struct {
 	readyImage string
 }
 
-// seenReady returns the version of the ready server. It is zero while the ready container can still have the image before an edit.
+// seenReady returns the version of the ready server. It is zero while the ready container can still have the image
+// before an edit.
 func (e edit) seenReady() ledger.Ready {
 	if e.manual && !e.editedImageReady {
 		return ledger.Ready{}
@@ -49,8 +51,8 @@ func (e edit) seenReady() ledger.Ready {
 	return ledger.Ready{Version: e.opened, Seen: true}
 }
 
-// findEdit of the image with managedFields. If the function no longer manages the image, a user changed it. If the image differs from the one
-// that the function applied, a webhook changed it.
+// findEdit of the image with managedFields. If the function no longer manages the image, a user changed it. If the
+// image differs from the one that the function applied, a webhook changed it.
 func (w world) findEdit(product chroma.Product) edit {
 	if w.pod == nil || w.intent == nil {
 		return edit{} // Offline there are no managedFields.
@@ -86,7 +88,11 @@ func (w world) findEdit(product chroma.Product) edit {
 func (w world) webhookEdit(observed, wanted string) edit {
 	ran := w.versionOf(observed)
 	e := edit{seen: w.foreignImage(observed, ran)}
-	e.cause = fmt.Sprintf("A webhook changed the image to %s at %s.", observed, w.pod.GetCreationTimestamp().UTC().Format(time.RFC3339))
+	e.cause = fmt.Sprintf(
+		"A webhook changed the image to %s at %s.",
+		observed,
+		w.pod.GetCreationTimestamp().UTC().Format(time.RFC3339),
+	)
 	if w.pod.GetAnnotations()[chroma.AnnotationAdmittedImage] != observed {
 		e.admitted = observed
 	} else {
@@ -97,7 +103,10 @@ func (w world) webhookEdit(observed, wanted string) edit {
 	case ran.Equal(w.versionOf(wanted)):
 		e.seen = nil // A mirror or a digest: the function has recorded this version already.
 	default:
-		e.rewritten = finding.New(finding.ImageRewritten, finding.Facts{"image": wanted, "rewritten": observed, "version": ran.Title()})
+		e.rewritten = finding.New(
+			finding.ImageRewritten,
+			finding.Facts{"image": wanted, "rewritten": observed, "version": ran.Title()},
+		)
 	}
 	return e
 }
@@ -105,7 +114,8 @@ func (w world) webhookEdit(observed, wanted string) edit {
 func (w world) manualEdit(observed, wanted string) edit {
 	same := observed == wanted || observed == w.pod.GetAnnotations()[chroma.AnnotationAdmittedImage]
 	status := containerOf(w.pod)
-	restarted := status != nil && status.RestartCount > 0 // The kubelet restarts the container after each change of the image.
+	restarted := status != nil &&
+		status.RestartCount > 0 // The kubelet restarts the container after each change of the image.
 	if same && !restarted && (w.memory.record == nil || len(w.memory.record.Settled) == 0) {
 		return edit{} // The image was changed and set back before the kubelet acted.
 	}
@@ -128,12 +138,13 @@ func (w world) manualEdit(observed, wanted string) edit {
 
 func (w world) foreignImage(observed string, version compatibility.Version) *ledger.ForeignImage {
 	status := containerOf(w.pod)
-	unstarted := status == nil || status.ContainerID == "" && status.LastTerminationState.Terminated == nil && status.RestartCount == 0
+	unstarted := status == nil ||
+		status.ContainerID == "" && status.LastTerminationState.Terminated == nil && status.RestartCount == 0
 	return &ledger.ForeignImage{PodUID: string(w.pod.GetUID()), Image: observed, Version: version, Unstarted: unstarted}
 }
 
-// versionOf an image on the Pod, zero when it is not known. A mirror changes neither product nor version, so the product is
-// the one that the Pod was created with, unless the repository is known to contain the other one.
+// versionOf an image on the Pod, zero when it is not known. A mirror changes neither product nor version, so the
+// product is the one that the Pod was created with, unless the repository is known to contain the other one.
 func (w world) versionOf(text string) compatibility.Version {
 	product := chroma.Product(w.pod.GetAnnotations()[chroma.AnnotationWantedProduct])
 	if product == "" {

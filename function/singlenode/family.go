@@ -16,8 +16,9 @@ func (w world) family() corev1.IPFamily {
 	return w.service.Spec.IPFamilies[0]
 }
 
-// listensOnWrongFamily says whether the Pod can never become ready: the kubelet probes its IPv6 address, and its server listens on IPv4.
-// An earlier release created such a Pod, or the Service did not exist yet. The proxy of spec.access listens on both.
+// listensOnWrongFamily says whether the Pod can never become ready: the kubelet probes its IPv6 address, and its server
+// listens on IPv4. An earlier release created such a Pod, or the Service did not exist yet. The proxy of spec.access
+// listens on both.
 func (w world) listensOnWrongFamily() bool {
 	return w.family() == corev1.IPv6Protocol && netutils.IsIPv6String(w.pod.Status.PodIP) && w.chroma.Spec.Access == nil &&
 		!isReady(w.pod) && !objects.ListensOnIPv6(w.pod.GetAnnotations()[chroma.AnnotationConfig])

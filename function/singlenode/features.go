@@ -21,11 +21,17 @@ import (
 
 // featureInput returns what each feature gets, for the one that reports a condition.
 func (a assessment) featureInput(condition finding.ConditionType) feature.Input {
-	return feature.Input{State: a.State, Facts: a.findingFacts(), Previous: a.memory.conditions[condition], ReadOnly: a.record.Newer()}
+	return feature.Input{
+		State:    a.State,
+		Facts:    a.findingFacts(),
+		Previous: a.memory.conditions[condition],
+		ReadOnly: a.record.Newer(),
+	}
 }
 
-// gatewayPlacement returns the spec whose nodes and ServiceAccount the gateway gets. It follows a change only after the server was ready
-// with it. So a change that fails never reaches the gateway, and the gateway keeps its Pods while the server restarts.
+// gatewayPlacement returns the spec whose nodes and ServiceAccount the gateway gets. It follows a change only after the
+// server was ready with it. So a change that fails never reaches the gateway, and the gateway keeps its Pods while the
+// server restarts.
 func (a assessment) gatewayPlacement() gateway.Placement {
 	spec := a.memory.readySpec.spec
 	if spec == nil || a.hibernates() {
@@ -47,7 +53,8 @@ func (a assessment) serverForGateway(d decision) gateway.Server {
 	case a.chroma.Spec.Gateway != nil && len(a.rules.Quotas) > 0:
 		server.AwaitedPods = append(server.AwaitedPods, a.podTemplate(podPlan{next: &a.wanted, agent: a.agent()}))
 	}
-	if found, previous := d.pod.server, a.memory.server(); found.Level() == finding.Good && previous.Reason == found.Reason {
+	found, previous := d.pod.server, a.memory.server()
+	if found.Level() == finding.Good && previous.Reason == found.Reason {
 		reported := a.memory.generation == a.chroma.GetGeneration() && (a.pod == nil || a.memory.pod.uid == a.pod.GetUID())
 		server.HealthyFor = a.Now.Sub(previous.Since)
 		server.Settled = reported && d.pod.ttl == ttlSettled && len(d.pod.questions) == 0
@@ -58,7 +65,8 @@ func (a assessment) serverForGateway(d decision) gateway.Server {
 func (a assessment) serverForBackups(d decision) backup.Server {
 	server := backupServerOf(a.pod, *a.blueprint.spec)
 	server.Product = a.record.Last
-	server.LacksVectors = d.volume != nil && (d.volume.State == chroma.VolumeLogIncomplete || d.volume.State == chroma.VolumeIndexDamaged)
+	server.LacksVectors = d.volume != nil &&
+		(d.volume.State == chroma.VolumeLogIncomplete || d.volume.State == chroma.VolumeIndexDamaged)
 	switch {
 	case a.settings.Agent.Disabled:
 		server.Obstacle = finding.New(finding.BackupNeedsAgent, finding.Facts{"agent-mode": "Enabled"})
@@ -75,7 +83,12 @@ func backupServerOf(pod *corev1.Pod, spec chroma.ChromaSpec) backup.Server {
 	if pod == nil || !hasAgent(pod) {
 		return backup.Server{Spec: spec}
 	}
-	return backup.Server{Spec: spec, Image: imageOf(pod), AgentImage: objects.AgentOf(pod).Image, PullSecrets: pod.Spec.ImagePullSecrets}
+	return backup.Server{
+		Spec:        spec,
+		Image:       imageOf(pod),
+		AgentImage:  objects.AgentOf(pod).Image,
+		PullSecrets: pod.Spec.ImagePullSecrets,
+	}
 }
 
 // historyIn returns what a report of the agent says about the history. A damaged volume has a condition of its own.

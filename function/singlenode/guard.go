@@ -12,8 +12,9 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// guard a plan against a second server: it waits until the node of the last Pod is healthy or gone, no other Pod mounts the PVC, and its
-// questions are answered. The Pods of the namespace are the only answer that grows with the number of Chromas, so that question comes last.
+// guard a plan against a second server: it waits until the node of the last Pod is healthy or gone, no other Pod mounts
+// the PVC, and its questions are answered. The Pods of the namespace are the only answer that grows with the number of
+// Chromas, so that question comes last.
 func (a assessment) guard(plan podPlan) podPlan {
 	plan.server = finding.Finding{}
 	if node := a.memory.pod.node; node != "" {
@@ -21,7 +22,11 @@ func (a assessment) guard(plan podPlan) podPlan {
 		plan.server = a.lostNode(node)
 	}
 	if plan.server.None() && a.mayHaveRival() {
-		plan.questions[askNeighbours] = reconcile.Requirement{APIVersion: "v1", Kind: "Pod", Namespace: a.chroma.GetNamespace()}
+		plan.questions[askNeighbours] = reconcile.Requirement{
+			APIVersion: "v1",
+			Kind:       "Pod",
+			Namespace:  a.chroma.GetNamespace(),
+		}
 		plan.server = a.rival()
 	}
 	if plan.server.Reason != finding.NodeLost && !a.answered(plan.questions) {
@@ -33,13 +38,20 @@ func (a assessment) guard(plan podPlan) podPlan {
 	return plan
 }
 
-// mayHaveRival says whether the function has to look for other Pods on the PVC. With ReadWriteOncePod, Kubernetes runs only one, but evicts
-// the other Pod for one with a higher priority. A PVC that this Chroma has just created has no data yet. But a user can fill it while the
-// Chroma is hibernated or has a problem.
+// mayHaveRival says whether the function has to look for other Pods on the PVC. With ReadWriteOncePod, Kubernetes runs
+// only one, but evicts the other Pod for one with a higher priority. A PVC that this Chroma has just created has no
+// data yet. But a user can fill it while the Chroma is hibernated or has a problem.
 func (a assessment) mayHaveRival() bool {
-	usualSteps := []finding.Reason{"", finding.Observing, finding.PVCPending, finding.VersionRecordPending, finding.ConfigPending}
+	usualSteps := []finding.Reason{
+		"",
+		finding.Observing,
+		finding.PVCPending,
+		finding.VersionRecordPending,
+		finding.ConfigPending,
+	}
 	justCreated := a.isFirstServer() && slices.Contains(usualSteps, a.memory.server().Reason)
-	exclusive := slices.Contains(a.pvc.Spec.AccessModes, corev1.ReadWriteOncePod) && a.blueprint.spec.PriorityClassName == ""
+	exclusive := slices.Contains(a.pvc.Spec.AccessModes, corev1.ReadWriteOncePod) &&
+		a.blueprint.spec.PriorityClassName == ""
 	return !justCreated && !exclusive
 }
 
@@ -67,8 +79,8 @@ func (a assessment) rival() finding.Finding {
 	return finding.New(finding.PVCInUse, nil).On("Pod", slices.Min(rivals))
 }
 
-// lostNode does not respond, so the last server may still run there. The wait ends when the node is Ready or deleted, or has the taint
-// out-of-service. An administrator sets this taint when the node is shut down.
+// lostNode does not respond, so the last server may still run there. The wait ends when the node is Ready or deleted,
+// or has the taint out-of-service. An administrator sets this taint when the node is shut down.
 func (a assessment) lostNode(name string) finding.Finding {
 	switch {
 	case !a.answers[askNode].Answered, a.node != nil && a.node.GetName() != name:

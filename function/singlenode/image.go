@@ -49,18 +49,25 @@ func (a assessment) defaultImage(r record) candidate {
 	images := a.settings.Images
 	c := a.judge(images.Default, r)
 	if unusable := c.release.Product == ""; unusable && images.DefaultFrom != "" {
-		c.finding.Detail = "This Chroma uses the default image. Set spec.image, or ask an administrator to correct " + images.DefaultFrom + "."
+		c.finding.Detail = "This Chroma uses the default image. Set spec.image, or ask an administrator to correct " +
+			"" + images.DefaultFrom + "."
 	}
 	return c
 }
 
-// recoveryImage was ready on the data, so the rules about versions do not apply. The spec may ask for another product by now.
+// recoveryImage was ready on the data, so the rules about versions do not apply. The spec may ask for another product
+// by now.
 func (a assessment) recoveryImage(r record) candidate {
 	if a.refusedImage.Attempts > 0 && (r.RecoveryImage == "" || r.RecoveryImage == a.refusedImage.Refused) {
 		return a.lastReadyImage(r)
 	}
 	release, refused := image.Resolve(r.RecoveryImage, r.Last, a.settings.Images.Allowed)
-	return candidate{image: r.RecoveryImage, release: release, verdict: compatibility.Verdict{Allowed: refused.None()}, finding: refused}
+	return candidate{
+		image:   r.RecoveryImage,
+		release: release,
+		verdict: compatibility.Verdict{Allowed: refused.None()},
+		finding: refused,
+	}
 }
 
 // judge whether an image may run on this cluster, and then whether its version may open the data.
@@ -73,12 +80,18 @@ func (a assessment) judge(text string, r record) candidate {
 	return a.unlessAgentRefused(candidate{image: text, release: release, verdict: verdict, finding: verdict.Finding()})
 }
 
-func (a assessment) verdict(r record, wanted compatibility.Version, allowances compatibility.Overrides) compatibility.Verdict {
-	return r.Judge(ledger.Request{Wanted: wanted, Overrides: allowances, ReadyImage: a.memory.readyImage, Readiness: a.readiness})
+func (a assessment) verdict(
+	r record,
+	wanted compatibility.Version,
+	allowances compatibility.Overrides,
+) compatibility.Verdict {
+	return r.Judge(
+		ledger.Request{Wanted: wanted, Overrides: allowances, ReadyImage: a.memory.readyImage, Readiness: a.readiness},
+	)
 }
 
-// imageVerdict on the wanted image, for the plugin. If the image is another one than the last ready one, the verdict also says whether a
-// user can go back afterwards.
+// imageVerdict on the wanted image, for the plugin. If the image is another one than the last ready one, the verdict
+// also says whether a user can go back afterwards.
 func (a assessment) imageVerdict() *reconcile.ImageVerdict {
 	verdict, opened := a.wanted.asVerdict(), a.record.opened()
 	verdict.Data = opened.Data()

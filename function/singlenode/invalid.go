@@ -16,7 +16,8 @@ import (
 // longestName whose Service <name>-rw is still a DNS label.
 const longestName = 60
 
-// invalid says what the API server refuses in the spec, for requests that did not pass it, and what only the function sees.
+// invalid says what the API server refuses in the spec, for requests that did not pass it, and what only the function
+// sees.
 func (w world) invalid() finding.Finding {
 	name, storage := w.chroma.GetName(), w.chroma.Spec.Storage
 	if w.Owner.Kind == chroma.KindXChroma && !w.Owner.ClaimBacked {
@@ -27,7 +28,11 @@ func (w world) invalid() finding.Finding {
 		problems = append(problems, fmt.Sprintf("must be no more than %d characters", longestName))
 	}
 	if len(problems) > 0 {
-		return finding.Finding{Reason: finding.InvalidSpec, Facts: finding.Facts{"invalid-name": name}, Detail: fmt.Sprintf("metadata.name %q: %s", name, problems[0])}
+		return finding.Finding{
+			Reason: finding.InvalidSpec,
+			Facts:  finding.Facts{"invalid-name": name},
+			Detail: fmt.Sprintf("metadata.name %q: %s", name, problems[0]),
+		}
 	}
 	switch {
 	case storage == nil, storage.Size == nil, storage.Size.Sign() <= 0:
@@ -49,7 +54,8 @@ func reservedKey(spec chroma.ChromaSpec) string {
 	}{
 		{"spec.podMetadata", spec.PodMetadata.OrEmpty().ReservedKeys()},
 		{"spec.storage.metadata", spec.Storage.Metadata.OrEmpty().ReservedKeys()},
-		{"spec.storage.source.backup.podMetadata", ptr.Deref(spec.Storage.Source, chroma.StorageSource{}).Backup.PodMetadata.OrEmpty().ReservedKeys()},
+		{"spec.storage.source.backup.podMetadata", ptr.Deref(spec.Storage.Source,
+			chroma.StorageSource{}).Backup.PodMetadata.OrEmpty().ReservedKeys()},
 		{"spec.backup.podMetadata", ptr.Deref(spec.Backup, chroma.Backup{}).PodMetadata.OrEmpty().ReservedKeys()},
 	} {
 		if len(field.keys) > 0 {
@@ -59,8 +65,8 @@ func reservedKey(spec chroma.ChromaSpec) string {
 	return ""
 }
 
-// invalidPod is what the API server would refuse of a Pod with this spec. Crossplane deletes the old Pod first, so the change
-// is held back before that.
+// invalidPod is what the API server would refuse of a Pod with this spec. Crossplane deletes the old Pod first, so the
+// change is held back before that.
 func invalidPod(spec chroma.ChromaSpec) finding.Finding {
 	if problems := admission.ValidatePod(spec); len(problems) > 0 {
 		return finding.Finding{Reason: finding.InvalidSpec, Detail: problems.ToAggregate().Error()}
@@ -68,7 +74,8 @@ func invalidPod(spec chroma.ChromaSpec) finding.Finding {
 	return finding.Finding{}
 }
 
-// missing says which object in the spec does not exist, and adds the questions about them. Without the object, the new Pod could not start.
+// missing says which object in the spec does not exist, and adds the questions about them. Without the object, the new
+// Pod could not start.
 func (w world) missing(spec *chroma.ChromaSpec, questions map[string]reconcile.Requirement) finding.Finding {
 	var missing finding.Finding
 	ask := func(question, field string, wanted reconcile.Requirement) {
@@ -84,13 +91,22 @@ func (w world) missing(spec *chroma.ChromaSpec, questions map[string]reconcile.R
 		missing = finding.First(missing, found)
 	}
 	if class := spec.PriorityClassName; class != "" {
-		ask(askPriority, "spec.priorityClassName", reconcile.Requirement{APIVersion: "scheduling.k8s.io/v1", Kind: "PriorityClass", Name: class})
+		ask(
+			askPriority,
+			"spec.priorityClassName",
+			reconcile.Requirement{APIVersion: "scheduling.k8s.io/v1", Kind: "PriorityClass", Name: class},
+		)
 	}
 	if account := spec.ServiceAccountName; account != "" {
 		ask(askAccount, "spec.serviceAccountName", w.askForAccount(account))
 	}
 	if access := spec.Access; access != nil {
-		secret := reconcile.Requirement{APIVersion: "v1", Kind: "Secret", Namespace: w.chroma.GetNamespace(), Name: access.TokensSecret.Name}
+		secret := reconcile.Requirement{
+			APIVersion: "v1",
+			Kind:       "Secret",
+			Namespace:  w.chroma.GetNamespace(),
+			Name:       access.TokensSecret.Name,
+		}
 		ask(askTokens, "spec.access.tokensSecret", secret)
 		if access.TLSSecret != nil {
 			secret.Name = access.TLSSecret.Name

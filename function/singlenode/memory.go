@@ -17,7 +17,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/quantity"
 )
 
-// A memory is what one reconciliation tells the next, through the status. Only this file knows how the status stores it.
+// A memory is what one reconciliation tells the next, through the status. Only this file knows how the status stores
+// it.
 type memory struct {
 	// record is nil if the status has no version record.
 	record  *ledger.Record
@@ -84,7 +85,12 @@ type refusals struct {
 
 // byRole returns the refusals that are no writes. In status.retries, each has a role that no composed resource has.
 func (r *refusals) byRole() map[string]*chroma.Retry {
-	return map[string]*chroma.Retry{"pod-spec": &r.spec, "collection-settings": &r.image, "agent": &r.agent, "pvc-size": &r.size}
+	return map[string]*chroma.Retry{
+		"pod-spec":            &r.spec,
+		"collection-settings": &r.image,
+		"agent":               &r.agent,
+		"pvc-size":            &r.size,
+	}
 }
 
 // conditionResponsive is Crossplane's condition about its circuit breaker.
@@ -95,7 +101,8 @@ func decodeMemory(status chroma.ChromaStatus) memory {
 		record:  ledger.FromStatus(status),
 		attempt: ledger.AttemptInStatus(status),
 		pvc: rememberedPVC{
-			name: status.PVC, uid: types.UID(status.PVCUID), accepted: status.AcceptedPVC, deletionPolicy: status.PVCDeletionPolicy,
+			name: status.PVC, uid: types.UID(status.PVCUID), accepted: status.AcceptedPVC,
+			deletionPolicy: status.PVCDeletionPolicy,
 		},
 		pod:          rememberedPod{name: status.Pod, node: status.Node, uid: types.UID(status.PodUID)},
 		defaultImage: status.DefaultImage,
@@ -103,13 +110,17 @@ func decodeMemory(status chroma.ChromaStatus) memory {
 		readySpec:    decodeReadySpec(status.LastReadySpec),
 		volume:       status.Volume,
 		restored:     status.Restored,
-		backups:      backup.Attempts{Complete: status.Backup, Incomplete: status.IncompleteBackup, Failure: status.BackupFailure},
-		compactions:  compaction.Results{Last: status.Compact, Earlier: status.EarlierCompactRequests},
-		phase:        status.Phase,
-		endpoint:     status.Endpoint,
-		generation:   status.ObservedGeneration,
-		conditions:   feature.Conditions(status.Conditions),
-		stored:       status,
+		backups: backup.Attempts{
+			Complete:   status.Backup,
+			Incomplete: status.IncompleteBackup,
+			Failure:    status.BackupFailure,
+		},
+		compactions: compaction.Results{Last: status.Compact, Earlier: status.EarlierCompactRequests},
+		phase:       status.Phase,
+		endpoint:    status.Endpoint,
+		generation:  status.ObservedGeneration,
+		conditions:  feature.Conditions(status.Conditions),
+		stored:      status,
 	}
 	others := m.refusals.byRole()
 	for _, retry := range status.Retries {
@@ -131,7 +142,8 @@ func (m memory) encode() *chroma.ChromaStatus {
 	status.Pod, status.PodUID, status.Node = m.pod.name, string(m.pod.uid), m.pod.node
 	status.DefaultImage, status.Image = m.defaultImage, m.readyImage
 	status.Volume, status.Restored = m.volume, m.restored
-	status.Backup, status.IncompleteBackup, status.BackupFailure = m.backups.Complete, m.backups.Incomplete, m.backups.Failure
+	status.Backup, status.IncompleteBackup = m.backups.Complete, m.backups.Incomplete
+	status.BackupFailure = m.backups.Failure
 	status.Compact, status.EarlierCompactRequests = m.compactions.Last, m.compactions.Earlier
 	status.Phase, status.Endpoint, status.ObservedGeneration = m.phase, m.endpoint, m.generation
 	status.Retries = m.refusals.encode()
@@ -139,7 +151,8 @@ func (m memory) encode() *chroma.ChromaStatus {
 	return status
 }
 
-// unchangedStatus returns the status as it was read, without its conditions. A record that is not nil replaces the stored one.
+// unchangedStatus returns the status as it was read, without its conditions. A record that is not nil replaces the
+// stored one.
 func (m memory) unchangedStatus(record *ledger.Record) *chroma.ChromaStatus {
 	status := m.stored
 	status.Conditions = nil

@@ -12,7 +12,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// The labels and annotations of users change on the running Pod. They are the keys in our previous intent that are not reserved.
+// The labels and annotations of users change on the running Pod. They are the keys in our previous intent that are not
+// reserved.
 
 // userMetadataOf an object: its labels and annotations without the reserved ones.
 func userMetadataOf(object metav1.Object) chroma.Metadata {
@@ -26,7 +27,8 @@ func userMetadataOf(object metav1.Object) chroma.Metadata {
 	return out
 }
 
-// sentPodMetadata is the user's metadata that the Pod has from the function. Offline, all of the Pod is taken for our intent.
+// sentPodMetadata is the user's metadata that the Pod has from the function. Offline, all of the Pod is taken for our
+// intent.
 func (w world) sentPodMetadata() chroma.Metadata {
 	if w.intent == nil {
 		return userMetadataOf(w.pod)
@@ -34,19 +36,23 @@ func (w world) sentPodMetadata() chroma.Metadata {
 	return userMetadataOf(&unstructured.Unstructured{Object: w.intent})
 }
 
-// wantedPodMetadata of the existing Pod. It follows the user's spec, even while the Pod has the last spec that was ready.
+// wantedPodMetadata of the existing Pod. It follows the user's spec, even while the Pod has the last spec that was
+// ready.
 func (w world) wantedPodMetadata() chroma.Metadata {
 	own, restore := w.chroma.Spec.PodMetadata.OrEmpty(), w.restoreIdentity().Metadata
 	if w.pod.GetAnnotations()[chroma.AnnotationRestoresAs] == "" {
 		return own
 	}
 	return userMetadataOf(&metav1.ObjectMeta{
-		Labels: labels.Merge(own.LabelSet(), restore.LabelSet()), Annotations: labels.Merge(own.Annotations, restore.Annotations),
+		Labels: labels.Merge(
+			own.LabelSet(),
+			restore.LabelSet(),
+		), Annotations: labels.Merge(own.Annotations, restore.Annotations),
 	})
 }
 
-// relabels says whether the Pod needs other labels or annotations now. They wait for the end of an attempt: a refused write of the Pod
-// counts as proof that its version has never started.
+// relabels says whether the Pod needs other labels or annotations now. They wait for the end of an attempt: a refused
+// write of the Pod counts as proof that its version has never started.
 func (a assessment) relabels() bool {
 	if a.pod == nil || a.pod.GetDeletionTimestamp() != nil || a.record.Newer() {
 		return false
@@ -55,7 +61,8 @@ func (a assessment) relabels() bool {
 	return !attempts && !a.sentPodMetadata().Equal(a.wantedPodMetadata())
 }
 
-// relabelled applies a kept Pod with the wanted labels and annotations. After a refusal, the Pod is kept until the next try.
+// relabelled applies a kept Pod with the wanted labels and annotations. After a refusal, the Pod is kept until the next
+// try.
 func (a assessment) relabelled(kept protocol.Resource) protocol.Resource {
 	if !a.relabels() || a.Obstacle(chroma.RolePod) != protocol.None {
 		return kept
@@ -93,7 +100,8 @@ func (a assessment) metadataFinding() finding.Finding {
 	if a.volume.state != volumeUsable || object == nil || protocol.Trouble(object) == "" {
 		return finding.Finding{}
 	}
-	if wanted := a.chroma.Spec.Storage.Metadata.OrEmpty(); contains(a.pvc.GetLabels(), wanted.LabelSet()) && contains(a.pvc.GetAnnotations(), wanted.Annotations) {
+	if wanted := a.chroma.Spec.Storage.Metadata.OrEmpty(); contains(a.pvc.GetLabels(), wanted.LabelSet()) &&
+		contains(a.pvc.GetAnnotations(), wanted.Annotations) {
 		return finding.Finding{}
 	}
 	return finding.Finding{Reason: finding.MetadataRefused, Detail: protocol.Trouble(object)}.On(kindPVC, a.pvc.GetName())

@@ -8,10 +8,11 @@ import (
 // kindPVC as users and kubectl write it.
 const kindPVC = "PVC"
 
-// predecessor whose object still exists: a deleted Chroma of the same name. Until the object is gone, nothing is created,
-// adopted or pinned.
+// predecessor whose object still exists: a deleted Chroma of the same name. Until the object is gone, nothing is
+// created, adopted or pinned.
 func (w world) predecessor() finding.Finding {
-	if waiting := w.serverTable().Blocked(w.State, protocol.HeldByPredecessor, finding.WaitingForPredecessor); !waiting.None() {
+	if waiting := w.serverTable().Blocked(w.State, protocol.HeldByPredecessor,
+		finding.WaitingForPredecessor); !waiting.None() {
 		return waiting
 	}
 	if w.pvc == nil || w.pinned() == w.pvc.GetUID() {

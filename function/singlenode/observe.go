@@ -26,7 +26,8 @@ import (
 type world struct {
 	protocol.State
 
-	// chroma has the name and namespace that users know, and the UID of the composite. It has no status: that is in memory.
+	// chroma has the name and namespace that users know, and the UID of the composite. It has no status: that is in
+	// memory.
 	chroma   *chroma.Chroma
 	memory   memory
 	settings settings.Settings
@@ -36,7 +37,8 @@ type world struct {
 	// unreadable says which value of the spec is missing in chroma, because it does not fit its type.
 	unreadable string
 
-	// pod is the composed Pod, or one that only its name finds, because Crossplane deletes it or an earlier Chroma left it behind.
+	// pod is the composed Pod, or one that only its name finds, because Crossplane deletes it or an earlier Chroma left it
+	// behind.
 	pod *corev1.Pod
 	// intent is what was sent of the Pod before. Nil: the Pod has no managedFields (offline).
 	intent map[string]any
@@ -83,13 +85,21 @@ func observe(request reconcile.Request) (world, error) {
 	w.Owner = protocol.OwnerOf(request, chroma.LabelChroma, name)
 
 	spec, with := w.chroma.Spec, w.settings
-	w.gateway = gateway.Gateway{Name: name, Namespace: namespace, Spec: spec.Gateway, Agent: with.Agent, Security: with.Security}
+	w.gateway = gateway.Gateway{
+		Name:      name,
+		Namespace: namespace,
+		Spec:      spec.Gateway,
+		Agent:     with.Agent,
+		Security:  with.Security,
+	}
 	w.backups = backup.Backups{
-		Name: name, Namespace: namespace, UID: w.Owner.UID, Created: w.chroma.CreationTimestamp, Spec: spec.Backup, Security: with.Security,
+		Name: name, Namespace: namespace, UID: w.Owner.UID, Created: w.chroma.CreationTimestamp, Spec: spec.Backup,
+		Security: with.Security,
 	}
 	gatewayLabels := gateway.Labels(name)
 	w.State = protocol.Observe(protocol.Input{
-		Owner: w.Owner, Labels: workload.Labels(name), Observed: w.ownResources(request), Names: request.Required, Now: request.Now,
+		Owner: w.Owner, Labels: workload.Labels(name), Observed: w.ownResources(request), Names: request.Required,
+		Now:        request.Now,
 		Conditions: status.Conditions, Retries: w.memory.refusals.writes,
 		OwnLabels: map[string]map[string]string{chroma.RoleGateway: gatewayLabels, chroma.RoleGatewayBudget: gatewayLabels},
 	})
@@ -100,8 +110,8 @@ func observe(request reconcile.Request) (world, error) {
 	return w, w.readFeatures()
 }
 
-// ownResources returns the observed resources of this function, among those of all steps of the pipeline. A resource with our label
-// counts even if its role is unknown: it is of a later release, and stays.
+// ownResources returns the observed resources of this function, among those of all steps of the pipeline. A resource
+// with our label counts even if its role is unknown: it is of a later release, and stays.
 func (w world) ownResources(request reconcile.Request) map[string]*unstructured.Unstructured {
 	w.writers = w.readWriters()
 	table := w.table()
@@ -117,7 +127,8 @@ func (w world) ownResources(request reconcile.Request) map[string]*unstructured.
 // readServer decodes the Pod, its volume and what surrounds them.
 func (w *world) readServer() error {
 	pod := w.Observed[chroma.RolePod]
-	if found := w.answers[chroma.RolePod].Object(); pod == nil && found != nil && w.Owner.ObstacleOf(found) != protocol.HeldByAnother {
+	if found := w.answers[chroma.RolePod].Object(); pod == nil && found != nil &&
+		w.Owner.ObstacleOf(found) != protocol.HeldByAnother {
 		pod = found
 	}
 	pvc := w.answers[askPVC].Object()

@@ -74,20 +74,25 @@ func (a assessment) podPlan() podPlan {
 // waitForDeletion of a Pod that Crossplane was told to delete. After a minute, only the user can delete it.
 func (a assessment) waitForDeletion() podPlan {
 	if a.hasLasted(finding.PodTerminating) || a.memory.server().Reason == finding.PVCInUse {
-		return podPlan{policy: protocol.Delete, server: finding.New(finding.PVCInUse, nil).On("Pod", a.pod.GetName()), ttl: ttlWaiting}
+		return podPlan{
+			policy: protocol.Delete,
+			server: finding.New(finding.PVCInUse, nil).On("Pod", a.pod.GetName()),
+			ttl:    ttlWaiting,
+		}
 	}
 	return podPlan{policy: protocol.Delete, server: finding.New(finding.PodTerminating, nil), ttl: ttlSlowStop}
 }
 
 // deletedBefore says whether Crossplane was told to delete the Pod. An answer that shows it alive can be out of date:
-// keeping the Pod would then create it again. A Pod that still exists after a minute was never deleted, and is adopted if its image is allowed.
+// keeping the Pod would then create it again. A Pod that still exists after a minute was never deleted, and is adopted
+// if its image is allowed.
 func (a assessment) deletedBefore() bool {
 	return a.Observed[chroma.RolePod] == nil && metav1.GetControllerOf(a.pod) != nil &&
 		(!a.hasLasted(finding.PodTerminating) || !a.judge(imageOf(a.pod), a.record).allowed())
 }
 
-// outdated says whether the user wants another Pod, or a manual edit changed the image. A new version of the function alone
-// replaces no Pod that can become ready.
+// outdated says whether the user wants another Pod, or a manual edit changed the image. A new version of the function
+// alone replaces no Pod that can become ready.
 func (a assessment) outdated() bool {
 	annotations := a.pod.GetAnnotations()
 	return a.edit.manual || annotations[chroma.AnnotationUserHash] != a.userHash() ||
@@ -166,8 +171,8 @@ func (a assessment) replace() podPlan {
 		plan.blocked = a.recording(next)
 		return plan
 	}
-	// Another image in place: the API server checks quotas, LimitRanges and the priority only for new Pods. But the agent has to know
-	// which image opens the volume, and a webhook may name its mirror only in new Pods.
+	// Another image in place: the API server checks quotas, LimitRanges and the priority only for new Pods. But the agent
+	// has to know which image opens the volume, and a webhook may name its mirror only in new Pods.
 	asked := a.pod.GetAnnotations()[chroma.AnnotationWantedImage]
 	other := a.record.attempt.Pending() && asked != next.image
 	inPlace := other && !hasAgent(a.pod) && a.chroma.Spec.Access == nil && asked == imageOf(a.pod)
@@ -304,8 +309,8 @@ func (a assessment) podTemplate(plan podPlan) corev1.PodTemplateSpec {
 }
 
 // keepPod sends our previous intent as a compare-and-set on the observed version. When a manual edit falls into this
-// reconciliation, the API server refuses the write, and the next reconciliation sees the edit. Without the version, 2 of 14
-// such edits were undone unseen.
+// reconciliation, the API server refuses the write, and the next reconciliation sees the edit. Without the version, 2
+// of 14 such edits were undone unseen.
 func (w world) keepPod(admitted string) protocol.Resource {
 	out := protocol.Resource{Role: chroma.RolePod, Ready: isReady(w.pod)}
 	if w.pod.GetDeletionTimestamp() != nil {

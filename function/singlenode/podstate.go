@@ -20,7 +20,8 @@ const (
 	stableAfter = 2 * time.Minute
 	// probedAfter is how long a new server counts as starting. The readiness probe then has had three tries.
 	probedAfter = 15 * time.Second
-	// quickCheck is how long the agent works before the condition says so. Most checks are shorter, and each change costs a write.
+	// quickCheck is how long the agent works before the condition says so. Most checks are shorter, and each change costs
+	// a write.
 	quickCheck = 5 * time.Second
 	// bindingTime is how long a PVC can wait for an existing volume, which needs no StorageClass object.
 	bindingTime = 15 * time.Second
@@ -53,10 +54,12 @@ func serverState(pod *corev1.Pod, now time.Time) finding.Finding {
 // startingState of a Pod: whether the server waits for the agent.
 func startingState(pod *corev1.Pod, now time.Time) finding.Finding {
 	for _, status := range pod.Status.InitContainerStatuses {
-		if running := status.State.Running; status.Name == objects.Prepare && running != nil && now.Sub(running.StartedAt.Time) > quickCheck {
+		if running := status.State.Running; status.Name == objects.Prepare && running != nil &&
+			now.Sub(running.StartedAt.Time) > quickCheck {
 			return finding.Finding{
 				Reason: finding.PodStarting, Facts: finding.Facts{"working-agent": objects.Prepare},
-				Detail: "The agent is checking the data, and builds missing or damaged indexes before the server starts. It waits while another program has the data open.",
+				Detail: "The agent is checking the data, and builds missing or damaged indexes before the server starts. It " +
+					"waits while another program has the data open.",
 			}
 		}
 	}
@@ -73,12 +76,13 @@ func endedState(pod *corev1.Pod) finding.Finding {
 	return finding.New(finding.PodFailed, nil)
 }
 
-// isReady says whether the server is ready. A failing agent makes the Pod unready, but not the server. A lost node makes the Pod
-// unready without another reason.
+// isReady says whether the server is ready. A failing agent makes the Pod unready, but not the server. A lost node
+// makes the Pod unready without another reason.
 func isReady(pod *corev1.Pod) bool {
 	server := containerOf(pod)
 	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && (c.Status == corev1.ConditionTrue || c.Reason == "ContainersNotReady" && server != nil && server.Ready)
+		return c.Type == corev1.PodReady &&
+			(c.Status == corev1.ConditionTrue || c.Reason == "ContainersNotReady" && server != nil && server.Ready)
 	})
 }
 
@@ -91,9 +95,12 @@ func runs(pod *corev1.Pod) bool {
 // podFinding says why a server is not ready. A failing agent is not the reason.
 func podFinding(pod *corev1.Pod) finding.Finding {
 	without := *pod
-	without.Status.ContainerStatuses = slices.DeleteFunc(slices.Clone(pod.Status.ContainerStatuses), func(status corev1.ContainerStatus) bool {
-		return isWatch(status) || status.Name == objects.Report
-	})
+	without.Status.ContainerStatuses = slices.DeleteFunc(
+		slices.Clone(pod.Status.ContainerStatuses),
+		func(status corev1.ContainerStatus) bool {
+			return isWatch(status) || status.Name == objects.Report
+		},
+	)
 	return protocol.PodFinding(without)
 }
 
@@ -116,7 +123,10 @@ func containerOf(pod *corev1.Pod) *corev1.ContainerStatus {
 
 // prepareStatus returns the status of the agent's init container. Nil: the kubelet has not reported it.
 func prepareStatus(pod *corev1.Pod) *corev1.ContainerStatus {
-	i := slices.IndexFunc(pod.Status.InitContainerStatuses, func(s corev1.ContainerStatus) bool { return s.Name == objects.Prepare })
+	i := slices.IndexFunc(
+		pod.Status.InitContainerStatuses,
+		func(s corev1.ContainerStatus) bool { return s.Name == objects.Prepare },
+	)
 	if i < 0 {
 		return nil
 	}
@@ -132,8 +142,8 @@ func compactArguments(pod *corev1.Pod) arguments.Prepare {
 	return arguments.Prepare{Compact: told.Compact, RemoveFolders: told.RemoveFolders}
 }
 
-// compactionCrash says how the agent crashed in a Pod with a request to compact, for example at the memory limit. Empty: it did not.
-// After a reboot of the node, the container has another reason, and the agent continues.
+// compactionCrash says how the agent crashed in a Pod with a request to compact, for example at the memory limit.
+// Empty: it did not. After a reboot of the node, the container has another reason, and the agent continues.
 func compactionCrash(pod *corev1.Pod) string {
 	prepare := prepareStatus(pod)
 	if prepare == nil || compactArguments(pod).Compact == "" {

@@ -35,15 +35,18 @@ func (a assessment) pvcObject(d decision) protocol.Resource {
 	return out
 }
 
-// namesLostPVC says whether the provider fails to write a manifest that still has the UID of a PVC. The Object can be nil.
+// namesLostPVC says whether the provider fails to write a manifest that still has the UID of a PVC. The Object can be
+// nil.
 func namesLostPVC(object *unstructured.Unstructured) bool {
-	return object != nil && protocol.Current(object) && protocol.Trouble(object) != "" && protocol.Manifest(object).GetUID() != ""
+	return object != nil && protocol.Current(object) && protocol.Trouble(object) != "" &&
+		protocol.Manifest(object).GetUID() != ""
 }
 
 // newPVC as the spec asks for. Its creation mark says that it is empty.
 func (a assessment) newPVC() objects.PVC {
 	out := objects.PVC{
-		Chroma: a.chroma.GetName(), Namespace: a.chroma.GetNamespace(), Owner: a.pvcOwner(), Size: *a.chroma.Spec.Storage.Size,
+		Chroma: a.chroma.GetName(), Namespace: a.chroma.GetNamespace(), Owner: a.pvcOwner(),
+		Size:        *a.chroma.Spec.Storage.Size,
 		Mark:        string(a.Owner.UID) + "/" + a.chroma.GetCreationTimestamp().UTC().Format(time.RFC3339),
 		AccessModes: []corev1.PersistentVolumeAccessMode{a.settings.PVCs.AccessMode},
 		Metadata:    a.chroma.Spec.Storage.Metadata.OrEmpty(),
@@ -64,10 +67,11 @@ func (a assessment) knownPVC(size resource.Quantity) objects.PVC {
 	}
 }
 
-// pvcOwner makes Kubernetes delete the PVC with the Chroma. It follows one reconciliation after the status says Delete: the
-// admission policy that protects a PVC right after a change to Retain reads the status.
+// pvcOwner makes Kubernetes delete the PVC with the Chroma. It follows one reconciliation after the status says Delete:
+// the admission policy that protects a PVC right after a change to Retain reads the status.
 func (a assessment) pvcOwner() *protocol.Owner {
-	if a.chroma.Spec.PVCDeletionPolicy != chroma.PVCDelete || a.memory.pvc.deletionPolicy != chroma.PVCDelete || a.Owner.UID == "" {
+	if a.chroma.Spec.PVCDeletionPolicy != chroma.PVCDelete || a.memory.pvc.deletionPolicy != chroma.PVCDelete ||
+		a.Owner.UID == "" {
 		return nil
 	}
 	return &a.Owner

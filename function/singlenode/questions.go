@@ -21,8 +21,8 @@ const (
 	askAccount      = "service-account"
 )
 
-// questions returns what Crossplane must answer before each decision. It asks for the PVC itself, because an Object's copy can be ten
-// minutes old.
+// questions returns what Crossplane must answer before each decision. It asks for the PVC itself, because an Object's
+// copy can be ten minutes old.
 func (w world) questions() map[string]reconcile.Requirement {
 	namespace := w.chroma.GetNamespace()
 	questions := append(w.serverTable(), w.formerTable()...).NameQuestions(w.State, namespace)
@@ -38,12 +38,20 @@ func (w world) answered(questions map[string]reconcile.Requirement) bool {
 	return reconcile.Answered(questions, w.answers)
 }
 
-// ReadOfAnswers are the fields that are read of answers which can be large, by question. No selector finds the Pods that
-// mount a PVC, so all Pods of the namespace are the answer, which can be thousands. Of a Secret, only the
-// name is read.
+// ReadOfAnswers are the fields that are read of answers which can be large, by question. No selector finds the Pods
+// that mount a PVC, so all Pods of the namespace are the answer, which can be thousands. Of a Secret, only the name is
+// read.
 func ReadOfAnswers() map[string][]string {
 	return map[string][]string{
-		askNeighbours:          {"apiVersion", "kind", "metadata.name", "metadata.namespace", "metadata.uid", "spec.volumes", "status.phase"},
+		askNeighbours: {
+			"apiVersion",
+			"kind",
+			"metadata.name",
+			"metadata.namespace",
+			"metadata.uid",
+			"spec.volumes",
+			"status.phase",
+		},
 		askTokens:              {"apiVersion", "kind", "metadata.name"},
 		askCertificate:         {"apiVersion", "kind", "metadata.name"},
 		gateway.AskTokens:      {"apiVersion", "kind", "metadata.name"},
@@ -53,7 +61,12 @@ func ReadOfAnswers() map[string][]string {
 }
 
 func (w world) askForAccount(name chroma.ServiceAccountName) reconcile.Requirement {
-	return reconcile.Requirement{APIVersion: "v1", Kind: "ServiceAccount", Namespace: w.chroma.GetNamespace(), Name: string(name)}
+	return reconcile.Requirement{
+		APIVersion: "v1",
+		Kind:       "ServiceAccount",
+		Namespace:  w.chroma.GetNamespace(),
+		Name:       string(name),
+	}
 }
 
 func askForNode(name string) reconcile.Requirement {
@@ -61,5 +74,7 @@ func askForNode(name string) reconcile.Requirement {
 }
 
 func askForStorageClass(name string) map[string]reconcile.Requirement {
-	return map[string]reconcile.Requirement{askStorageClass: {APIVersion: "storage.k8s.io/v1", Kind: "StorageClass", Name: name}}
+	return map[string]reconcile.Requirement{
+		askStorageClass: {APIVersion: "storage.k8s.io/v1", Kind: "StorageClass", Name: name},
+	}
 }

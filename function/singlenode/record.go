@@ -25,7 +25,8 @@ type record struct {
 	ignored string
 }
 
-// readRecord returns the version record of the data, and its readiness. A record in the status counts only for the PVC that it names.
+// readRecord returns the version record of the data, and its readiness. A record in the status counts only for the PVC
+// that it names.
 func (w world) readRecord(v volume) (record, ledger.Readiness) {
 	status := w.memory.record
 	if v.renewed {
@@ -92,7 +93,8 @@ func (w world) sentRecord(pvc types.UID) *ledger.Record {
 // sentAnnotations returns those in the manifest that writes the record to a PVC.
 func (w world) sentAnnotations(pvc types.UID) map[string]string {
 	object := w.writers.record
-	if found := w.answers[chroma.RoleLedger].Object(); object == nil && found != nil && w.Owner.ObstacleOf(found) != protocol.HeldByAnother {
+	if found := w.answers[chroma.RoleLedger].Object(); object == nil && found != nil &&
+		w.Owner.ObstacleOf(found) != protocol.HeldByAnother {
 		object = found
 	}
 	if object == nil {
@@ -105,8 +107,8 @@ func (w world) sentAnnotations(pvc types.UID) map[string]string {
 	return manifest.GetAnnotations()
 }
 
-// inheritedRecord returns what a deleted Chroma recorded and its PVC does not have yet, or nil. The Object with that record is deleted
-// without another write.
+// inheritedRecord returns what a deleted Chroma recorded and its PVC does not have yet, or nil. The Object with that
+// record is deleted without another write.
 func (w world) inheritedRecord() *ledger.Record {
 	if w.pvc == nil || w.pvc.GetDeletionTimestamp() != nil || w.Owner.Succeeds(w.pvc) {
 		return nil
@@ -211,7 +213,13 @@ func (a assessment) recordObject(d decision) protocol.Resource {
 	for key, value := range annotations {
 		differs = differs || a.pvc.GetAnnotations()[key] != value
 	}
-	out.Policy, out.Manifest = protocol.Apply, objects.RecordObject(a.chroma.GetName(), a.chroma.GetNamespace(), a.volume.pinned, annotations,
-		a.settings.PVCs.ProviderConfig, protocol.ReconcileRequest(object, a.pvc, differs))
+	out.Policy, out.Manifest = protocol.Apply, objects.RecordObject(
+		a.chroma.GetName(),
+		a.chroma.GetNamespace(),
+		a.volume.pinned,
+		annotations,
+		a.settings.PVCs.ProviderConfig,
+		protocol.ReconcileRequest(object, a.pvc, differs),
+	)
 	return out
 }

@@ -9,13 +9,14 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// The API server checks the new Pod when the old one is already deleted. So the function first compares the new Pod with the
-// quotas and LimitRanges, and keeps the old Pod if they forbid the new one. It cannot predict the refusal of a webhook or a
-// policy. After such a refusal, it starts the server with the last spec that was ready.
+// The API server checks the new Pod when the old one is already deleted. So the function first compares the new Pod
+// with the quotas and LimitRanges, and keeps the old Pod if they forbid the new one. It cannot predict the refusal of a
+// webhook or a policy. After such a refusal, it starts the server with the last spec that was ready.
 
 // predictedRefusal of the Pod that replaces the running one.
 func (a assessment) predictedRefusal() finding.Finding {
-	if a.record.attempt.Pending() && podFinding(a.pod).Reason == finding.ImagePullBackOff && imageOf(a.pod) != a.memory.readyImage {
+	if a.record.attempt.Pending() && podFinding(a.pod).Reason == finding.ImagePullBackOff &&
+		imageOf(a.pod) != a.memory.readyImage {
 		return finding.Finding{} // No server runs. After a real refusal, the last spec that was ready starts.
 	}
 	if !a.answered(admission.Questions(a.chroma.GetNamespace())) {
@@ -29,7 +30,11 @@ func (a assessment) predictedRefusal() finding.Finding {
 	if refusal.Message == "" {
 		return finding.Finding{}
 	}
-	return finding.Finding{Reason: finding.PodRefused, Detail: refusal.Message, Facts: finding.Facts{"rule": strings.ToLower(refusal.Kind) + "/" + refusal.Name}}
+	return finding.Finding{
+		Reason: finding.PodRefused,
+		Detail: refusal.Message,
+		Facts:  finding.Facts{"rule": strings.ToLower(refusal.Kind) + "/" + refusal.Name},
+	}
 }
 
 // judgePod of a plan by the rules of the namespace.
@@ -47,8 +52,9 @@ func (a assessment) refusedFinding() finding.Finding {
 	return found.With(finding.Facts{"retry": a.chroma.GetName()})
 }
 
-// refusalLosesProof says whether one refusal of the Pod that follows another would end the attempt. Crossplane cannot report the
-// first refusal: its own write of the Pod's name makes the status conflict. The refused Pod then looks like a Pod that ran unseen.
+// refusalLosesProof says whether one refusal of the Pod that follows another would end the attempt. Crossplane cannot
+// report the first refusal: its own write of the Pod's name makes the status conflict. The refused Pod then looks like
+// a Pod that ran unseen.
 func (a assessment) refusalLosesProof() bool {
 	_, refused := a.Refusal(chroma.RolePod)
 	return a.record.attempt.Pending() && a.memory.pod.name != "" && !refused

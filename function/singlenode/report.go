@@ -28,8 +28,8 @@ func reportOf(pod *corev1.Pod) *chroma.VolumeStatus {
 	return report
 }
 
-// reportIn the termination message of a container, and when the container ended. An unreadable message changes nothing: with an unknown
-// value the API server would refuse the whole status.
+// reportIn the termination message of a container, and when the container ended. An unreadable message changes nothing:
+// with an unknown value the API server would refuse the whole status.
 func reportIn(statuses []corev1.ContainerStatus, container string) (*chroma.VolumeStatus, metav1.Time) {
 	i := slices.IndexFunc(statuses, func(s corev1.ContainerStatus) bool { return s.Name == container })
 	if i < 0 {
@@ -88,8 +88,8 @@ func (a assessment) volumeStatus() *chroma.VolumeStatus {
 	return a.memory.volume
 }
 
-// lastReport returns the last report in a Pod. While the server runs, a container of the agent ends to report a changed status.
-// correct changes only the report from before the start of the server.
+// lastReport returns the last report in a Pod. While the server runs, a container of the agent ends to report a changed
+// status. correct changes only the report from before the start of the server.
 func lastReport(pod *corev1.Pod, correct func(*chroma.VolumeStatus) *chroma.VolumeStatus) *chroma.VolumeStatus {
 	last, since := reportIn(pod.Status.InitContainerStatuses, objects.Prepare)
 	if last != nil && hasAgent(pod) {
@@ -104,13 +104,14 @@ func lastReport(pod *corev1.Pod, correct func(*chroma.VolumeStatus) *chroma.Volu
 	return last
 }
 
-// preparedVersion is the version for which the agent in the Pod prepares the volume. A webhook or a user can change only the image.
+// preparedVersion is the version for which the agent in the Pod prepares the volume. A webhook or a user can change
+// only the image.
 func (w world) preparedVersion() compatibility.Version {
 	return w.versionOf(w.pod.GetAnnotations()[chroma.AnnotationWantedImage])
 }
 
-// afterEdit withdraws the promise of a report if the Pod runs another product or a version of an unknown data format, and the agent
-// expected another version.
+// afterEdit withdraws the promise of a report if the Pod runs another product or a version of an unknown data format,
+// and the agent expected another version.
 func (a assessment) afterEdit(status *chroma.VolumeStatus) *chroma.VolumeStatus {
 	if !a.edit.manual && a.edit.rewritten.None() {
 		return status
@@ -119,7 +120,9 @@ func (a assessment) afterEdit(status *chroma.VolumeStatus) *chroma.VolumeStatus 
 	if runs.Known() && runs.Product == prepared.Product || !runs.IsZero() && runs.Equal(prepared) {
 		return status
 	}
-	return new(agentreport.UnlessAtRisk(*status, agentreport.Unprotected("The Pod has another image than the agent expected.")))
+	return new(
+		agentreport.UnlessAtRisk(*status, agentreport.Unprotected("The Pod has another image than the agent expected.")),
+	)
 }
 
 // dataFinding says whether the data is intact. None: that is not known yet.
@@ -131,9 +134,17 @@ func (a assessment) dataFinding(volume *chroma.VolumeStatus, without chroma.Retr
 	case a.settings.Agent.Disabled && (bare || volume == nil):
 		return finding.New(finding.AgentDisabled, nil)
 	case without.Attempts > 0 && without.Refused == "":
-		return finding.Finding{Reason: finding.NotChecked, Detail: without.Message, Facts: finding.Facts{"agent-setting": "agent.image"}}
+		return finding.Finding{
+			Reason: finding.NotChecked,
+			Detail: without.Message,
+			Facts:  finding.Facts{"agent-setting": "agent.image"},
+		}
 	case without.Attempts > 0:
-		return finding.Finding{Reason: finding.NotChecked, Detail: without.Message, Facts: finding.Facts{"agent-image": without.Refused}}
+		return finding.Finding{
+			Reason: finding.NotChecked,
+			Detail: without.Message,
+			Facts:  finding.Facts{"agent-image": without.Refused},
+		}
 	case bare:
 		return finding.New(finding.NotChecked, nil)
 	case volume == nil:
@@ -147,7 +158,11 @@ func (a assessment) dataFinding(volume *chroma.VolumeStatus, without chroma.Retr
 // reportFinding is what a report of the agent means for the user.
 func (a assessment) reportFinding(volume chroma.VolumeStatus) finding.Finding {
 	collections := cmp.Or(strings.Join(volume.Collections, ", "), "some collections")
-	found := finding.Finding{Reason: volumeReason(volume.State), Detail: volume.Message, Facts: finding.Facts{"collections": collections}}
+	found := finding.Finding{
+		Reason: volumeReason(volume.State),
+		Detail: volume.Message,
+		Facts:  finding.Facts{"collections": collections},
+	}
 	switch protected := intact(found.Reason) == metav1.ConditionTrue; {
 	case protected && volume.WithoutWAL:
 		if found.Reason == finding.IndexRebuilt {

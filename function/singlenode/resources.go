@@ -10,10 +10,11 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// A serverResource is a composed resource of the server itself. Those of the features are in the tables of their packages.
+// A serverResource is a composed resource of the server itself. Those of the features are in the tables of their
+// packages.
 //
-// Its row decides whether the function observes it, asks who has its name, and sends it. The condition ServerReady reports a name
-// conflict, and a refused write with the reason refusal.
+// Its row decides whether the function observes it, asks who has its name, and sends it. The condition ServerReady
+// reports a name conflict, and a refused write with the reason refusal.
 type serverResource struct {
 	role, apiVersion, kind string
 	// name returns the name of the resource for that of a Chroma.
@@ -27,8 +28,8 @@ type serverResource struct {
 	refusal finding.Reason
 }
 
-// serverResources are in the order in which the condition reports them. The Pod comes first: of all objects of a deleted Chroma, it takes
-// the longest to end.
+// serverResources are in the order in which the condition reports them. The Pod comes first: of all objects of a
+// deleted Chroma, it takes the longest to end.
 func serverResources() []serverResource {
 	const objectVersion, object = protocol.ObjectAPIVersion, protocol.ObjectKind
 	return []serverResource{{
@@ -55,7 +56,8 @@ func serverResources() []serverResource {
 			return withGateway(protocol.Hash(a.chroma.Spec.Service), a.chroma.Spec.Gateway != nil && a.gateway.Available())
 		},
 	}, {
-		role: chroma.RoleNetworkPolicy, apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", name: chroma.NetworkPolicyName,
+		role: chroma.RoleNetworkPolicy, apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy",
+		name:   chroma.NetworkPolicyName,
 		wanted: world.restrictsClients, build: assessment.networkPolicy, refusal: finding.NetworkPolicyRefused,
 		content: func(a assessment) string {
 			return withGateway(protocol.Hash(a.chroma.Spec.Access.AllowFrom), a.gateway.MayRun())
@@ -78,7 +80,8 @@ func (w world) serverTable() feature.Table {
 	table := make(feature.Table, 0, len(resources))
 	for _, r := range resources {
 		table = append(table, feature.Row{
-			Role: r.role, APIVersion: r.apiVersion, Kind: r.kind, Name: r.name(w.chroma.GetName()), Wanted: w.wants(r), Refusal: r.refusal,
+			Role: r.role, APIVersion: r.apiVersion, Kind: r.kind, Name: r.name(w.chroma.GetName()), Wanted: w.wants(r),
+			Refusal: r.refusal,
 		})
 	}
 	return table
@@ -101,8 +104,8 @@ func (a assessment) contents() map[string]string {
 	return contents
 }
 
-// desiredResources returns the server's resources after a decision. If a newer function wrote the version record, only the Pod follows
-// its plan, which keeps it or waits for its end. The protocol keeps all others.
+// desiredResources returns the server's resources after a decision. If a newer function wrote the version record, only
+// the Pod follows its plan, which keeps it or waits for its end. The protocol keeps all others.
 func (a assessment) desiredResources(d decision) []protocol.Resource {
 	var desired []protocol.Resource
 	for _, r := range serverResources() {

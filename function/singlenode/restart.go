@@ -11,9 +11,11 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// The agent changes the data only before a server starts. So the function replaces a Pod to compact the volume or to repair the log.
+// The agent changes the data only before a server starts. So the function replaces a Pod to compact the volume or to
+// repair the log.
 
-// A heldRestart says, as a sentence, why the function keeps the Pod. The zero value: the Pod is replaced, or answers are missing.
+// A heldRestart says, as a sentence, why the function keeps the Pod. The zero value: the Pod is replaced, or answers
+// are missing.
 type heldRestart struct {
 	// waits for something that keeps the next server from starting.
 	waits string
@@ -36,7 +38,8 @@ func (a assessment) restartToCompact(plan podPlan) podPlan {
 	return plan
 }
 
-// restartToRepair changes a plan that keeps a stalled server. The condition DataIntact says what becomes of the agent's request.
+// restartToRepair changes a plan that keeps a stalled server. The condition DataIntact says what becomes of the agent's
+// request.
 func (a assessment) restartToRepair(plan podPlan) podPlan {
 	if !a.asksForRestart() {
 		return plan
@@ -49,16 +52,19 @@ func (a assessment) restartToRepair(plan podPlan) podPlan {
 	return plan
 }
 
-// asksForRestart says whether the agent beside the server does. Only the Pod counts: status.volume can have the report of an earlier Pod.
+// asksForRestart says whether the agent beside the server does. Only the Pod counts: status.volume can have the report
+// of an earlier Pod.
 func (w world) asksForRestart() bool {
 	return w.report != nil && w.report.State == chroma.VolumeServerStalled && w.report.Restart
 }
 
-// restart changes a plan that keeps the Pod, if the next Pod can start with the agent. While the function refuses the image of the spec,
-// the server starts with the recovery image.
+// restart changes a plan that keeps the Pod, if the next Pod can start with the agent. While the function refuses the
+// image of the spec, the server starts with the recovery image.
 func (a assessment) restart(plan podPlan) (podPlan, heldRestart) {
 	switch next := a.target.candidate; {
-	case plan.policy != protocol.Keep, plan.next != nil, plan.blocked.Level() == finding.Waiting: // Another Pod is on its way.
+	case plan.policy != protocol.Keep,
+		plan.next != nil,
+		plan.blocked.Level() == finding.Waiting: // Another Pod is on its way.
 		return plan, heldRestart{}
 	case a.settings.Agent.Unavailable():
 		return plan, heldRestart{}

@@ -13,8 +13,9 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// restores says whether the next Pod fills the volume from a backup. Once a server was ready, the volume has its data. If the Chroma is
-// deleted and created again, only the retained PVC says so. A version that a user declared is no proof: the agent then looks at the volume.
+// restores says whether the next Pod fills the volume from a backup. Once a server was ready, the volume has its data.
+// If the Chroma is deleted and created again, only the retained PVC says so. A version that a user declared is no
+// proof: the agent then looks at the volume.
 func (w world) restores() bool {
 	retained := ledger.Record{}
 	if w.pvc != nil {
@@ -24,8 +25,8 @@ func (w world) restores() bool {
 	return w.chroma.Spec.Storage.Source != nil && !w.memory.wasReady() && !hasData
 }
 
-// restoreIdentity is what a Pod needs to reach the repository. Without a ServiceAccount: it needs nothing else than the server. The
-// identity ends with the restore, so that the server cannot reach the backups.
+// restoreIdentity is what a Pod needs to reach the repository. Without a ServiceAccount: it needs nothing else than the
+// server. The identity ends with the restore, so that the server cannot reach the backups.
 func (w world) restoreIdentity() objects.Identity {
 	if !w.restores() || w.restoreResult() != "" {
 		return objects.Identity{}
@@ -41,9 +42,13 @@ func (w world) restoreIdentity() objects.Identity {
 	return objects.Identity{ServiceAccount: cmp.Or(account, spec.ServiceAccountName, "default"), Metadata: metadata}
 }
 
-// restoreState of the Pod. None: the Pod has no restore, or the restore has succeeded. After a reboot of the node, the container runs again on the data.
+// restoreState of the Pod. None: the Pod has no restore, or the restore has succeeded. After a reboot of the node, the
+// container runs again on the data.
 func (w world) restoreState() finding.Finding {
-	i := slices.IndexFunc(w.pod.Status.InitContainerStatuses, func(s corev1.ContainerStatus) bool { return s.Name == objects.Restore })
+	i := slices.IndexFunc(
+		w.pod.Status.InitContainerStatuses,
+		func(s corev1.ContainerStatus) bool { return s.Name == objects.Restore },
+	)
 	if i < 0 || !w.restores() || protocol.Ended(w.pod) {
 		return finding.Finding{}
 	}
@@ -68,7 +73,8 @@ func (a assessment) restoreMessage() string {
 	return a.restoreResult()
 }
 
-// restoreResult is what the agent has restored. The first message stays: when the container runs again, it only finds the data.
+// restoreResult is what the agent has restored. The first message stays: when the container runs again, it only finds
+// the data.
 func (w world) restoreResult() string {
 	if w.memory.restored != "" || w.pod == nil {
 		return w.memory.restored
@@ -81,10 +87,13 @@ func (w world) restoreResult() string {
 	return ""
 }
 
-// restoreEvents tell a new message. With an older definition, the status cannot keep it, so they end when the server is ready.
+// restoreEvents tell a new message. With an older definition, the status cannot keep it, so they end when the server is
+// ready.
 func (a assessment) restoreEvents(message string) []reconcile.Event {
 	if message == "" || a.memory.restored != "" || a.memory.wasReady() {
 		return nil
 	}
-	return []reconcile.Event{{Reason: finding.Restored, Message: finding.Finding{Reason: finding.Restored, Detail: message}.Message()}}
+	return []reconcile.Event{
+		{Reason: finding.Restored, Message: finding.Finding{Reason: finding.Restored, Detail: message}.Message()},
+	}
 }

@@ -57,7 +57,8 @@ func (a assessment) planSize() sizePlan {
 			return plan
 		}
 	}
-	if a.storageClass == nil || a.storageClass.GetName() != class || !ptr.Deref(a.storageClass.AllowVolumeExpansion, false) {
+	if a.storageClass == nil || a.storageClass.GetName() != class ||
+		!ptr.Deref(a.storageClass.AllowVolumeExpansion, false) {
 		return hold(finding.StorageNotGrown)
 	}
 	retry, wait := a.retrySize(want.String())
@@ -70,8 +71,8 @@ func (a assessment) planSize() sizePlan {
 	return plan
 }
 
-// retrySize returns the retry of a refused size, and whether to wait before the next try. The provider reports the refusal
-// on its Object while the manifest has the size.
+// retrySize returns the retry of a refused size, and whether to wait before the next try. The provider reports the
+// refusal on its Object while the manifest has the size.
 func (a assessment) retrySize(want string) (chroma.Retry, bool) {
 	retry := a.memory.refusals.size
 	if retry.Refused != want {

@@ -34,7 +34,8 @@ func (a assessment) start() podPlan {
 		return plan
 	}
 	plan.next = &next
-	// Right after a hibernation, the guard still knows that a user may have filled the new PVC. After the next steps, it would not.
+	// Right after a hibernation, the guard still knows that a user may have filled the new PVC. After the next steps, it
+	// would not.
 	if a.isFirstServer() {
 		if plan = a.guard(plan); !plan.server.None() {
 			return plan
@@ -89,14 +90,20 @@ func (a assessment) create(plan podPlan) podPlan {
 	plan.agent, plan.withoutAgent = a.planAgent(*plan.next)
 	switch without := plan.agent.Image == ""; {
 	case without && a.restores():
-		plan.server, plan.ttl = finding.Finding{Reason: finding.RestoreNeedsAgent, Detail: plan.withoutAgent.Message}, ttlWaiting
+		plan.server, plan.ttl = finding.Finding{
+			Reason: finding.RestoreNeedsAgent,
+			Detail: plan.withoutAgent.Message,
+		}, ttlWaiting
 		return plan
 	case without && a.asksAgent:
 		plan.blocked = a.judge(plan.next.image, a.record).finding
 		plan.server, plan.ttl = plan.blocked, ttlSettled
 		return plan
 	case a.waitsForQuota(plan):
-		plan.server, plan.ttl = finding.Finding{Reason: finding.Observing, Detail: "A ResourceQuota may still count the old Pod."}, ttlQuickStop
+		plan.server, plan.ttl = finding.Finding{
+			Reason: finding.Observing,
+			Detail: "A ResourceQuota may still count the old Pod.",
+		}, ttlQuickStop
 		return plan
 	}
 	plan.policy, plan.server = protocol.Apply, finding.New(finding.PodStarting, nil)
@@ -130,8 +137,8 @@ func (a assessment) hasConfig() bool {
 	return data[objects.ConfigKey] == a.config
 }
 
-// configMap of the server. A container that restarts reads it: while a Pod stays, it has the content that the server was
-// started with, even if a user changes the spec or the ConfigMap.
+// configMap of the server. A container that restarts reads it: while a Pod stays, it has the content that the server
+// was started with, even if a user changes the spec or the ConfigMap.
 func (a assessment) configMap(d decision) protocol.Resource {
 	out, content := protocol.Resource{Ready: true}, a.config
 	if a.pod == nil && !d.pod.updateConfig {

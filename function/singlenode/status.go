@@ -14,21 +14,32 @@ func (a assessment) nextMemory(d decision) memory {
 	next.record = &d.record.Record
 	next.attempt = a.attemptAfter(d.record, d.pod)
 	next.pvc = rememberedPVC{
-		name: chroma.PVCName(a.chroma.GetName()), uid: a.volume.pinned, accepted: a.volume.accepted, deletionPolicy: a.deletionPolicy(),
+		name: chroma.PVCName(
+			a.chroma.GetName(),
+		), uid: a.volume.pinned, accepted: a.volume.accepted, deletionPolicy: a.deletionPolicy(),
 	}
 	next.defaultImage = a.wanted.kept
 	next.volume = d.volume
 	next.restored = a.restoreMessage()
 	next.endpoint = a.endpoint()
 	next.generation = a.chroma.GetGeneration()
-	next.refusals = refusals{spec: a.target.refusedSpec, image: a.refusedImage, agent: a.withoutAgent(), size: d.size.retry}
+	next.refusals = refusals{
+		spec:  a.target.refusedSpec,
+		image: a.refusedImage,
+		agent: a.withoutAgent(),
+		size:  d.size.retry,
+	}
 	if d.pod.policy == protocol.Apply {
 		next.refusals.agent = d.pod.withoutAgent
 	}
 	if a.pod == nil {
 		return next
 	}
-	next.pod = rememberedPod{name: a.pod.GetName(), uid: a.pod.GetUID(), node: cmp.Or(a.pod.Spec.NodeName, a.memory.pod.node)}
+	next.pod = rememberedPod{
+		name: a.pod.GetName(),
+		uid:  a.pod.GetUID(),
+		node: cmp.Or(a.pod.Spec.NodeName, a.memory.pod.node),
+	}
 	if !isReady(a.pod) || a.pod.GetDeletionTimestamp() != nil {
 		return next
 	}

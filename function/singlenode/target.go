@@ -41,11 +41,12 @@ type blueprint struct {
 	allowances compatibility.Overrides
 }
 
-// refusalsOfSpec is the number of refusals before the server starts with the last spec that was ready. The first refusal can be
-// temporary: the quota still counts the old Pod, or a webhook restarts.
+// refusalsOfSpec is the number of refusals before the server starts with the last spec that was ready. The first
+// refusal can be temporary: the quota still counts the old Pod, or a webhook restarts.
 const refusalsOfSpec = 2
 
-// choose what to start, given the assessment of the user's spec. It returns the assessment of the chosen blueprint, with its target.
+// choose what to start, given the assessment of the user's spec. It returns the assessment of the chosen blueprint,
+// with its target.
 //
 // The function tries a new spec at once. It tries a refused spec again when the Pod of the last ready spec is lost.
 func choose(asked assessment) (assessment, error) {
@@ -95,7 +96,8 @@ func (a assessment) withRefusedSpec(refusal chroma.Retry) assessment {
 	return a
 }
 
-// storedRefusalOfSpec in the status, if it is about this spec. Beside a Pod, other labels are no other spec, because they restart nothing.
+// storedRefusalOfSpec in the status, if it is about this spec. Beside a Pod, other labels are no other spec, because
+// they restart nothing.
 func (a assessment) storedRefusalOfSpec() (chroma.Retry, bool) {
 	stored := a.memory.refusals.spec
 	hash, _, _ := strings.Cut(stored.Refused, metadataSeparator)
@@ -111,7 +113,8 @@ func (a assessment) repeatedRefusalOfPod() (protocol.Refusal, bool) {
 	return refusal, refused && a.pod == nil && refusal.Attempts >= refusalsOfSpec+a.refusalsOfLargerAgent()
 }
 
-// endsFallback says whether the Pod of the last ready spec is lost or edited, or the user's spec has got its Pod after all.
+// endsFallback says whether the Pod of the last ready spec is lost or edited, or the user's spec has got its Pod after
+// all.
 func (a assessment) endsFallback(stored chroma.Retry) bool {
 	if a.pod == nil {
 		return stored.Tried
@@ -119,8 +122,8 @@ func (a assessment) endsFallback(stored chroma.Retry) bool {
 	return a.edit.manual || a.pod.GetAnnotations()[chroma.AnnotationUserHash] == a.userHash()
 }
 
-// lastReadyBlueprint from the status, if it gives another Pod than the user's spec. It has no allowances: the user allowed the change to
-// the present spec, not the way back.
+// lastReadyBlueprint from the status, if it gives another Pod than the user's spec. It has no allowances: the user
+// allowed the change to the present spec, not the way back.
 func (a assessment) lastReadyBlueprint(fallsBack bool) (blueprint, bool) {
 	if a.memory.readySpec.spec == nil {
 		return blueprint{}, false
@@ -132,15 +135,19 @@ func (a assessment) lastReadyBlueprint(fallsBack bool) (blueprint, bool) {
 		last.Image = cmp.Or(a.pod.GetAnnotations()[chroma.AnnotationWantedImage], last.Image)
 	}
 	spec := withPodFields(a.chroma.Spec, last)
-	return blueprint{spec: &spec}, objects.UserHash(&spec, spec.Image) != a.userHash() || !spec.PodMetadata.OrEmpty().Equal(a.chroma.Spec.PodMetadata.OrEmpty())
+	return blueprint{
+			spec: &spec,
+		}, objects.UserHash(&spec, spec.Image) != a.userHash() ||
+			!spec.PodMetadata.OrEmpty().Equal(a.chroma.Spec.PodMetadata.OrEmpty())
 }
 
-// withPodFields of another spec: the fields that go back when the API server refuses a Pod. All others stay as the user wants them, above
-// all spec.access: the last spec that was ready may have left the server open to everyone.
+// withPodFields of another spec: the fields that go back when the API server refuses a Pod. All others stay as the user
+// wants them, above all spec.access: the last spec that was ready may have left the server open to everyone.
 func withPodFields(spec, from chroma.ChromaSpec) chroma.ChromaSpec {
 	spec.Image, spec.Product, spec.ImagePullPolicy = from.Image, from.Product, from.ImagePullPolicy
 	spec.Resources, spec.Config, spec.Telemetry = from.Resources, from.Config, from.Telemetry
-	spec.NodeSelector, spec.Tolerations, spec.PriorityClassName = from.NodeSelector, from.Tolerations, from.PriorityClassName
+	spec.NodeSelector, spec.Tolerations = from.NodeSelector, from.Tolerations
+	spec.PriorityClassName = from.PriorityClassName
 	spec.Affinity, spec.PodMetadata = from.Affinity, from.PodMetadata
 	spec.ServiceAccountName, spec.ImagePullSecrets = from.ServiceAccountName, from.ImagePullSecrets
 	if history := from.Storage.HistoryOrDefault(); history != spec.Storage.HistoryOrDefault() {
@@ -153,5 +160,8 @@ func withPodFields(spec, from chroma.ChromaSpec) chroma.ChromaSpec {
 
 // blueprintChroma is the Chroma that the Pod is built from.
 func (a assessment) blueprintChroma() *chroma.Chroma {
-	return &chroma.Chroma{ObjectMeta: metav1.ObjectMeta{Name: a.chroma.GetName(), Namespace: a.chroma.GetNamespace()}, Spec: *a.blueprint.spec}
+	return &chroma.Chroma{
+		ObjectMeta: metav1.ObjectMeta{Name: a.chroma.GetName(), Namespace: a.chroma.GetNamespace()},
+		Spec:       *a.blueprint.spec,
+	}
 }

@@ -10,12 +10,16 @@ import (
 
 // What is wrong with history or at, for requests that did not pass the API server.
 const (
-	invalidHistory = "spec.storage.history must be a duration from 0s to 87600h with the units h, m or s, like 48h for two days"
-	invalidAt      = "spec.storage.source.backup.at must be a time in whole seconds with its time zone, like 2026-12-18T09:41:07Z"
-	atAndBefore    = "spec.storage.source.backup has both at and before: keep at for the records of that second, or before for the last backup before that time"
+	invalidHistory = "spec.storage.history must be a duration from 0s to 87600h with the units h, m or s, like 48h for " +
+		"two days"
+	invalidAt = "spec.storage.source.backup.at must be a time in whole seconds with its time zone, like " +
+		"2026-12-18T09:41:07Z"
+	atAndBefore = "spec.storage.source.backup has both at and before: keep at for the records of that second, or " +
+		"before for the last backup before that time"
 )
 
-// withoutUnreadableTimes removes the values with which the whole composite could not be decoded, and says what is wrong with one of them.
+// withoutUnreadableTimes removes the values with which the whole composite could not be decoded, and says what is wrong
+// with one of them.
 func withoutUnreadableTimes(xr *unstructured.Unstructured) (readable *unstructured.Unstructured, problem string) {
 	remove := func(why string, parse func(string) error, path ...string) {
 		value, _, _ := unstructured.NestedFieldNoCopy(xr.Object, path...)
@@ -24,8 +28,22 @@ func withoutUnreadableTimes(xr *unstructured.Unstructured) (readable *unstructur
 			unstructured.RemoveNestedField(xr.Object, path...)
 		}
 	}
-	remove(invalidAt, func(text string) error { return new(time.Time).UnmarshalText([]byte(text)) }, "spec", "storage", "source", "backup", "at")
-	remove(invalidHistory, func(text string) error { _, err := time.ParseDuration(text); return err }, "spec", "storage", "history") //nolint:wrapcheck // Only nil counts.
+	remove(
+		invalidAt,
+		func(text string) error { return new(time.Time).UnmarshalText([]byte(text)) },
+		"spec",
+		"storage",
+		"source",
+		"backup",
+		"at",
+	)
+	remove(
+		invalidHistory,
+		func(text string) error { _, err := time.ParseDuration(text); return err },
+		"spec",
+		"storage",
+		"history",
+	) //nolint:wrapcheck // Only nil counts.
 	// Only the gateway depends on this value, so it gets one that GatewayReady reports.
 	if hold, _, _ := unstructured.NestedFieldNoCopy(xr.Object, "spec", "gateway", "holdTimeout"); hold != nil {
 		text, _ := hold.(string)

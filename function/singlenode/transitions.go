@@ -6,9 +6,9 @@ import (
 	"github.com/function-chroma/function-chroma/function/ledger"
 )
 
-// The function records a version before it creates the Pod. If the image does not exist, because of a mistyped tag for example,
-// the version never opens the data. Until that is decided, the version belongs to an attempt. This file has all rules by which
-// an attempt changes. docs/version-record.md shows the same table.
+// The function records a version before it creates the Pod. If the image does not exist, because of a mistyped tag for
+// example, the version never opens the data. Until that is decided, the version belongs to an attempt. This file has
+// all rules by which an attempt changes. docs/version-record.md shows the same table.
 
 // An event is a state of the Pod, as far as it shows whether a server has started, or a step of the function.
 type event string
@@ -77,16 +77,20 @@ type effect string
 const (
 	// allPending: none has opened the data.
 	allPending effect = "All stay pending."
-	// podPending: a user who deletes a Pod without a node removes it at once, and with it the proof that nothing has started.
+	// podPending: a user who deletes a Pod without a node removes it at once, and with it the proof that nothing has
+	// started.
 	podPending effect = "The Pod's version stays pending. If the spec asks for it, the others are dropped."
 	// onlyPodOpened drops the mistyped versions. A version for the next Pod may be among the others.
-	onlyPodOpened effect = "The Pod's version has opened the data. The others are dropped, unless the spec asks for an image that may follow."
+	onlyPodOpened effect = "The Pod's version has opened the data. The others are dropped, unless the spec asks for an " +
+		"image that may follow."
 	// podOpened: the next version was allowed on the data from before this Pod. It must be allowed after this Pod too.
 	podOpened effect = "All count as opened. If the Pod's version forbids the image of the spec, the others are dropped."
 	// podOpenedLast: none can be dropped, but the Pod's product must not pass for an earlier one.
-	podOpenedLast effect = "All count as opened. If the Pod's version forbids the image of the spec, it counts as the last one."
+	podOpenedLast effect = "All count as opened. If the Pod's version forbids the image of the spec, it counts as the " +
+		"last one."
 	// volumeOpened: the agent has read the volume before the server of its Pod could start.
-	volumeOpened effect = "The attempt begins again: the versions on the volume have opened the data, and all others are pending."
+	volumeOpened effect = "The attempt begins again: the versions on the volume have opened the data, and all others " +
+		"are pending."
 	// allOpened is the safe side.
 	allOpened effect = "All count as opened."
 )

@@ -24,7 +24,8 @@ const (
 	ttlSlowStop = time.Second
 	// ttlQuickStop applies in the first seconds of that: a server without open requests stops within two or three.
 	ttlQuickStop = time.Second / 2
-	// ttlEventsDropped applies while Crossplane drops watch events, so that a change of the spec still takes effect within a second.
+	// ttlEventsDropped applies while Crossplane drops watch events, so that a change of the spec still takes effect within
+	// a second.
 	ttlEventsDropped = time.Second / 2
 )
 
@@ -53,14 +54,15 @@ func ttlOfEnd(now time.Time, pod *corev1.Pod) time.Duration {
 	return ttlSlowStop
 }
 
-// getsAllEvents says whether Crossplane's circuit breaker is very likely closed: a Chroma that never had a node has caused few events.
-// Hundreds of new Chromas can then wait for an event, instead of keeping Crossplane busy with reconciliations that change nothing.
-// If the breaker is open after all, a change waits for at most a minute.
+// getsAllEvents says whether Crossplane's circuit breaker is very likely closed: a Chroma that never had a node has
+// caused few events. Hundreds of new Chromas can then wait for an event, instead of keeping Crossplane busy with
+// reconciliations that change nothing. If the breaker is open after all, a change waits for at most a minute.
 func (w world) getsAllEvents() bool {
 	return w.memory.pod.node == "" && (w.pod == nil || w.pod.Spec.NodeName == "") && !w.memory.eventsDropped()
 }
 
-// ttlOfProvider while the function waits for the PVC or its version record. An Object that the provider has yet to handle causes an event.
+// ttlOfProvider while the function waits for the PVC or its version record. An Object that the provider has yet to
+// handle causes an event.
 func (w world) ttlOfProvider() time.Duration {
 	for _, role := range []string{chroma.RolePVC, chroma.RoleLedger} {
 		if object := w.Observed[role]; object != nil && !protocol.Current(object) && w.getsAllEvents() {
@@ -70,7 +72,8 @@ func (w world) ttlOfProvider() time.Duration {
 	return ttlChanging
 }
 
-// ttlOfFirstScheduling is long, because the scheduler causes an event. Only a missing StorageClass shows after some time without one.
+// ttlOfFirstScheduling is long, because the scheduler causes an event. Only a missing StorageClass shows after some
+// time without one.
 func (w world) ttlOfFirstScheduling() time.Duration {
 	if w.answers[askStorageClass].Absent() {
 		return ttlWaiting

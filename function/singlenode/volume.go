@@ -43,7 +43,8 @@ type pvcWriters struct {
 	sendOwner bool
 	// hasStrayOwner says that a manager other than today's Object keeps this Chroma as an owner.
 	hasStrayOwner bool
-	// sizedByOthers says that a user or another tool has set the size. They stay its managers while our manifest repeats the size.
+	// sizedByOthers says that a user or another tool has set the size. They stay its managers while our manifest repeats
+	// the size.
 	sizedByOthers bool
 }
 
@@ -78,7 +79,8 @@ func (w world) findVolume() volume {
 	return v
 }
 
-// pinned is the UID of the PVC in use: from the status, or, when the status was lost, from the Objects that write the PVC.
+// pinned is the UID of the PVC in use: from the status, or, when the status was lost, from the Objects that write the
+// PVC.
 func (w world) pinned() types.UID {
 	if w.memory.pvc.uid != "" {
 		return w.memory.pvc.uid
@@ -103,8 +105,8 @@ func (w world) writtenUID(others ...types.UID) types.UID {
 	return ""
 }
 
-// accept applies the annotation accept-pvc once. With this annotation, a user decides which PVC replaces a lost one. A value
-// stays on the Chroma after it took effect, so it must not hide a new value.
+// accept applies the annotation accept-pvc once. With this annotation, a user decides which PVC replaces a lost one. A
+// value stays on the Chroma after it took effect, so it must not hide a new value.
 func (w world) accept(v volume) volume {
 	for _, value := range w.acceptances {
 		if accepted := w.acceptValue(v, value); accepted.renewed {
@@ -119,7 +121,8 @@ func (w world) acceptValue(v volume, value string) volume {
 	if value == "" || value == v.accepted || v.pinned == "" {
 		return v
 	}
-	if w.pvc != nil && value == string(w.pvc.GetUID()) && v.pinned != w.pvc.GetUID() && w.pvc.GetDeletionTimestamp() == nil {
+	if w.pvc != nil && value == string(w.pvc.GetUID()) && v.pinned != w.pvc.GetUID() &&
+		w.pvc.GetDeletionTimestamp() == nil {
 		return volume{pinned: w.pvc.GetUID(), accepted: value, renewed: true}
 	}
 	lost, empty := strings.CutPrefix(value, chroma.AcceptNewPVCPrefix)
@@ -138,14 +141,15 @@ func (w world) acceptValue(v volume, value string) volume {
 	return v
 }
 
-// restored says whether the PVC is a copy of the lost one, from a backup for example: it has the version record of the lost one.
+// restored says whether the PVC is a copy of the lost one, from a backup for example: it has the version record of the
+// lost one.
 func (w world) restored(lost types.UID) bool {
 	return lost != "" && w.pvc != nil && w.pvc.GetUID() != lost && w.pvc.GetDeletionTimestamp() == nil && w.adoptable() &&
 		strings.HasPrefix(w.pvc.GetAnnotations()[chroma.AnnotationDataRecord], string(lost)+"/")
 }
 
-// adoptable says whether a PVC that is not pinned may be used: this Chroma owns it, or a Chroma of this name retained it,
-// or a user handed it over with labels. A PVC with another owner is deleted together with that owner.
+// adoptable says whether a PVC that is not pinned may be used: this Chroma owns it, or a Chroma of this name retained
+// it, or a user handed it over with labels. A PVC with another owner is deleted together with that owner.
 func (w world) adoptable() bool {
 	labels := w.pvc.GetLabels()
 	return w.owns(w.pvc) || len(w.pvc.GetOwnerReferences()) == 0 &&
@@ -170,7 +174,10 @@ func createdByOthers(pvc *unstructured.Unstructured) bool {
 
 // owns says whether Kubernetes deletes an object together with this Chroma.
 func (w world) owns(object metav1.Object) bool {
-	return slices.ContainsFunc(object.GetOwnerReferences(), func(owner metav1.OwnerReference) bool { return owner.UID == w.Owner.UID })
+	return slices.ContainsFunc(
+		object.GetOwnerReferences(),
+		func(owner metav1.OwnerReference) bool { return owner.UID == w.Owner.UID },
+	)
 }
 
 // volumeFinding says why no server can start on the volume.
@@ -195,7 +202,10 @@ func (a assessment) volumeFinding() finding.Finding {
 	if a.pvc != nil {
 		fact = "found-pvc"
 	}
-	return finding.New(finding.PVCLost, finding.Facts{"uid": string(a.volume.pinned), fact: chroma.PVCName(a.chroma.GetName())})
+	return finding.New(
+		finding.PVCLost,
+		finding.Facts{"uid": string(a.volume.pinned), fact: chroma.PVCName(a.chroma.GetName())},
+	)
 }
 
 // volumeTTL is the time to the next check whether a server can start on the volume.

@@ -7,7 +7,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
-// ReleaseImage is the image of the function and of the agent in this release. A preview shows it, because only a cluster knows its own.
+// ReleaseImage is the image of the function and of the agent in this release. A preview shows it, because only a
+// cluster knows its own.
 const ReleaseImage = "ghcr.io/function-chroma/function-chroma:v0.1.0"
 
 // The agent's program in that image, and the port of its status and metrics.

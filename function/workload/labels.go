@@ -1,4 +1,5 @@
-// Package workload has the parts that all Pods and Services of a Chroma share: labels, security, resources and the agent's image.
+// Package workload has the parts that all Pods and Services of a Chroma share: labels, security, resources and the
+// agent's image.
 package workload
 
 import chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -20,7 +21,8 @@ func Labels(name string) map[string]string {
 	}
 }
 
-// ComponentLabels returns the labels of a component other than the server. The Services to the server do not select its Pods.
+// ComponentLabels returns the labels of a component other than the server. The Services to the server do not select its
+// Pods.
 func ComponentLabels(name, component string) map[string]string {
 	labels := Labels(name)
 	labels[LabelComponent] = component

@@ -23,10 +23,12 @@ const (
 // VolumeTmp is the emptyDir for /tmp, because the root file system is read-only.
 const VolumeTmp = "tmp"
 
-// SchedulingTime is how long a Pod without a node counts as starting. The cluster may be adding a node or creating a volume.
+// SchedulingTime is how long a Pod without a node counts as starting. The cluster may be adding a node or creating a
+// volume.
 const SchedulingTime = 5 * time.Minute
 
-// OnNodesOf lets another Pod run where the server can. Rules about other Pods are meant for the server: they could keep this Pod from all nodes.
+// OnNodesOf lets another Pod run where the server can. Rules about other Pods are meant for the server: they could keep
+// this Pod from all nodes.
 func OnNodesOf(pod *applycorev1.PodSpecApplyConfiguration, server chroma.ChromaSpec) {
 	if len(server.NodeSelector) > 0 {
 		pod.WithNodeSelector(server.NodeSelector)
@@ -35,13 +37,18 @@ func OnNodesOf(pod *applycorev1.PodSpecApplyConfiguration, server chroma.ChromaS
 		pod.WithTolerations(reconcile.Convert[applycorev1.TolerationApplyConfiguration](toleration))
 	}
 	if affinity := server.Affinity; affinity != nil && affinity.NodeAffinity != nil {
-		pod.WithAffinity(reconcile.Convert[applycorev1.AffinityApplyConfiguration](corev1.Affinity{NodeAffinity: affinity.NodeAffinity}))
+		pod.WithAffinity(
+			reconcile.Convert[applycorev1.AffinityApplyConfiguration](corev1.Affinity{NodeAffinity: affinity.NodeAffinity}),
+		)
 	}
 }
 
 // AddPullSecret adds a Secret unless the Pod has it: server-side apply refuses a list with the same name twice.
 func AddPullSecret(pod *applycorev1.PodSpecApplyConfiguration, name string) {
-	if !slices.ContainsFunc(pod.ImagePullSecrets, func(s applycorev1.LocalObjectReferenceApplyConfiguration) bool { return *s.Name == name }) {
+	if !slices.ContainsFunc(
+		pod.ImagePullSecrets,
+		func(s applycorev1.LocalObjectReferenceApplyConfiguration) bool { return *s.Name == name },
+	) {
 		pod.WithImagePullSecrets(applycorev1.LocalObjectReference().WithName(name))
 	}
 }
@@ -56,11 +63,17 @@ func ContainerSecurity() *applycorev1.SecurityContextApplyConfiguration {
 
 // Resources returns requests and limits as an apply configuration.
 func Resources(requests, limits corev1.ResourceList) *applycorev1.ResourceRequirementsApplyConfiguration {
-	return reconcile.Convert[applycorev1.ResourceRequirementsApplyConfiguration](corev1.ResourceRequirements{Requests: requests, Limits: limits})
+	return reconcile.Convert[applycorev1.ResourceRequirementsApplyConfiguration](
+		corev1.ResourceRequirements{Requests: requests, Limits: limits},
+	)
 }
 
-// WithOwnResources returns the defaults, except for each resource that the user names. A default limit could be below the user's request.
-func WithOwnResources(defaults chroma.Resources, own *chroma.Resources) *applycorev1.ResourceRequirementsApplyConfiguration {
+// WithOwnResources returns the defaults, except for each resource that the user names. A default limit could be below
+// the user's request.
+func WithOwnResources(
+	defaults chroma.Resources,
+	own *chroma.Resources,
+) *applycorev1.ResourceRequirementsApplyConfiguration {
 	requests, limits := defaults.Requests, defaults.Limits
 	if own != nil {
 		for _, named := range []corev1.ResourceList{own.Requests, own.Limits} {
@@ -100,5 +113,13 @@ func PodSecurity(security settings.Security) *applycorev1.PodSecurityContextAppl
 
 // ServicePort leads to the port for clients of the selected Pods.
 func ServicePort(name string, protocol corev1.Protocol, number int32) *applycorev1.ServicePortApplyConfiguration {
-	return applycorev1.ServicePort().WithName(name).WithProtocol(protocol).WithPort(number).WithTargetPort(intstr.FromString(PortName))
+	return applycorev1.ServicePort().WithName(
+		name,
+	).WithProtocol(
+		protocol,
+	).WithPort(
+		number,
+	).WithTargetPort(
+		intstr.FromString(PortName),
+	)
 }

@@ -1,5 +1,5 @@
-// Package predict asks the plugin's copy of the function what it would decide. Each command predicts through this loop. They differ only
-// in their Source: a real cluster, files, or a simulated cluster.
+// Package predict asks the plugin's copy of the function what it would decide. Each command predicts through this loop.
+// They differ only in their Source: a real cluster, files, or a simulated cluster.
 package predict
 
 import (
@@ -33,7 +33,8 @@ type Prediction struct {
 	Enough func(reconcile.Result) bool
 }
 
-// Run calls the function as Crossplane does: again and again, until the function has had the answers to exactly its questions.
+// Run calls the function as Crossplane does: again and again, until the function has had the answers to exactly its
+// questions.
 func (p Prediction) Run(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	asked := p.Asked
 	for range mostCalls {
@@ -55,5 +56,6 @@ func (p Prediction) Run(ctx context.Context, request reconcile.Request) (reconci
 }
 
 func sameQuestion(a, b reconcile.Requirement) bool {
-	return a.APIVersion == b.APIVersion && a.Kind == b.Kind && a.Namespace == b.Namespace && a.Name == b.Name && maps.Equal(a.Labels, b.Labels)
+	return a.APIVersion == b.APIVersion && a.Kind == b.Kind && a.Namespace == b.Namespace && a.Name == b.Name &&
+		maps.Equal(a.Labels, b.Labels)
 }

@@ -35,13 +35,18 @@ type NewChroma struct {
 	Others Pool
 }
 
-// FirstConditions returns the conditions as soon as the function has judged the spec. That needs no controllers, so it takes a twentieth
-// of the time of a simulation.
+// FirstConditions returns the conditions as soon as the function has judged the spec. That needs no controllers, so it
+// takes a twentieth of the time of a simulation.
 func (c NewChroma) FirstConditions(ctx context.Context, function *composition.Function) ([]reconcile.Condition, error) {
 	xr := c.Object.DeepCopy()
 	xr.SetUID("composite")
 	if c.IsClaim {
-		reference := map[string]any{"apiVersion": xr.GetAPIVersion(), "kind": xr.GetKind(), "namespace": xr.GetNamespace(), "name": xr.GetName()}
+		reference := map[string]any{
+			"apiVersion": xr.GetAPIVersion(),
+			"kind":       xr.GetKind(),
+			"namespace":  xr.GetNamespace(),
+			"name":       xr.GetName(),
+		}
 		xr.SetKind(chroma.KindXChroma)
 		xr.SetNamespace("")
 		if err := unstructured.SetNestedMap(xr.Object, reference, "spec", "claimRef"); err != nil {
@@ -61,7 +66,8 @@ func (c NewChroma) FirstConditions(ctx context.Context, function *composition.Fu
 	}
 	request := observe.New(xr, c.Settings, firstTime())
 	result, err := prediction.Run(ctx, request)
-	if err != nil || !slices.ContainsFunc(result.Conditions, func(c reconcile.Condition) bool { return c.Reason == finding.PVCPending }) {
+	if err != nil ||
+		!slices.ContainsFunc(result.Conditions, func(c reconcile.Condition) bool { return c.Reason == finding.PVCPending }) {
 		return result.Conditions, err
 	}
 	// The function judges the settings of the Pod only when the PVC that it has asked for exists.

@@ -16,7 +16,8 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
-// simulated is the function in a simulation. It answers its own questions, so the simulated Crossplane calls it once in a reconciliation.
+// simulated is the function in a simulation. It answers its own questions, so the simulated Crossplane calls it once in
+// a reconciliation.
 type simulated struct {
 	function *composition.Function
 	in       *Simulation
@@ -34,8 +35,13 @@ func (f simulated) RunFunction(ctx context.Context, req *fnv1.RunFunctionRequest
 	}), nil
 }
 
-// find returns objects of the simulated cluster. Those of the files enter the cluster when the function first asks for them.
-func (s *Simulation) find(_ context.Context, _ string, wanted reconcile.Requirement) ([]*unstructured.Unstructured, error) {
+// find returns objects of the simulated cluster. Those of the files enter the cluster when the function first asks for
+// them.
+func (s *Simulation) find(
+	_ context.Context,
+	_ string,
+	wanted reconcile.Requirement,
+) ([]*unstructured.Unstructured, error) {
 	for _, object := range s.others.Find(wanted) {
 		s.supply(object)
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
-// Place objects in the cluster. Those with a UID come from a real cluster, and keep their managed fields and status. The
-// others are applied, like a file of a user.
+// Place objects in the cluster. Those with a UID come from a real cluster, and keep their managed fields and status.
+// The others are applied, like a file of a user.
 func (s *Simulation) Place(objects ...*unstructured.Unstructured) error {
 	var copied []*unstructured.Unstructured
 	replaced := map[store.Key]bool{}
@@ -29,7 +29,10 @@ func (s *Simulation) Place(objects ...*unstructured.Unstructured) error {
 		}
 	}
 	if len(copied) > 0 {
-		others := slices.DeleteFunc(s.Objects(), func(old *unstructured.Unstructured) bool { return replaced[store.KeyOf(old)] })
+		others := slices.DeleteFunc(
+			s.Objects(),
+			func(old *unstructured.Unstructured) bool { return replaced[store.KeyOf(old)] },
+		)
 		s.Restore(append(others, copied...))
 	}
 	for _, object := range objects {
@@ -45,8 +48,8 @@ func (s *Simulation) Place(objects ...*unstructured.Unstructured) error {
 	return nil
 }
 
-// fillVolume of a PVC with the versions that its version record shows as ready. A preview cannot read the real volume, so without a
-// record the agent finds data of an unknown version.
+// fillVolume of a PVC with the versions that its version record shows as ready. A preview cannot read the real volume,
+// so without a record the agent finds data of an unknown version.
 func (s *Simulation) fillVolume(pvc *unstructured.Unstructured) {
 	recorded := ledger.FromAnnotations(string(pvc.GetUID()), pvc.GetAnnotations())
 	if recorded.Empty() {
@@ -105,7 +108,10 @@ func (s *Simulation) placeComposed(xr, object *unstructured.Unstructured) error 
 	intent.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(xr, xr.GroupVersionKind())})
 	intent.SetManagedFields(nil)
 	intent.SetResourceVersion("")
-	_, err := s.Store().Apply(intent, store.Options{Actor: simulator.ActorCrossplane, Manager: simulator.ComposedManager(xr)})
+	_, err := s.Store().Apply(
+		intent,
+		store.Options{Actor: simulator.ActorCrossplane, Manager: simulator.ComposedManager(xr)},
+	)
 	if status := object.Object["status"]; err == nil && status != nil {
 		return s.Apply(store.KeyOf(object).Object(map[string]any{"status": status}))
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
-// A Pool has objects by kind and namespace, and then by name. A simulation takes only those that the function asks for, so its
-// time does not depend on the size of a repository.
+// A Pool has objects by kind and namespace, and then by name. A simulation takes only those that the function asks for,
+// so its time does not depend on the size of a repository.
 type Pool map[store.Key]map[string]*unstructured.Unstructured
 
 // Add objects. A later one replaces an earlier one of the same name.

@@ -26,11 +26,16 @@ func ProviderConfig(namespace string, of settings.ProviderConfig) *unstructured.
 
 // Release is the FunctionRevision with the image of this release, which has the agent.
 func Release() *unstructured.Unstructured {
-	return store.Key{GVK: cluster.FunctionRevision(), Name: revision}.Object(map[string]any{"status": map[string]any{"resolvedImage": workload.ReleaseImage}})
+	return store.Key{
+		GVK:  cluster.FunctionRevision(),
+		Name: revision,
+	}.Object(
+		map[string]any{"status": map[string]any{"resolvedImage": workload.ReleaseImage}},
+	)
 }
 
-// Prerequisites returns what must exist before a composite: its namespace, the classes of its PVC and of its Pod, and the Secrets and
-// ServiceAccounts in its spec.
+// Prerequisites returns what must exist before a composite: its namespace, the classes of its PVC and of its Pod, and
+// the Secrets and ServiceAccounts in its spec.
 func Prerequisites(composite *unstructured.Unstructured) []*unstructured.Unstructured {
 	var out []*unstructured.Unstructured
 	for _, namespace := range []string{composite.GetNamespace(), store.Text(composite, "spec", "claimRef", "namespace")} {
@@ -43,7 +48,8 @@ func Prerequisites(composite *unstructured.Unstructured) []*unstructured.Unstruc
 	}
 	if class := store.Text(composite, "spec", "storage", "storageClass"); class != "" {
 		out = append(out, store.Key{GVK: cluster.StorageClass(), Name: class}.Object(map[string]any{
-			"provisioner": "csi.example.org", "allowVolumeExpansion": true, "volumeBindingMode": string(storagev1.VolumeBindingWaitForFirstConsumer),
+			"provisioner": "csi.example.org", "allowVolumeExpansion": true,
+			"volumeBindingMode": string(storagev1.VolumeBindingWaitForFirstConsumer),
 		}))
 	}
 	if class := store.Text(composite, "spec", "priorityClassName"); class != "" {
@@ -52,12 +58,14 @@ func Prerequisites(composite *unstructured.Unstructured) []*unstructured.Unstruc
 	namespace := cmp.Or(composite.GetNamespace(), store.Text(composite, "spec", "claimRef", "namespace"))
 	var accounts []string
 	for _, parent := range [][]string{{"spec"}, {"spec", "backup"}, {"spec", "storage", "source", "backup"}} {
-		if account := store.Text(composite, append(parent, "serviceAccountName")...); account != "" && !slices.Contains(accounts, account) {
+		if account := store.Text(composite, append(parent, "serviceAccountName")...); account != "" &&
+			!slices.Contains(accounts, account) {
 			accounts = append(accounts, account)
 			out = append(out, store.Key{GVK: cluster.ServiceAccount(), Namespace: namespace, Name: account}.Object(nil))
 		}
 	}
-	for _, field := range [][2]string{{"access", "tokensSecret"}, {"access", "tlsSecret"}, {"backup", "repositorySecret"}} {
+	for _, field := range [][2]string{{"access", "tokensSecret"}, {"access", "tlsSecret"},
+		{"backup", "repositorySecret"}} {
 		if secret := store.Text(composite, "spec", field[0], field[1], "name"); secret != "" {
 			out = append(out, store.Key{GVK: cluster.Secret(), Namespace: namespace, Name: secret}.Object(nil))
 		}
@@ -68,7 +76,9 @@ func Prerequisites(composite *unstructured.Unstructured) []*unstructured.Unstruc
 // Node that is ready.
 func Node(name string) *unstructured.Unstructured {
 	return store.Key{GVK: cluster.Node(), Name: name}.Object(map[string]any{
-		"spec":   map[string]any{},
-		"status": map[string]any{"conditions": []any{map[string]any{"type": "Ready", "status": "True", "reason": "KubeletReady"}}},
+		"spec": map[string]any{},
+		"status": map[string]any{
+			"conditions": []any{map[string]any{"type": "Ready", "status": "True", "reason": "KubeletReady"}},
+		},
 	})
 }

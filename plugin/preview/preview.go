@@ -84,7 +84,10 @@ func New(with Setting) (*Simulation, error) {
 	}
 	kinds := []simulator.Composite{{Kind: chroma.GroupVersionKind()}, {Kind: vald.GroupVersionKind()}}
 	if with.Claims {
-		kinds[0] = simulator.Composite{Kind: chroma.GroupVersion().WithKind(chroma.KindXChroma), Claim: chroma.GroupVersionKind()}
+		kinds[0] = simulator.Composite{
+			Kind:  chroma.GroupVersion().WithKind(chroma.KindXChroma),
+			Claim: chroma.GroupVersionKind(),
+		}
 	}
 	for i := range kinds {
 		kinds[i].Function = simulated{function: function, in: s}

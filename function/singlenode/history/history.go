@@ -58,7 +58,8 @@ func durationText(d time.Duration) string {
 	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(d.String())
 }
 
-// longestGap returns the longest time between two runs of a cron schedule, without daylight saving time. Zero: the schedule is invalid, or never runs.
+// longestGap returns the longest time between two runs of a cron schedule, without daylight saving time. Zero: the
+// schedule is invalid, or never runs.
 func longestGap(schedule string) time.Duration {
 	if strings.Contains(schedule, "=") {
 		return 0 // The parser panics on TZ= without a space after it.
@@ -68,7 +69,8 @@ func longestGap(schedule string) time.Duration {
 	if !valid {
 		return 0
 	}
-	// Each day with runs has the same ones. So the times and the days are searched apart, which takes thousands of steps instead of millions.
+	// Each day with runs has the same ones. So the times and the days are searched apart, which takes thousands of steps
+	// instead of millions.
 	const day, all = 24 * time.Hour, ^uint64(0)
 	runs.Location = time.UTC
 	times, days := *runs, *runs
@@ -87,7 +89,8 @@ func longestGap(schedule string) time.Duration {
 	return max(betweenTimes, betweenDays-firstToLast)
 }
 
-// gapWithin searches a period that begins at midnight. It returns the longest time between two runs, and the time from the first run to the last one.
+// gapWithin searches a period that begins at midnight. It returns the longest time between two runs, and the time from
+// the first run to the last one.
 func gapWithin(schedule cron.Schedule, period time.Duration) (longest, firstToLast time.Duration) {
 	begin := time.Date(2024, time.January, 1, 0, 0, 0, 0, time.UTC)
 	first := schedule.Next(begin.Add(-time.Second))

@@ -24,7 +24,8 @@ func hide(server *applycorev1.ContainerApplyConfiguration) {
 	)
 }
 
-// WithAccess makes the agent in a Pod the proxy in front of the server. It has the server's usual port, so the Service and the probes reach it.
+// WithAccess makes the agent in a Pod the proxy in front of the server. It has the server's usual port, so the Service
+// and the probes reach it.
 func WithAccess(pod *applycorev1.PodApplyConfiguration, spec chroma.Access) *applycorev1.PodApplyConfiguration {
 	for i := range pod.Spec.Containers {
 		if container := &pod.Spec.Containers[i]; *container.Name == Watch {
@@ -37,7 +38,8 @@ func WithAccess(pod *applycorev1.PodApplyConfiguration, spec chroma.Access) *app
 	}
 	if spec.TLSSecret != nil {
 		server := &pod.Spec.Containers[0]
-		for _, probe := range []*applycorev1.ProbeApplyConfiguration{server.StartupProbe, server.ReadinessProbe, server.LivenessProbe} {
+		for _, probe := range []*applycorev1.ProbeApplyConfiguration{server.StartupProbe, server.ReadinessProbe,
+			server.LivenessProbe} {
 			probe.HTTPGet.WithScheme(corev1.URISchemeHTTPS)
 		}
 	}

@@ -17,14 +17,20 @@ import (
 const (
 	// Prepare is the init container that checks and repairs the volume before the server starts.
 	Prepare = "prepare"
-	// Watch keeps Chroma's log while the server runs. It is no sidecar, because the kubelet starts the server up to a second after a sidecar.
+	// Watch keeps Chroma's log while the server runs. It is no sidecar, because the kubelet starts the server up to a
+	// second after a sidecar.
 	Watch = "watch"
-	// Report ends to report a changed status of the volume. Only a Pod whose Watch is the proxy has it: the proxy must not end.
+	// Report ends to report a changed status of the volume. Only a Pod whose Watch is the proxy has it: the proxy must not
+	// end.
 	Report = "report"
 )
 
 // WithAgent adds the agent to a Pod. The arguments tell prepare what the function knows about the data.
-func WithAgent(pod *applycorev1.PodApplyConfiguration, agent settings.Agent, args arguments.Prepare) *applycorev1.PodApplyConfiguration {
+func WithAgent(
+	pod *applycorev1.PodApplyConfiguration,
+	agent settings.Agent,
+	args arguments.Prepare,
+) *applycorev1.PodApplyConfiguration {
 	server := pod.Spec.Containers[0]
 	container := func(name string, command arguments.Command) *applycorev1.ContainerApplyConfiguration {
 		return applycorev1.Container().
@@ -41,7 +47,15 @@ func WithAgent(pod *applycorev1.PodApplyConfiguration, agent settings.Agent, arg
 	prepare := container(Prepare, &args)
 	prepare.Resources = server.Resources // It ends before the server starts, so the Pod needs no more than without it.
 	watch := container(Watch, &arguments.Watch{Folder: DataPath}).
-		WithPorts(applycorev1.ContainerPort().WithName(workload.AgentPortName).WithProtocol(corev1.ProtocolTCP).WithContainerPort(workload.AgentPort)).
+		WithPorts(
+			applycorev1.ContainerPort().WithName(
+				workload.AgentPortName,
+			).WithProtocol(
+				corev1.ProtocolTCP,
+			).WithContainerPort(
+				workload.AgentPort,
+			),
+		).
 		WithResources(workload.Resources(agent.Resources.Requests, agent.Resources.Limits))
 	pod.Spec.WithInitContainers(prepare).WithContainers(watch)
 	for _, name := range agent.PullSecrets {
@@ -62,15 +76,21 @@ func WithHistory(pod *applycorev1.PodApplyConfiguration, history time.Duration) 
 	return pod
 }
 
-// WithReport adds the container Report to a Pod with the agent. It runs the command of Watch, because an older agent fails with an unknown
-// command. Such an agent ignores --report, and the other flags leave it nothing to do.
-func WithReport(pod *applycorev1.PodApplyConfiguration, needs corev1.ResourceRequirements) *applycorev1.PodApplyConfiguration {
+// WithReport adds the container Report to a Pod with the agent. It runs the command of Watch, because an older agent
+// fails with an unknown command. Such an agent ignores --report, and the other flags leave it nothing to do.
+func WithReport(
+	pod *applycorev1.PodApplyConfiguration,
+	needs corev1.ResourceRequirements,
+) *applycorev1.PodApplyConfiguration {
 	prepare := pod.Spec.InitContainers[0]
 	pod.Spec.WithContainers(applycorev1.Container().
 		WithName(Report).
 		WithImage(*prepare.Image).
 		WithCommand(workload.AgentProgram).
-		WithArgs(arguments.Write(&arguments.Watch{Report: DataPath, Folder: "/none", Address: "127.0.0.1:0", Backups: "127.0.0.1:0"})...).
+		WithArgs(
+			arguments.Write(
+				&arguments.Watch{Report: DataPath, Folder: "/none", Address: "127.0.0.1:0", Backups: "127.0.0.1:0"},
+			)...).
 		WithSecurityContext(prepare.SecurityContext).
 		WithResources(workload.Resources(needs.Requests, needs.Limits)).
 		WithVolumeMounts(

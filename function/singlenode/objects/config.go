@@ -24,8 +24,8 @@ const (
 	everyIPv6Address = "[::]"
 )
 
-// file is the part of Chroma's configuration that the function writes. Chroma ignores unknown keys silently, so a test with
-// the real server checks the names.
+// file is the part of Chroma's configuration that the function writes. Chroma ignores unknown keys silently, so a test
+// with the real server checks the names.
 type file struct {
 	Port             int32    `json:"port"`
 	ListenAddress    string   `json:"listen_address,omitempty"`
@@ -41,7 +41,8 @@ type otlp struct {
 	ServiceName string `json:"service_name"`
 }
 
-// ConfigFile is the content of the configuration file. The family is that of the Service: on a node without IPv6, the server cannot listen on IPv6.
+// ConfigFile is the content of the configuration file. The family is that of the Service: on a node without IPv6, the
+// server cannot listen on IPv6.
 func ConfigFile(name string, spec *chroma.ChromaSpec, family corev1.IPFamily) (string, error) {
 	// Without stdout_tracing a server prints nothing but its banner and panics: not even the errors it answers with.
 	content := file{Port: workload.Port, PersistPath: DataPath, StdoutTracing: true}

@@ -7,8 +7,9 @@ import (
 	"github.com/function-chroma/function-chroma/function/protocol"
 )
 
-// userSet is what a user sets of a Pod. Empty fields are left out of the hash, so that a field of a later version replaces
-// no Pod of users who do not set it. Labels and annotations are not here, because they change on the running Pod.
+// userSet is what a user sets of a Pod. Empty fields are left out of the hash, so that a field of a later version
+// replaces no Pod of users who do not set it. Labels and annotations are not here, because they change on the running
+// Pod.
 type userSet struct {
 	Image             string                    `json:"image"`
 	ImagePullPolicy   corev1.PullPolicy         `json:"imagePullPolicy,omitempty"`
@@ -32,8 +33,10 @@ type userSet struct {
 // UserHash of what a user set of the Pod. Only another hash replaces the Pod, not a newer version of the function.
 func UserHash(spec *chroma.ChromaSpec, image string) string {
 	set := userSet{
-		Image: image, NodeSelector: spec.NodeSelector, Tolerations: spec.Tolerations, PriorityClassName: spec.PriorityClassName,
-		Telemetry: spec.Telemetry, Affinity: affinityOf(spec), ServiceAccount: spec.ServiceAccountName, PullSecrets: spec.ImagePullSecrets,
+		Image: image, NodeSelector: spec.NodeSelector, Tolerations: spec.Tolerations,
+		PriorityClassName: spec.PriorityClassName,
+		Telemetry:         spec.Telemetry, Affinity: affinityOf(spec), ServiceAccount: spec.ServiceAccountName,
+		PullSecrets: spec.ImagePullSecrets,
 	}
 	// The default is the same as not set.
 	if spec.ImagePullPolicy != corev1.PullIfNotPresent {

@@ -31,7 +31,12 @@ const (
 )
 
 // Pod that runs the image on the PVC.
-func Pod(of *chroma.Chroma, image string, product chroma.Product, security settings.Security) *applycorev1.PodApplyConfiguration {
+func Pod(
+	of *chroma.Chroma,
+	image string,
+	product chroma.Product,
+	security settings.Security,
+) *applycorev1.PodApplyConfiguration {
 	name := of.GetName()
 	spec := applycorev1.PodSpec().
 		WithRestartPolicy(corev1.RestartPolicyAlways).
@@ -93,7 +98,15 @@ func container(of *chroma.Chroma, image string) *applycorev1.ContainerApplyConfi
 		WithImage(image).
 		WithImagePullPolicy(of.Spec.ImagePullPolicy).
 		WithArgs("run", ConfigPath).
-		WithPorts(applycorev1.ContainerPort().WithName(workload.PortName).WithProtocol(corev1.ProtocolTCP).WithContainerPort(workload.Port)).
+		WithPorts(
+			applycorev1.ContainerPort().WithName(
+				workload.PortName,
+			).WithProtocol(
+				corev1.ProtocolTCP,
+			).WithContainerPort(
+				workload.Port,
+			),
+		).
 		WithSecurityContext(workload.ContainerSecurity()).
 		WithVolumeMounts(
 			applycorev1.VolumeMount().WithName(volumeData).WithMountPath(DataPath),
@@ -114,5 +127,10 @@ func container(of *chroma.Chroma, image string) *applycorev1.ContainerApplyConfi
 }
 
 func probe(period, failures int32) *applycorev1.ProbeApplyConfiguration {
-	return workload.Probe(period, failures).WithHTTPGet(applycorev1.HTTPGetAction().WithPath(heartbeat).WithPort(intstr.FromString(workload.PortName)))
+	return workload.Probe(
+		period,
+		failures,
+	).WithHTTPGet(
+		applycorev1.HTTPGetAction().WithPath(heartbeat).WithPort(intstr.FromString(workload.PortName)),
+	)
 }

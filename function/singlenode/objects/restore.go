@@ -19,7 +19,8 @@ type Identity struct {
 	Metadata       chroma.Metadata
 }
 
-// WithIdentity gives a Pod the identity for its restore, and marks the Pod. Kubernetes has no ServiceAccount for one container.
+// WithIdentity gives a Pod the identity for its restore, and marks the Pod. Kubernetes has no ServiceAccount for one
+// container.
 func WithIdentity(pod *applycorev1.PodApplyConfiguration, identity Identity) *applycorev1.PodApplyConfiguration {
 	pod.Spec.WithServiceAccountName(string(identity.ServiceAccount))
 	return pod.WithLabels(identity.Metadata.LabelSet()).WithAnnotations(identity.Metadata.Annotations).
@@ -27,7 +28,10 @@ func WithIdentity(pod *applycorev1.PodApplyConfiguration, identity Identity) *ap
 }
 
 // WithRestore fills the volume of a Pod with the agent before anything else.
-func WithRestore(pod *applycorev1.PodApplyConfiguration, source chroma.BackupSource) *applycorev1.PodApplyConfiguration {
+func WithRestore(
+	pod *applycorev1.PodApplyConfiguration,
+	source chroma.BackupSource,
+) *applycorev1.PodApplyConfiguration {
 	prepare := pod.Spec.InitContainers[0]
 	command := arguments.Restore{Folder: DataPath, Of: source.Of, Snapshot: source.Snapshot}
 	if source.Before != nil {
@@ -43,7 +47,11 @@ func WithRestore(pod *applycorev1.PodApplyConfiguration, source chroma.BackupSou
 		WithArgs(arguments.Write(&command)...).
 		WithSecurityContext(prepare.SecurityContext)
 	restore.Resources, restore.VolumeMounts = prepare.Resources, slices.Clone(prepare.VolumeMounts)
-	pod.Spec.InitContainers = slices.Insert(pod.Spec.InitContainers, 0, *backup.WithRepository(restore, source.RepositorySecret.Name))
+	pod.Spec.InitContainers = slices.Insert(
+		pod.Spec.InitContainers,
+		0,
+		*backup.WithRepository(restore, source.RepositorySecret.Name),
+	)
 	pod.Spec.WithVolumes(backup.RepositoryVolume(source.RepositorySecret.Name))
 	return pod
 }

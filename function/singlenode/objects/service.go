@@ -12,7 +12,11 @@ import (
 )
 
 // Service through which clients reach the server. The live one is nil when it does not exist.
-func Service(name, namespace string, spec *chroma.Service, live *corev1.Service) *applycorev1.ServiceApplyConfiguration {
+func Service(
+	name, namespace string,
+	spec *chroma.Service,
+	live *corev1.Service,
+) *applycorev1.ServiceApplyConfiguration {
 	kind := corev1.ServiceTypeClusterIP
 	service := applycorev1.Service(chroma.ServiceName(name), namespace).WithLabels(workload.Labels(name))
 	if spec != nil {
@@ -32,8 +36,9 @@ func Service(name, namespace string, spec *chroma.Service, live *corev1.Service)
 	if live == nil {
 		return service
 	}
-	// If a user changes the number of the port, the Service has another port with the same name, which the API server refuses.
-	// Server-side apply cannot remove the port of another manager, only rename it. A new Service could get another address.
+	// If a user changes the number of the port, the Service has another port with the same name, which the API server
+	// refuses. Server-side apply cannot remove the port of another manager, only rename it. A new Service could get
+	// another address.
 	for _, port := range live.Spec.Ports {
 		name := fmt.Sprintf("%s-%d", strings.ToLower(string(port.Protocol)), port.Port)
 		ours := port.Port == workload.Port && port.Protocol == corev1.ProtocolTCP
