@@ -195,7 +195,8 @@ func imageOf(deployment *appsv1.Deployment) string { return containerOf(deployme
 
 func containerOf(deployment *appsv1.Deployment) corev1.Container {
 	containers := deployment.Spec.Template.Spec.Containers
-	if i := slices.IndexFunc(containers, func(c corev1.Container) bool { return c.Name == chroma.ComponentGateway }); i >= 0 {
+	isGateway := func(c corev1.Container) bool { return c.Name == chroma.ComponentGateway }
+	if i := slices.IndexFunc(containers, isGateway); i >= 0 {
 		return containers[i]
 	}
 	return corev1.Container{}

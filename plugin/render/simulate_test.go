@@ -34,7 +34,7 @@ func sceneOf(t *testing.T, file string) *scene {
 
 // TestLintObjectsAsSimulationDoes: lint asks the function directly. The full simulation says what a cluster would report.
 func TestLintObjectsAsSimulationDoes(t *testing.T) {
-	predictor, err := preview.NewPredictor()
+	predictor, err := preview.NewFunction()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,7 +64,7 @@ func TestLintObjectsAsSimulationDoes(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := objections(object, predicted.conditions)
-		if diff := cmp.Diff(objections(object, conditionsOf(run.Store().Peek(store.KeyOf(object.Unstructured)))), got); diff != "" {
+		if diff := cmp.Diff(objections(object, run.Conditions(run.Store().Peek(store.KeyOf(object.Unstructured)))), got); diff != "" {
 			t.Errorf("%s-simulated, +predicted:\n%s", file, diff)
 		}
 		if (len(got) == 0) != (want == "") || len(got) > 0 && got[0].Reason != want {

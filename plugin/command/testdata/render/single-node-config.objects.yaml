@@ -95,6 +95,7 @@ spec:
           chroma.chromadotnet.org/data-ahead: ""
           chroma.chromadotnet.org/data-incidents-settled: ""
           chroma.chromadotnet.org/data-product: chroma
+          chroma.chromadotnet.org/data-ready: chroma=1.5.9
           chroma.chromadotnet.org/data-record: 08d12dfd-0000-4000-8000-00000000000d/3
           chroma.chromadotnet.org/data-schema: "1"
           chroma.chromadotnet.org/data-version: 1.5.9
@@ -333,6 +334,7 @@ metadata:
     chroma.chromadotnet.org/data-ahead: ""
     chroma.chromadotnet.org/data-incidents-settled: ""
     chroma.chromadotnet.org/data-product: chroma
+    chroma.chromadotnet.org/data-ready: chroma=1.5.9
     chroma.chromadotnet.org/data-record: 08d12dfd-0000-4000-8000-00000000000d/3
     chroma.chromadotnet.org/data-schema: "1"
     chroma.chromadotnet.org/data-version: 1.5.9

@@ -91,6 +91,7 @@ spec:
           chroma.chromadotnet.org/data-ahead: ""
           chroma.chromadotnet.org/data-incidents-settled: ""
           chroma.chromadotnet.org/data-product: vecturadb
+          chroma.chromadotnet.org/data-ready: vecturadb=1.0.0-preview.3
           chroma.chromadotnet.org/data-record: cc623a9b-0000-4000-8000-00000000000b/3
           chroma.chromadotnet.org/data-schema: "1"
           chroma.chromadotnet.org/data-version: 1.0.0-preview.3
@@ -304,6 +305,7 @@ metadata:
     chroma.chromadotnet.org/data-ahead: ""
     chroma.chromadotnet.org/data-incidents-settled: ""
     chroma.chromadotnet.org/data-product: vecturadb
+    chroma.chromadotnet.org/data-ready: vecturadb=1.0.0-preview.3
     chroma.chromadotnet.org/data-record: cc623a9b-0000-4000-8000-00000000000b/3
     chroma.chromadotnet.org/data-schema: "1"
     chroma.chromadotnet.org/data-version: 1.0.0-preview.3

@@ -130,6 +130,8 @@ steps:
     - provider-kubernetes reconciles it at once
     - 'spec.forProvider.manifest.metadata.annotations.chroma.chromadotnet.org/data-ahead:
       chroma -> '
+    - 'spec.forProvider.manifest.metadata.annotations.chroma.chromadotnet.org/data-ready:
+      chroma=1.5.9 -> chroma=1.5.10'
     - 'spec.forProvider.manifest.metadata.annotations.chroma.chromadotnet.org/data-record:
       2e2ac0ea-0000-4000-8000-00000000000a/5 -> 2e2ac0ea-0000-4000-8000-00000000000a/6'
     object: Object default/demo-version-record
