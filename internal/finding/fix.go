@@ -25,7 +25,7 @@ func (f Fix) String() string {
 func (f Fix) InFile() string {
 	composites := []string{"chroma", "xchroma", "valdoperatorrelease"}
 	switch c := f.Command; {
-	case len(c) > 2 && c[1] == "edit" && slices.Contains(composites, c[2]):
+	case len(c) > 2 && (c[1] == "edit" || c[1] == "patch") && slices.Contains(composites, c[2]):
 		return f.Purpose + ", edit the file."
 	case len(c) > 2 && c[1] == "delete" && slices.Contains(composites, c[2]):
 		return f.Purpose + "."

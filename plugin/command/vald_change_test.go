@@ -111,6 +111,7 @@ func TestValdChangeInFiles(t *testing.T) {
 		"LintSafe":       {"lint", []string{"replicas: 1", "replicas: 2"}, exit.Fine, "No problems found"},
 		"LintHeld":       {"lint", []string{"persistentVolume:", "#"}, exit.Refused, "StatefulSetChange"},
 		"LintPermission": {"lint", annotated("allow-change: abc"), exit.Fine, "only a cluster can verify"},
+		"LintLeft":       {"lint", []string{"name: default", "name: green"}, exit.Fine, "cluster default is no longer active"},
 		"LintNew":        {"lint", []string{"name: demo", "name: other"}, exit.Fine, "counts as new"},
 		"PlanHeld":       {"upgrade plan -o json", []string{"768", "256"}, exit.Refused, `"verdict": "Held"`},
 		"PlanDisposable": {"upgrade plan", annotated(`disposable-data: "true"`), exit.Fine, "allowed by an annotation"},
@@ -146,16 +147,18 @@ func TestValdConfigurationInFiles(t *testing.T) {
 	inline := func(spec string) string {
 		return fixture.ValdManifest() + composition(`{defaultTemplate: `+template(spec)+`}`)
 	}
+	delivered := composition(`{delivery: Objects}`)
 	const plain, renamed, harmless = `{agent: {name: vald-agent}}`, `{agent: {name: other}}`, `{defaults: {time_zone: UTC}}`
 	cases := map[string]struct {
 		before, after string
 		want          exit.Code
 	}{
-		"ConfigMap":     {inConfigMap(plain), inConfigMap(renamed), exit.Refused},
-		"SafeConfigMap": {inConfigMap(plain), inConfigMap(harmless), exit.Fine},
-		"Composition":   {inline(plain), inline(renamed), exit.Refused},
-		"WithoutIDs":    {fixture.ValdManifest("id: default, ", ""), fixture.ValdManifest("id: default, ", "", "768", "256"), exit.Refused},
-		"OnlyNewID":     {fixture.ValdManifest("id: default, ", ""), fixture.ValdManifest(), exit.Fine},
+		"ConfigMap":                  {inConfigMap(plain), inConfigMap(renamed), exit.Refused},
+		"SafeConfigMap":              {inConfigMap(plain), inConfigMap(harmless), exit.Fine},
+		"Composition":                {inline(plain), inline(renamed), exit.Refused},
+		"WithoutIDs":                 {fixture.ValdManifest("id: default, ", ""), fixture.ValdManifest("id: default, ", "", "768", "256"), exit.Refused},
+		"NewIDWithoutProviderConfig": {fixture.ValdManifest() + delivered, fixture.ValdManifest("id: default", "id: b", "768", "256") + delivered, exit.Refused},
+		"OnlyNewID":                  {fixture.ValdManifest("id: default, ", ""), fixture.ValdManifest(), exit.Fine},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

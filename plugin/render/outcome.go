@@ -111,6 +111,9 @@ func (o *outcome) judge(name string, conditions []reconcile.Condition) {
 			break
 		}
 	}
+	if cause.Reason == finding.Hibernated {
+		return // The file asks for this.
+	}
 	o.unhealthy = append(o.unhealthy, fmt.Errorf("%s does not become ready: %s: %s", name, cause.Reason, messageInFile(cause)))
 }
 

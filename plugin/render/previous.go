@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/settings"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
@@ -29,7 +30,7 @@ import (
 
 // AddPreviousFlag adds the flag for the earlier version of the files.
 func (f *Files) AddPreviousFlag(flags *pflag.FlagSet) {
-	flags.StringSliceVar(&f.previous, "previous", nil, "the earlier version of the files")
+	flags.StringSliceVar(&f.previous, "previous", nil, "the earlier version of the files, to compare each ValdOperatorRelease with")
 }
 
 // readPrevious reads the earlier manifests. Their warnings no longer matter.
@@ -119,7 +120,7 @@ func (s *scene) changeTo(object manifest.Object) ValdChange {
 }
 
 // NoPrevious is the remark about an object that the earlier files lack.
-const NoPrevious = "--previous has no object with this name and namespace, so it counts as new"
+const NoPrevious = "--previous has no object with this name and namespace, so it counts as new. If it exists, add its file to --previous, even an unchanged one"
 
 // HasPrevious says whether the earlier files have the object.
 func (c ValdChange) HasPrevious() bool {
@@ -174,7 +175,7 @@ func (c ValdChange) Simulate(withPermissions bool) ([]reconcile.Condition, error
 	// Only a simulation with steps has the managed fields that remove a value from a ValdRelease.
 	run, err := earlier.prepare([]manifest.Object{first}, true)
 	if err == nil {
-		err = run.Run()
+		err = runWithProviderConfigs(run)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot simulate %s: %w", first, err)
@@ -183,10 +184,32 @@ func (c ValdChange) Simulate(withPermissions bool) ([]reconcile.Condition, error
 	if c.HasPrevious() && !slices.ContainsFunc(run.Objects(), isRelease) {
 		return nil, fmt.Errorf("cannot compare with %s: it gives no ValdRelease. To see why, render that file", first)
 	}
-	if err := errors.Join(c.applyIn(run, withPermissions), run.Run()); err != nil {
+	if err := errors.Join(c.applyIn(run, withPermissions), runWithProviderConfigs(run)); err != nil {
 		return nil, fmt.Errorf("cannot simulate %s: %w", c.Object, err)
 	}
 	return run.Conditions(run.Store().Peek(key)), nil
+}
+
+// runWithProviderConfigs assumes that each cluster can be reached. Otherwise the function would wait, and judge no change.
+func runWithProviderConfigs(run *preview.Simulation) error {
+	if err := run.Run(); err != nil {
+		return err
+	}
+	var missing []*unstructured.Unstructured
+	for _, object := range run.Objects() {
+		reference := store.At[map[string]any](object, "spec", "providerConfigRef")
+		if reference == nil {
+			continue
+		}
+		config := preview.ProviderConfig(object.GetNamespace(), *reconcile.Convert[settings.ProviderConfig](reference))
+		if run.Store().Peek(store.KeyOf(config)) == nil {
+			missing = append(missing, config)
+		}
+	}
+	if len(missing) == 0 {
+		return nil
+	}
+	return errors.Join(run.Place(missing...), run.Run())
 }
 
 // applyIn writes the new manifest, its settings and its ConfigMaps to a simulated cluster, all before the next reconciliation.
@@ -225,6 +248,29 @@ func assumeClusterIDs(manifests ...*unstructured.Unstructured) {
 	}
 }
 
+// leftClusters warns of each cluster that was active and is no longer. The function holds no such change.
+func (c ValdChange) leftClusters() (problems []manifest.Problem) {
+	now := activeClusters(c.Unstructured)
+	for _, name := range activeClusters(c.scene.previous[store.KeyOf(c.Unstructured)].Unstructured) {
+		if !slices.Contains(now, name) {
+			message := fmt.Sprintf("cluster %s is no longer active, so the function will delete its ValdRelease. It does not copy the vectors", name)
+			problems = append(problems, manifest.Problem{Message: message, Warning: true})
+		}
+	}
+	return problems
+}
+
+func activeClusters(object *unstructured.Unstructured) (names []string) {
+	for entry := range store.Items(object, "spec", "infrastructure") {
+		for one := range store.Items(&unstructured.Unstructured{Object: entry}, "clusters") {
+			if name, named := one["name"].(string); named && entry["active"] == true {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}
+
 // heldChange reports what the function holds after the earlier manifest.
 func (s *scene) heldChange(object manifest.Object) []v1.Finding {
 	if s.previous == nil || object.GetKind() != valdv1.Kind {
@@ -240,7 +286,7 @@ func (s *scene) heldChange(object manifest.Object) []v1.Finding {
 	}
 	held := conditionIn(conditions, finding.UpgradeBlocked)
 	if held.Status != metav1.ConditionTrue {
-		return nil
+		return findingsOf(object, change.leftClusters())
 	}
 	found, earlier := findingIn(object, v1.LevelError, held), s.previous[store.KeyOf(object.Unstructured)].GetAnnotations()
 	// kubectl chroma allow change works only after the change is applied.
