@@ -23,23 +23,20 @@ func NetworkPolicy(
 	for _, peer := range allowFrom {
 		clients.WithFrom(reconcile.Convert[applynetworkingv1.NetworkPolicyPeerApplyConfiguration](peer))
 	}
-	return applynetworkingv1.NetworkPolicy(
-		chroma.NetworkPolicyName(name),
-		namespace,
-	).WithLabels(
-		workload.Labels(name),
-	).WithSpec(
-		applynetworkingv1.NetworkPolicySpec().
-			WithPodSelector(applymetav1.LabelSelector().WithMatchLabels(workload.ServerSelector(name))).
-			WithPolicyTypes(networkingv1.PolicyTypeIngress).
-			WithIngress(
-				clients,
-				applynetworkingv1.NetworkPolicyIngressRule().WithPorts(
-					PolicyPort(workload.AgentPort),
-					PolicyPort(report.PortBackups),
+	return applynetworkingv1.NetworkPolicy(chroma.NetworkPolicyName(name), namespace).
+		WithLabels(workload.Labels(name)).
+		WithSpec(
+			applynetworkingv1.NetworkPolicySpec().
+				WithPodSelector(applymetav1.LabelSelector().WithMatchLabels(workload.ServerSelector(name))).
+				WithPolicyTypes(networkingv1.PolicyTypeIngress).
+				WithIngress(
+					clients,
+					applynetworkingv1.NetworkPolicyIngressRule().WithPorts(
+						PolicyPort(workload.AgentPort),
+						PolicyPort(report.PortBackups),
+					),
 				),
-			),
-	)
+		)
 }
 
 // PolicyPort returns a TCP port of a NetworkPolicy.

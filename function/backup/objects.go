@@ -1,7 +1,7 @@
 package backup
 
 import (
-	"strconv"
+	"fmt"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -35,27 +35,20 @@ func Labels(name string) map[string]string {
 
 // Service lets a backup reach the agent in the Pod of the server.
 func Service(name, namespace string) *applycorev1.ServiceApplyConfiguration {
-	return applycorev1.Service(
-		chroma.BackupName(name),
-		namespace,
-	).WithLabels(
-		workload.Labels(name),
-	).WithSpec(
-		applycorev1.ServiceSpec().
-			WithType(corev1.ServiceTypeClusterIP).
-			WithClusterIP(corev1.ClusterIPNone).
-			WithSelector(workload.ServerSelector(name)).
-			WithPublishNotReadyAddresses(true).
-			WithPorts(
-				applycorev1.ServicePort().WithName(
-					chroma.ComponentBackup,
-				).WithProtocol(
-					corev1.ProtocolTCP,
-				).WithPort(
-					report.PortBackups,
+	return applycorev1.Service(chroma.BackupName(name), namespace).
+		WithLabels(workload.Labels(name)).
+		WithSpec(
+			applycorev1.ServiceSpec().
+				WithType(corev1.ServiceTypeClusterIP).
+				WithClusterIP(corev1.ClusterIPNone).
+				WithSelector(workload.ServerSelector(name)).
+				WithPublishNotReadyAddresses(true).
+				WithPorts(
+					applycorev1.ServicePort().WithName(chroma.ComponentBackup).
+						WithProtocol(corev1.ProtocolTCP).
+						WithPort(report.PortBackups),
 				),
-			),
-	)
+		)
 }
 
 // CronJob returns the CronJob of the backups. Its Pods mount no volume of the server, so they never keep the server
@@ -80,9 +73,10 @@ func (b Backups) CronJob(server Server) *applybatchv1.CronJobApplyConfiguration 
 		pod.WithServiceAccountName(string(spec.ServiceAccountName))
 	}
 	template := applycorev1.PodTemplateSpec().
-		WithLabels(
-			spec.PodMetadata.OrEmpty().LabelSet(),
-		).WithAnnotations(spec.PodMetadata.OrEmpty().Annotations).WithLabels(Labels(name)).WithSpec(pod)
+		WithLabels(spec.PodMetadata.OrEmpty().LabelSet()).
+		WithAnnotations(spec.PodMetadata.OrEmpty().Annotations).
+		WithLabels(Labels(name)).
+		WithSpec(pod)
 	concurrency := batchv1.ForbidConcurrent
 	if b.lingers() { // Its Job would hold back the next backups for a day.
 		concurrency = batchv1.ReplaceConcurrent
@@ -109,12 +103,9 @@ func (b Backups) CronJob(server Server) *applybatchv1.CronJobApplyConfiguration 
 func (b Backups) container(server Server) *applycorev1.ContainerApplyConfiguration {
 	name, namespace := b.Name, b.Namespace
 	command := arguments.Backup{
-		Agent: "https://" + chroma.BackupName(
-			name,
-		) + "." + namespace + ".svc:" + strconv.Itoa(
-			report.PortBackups,
-		), Folder: "/tmp",
-		UID: string(b.UID), Namespace: namespace, Name: name, Product: string(server.Product), Image: server.Image,
+		Agent:  fmt.Sprintf("https://%s.%s.svc:%d", chroma.BackupName(name), namespace, report.PortBackups),
+		Folder: "/tmp",
+		UID:    string(b.UID), Namespace: namespace, Name: name, Product: string(server.Product), Image: server.Image,
 	}
 	if keep := b.Spec.Keep; keep != nil {
 		command.Keep = map[string]int{
@@ -131,9 +122,8 @@ func (b Backups) container(server Server) *applycorev1.ContainerApplyConfigurati
 		WithArgs(arguments.Write(&command)...).
 		WithSecurityContext(workload.ContainerSecurity()).
 		WithResources(resources(server.Spec.Resources, b.Spec.Resources)).
-		WithVolumeMounts(
-			applycorev1.VolumeMount().WithName(workload.VolumeTmp).WithMountPath("/tmp"),
-		), b.Spec.RepositorySecret.Name)
+		WithVolumeMounts(applycorev1.VolumeMount().WithName(workload.VolumeTmp).WithMountPath("/tmp")),
+		b.Spec.RepositorySecret.Name)
 }
 
 func resources(server, own *chroma.Resources) *applycorev1.ResourceRequirementsApplyConfiguration {
@@ -184,9 +174,6 @@ func WithRepository(
 
 // RepositoryVolume is the volume that WithRepository mounts.
 func RepositoryVolume(secret string) *applycorev1.VolumeApplyConfiguration {
-	return applycorev1.Volume().WithName(
-		volumeRepository,
-	).WithSecret(
-		applycorev1.SecretVolumeSource().WithSecretName(secret).WithOptional(true),
-	)
+	return applycorev1.Volume().WithName(volumeRepository).
+		WithSecret(applycorev1.SecretVolumeSource().WithSecretName(secret).WithOptional(true))
 }

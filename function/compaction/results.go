@@ -53,10 +53,8 @@ func Finding(result chroma.CompactResult) finding.Finding {
 	const megabyte = 1_000_000
 	facts := finding.Facts{
 		"request": result.Request,
-		"freed": fmt.Sprintf(
-			"%d MB",
-			max(0, result.Freed)/megabyte,
-		), "needed": fmt.Sprintf("%d MB", (result.Needed+megabyte-1)/megabyte),
+		"freed":   fmt.Sprintf("%d MB", max(0, result.Freed)/megabyte),
+		"needed":  fmt.Sprintf("%d MB", (result.Needed+megabyte-1)/megabyte),
 	}
 	if result.Folders > 0 {
 		facts["folders"] = strconv.FormatInt(result.Folders, 10)

@@ -60,15 +60,12 @@ func (d decision) planBudget() decision {
 
 // Budget lets a drain evict one Pod of the gateway at a time. A Pod that is not ready holds up no drain.
 func Budget(name, namespace string) *applypolicyv1.PodDisruptionBudgetApplyConfiguration {
-	return applypolicyv1.PodDisruptionBudget(
-		chroma.GatewayName(name),
-		namespace,
-	).WithLabels(
-		Labels(name),
-	).WithSpec(
-		applypolicyv1.PodDisruptionBudgetSpec().
-			WithSelector(podSelector(name)).
-			WithMaxUnavailable(intstr.FromInt32(1)).
-			WithUnhealthyPodEvictionPolicy(policyv1.AlwaysAllow),
-	)
+	return applypolicyv1.PodDisruptionBudget(chroma.GatewayName(name), namespace).
+		WithLabels(Labels(name)).
+		WithSpec(
+			applypolicyv1.PodDisruptionBudgetSpec().
+				WithSelector(podSelector(name)).
+				WithMaxUnavailable(intstr.FromInt32(1)).
+				WithUnhealthyPodEvictionPolicy(policyv1.AlwaysAllow),
+		)
 }

@@ -111,7 +111,8 @@ func (d decision) missingSecret() finding.Finding {
 	return finding.Finding{}
 }
 
-// invalid says what the API server would refuse of the gateway's Pods, and of requests that did not pass it.
+// invalid says what is wrong with spec.gateway. It repeats the rules of the definition, because a manifest in a file
+// has not passed the API server.
 func (g Gateway) invalid(server *corev1.Affinity) finding.Finding {
 	var problem string
 	spec := g.Spec

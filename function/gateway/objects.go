@@ -1,9 +1,9 @@
 package gateway
 
 import (
+	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -59,26 +59,20 @@ type Deployment struct {
 // Manifest returns the Deployment. A Pod stops only after its successor is ready, so a change that does not work costs
 // no Pod.
 func (d Deployment) Manifest() *applyappsv1.DeploymentApplyConfiguration {
-	rolling := applyappsv1.RollingUpdateDeployment().WithMaxUnavailable(
-		intstr.FromInt32(0),
-	).WithMaxSurge(
-		intstr.FromInt32(1),
-	)
-	return applyappsv1.Deployment(
-		chroma.GatewayName(d.Name),
-		d.Namespace,
-	).WithLabels(
-		Labels(d.Name),
-	).WithSpec(
-		applyappsv1.DeploymentSpec().
-			WithReplicas(d.Spec.ReplicasOrDefault()).
-			WithRevisionHistoryLimit(1). // The function would undo a rollback.
-			WithSelector(podSelector(d.Name)).
-			WithStrategy(
-				applyappsv1.DeploymentStrategy().WithType(appsv1.RollingUpdateDeploymentStrategyType).WithRollingUpdate(rolling),
-			).
-			WithTemplate(d.Template()),
-	)
+	rolling := applyappsv1.RollingUpdateDeployment().WithMaxUnavailable(intstr.FromInt32(0)).
+		WithMaxSurge(intstr.FromInt32(1))
+	return applyappsv1.Deployment(chroma.GatewayName(d.Name), d.Namespace).
+		WithLabels(Labels(d.Name)).
+		WithSpec(
+			applyappsv1.DeploymentSpec().
+				WithReplicas(d.Spec.ReplicasOrDefault()).
+				WithRevisionHistoryLimit(1). // The function would undo a rollback.
+				WithSelector(podSelector(d.Name)).
+				WithStrategy(
+					applyappsv1.DeploymentStrategy().WithType(appsv1.RollingUpdateDeploymentStrategyType).WithRollingUpdate(rolling),
+				).
+				WithTemplate(d.Template()),
+		)
 }
 
 // Template returns the template of the gateway's Pods.
@@ -113,19 +107,17 @@ func (d Deployment) Template() *applycorev1.PodTemplateSpecApplyConfiguration {
 	if folders.Certificate != "" {
 		scheme = "https"
 	}
+	server := fmt.Sprintf("%s://%s.%s.svc:%d", scheme, chroma.ServerServiceName(d.Name), d.Namespace, workload.Port)
 	container.WithArgs(arguments.Write(&arguments.Gateway{
-		Server: scheme + "://" + chroma.ServerServiceName(
-			d.Name,
-		) + "." + d.Namespace + ".svc:" + strconv.Itoa(
-			workload.Port,
-		), HoldTimeout: &hold,
+		Server: server, HoldTimeout: &hold,
 		Tokens: folders.Tokens, LimitedTokens: folders.LimitedTokens, Certificate: folders.Certificate,
 	})...)
 	metadata := d.Spec.PodMetadata.OrEmpty()
 	return applycorev1.PodTemplateSpec().
-		WithLabels(
-			metadata.LabelSet(),
-		).WithAnnotations(metadata.Annotations).WithLabels(Labels(d.Name)).WithSpec(pod.WithContainers(container))
+		WithLabels(metadata.LabelSet()).
+		WithAnnotations(metadata.Annotations).
+		WithLabels(Labels(d.Name)).
+		WithSpec(pod.WithContainers(container))
 }
 
 func (d Deployment) container() *applycorev1.ContainerApplyConfiguration {
@@ -178,9 +170,8 @@ func smaller(a, b resource.Quantity) resource.Quantity {
 
 // needsMoreThan says whether the Pods request or limit more of some resource than those of a Deployment.
 func (d Deployment) needsMoreThan(deployment *appsv1.Deployment) bool {
-	wanted, had := *reconcile.Convert[corev1.ResourceRequirements](d.container().Resources), containerOf(
-		deployment,
-	).Resources
+	wanted := *reconcile.Convert[corev1.ResourceRequirements](d.container().Resources)
+	had := containerOf(deployment).Resources
 	exceeds := func(a, b corev1.ResourceList) bool {
 		return slices.ContainsFunc(
 			slices.Collect(maps.Keys(a)),
@@ -205,28 +196,20 @@ func containerOf(deployment *appsv1.Deployment) corev1.Container {
 // ServerService lets the gateway reach the server. For a hibernated Chroma, it leads to a port of the gateway itself:
 // so the gateway knows at once that no server will come, and needs no new Pods.
 func ServerService(name, namespace string, hibernated bool) *applycorev1.ServiceApplyConfiguration {
-	selector, port := workload.ServerSelector(
-		name,
-	), workload.ServicePort(
-		workload.PortName,
-		corev1.ProtocolTCP,
-		workload.Port,
-	)
+	selector := workload.ServerSelector(name)
+	port := workload.ServicePort(workload.PortName, corev1.ProtocolTCP, workload.Port)
 	if hibernated {
 		selector, port = Selector(name), port.WithTargetPort(intstr.FromString(hibernatedPortName))
 	}
-	return applycorev1.Service(
-		chroma.ServerServiceName(name),
-		namespace,
-	).WithLabels(
-		workload.Labels(name),
-	).WithSpec(
-		applycorev1.ServiceSpec().
-			WithType(corev1.ServiceTypeClusterIP).
-			WithSelector(selector).
-			WithPublishNotReadyAddresses(true).
-			WithPorts(port),
-	)
+	return applycorev1.Service(chroma.ServerServiceName(name), namespace).
+		WithLabels(workload.Labels(name)).
+		WithSpec(
+			applycorev1.ServiceSpec().
+				WithType(corev1.ServiceTypeClusterIP).
+				WithSelector(selector).
+				WithPublishNotReadyAddresses(true).
+				WithPorts(port),
+		)
 }
 
 // ToGateway lets the Service for clients lead to the ready Pods of the gateway.

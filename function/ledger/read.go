@@ -103,13 +103,9 @@ func (t text) read(pvcUID string, created bool) Record {
 // unreadable returns the record as unknown, with an incident that depends on everything that is written.
 func (t text) unreadable(r Record) Record {
 	r.Unknown = true
-	r.Incident = lostAfter(
-		t.incident,
-	) + code(
-		digest("record", r.PVCUID, t.number, t.schema, t.version, t.product, t.versions, t.ahead, t.incident,
-			t.settled, t.recoveryImage),
-		r.Serial,
-	)
+	written := digest("record", r.PVCUID, t.number, t.schema, t.version, t.product, t.versions, t.ahead, t.incident,
+		t.settled, t.recoveryImage)
+	r.Incident = lostAfter(t.incident) + code(written, r.Serial)
 	return r
 }
 

@@ -81,10 +81,8 @@ func (r Record) Equal(o Record) bool {
 // sameContent says whether two records say the same of the data.
 func (r Record) sameContent(o Record) bool {
 	return r.Last == o.Last && r.Unknown == o.Unknown && r.Incident == o.Incident && r.RecoveryImage == o.RecoveryImage &&
-		slices.Equal(
-			r.Settled,
-			o.Settled,
-		) && slices.Equal(r.Ahead, o.Ahead) && maps.EqualFunc(r.Versions, o.Versions, compatibility.Version.Equal)
+		slices.Equal(r.Settled, o.Settled) && slices.Equal(r.Ahead, o.Ahead) &&
+		maps.EqualFunc(r.Versions, o.Versions, compatibility.Version.Equal)
 }
 
 // next returns a copy of the record with the next serial.

@@ -32,7 +32,8 @@ type Input struct {
 	OwnLabels map[string]map[string]string
 	// Observed composed resources by role, those of this decider only: other steps of the pipeline compose too.
 	Observed map[string]*unstructured.Unstructured
-	// Names answers, by role, who has the name of a resource that is not observed.
+	// Names has Crossplane's answers by the name of their question. For a role, the answer is the object that has the
+	// name of a resource that is not observed.
 	Names map[string]reconcile.Found
 	// Content identifies, by role, what is wanted. The API server refused the earlier content: other content is tried at once.
 	Content map[string]string

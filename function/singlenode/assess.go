@@ -24,15 +24,15 @@ type assessment struct {
 	record record
 	// readiness has the versions that were ready on the data.
 	readiness ledger.Readiness
-	// asksAgent says that the agent must find out which versions have opened the volume, because the record was lost. Only
-	// the agent can start the server.
+	// asksAgent says that the agent must find out which versions have opened the volume, because the record was lost. The
+	// server then must not start without the agent, because nobody else can refuse a version.
 	asksAgent bool
 	// wanted is the image of the blueprint, and recovery the image that was ready last.
 	wanted, recovery candidate
 	// heldByAttempt says why a pending version forbids the wanted image. The opened versions may allow it.
 	heldByAttempt finding.Finding
 
-	// refusedImage says that the agent has refused the image of the spec. Without attempts it has not.
+	// refusedImage counts how often the agent has refused the image of the spec. It is zero if it has not.
 	refusedImage chroma.Retry
 
 	compaction compaction.Compaction

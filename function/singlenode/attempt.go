@@ -36,7 +36,7 @@ func (a assessment) withAttempt(r record) record {
 	return r
 }
 
-// after a transition of the attempt that began with a record.
+// after returns the attempt that a transition leads to. The record is the one with which the attempt began.
 func after(step transition, opened ledger.Record) ledger.Attempt {
 	if step.to == ledger.NoAttempt {
 		return ledger.Attempt{}
@@ -169,7 +169,8 @@ func (r record) afterReport(on event, onVolume *ledger.Record) record {
 	return r
 }
 
-// attemptAfter this reconciliation, which records the versions of raised and carries out a plan.
+// attemptAfter returns the state of the attempt once this reconciliation has written its record and carried out its
+// plan.
 func (a assessment) attemptAfter(raised record, plan podPlan) ledger.Attempt {
 	attempt := a.record.attempt
 	if !attempt.Pending() {

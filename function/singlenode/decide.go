@@ -36,21 +36,21 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 	if !w.answered(w.questions()) {
 		return w.unchanged(nil, finding.New(finding.Observing, nil), ttlChanging)
 	}
-	asked, err := w.assess(blueprint{spec: &w.chroma.Spec, allowances: w.chroma.GetAnnotations()})
+	ofSpec, err := w.assess(blueprint{spec: &w.chroma.Spec, allowances: w.chroma.GetAnnotations()})
 	if err != nil {
 		return reconcile.Result{}, err
 	}
 	if waiting := w.predecessor(); !waiting.None() {
 		result, err := w.unchanged(w.inheritedRecord(), waiting, ttlChanging)
-		result.Image = asked.imageVerdict()
+		result.Image = ofSpec.imageVerdict()
 		return result, err
 	}
-	chosen, err := choose(asked)
+	chosen, err := choose(ofSpec)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
 	result, err := chosen.result(chosen.decide())
-	result.Image = asked.imageVerdict()
+	result.Image = ofSpec.imageVerdict()
 	return result, err
 }
 

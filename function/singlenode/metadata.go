@@ -44,10 +44,8 @@ func (w world) wantedPodMetadata() chroma.Metadata {
 		return own
 	}
 	return userMetadataOf(&metav1.ObjectMeta{
-		Labels: labels.Merge(
-			own.LabelSet(),
-			restore.LabelSet(),
-		), Annotations: labels.Merge(own.Annotations, restore.Annotations),
+		Labels:      labels.Merge(own.LabelSet(), restore.LabelSet()),
+		Annotations: labels.Merge(own.Annotations, restore.Annotations),
 	})
 }
 

@@ -33,7 +33,7 @@ type podPlan struct {
 	withoutAgent chroma.Retry
 	// correct the image of the Pod in place.
 	correct bool
-	// updateConfig unless a Pod stays.
+	// updateConfig lets the ConfigMap follow the spec. It is false while a Pod needs the old content.
 	updateConfig bool
 	// compaction says why a request to compact does not restart the server.
 	compaction compaction.HeldRestart
@@ -308,10 +308,10 @@ func (a assessment) podTemplate(plan podPlan) corev1.PodTemplateSpec {
 	return *reconcile.Convert[corev1.PodTemplateSpec](a.newPod(plan))
 }
 
-// keepPod sends our previous intent as a compare-and-set on the observed version. When a manual edit falls into this
-// reconciliation, the API server refuses the write, and the next reconciliation sees the edit. Without the version, 2
-// of 14 such edits were undone unseen.
-func (w world) keepPod(admitted string) protocol.Resource {
+// keepPod sends our previous intent again, with the observed resourceVersion. When a manual edit falls into this
+// reconciliation, the API server refuses the write, so that the edit is not undone unseen. If admittedImage is not
+// empty, the Pod also records it as the image that admission has set.
+func (w world) keepPod(admittedImage string) protocol.Resource {
 	out := protocol.Resource{Role: chroma.RolePod, Ready: isReady(w.pod)}
 	if w.pod.GetDeletionTimestamp() != nil {
 		out.Policy = protocol.Delete
@@ -324,8 +324,9 @@ func (w world) keepPod(admitted string) protocol.Resource {
 	intent := &unstructured.Unstructured{Object: maps.Clone(w.intent)} // The intent is shared.
 	metadata, _ := w.intent["metadata"].(map[string]any)
 	intent.Object["metadata"] = maps.Clone(metadata)
-	if admitted != "" {
-		intent.SetAnnotations(labels.Merge(intent.GetAnnotations(), labels.Set{chroma.AnnotationAdmittedImage: admitted}))
+	if admittedImage != "" {
+		admitted := labels.Set{chroma.AnnotationAdmittedImage: admittedImage}
+		intent.SetAnnotations(labels.Merge(intent.GetAnnotations(), admitted))
 	}
 	intent.SetResourceVersion(w.pod.GetResourceVersion())
 	out.Kept = intent.Object

@@ -14,9 +14,10 @@ func (a assessment) nextMemory(d decision) memory {
 	next.record = &d.record.Record
 	next.attempt = a.attemptAfter(d.record, d.pod)
 	next.pvc = rememberedPVC{
-		name: chroma.PVCName(
-			a.chroma.GetName(),
-		), uid: a.volume.pinned, accepted: a.volume.accepted, deletionPolicy: a.deletionPolicy(),
+		name:           chroma.PVCName(a.chroma.GetName()),
+		uid:            a.volume.pinned,
+		accepted:       a.volume.accepted,
+		deletionPolicy: a.deletionPolicy(),
 	}
 	next.defaultImage = a.wanted.kept
 	next.volume = d.volume

@@ -49,19 +49,19 @@ const refusalsOfSpec = 2
 // with its target.
 //
 // The function tries a new spec at once. It tries a refused spec again when the Pod of the last ready spec is lost.
-func choose(asked assessment) (assessment, error) {
-	asked.target = asked.wantedOrRecovery()
-	stored, fallsBack := asked.storedRefusalOfSpec()
-	refusal, refusedOften := asked.repeatedRefusalOfPod()
-	invalid := !asked.invalidPod.None() && (asked.pod == nil || protocol.Ended(asked.pod)) // A running Pod stays.
+func choose(ofSpec assessment) (assessment, error) {
+	ofSpec.target = ofSpec.wantedOrRecovery()
+	stored, fallsBack := ofSpec.storedRefusalOfSpec()
+	refusal, refusedOften := ofSpec.repeatedRefusalOfPod()
+	invalid := !ofSpec.invalidPod.None() && (ofSpec.pod == nil || protocol.Ended(ofSpec.pod)) // A running Pod stays.
 	if !fallsBack && !refusedOften && !invalid {
-		return asked, nil
+		return ofSpec, nil
 	}
-	earlier, differs := asked.lastReadyBlueprint(fallsBack)
+	earlier, differs := ofSpec.lastReadyBlueprint(fallsBack)
 	if !differs {
-		return asked, nil
+		return ofSpec, nil
 	}
-	last, err := asked.assess(earlier)
+	last, err := ofSpec.assess(earlier)
 	if err != nil {
 		return assessment{}, err
 	}
@@ -70,18 +70,18 @@ func choose(asked assessment) (assessment, error) {
 	case invalid && last.target.allowed():
 		return last, nil
 	case !fallsBack:
-		return asked.withRefusedSpec(refusal.Retry), nil // The next reconciliation sees it in the status, and falls back.
-	case asked.endsFallback(stored):
-		return asked, nil
-	case asked.pod != nil:
+		return ofSpec.withRefusedSpec(refusal.Retry), nil // The next reconciliation sees it in the status, and falls back.
+	case ofSpec.endsFallback(stored):
+		return ofSpec, nil
+	case ofSpec.pod != nil:
 		stored.Tried = true
 		return last.withRefusedSpec(stored), nil
 	case last.target.allowed():
 		return last.withRefusedSpec(stored), nil
-	case asked.target.allowed(): // The last ready image cannot read the data, of a restored volume for example.
-		return asked.withRefusedSpec(stored), nil
+	case ofSpec.target.allowed(): // The last ready image cannot read the data, of a restored volume for example.
+		return ofSpec.withRefusedSpec(stored), nil
 	}
-	return asked, nil // The user first has to allow the image.
+	return ofSpec, nil // The user first has to allow the image.
 }
 
 func (a assessment) wantedOrRecovery() target {

@@ -113,13 +113,8 @@ func PodSecurity(security settings.Security) *applycorev1.PodSecurityContextAppl
 
 // ServicePort leads to the port for clients of the selected Pods.
 func ServicePort(name string, protocol corev1.Protocol, number int32) *applycorev1.ServicePortApplyConfiguration {
-	return applycorev1.ServicePort().WithName(
-		name,
-	).WithProtocol(
-		protocol,
-	).WithPort(
-		number,
-	).WithTargetPort(
-		intstr.FromString(PortName),
-	)
+	return applycorev1.ServicePort().WithName(name).
+		WithProtocol(protocol).
+		WithPort(number).
+		WithTargetPort(intstr.FromString(PortName))
 }

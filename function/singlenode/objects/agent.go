@@ -48,13 +48,9 @@ func WithAgent(
 	prepare.Resources = server.Resources // It ends before the server starts, so the Pod needs no more than without it.
 	watch := container(Watch, &arguments.Watch{Folder: DataPath}).
 		WithPorts(
-			applycorev1.ContainerPort().WithName(
-				workload.AgentPortName,
-			).WithProtocol(
-				corev1.ProtocolTCP,
-			).WithContainerPort(
-				workload.AgentPort,
-			),
+			applycorev1.ContainerPort().WithName(workload.AgentPortName).
+				WithProtocol(corev1.ProtocolTCP).
+				WithContainerPort(workload.AgentPort),
 		).
 		WithResources(workload.Resources(agent.Resources.Requests, agent.Resources.Limits))
 	pod.Spec.WithInitContainers(prepare).WithContainers(watch)

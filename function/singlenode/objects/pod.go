@@ -99,13 +99,9 @@ func container(of *chroma.Chroma, image string) *applycorev1.ContainerApplyConfi
 		WithImagePullPolicy(of.Spec.ImagePullPolicy).
 		WithArgs("run", ConfigPath).
 		WithPorts(
-			applycorev1.ContainerPort().WithName(
-				workload.PortName,
-			).WithProtocol(
-				corev1.ProtocolTCP,
-			).WithContainerPort(
-				workload.Port,
-			),
+			applycorev1.ContainerPort().WithName(workload.PortName).
+				WithProtocol(corev1.ProtocolTCP).
+				WithContainerPort(workload.Port),
 		).
 		WithSecurityContext(workload.ContainerSecurity()).
 		WithVolumeMounts(
@@ -127,10 +123,8 @@ func container(of *chroma.Chroma, image string) *applycorev1.ContainerApplyConfi
 }
 
 func probe(period, failures int32) *applycorev1.ProbeApplyConfiguration {
-	return workload.Probe(
-		period,
-		failures,
-	).WithHTTPGet(
-		applycorev1.HTTPGetAction().WithPath(heartbeat).WithPort(intstr.FromString(workload.PortName)),
-	)
+	return workload.Probe(period, failures).
+		WithHTTPGet(
+			applycorev1.HTTPGetAction().WithPath(heartbeat).WithPort(intstr.FromString(workload.PortName)),
+		)
 }
