@@ -41,6 +41,7 @@ func (g Gateway) Run(ctx context.Context, out io.Writer) error {
 	logger := slog.New(slog.NewJSONHandler(out, nil))
 	log := func(err error) { fmt.Fprintln(out, err) }
 	options := gateway.Options{Server: server, HoldTimeout: ptr.Deref(g.HoldTimeout, v1alpha1.DefaultHoldTimeout), Certificate: g.Certificate, Log: logger}
+	options.Distributed = g.Distributed
 	if g.Tokens != "" {
 		options.Tokens = access.NewTokens(g.Tokens, g.LimitedTokens, log)
 	}

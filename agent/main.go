@@ -20,6 +20,7 @@ type CLI struct {
 	Prepare   Prepare   `cmd:"" help:"Prepare the volume for the next server. An init container runs this command."`
 	Watch     Watch     `cmd:"" help:"Keep the log of a running server, and answer the plugin. This command runs beside the server."`
 	Gateway   Gateway   `cmd:"" help:"Hold the requests of clients while the server restarts. A Deployment runs this command."`
+	Proxy     Proxy     `cmd:"" help:"Check the tokens of clients. This command runs beside each frontend of a distributed Chroma."`
 	Backup    Backup    `cmd:"" help:"Back up the database of a running server with restic. A CronJob runs this command."`
 	Restore   Restore   `cmd:"" help:"Restore a backup into an empty volume. An init container runs this command."`
 	Snapshots Snapshots `cmd:"" help:"List the backups of a Chroma. kubectl chroma backup list runs this command in a Job."`

@@ -61,6 +61,11 @@ func EffectOf(request *http.Request) Effect {
 	return callOf(request.Method, request.URL.EscapedPath()).effect
 }
 
+// OperationOf returns the name of a request in Chroma's OpenAPI document.
+func OperationOf(request *http.Request) string {
+	return callOf(request.Method, request.URL.EscapedPath()).name
+}
+
 // callOf a request. A route that is not known can change all data. Chroma compares the path as the client sent it, and decodes only the
 // parameters. So the path here must be the escaped one.
 func callOf(method, path string) call {

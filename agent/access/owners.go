@@ -18,20 +18,19 @@ type FindOwners func(ctx context.Context, id string, found func(id, tenant, data
 // The owners of collections. A collection never moves and its ID is never used again, so an owner that is known stays right. For an unknown
 // ID, the database is asked: Chroma has written a new collection there before any client has its ID.
 type owners struct {
-	find FindOwners
 	// reading lets one request at a time read the database. The others do not wait for it if their owner is known.
 	reading chan struct{}
 	mutex   sync.RWMutex
 	known   map[string]unique.Handle[token.Scope]
 }
 
-func newOwners(find FindOwners) *owners { return &owners{find: find, reading: make(chan struct{}, 1)} }
+func newOwners() *owners { return &owners{reading: make(chan struct{}, 1)} }
 
 // idLength of a UUID with hyphens.
 const idLength = 36
 
 // of a collection. Chroma reads several forms of an ID, but only the form that it returns has an owner here.
-func (o *owners) of(ctx context.Context, id string) (owner token.Scope, exists bool, err error) {
+func (o *owners) of(ctx context.Context, id string, find FindOwners) (owner token.Scope, exists bool, err error) {
 	if owner, exists = o.remembered(id); exists || len(id) != idLength {
 		return owner, exists, nil
 	}
@@ -42,12 +41,12 @@ func (o *owners) of(ctx context.Context, id string) (owner token.Scope, exists b
 		return token.Scope{}, false, ErrLeft
 	}
 	if o.known == nil { // One query for all is much faster than one for each.
-		if err := o.read(ctx, ""); err != nil {
+		if err := o.read(ctx, "", find); err != nil {
 			return token.Scope{}, false, err
 		}
 	}
 	if owner, exists = o.remembered(id); !exists {
-		err = o.read(ctx, id)
+		err = o.read(ctx, id, find)
 		owner, exists = o.remembered(id)
 	}
 	return owner, exists, err
@@ -62,8 +61,8 @@ func (o *owners) remembered(id string) (token.Scope, bool) {
 	return token.Scope{}, false
 }
 
-func (o *owners) read(ctx context.Context, id string) error {
-	return o.find(ctx, id, func(id, tenant, database string) {
+func (o *owners) read(ctx context.Context, id string, find FindOwners) error {
+	return find(ctx, id, func(id, tenant, database string) {
 		o.mutex.Lock()
 		defer o.mutex.Unlock()
 		if o.known == nil || len(o.known) == mostOwners {

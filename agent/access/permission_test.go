@@ -69,21 +69,21 @@ func BenchmarkOwner(b *testing.B) {
 	mounted.Secret(b, whole, nil)
 	mounted.Secret(b, limited, entries)
 	tokens, header := NewTokens(whole, limited, nil), withToken("token-500")
-	known := newOwners(func(_ context.Context, _ string, found func(id, tenant, database string)) error {
+	known, find := newOwners(), func(_ context.Context, _ string, found func(id, tenant, database string)) error {
 		for i := range paths {
 			id := fmt.Sprintf("%036d", i)
 			paths[i] = database + "/collections/" + id + "/query"
 			found(id, "t", "d")
 		}
 		return nil
-	})
+	}
 	known.read(b.Context(), "")
 	tokens.current()
 	for i := 0; b.Loop(); i++ {
 		client, _ := tokens.current().client(header)
 		called := callOf("POST", paths[i%len(paths)])
 		got, _ := permit(client, called)
-		if owner, _, _ := known.of(b.Context(), called.collection); got != allowedIfOwned || !client.Contains(owner) {
+		if owner, _, _ := known.of(b.Context(), called.collection, find); got != allowedIfOwned || !client.Contains(owner) {
 			b.Fatal("want the query to be allowed")
 		}
 	}

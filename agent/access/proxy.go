@@ -24,19 +24,25 @@ const HeaderUnchanged = "X-Chroma-Unchanged"
 
 // New returns a proxy for a server. It tells the observers about each request.
 func New(server *url.URL, tokens *Tokens, find FindOwners, observers ...func(Request)) http.Handler {
+	return newProxy(server, tokens, func(token.Scope) FindOwners { return find }, observers)
+}
+
+func newProxy(server *url.URL, tokens *Tokens, find func(token.Scope) FindOwners, observers []func(Request)) http.Handler {
 	failed := func(response http.ResponseWriter, err error) {
 		if errors.Is(err, errNotConnected) {
 			response.Header().Set(HeaderUnchanged, "true")
 		}
 		Refuse(response, http.StatusBadGateway, "The Chroma server does not answer. It may be starting.")
 	}
-	p := proxy{forward: NewForwarder(server, NewTransport(&net.Dialer{}), failed, authorization, v1alpha1.TokenHeader), owners: newOwners(find)}
+	p := proxy{forward: NewForwarder(server, NewTransport(&net.Dialer{}), failed, authorization, v1alpha1.TokenHeader), owners: newOwners(), find: find}
 	return gate{tokens: tokens, observers: observers, authenticated: p.serve, anonymous: p.forward}
 }
 
 type proxy struct {
 	forward *httputil.ReverseProxy
 	owners  *owners
+	// find returns how to find the owner of a collection that a request expects in a database.
+	find func(expected token.Scope) FindOwners
 }
 
 // serve a client with a valid token.
@@ -45,7 +51,7 @@ func (p proxy) serve(response http.ResponseWriter, request *http.Request, client
 	case permission == forbidden:
 		Refuse(response, http.StatusForbidden, message)
 	case permission == allowedIfOwned:
-		p.serveIfOwned(response, request, client, called.collection)
+		p.serveIfOwned(response, request, client, called)
 	case permission == allowedForOwnDatabase:
 		p.serveOwnDatabase(response, request, client.Scope, called)
 	case permission == allowedIfExisting:
@@ -61,8 +67,9 @@ func (p proxy) serve(response http.ResponseWriter, request *http.Request, client
 }
 
 // serveIfOwned gives the same answer for a collection of others as for one that does not exist.
-func (p proxy) serveIfOwned(response http.ResponseWriter, request *http.Request, client token.Client, id string) {
-	switch owner, exists, err := p.owners.of(request.Context(), id); {
+func (p proxy) serveIfOwned(response http.ResponseWriter, request *http.Request, client token.Client, called call) {
+	id := called.collection
+	switch owner, exists, err := p.owners.of(request.Context(), id, p.find(called.scope)); {
 	case err != nil:
 		Refuse(response, http.StatusServiceUnavailable, "The agent cannot read which database has this collection. Try again, or run kubectl chroma status.")
 	case !exists || !client.Contains(owner):

@@ -45,6 +45,8 @@ type Options struct {
 	// Certificate is the folder of the certificate that the server has too. Empty: it has no TLS.
 	Certificate string
 	Log         *slog.Logger
+	// Distributed says that the server is the frontend of a distributed Chroma.
+	Distributed bool
 }
 
 // A Gateway serves clients.
@@ -74,7 +76,7 @@ func New(ctx context.Context, options Options) *Gateway {
 	server := newPresence(heartbeatOf(options.Server, probes), requests.CloseIdleConnections, options.Log)
 	go server.watch(ctx)
 	h := &holder{
-		transport: requests, server: server, timeout: options.HoldTimeout,
+		transport: requests, server: server, timeout: options.HoldTimeout, distributed: options.Distributed,
 		requests: budget{most: MostHeld}, bytes: budget{most: MostBytes}, sending: make(chan struct{}, mostToServer),
 	}
 	h.metrics = newMetrics(h)
@@ -92,7 +94,10 @@ func New(ctx context.Context, options Options) *Gateway {
 // refuse a request that got no answer from the server.
 func (h *holder) refuse(response http.ResponseWriter, err error) {
 	const notSent = " The request changed nothing. Try again later."
+	large, isLarge := errors.AsType[largeRecordError](err)
 	switch {
+	case isLarge:
+		access.Refuse(response, http.StatusBadRequest, large.Error())
 	case errors.Is(err, errTimeout):
 		access.Refuse(response, http.StatusServiceUnavailable, fmt.Sprintf("The Chroma server did not answer within %s.", h.timeout)+notSent)
 	case errors.Is(err, errFull):

@@ -29,6 +29,8 @@ type holder struct {
 	transport http.RoundTripper
 	server    *presence
 	timeout   time.Duration
+	// distributed says that the server is a frontend, with components behind it.
+	distributed bool
 	// requests that are held, and the bytes of all bodies in memory.
 	requests, bytes budget
 	// sending has an element for each request that waits for the first line of its response.
@@ -43,6 +45,11 @@ func (h *holder) RoundTrip(request *http.Request) (response *http.Response, err 
 		return nil, err
 	}
 	e := &exchange{request: request, effect: access.EffectOf(request), body: content, arrived: time.Now()}
+	if h.distributed {
+		if err := checkRecords(e); err != nil {
+			return nil, err
+		}
+	}
 	if e.effect == access.Deletes && content.rest == nil {
 		response, err = h.delete(e)
 	} else {
@@ -62,6 +69,12 @@ func (h *holder) deliver(e *exchange) (*http.Response, error) {
 		response, result, err := e.send(h.transport)
 		<-h.sending
 		switch {
+		case result == answered && h.distributed && lacksComponent(e, response):
+			_ = response.Body.Close()
+			if err := h.awaitComponent(e); err != nil {
+				return nil, err
+			}
+			continue
 		case result == answered:
 			return response, nil
 		case e.request.Context().Err() != nil, errors.Is(err, access.ErrLeft):

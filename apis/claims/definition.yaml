@@ -1404,7 +1404,8 @@ spec:
                         type: integer
                       resources:
                         description: Resources (cpu and memory). Missing values come
-                          from the chart.
+                          from the chart. With the profile Production, the CPU has
+                          no default limit.
                         properties:
                           limits:
                             additionalProperties:
@@ -1950,7 +1951,8 @@ spec:
                         type: integer
                       resources:
                         description: Resources (cpu and memory). Missing values come
-                          from the chart.
+                          from the chart. With the profile Production, the CPU has
+                          no default limit.
                         properties:
                           limits:
                             additionalProperties:
@@ -2492,6 +2494,14 @@ spec:
                           with one request. Use it only for tests. The condition ResetAllowed
                           warns you.
                         type: boolean
+                      maxConcurrentRequests:
+                        description: |-
+                          MaxConcurrentRequests is how many reads, and how many writes, each frontend accepts for one collection at a time. Further ones get
+                          the status 429. It needs the profile Production. Default: 256.
+                        format: int32
+                        maximum: 100000
+                        minimum: 1
+                        type: integer
                       nodeSelector:
                         additionalProperties:
                           type: string
@@ -2507,7 +2517,8 @@ spec:
                         type: integer
                       resources:
                         description: Resources (cpu and memory). Missing values come
-                          from the chart.
+                          from the chart. With the profile Production, the CPU has
+                          no default limit.
                         properties:
                           limits:
                             additionalProperties:
@@ -3059,7 +3070,8 @@ spec:
                         type: integer
                       resources:
                         description: Resources (cpu and memory). Missing values come
-                          from the chart.
+                          from the chart. With the profile Production, the CPU has
+                          no default limit.
                         properties:
                           limits:
                             additionalProperties:
@@ -3620,7 +3632,8 @@ spec:
                         type: integer
                       resources:
                         description: Resources (cpu and memory). Missing values come
-                          from the chart.
+                          from the chart. With the profile Production, the CPU has
+                          no default limit.
                         properties:
                           limits:
                             additionalProperties:
@@ -3833,6 +3846,13 @@ spec:
                     - credentialsSecret
                     - host
                     type: object
+                  profile:
+                    description: |-
+                      Profile Production closes the ports of the components, deletes old logs from the bucket, sizes the caches, and runs the Pods at the
+                      Pod Security level restricted. Without it, the objects are those of Chroma's chart for developers. A change restarts all components.
+                    enum:
+                    - Production
+                    type: string
                   queryService:
                     description: QueryService answers queries.
                     properties:
@@ -4292,7 +4312,8 @@ spec:
                         type: integer
                       resources:
                         description: Resources (cpu and memory). Missing values come
-                          from the chart.
+                          from the chart. With the profile Production, the CPU has
+                          no default limit.
                         properties:
                           limits:
                             additionalProperties:
@@ -4839,7 +4860,8 @@ spec:
                         type: integer
                       resources:
                         description: Resources (cpu and memory). Missing values come
-                          from the chart.
+                          from the chart. With the profile Production, the CPU has
+                          no default limit.
                         properties:
                           limits:
                             additionalProperties:
@@ -5406,7 +5428,8 @@ spec:
                         type: integer
                       resources:
                         description: Resources (cpu and memory). Missing values come
-                          from the chart.
+                          from the chart. With the profile Production, the CPU has
+                          no default limit.
                         properties:
                           limits:
                             additionalProperties:
@@ -5503,6 +5526,12 @@ spec:
                 - postgres
                 - version
                 type: object
+                x-kubernetes-validations:
+                - fieldPath: .frontend.maxConcurrentRequests
+                  message: 'maxConcurrentRequests needs a profile: set distributed.profile:
+                    Production'
+                  reason: FieldValueForbidden
+                  rule: has(self.profile) || !has(self.frontend) || !has(self.frontend.maxConcurrentRequests)
               gateway:
                 description: Gateway holds the requests of clients while the server
                   restarts. Adding, changing or removing it does not restart the server.
@@ -6223,30 +6252,21 @@ spec:
                 and objectStorage'
               reason: FieldValueRequired
               rule: self.mode != 'distributed' || has(self.distributed)
-            - fieldPath: .access
-              message: 'access is only for mode single-node: remove it, and put a
-                proxy that checks tokens in front of the frontend'
-              reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.access)
             - fieldPath: .backup
-              message: 'backup is only for mode single-node: remove it, and back up
-                Postgres and the bucket'
+              message: 'backup is only for mode single-node: remove it'
               reason: FieldValueForbidden
               rule: self.mode != 'distributed' || !has(self.backup)
-            - fieldPath: .gateway
-              message: 'gateway is only for mode single-node: remove it, and run several
-                replicas of the frontend'
-              reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.gateway)
             - fieldPath: .hibernate
               message: 'hibernate is only for mode single-node: remove it'
               reason: FieldValueForbidden
               rule: self.mode != 'distributed' || !has(self.hibernate) || !self.hibernate
             - fieldPath: .telemetry
-              message: 'telemetry is only for mode single-node: remove it, and create
-                a Service otel-collector in the namespace of this Chroma'
+              message: 'in mode distributed, telemetry needs a profile: set distributed.profile:
+                Production, or create a Service otel-collector in the namespace of
+                this Chroma'
               reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.telemetry)
+              rule: self.mode != 'distributed' || !has(self.telemetry) || has(self.distributed)
+                && has(self.distributed.profile)
             - fieldPath: .podMetadata
               message: 'podMetadata is only for mode single-node: remove it'
               reason: FieldValueForbidden
@@ -6269,8 +6289,7 @@ spec:
               reason: FieldValueForbidden
               rule: self.mode != 'distributed' || !has(self.storage) || !has(self.storage.metadata)
             - fieldPath: .storage.source
-              message: 'source is only for mode single-node: remove it, and restore
-                Postgres and the bucket'
+              message: 'source is only for mode single-node: remove it'
               reason: FieldValueForbidden
               rule: self.mode != 'distributed' || !has(self.storage) || !has(self.storage.source)
             - fieldPath: .storage.history
@@ -6677,6 +6696,25 @@ spec:
                 description: ObservedGeneration of the spec that this status describes.
                 format: int64
                 type: integer
+              outdatedCollections:
+                description: OutdatedCollections are the IDs of up to five collections
+                  of which Postgres has an earlier state than the bucket. Distributed
+                  only.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: atomic
+              passedChecks:
+                description: PassedChecks says which checks have worked. Only such
+                  a check makes the Chroma unready when it fails. Distributed only.
+                properties:
+                  objectStorage:
+                    description: ObjectStorage is for the condition ObjectStorageReady.
+                    type: string
+                  postgres:
+                    description: Postgres is for the condition PostgresReady.
+                    type: string
+                type: object
               phase:
                 description: Phase is Creating, Migrating (distributed only), Ready,
                   Updating, Hibernated or Failed.
@@ -6737,6 +6775,10 @@ spec:
                   type: object
                 description: Repairs of a distributed Chroma, by component.
                 type: object
+              restart:
+                description: Restart is the last value of the annotation restart.
+                  Distributed only.
+                type: string
               restored:
                 description: 'Restored is what the agent reported when it filled the
                   volume from spec.storage.source: the backup, and what it lacks.'
@@ -6778,6 +6820,28 @@ spec:
                 x-kubernetes-list-map-keys:
                 - role
                 x-kubernetes-list-type: map
+              stalledCollections:
+                description: StalledCollections are up to five collections whose indexing
+                  fails again and again. Distributed only.
+                items:
+                  description: A CollectionReference identifies a collection of a
+                    distributed Chroma.
+                  properties:
+                    database:
+                      description: Database of the collection.
+                      type: string
+                    id:
+                      description: ID of the collection.
+                      type: string
+                    tenant:
+                      description: Tenant of the collection. It is missing if its
+                        name or that of the database has unusual characters.
+                      type: string
+                  required:
+                  - id
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               version:
                 description: Version that all components run. Distributed only.
                 type: string

@@ -23,6 +23,8 @@ type Checks struct {
 	Database string
 	// SameBucket says that the bucket has the objects of the recorded one: only its endpoint has another name.
 	SameBucket bool
+	// Catalog is nil if it was not read.
+	Catalog *Catalog
 }
 
 // Targets of the checks. They have credentials: never print them.
@@ -30,6 +32,8 @@ type Targets struct {
 	// Postgres and ObjectStorage are nil when their credentials are missing or not valid.
 	Postgres      *PostgresTarget
 	ObjectStorage *BucketTarget
+	// Outdated are the IDs of the collections that the last check has found outdated. The next one looks at them again.
+	Outdated []string
 }
 
 // PostgresTarget is the database, as the sysdb connects to it.
@@ -56,7 +60,7 @@ func Ask(request reconcile.Request) (Targets, bool) {
 	if !plan.refused.None() {
 		return Targets{}, false
 	}
-	var targets Targets
+	targets := Targets{Outdated: w.chroma.Status.OutdatedCollections}
 	postgres, bucket := w.services()
 	if keys := postgres.credentials; len(keys) > 0 {
 		of := plan.values.Postgres

@@ -14,9 +14,14 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
+// facts fill the placeholders that all findings share.
+func (s system) facts() finding.Facts {
+	return finding.Facts{"kind": v1alpha1.Kind, "name": s.Name, "namespace": s.Namespace}
+}
+
 // conditions of the Chroma.
 func (s system) conditions(server, blocked, repaired finding.Finding) []reconcile.Condition {
-	common := finding.Facts{"kind": v1alpha1.Kind, "name": s.Name, "namespace": s.Namespace}
+	common := s.facts()
 	var out []reconcile.Condition
 	add := func(kind finding.ConditionType, status metav1.ConditionStatus, found finding.Finding) {
 		out = append(out, protocol.Condition(kind, status, found.With(common)))

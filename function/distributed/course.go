@@ -26,7 +26,7 @@ func (s system) course() course {
 	if !why.None() && why.Reason != finding.DowngradeAllowed {
 		return course{waiting: s.unlessStarted(why), blocked: why}
 	}
-	if held := finding.First(s.checkFinding(), s.nameFinding()); !held.None() {
+	if held := finding.First(s.checkFinding(), s.nameFinding(), s.withoutProxy); !held.None() {
 		if s.started() {
 			return course{blocked: held}
 		}

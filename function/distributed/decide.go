@@ -2,11 +2,13 @@
 //
 // Each file has one question. world.go: which objects exist? plan.go: which objects does the spec need? names.go: who owns the
 // names? data.go: does the spec have the database and the bucket with the data? history.go and migration.go: which versions migrated
-// the database? course.go: which tiers can start? repair.go: which component needs a restart? resources.go: apply, keep or delete each
-// object?
+// the database? course.go: which tiers can start? health.go: do requests work, and is the data indexed? repair.go: which component needs a
+// restart? resources.go: apply, keep or delete each object? frontdoor.go: how do clients reach the frontends?
 package distributed
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
@@ -20,7 +22,8 @@ const (
 	ttlRolling = 3 * time.Second
 	// ttlWaiting for something outside, like a Secret, a bucket or a user.
 	ttlWaiting = 10 * time.Second
-	ttlSettled = time.Minute
+	// ttlSettled lets an outage show within two minutes, even if the first check after it has no answer in time.
+	ttlSettled = 30 * time.Second
 	// ttlLeast, because the clocks of two reconciliations can differ a little.
 	ttlLeast = time.Second
 )
@@ -32,29 +35,41 @@ func Decide(request reconcile.Request, checks Checks) (reconcile.Result, error) 
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	s := newSystem(w)
+	s, err := newSystem(w)
+	if err != nil {
+		return reconcile.Result{}, err
+	}
 	course := s.course()
 	repairs := s.repairs()
 	resources, err := s.resources(course, repairs)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	writes, err := s.writes.Plan(resources)
+	refused := s.refusedWrite(resources)
+	server := finding.First(s.outageFinding(), s.serverFinding(course, refused))
+	door, routing := s.decideFrontDoor(course, server)
+	if routing.ToGateway {
+		if err := routeToGateway(resources, s.Name); err != nil {
+			return reconcile.Result{}, err
+		}
+	}
+	writes, err := s.writes.Plan(append(resources, door.Resources...))
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	refused := s.refusedWrite(resources)
-	server := s.serverFinding(course, refused)
+	server = finding.First(s.door.policyFinding(s.writes, door.Resources), server)
+	requirements := s.requirements()
+	maps.Copy(requirements, door.Questions)
 	blocked := finding.First(course.blocked, refused, finding.New(finding.NotBlocked, nil))
-	conditions := s.conditions(server, blocked, repairedFinding(repairs))
+	conditions := slices.Concat(s.conditions(server, blocked, repairedFinding(repairs)), s.catalogConditions(repairs), door.Conditions)
 	return reconcile.Result{
 		Resources:    writes.Resources,
-		Requirements: s.requirements(),
+		Requirements: requirements,
 		Conditions:   conditions,
 		Events:       s.writes.Events(conditions),
 		Status:       s.status(server, repairs, writes.Retries),
-		Ready:        server.Reason == finding.ComponentsReady,
-		TTL:          s.ttl(course, server, repairs, writes.Again),
+		Ready:        server.Reason == finding.ComponentsReady && door.Unready.None(),
+		TTL:          s.ttl(course, server, repairs, writes.Again, door.TTL),
 	}, nil
 }
 
@@ -70,8 +85,8 @@ func (s system) serverFinding(c course, refused finding.Finding) finding.Finding
 	return finding.First(waiting, s.readyFinding())
 }
 
-// ttl is the time to the next reconciliation. Refused writes may need it sooner.
-func (s system) ttl(c course, server finding.Finding, repairs map[string]repair, refused time.Duration) time.Duration {
+// ttl is the time to the next reconciliation. Refused writes and the gateway may need it sooner.
+func (s system) ttl(c course, server finding.Finding, repairs map[string]repair, sooner ...time.Duration) time.Duration {
 	ttl := ttlWaiting
 	switch {
 	case server.Reason == finding.ComponentsReady:
@@ -90,8 +105,10 @@ func (s system) ttl(c course, server finding.Finding, repairs map[string]repair,
 			ttl = min(ttl, known.wait)
 		}
 	}
-	if refused > 0 {
-		ttl = min(ttl, refused)
+	for _, wait := range sooner {
+		if wait > 0 {
+			ttl = min(ttl, wait)
+		}
 	}
 	return max(ttlLeast, s.writes.Responsive(ttl))
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/protocol"
@@ -34,9 +36,12 @@ type system struct {
 	postgres, bucket service
 	// writes say what is in the way of writing an object.
 	writes protocol.State
+	door   frontDoor
+	// withoutProxy says why the frontend cannot get the proxy that the spec wants.
+	withoutProxy finding.Finding
 }
 
-func newSystem(w world) system {
+func newSystem(w world) (system, error) {
 	s := system{world: w, plan: planOf(w), layout: newest(), wanted: map[string]chart.Object{}}
 	s.postgres, s.bucket = w.services()
 	if s.version.Commit != "" {
@@ -44,13 +49,20 @@ func newSystem(w world) system {
 	}
 	if s.refused.None() {
 		s.values.Checksums, s.values.DatabaseIdentity = s.checksums(), s.checks.Database
+		s.values.Proxy, s.withoutProxy = w.proxy()
 		s.objects = s.version.Objects(s.values)
 	}
 	for _, object := range s.objects {
 		s.wanted[object.Role] = object
 	}
-	s.writes = protocol.Observe(s.input())
-	return s
+	in := s.input()
+	var err error
+	s.door, err = observeFrontDoor(w, protocol.State{Input: in})
+	if in.Content != nil {
+		maps.Copy(in.Content, s.door.contents())
+	}
+	s.writes = protocol.Observe(in)
+	return s, err
 }
 
 // planOf the spec, whatever exists.
@@ -69,6 +81,11 @@ func planOf(w world) plan {
 	values, refused := chart.Derive(w.chroma.GetName(), w.chroma.GetNamespace(), *spec, version)
 	if !refused.None() {
 		return plan{version: version, refused: refused}
+	}
+	values.HasGateway, values.Restart = w.chroma.Spec.Gateway != nil, w.restart()
+	if values.Production != nil {
+		values.Production.Security = w.Settings.Security
+		values.Production.Collector = ptr.Deref(w.chroma.Spec.Telemetry, v1alpha1.Telemetry{}).OTLPEndpoint
 	}
 	return plan{version: version, values: values, refused: notAllowed(w.Settings.Images.Allowed, version.Images(values.Registry))}
 }

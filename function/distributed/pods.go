@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	netutils "k8s.io/utils/net"
 
+	"github.com/function-chroma/function-chroma/function/access"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -39,7 +40,7 @@ func (s system) componentFinding(component chart.Component) finding.Finding {
 		if netutils.IsIPv6String(pod.Status.PodIP) {
 			return finding.New(finding.IPv6Unsupported, nil).On("Pod", pod.Name)
 		}
-		if found := s.podFinding(pod, component.Name); !found.None() {
+		if found := finding.First(s.podFinding(pod, component.Name), s.secretsFinding(pod)); !found.None() {
 			return found
 		}
 	}
@@ -59,6 +60,21 @@ func (s system) componentFinding(component chart.Component) finding.Finding {
 		starting.Detail = noPod
 	}
 	return starting
+}
+
+// mountTime is how long the kubelet may need for the volumes of a Pod.
+const mountTime = time.Minute
+
+// secretsFinding says that a Pod of the frontend waits for the Secrets of spec.access.
+func (s system) secretsFinding(pod corev1.Pod) finding.Finding {
+	secrets := access.Of(&pod)
+	waits := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionFalse
+	})
+	if secrets == nil || !waits || pod.DeletionTimestamp != nil || s.Now.Sub(pod.CreationTimestamp.Time) < mountTime {
+		return finding.Finding{}
+	}
+	return finding.New(finding.AccessNeedsSecrets, finding.Facts{"pod": pod.Name, "tokens-secret": secrets.TokensSecret.Name})
 }
 
 // podStays names a Pod that should be gone. A StatefulSet creates no other in its place before, and a restart of the work

@@ -16,8 +16,9 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// patience before a restart. Chroma has two failures that last until a component restarts: a work queue that
-// started before its storage never becomes ready, and a sysdb that lost its lease updates no MemberList.
+// patience before a restart. Chroma has three failures that last until a component restarts: a work queue that
+// started before its storage never becomes ready, a sysdb that lost its lease updates no MemberList, and a garbage
+// collector that missed Postgres once never runs again.
 const patience = 180 * time.Second
 
 // A repair of a component: one restart in each incident.
@@ -40,16 +41,19 @@ func (r repair) failed(now time.Time) bool { return r.spent() && now.Sub(r.Resta
 
 // reasonOf a repair, by component.
 func reasonOf(component string) finding.Reason {
-	if component == chart.WorkQueue {
-		return finding.WorkQueueRestarted
-	}
-	return finding.SysdbLeaderLost
+	return map[string]finding.Reason{
+		chart.WorkQueue:        finding.WorkQueueRestarted,
+		chart.SysDB:            finding.SysdbLeaderLost,
+		chart.GarbageCollector: finding.GarbageCollectorRestarted,
+	}[component]
 }
 
 // repairs by component.
 func (s system) repairs() map[string]repair {
 	out := map[string]repair{}
-	for name, seen := range map[string]symptom{chart.WorkQueue: s.workQueueSymptom(), chart.SysDB: s.sysdbSymptom()} {
+	for name, seen := range map[string]symptom{
+		chart.WorkQueue: s.workQueueSymptom(), chart.SysDB: s.sysdbSymptom(), chart.GarbageCollector: s.collectorSymptom(),
+	} {
 		if next := s.nextRepair(name, seen); next.UnreadySince != nil || next.Restarted != nil {
 			out[name] = next
 		}
@@ -100,11 +104,11 @@ func (s system) nextRepair(name string, seen symptom) repair {
 	return next
 }
 
-// restartPath of the annotation with the time of a restart. On the Pod template of a Deployment it causes the restart.
-// A StatefulSet does not replace a Pod that was never ready, so it stops and starts instead.
-func restartPath(kind string) []string {
+// restartPath of the annotation with the time of a restart. On the Pod template it causes the restart.
+// A StatefulSet does not replace a Pod that was never ready, so the work queue stops and starts instead.
+func restartPath(component string) []string {
 	path := []string{"metadata", "annotations", chart.AnnotationRestartedAt}
-	if kind == chart.Deployment {
+	if component != chart.WorkQueue {
 		return append([]string{"spec", "template"}, path...)
 	}
 	return path
@@ -116,7 +120,7 @@ func (s system) restartedAt(component chart.Component) *metav1.Time {
 	if observed == nil {
 		return nil
 	}
-	text, _, _ := unstructured.NestedString(observed.Object, restartPath(component.Kind)...)
+	text, _, _ := unstructured.NestedString(observed.Object, restartPath(component.Name)...)
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {
 		return nil
@@ -158,7 +162,7 @@ func (s system) restarted(resource protocol.Resource, component chart.Component,
 	return resource, errors.Join(
 		unstructured.SetNestedField(manifest, int64(replicas), "spec", "replicas"),
 		// The annotation stays: without it the Pod template changes, which is another restart.
-		unstructured.SetNestedField(manifest, known.Restarted.UTC().Format(time.RFC3339), restartPath(component.Kind)...),
+		unstructured.SetNestedField(manifest, known.Restarted.UTC().Format(time.RFC3339), restartPath(component.Name)...),
 	)
 }
 

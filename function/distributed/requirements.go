@@ -1,11 +1,14 @@
 package distributed
 
 import (
+	"maps"
+
 	batchv1 "k8s.io/api/batch/v1"
 
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	parts "github.com/function-chroma/function-chroma/function/workload"
 )
 
 // The names of the questions.
@@ -41,6 +44,10 @@ func (s system) requirements() map[string]reconcile.Requirement {
 	}
 	ask(askPostgresSecret, "v1", "Secret", spec.Postgres.CredentialsSecret.Name, nil)
 	ask(askBucketSecret, "v1", "Secret", spec.ObjectStorage.S3.CredentialsSecret.Name, nil)
+	maps.Copy(out, s.door.questions(s.writes))
+	if s.chroma.Spec.Access != nil {
+		maps.Copy(out, parts.AgentQuestions(s.Settings.Agent))
+	}
 
 	// The ServiceAccounts come first: they show whether another Chroma has the namespace.
 	ours := s.live(namespaceRole()) != nil

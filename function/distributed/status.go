@@ -1,26 +1,36 @@
 package distributed
 
 import (
+	"strings"
+
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // Endpoint of a distributed Chroma for clients.
 func Endpoint(namespace string) string {
-	return "http://rust-frontend-service." + namespace + ".svc:8000"
+	return "http://" + chart.FrontendWorkload + "." + namespace + ".svc:8000"
 }
 
 // status of the Chroma. Crossplane removes what it leaves out.
 func (s system) status(server finding.Finding, repairs map[string]repair, retries []v1alpha1.Retry) *v1alpha1.ChromaStatus {
 	status := &v1alpha1.ChromaStatus{
-		Phase:              s.phase(server),
-		ObservedGeneration: s.chroma.GetGeneration(),
-		Version:            s.runningVersion(),
-		Components:         s.components(),
-		Retries:            retries,
+		Phase:               s.phase(server),
+		ObservedGeneration:  s.chroma.GetGeneration(),
+		Version:             s.runningVersion(),
+		Components:          s.components(),
+		Retries:             retries,
+		Restart:             s.restart(),
+		PassedChecks:        s.passedChecks(),
+		StalledCollections:  s.stalledCollections(),
+		OutdatedCollections: s.outdatedCollections(),
 	}
 	if s.Namespace != "" {
 		status.Endpoint = Endpoint(s.Namespace)
+		if access := s.servedAccess(); access != nil && access.TLSSecret != nil {
+			status.Endpoint = strings.Replace(status.Endpoint, "http:", "https:", 1)
+		}
 	}
 	s.record(status)
 	if migrated := len(status.VersionHistory); migrated > 0 {

@@ -22,8 +22,8 @@ func Versions() []chart.Version {
 var knownRoles = sync.OnceValue(func() map[string]bool {
 	roles := map[string]bool{}
 	for _, version := range Versions() {
-		for _, object := range version.Objects(chart.Values{}) {
-			roles[object.Role] = true
+		for _, role := range version.Roles() {
+			roles[role] = true
 		}
 	}
 	return roles

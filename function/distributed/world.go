@@ -1,6 +1,7 @@
 package distributed
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -150,4 +151,27 @@ func (w workload) refusal() string {
 		}
 	}
 	return ""
+}
+
+// proxyImage returns the image of the agent in the frontend. Empty: it has none.
+func (w workload) proxyImage() string {
+	for _, container := range w.Spec.Template.Spec.Containers {
+		if container.Name == chart.ProxyContainer {
+			return container.Image
+		}
+	}
+	return ""
+}
+
+// keepsTrying says whether a compactor never gives up on a collection.
+func (w workload) keepsTrying() bool {
+	return slices.ContainsFunc(w.Spec.Template.Spec.Containers, func(container corev1.Container) bool {
+		return slices.ContainsFunc(container.Env, func(v corev1.EnvVar) bool { return v.Name == chart.VariableMaxFailures })
+	})
+}
+
+// restart returns the last restart that a user has asked for. The status remembers it, so that a tool that removes the
+// annotation causes no second one.
+func (w world) restart() string {
+	return cmp.Or(w.chroma.GetAnnotations()[v1alpha1.AnnotationRestart], w.chroma.Status.Restart)
 }

@@ -1,6 +1,8 @@
 package distributed
 
 import (
+	"maps"
+
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -23,6 +25,7 @@ func (s system) input() protocol.Input {
 			in.Observed[role] = object
 		}
 	}
+	maps.Copy(in.Names, s.Required)
 	for role := range s.wanted {
 		in.Names[role] = s.Required[askName(role)]
 	}

@@ -104,8 +104,7 @@ func (d decision) condition(found finding.Finding) []reconcile.Condition {
 	case found.Level() == finding.Problem:
 		status = metav1.ConditionFalse
 	}
-	name := d.gateway.Name
-	found = found.With(finding.Facts{"gateway": chroma.GatewayName(name), "service": chroma.ServiceName(name)})
+	found = found.With(finding.Facts{"gateway": chroma.GatewayName(d.gateway.Name), "service": d.gateway.Service})
 	return d.Report(finding.GatewayReady, status, found)
 }
 

@@ -92,6 +92,9 @@ func (g Gateway) Decide(in feature.Input, server Server) (feature.Result, Routin
 	d.resources = table.Deletions()
 	if table.Wants(chroma.RoleServerService) {
 		manifest := ServerService(g.Name, g.Namespace, server.Hibernated)
+		if g.Distributed {
+			manifest.Spec.PublishNotReadyAddresses = nil // Other frontends may be ready.
+		}
 		d.resources = append(d.resources, protocol.Applied(chroma.RoleServerService, manifest))
 	}
 	if pods.deployment != nil {
@@ -141,7 +144,7 @@ func (d decision) switchingRoles() (roles []string) {
 		roles = append(roles, chroma.RoleNetworkPolicy)
 	}
 	if seen.service != nil && LeadsToGateway(seen.service) != d.routing.ToGateway {
-		roles = append(roles, chroma.RoleService)
+		roles = append(roles, g.ServiceRole)
 	}
 	return roles
 }

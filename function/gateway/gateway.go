@@ -37,6 +37,10 @@ const (
 // A Gateway is what a user wants, and after Observe also what exists.
 type Gateway struct {
 	Name, Namespace string
+	// Service and ServiceRole are the name and the role of the Service for clients.
+	Service, ServiceRole string
+	// Distributed says that the server is the frontend of a distributed Chroma.
+	Distributed bool
 	// Spec is nil if the user wants no gateway.
 	Spec *chroma.Gateway
 	// Access is what the running server checks. Nil: it is open to everyone.
@@ -80,7 +84,7 @@ func (g Gateway) Observe(
 	}
 	if g.Spec != nil {
 		errs[2] = reconcile.DecodeOptional(liveObject(state, chroma.RoleGateway), &g.observed.liveDeployment)
-		errs[3] = reconcile.DecodeOptional(liveObject(state, chroma.RoleService), &g.observed.liveService)
+		errs[3] = reconcile.DecodeOptional(liveObject(state, g.ServiceRole), &g.observed.liveService)
 	}
 	return g, errors.Join(errs[:]...)
 }

@@ -54,6 +54,8 @@ type Deployment struct {
 	Access   *chroma.Access
 	Agent    settings.Agent
 	Security settings.Security
+	// Distributed says that the server is the frontend of a distributed Chroma.
+	Distributed bool
 }
 
 // Manifest returns the Deployment. A Pod stops only after its successor is ready, so a change that does not work costs
@@ -109,7 +111,7 @@ func (d Deployment) Template() *applycorev1.PodTemplateSpecApplyConfiguration {
 	}
 	server := fmt.Sprintf("%s://%s.%s.svc:%d", scheme, chroma.ServerServiceName(d.Name), d.Namespace, workload.Port)
 	container.WithArgs(arguments.Write(&arguments.Gateway{
-		Server: server, HoldTimeout: &hold,
+		Server: server, HoldTimeout: &hold, Distributed: d.Distributed,
 		Tokens: folders.Tokens, LimitedTokens: folders.LimitedTokens, Certificate: folders.Certificate,
 	})...)
 	metadata := d.Spec.PodMetadata.OrEmpty()

@@ -86,6 +86,7 @@ func observe(request reconcile.Request) (world, error) {
 
 	spec, with := w.chroma.Spec, w.settings
 	w.gateway = gateway.Gateway{
+		Service: chroma.ServiceName(w.chroma.GetName()), ServiceRole: chroma.RoleService,
 		Name:      name,
 		Namespace: namespace,
 		Spec:      spec.Gateway,

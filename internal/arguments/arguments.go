@@ -20,6 +20,7 @@ const (
 	CommandRestore   = "restore"
 	CommandSnapshots = "snapshots"
 	CommandGateway   = "gateway"
+	CommandProxy     = "proxy"
 )
 
 // Prepare a volume for the next server.
@@ -97,6 +98,7 @@ type Gateway struct {
 	Tokens        string `help:"Folder with the tokens of clients. The gateway holds only requests with a valid token."`
 	LimitedTokens string `help:"Folder with the tokens for one tenant or database."`
 	Certificate   string `help:"Folder with the certificate that the gateway and the server share. Without it, neither uses TLS."`
+	Distributed   bool   `help:"The server is distributed Chroma: also hold requests while its log restarts, and refuse records that it cannot index."`
 }
 
 func (g *Gateway) flags() (string, []flag) {
@@ -106,6 +108,24 @@ func (g *Gateway) flags() (string, []flag) {
 		optional(text("tokens", &g.Tokens)),
 		optional(text("limited-tokens", &g.LimitedTokens)),
 		optional(text("certificate", &g.Certificate)),
+		boolean("distributed", &g.Distributed, false),
+	}
+}
+
+// Proxy checks the tokens in front of a frontend of distributed Chroma.
+type Proxy struct {
+	Server        string `help:"URL of the frontend." required:""`
+	Tokens        string `help:"Folder with the tokens of clients." required:""`
+	LimitedTokens string `help:"Folder with the tokens for one tenant or database."`
+	Certificate   string `help:"Folder with the certificate. Without it, the proxy does not use TLS."`
+}
+
+func (p *Proxy) flags() (string, []flag) {
+	return CommandProxy, []flag{
+		text("server", &p.Server),
+		text("tokens", &p.Tokens),
+		optional(text("limited-tokens", &p.LimitedTokens)),
+		optional(text("certificate", &p.Certificate)),
 	}
 }
 

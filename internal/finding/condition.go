@@ -17,6 +17,8 @@ func (c ConditionType) Meaning() string {
 		ResetAllowed:         "Whether every client can delete all data with one request.",
 		ChartVerified:        "Whether the objects of this version were compared with its own chart.",
 		Repaired:             "Which component the function last restarted because of a known failure of Chroma.",
+		Indexing:             "Whether the compactors of distributed Chroma index all collections.",
+		GarbageCollected:     "Whether the garbage collector of distributed Chroma deletes old versions from the bucket.",
 		WaitingClusterCreate: "Whether every active cluster has an id and a name.",
 		WaitingCreateVrs:     "Whether every ValdRelease exists.",
 		ValdCompleted:        "Whether the Vald Helm Operator has deployed every ValdRelease.",

@@ -41,6 +41,15 @@ func Distributed() []Entry {
 		problem(WriteRefused, on(ServerReady, UpgradeBlocked), "The API server refused <object>.",
 			do("To see why the write was refused", "kubectl events --for=<xr> -n <events>"),
 			advise("Correct the cause: a quota, an admission policy or the spec. The function retries automatically.")),
+		problem(PostgresUnavailable, on(ServerReady), "Requests fail, because Postgres no longer passes its check.",
+			do("To see the result of each check", "kubectl chroma check <name> -n <namespace>")).
+			because("The Pods of Chroma stay ready without Postgres. They continue when it is back."),
+		problem(ObjectStorageUnavailable, on(ServerReady), "Writes fail and reads hang, because the bucket no longer passes its check.",
+			do("To see the result of each check", "kubectl chroma check <name> -n <namespace>")).
+			because("The Pods of Chroma stay ready without the bucket. They continue when it is back."),
+		problem(PostgresOutdated, on(ServerReady), "Postgres has an earlier state than the bucket, at least of these collections: <collections>. Their reads fail or lack records.",
+			advise("Stop all writes, and restore Postgres to its latest state.")).
+			because("This happens when Postgres is restored to an earlier time. The garbage collector has then deleted files that the old state needs."),
 		problem(VersionNotKnown, on(ServerReady, UpgradeBlocked), "The function does not support version <version> of distributed Chroma. It supports <versions>.",
 			setVersion("To go back to the current version", "<current>"),
 			setVersion("To set a supported version", "VERSION"),
@@ -57,7 +66,7 @@ func Distributed() []Entry {
 			because("Chroma's chart has a default for each value that you leave out."),
 		good(CheckPassed, on(PostgresReady, ObjectStorageReady), "<service> accepts the credentials."),
 		waiting(CheckPending, on(PostgresReady, ObjectStorageReady), "The check has no result yet."),
-		good(CheckDisabled, on(PostgresReady, ObjectStorageReady), "An administrator disabled this check."),
+		good(CheckDisabled, on(PostgresReady, ObjectStorageReady, Indexing, GarbageCollected), "An administrator disabled this check."),
 		problem(SecretNotFound, on(PostgresReady, ObjectStorageReady), "Secret <secret> does not exist in namespace <namespace>.",
 			do("To create it", "kubectl create secret generic <secret> -n <namespace> --from-literal=<user>=VALUE --from-literal=<password>=VALUE")),
 		problem(KeyMissing, on(PostgresReady, ObjectStorageReady), "Secret <secret> has no value for the key <key>.", setKey("To set it")),
@@ -96,5 +105,23 @@ func Distributed() []Entry {
 		good(NothingRepaired, on(Repaired), "No component needed a repair."),
 		waiting(WorkQueueRestarted, on(Repaired), "The function restarted the work queue at <time>: it was not ready for three minutes, although its storage worked."),
 		waiting(SysdbLeaderLost, on(Repaired), "The function restarted the sysdb at <time>: a MemberList lacked ready Pods for three minutes, although the sysdb was ready."),
+		waiting(GarbageCollectorRestarted, on(Repaired), "The function restarted the garbage collector at <time>: it left old versions in the bucket, although Postgres and the bucket worked."),
+		good(IndexingWorks, on(Indexing), "No collection has repeated failures of indexing."),
+		problem(IndexingStalled, on(Indexing), "Indexing stands still, at least for these collections: <collections>. The compactors keep trying.",
+			do("To see their names and backlogs", "kubectl chroma status <name> -n <namespace>"),
+			do("To find the cause", "kubectl logs -l app=compaction-service --prefix --tail=200 -n <namespace>"),
+			advise("If the log has \"Block must be non empty after split\", a record is too large. Delete that record.")).
+			because("Each query reads the whole backlog. At 100,000 records in the backlog, Chroma refuses all writes to the collection."),
+		problem(IndexingAbandoned, on(Indexing), "Indexing stands still, at least for these collections: <collections>. The compactors are from an earlier release, and have given up.",
+			do("To restart the components with compactors that keep trying", "kubectl chroma restart <name> -n <namespace>")).
+			because("With the settings of Chroma's chart, a compactor ignores a collection for good after five failures. A short outage of the bucket is enough."),
+		good(GarbageCollectionWorks, on(GarbageCollected), "The garbage collector deletes old versions."),
+		waiting(GarbageCollectionOverdue, on(GarbageCollected), "Old versions stay in the bucket. If this lasts, the function restarts the garbage collector once."),
+		problem(GarbageCollectionStalled, on(GarbageCollected), "Old versions stay in the bucket, although the function has restarted the garbage collector.",
+			do("To find the cause", "kubectl logs statefulset/garbage-collector -n <namespace>"),
+			do("To restart it again", "kubectl rollout restart statefulset/garbage-collector -n <namespace>")),
+		problem(DeveloperSettings, on(), "Without spec.distributed.profile, the components have the settings of Chroma's developers. "+
+			"Any Pod that reaches the sysdb can delete all collections, deleted text stays in the bucket, and the eleventh concurrent request fails.",
+			advise("Set spec.distributed.profile: Production.")),
 	}
 }

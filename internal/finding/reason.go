@@ -117,7 +117,7 @@ const (
 	BackupRepositoryDamaged Reason = "BackupRepositoryDamaged"
 )
 
-// GatewayReady says whether clients reach a single-node Chroma through its gateway. It appears with the first gateway in the spec.
+// GatewayReady says whether clients reach a Chroma through its gateway. It appears with the first gateway in the spec.
 const GatewayReady ConditionType = "GatewayReady"
 
 // Reasons of GatewayReady.
@@ -228,6 +228,9 @@ const (
 	WaitingForChecks          Reason = "WaitingForChecks"
 	DistributedNamespaceTaken Reason = "DistributedNamespaceTaken"
 	WriteRefused              Reason = "WriteRefused"
+	PostgresUnavailable       Reason = "PostgresUnavailable"
+	ObjectStorageUnavailable  Reason = "ObjectStorageUnavailable"
+	PostgresOutdated          Reason = "PostgresOutdated"
 )
 
 // Reasons of UpgradeBlocked of a distributed Chroma.
@@ -280,10 +283,34 @@ const Compared Reason = "Compared"
 
 // Reasons of Repaired.
 const (
-	NothingRepaired    Reason = "NothingRepaired"
-	WorkQueueRestarted Reason = "WorkQueueRestarted"
-	SysdbLeaderLost    Reason = "SysdbLeaderLost"
+	NothingRepaired           Reason = "NothingRepaired"
+	WorkQueueRestarted        Reason = "WorkQueueRestarted"
+	SysdbLeaderLost           Reason = "SysdbLeaderLost"
+	GarbageCollectorRestarted Reason = "GarbageCollectorRestarted"
 )
+
+// Indexing says whether the compactors of a distributed Chroma index all collections.
+const Indexing ConditionType = "Indexing"
+
+// Reasons of Indexing.
+const (
+	IndexingWorks     Reason = "IndexingWorks"
+	IndexingStalled   Reason = "IndexingStalled"
+	IndexingAbandoned Reason = "IndexingAbandoned"
+)
+
+// GarbageCollected says whether the garbage collector of a distributed Chroma deletes old versions.
+const GarbageCollected ConditionType = "GarbageCollected"
+
+// Reasons of GarbageCollected.
+const (
+	GarbageCollectionWorks   Reason = "GarbageCollectionWorks"
+	GarbageCollectionOverdue Reason = "GarbageCollectionOverdue"
+	GarbageCollectionStalled Reason = "GarbageCollectionStalled"
+)
+
+// DeveloperSettings is the warning about a distributed Chroma without a profile.
+const DeveloperSettings Reason = "DeveloperSettings"
 
 // Condition types of a ValdOperatorRelease: the phases of its lifecycle, in order. Once there, they stay.
 const (

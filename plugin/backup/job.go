@@ -51,7 +51,7 @@ func jobOf(ctx context.Context, o *change.Options, v *live.View, edits ...func(*
 func cronJobOf(ctx context.Context, o *change.Options, v *live.View) (*batchv1.CronJob, error) {
 	switch {
 	case !v.SingleNode():
-		return nil, exit.Errorf(exit.Usage, "%s is distributed: back up Postgres and the bucket instead", change.Name(v.Object))
+		return nil, exit.Errorf(exit.Usage, "%s is distributed, and has no backups. A dump of Postgres is none: after a minute, the bucket lacks files that it needs", change.Name(v.Object))
 	case v.Chroma.Spec.Backup == nil:
 		return nil, exit.Errorf(exit.Refused, "%s has no spec.backup, which names the repository for backups", change.Name(v.Object))
 	}

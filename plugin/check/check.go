@@ -69,6 +69,7 @@ With spec.gateway, these requests go directly to the server. The command also se
 and checks that the Service for clients leads only to these Pods.
 
 For a distributed Chroma, it checks the CPUs of the nodes, and prints what the function has found about Postgres and the bucket.
+Then it writes, reads and removes a record through a frontend, in a collection of its own.
 
 For a ValdOperatorRelease, it checks the deployment, the Pods and the metrics API. It compares the index of each agent with the
 ValdRelease. Then it inserts, reads and removes a vector through the gateway. It cannot reach a Vald in another cluster.`,
@@ -145,6 +146,7 @@ func (c *checker) running(ctx context.Context, argument string) error {
 	}
 	if v.Distributed() {
 		c.conditions(v)
+		v.ReadFrontend(ctx, client)
 	}
 	c.needs(ctx, v.Object)
 	c.addMore(ctx, v.XR, v.Input())
@@ -158,7 +160,7 @@ func (c *checker) running(ctx context.Context, argument string) error {
 	if v.SingleNode() {
 		c.version(ctx, v)
 	}
-	if v.SingleNode() && c.write {
+	if c.write {
 		c.writes(ctx, v)
 	}
 	if c.deep {
@@ -191,7 +193,8 @@ func (c *checker) planned(ctx context.Context) error {
 func (c *checker) needs(ctx context.Context, object *unstructured.Unstructured) {
 	distributed := live.Text(object, "spec", "mode") == string(chroma.ModeDistributed)
 	_, gateway, _ := unstructured.NestedFieldNoCopy(object.Object, "spec", "gateway")
-	c.permissions(ctx, distributed, gateway)
+	hasProfile := live.Text(object, "spec", "distributed", "profile") != ""
+	c.permissions(ctx, distributed, gateway || hasProfile)
 	if !distributed {
 		c.kubernetes(ctx)
 		c.storageClass(ctx, live.Text(object, "spec", "storage", "storageClass"))

@@ -86,6 +86,13 @@ func (c *checker) conditions(v *live.View) {
 			c.addf(string(kind), skipped, "the function has not checked it yet")
 		}
 	}
+	// A new collection works even if the others are stalled or outdated.
+	for _, kind := range []finding.ConditionType{finding.ServerReady, finding.Indexing, finding.GarbageCollected} {
+		condition := live.ConditionOf(v.XR, string(kind))
+		if condition.Status == "False" && (kind != finding.ServerReady || condition.Reason == string(finding.PostgresOutdated)) {
+			c.addf(string(kind), failed, "%s: %s", condition.Reason, condition.Message)
+		}
+	}
 }
 
 // nodes with AVX-512. The published images of the workers need it, and exit with code 132 on other nodes.

@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
 
-	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/cluster"
@@ -28,7 +27,7 @@ const gatewayPatience = 5 * time.Second
 // gateway of a Chroma: what the function says about it, where the Service leads, and each Pod.
 func (c *checker) gateway(ctx context.Context, v *live.View) {
 	const name = "Gateway"
-	if !v.SingleNode() || v.Chroma.Spec.Gateway == nil && !v.LeadsToGateway() {
+	if v.Chroma.Spec.Gateway == nil && !v.LeadsToGateway() {
 		return
 	}
 	switch condition := live.ConditionOf(v.XR, string(finding.GatewayReady)); {
@@ -59,7 +58,7 @@ func (c *checker) gateway(ctx context.Context, v *live.View) {
 // endpoints of the Service for clients must be Pods of the gateway. A client of another Pod would not wait.
 func (c *checker) endpoints(ctx context.Context, v *live.View, pods []*unstructured.Unstructured) {
 	const name = "Gateway endpoints"
-	service := chroma.ServiceName(v.Name())
+	service, _ := v.Service()
 	list, err := c.client.List(ctx, cluster.EndpointSlice(), v.Namespace(), discoveryv1.LabelServiceName+"="+service)
 	if err != nil {
 		c.addf(name, skipped, "%v", err)

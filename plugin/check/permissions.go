@@ -13,7 +13,7 @@ import (
 )
 
 // permissions of Crossplane's ServiceAccount. Without one of them, reconciliation hangs silently.
-func (c *checker) permissions(ctx context.Context, distributed, gateway bool) {
+func (c *checker) permissions(ctx context.Context, distributed, hasBudgets bool) {
 	const name = "Permissions of Crossplane"
 	composed := []string{"configmaps", "services", "pods", "cronjobs.batch", "networkpolicies.networking.k8s.io", "objects.kubernetes.m.crossplane.io"}
 	required := []string{"nodes", "persistentvolumeclaims", "resourcequotas", "limitranges", "storageclasses.storage.k8s.io", "priorityclasses.scheduling.k8s.io"}
@@ -21,8 +21,8 @@ func (c *checker) permissions(ctx context.Context, distributed, gateway bool) {
 		composed = append(composed, "serviceaccounts", "deployments.apps", "statefulsets.apps", "jobs.batch", "roles.rbac.authorization.k8s.io", "rolebindings.rbac.authorization.k8s.io")
 		required = append(required, "secrets", "memberlists.chroma.cluster")
 	}
-	if gateway {
-		composed = append(composed, "deployments.apps", "poddisruptionbudgets.policy")
+	if hasBudgets {
+		composed = append(slices.DeleteFunc(composed, func(resource string) bool { return resource == "deployments.apps" }), "deployments.apps", "poddisruptionbudgets.policy")
 	}
 	resources := slices.Concat(composed, required)
 	missing := make([][]string, len(resources))

@@ -20,9 +20,23 @@ func (c *checker) writes(ctx context.Context, v *live.View) {
 		c.addf(name, skipped, "there is no ready server")
 		return
 	}
+	// The tunnel to a frontend must outlast an interrupt, so that the collection is deleted.
+	connected, disconnect := context.WithCancel(context.WithoutCancel(ctx))
+	defer disconnect()
+	path := v.ServerPath("")
+	if v.Distributed() {
+		var err error
+		if c.server, path, err = v.Frontend(connected, c.client); err != nil {
+			c.addf(name, skipped, "%v", err)
+			return
+		}
+	}
 	collection := fmt.Sprintf("kubectl-chroma-check-%d", v.Now.UnixNano())
-	path := v.ServerPath("/tenants/" + live.DefaultTenant + "/databases/default_database/collections")
-	err := c.record(ctx, path, collection)
+	path += "/tenants/" + live.DefaultTenant + "/databases/default_database/collections"
+	records, err := c.record(ctx, path, collection)
+	if err == nil && v.Distributed() {
+		err = c.readAndRemove(ctx, records)
+	}
 	if apierrors.IsForbidden(err) {
 		c.addf(name, skipped, "%v", err) // The API server refused the user. The server was not reached.
 		return
@@ -37,24 +51,44 @@ func (c *checker) writes(ctx context.Context, v *live.View) {
 		c.addf(name, failed, "%v", err)
 	case left != nil:
 		c.addf(name, warning, "the server writes, but cannot delete the test collection %s: %v", collection, left)
+	case v.Distributed():
+		c.addf(name, passed, "a record was written, read and removed through %s", v.Pod.GetName())
 	default:
 		c.addf(name, passed, "a collection was created, written to and deleted")
 	}
 }
 
-// record something in a new collection.
-func (c *checker) record(ctx context.Context, path, collection string) error {
+// readAndRemove shows that the query services work too. In distributed Chroma, a write needs only the log.
+func (c *checker) readAndRemove(ctx context.Context, collection string) error {
+	record := map[string]any{"ids": []any{"one"}}
+	var found struct {
+		IDs []string `json:"ids"`
+	}
+	if err := c.server.Call(ctx, http.MethodPost, collection+"/get", record, &found); err != nil {
+		return fmt.Errorf("cannot read the record: %w", err)
+	}
+	if len(found.IDs) != 1 {
+		return errors.New("the frontend has acknowledged a record, but does not return it")
+	}
+	if err := c.server.Call(ctx, http.MethodPost, collection+"/delete", record, nil); err != nil {
+		return fmt.Errorf("cannot remove the record: %w", err)
+	}
+	return nil
+}
+
+// record something in a new collection, and return the path of the collection.
+func (c *checker) record(ctx context.Context, path, collection string) (string, error) {
 	created := struct {
 		ID string `json:"id"`
 	}{}
 	if err := c.server.Call(ctx, http.MethodPost, path, map[string]any{"name": collection}, &created); err != nil {
-		return fmt.Errorf("cannot create a collection: %w", err)
+		return "", fmt.Errorf("cannot create a collection: %w", err)
 	}
 	records := map[string]any{"ids": []any{"one"}, "embeddings": []any{[]any{0.1, 0.2, 0.3}}, "documents": []any{"written by kubectl chroma check"}}
 	if err := c.server.Call(ctx, http.MethodPost, path+"/"+created.ID+"/add", records, nil); err != nil {
-		return fmt.Errorf("cannot write a record: %w", err)
+		return "", fmt.Errorf("cannot write a record: %w", err)
 	}
-	return nil
+	return path + "/" + created.ID, nil
 }
 
 // remove the collection, also after an interrupt or a creation without an answer.

@@ -26,7 +26,7 @@ const labelComponent = "app.kubernetes.io/component"
 // Gateway as it runs. The spec can already have another one. Nil: there is none, or its Deployment cannot be read.
 func (v *View) Gateway() *v1.Gateway {
 	deployment, object := &appsv1.Deployment{}, v.Observed[chroma.RoleGateway]
-	if !v.SingleNode() || object == nil || reconcile.Decode(object, deployment) != nil {
+	if v.Chroma == nil || object == nil || reconcile.Decode(object, deployment) != nil {
 		return nil
 	}
 	hold := chroma.DefaultHoldTimeout
@@ -44,7 +44,8 @@ func (v *View) Gateway() *v1.Gateway {
 
 // LeadsToGateway tells whether the Service for clients selects the Pods of the gateway, and not the server.
 func (v *View) LeadsToGateway() bool {
-	return Text(v.Observed[chroma.RoleService], "spec", "selector", labelComponent) == chroma.ComponentGateway
+	_, role := v.Service()
+	return Text(v.Observed[role], "spec", "selector", labelComponent) == chroma.ComponentGateway
 }
 
 // GatewayPods by name, also those that stop.
@@ -61,12 +62,13 @@ func (v *View) ClientsDuring(downtime time.Duration) v1.Clients {
 		return v1.Clients{Outcome: outcome, Message: fmt.Sprintf(format, args...)}
 	}
 	gateway, wanted := v.Gateway(), v.Chroma.Spec.Gateway != nil
+	_, service := v.Service()
 	switch leads := v.LeadsToGateway(); {
 	case !wanted && !leads:
 		return say(v1.ClientsFail, "Requests fail during the restart. With spec.gateway, they would wait.")
 	case !wanted:
 		return say(v1.ClientsFail, "Requests can fail during the restart: the gateway is being removed.")
-	case v.Observed[chroma.RoleService] == nil, leads && gateway == nil:
+	case v.Observed[service] == nil, leads && gateway == nil:
 		return say(v1.ClientsUnknown, "Requests can fail during the restart: the Service or the gateway's Deployment is missing, or cannot be read.")
 	case !leads:
 		return say(v1.ClientsFail, "Requests fail during the restart: the Service does not lead to the gateway yet.")

@@ -253,7 +253,7 @@ func (v *View) read(ctx context.Context, client *cluster.Client) error {
 		group.Go(func() { v.note(v.readEvents(ctx, client)) })
 	}
 	group.Wait()
-	if !v.glance && v.Gateway() != nil {
+	if !v.glance && v.SingleNode() && v.Gateway() != nil {
 		var err error
 		v.below, err = v.GatewayPods(ctx, client)
 		v.note(err)

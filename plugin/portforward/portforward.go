@@ -78,7 +78,11 @@ func (o *options) explain(ctx context.Context, client *cluster.Client, pod *unst
 	}
 	fmt.Fprintln(out)
 	if access.TLS {
-		host := chroma.ServiceName(pod.GetLabels()[chroma.LabelChroma]) + "." + pod.GetNamespace() + ".svc"
+		service := chroma.ServiceName(pod.GetLabels()[chroma.LabelChroma])
+		if pod.GetLabels()[chart.LabelApp] == chart.FrontendWorkload {
+			service = chart.FrontendWorkload
+		}
+		host := service + "." + pod.GetNamespace() + ".svc"
 		fmt.Fprintf(out, "The certificate is for %s: add the line \"127.0.0.1 %s\" to /etc/hosts, and connect to that name.\n", host, host)
 	}
 }
@@ -87,7 +91,7 @@ func (o *options) explain(ctx context.Context, client *cluster.Client, pod *unst
 func podOf(ctx context.Context, client *cluster.Client, object *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	selector := workload.ServerSelector(object.GetName())
 	if live.Text(object, "spec", "mode") == string(chroma.ModeDistributed) {
-		selector = labels.Set{chart.LabelApp: "rust-frontend-service"}
+		selector = labels.Set{chart.LabelApp: chart.FrontendWorkload}
 	}
 	pods, err := client.List(ctx, cluster.Pod(), object.GetNamespace(), labels.FormatLabels(selector))
 	if err != nil {

@@ -14,11 +14,17 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
-// unprotected warns of an image whose data the agent may not understand, and again if the file relies on backups.
+// unprotected warns of a distributed Chroma without a profile. It also warns of an image whose data the agent may not understand, and
+// again if the file relies on backups.
 func (s *scene) unprotected(object manifest.Object) []v1.Finding {
 	spec := func(field string) string { return store.Text(object.Unstructured, "spec", field) }
 	with, err := s.settings(object)
-	if err != nil || object.GetKind() == vald.Kind || spec("mode") == string(chroma.ModeDistributed) {
+	switch {
+	case isDistributed(object) && store.Text(object.Unstructured, "spec", "distributed", "profile") == "":
+		risk := finding.New(finding.DeveloperSettings, nil)
+		risk.Detail = "Set spec.distributed.profile: Production."
+		return []v1.Finding{findingFor(object, v1.LevelWarning, risk)}
+	case err != nil, object.GetKind() == vald.Kind, isDistributed(object):
 		return nil
 	}
 	release, _ := image.Resolve(cmp.Or(spec("image"), with.Images.Default), chroma.Product(spec("product")), with.Images.Allowed) // The function objects to it.

@@ -1,4 +1,4 @@
-// Package restart has the commands that restart a single-node server: restart, repair and compact.
+// Package restart has the commands that restart a server: restart, repair and compact.
 package restart
 
 import (
@@ -38,12 +38,13 @@ func NewWith(f factory.Factory, instead Instead) *cobra.Command {
 	o := &options{Options: change.Options{Factory: f}}
 	command := o.Command(&cobra.Command{
 		Use:   "restart NAME",
-		Short: "Restart the server of a single-node Chroma",
+		Short: "Restart the server of a Chroma, or all its components",
 		Long: `Restart the server of a single-node Chroma: delete its Pod, so that the function creates it again. The server is down
 until then: requests fail, or wait in the gateway. If the function would not create the Pod again, for example during an
 incident, the command refuses.
 
-To restart a component of a distributed Chroma, use kubectl rollout restart.`,
+For a distributed Chroma, the command sets an annotation. The function then restarts the components tier by tier, with the
+settings of its own release. To restart only one component, use kubectl rollout restart.`,
 		Example: `  kubectl chroma restart demo --wait`,
 	}, func(ctx context.Context, v *live.View) (change.Action, error) {
 		switch other, err := instead(ctx, &o.Options, v); {
@@ -51,6 +52,8 @@ To restart a component of a distributed Chroma, use kubectl rollout restart.`,
 			return change.Action{}, err
 		case other != nil:
 			return *other, nil
+		case v.Distributed():
+			return o.tiers(ctx, v)
 		}
 		return o.server(ctx, v)
 	})
@@ -65,8 +68,6 @@ func (o *options) server(ctx context.Context, v *live.View) (change.Action, erro
 	}
 	name := change.Name(v.Object)
 	switch {
-	case !v.SingleNode():
-		return refuse(exit.Usage, "%s is distributed. To restart a component: kubectl rollout restart -n %s statefulset/query-service", name, v.Namespace())
 	case v.PodError != nil:
 		return change.Action{}, fmt.Errorf("cannot read the Pod of %s, so nothing was deleted: %w", name, v.PodError)
 	case v.Pod == nil:

@@ -18,7 +18,13 @@ func behind(v *live.View) bool {
 		return true
 	}
 	observed, _, _ := unstructured.NestedInt64(v.XR.Object, "status", "observedGeneration")
-	return observed < v.XR.GetGeneration() || !copied(v.Object, v.XR) || allowedSince(v) || changeAllowedSince(v)
+	return observed < v.XR.GetGeneration() || !copied(v.Object, v.XR) || allowedSince(v) || changeAllowedSince(v) || restartedSince(v)
+}
+
+// restartedSince tells whether a user has asked for a restart of a distributed Chroma that the function has not seen.
+func restartedSince(v *live.View) bool {
+	request := v.Object.GetAnnotations()[chroma.AnnotationRestart]
+	return v.Distributed() && request != "" && request != v.Chroma.Status.Restart
 }
 
 // changeAllowedSince tells whether a user has allowed a change of a Vald that is still held.

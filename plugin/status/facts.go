@@ -47,6 +47,7 @@ func factsOf(v *live.View) finding.Facts {
 		facts["target"] = "vor/" + v.Name()
 	case v.Distributed():
 		facts["current"] = v.Chroma.Status.Version
+		facts["gateway"], facts["service"] = chroma.GatewayName(v.Name()), chart.FrontendWorkload
 	default:
 		facts["pod"], facts["pvc"], facts["node"] = chroma.PodName(v.Name()), chroma.PVCName(v.Name()), v.Chroma.Status.Node
 		facts["gateway"], facts["service"] = chroma.GatewayName(v.Name()), chroma.ServiceName(v.Name())

@@ -94,7 +94,9 @@ func rules() []rule {
 		{condition: finding.ServerReady, statuses: []string{statusTrue, statusUnknown}, serves: true, when: func(s situation) bool {
 			return s.condition(finding.ValdCompleted).Type != "" && !fine(s.condition(finding.ServerReady))
 		}},
+		{condition: finding.Indexing, statuses: isFalse, serves: true},
 		{condition: finding.GatewayReady, statuses: isFalse, serves: true},
+		{condition: finding.GarbageCollected, statuses: isFalse, serves: true},
 		{condition: finding.SwitchPending, statuses: isTrue, serves: true},
 		{condition: finding.FieldsIgnored, statuses: isTrue, serves: true},
 	}

@@ -122,6 +122,13 @@ func chromaPart(v *live.View, out *v1.Status) {
 		if of.Spec.Distributed != nil {
 			version := versionOf(of)
 			out.Image.Wanted, out.Components = version.Commit, componentsOf(of, version)
+			if of.Spec.Distributed.Profile == "" {
+				out.Notes = append(out.Notes, finding.New(finding.DeveloperSettings, nil).Message())
+			}
+		}
+		out.Gateway = v.Gateway()
+		if v.Pod != nil {
+			out.Access, out.InvalidClients = accessOf(v), v.InvalidClients()
 		}
 		return
 	}
@@ -130,18 +137,24 @@ func chromaPart(v *live.View, out *v1.Status) {
 	out.Gateway, out.Notes = v.Gateway(), append(out.Notes, protectionNotes(v)...)
 	switch {
 	case v.Pod != nil:
-		out.Access = "open to everyone who can reach the Service"
-		if access := live.AccessOf(v.Pod); access.Tokens != "" {
-			out.Access, out.InvalidClients = "only clients with a token in Secret "+access.Tokens, v.InvalidClients()
-			if slices.ContainsFunc(v.Clients, func(c token.Client) bool { return c.InLimitedSecret }) {
-				out.Access += " or " + access.LimitedTokens
-			}
-		}
+		out.Access, out.InvalidClients = accessOf(v), v.InvalidClients()
 		out.Pod, out.Image.Running = podOf(v.Pod)
 		out.Pod.Progress = progressOf(v.Progress)
 	case v.PodError != nil:
 		out.Pod = &v1.Pod{Name: chroma.PodName(v.Name()), Unreadable: v.PodError.Error()}
 	}
+}
+
+// accessOf says who can use the server in the Pod.
+func accessOf(v *live.View) string {
+	access := live.AccessOf(v.Pod)
+	switch {
+	case access.Tokens == "":
+		return "open to everyone who can reach the Service"
+	case slices.ContainsFunc(v.Clients, func(c token.Client) bool { return c.InLimitedSecret }):
+		return "only clients with a token in Secret " + access.Tokens + " or " + access.LimitedTokens
+	}
+	return "only clients with a token in Secret " + access.Tokens
 }
 
 func dataOf(of *chroma.Chroma) *v1.Data {

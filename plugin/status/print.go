@@ -60,6 +60,7 @@ func (p printer) body(s v1.Status) string {
 	p.pod(s)
 	p.gateway(s.Gateway)
 	p.components(s)
+	p.stalled(s.StalledCollections)
 	p.clusters(s)
 	p.vald(s)
 	if p.verbose {
@@ -272,6 +273,21 @@ func (p printer) components(s v1.Status) {
 		rows = append(rows, row)
 	}
 	p.table("Components", rows)
+}
+
+func (p printer) stalled(collections []v1.StalledCollection) {
+	var rows [][]terminal.Cell
+	for _, collection := range collections {
+		name, backlog := "unknown name", "unknown backlog"
+		if collection.Name != "" {
+			name = collection.Tenant + "/" + collection.Database + "/" + collection.Name
+		}
+		if collection.Backlog != nil {
+			backlog = fmt.Sprintf("%d writes not indexed", *collection.Backlog)
+		}
+		rows = append(rows, terminal.Plain(collection.ID, name, backlog))
+	}
+	p.table("Stalled collections", rows)
 }
 
 func (p printer) clusters(s v1.Status) {

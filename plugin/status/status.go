@@ -174,9 +174,20 @@ func (o *Options) one(ctx context.Context) (v1.Status, error) {
 		return v1.Status{}, o.absent(ctx, err)
 	}
 	view.ReadVolume(ctx, o.client)
-	view.ReadClients(ctx, o.client)
 	view.ReadProgress(ctx, o.client)
-	return withVald(ctx, o.client, view, modelOf(view)), nil
+	if needsFrontend(view) {
+		view.ReadFrontend(ctx, o.client)
+	}
+	view.ReadClients(ctx, o.client)
+	stalled := view.StalledCollections(ctx, o.client)
+	model := modelOf(view)
+	model.StalledCollections = stalled
+	return withVald(ctx, o.client, view, model), nil
+}
+
+// needsFrontend says whether the status of a distributed Chroma has parts that only a frontend shows.
+func needsFrontend(v *live.View) bool {
+	return v.Distributed() && (v.Chroma.Spec.Access != nil || v.Chroma.Spec.Gateway != nil || len(v.Chroma.Status.StalledCollections) > 0)
 }
 
 // absent adds to the error that a ValdOperatorRelease has the name, if one does.

@@ -1,4 +1,4 @@
-// Package token is kubectl chroma token: the clients of a single-node Chroma with spec.access.
+// Package token is kubectl chroma token: the clients of a Chroma with spec.access.
 package token
 
 import (
@@ -27,7 +27,7 @@ func New(f factory.Factory) *cobra.Command {
 	return factory.Group(&cobra.Command{
 		Use:   "token COMMAND",
 		Short: "Create, list and revoke the tokens of clients",
-		Long: `Create, list and revoke the tokens of a single-node Chroma with spec.access. A token opens the whole server, one tenant
+		Long: `Create, list and revoke the tokens of a Chroma with spec.access. A token opens the whole server, one tenant
 or one database, and can be read-only. No change of a token restarts the server.`,
 		Example: `  kubectl chroma token create demo shop --tenant acme --secret shop-chroma
   kubectl chroma token list demo
@@ -50,15 +50,13 @@ type keyring struct {
 
 func readKeyring(ctx context.Context, client *cluster.Client, v *live.View) (keyring, error) {
 	name, spec := change.Name(v.Object), v.Chroma.Spec.Access
-	switch {
-	case !v.SingleNode():
-		return keyring{}, exit.Errorf(exit.Usage, "%s is distributed, and only a single-node Chroma has tokens", name)
-	case spec == nil:
+	if spec == nil {
 		return keyring{}, exit.Errorf(exit.Refused, `%s has no spec.access, so it is open to everyone and has no tokens. Name a Secret for them:
   kubectl patch chroma %[2]s --type=merge -p '{"spec":{"access":{"tokensSecret":{"name":"%[3]s-tokens"}}}}'
 Then create the first token. The server restarts once, and refuses all clients without a token:
   kubectl chroma token create %[2]s admin`, name, change.Arguments(v.Object), v.Name())
 	}
+	v.ReadFrontend(ctx, client)
 	access := live.Access{Tokens: spec.TokensSecret.Name, LimitedTokens: spec.LimitedTokensSecretName(v.Name()), TLS: spec.TLSSecret != nil}
 	clients, err := access.Clients(ctx, client, v.Namespace())
 	return keyring{cluster: client, view: v, access: access, clients: clients}, err

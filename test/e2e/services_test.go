@@ -23,6 +23,7 @@ import (
 
 // The services that a distributed Chroma needs, with their credentials.
 const (
+	postgresHost     = cluster.Address
 	postgresPort     = 5432
 	postgresPassword = "Pg.s3cret~9f1c"
 	storePort        = 7070
@@ -77,22 +78,42 @@ func (s *scene) start(arguments ...string) (stop func()) {
 }
 
 // startPostgres on the node's address, with a user and a database. Its files are in /run of the node.
-func (s *scene) startPostgres() {
+func (s *scene) startPostgres() (stop func()) {
 	s.Helper()
-	found, err := filepath.Glob("/usr/lib/postgresql/*/bin/initdb")
-	if err != nil || len(found) == 0 {
-		skip.CannotRunf(s, "PostgreSQL is missing: install Debian's package postgresql")
-	}
-	binaries := filepath.Dir(found[len(found)-1])
-	// In its own IPC namespace, the kernel removes its shared memory when it ends.
-	as := []string{"unshare", "--ipc", "setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", "--pdeathsig=KILL"}
-	folder := "/run/" + s.namespace + "-postgres"
+	binaries, as, folder := s.postgres()
 	s.inside("", "install", "-d", "-o", "postgres", folder)
 	s.inside(postgresPassword, append(as, "sh", "-c", "umask 077 && cat >"+folder+"/password")...)
 	s.inside("", append(as, filepath.Join(binaries, "initdb"), "--pgdata="+folder+"/data", "--username=postgres",
 		"--auth=scram-sha-256", "--pwfile="+folder+"/password", "--encoding=UTF8", "--locale=C", "--no-sync")...)
 	s.inside("host sysdb,postgres all 0.0.0.0/0 scram-sha-256\n", append(as, "sh", "-c", "cat >>"+folder+"/data/pg_hba.conf")...)
-	s.start(append(as, filepath.Join(binaries, "postgres"), "-D", folder+"/data", "-c", "listen_addresses="+cluster.Address,
+	stop = s.runPostgres()
+	for _, statement := range []string{"CREATE ROLE chroma LOGIN PASSWORD '" + postgresPassword + "'", "CREATE DATABASE sysdb OWNER chroma"} {
+		if _, err := s.query("postgres", statement); err != nil {
+			s.Fatalf("cannot prepare PostgreSQL: %v", err)
+		}
+	}
+	return stop
+}
+
+// postgres returns the folder of its programs, the command that runs one as its user, and the folder of its files.
+func (s *scene) postgres() (binaries string, as []string, folder string) {
+	s.Helper()
+	found, err := filepath.Glob("/usr/lib/postgresql/*/bin/initdb")
+	if err != nil || len(found) == 0 {
+		skip.CannotRunf(s, "PostgreSQL is missing: install Debian's package postgresql")
+	}
+	binaries = filepath.Dir(found[len(found)-1])
+	// In its own IPC namespace, the kernel removes its shared memory when it ends.
+	as = []string{"unshare", "--ipc", "setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", "--pdeathsig=KILL"}
+	folder = "/run/" + s.namespace + "-postgres"
+	return binaries, as, folder
+}
+
+// runPostgres with the files that startPostgres has created.
+func (s *scene) runPostgres() (stop func()) {
+	s.Helper()
+	binaries, as, folder := s.postgres()
+	stop = s.start(append(as, filepath.Join(binaries, "postgres"), "-D", folder+"/data", "-c", "listen_addresses="+cluster.Address,
 		"-c", "port="+strconv.Itoa(postgresPort), "-c", "unix_socket_directories=", "-c", "fsync=off")...)
 	s.wait("PostgreSQL", time.Minute, func() (string, bool) {
 		_, err := s.query("postgres", "SELECT 1")
@@ -101,11 +122,7 @@ func (s *scene) startPostgres() {
 		}
 		return "", true
 	})
-	for _, statement := range []string{"CREATE ROLE chroma LOGIN PASSWORD '" + postgresPassword + "'", "CREATE DATABASE sysdb OWNER chroma"} {
-		if _, err := s.query("postgres", statement); err != nil {
-			s.Fatalf("cannot prepare PostgreSQL: %v", err)
-		}
-	}
+	return stop
 }
 
 // query PostgreSQL as its administrator.

@@ -1,8 +1,6 @@
 package v1alpha1
 
-import (
-	networkingv1 "k8s.io/api/networking/v1"
-)
+import networkingv1 "k8s.io/api/networking/v1"
 
 const (
 	// TokenHeader is a header in which Chroma's clients send a token.
@@ -11,7 +9,7 @@ const (
 	ReaderPrefix = "reader."
 )
 
-// Access lets only clients with a token reach the server of a single-node Chroma. The agent in its Pod checks the tokens.
+// Access lets only clients with a token reach the server, or the frontends of a distributed Chroma. The agent in the Pod checks the tokens.
 //
 // +kubebuilder:validation:XValidation:rule=`!has(self.limitedTokensSecret) || self.limitedTokensSecret.name != self.tokensSecret.name`,message="limitedTokensSecret must be another Secret than tokensSecret, whose tokens open the whole server: choose another name",fieldPath=`.limitedTokensSecret`
 type Access struct {

@@ -73,17 +73,15 @@ type Chroma struct {
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'single-node' || (has(self.storage) && has(self.storage.size))`,message="a single-node Chroma needs storage.size: set the size of its volume, for example storage: {size: 10Gi}",fieldPath=`.storage`,reason=FieldValueRequired
 // +kubebuilder:validation:XValidation:rule=`self.mode == 'distributed' || !has(self.distributed)`,message="distributed is only for mode distributed: remove it, or create another Chroma with mode: distributed",fieldPath=`.distributed`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || has(self.distributed)`,message="mode distributed needs distributed: set its version, postgres and objectStorage",fieldPath=`.distributed`,reason=FieldValueRequired
-// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.access)`,message="access is only for mode single-node: remove it, and put a proxy that checks tokens in front of the frontend",fieldPath=`.access`,reason=FieldValueForbidden
-// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.backup)`,message="backup is only for mode single-node: remove it, and back up Postgres and the bucket",fieldPath=`.backup`,reason=FieldValueForbidden
-// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.gateway)`,message="gateway is only for mode single-node: remove it, and run several replicas of the frontend",fieldPath=`.gateway`,reason=FieldValueForbidden
+// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.backup)`,message="backup is only for mode single-node: remove it",fieldPath=`.backup`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.hibernate) || !self.hibernate`,message="hibernate is only for mode single-node: remove it",fieldPath=`.hibernate`,reason=FieldValueForbidden
-// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.telemetry)`,message="telemetry is only for mode single-node: remove it, and create a Service otel-collector in the namespace of this Chroma",fieldPath=`.telemetry`,reason=FieldValueForbidden
+// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.telemetry) || has(self.distributed) && has(self.distributed.profile)`,message="in mode distributed, telemetry needs a profile: set distributed.profile: Production, or create a Service otel-collector in the namespace of this Chroma",fieldPath=`.telemetry`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.podMetadata)`,message="podMetadata is only for mode single-node: remove it",fieldPath=`.podMetadata`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.serviceAccountName)`,message="serviceAccountName is only for mode single-node: remove it",fieldPath=`.serviceAccountName`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.imagePullSecrets)`,message="imagePullSecrets is only for mode single-node: remove it",fieldPath=`.imagePullSecrets`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.affinity)`,message="affinity is only for mode single-node: remove it, and set the affinity of each component in distributed",fieldPath=`.affinity`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.storage) || !has(self.storage.metadata)`,message="metadata is only for mode single-node: remove it",fieldPath=`.storage.metadata`,reason=FieldValueForbidden
-// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.storage) || !has(self.storage.source)`,message="source is only for mode single-node: remove it, and restore Postgres and the bucket",fieldPath=`.storage.source`,reason=FieldValueForbidden
+// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.storage) || !has(self.storage.source)`,message="source is only for mode single-node: remove it",fieldPath=`.storage.source`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.storage) || !has(self.storage.history)`,message="history is only for mode single-node: remove it",fieldPath=`.storage.history`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || self.?storage.?keepLog.orValue(true) || !oldSelf.?storage.?keepLog.orValue(true)`,message="keepLog is only for mode single-node: remove it",fieldPath=`.storage.keepLog`,reason=FieldValueForbidden,optionalOldSelf=true
 // +kubebuilder:validation:XValidation:rule=`!has(self.backup) || !has(self.storage) || !has(self.storage.keepLog) || self.storage.keepLog`,message="a backup needs Chroma's log to restore the vectors: remove storage.keepLog: false, or remove backup",fieldPath=`.backup`,reason=FieldValueForbidden
@@ -266,7 +264,7 @@ type Config struct {
 	CORSAllowOrigins []string `json:"corsAllowOrigins,omitempty"`
 }
 
-// Telemetry of a single-node Chroma.
+// Telemetry of a Chroma.
 type Telemetry struct {
 	// OTLPEndpoint is the URL of a collector that accepts OTLP over gRPC, like http://otel-collector.monitoring.svc:4317. Chroma does not use
 	// TLS.

@@ -2,13 +2,27 @@ package v1alpha1
 
 import corev1 "k8s.io/api/core/v1"
 
+// A Profile chooses the settings of all components.
+// +kubebuilder:validation:Enum=Production
+type Profile string
+
+// ProfileProduction replaces the settings of Chroma's developers.
+const ProfileProduction Profile = "Production"
+
 // Distributed describes a distributed Chroma.
+//
+// +kubebuilder:validation:XValidation:rule=`has(self.profile) || !has(self.frontend) || !has(self.frontend.maxConcurrentRequests)`,message="maxConcurrentRequests needs a profile: set distributed.profile: Production",fieldPath=`.frontend.maxConcurrentRequests`,reason=FieldValueForbidden
 type Distributed struct {
 	// Version is a commit of Chroma: at least the first 7 characters of its hash. Put it in quotes, because YAML reads a version like
 	// 1234567 or 12e4567 as a number.
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^[0-9a-f]{7,40}$')`,message="version must be a commit of Chroma: the first 7 to 40 hexadecimal characters of its hash, like 52ce844"
 	Version string `json:"version"`
+
+	// Profile Production closes the ports of the components, deletes old logs from the bucket, sizes the caches, and runs the Pods at the
+	// Pod Security level restricted. Without it, the objects are those of Chroma's chart for developers. A change restarts all components.
+	// +optional
+	Profile Profile `json:"profile,omitempty"`
 
 	// ImageRegistry is the registry and path of the images.
 	// +optional
@@ -129,6 +143,12 @@ type Frontend struct {
 	// AllowReset lets every client delete all data with one request. Use it only for tests. The condition ResetAllowed warns you.
 	// +optional
 	AllowReset bool `json:"allowReset,omitempty"`
+	// MaxConcurrentRequests is how many reads, and how many writes, each frontend accepts for one collection at a time. Further ones get
+	// the status 429. It needs the profile Production. Default: 256.
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=100000
+	MaxConcurrentRequests int32 `json:"maxConcurrentRequests,omitempty"`
 }
 
 // Component has the settings of one component. The supported fields depend on the component and the version. The API server
@@ -138,7 +158,7 @@ type Component struct {
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	Replicas *int32 `json:"replicas,omitempty"`
-	// Resources (cpu and memory). Missing values come from the chart.
+	// Resources (cpu and memory). Missing values come from the chart. With the profile Production, the CPU has no default limit.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule=`(!has(self.requests) || self.requests.all(name, name in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name, name in ['cpu', 'memory']))`,message="a component has only cpu and memory: remove the other resources, because the chart ignores them"
 	Resources *Resources `json:"resources,omitempty"`
@@ -153,4 +173,26 @@ type Component struct {
 	// Affinity of the Pods. Not for frontend, sysdb and workQueue.
 	// +optional
 	Affinity *corev1.Affinity `json:"affinity,omitempty"`
+}
+
+// PassedChecks has a checksum of the address and the credentials with which each check last passed.
+type PassedChecks struct {
+	// Postgres is for the condition PostgresReady.
+	// +optional
+	Postgres string `json:"postgres,omitempty"`
+	// ObjectStorage is for the condition ObjectStorageReady.
+	// +optional
+	ObjectStorage string `json:"objectStorage,omitempty"`
+}
+
+// A CollectionReference identifies a collection of a distributed Chroma.
+type CollectionReference struct {
+	// ID of the collection.
+	ID string `json:"id"`
+	// Tenant of the collection. It is missing if its name or that of the database has unusual characters.
+	// +optional
+	Tenant string `json:"tenant,omitempty"`
+	// Database of the collection.
+	// +optional
+	Database string `json:"database,omitempty"`
 }

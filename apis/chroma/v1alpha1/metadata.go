@@ -24,6 +24,8 @@ const (
 	AnnotationCompact = Group + "/compact"
 	// AnnotationCompactRemoveFolders "<value of the annotation compact>" lets this request also remove the folders *.damaged and lost-*.
 	AnnotationCompactRemoveFolders = Group + "/compact-remove-folders"
+	// AnnotationRestart "<new value>" restarts all components of a distributed Chroma once, tier by tier. Removing it restarts nothing.
+	AnnotationRestart = Group + "/restart"
 	// AnnotationTrue is the only value that turns a permission on.
 	AnnotationTrue = "true"
 )

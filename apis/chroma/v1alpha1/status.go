@@ -174,6 +174,20 @@ type ChromaStatus struct {
 	// Repairs of a distributed Chroma, by component.
 	// +optional
 	Repairs map[string]Repair `json:"repairs,omitempty"`
+	// PassedChecks says which checks have worked. Only such a check makes the Chroma unready when it fails. Distributed only.
+	// +optional
+	PassedChecks *PassedChecks `json:"passedChecks,omitempty"`
+	// StalledCollections are up to five collections whose indexing fails again and again. Distributed only.
+	// +optional
+	// +listType=atomic
+	StalledCollections []CollectionReference `json:"stalledCollections,omitempty"`
+	// OutdatedCollections are the IDs of up to five collections of which Postgres has an earlier state than the bucket. Distributed only.
+	// +optional
+	// +listType=atomic
+	OutdatedCollections []string `json:"outdatedCollections,omitempty"`
+	// Restart is the last value of the annotation restart. Distributed only.
+	// +optional
+	Restart string `json:"restart,omitempty"`
 
 	// Conditions are declared by Crossplane, which writes them: the generated XRD leaves them out.
 	// +optional

@@ -12,7 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
-// This file has everything that our objects have and the chart's do not:
+// Without a profile, spec.access and spec.gateway, our objects have only these additions to the chart's:
 //
 //   - the label of the Chroma on each object, but not on Pod templates;
 //   - enableServiceLinks: false on Pod templates. Otherwise a Service named chroma sets CHROMA_PORT, which Chroma reads;
@@ -20,7 +20,7 @@ import (
 //   - on workloads and on the Job a hash of what the user decides, and a fingerprint of how this release of the function
 //     renders the version. A new release alone restarts nothing;
 //   - on the Job the identity of its database;
-//   - the time of a repair on what it restarts.
+//   - the time of a repair on what it restarts, and the last request to restart on Pod templates.
 
 // Annotations of Pod templates.
 const (
@@ -36,10 +36,13 @@ const (
 	AnnotationRendering = v1alpha1.Group + "/rendering"
 	// AnnotationDatabase has the identity of the database that a Job migrates, as Postgres reports it.
 	AnnotationDatabase = v1alpha1.Group + "/database"
-	// AnnotationRestartedAt has the time of a repair: on the Pod template of a Deployment, which restarts it, and on the
-	// metadata of a StatefulSet.
+	// AnnotationRestartedAt has the time of a repair: on a Pod template, which restarts the workload, and on the
+	// metadata of the work queue.
 	AnnotationRestartedAt = v1alpha1.Group + "/restarted-at"
 )
+
+// VariableMaxFailures is how often a compactor tries to index a collection before it ignores it for good.
+const VariableMaxFailures = "CHROMA_COMPACTION_SERVICE__COMPACTOR__MAX_FAILURE_COUNT"
 
 // addTo a Pod template. Config is the text of the container's config file, empty without one.
 func addTo(template *applycorev1.PodTemplateSpecApplyConfiguration, values Values, config string) {
@@ -51,6 +54,9 @@ func addTo(template *applycorev1.PodTemplateSpecApplyConfiguration, values Value
 	}
 	maps.DeleteFunc(checksums, func(_, sum string) bool { return sum == "" })
 	template.WithAnnotations(checksums)
+	if values.Restart != "" {
+		template.WithAnnotations(map[string]string{v1alpha1.AnnotationRestart: values.Restart})
+	}
 }
 
 // CredentialsChecksum changes when the credentials change. A user who may read workloads but no Secrets can use it to rule out

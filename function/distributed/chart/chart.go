@@ -4,7 +4,11 @@
 // folder is named after a commit of Chroma: the version of the chart does not identify its output.
 package chart
 
-import corev1 "k8s.io/api/core/v1"
+import (
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/function-chroma/function-chroma/function/distributed/profile"
+)
 
 // CommitLength is the number of characters by which Chroma tags its images.
 const CommitLength = 7
@@ -25,6 +29,8 @@ type Version struct {
 
 	// templates of the objects, tier by tier.
 	templates []template
+	// configs are the decoded config files by component. Only a profile needs them.
+	configs func() map[string]profile.Config
 }
 
 // Component finds a component by its name.
@@ -69,6 +75,8 @@ type Component struct {
 	Scales bool
 	// Config file with the placeholders of Values.replacer, mounted on /config/. Empty: none.
 	Config string
+	// Section of the config file that it reads.
+	Section profile.Section
 	// MemberList that the sysdb keeps of the ready Pods. Empty: none.
 	MemberList string
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/distributed/profile"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -35,11 +36,17 @@ func Derive(name, namespace string, spec v1alpha1.Distributed, version Version) 
 	if wrong := validate(values); !wrong.None() {
 		return Values{}, wrong
 	}
+	if spec.Profile == v1alpha1.ProfileProduction {
+		values.Production = &profile.Production{MaxRequests: cmp.Or(spec.Frontend, &v1alpha1.Frontend{}).MaxConcurrentRequests}
+	}
 	specified := *reconcile.Convert[map[string]json.RawMessage](spec)
 	for _, component := range version.Components {
 		var wanted *v1alpha1.Component
 		if text, ok := specified[component.Name]; ok {
 			wanted = reconcile.Convert[v1alpha1.Component](text)
+		}
+		if values.Production != nil {
+			component.Limits = profile.Limits(component.Limits)
 		}
 		derived, wrong := deriveComponent(component, wanted)
 		if !wrong.None() {

@@ -55,3 +55,7 @@
 - reason: The query service reads the address of the sysdb here. Otherwise it uses its default, which is right only in the namespace chroma.
   objects: ConfigMap/*
   fields: [data/config.yaml/query_service/mcmr_sysdb/host, data/config.yaml/query_service/mcmr_sysdb/port]
+
+- reason: By default, a compactor ignores a collection for good after five failures. An outage of the bucket causes them within a minute.
+  objects: StatefulSet/compaction-service
+  fields: [spec/template/spec/containers/0/env/CHROMA_COMPACTION_SERVICE__COMPACTOR__MAX_FAILURE_COUNT]

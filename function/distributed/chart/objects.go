@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
+	"sync"
 
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -13,6 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/distributed/profile"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 )
 
@@ -75,6 +77,16 @@ func (v Version) With(documents string) Version {
 		v.add(document)
 	}
 	slices.SortStableFunc(v.templates, func(a, b template) int { return cmp.Compare(a.Tier, b.Tier) })
+	components := v.Components
+	v.configs = sync.OnceValue(func() map[string]profile.Config {
+		configs := map[string]profile.Config{}
+		for _, component := range components {
+			if component.Config != "" {
+				configs[component.Name] = profile.ParseConfig(component.Config)
+			}
+		}
+		return configs
+	})
 	return v
 }
 
@@ -125,7 +137,7 @@ func (v Version) Objects(values Values) []Object {
 			continue
 		}
 		component, _ := v.Component(object.Component)
-		config := replacer.Replace(component.Config)
+		config := replacer.Replace(v.config(component, values))
 		if config != "" {
 			objects = append(objects, Object{
 				Role: RoleOf(KindConfigMap, component.ConfigName()), Tier: object.Tier,
@@ -137,5 +149,15 @@ func (v Version) Objects(values Values) []Object {
 		}
 		objects = append(objects, v.workload(template, text, config, values))
 	}
+	objects = append(objects, v.protections(values)...)
+	slices.SortStableFunc(objects, func(a, b Object) int { return cmp.Compare(a.Tier, b.Tier) })
 	return objects
+}
+
+// config returns the file of a component, with placeholders. Empty: it has none.
+func (v Version) config(of Component, values Values) string {
+	if values.Production == nil || of.Config == "" {
+		return of.Config
+	}
+	return values.Production.Config(v.configs()[of.Name], of.Section, values.Components[of.Name].memory())
 }

@@ -37,7 +37,8 @@ func mergeResources(values *ComponentValues, component string, wanted v1alpha1.R
 		}
 	}
 	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
-		if request, limit := values.Requests[name], values.Limits[name]; request.Cmp(limit) > 0 {
+		limit, limited := values.Limits[name]
+		if request := values.Requests[name]; limited && request.Cmp(limit) > 0 {
 			return finding.New(finding.RequestAboveLimit, finding.Facts{
 				"resources": "spec.distributed." + path, "resource": string(name), "request": request.String(), "limit": limit.String(),
 			})

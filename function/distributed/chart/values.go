@@ -9,8 +9,10 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/distributed/profile"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -32,6 +34,14 @@ type Values struct {
 	Checksums Checksums
 	// DatabaseIdentity is what Postgres reports. Empty: not known.
 	DatabaseIdentity string
+	// Production is nil without a profile.
+	Production *profile.Production
+	// Proxy is nil without spec.access.
+	Proxy *Proxy
+	// HasGateway says that a gateway must find the frontends.
+	HasGateway bool
+	// Restart identifies the last restart that a user has asked for.
+	Restart string
 }
 
 // Postgres of the sysdb.
@@ -123,3 +133,6 @@ func (v Values) replacer() *strings.Replacer {
 	}
 	return strings.NewReplacer(texts...)
 }
+
+// memory returns the limit of a component's container.
+func (c ComponentValues) memory() resource.Quantity { return c.Limits[corev1.ResourceMemory] }

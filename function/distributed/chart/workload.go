@@ -11,6 +11,7 @@ import (
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/distributed/profile"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 )
 
@@ -39,6 +40,12 @@ func (v Version) workload(from template, text json.RawMessage, config string, va
 		values.S3, values.Checksums.S3 = S3{}, ""
 	}
 	values.AllowReset = values.AllowReset && strings.Contains(from.text, "${allowReset}")
+	if object.Component != Frontend {
+		values = withoutFrontDoor(values)
+	}
+	if object.Kind == KindJob {
+		values.Restart = ""
+	}
 
 	wanted := values.Components[object.Component]
 	specified := wanted.Specified
@@ -57,6 +64,12 @@ func (v Version) workload(from template, text json.RawMessage, config string, va
 	placed := reconcile.Convert[applycorev1.PodSpecApplyConfiguration](placement(specified)) // The fields have the same names.
 	template.Spec.NodeSelector, template.Spec.Tolerations, template.Spec.Affinity = placed.NodeSelector, placed.Tolerations, placed.Affinity
 	addTo(template, values, config)
+	if values.Production != nil {
+		values.Production.Apply(template.Spec, wanted.memory())
+	}
+	if object.Component == Frontend && (values.Production != nil || values.Proxy != nil || values.HasGateway) {
+		asServer(template, values)
+	}
 
 	object.UserHash = v.userHash(values, specified)
 	workload.WithAnnotations(map[string]string{v1alpha1.AnnotationUserHash: object.UserHash})
@@ -66,6 +79,17 @@ func (v Version) workload(from template, text json.RawMessage, config string, va
 	}
 	object.Manifest = workload
 	return object
+}
+
+// withoutFrontDoor returns the values without those that only the frontend reads.
+func withoutFrontDoor(values Values) Values {
+	values.Proxy, values.HasGateway = nil, false
+	if values.Production != nil {
+		production := *values.Production
+		production.MaxRequests = 0
+		values.Production = &production
+	}
+	return values
 }
 
 // placement of a component's Pods, as the user specified it. Nil: anywhere.
@@ -91,9 +115,15 @@ func (v Version) userHash(values Values, specified *v1alpha1.Component) string {
 		S3Checksum                  string              `json:",omitempty"`
 		Component                   *v1alpha1.Component `json:",omitempty"`
 		AllowReset                  bool                `json:",omitempty"`
+		Production                  *profile.Production `json:",omitempty"`
+		Access                      *v1alpha1.Access    `json:",omitempty"`
+		// With a profile or a proxy, a gateway changes no Pod.
+		OnlyGateway bool   `json:",omitempty"`
+		Restart     string `json:",omitempty"`
 	}{
 		v.Commit, values.Namespace, values.Registry, values.Postgres, values.Checksums.Postgres, values.S3, values.Checksums.S3,
-		specified, values.AllowReset,
+		specified, values.AllowReset, values.Production, values.Proxy.secrets(),
+		values.HasGateway && values.Production == nil && values.Proxy == nil, values.Restart,
 	})
 }
 

@@ -64,9 +64,13 @@ func noConnection(err error) finding.Finding {
 	return finding.Finding{}
 }
 
-// listBucket uses no credentials and no proxy from the environment of this process. It follows no redirect: the other side
-// would choose where it connects.
 func (c *Checker) listBucket(ctx context.Context, through dialer, target distributed.BucketTarget) (*s3.ListObjectsV2Output, error) {
+	return c.bucketClient(through, target).ListObjectsV2(ctx, &s3.ListObjectsV2Input{Bucket: &target.Bucket, MaxKeys: new(int32(20))}) //nolint:wrapcheck // It is told apart by its type.
+}
+
+// bucketClient uses no credentials and no proxy from the environment of this process. It follows no redirect: the other side
+// would choose where it connects.
+func (c *Checker) bucketClient(through dialer, target distributed.BucketTarget) *s3.Client {
 	through.bucket = target.Bucket
 	options := s3.Options{
 		Region: target.Region, Credentials: credentials.NewStaticCredentialsProvider(target.AccessKeyID, target.SecretAccessKey, ""), Retryer: aws.NopRetryer{},
@@ -84,7 +88,7 @@ func (c *Checker) listBucket(ctx context.Context, through dialer, target distrib
 	if target.Endpoint != "" {
 		options.BaseEndpoint = &target.Endpoint
 	}
-	return s3.New(options).ListObjectsV2(ctx, &s3.ListObjectsV2Input{Bucket: &target.Bucket, MaxKeys: new(int32(20))}) //nolint:wrapcheck // It is told apart by its type.
+	return s3.New(options)
 }
 
 // storeRefusal by the store itself.

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -20,6 +21,7 @@ type answer struct {
 	revision, database string
 	// sameBucket says that the recorded bucket has the same objects.
 	sameBucket bool
+	catalog    *distributed.Catalog
 }
 
 // A key identifies a question with its credentials. Without the secret of this process, nobody can guess them from it.

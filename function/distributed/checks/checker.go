@@ -1,7 +1,7 @@
-// Package checks connects to the Postgres and the bucket of a distributed Chroma, before the function creates anything.
+// Package checks connects to the Postgres and the bucket of a distributed Chroma. It only reads.
 //
 // No other part of the function connects to hosts that users choose. It repeats nothing that a host sends, except for a
-// revision of 14 digits and the identity of a database.
+// revision of 14 digits, the identity of a database, and the IDs of collections with plain names of their tenants and databases.
 package checks
 
 import (
@@ -59,7 +59,7 @@ type Limits struct {
 func DefaultLimits() Limits {
 	return Limits{
 		Patience: 3 * time.Second, Bound: 10 * time.Second,
-		Good: time.Minute, Bad: 10 * time.Second,
+		Good: 20 * time.Second, Bad: 10 * time.Second,
 		Concurrent: 64, OfOneNamespace: 4, Waiting: 12, Forgotten: 10 * time.Minute,
 	}
 }
@@ -102,7 +102,17 @@ func (c *Checker) Check(ctx context.Context, request reconcile.Request, targets 
 		})
 	}
 	both.Wait()
+	var catalog answer
+	if postgres.revision != "" && postgres.found.Reason == finding.CheckPassed {
+		if bucket.found.Reason != finding.CheckPassed {
+			targets.ObjectStorage = nil
+		}
+		catalog = c.cache.get(ctx, namespace, c.cache.key("catalog", namespace, with, targets), func(ctx context.Context) answer {
+			return c.checkCatalog(ctx, through, targets)
+		})
+	}
 	return distributed.Checks{
+		Catalog:  catalog.catalog,
 		Postgres: postgres.found, Revision: postgres.revision, Database: postgres.database,
 		ObjectStorage: bucket.found, SameBucket: bucket.sameBucket,
 	}

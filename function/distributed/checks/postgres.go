@@ -146,9 +146,9 @@ func rows(ctx context.Context, conn *pgconn.PgConn, statement string) ([][][]byt
 	results, err := conn.Exec(ctx, statement).ReadAll()
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("cannot read the revisions: %w", err)
+		return nil, fmt.Errorf("cannot query Postgres: %w", err)
 	case len(results) != 1:
-		return nil, errors.New("cannot read the revisions: not one result")
+		return nil, errors.New("cannot query Postgres: not one result")
 	}
 	return results[0].Rows, nil
 }

@@ -40,7 +40,7 @@ type Status struct {
 
 	// The address for clients in the cluster.
 	Endpoint string `json:"endpoint,omitempty"`
-	// Who can use the server of a single-node Chroma.
+	// Who can use the server.
 	Access string `json:"access,omitempty"`
 	// The entries in the Secrets with tokens that the agent ignores. Missing if the user cannot read the Secrets.
 	InvalidClients []Client `json:"invalidClients,omitempty"`
@@ -58,10 +58,12 @@ type Status struct {
 	Volume *Volume `json:"volume,omitempty"`
 	// The Pod of a single-node Chroma.
 	Pod *Pod `json:"pod,omitempty"`
-	// The gateway of a single-node Chroma.
+	// The gateway of a Chroma.
 	Gateway *Gateway `json:"gateway,omitempty"`
 	// The components of a distributed Chroma.
 	Components []Component `json:"components,omitempty"`
+	// Up to five collections of a distributed Chroma whose indexing stands still.
+	StalledCollections []StalledCollection `json:"stalledCollections,omitempty"`
 	// The clusters of a ValdOperatorRelease.
 	Clusters []Cluster `json:"clusters,omitempty"`
 	// The Pods and vectors of a ValdOperatorRelease in this cluster.
@@ -85,6 +87,20 @@ type Status struct {
 	Events []Event `json:"events,omitempty"`
 	// What the plugin could not read or compare.
 	Notes []string `json:"notes,omitempty"`
+}
+
+// StalledCollection is a collection whose indexing stands still.
+type StalledCollection struct {
+	// The ID of the collection.
+	ID string `json:"id"`
+	// The tenant of the collection. Missing if its name or that of the database has unusual characters.
+	Tenant string `json:"tenant,omitempty"`
+	// The database of the collection.
+	Database string `json:"database,omitempty"`
+	// The name of the collection. Missing if no frontend has told it.
+	Name string `json:"name,omitempty"`
+	// The number of writes that are not indexed. Missing if no frontend has told it.
+	Backlog *int64 `json:"backlog,omitempty"`
 }
 
 // NextStep is a fix.

@@ -441,6 +441,7 @@ spec:
           env:
             - {name: CONFIG_PATH, value: /config/config.yaml}
             - {name: RUST_BACKTRACE, value: "1"}
+            - {name: CHROMA_COMPACTION_SERVICE__COMPACTOR__MAX_FAILURE_COUNT, value: "2147483647"}
             - {name: CHROMA_COMPACTION_SERVICE__MY_MEMBER_ID, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: AWS_ACCESS_KEY_ID, valueFrom: {secretKeyRef: {name: "${s3Secret}", key: accessKeyId}}}
             - {name: AWS_SECRET_ACCESS_KEY, valueFrom: {secretKeyRef: {name: "${s3Secret}", key: secretAccessKey}}}

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/distributed/profile"
 )
 
 // objects of the chart.
@@ -38,26 +39,26 @@ var Version = sync.OnceValue(func() chart.Version {
 		Commit: "93652ec",
 		Chart:  "0.1.92",
 		Components: []chart.Component{
-			{Name: chart.Frontend, Workload: "rust-frontend-service", Tier: chart.TierFrontend, Config: frontend, Scales: true},
+			{Name: chart.Frontend, Workload: chart.FrontendWorkload, Tier: chart.TierFrontend, Config: frontend, Scales: true},
 			{Name: chart.SysDB, Workload: "sysdb", Tier: chart.TierSysDB},
 			{
-				Name: chart.LogService, Workload: "rust-log-service", Tier: chart.TierLog, Config: worker, Scales: true,
+				Name: chart.LogService, Workload: "rust-log-service", Tier: chart.TierLog, Config: worker, Section: profile.Log, Scales: true,
 				MemberList: "rust-log-service-memberlist",
 			},
 			{
-				Name: chart.QueryService, Workload: "query-service", Tier: chart.TierWorkers, Config: worker, Scales: true,
+				Name: chart.QueryService, Workload: "query-service", Tier: chart.TierWorkers, Config: worker, Section: profile.Query, Scales: true,
 				MemberList: "query-service-memberlist",
 			},
 			{
-				Name: chart.CompactionService, Workload: "compaction-service", Tier: chart.TierWorkers, Config: worker, Scales: true,
+				Name: chart.CompactionService, Workload: "compaction-service", Tier: chart.TierWorkers, Config: worker, Section: profile.Compaction, Scales: true,
 				MemberList: "compaction-service-memberlist",
 			},
 			{
-				Name: chart.GarbageCollector, Workload: "garbage-collector", Tier: chart.TierWorkers, Config: worker,
+				Name: chart.GarbageCollector, Workload: "garbage-collector", Tier: chart.TierWorkers, Config: worker, Section: profile.GarbageCollector,
 				MemberList: "garbage-collection-service-memberlist",
 			},
-			{Name: chart.WorkQueue, Workload: "work-queue-service", Tier: chart.TierWorkers, Config: worker},
-			{Name: chart.FnConsumer, Workload: "fn-consumer", Tier: chart.TierWorkers, Config: worker},
+			{Name: chart.WorkQueue, Workload: "work-queue-service", Tier: chart.TierWorkers, Config: worker, Section: profile.WorkQueue},
+			{Name: chart.FnConsumer, Workload: "fn-consumer", Tier: chart.TierWorkers, Config: worker, Section: profile.FnConsumer},
 		},
 		Migration: chart.Migration{Latest: "20260810120000"},
 	}.With(objects)

@@ -1,0 +1,175 @@
+package checks
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/aws/aws-sdk-go-v2/service/s3"
+	"github.com/aws/aws-sdk-go-v2/service/s3/types"
+	"github.com/jackc/pgx/v5/pgconn"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/distributed"
+	"github.com/function-chroma/function-chroma/internal/finding"
+)
+
+// mostNamed collections in a condition.
+const mostNamed = 5
+
+const (
+	// hasCollections asks first, since a query of an absent table would leave an error in the log of Postgres each time.
+	hasCollections = `SELECT 1 WHERE to_regclass('collections') IS NOT NULL`
+
+	// A compactor counts the failures of a collection, and a success sets the count to 0. Chroma's own limit is five.
+	stalledCollections = `SELECT c.id, d.tenant_id, d.name FROM collections c JOIN databases d ON d.id = c.database_id
+		WHERE NOT c.is_deleted AND c.compaction_failure_count >= 5 ORDER BY c.id LIMIT 5`
+
+	// Each minute, the collector deletes the versions that are older than a minute, except for the last two. A busy
+	// collection gets a version every ten seconds. A collection that was idle has old versions until the next run.
+	hasGarbage = `SELECT 1 FROM collections WHERE NOT is_deleted AND num_versions > 2
+		AND oldest_version_ts < (now() AT TIME ZONE 'UTC') - interval '3 minutes'
+		AND (num_versions > 12 OR last_compaction_time_secs < extract(epoch FROM now()) - 180) LIMIT 1`
+
+	// The collections that were busy before a backup have most likely changed after it. Chance finds the others.
+	sampleOfCollections = `(SELECT id FROM collections WHERE NOT is_deleted ORDER BY last_compaction_time_secs DESC, id LIMIT 12)
+		UNION (SELECT id FROM collections WHERE NOT is_deleted ORDER BY random() LIMIT 4)`
+
+	positionsInLog = `SELECT id, log_position FROM collections WHERE NOT is_deleted AND id = ANY(string_to_array($1, ','))`
+)
+
+var (
+	idPattern = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+	// namePattern allows only plain names of tenants and databases, because any server can answer.
+	namePattern = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$`)
+)
+
+var errNoCatalog = errors.New("there is no table of collections")
+
+// checkCatalog reads the symptoms of lasting failures. Without a bucket, it compares nothing with it.
+func (c *Checker) checkCatalog(ctx context.Context, through dialer, targets distributed.Targets) answer {
+	config, err := c.postgresConfig(&attempt{target: *targets.Postgres}, through)
+	if err != nil {
+		return answer{}
+	}
+	conn, err := pgconn.ConnectConfig(ctx, config)
+	if err != nil {
+		return answer{}
+	}
+	defer conn.Close(ctx)
+	catalog, err := readCatalog(ctx, conn)
+	if err != nil {
+		return answer{}
+	}
+	if bucket := targets.ObjectStorage; bucket != nil {
+		logs := logsIn{client: c.bucketClient(through, *bucket), bucket: bucket.Bucket}
+		catalog.Outdated, err = findOutdated(ctx, conn, logs, targets.Outdated)
+		catalog.Compared = err == nil
+	}
+	return answer{found: finding.New(finding.CheckPassed, nil), catalog: catalog}
+}
+
+func readCatalog(ctx context.Context, conn *pgconn.PgConn) (*distributed.Catalog, error) {
+	if exists, err := rows(ctx, conn, hasCollections); len(exists) == 0 {
+		return nil, errors.Join(errNoCatalog, err)
+	}
+	stalled, err := rows(ctx, conn, stalledCollections)
+	if err != nil {
+		return nil, err
+	}
+	garbage, err := rows(ctx, conn, hasGarbage)
+	catalog := &distributed.Catalog{HasGarbage: len(garbage) > 0}
+	for _, row := range stalled[:min(len(stalled), mostNamed)] {
+		if len(row) != 3 || !idPattern.Match(row[0]) {
+			continue
+		}
+		collection := v1alpha1.CollectionReference{ID: string(row[0])}
+		if namePattern.Match(row[1]) && namePattern.Match(row[2]) {
+			collection.Tenant, collection.Database = string(row[1]), string(row[2])
+		}
+		catalog.Stalled = append(catalog.Stalled, collection)
+	}
+	return catalog, err
+}
+
+// findOutdated returns collections whose log has dropped records that Postgres does not know as indexed. A compactor
+// tells Postgres first and the log afterwards. So reading in the opposite order finds none in a working system.
+func findOutdated(ctx context.Context, conn *pgconn.PgConn, logs logsIn, before []string) ([]string, error) {
+	sample, err := rows(ctx, conn, sampleOfCollections)
+	if err != nil {
+		return nil, err
+	}
+	ids := slices.Clone(before[:min(len(before), mostNamed)])
+	for _, row := range sample[:min(len(sample), 16)] {
+		if len(row) == 1 {
+			ids = append(ids, string(row[0]))
+		}
+	}
+	ids = slices.DeleteFunc(ids, func(id string) bool { return !idPattern.MatchString(id) })
+	ids = slices.Compact(slices.Sorted(slices.Values(ids)))
+	firstUnindexed, err := logs.cursors(ctx, ids)
+	if err != nil {
+		return nil, err
+	}
+	positions := conn.ExecParams(ctx, positionsInLog, [][]byte{[]byte(strings.Join(ids, ","))}, nil, nil, nil).Read()
+	var outdated []string
+	for _, row := range positions.Rows {
+		if len(row) != 2 {
+			continue
+		}
+		lastIndexed, err := strconv.ParseInt(string(row[1]), 10, 64)
+		if at := slices.Index(ids, string(row[0])); err == nil && at >= 0 && firstUnindexed[at] > lastIndexed+1 {
+			outdated = append(outdated, ids[at])
+		}
+	}
+	slices.Sort(outdated)
+	return outdated[:min(len(outdated), mostNamed)], positions.Err
+}
+
+// logsIn a bucket.
+type logsIn struct {
+	client *s3.Client
+	bucket string
+}
+
+// cursors returns for each collection the offset of the first record that is not indexed. It is 0 before the first
+// compaction.
+func (l logsIn) cursors(ctx context.Context, ids []string) ([]int64, error) {
+	offsets := make([]int64, len(ids))
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(4)
+	for i, id := range ids {
+		group.Go(func() (err error) {
+			offsets[i], err = l.cursor(ctx, id)
+			return err
+		})
+	}
+	return offsets, group.Wait()
+}
+
+func (l logsIn) cursor(ctx context.Context, id string) (int64, error) {
+	key := "logs/" + id + "/cursor/compaction.json"
+	object, err := l.client.GetObject(ctx, &s3.GetObjectInput{Bucket: &l.bucket, Key: &key})
+	if _, missing := errors.AsType[*types.NoSuchKey](err); missing {
+		return 0, nil
+	}
+	if err != nil {
+		return 0, fmt.Errorf("cannot read a cursor: %w", err)
+	}
+	defer object.Body.Close()
+	var cursor struct {
+		Position struct {
+			Offset int64 `json:"offset"`
+		} `json:"position"`
+	}
+	if err := json.NewDecoder(object.Body).Decode(&cursor); err != nil {
+		return 0, fmt.Errorf("cannot read a cursor: %w", err)
+	}
+	return cursor.Position.Offset, nil
+}

@@ -1,0 +1,179 @@
+package distributed
+
+import (
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/internal/finding"
+)
+
+// A Catalog is what the table of collections in Postgres shows. The function can miss an outage, so it looks for the
+// symptoms that last.
+type Catalog struct {
+	// Stalled are a few collections whose compaction has failed at least five times in a row.
+	Stalled []v1alpha1.CollectionReference
+	// HasGarbage says that a collection has old versions which the garbage collector should have deleted.
+	HasGarbage bool
+	// Outdated are the IDs of a few collections whose log in the bucket is further than Postgres knows.
+	Outdated []string
+	// Compared says whether the bucket has answered. Otherwise, Outdated says nothing.
+	Compared bool
+}
+
+// outageFinding says why requests fail although the Pods may be ready.
+func (s system) outageFinding() finding.Finding {
+	if !s.started() {
+		return finding.Finding{}
+	}
+	passed, now := ptr.Deref(s.chroma.Status.PassedChecks, v1alpha1.PassedChecks{}), s.currentChecks()
+	previous := finding.Reason(s.writes.Condition(finding.ServerReady).Reason)
+	outage := func(of service, unchanged bool, reason finding.Reason) finding.Finding {
+		// A function that has just started has no result yet.
+		if unchanged && (of.fails() || of.pending() && previous == reason) {
+			return finding.Finding{Reason: reason, Detail: of.check.Text()}
+		}
+		return finding.Finding{}
+	}
+	var outdated finding.Finding
+	if ids := s.outdatedCollections(); len(ids) > 0 {
+		outdated = finding.New(finding.PostgresOutdated, finding.Facts{"collections": strings.Join(ids, ", ")})
+	}
+	return finding.First(
+		outage(s.postgres, now.Postgres != "" && now.Postgres == passed.Postgres, finding.PostgresUnavailable),
+		outage(s.bucket, now.ObjectStorage != "" && now.ObjectStorage == passed.ObjectStorage, finding.ObjectStorageUnavailable),
+		outdated,
+	)
+}
+
+// fails says whether the other side causes the failure of a check. A setting of the function says nothing about it.
+func (s service) fails() bool {
+	return !s.works() && !s.pending() && s.check.Reason != finding.HostNotAllowed
+}
+
+// currentChecks identifies the checks that the spec asks for. A failure with another address or other credentials says
+// nothing about the running components.
+func (s system) currentChecks() v1alpha1.PassedChecks {
+	checksum := func(of service, address string) string {
+		if !s.refused.None() || len(of.credentials) == 0 {
+			return ""
+		}
+		return chart.CredentialsChecksum(string(s.chroma.GetUID())+address, of.credentials...)
+	}
+	return v1alpha1.PassedChecks{
+		Postgres:      checksum(s.postgres, database(s.values.Postgres)+"?"+s.values.Postgres.SSLMode),
+		ObjectStorage: checksum(s.bucket, s.values.S3.URL()+"?"+s.values.S3.Region),
+	}
+}
+
+// passedChecks returns what the status remembers of the checks. Nil: none has ever passed.
+func (s system) passedChecks() *v1alpha1.PassedChecks {
+	passed, now := ptr.Deref(s.chroma.Status.PassedChecks, v1alpha1.PassedChecks{}), s.currentChecks()
+	if s.postgres.check.Reason == finding.CheckPassed && s.sameDatabase() {
+		passed.Postgres = now.Postgres
+	}
+	if s.bucket.check.Reason == finding.CheckPassed && s.sameBucket() {
+		passed.ObjectStorage = now.ObjectStorage
+	}
+	if passed == (v1alpha1.PassedChecks{}) {
+		return nil
+	}
+	return &passed
+}
+
+// catalog returns that of the running system. Nil: it is unknown, or the spec points to other data.
+func (s system) catalog() *Catalog {
+	if !s.refused.None() || !s.sameDatabase() || !s.sameBucket() {
+		return nil
+	}
+	return s.checks.Catalog
+}
+
+// stalledCollections stay in the status until a check shows others.
+func (s system) stalledCollections() []v1alpha1.CollectionReference {
+	switch catalog := s.catalog(); {
+	case s.Settings.Checks.Disabled:
+		return nil
+	case catalog != nil:
+		return catalog.Stalled
+	}
+	return s.chroma.Status.StalledCollections
+}
+
+// outdatedCollections stay in the status until a check has compared them again.
+func (s system) outdatedCollections() []string {
+	switch catalog := s.catalog(); {
+	case s.Settings.Checks.Disabled:
+		return nil
+	case catalog != nil && catalog.Compared:
+		return catalog.Outdated
+	}
+	return s.chroma.Status.OutdatedCollections
+}
+
+// catalogConditions say whether indexing and garbage collection work. Without a catalog, they stay as they are.
+func (s system) catalogConditions(repairs map[string]repair) (out []reconcile.Condition) {
+	add := func(kind finding.ConditionType, found finding.Finding) {
+		status := protocol.Status(found.Level() == finding.Good)
+		if found.Reason == finding.CheckDisabled || found.Level() == finding.Waiting {
+			status = metav1.ConditionUnknown
+		}
+		out = append(out, protocol.Condition(kind, status, found.With(s.facts())))
+	}
+	switch catalog := s.catalog(); {
+	case catalog != nil:
+		add(finding.Indexing, indexingFinding(catalog.Stalled, s.workloads[chart.CompactionService]))
+		add(finding.GarbageCollected, garbageFinding(catalog.HasGarbage, repairs[chart.GarbageCollector].failed(s.Now)))
+	case s.Settings.Checks.Disabled && s.writes.Condition(finding.Indexing).Type != "":
+		add(finding.Indexing, finding.New(finding.CheckDisabled, nil))
+		add(finding.GarbageCollected, finding.New(finding.CheckDisabled, nil))
+	}
+	return out
+}
+
+func indexingFinding(stalled []v1alpha1.CollectionReference, compactor workload) finding.Finding {
+	ids := make([]string, 0, len(stalled))
+	for _, collection := range stalled {
+		ids = append(ids, collection.ID)
+	}
+	facts := finding.Facts{"collections": strings.Join(ids, ", ")}
+	switch {
+	case len(stalled) == 0:
+		return finding.New(finding.IndexingWorks, nil)
+	case compactor.Name != "" && !compactor.keepsTrying():
+		return finding.New(finding.IndexingAbandoned, facts)
+	}
+	return finding.New(finding.IndexingStalled, facts)
+}
+
+func garbageFinding(hasGarbage, repairFailed bool) finding.Finding {
+	switch {
+	case !hasGarbage:
+		return finding.New(finding.GarbageCollectionWorks, nil)
+	case repairFailed:
+		return finding.New(finding.GarbageCollectionStalled, nil)
+	}
+	return finding.New(finding.GarbageCollectionOverdue, nil)
+}
+
+// collectorSymptom: old versions stay although the garbage collector is ready, and has all that it needs. After one
+// failed call to the sysdb, Chroma's collector never runs again.
+func (s system) collectorSymptom() symptom {
+	collector, exists := s.workloads[chart.GarbageCollector]
+	switch catalog := s.catalog(); {
+	case !exists, s.Settings.Checks.Disabled, s.postgres.fails(), s.bucket.fails():
+		return healthy // An outage stops the collector again, so a restart before it does not count.
+	case catalog == nil:
+		return unclear
+	case !catalog.HasGarbage:
+		return healthy
+	case !collector.rolledOut():
+		return excused
+	}
+	return ill
+}

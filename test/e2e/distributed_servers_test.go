@@ -1,0 +1,270 @@
+//go:build e2e && linux
+
+package e2e
+
+import (
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/function-chroma/function-chroma/function/distributed"
+	"github.com/function-chroma/function-chroma/test/server/client"
+)
+
+const adminToken = "admin-5f1c9e7b2d"
+
+// An installation is a distributed Chroma with its real servers, Postgres and an S3 server.
+type installation struct {
+	*scene
+
+	// owner starts the processes, which must outlive a subtest.
+	owner                   *scene
+	stopPostgres, stopStore func()
+}
+
+// TestDistributedServers runs the real servers through a bad day. The steps build on each other.
+func TestDistributedServers(t *testing.T) {
+	if os.Getenv("E2E_CHROMA_IMAGES") == "" {
+		t.Skip("E2E_CHROMA_IMAGES names no images of distributed Chroma")
+	}
+	overlap(t, &nodePorts)
+	s := newScene(t, 0)
+	in := &installation{scene: s, owner: s, stopPostgres: s.startPostgres(), stopStore: s.startStore()}
+	in.install()
+	for _, step := range []struct {
+		name string
+		run  func()
+	}{
+		{"Profile", in.setProfile}, {"Tokens", in.useTokens}, {"Concurrency", in.queryConcurrently}, {"LargeRecord", in.writeLargeRecords},
+		{"BadDay", in.surviveBadDay}, {"RestoredPostgres", in.restorePostgres},
+	} {
+		t.Run(step.name, func(t *testing.T) {
+			in.scene = &scene{environment: world, T: t, namespace: s.namespace, unique: s.unique}
+			step.run()
+		})
+	}
+}
+
+func (in *installation) install() {
+	version := distributed.Versions()[0]
+	for _, reference := range version.Images("chromadb") {
+		repository, tag, _ := strings.Cut(reference, ":")
+		image, err := readImage(os.Getenv("E2E_CHROMA_IMAGES"), repository, tag)
+		if err == nil {
+			_, err = pushTags(image, repository, tag)
+		}
+		if err != nil {
+			in.Fatalf("cannot copy %s from E2E_CHROMA_IMAGES: %v", reference, err)
+		}
+	}
+	in.makeBucket()
+	in.secret("postgres", map[string]any{"username": "chroma", "password": postgresPassword})
+	in.secret("bucket", map[string]any{"accessKeyId": storeKey, "secretAccessKey": storeSecret})
+	in.secret("tokens", map[string]any{"admin": adminToken})
+	manifest := in.distributedManifest(version.Commit)
+	for _, value := range manifest["spec"].(map[string]any)["distributed"].(map[string]any) {
+		if component, ok := value.(map[string]any); ok && component["resources"] != nil {
+			component["resources"].(map[string]any)["limits"] = map[string]any{"cpu": "1"} // The memory limits are the chart's.
+		}
+	}
+	in.apply(manifest)
+	in.waitSettled(5 * time.Minute)
+}
+
+func (in *installation) waitSettled(limit time.Duration) {
+	in.Helper()
+	in.chromaCommand(0, "status", "demo", "--watch", "--timeout", limit.String())
+}
+
+// client of a Service, as an application on the node.
+func (in *installation) client(service, token string) *client.Client {
+	transport := withToken{in.node.Transport(), token}
+	return client.NewVia("http://"+in.addressOf(service)+":8000", &http.Client{Transport: transport, Timeout: 2 * time.Minute})
+}
+
+func (in *installation) admin() *client.Client { return in.client("rust-frontend-service", adminToken) }
+
+func (in *installation) addressOf(service string) string {
+	return in.kubectl("get", "service", service, "-o", "jsonpath={.spec.clusterIP}")
+}
+
+func (in *installation) must(err error) {
+	in.Helper()
+	if err != nil {
+		in.Fatal(err)
+	}
+}
+
+// collection creates one, and returns its ID.
+func (in *installation) collection(name string) string {
+	in.Helper()
+	created, err := in.admin().CreateCollection(in.Context(), client.Collection{Name: name})
+	in.must(err)
+	return created.ID
+}
+
+func recordsPath(collection, verb string) string {
+	return "/tenants/default_tenant/databases/default_database/collections/" + collection + "/" + verb
+}
+
+// batch returns ten new records, which a compactor waits for. The first has the ID "first" if it has a value.
+func batch(value string) map[string]any {
+	ids, embeddings, metadatas := make([]string, 10), make([][]float32, 10), make([]map[string]any, 10)
+	for i := range ids {
+		ids[i], embeddings[i], metadatas[i] = rand.Text(), embedding(i), map[string]any{"value": "short"}
+	}
+	if value != "" {
+		ids[0], metadatas[0]["value"] = "first", value
+	}
+	return map[string]any{"ids": ids, "embeddings": embeddings, "metadatas": metadatas}
+}
+
+func (in *installation) add(via *client.Client, collection, value string) error {
+	return via.Call(in.Context(), http.MethodPost, recordsPath(collection, "add"), batch(value), nil)
+}
+
+func (in *installation) deleteFirst(collection string) {
+	in.Helper()
+	in.must(in.admin().Call(in.Context(), http.MethodPost, recordsPath(collection, "delete"), map[string]any{"ids": []string{"first"}}, nil))
+	in.must(in.add(in.admin(), collection, ""))
+}
+
+func (in *installation) waitIndexed(collection string) {
+	in.Helper()
+	admin := in.admin()
+	in.wait("collection "+collection+" indexed", 3*time.Minute, func() (string, bool) {
+		var status struct {
+			Backlog int `json:"num_unindexed_ops"`
+		}
+		time.Sleep(time.Second)
+		err := admin.Call(in.Context(), http.MethodGet, recordsPath(collection, "indexing_status"), nil, &status)
+		return fmt.Sprint(status, err), err == nil && status.Backlog == 0
+	})
+}
+
+// setProfile on a running Chroma, with a collection that a compactor of an earlier release has given up.
+func (in *installation) setProfile() {
+	collection := in.collection("before")
+	_, err := in.query("sysdb", "UPDATE collections SET compaction_failure_count = 5")
+	in.must(errors.Join(err, in.add(in.admin(), collection, "")))
+	in.waitIndexed(collection)
+	in.must(in.add(in.admin(), collection, ""))
+	in.says(in.chromaCommand(0, "status", "demo"), "spec.distributed.profile")
+
+	in.kubectl("patch", "chroma", "demo", "--type=merge", "-p", `{"spec": {
+		"access": {"tokensSecret": {"name": "tokens"}, "allowFrom": [{"podSelector": {}}]}, "gateway": {"replicas": 1},
+		"distributed": {"profile": "Production", "frontend": {"replicas": 2}}}}`)
+	in.waitSettled(8 * time.Minute)
+	in.waitCondition("demo", "GatewayReady", "True", "GatewayAvailable")
+	if count, err := in.admin().Count(in.Context(), collection); count != 20 {
+		in.Errorf("want 20 records with the profile, got %d: %v", count, err)
+	}
+	// All later Pods must pass this level.
+	in.kubectl("label", "namespace", in.namespace, "pod-security.kubernetes.io/enforce=restricted")
+	in.says(in.kubectl("get", "networkpolicies,poddisruptionbudgets", "-o", "name"),
+		"/chroma-components", "/demo-access", "/query-service", "/compaction-service", "/rust-frontend-service", "/demo-gateway")
+	logs := in.kubectl("logs", "-l", "app in (query-service, rust-log-service, rust-frontend-service)", "--tail=-1")
+	for _, unwanted := range []string{"\x1b[", " TRACE ", " DEBUG ", "ExportError"} {
+		if strings.Contains(logs, unwanted) {
+			in.Errorf("the logs have %q", unwanted)
+		}
+	}
+}
+
+func statusOfAnswer(err error) int {
+	if answer, ok := errors.AsType[*client.Error](err); ok {
+		return answer.Status
+	}
+	return 0
+}
+
+func (in *installation) useTokens() {
+	for _, service := range []string{"rust-frontend-service", "demo-server"} {
+		if _, err := in.client(service, "wrong").Collections(in.Context()); statusOfAnswer(err) != http.StatusUnauthorized {
+			in.Errorf("Service %s without a token: want 401, got %v", service, err)
+		}
+	}
+	in.says(in.chromaCommand(0, "check", "demo"), "written, read and removed")
+	in.chromaCommand(0, "token", "create", "demo", "shop", "--tenant", "acme", "--secret", "shop")
+	token := in.kubectl("get", "secret", "shop", "-o", `go-template={{index .data "CHROMA_TOKEN" | base64decode}}`)
+	shop := in.client("rust-frontend-service", token).In("acme", "default_database")
+	own, err := shop.CreateCollection(in.Context(), client.Collection{Name: "own"})
+	in.must(err)
+	_, err = shop.Count(in.Context(), own.ID)
+	in.must(err)
+	// Chroma itself does not compare the tenant in this path with that of the collection.
+	foreign := "/tenants/acme/databases/default_database/collections/" + in.collection("foreign") + "/fork_count"
+	if err := shop.Call(in.Context(), http.MethodGet, foreign, nil, nil); statusOfAnswer(err) != http.StatusNotFound {
+		in.Errorf("the collection of another tenant: want 404, got %v", err)
+	}
+	in.chromaCommand(0, "token", "revoke", "demo", "shop", "--yes")
+}
+
+func (in *installation) queryConcurrently() {
+	collection, admin := in.collection("popular"), in.admin()
+	in.must(in.add(admin, collection, ""))
+	var group sync.WaitGroup
+	failures := make([]error, 100)
+	for i := range failures {
+		group.Go(func() {
+			query := map[string]any{"query_embeddings": [][]float32{embedding(i)}, "n_results": 3}
+			failures[i] = admin.Call(in.Context(), http.MethodPost, recordsPath(collection, "query"), query, nil)
+		})
+	}
+	group.Wait()
+	in.must(errors.Join(failures...))
+}
+
+func (in *installation) writeLargeRecords() {
+	largest, stalled, tooLarge := in.collection("largest"), in.collection("stalled"), strings.Repeat("x", 9_000_000)
+	in.must(in.add(in.admin(), largest, tooLarge[:4<<20-100]))
+	if err := in.add(in.admin(), stalled, tooLarge); statusOfAnswer(err) != http.StatusBadRequest {
+		in.Errorf("a value of 9 MB: want 400 from the gateway, got %v", err)
+	}
+	in.must(in.add(in.client("demo-server", adminToken), stalled, tooLarge))
+	in.waitIndexed(largest)
+	in.wait("a stalled collection in the status", 4*time.Minute, func() (string, bool) {
+		found := in.chroma("demo").Status.StalledCollections
+		return fmt.Sprint(found), len(found) == 1 && found[0].ID == stalled
+	})
+	in.says(in.waitCondition("demo", "Indexing", "False", "IndexingStalled"), stalled)
+	in.says(in.chromaCommand(0, "status", "demo"), "default_tenant/default_database/stalled", "10 writes not indexed")
+	in.deleteFirst(stalled)
+	in.waitIndexed(stalled)
+}
+
+// restorePostgres to an earlier time, as a managed Postgres does.
+func (in *installation) restorePostgres() {
+	collection := in.collection("restored")
+	postgres := "postgres://postgres:" + postgresPassword + "@" + postgresHost + "/sysdb"
+	dump := in.inside("", "pg_dump", "--clean", "--schema=public", postgres)
+	in.must(in.add(in.admin(), collection, ""))
+	in.waitIndexed(collection)
+	latest := in.inside("", "pg_dump", "--clean", "--schema=public", postgres)
+	in.inside(dump, "psql", "--quiet", "--single-transaction", postgres)
+	in.says(in.waitUnready("PostgresOutdated"), collection)
+	in.inside(latest, "psql", "--quiet", "--single-transaction", postgres)
+	in.waitCondition("demo", "ServerReady", "True", "ComponentsReady")
+}
+
+// waitUnready for the two minutes that the docs promise, and return the message.
+func (in *installation) waitUnready(reason string) (message string) {
+	in.Helper()
+	in.wait("Ready=False with "+reason, 2*time.Minute, func() (string, bool) {
+		object, err := in.get(in.Context(), kindChroma, in.namespace, "demo")
+		if err != nil {
+			return err.Error(), false
+		}
+		ready, _, _ := conditionOf(object, "Ready")
+		var got string
+		_, got, message = conditionOf(object, "ServerReady")
+		return ready + " " + got, ready == "False" && got == reason
+	})
+	return message
+}
