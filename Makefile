@@ -206,6 +206,10 @@ e2e-ci: ## Run the cluster tests that CI runs.
 	@for test in $(E2E_CI); do grep -rq "^func $$test(" test/e2e || { echo "E2E_CI names $$test, which does not exist"; exit 1; }; done
 	@E2E_RESTARTS=3 $(MAKE) e2e RUN="^($$(echo $(E2E_CI) | tr ' ' '|'))\$$"
 
+.PHONY: e2e-distributed
+e2e-distributed: $(CACHE)/applications/requirements.txt ## Run the real servers of distributed Chroma. E2E_CHROMA_IMAGES names their images.
+	PYTHON=$(CACHE)/applications/bin/python $(MAKE) e2e RUN='^TestDistributed(Servers|Example)'
+
 .PHONY: e2e-soak
 e2e-soak: ## Kill each component ten times during upgrades.
 	E2E_ROUNDS=10 $(MAKE) e2e RUN=TestFaults

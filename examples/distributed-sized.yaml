@@ -1,4 +1,4 @@
-# A distributed Chroma on AWS, with resources and nodes for each component. The supported fields depend on the version.
+# A large distributed Chroma on AWS, with tokens, a gateway, and resources and nodes for each component.
 apiVersion: chroma.chromadotnet.org/v1alpha1
 kind: Chroma
 metadata:
@@ -6,8 +6,14 @@ metadata:
   namespace: default
 spec:
   mode: distributed
+  access:
+    tokensSecret:
+      name: chroma-tokens
+  gateway:
+    replicas: 3
   distributed:
     version: 52ce844
+    profile: Production
     postgres:
       host: sysdb.example.eu-west-1.rds.amazonaws.com
       database: sysdb
@@ -22,6 +28,7 @@ spec:
           name: chroma-storage
     frontend:
       replicas: 3
+      maxConcurrentRequests: 1000
     logService:
       replicas: 3
       resources:

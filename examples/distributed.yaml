@@ -10,6 +10,7 @@ spec:
   mode: distributed
   distributed:
     version: 93652ec
+    profile: Production
     postgres:
       host: postgres
       credentialsSecret:

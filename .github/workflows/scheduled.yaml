@@ -47,6 +47,22 @@ jobs:
       with: {go-version: '1.26', check-latest: true}
     - run: sudo env "PATH=$PATH" .ci/run make e2e RUN=TestVald E2E_VALD_IMAGES=docker.io E2E_VALD_CHECKOUT=.cache/original
 
+  # The official images of distributed Chroma, instead of the stand-in.
+  distributed:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    steps:
+    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with: {persist-credentials: false}
+    - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+      with: {go-version: '1.26', check-latest: true}
+    - run: |
+        if ! grep -qw avx512f /proc/cpuinfo; then
+          echo '::warning::This machine lacks AVX-512, so the images of distributed Chroma did not run.'
+          exit 0
+        fi
+        sudo env "PATH=$PATH" .ci/run make e2e-distributed E2E_CHROMA_IMAGES=docker.io
+
   # The newest release of each product against our tables. The log ends with the rows that the tables lack.
   newest:
     runs-on: ubuntu-24.04

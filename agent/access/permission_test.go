@@ -77,7 +77,7 @@ func BenchmarkOwner(b *testing.B) {
 		}
 		return nil
 	}
-	known.read(b.Context(), "")
+	known.read(b.Context(), "", find)
 	tokens.current()
 	for i := 0; b.Loop(); i++ {
 		client, _ := tokens.current().client(header)

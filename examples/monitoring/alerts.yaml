@@ -91,6 +91,22 @@ spec:
             summary: "A change of Chroma {{ $labels.namespace }}/{{ $labels.chroma }} is blocked: {{ $labels.reason }}"
             description: "See the next step: kubectl chroma explain {{ $labels.chroma }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromaupgradeblocked
+        - alert: ChromaIndexingStalled
+          expr: kube_chroma_status_condition{type="Indexing", status="False"} == 0
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: "Chroma {{ $labels.namespace }}/{{ $labels.chroma }} does not index some collections"
+            description: "See the fix: kubectl chroma status {{ $labels.chroma }} -n {{ $labels.namespace }}"
+            runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromaindexingstalled
+        - alert: ChromaGarbageNotCollected
+          expr: kube_chroma_status_condition{type="GarbageCollected", status="False"} == 0
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: "Chroma {{ $labels.namespace }}/{{ $labels.chroma }} does not delete old versions from its bucket"
+            description: "See the fix: kubectl chroma status {{ $labels.chroma }} -n {{ $labels.namespace }}"
+            runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromagarbagenotcollected
         - alert: ValdNeedsAttention
           # Ready follows the agents and the gateway. It stays True during a held change, and while the index manager fails.
           expr: |

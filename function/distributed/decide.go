@@ -24,6 +24,8 @@ const (
 	ttlWaiting = 10 * time.Second
 	// ttlSettled lets an outage show within two minutes, even if the first check after it has no answer in time.
 	ttlSettled = 30 * time.Second
+	// ttlRefused for a spec that only a user can correct.
+	ttlRefused = time.Minute
 	// ttlLeast, because the clocks of two reconciliations can differ a little.
 	ttlLeast = time.Second
 )
@@ -94,7 +96,7 @@ func (s system) ttl(c course, server finding.Finding, repairs map[string]repair,
 	case server.Level() == finding.Waiting:
 		ttl = ttlRolling
 	case c.reached == chart.TierNone && !s.started() && !s.refused.None():
-		ttl = ttlSettled
+		ttl = ttlRefused
 	}
 	// The function checks nothing for a spec that it refuses.
 	if s.refused.None() && (s.postgres.pending() || s.bucket.pending()) {

@@ -127,10 +127,12 @@ func (s system) decideFrontDoor(c course, found finding.Finding) (feature.Result
 	case exists:
 		server.State = gateway.ServerUnready
 	}
-	if previous := conditions[finding.ServerReady]; found.Reason == finding.ComponentsReady && previous.Reason == found.Reason {
-		server.HealthyFor = s.Now.Sub(previous.Since)
-		server.Settled = s.chroma.Status.ObservedGeneration == s.chroma.GetGeneration()
+	if found.Reason == finding.ComponentsReady {
+		server.HealthyFor = conditions[finding.ServerReady].Duration(found.Reason, s.Now)
 	}
+	// A question depends on this, so it must not depend on answers.
+	server.Settled = conditions[finding.ServerReady].Reason == finding.ComponentsReady &&
+		s.chroma.Status.ObservedGeneration == s.chroma.GetGeneration()
 	answered := reconcile.Answered(s.door.questions(s.writes), s.Required)
 	return s.door.decide(feature.Input{
 		State: s.writes, Facts: s.facts(), Previous: conditions[finding.GatewayReady],

@@ -149,8 +149,8 @@ func TestSettledSystemChangesNothing(t *testing.T) {
 	if diff := cmp.Diff(generations, generationsOf(c)); diff != "" {
 		t.Errorf("objects of a settled system stay: -before, +after:\n%s", diff)
 	}
-	if len(c.last.Events) > 0 || c.last.TTL != 60e9 {
-		t.Errorf("a settled system has no events and is looked at every minute, got %v and %s", c.last.Events, c.last.TTL)
+	if len(c.last.Events) > 0 || c.last.TTL != 30e9 {
+		t.Errorf("a settled system has no events and is looked at every 30 s, got %v and %s", c.last.Events, c.last.TTL)
 	}
 }
 

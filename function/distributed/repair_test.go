@@ -131,14 +131,14 @@ func TestSysdbRestartsOncePerIncident(t *testing.T) {
 	}
 	lose()
 	c.pass()
-	if !c.last.Ready || c.last.TTL != time.Minute {
-		t.Errorf("all is ready, and looked at every minute, got ready %t and %s", c.last.Ready, c.last.TTL)
+	if !c.last.Ready || c.last.TTL != 30*time.Second {
+		t.Errorf("all is ready, and looked at every 30 s, got ready %t and %s", c.last.Ready, c.last.TTL)
 	}
-	c.after(135 * time.Second)
-	if c.last.TTL != 45*time.Second {
+	c.after(155 * time.Second)
+	if c.last.TTL != 25*time.Second {
 		t.Errorf("the next reconciliation comes when the time is up, got %s", c.last.TTL)
 	}
-	c.after(44 * time.Second)
+	c.after(24 * time.Second)
 	if c.observed[role].GetGeneration() != generation {
 		t.Fatal("nothing is repaired before 180 s")
 	}

@@ -45,7 +45,7 @@ func (in *installation) startLoad() func(command string) []string {
 func (in *installation) surviveBadDay() {
 	secret := in.writeAndDelete()
 	load := in.startLoad()
-	in.chromaCommand(0, "restart", "demo", "--yes", "--wait", "--timeout=8m")
+	in.chromaCommand(fine, "restart", "demo", "--yes", "--wait", "--timeout=8m")
 	if failures := load("report"); len(failures) > 0 {
 		in.Errorf("requests failed during a rollout:\n%s", strings.Join(failures, "\n"))
 	}
@@ -61,7 +61,7 @@ func (in *installation) surviveBadDay() {
 	in.stopPostgres()
 	began := time.Now()
 	in.waitUnready("PostgresUnavailable")
-	in.chromaCommand(4, "check", "demo", "--write=false")
+	in.chromaCommand(unhealthy, "check", "demo", "--write=false")
 	time.Sleep(70*time.Second - time.Since(began))
 	in.stopPostgres = in.owner.runPostgres()
 	in.waitSettled(3 * time.Minute)

@@ -37,7 +37,7 @@ func TestPluginDistributed(t *testing.T) {
 	s.matches(s.chromaCommand(fine, "status", "demo"), `Mode +distributed`, `Running +`+version.Commit, `sysdb +sysdb +1/1`,
 		`log +logService +1/1 +1 in the MemberList`, `workers +queryService +2/2 +2 in the MemberList`, `frontend +frontend +1/1`)
 	s.says(s.chromaCommand(fine, "explain", "demo"), "ComponentsReady", "CheckPassed")
-	s.matches(s.chromaCommand(fine, "check", "demo"), `passed +PostgresReady`, `passed +ObjectStorageReady`)
+	s.matches(s.chromaCommand(fine, "check", "demo", "--write=false"), `passed +PostgresReady`, `passed +ObjectStorageReady`)
 	s.says(s.chromaCommand(fine, "status", "demo"), "http://rust-frontend-service."+s.namespace+".svc:8000")
 	logs := s.kubectl("logs", "-l", chart.LabelApp+"=sysdb", "--tail=-1")
 	// A server logs the password, which the report below must leave out.

@@ -8,12 +8,15 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/function-chroma/function-chroma/function/distributed"
+	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
 
@@ -30,9 +33,7 @@ type installation struct {
 
 // TestDistributedServers runs the real servers through a bad day. The steps build on each other.
 func TestDistributedServers(t *testing.T) {
-	if os.Getenv("E2E_CHROMA_IMAGES") == "" {
-		t.Skip("E2E_CHROMA_IMAGES names no images of distributed Chroma")
-	}
+	requireChromaImages(t)
 	overlap(t, &nodePorts)
 	s := newScene(t, 0)
 	in := &installation{scene: s, owner: s, stopPostgres: s.startPostgres(), stopStore: s.startStore()}
@@ -51,18 +52,58 @@ func TestDistributedServers(t *testing.T) {
 	}
 }
 
-func (in *installation) install() {
+// TestDistributedExample applies the small installation, as its comment says.
+func TestDistributedExample(t *testing.T) {
+	requireChromaImages(t)
+	overlap(t, &nodePorts)
+	in := newSceneIn(t, "vectors", 2)
+	file := filepath.Join(in.root, "examples", "distributed-small", "installation.yaml")
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	in.pushChromaImages()
+	for _, found := range regexp.MustCompile(`image: docker.io/(\S+)`).FindAllSubmatch(text, -1) {
+		in.copyImages(string(found[1]))
+	}
+	in.kubectl("apply", "--server-side", "-f", file)
+	in.secret("chroma-postgres", map[string]any{"username": "chroma", "password": postgresPassword})
+	in.secret("chroma-storage", map[string]any{"accessKeyId": "chroma", "secretAccessKey": storeSecret})
+	in.chromaCommand(fine, "token", "create", "vectors", "admin")
+	in.chromaCommand(fine, "status", "vectors", "--watch", "--timeout=6m")
+	in.waitCondition("vectors", "GatewayReady", "True", "GatewayAvailable")
+	in.says(in.chromaCommand(fine, "check", "vectors"), "written, read and removed", "passes requests on")
+}
+
+func requireChromaImages(t *testing.T) {
+	t.Helper()
+	if os.Getenv("E2E_CHROMA_IMAGES") == "" {
+		t.Skip("E2E_CHROMA_IMAGES names no images of distributed Chroma")
+	}
+}
+
+// pushChromaImages returns the version. Only the oldest has run so far.
+func (s *scene) pushChromaImages() chart.Version {
 	version := distributed.Versions()[0]
-	for _, reference := range version.Images("chromadb") {
+	s.copyImages(version.Images("chromadb")...)
+	return version
+}
+
+func (s *scene) copyImages(references ...string) {
+	for _, reference := range references {
 		repository, tag, _ := strings.Cut(reference, ":")
 		image, err := readImage(os.Getenv("E2E_CHROMA_IMAGES"), repository, tag)
 		if err == nil {
 			_, err = pushTags(image, repository, tag)
 		}
 		if err != nil {
-			in.Fatalf("cannot copy %s from E2E_CHROMA_IMAGES: %v", reference, err)
+			s.Fatalf("cannot copy %s from E2E_CHROMA_IMAGES: %v", reference, err)
 		}
 	}
+}
+
+func (in *installation) install() {
+	version := in.pushChromaImages()
 	in.makeBucket()
 	in.secret("postgres", map[string]any{"username": "chroma", "password": postgresPassword})
 	in.secret("bucket", map[string]any{"accessKeyId": storeKey, "secretAccessKey": storeSecret})
@@ -79,7 +120,7 @@ func (in *installation) install() {
 
 func (in *installation) waitSettled(limit time.Duration) {
 	in.Helper()
-	in.chromaCommand(0, "status", "demo", "--watch", "--timeout", limit.String())
+	in.chromaCommand(fine, "status", "demo", "--watch", "--timeout", limit.String())
 }
 
 // client of a Service, as an application on the node.
@@ -155,7 +196,7 @@ func (in *installation) setProfile() {
 	in.must(errors.Join(err, in.add(in.admin(), collection, "")))
 	in.waitIndexed(collection)
 	in.must(in.add(in.admin(), collection, ""))
-	in.says(in.chromaCommand(0, "status", "demo"), "spec.distributed.profile")
+	in.says(in.chromaCommand(fine, "status", "demo"), "spec.distributed.profile")
 
 	in.kubectl("patch", "chroma", "demo", "--type=merge", "-p", `{"spec": {
 		"access": {"tokensSecret": {"name": "tokens"}, "allowFrom": [{"podSelector": {}}]}, "gateway": {"replicas": 1},
@@ -170,7 +211,8 @@ func (in *installation) setProfile() {
 	in.says(in.kubectl("get", "networkpolicies,poddisruptionbudgets", "-o", "name"),
 		"/chroma-components", "/demo-access", "/query-service", "/compaction-service", "/rust-frontend-service", "/demo-gateway")
 	logs := in.kubectl("logs", "-l", "app in (query-service, rust-log-service, rust-frontend-service)", "--tail=-1")
-	for _, unwanted := range []string{"\x1b[", " TRACE ", " DEBUG ", "ExportError"} {
+	const faint = "\x1b[2m" // It begins a line of the log. The frontend's banner has other colours, whatever the settings are.
+	for _, unwanted := range []string{faint, " TRACE ", " DEBUG ", "ExportError"} {
 		if strings.Contains(logs, unwanted) {
 			in.Errorf("the logs have %q", unwanted)
 		}
@@ -190,8 +232,8 @@ func (in *installation) useTokens() {
 			in.Errorf("Service %s without a token: want 401, got %v", service, err)
 		}
 	}
-	in.says(in.chromaCommand(0, "check", "demo"), "written, read and removed")
-	in.chromaCommand(0, "token", "create", "demo", "shop", "--tenant", "acme", "--secret", "shop")
+	in.says(in.chromaCommand(fine, "check", "demo"), "written, read and removed")
+	in.chromaCommand(fine, "token", "create", "demo", "shop", "--tenant", "acme", "--secret", "shop")
 	token := in.kubectl("get", "secret", "shop", "-o", `go-template={{index .data "CHROMA_TOKEN" | base64decode}}`)
 	shop := in.client("rust-frontend-service", token).In("acme", "default_database")
 	own, err := shop.CreateCollection(in.Context(), client.Collection{Name: "own"})
@@ -203,7 +245,7 @@ func (in *installation) useTokens() {
 	if err := shop.Call(in.Context(), http.MethodGet, foreign, nil, nil); statusOfAnswer(err) != http.StatusNotFound {
 		in.Errorf("the collection of another tenant: want 404, got %v", err)
 	}
-	in.chromaCommand(0, "token", "revoke", "demo", "shop", "--yes")
+	in.chromaCommand(fine, "token", "revoke", "demo", "shop", "--yes")
 }
 
 func (in *installation) queryConcurrently() {
@@ -234,7 +276,7 @@ func (in *installation) writeLargeRecords() {
 		return fmt.Sprint(found), len(found) == 1 && found[0].ID == stalled
 	})
 	in.says(in.waitCondition("demo", "Indexing", "False", "IndexingStalled"), stalled)
-	in.says(in.chromaCommand(0, "status", "demo"), "default_tenant/default_database/stalled", "10 writes not indexed")
+	in.says(in.chromaCommand(fine, "status", "demo"), "default_tenant/default_database/stalled", "10 writes not indexed")
 	in.deleteFirst(stalled)
 	in.waitIndexed(stalled)
 }

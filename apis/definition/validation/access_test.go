@@ -12,8 +12,7 @@ func TestAccessRules(t *testing.T) {
 		"NoTokens":  {reason: "A certificate alone does not control the access.", spec: `{storage: {size: 1Gi}, access: {tlsSecret: {name: tls}}}`, want: "tokensSecret"},
 		"EmptyPeer": {reason: "The API server would refuse the NetworkPolicy.", spec: `{storage: {size: 1Gi}, access: {tokensSecret: {name: tokens}, allowFrom: [{}]}}`, want: "each peer needs a podSelector"},
 		"Distributed": {
-			reason: "The agent is only in the Pod of a single-node Chroma.", want: "access is only for mode single-node: remove it",
-			spec: `{mode: distributed, access: {tokensSecret: {name: tokens}}}`,
+			reason: "Each frontend gets a proxy.", spec: distributed("") + "access: {tokensSecret: {name: tokens}}",
 		},
 	})
 }

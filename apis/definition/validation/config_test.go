@@ -69,7 +69,8 @@ func TestTelemetry(t *testing.T) {
 		"TLS":         {reason: "Chroma ignores the scheme, and sends plain text.", spec: spec + `"https://otel:4317"}`, want: "without TLS"},
 		"NoScheme":    {reason: "Chroma starts, and sends nothing.", spec: spec + `"otel:4317"}`, want: url},
 		"NoHost":      {reason: "Chroma panics at the start.", spec: spec + `"http://"}`, want: url},
-		"Distributed": {reason: "Its components have an address in the chart.", spec: "mode: distributed\ntelemetry: {otlpEndpoint: \"http://otel\"}", want: "telemetry is only for mode single-node"},
+		"Distributed": {reason: "Its components have an address in the chart.", spec: distributed("") + "telemetry: {otlpEndpoint: \"http://otel\"}", want: "telemetry needs a profile"},
+		"Profile":     {reason: "It replaces that address.", spec: distributed("profile: Production") + "telemetry: {otlpEndpoint: \"http://otel\"}"},
 	})
 }
 

@@ -48,8 +48,8 @@ func TestCacheLife(t *testing.T) {
 		wait   time.Duration
 		want   string
 	}{
-		"Good":        {reason: "a good answer is kept for a minute", status: finding.CheckPassed, wait: 59 * time.Second, want: "1"},
-		"GoodExpired": {reason: "and no longer", status: finding.CheckPassed, wait: time.Minute, want: "2"},
+		"Good":        {reason: "a good answer is kept for 20 s", status: finding.CheckPassed, wait: 19 * time.Second, want: "1"},
+		"GoodExpired": {reason: "and no longer", status: finding.CheckPassed, wait: 20 * time.Second, want: "2"},
 		"Bad":         {reason: "a bad one for ten seconds", status: finding.Unreachable, wait: 9 * time.Second, want: "1"},
 		"BadExpired":  {reason: "since a user is fixing it", status: finding.Unreachable, wait: 10 * time.Second, want: "2"},
 	}

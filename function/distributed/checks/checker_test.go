@@ -90,11 +90,11 @@ func TestSideBySide(t *testing.T) {
 func TestLimits(t *testing.T) {
 	got := checks.DefaultLimits()
 	want := checks.Limits{
-		Patience: 3 * time.Second, Bound: 10 * time.Second, Good: time.Minute, Bad: 10 * time.Second,
+		Patience: 3 * time.Second, Bound: 10 * time.Second, Good: 20 * time.Second, Bad: 10 * time.Second,
 		Concurrent: got.Concurrent, OfOneNamespace: got.OfOneNamespace, Waiting: got.Waiting, Forgotten: got.Forgotten,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("\na call is held up for 3 s, a good answer is kept for 60 s and a bad one for 10 s\nDefaultLimits(): -want, +got:\n%s", diff)
+		t.Errorf("\na call is held up for 3 s, a good answer is kept for 20 s and a bad one for 10 s\nDefaultLimits(): -want, +got:\n%s", diff)
 	}
 	if got.OfOneNamespace < 2 || got.OfOneNamespace >= got.Concurrent {
 		t.Errorf("a Chroma asks two questions, and no namespace takes all room, got %+v", got)

@@ -105,6 +105,8 @@ func (p Production) editFrontend(file tree) {
 		{"patterns": []string{"op:write", "collection:*"}, "score": limit},
 	})
 	file.set("circuit_breaker.requests", max(1000, 4*limit))
+	// The frontend stores nothing, but creates an empty database here.
+	file.set("persist_path", cachePath+"frontend")
 	// These tiers reserve the first four query services for a tenant of Chroma's developers.
 	file.set("executor.distributed.tiers", nil)
 	file.set("open_telemetry.endpoint", p.Collector)

@@ -2,6 +2,7 @@
 package profile
 
 import (
+	"cmp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -64,9 +65,9 @@ func (p Production) setEnvironment(container *applycorev1.ContainerApplyConfigur
 	set("HOME", cachePath)
 	set("NO_COLOR", "1")
 	switch {
-	case isGo && p.Collector != "":
-		set(sysdbCollector, hostOf(p.Collector))
 	case isGo:
+		// Without an exporter, the sysdb crashes when it becomes the leader.
+		set(sysdbCollector, hostOf(cmp.Or(p.Collector, nowhere)))
 	case p.Collector != "":
 		set("RUST_LOG", "info")
 	default:

@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log"
@@ -14,6 +15,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"sigs.k8s.io/yaml"
 )
 
 func main() {
@@ -34,6 +37,10 @@ func run(ctx context.Context, arguments []string) error {
 		return runSysdb(ctx, strings.Fields(os.ExpandEnv(strings.ReplaceAll(arguments[2], `"`, ""))))
 	case "chroma":
 		if err := readConfig(arguments[2]); err != nil {
+			return err
+		}
+		// The real frontend creates an empty database, by default in its working directory.
+		if err := os.MkdirAll(persistPath(arguments[2]), 0o700); err != nil {
 			return err
 		}
 		return serveHTTP(ctx)
@@ -62,14 +69,25 @@ func run(ctx context.Context, arguments []string) error {
 	}
 }
 
-// serveHTTP answers as the frontend's health check.
+// serveHTTP answers the probes of the kubelet and of the gateway.
 func serveHTTP(ctx context.Context) error {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /api/v2/healthcheck", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "{}") })
-	server := &http.Server{Addr: ":8000", Handler: mux, ReadHeaderTimeout: 10 * time.Second}
+	mux.HandleFunc("GET /api/v2/heartbeat", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "{}") })
+	address := net.JoinHostPort(os.Getenv("CHROMA_LISTEN_ADDRESS"), cmp.Or(os.Getenv("CHROMA_PORT"), "8000"))
+	server := &http.Server{Addr: address, Handler: mux, ReadHeaderTimeout: 10 * time.Second}
 	go func() {
 		<-ctx.Done()
 		_ = server.Close() // The process ends anyway.
 	}()
 	return server.ListenAndServe()
+}
+
+// persistPath returns the folder that a valid config file names, or Chroma's default.
+func persistPath(file string) string {
+	var config map[string]any
+	text, _ := os.ReadFile(file)
+	_ = yaml.Unmarshal(text, &config)
+	path, _ := config["persist_path"].(string)
+	return cmp.Or(path, "chroma")
 }

@@ -32,6 +32,9 @@ const (
 func runSysdb(ctx context.Context, words []string) error {
 	// The real sysdb also logs its flags, with the password.
 	log.Println("flags:", words)
+	if os.Getenv("OPTL_TRACING_ENDPOINT") == "" {
+		return errors.New("the real sysdb crashes without an exporter")
+	}
 	flags := map[string]string{}
 	for _, word := range words {
 		name, value, _ := strings.Cut(strings.TrimPrefix(word, "--"), "=")

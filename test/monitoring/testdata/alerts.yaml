@@ -319,6 +319,40 @@ tests:
               summary: "A change of Chroma apps/demo is blocked: Downgrade"
               description: "See the next step: kubectl chroma explain demo -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromaupgradeblocked
+  - name: ChromaIndexingStalled
+    interval: 1m
+    input_series:
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="demo", type="Indexing", status="False", reason="IndexingStalled"}'
+        values: 0x20
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="other", type="Indexing", status="Unknown", reason="CheckDisabled"}'
+        values: 0x20
+    alert_rule_test:
+      - {eval_time: 9m, alertname: ChromaIndexingStalled}
+      - eval_time: 10m
+        alertname: ChromaIndexingStalled
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: apps, chroma: demo, type: Indexing, status: "False", reason: IndexingStalled}
+            exp_annotations:
+              summary: "Chroma apps/demo does not index some collections"
+              description: "See the fix: kubectl chroma status demo -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromaindexingstalled
+  - name: ChromaGarbageNotCollected
+    interval: 1m
+    input_series:
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="demo", type="GarbageCollected", status="False", reason="GarbageCollectionStalled"}'
+        values: 0x20
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="other", type="GarbageCollected", status="Unknown", reason="CheckDisabled"}'
+        values: 0x20
+    alert_rule_test:
+      - {eval_time: 9m, alertname: ChromaGarbageNotCollected}
+      - eval_time: 10m
+        alertname: ChromaGarbageNotCollected
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: apps, chroma: demo, type: GarbageCollected, status: "False", reason: GarbageCollectionStalled}
+            exp_annotations:
+              summary: "Chroma apps/demo does not delete old versions from its bucket"
+              description: "See the fix: kubectl chroma status demo -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromagarbagenotcollected
   - name: ValdNeedsAttention
     interval: 1m
     input_series:

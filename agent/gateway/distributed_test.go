@@ -1,0 +1,94 @@
+package gateway
+
+import (
+	"encoding/json"
+	"io"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/function-chroma/function-chroma/agent/access"
+)
+
+// TestComponentErrors has a frontend that fails once, with the messages of the real one.
+func TestComponentErrors(t *testing.T) {
+	t.Parallel()
+	const (
+		noMember = "No client found for node: Improbable state: no client found for collection"
+		refused  = `Failed to push logs: status: Unavailable, message: "tcp connect error"`
+		broken   = `Failed to push logs: status: Unknown, message: "transport error"`
+	)
+	record := func(size int) string {
+		return `{"ids": ["a", "b"], "embeddings": [[1], [2]], "documents": null, "metadatas": [null, {"k": "` + strings.Repeat("x", size) + `"}]}`
+	}
+	type want struct{ Status, Attempts int }
+	for name, tc := range map[string]struct {
+		verb, body string
+		status     int
+		message    string
+		want       want
+	}{
+		"WriteWithoutMember":   {"add", "{}", 500, noMember, want{200, 2}},
+		"WriteNotConnected":    {"delete", "{}", 503, refused, want{200, 2}},
+		"WriteMayBeStored":     {"add", "{}", 503, broken, want{503, 1}},
+		"WriteOfSeveralSteps":  {"fork", "{}", 500, noMember, want{500, 1}},
+		"TextOfUserIsNoReason": {"add", "{}", 400, noMember, want{400, 1}},
+		"Read":                 {"query", "{}", 503, broken, want{200, 2}},
+		"ReadWithOtherError":   {"query", "{}", 500, "Database error", want{500, 1}},
+		"LargestRecord":        {"add", record(largestRecord - 20), 200, "", want{200, 1}},
+		"LargeRecord":          {"upsert", record(9_000_000), 200, "", want{400, 0}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var attempts atomic.Int32
+			frontend := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
+				io.Copy(io.Discard, request.Body)
+				if request.URL.Path != access.Heartbeat && attempts.Add(1) == 1 {
+					response.WriteHeader(tc.status)
+					json.NewEncoder(response).Encode(map[string]string{"message": tc.message})
+				}
+			}))
+			defer frontend.Close()
+			address := &url.URL{Scheme: "http", Host: frontend.Listener.Addr().String()}
+			gateway := New(t.Context(), Options{Server: address, HoldTimeout: time.Minute, Distributed: true, Log: slog.New(slog.DiscardHandler)})
+			listener := listen(t, "127.0.0.1:0")
+			go access.Server{}.Serve(t.Context(), listener, gateway)
+			got := started{url: "http://" + listener.Addr().String()}.send(t.Context(), "", http.MethodPost, collection+"/"+tc.verb, strings.NewReader(tc.body))
+			if diff := cmp.Diff(tc.want, want{got.Status, int(attempts.Load())}); diff != "" {
+				t.Errorf("%s: -want, +got:\n%s", got.Message, diff)
+			}
+			if got.Status == tc.status && got.Message != tc.message {
+				t.Errorf("want the frontend's message %q, got %q", tc.message, got.Message)
+			}
+		})
+	}
+}
+
+func FuzzRecordSizes(f *testing.F) {
+	for _, seed := range []string{`{"ids": ["a", "b"], "embeddings": [[1], "AA=="], "uris": null, "documents": [null, "text"]}`, `{"a": {"b": [1]}}`, `{"ids": [`, "[]"} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, body string) {
+		total := 0
+		for _, size := range recordSizes(strings.NewReader(body)) {
+			total += size
+		}
+		var fields map[string][]json.RawMessage
+		least := 0
+		if json.Unmarshal([]byte(body), &fields) == nil {
+			for _, document := range fields["documents"] {
+				least += len(document)
+			}
+		}
+		if total < least || total > len(body) {
+			t.Errorf("want %d to %d bytes, got %d", least, len(body), total)
+		}
+	})
+}

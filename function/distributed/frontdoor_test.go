@@ -1,0 +1,136 @@
+package distributed_test
+
+import (
+	"maps"
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/distributed"
+	"github.com/function-chroma/function-chroma/function/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/gateway"
+	"github.com/function-chroma/function-chroma/internal/finding"
+)
+
+// converge returns the components whose Pod templates change on the way, in the order of their tiers.
+func (c *cluster) converge() (restarted []string) {
+	template := func(name string) string {
+		of, _, _ := unstructured.NestedMap(c.observed[workloadRole(name)].Object, "spec", "template")
+		return chart.Fingerprint(of)
+	}
+	components, before := distributed.Versions()[0].Components, map[string]string{}
+	for _, component := range components {
+		before[component.Name] = template(component.Name)
+	}
+	for range 12 {
+		c.pass()
+		for _, component := range components {
+			if template(component.Name) != before[component.Name] && !slices.Contains(restarted, component.Name) {
+				restarted = append(restarted, component.Name)
+			}
+		}
+		c.settle()
+	}
+	return restarted
+}
+
+func TestWhatChangesRestart(t *testing.T) {
+	all := []string{
+		chart.SysDB, chart.LogService, chart.QueryService, chart.CompactionService, chart.GarbageCollector, chart.WorkQueue, chart.FnConsumer,
+		chart.Frontend,
+	}
+	frontend := []string{chart.Frontend}
+	set := func(value any, path ...string) func(*cluster) {
+		return func(c *cluster) {
+			if err := unstructured.SetNestedField(c.xr, value, path...); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	profile, tokens := set("Production", "spec", "distributed", "profile"), set("tokens", "spec", "access", "tokensSecret", "name")
+	withGateway, restart := set(map[string]any{}, "spec", "gateway"), set("1", "metadata", "annotations", v1alpha1.AnnotationRestart)
+	allowFrom := set([]any{map[string]any{"podSelector": map[string]any{}}}, "spec", "access", "allowFrom")
+	const policy = "networkpolicy-chroma-components"
+	budgets := []string{policy, "poddisruptionbudget-compaction-service", "poddisruptionbudget-query-service"}
+	ofGateway := []string{v1alpha1.RoleGateway, v1alpha1.RoleGatewayBudget, v1alpha1.RoleServerService}
+	type effect struct{ Restarted, Added, Deleted []string }
+	for name, tc := range map[string]struct {
+		before, change func(*cluster)
+		want           effect
+	}{
+		"Profile":           {nil, profile, effect{Restarted: all, Added: budgets}},
+		"ProfileRemoved":    {profile, func(c *cluster) { delete(c.spec(), "profile") }, effect{Restarted: all, Deleted: budgets}},
+		"RequestLimit":      {profile, set(int64(500), "spec", "distributed", "frontend", "maxConcurrentRequests"), effect{Restarted: frontend}},
+		"Access":            {nil, tokens, effect{Restarted: frontend, Added: []string{policy}}},
+		"AllowFrom":         {tokens, allowFrom, effect{Added: []string{v1alpha1.RoleNetworkPolicy}}},
+		"NewAgent":          {tokens, func(c *cluster) { c.with.Agent.Image = "agent:2" }, effect{}},
+		"AgentDisabled":     {tokens, func(c *cluster) { c.with.Agent.Disabled = true }, effect{}},
+		"Gateway":           {nil, withGateway, effect{Restarted: frontend, Added: ofGateway}},
+		"GatewayAndProfile": {profile, withGateway, effect{Added: ofGateway}},
+		"Restart":           {nil, restart, effect{Restarted: all}},
+		"RestartPruned":     {restart, set(map[string]any{}, "metadata", "annotations"), effect{}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := running(t, "93652ec")
+			c.with.Agent.Image = "agent:1"
+			c.secret("tokens", map[string]string{"admin": "token"})
+			if tc.before != nil {
+				tc.before(c)
+				c.converge()
+			}
+			before := slices.Sorted(maps.Keys(c.observed))
+			tc.change(c)
+			got := effect{Restarted: c.converge()}
+			for _, role := range slices.Sorted(maps.Keys(c.observed)) {
+				if !slices.Contains(before, role) {
+					got.Added = append(got.Added, role)
+				}
+			}
+			if deleted := slices.DeleteFunc(before, c.has); len(deleted) > 0 {
+				got.Deleted = deleted
+			}
+			if diff := cmp.Diff(tc.want, got); diff != "" || !c.last.Ready {
+				t.Errorf("Ready=%t, -want, +got:\n%s", c.last.Ready, diff)
+			}
+		})
+	}
+}
+
+func TestClientsFollowGateway(t *testing.T) {
+	c := running(t, "93652ec")
+	c.with.Agent.Image = "agent:1"
+	spec := c.xr["spec"].(map[string]any)
+	wantSelector := func(when string, want map[string]string) {
+		t.Helper()
+		c.converge()
+		got, _, _ := unstructured.NestedStringMap(c.observed[distributed.ServiceRole].Object, "spec", "selector")
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Fatalf("selector %s: -want, +got:\n%s", when, diff)
+		}
+	}
+	direct := map[string]string{chart.LabelApp: chart.FrontendWorkload}
+	spec["gateway"], c.held[v1alpha1.RoleGateway] = map[string]any{}, true
+	wantSelector("while the gateway starts", direct)
+	delete(c.held, v1alpha1.RoleGateway)
+	wantSelector("with the gateway", gateway.Selector("demo"))
+	c.spec()["version"] = "abcdef0"
+	wantSelector("with a refused spec", gateway.Selector("demo"))
+	c.spec()["version"] = "93652ec"
+	delete(spec, "gateway")
+	wantSelector("without the gateway", direct)
+	if c.has(v1alpha1.RoleGateway) {
+		t.Error("the Deployment of the gateway stays")
+	}
+}
+
+func TestAccessWithoutAgentStartsNothing(t *testing.T) {
+	c := newCluster(t, "93652ec")
+	c.xr["spec"].(map[string]any)["access"] = map[string]any{"tokensSecret": map[string]any{"name": "tokens"}}
+	c.pass()
+	if got := c.condition(finding.ServerReady).Reason; got != finding.AccessNeedsAgent || len(c.observed) > 0 {
+		t.Errorf("want AccessNeedsAgent and no objects, got %s and %d", got, len(c.observed))
+	}
+}
