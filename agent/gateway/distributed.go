@@ -20,6 +20,10 @@ const largestRecord = 4 << 20
 // untilComponentAttempt is the time between two attempts while a component behind the frontend restarts.
 const untilComponentAttempt = 250 * time.Millisecond
 
+// longestAnswer of a frontend, whose own limit for a component is a minute. If a Pod of the log is killed, the requests that wait
+// for it never get an answer, and Chroma's Python client has no timeout.
+const longestAnswer = 90 * time.Second
+
 // A largeRecordError refuses a write.
 type largeRecordError struct{ index, size int }
 

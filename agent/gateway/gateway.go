@@ -67,6 +67,9 @@ func New(ctx context.Context, options Options) *Gateway {
 	}
 	requests, probes := newTransport(), newTransport()
 	requests.MaxIdleConnsPerHost, probes.DisableKeepAlives = mostToServer, true
+	if options.Distributed {
+		requests.ResponseHeaderTimeout = longestAnswer
+	}
 	if options.Certificate != "" {
 		trusted := sameCertificate(options.Certificate)
 		for _, transport := range []*http.Transport{requests, probes} {

@@ -1,8 +1,14 @@
 package distributed
 
 import (
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -95,7 +101,36 @@ func (s system) tierFinding(tier chart.Tier) finding.Finding {
 		}
 		slow = finding.First(slow, found)
 	}
+	if tier == chart.TierSysDB {
+		return finding.First(slow, s.leaseFinding())
+	}
 	return slow
+}
+
+// leaseTime is how long a new sysdb may need to take over the lease of the old one, which lasts 15 s.
+const leaseTime = 20 * time.Second
+
+// leaseFinding holds back the next tier until a new sysdb updates the MemberLists. If a Pod ends while it is listed, the
+// requests that wait for it in a frontend hang for good.
+func (s system) leaseFinding() finding.Finding {
+	replacesMember := slices.ContainsFunc(s.version.Components, func(component chart.Component) bool {
+		observed, exists := s.workloads[component.Name]
+		return exists && component.MemberList != "" &&
+			observed.Annotations[v1alpha1.AnnotationUserHash] != s.wanted[workloadRole(component)].UserHash
+	})
+	sysdb, _ := s.version.Component(chart.SysDB)
+	var deployment appsv1.Deployment
+	if observed := s.Observed[workloadRole(sysdb)]; !replacesMember || observed == nil || reconcile.Decode(observed, &deployment) != nil {
+		return finding.Finding{}
+	}
+	for _, condition := range deployment.Status.Conditions {
+		if condition.Type == appsv1.DeploymentProgressing && s.Now.Sub(condition.LastUpdateTime.Time) < leaseTime {
+			found := finding.New(finding.ComponentsStarting, nil).On(sysdb.Kind, sysdb.Workload)
+			found.Detail = "It takes over the MemberLists."
+			return found
+		}
+	}
+	return finding.Finding{}
 }
 
 func (s system) objectFinding(object chart.Object) finding.Finding {

@@ -116,7 +116,7 @@ func (f frontDoor) policyFinding(state protocol.State, sent []protocol.Resource)
 	return f.policyTable().WriteFinding(state, sent)
 }
 
-// decideFrontDoor tells the front door about the frontends. While the spec is held back, the front door stays as it is.
+// decideFrontDoor tells the front door about the frontends. While the spec is held back, the front door is unchanged.
 func (s system) decideFrontDoor(c course, found finding.Finding) (feature.Result, gateway.Routing) {
 	conditions := feature.Conditions(s.chroma.Status.Conditions)
 	frontend, exists := s.workloads[chart.Frontend]

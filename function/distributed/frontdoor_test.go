@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -132,5 +133,26 @@ func TestAccessWithoutAgentStartsNothing(t *testing.T) {
 	c.pass()
 	if got := c.condition(finding.ServerReady).Reason; got != finding.AccessNeedsAgent || len(c.observed) > 0 {
 		t.Errorf("want AccessNeedsAgent and no objects, got %s and %d", got, len(c.observed))
+	}
+}
+
+func TestLogWaitsForLeaseOfSysdb(t *testing.T) {
+	c := running(t, "93652ec")
+	c.annotate(v1alpha1.AnnotationRestart, "1")
+	c.pass()
+	c.settle()
+	progressed := []any{map[string]any{"type": "Progressing", "status": "True", "lastUpdateTime": c.now.Format(time.RFC3339)}}
+	if err := unstructured.SetNestedSlice(c.observed[workloadRole(chart.SysDB)].Object, progressed, "status", "conditions"); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, wait := range []time.Duration{0, 19 * time.Second, time.Second} {
+		c.after(wait)
+		log := c.observed[workloadRole(chart.LogService)].Object
+		restart, _, _ := unstructured.NestedString(log, "spec", "template", "metadata", "annotations", v1alpha1.AnnotationRestart)
+		got = append(got, restart)
+	}
+	if diff := cmp.Diff([]string{"", "", "1"}, got); diff != "" {
+		t.Errorf("the restart of the log after 0, 19 and 20 s: -want, +got:\n%s", diff)
 	}
 }

@@ -116,7 +116,7 @@ func (s system) outdatedCollections() []string {
 	return s.chroma.Status.OutdatedCollections
 }
 
-// catalogConditions say whether indexing and garbage collection work. Without a catalog, they stay as they are.
+// catalogConditions say whether indexing and garbage collection work. Without a catalog, they are unchanged.
 func (s system) catalogConditions(repairs map[string]repair) (out []reconcile.Condition) {
 	add := func(kind finding.ConditionType, found finding.Finding) {
 		status := protocol.Status(found.Level() == finding.Good)

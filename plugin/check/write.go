@@ -24,7 +24,7 @@ func (c *checker) writes(ctx context.Context, v *live.View) {
 	connected, disconnect := context.WithCancel(context.WithoutCancel(ctx))
 	defer disconnect()
 	path := v.ServerPath("")
-	if v.Distributed() {
+	if v.Distributed() && v.RestrictsClients() {
 		var err error
 		if c.server, path, err = v.Frontend(connected, c.client); err != nil {
 			c.addf(name, skipped, "%v", err)
@@ -52,7 +52,7 @@ func (c *checker) writes(ctx context.Context, v *live.View) {
 	case left != nil:
 		c.addf(name, warning, "the server writes, but cannot delete the test collection %s: %v", collection, left)
 	case v.Distributed():
-		c.addf(name, passed, "a record was written, read and removed through %s", v.Pod.GetName())
+		c.addf(name, passed, "a record was written, read and removed through a frontend")
 	default:
 		c.addf(name, passed, "a collection was created, written to and deleted")
 	}

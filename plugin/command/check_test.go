@@ -18,6 +18,8 @@ import (
 
 // world answers for the API server's authorization and for the Chroma server behind its proxy.
 type world struct {
+	// forgetful servers acknowledge a record, and do not return it.
+	forgetful bool
 	// denied resource, * for all.
 	denied string
 	// mute is the end of the path of requests to the server that it carries out, and never answers.
@@ -93,6 +95,8 @@ func (w *world) serve(response http.ResponseWriter, request *http.Request, body 
 		<-request.Context().Done()
 	case w.readOnly:
 		answer(http.StatusInternalServerError, "attempt to write a readonly database")
+	case strings.HasSuffix(collection, "/get") && !w.forgetful:
+		answer(http.StatusOK, `{"ids":["one"]}`)
 	default:
 		answer(http.StatusCreated, "{}")
 	}
@@ -112,6 +116,8 @@ func TestCheck(t *testing.T) {
 		"no-function":   {state: "no-function"},
 		"no-server":     {state: "pvc-lost"},
 		"replaced":      {state: "object-replaced"},
+		"distributed":   {state: "distributed-ready"},
+		"forgetful":     {state: "distributed-ready", world: &world{forgetful: true}},
 		"no-probe":      {state: "ready", args: []string{"--write=false"}},
 	}
 	for name, tc := range cases {

@@ -137,6 +137,7 @@ same permissions as the real change.
 - ` + "`status`" + ` reads the progress of a check or a restore from the log of the agent, through ` + "`pods/log`" + `.
 - ` + "`compact` needs `cronjobs` only with `spec.backup`." + `
 - With ` + "`spec.gateway`" + `, ` + "`restart`, `repair`, `compact` and `upgrade`" + ` need to get ` + "`deployments`" + `.
+- ` + "For a distributed Chroma, `restart` must patch the Chroma. With `spec.access.allowFrom`, `check` and `status` reach a frontend through `pods/portforward`." + `
 - ` + "`delete --wait`" + ` of a distributed Chroma also lists its Objects.
 - ` + "`restore` uses its optional permissions only with `--at`, to start a backup and to list the backups." + `
 - ` + "`restart --wait`, `repair`, `compact`, `restore --wait` and `upgrade apply --wait`" + ` also need the permissions of ` + "`status`" + `.

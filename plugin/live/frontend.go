@@ -52,6 +52,11 @@ func (v *View) Service() (name, role string) {
 	return chroma.ServiceName(v.Name()), chroma.RoleService
 }
 
+// RestrictsClients says whether a NetworkPolicy may block the API server's proxy.
+func (v *View) RestrictsClients() bool {
+	return v.Chroma.Spec.Access != nil && len(v.Chroma.Spec.Access.AllowFrom) > 0
+}
+
 // Frontend returns a client with a token for the Pod of ReadFrontend, and the path of its API. Both work until the
 // context ends.
 func (v *View) Frontend(ctx context.Context, client *cluster.Client) (frontend *cluster.Client, path string, err error) {
@@ -61,7 +66,7 @@ func (v *View) Frontend(ctx context.Context, client *cluster.Client) (frontend *
 	access := AccessOf(v.Pod)
 	frontend = client
 	path = fmt.Sprintf("/api/v1/namespaces/%s/pods/%s:%s:%d/proxy/api/v2", v.Namespace(), access.Scheme(), v.Pod.GetName(), workload.Port)
-	if spec := v.Chroma.Spec.Access; spec != nil && len(spec.AllowFrom) > 0 {
+	if v.RestrictsClients() {
 		path = "/api/v2"
 		if frontend, err = client.Tunnel(ctx, v.Pod, access.Scheme(), workload.Port); err != nil {
 			return nil, "", err

@@ -15,7 +15,7 @@ const DefaultTenant = "default_tenant"
 
 // ServerPath of the server's API, through the API server's proxy. It avoids a gateway, which would hold the requests to a server that has stopped.
 func (v *View) ServerPath(path string) string {
-	service := chroma.ServiceName(v.Name())
+	service, _ := v.Service()
 	if v.LeadsToGateway() {
 		service = chroma.ServerServiceName(v.Name())
 	}

@@ -30,7 +30,7 @@ import (
 
 // AddPreviousFlag adds the flag for the earlier version of the files.
 func (f *Files) AddPreviousFlag(flags *pflag.FlagSet) {
-	flags.StringSliceVar(&f.previous, "previous", nil, "the earlier version of the files, to compare each ValdOperatorRelease with")
+	flags.StringSliceVar(&f.previous, "previous", nil, "the earlier version of the files of a Vald")
 }
 
 // readPrevious reads the earlier manifests. Their warnings no longer matter.

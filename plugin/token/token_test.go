@@ -192,7 +192,7 @@ func TestRefusalChangesNothing(t *testing.T) {
 		"DatabaseName":   {line: "create app --tenant acme --database", more: []string{"my shop"}, code: exit.Usage, want: "3 to 512 letters"},
 		"ClientName":     {line: "create a/b", code: exit.Usage, want: "is no name for a client"},
 		"EmptyClient":    {line: "create --read-only", more: []string{""}, code: exit.Usage, want: "is no name for a client"},
-		"Distributed":    {state: "distributed-ready", line: "create app", code: exit.Usage, want: "only a single-node Chroma has tokens"},
+		"Distributed":    {state: "distributed-ready", line: "create app", code: exit.Refused, want: "has no spec.access"},
 		"Open":           {state: "ready", line: "list", code: exit.Refused, want: `kubectl patch chroma -n default demo --type=merge -p '{"spec":{"access":{"tokensSecret":{"name":"demo-tokens"}}}}'`},
 		"Hibernated":     {change: setField("Chroma", "demo", true, "spec", "hibernate"), line: "create app", code: exit.Refused, want: "kubectl chroma wake -n default demo --wait"},
 		"EarlierPod":     {change: withoutVolume("limited-tokens"), line: "create app --tenant acme", code: exit.Refused, want: "kubectl chroma restart -n default demo --wait"},

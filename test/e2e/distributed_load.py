@@ -40,6 +40,7 @@ class Load:
         self.ids = itertools.count()
         self.succeeded = 0
         self.failures: list[str] = []
+        self.began: dict[int, float] = {}
         self.stopping = threading.Event()
         self.threads = [threading.Thread(target=self.repeat, args=[step]) for step in (self.write, self.write, self.query)]
         for thread in self.threads:
@@ -47,6 +48,7 @@ class Load:
 
     def repeat(self, step) -> None:
         while not self.stopping.wait(PAUSE_SECONDS):
+            self.began[threading.get_ident()] = time.monotonic()
             try:
                 step(random.choice(self.ledgers))
                 self.succeeded += 1
@@ -81,6 +83,7 @@ class Load:
     def report(self) -> list[str]:
         """Returns the failures since the last report."""
         failures, self.failures = self.failures, []
+        failures += ["a request hangs" for began in self.began.values() if time.monotonic() - began > 20]
         if self.succeeded == 0:
             failures.append("no request has succeeded")
         print(f"{self.succeeded} requests have succeeded, {len(failures)} have failed", file=sys.stderr)

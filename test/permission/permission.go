@@ -173,7 +173,7 @@ func Commands() []Command {
 		{"render", nil},
 		{"report", both(append(view(), like("get", "", "pods/log"), like("get", groupPackages, "deploymentruntimeconfigs"), like("get", "", "secrets"), like("get", "", "pods/proxy")), parts())},
 		{"repair", append(restarting(), like("get", "", "secrets"), need("get", "", "pods/proxy"), need("create", "", "pods/proxy"))},
-		{"restart", restarting()},
+		{"restart", append(restarting(), like("patch", groupChroma, "chromas"))},
 		{"restore", firm(append(reading(), need("create", groupChroma, "chromas"), like("get", "batch", "cronjobs"), like("create", "batch", "jobs"),
 			like("get", "batch", "jobs"), like("list", "", "pods"), like("get", "", "pods/log")), getPVCs)},
 		{"status", both(append(view(), forward, like("get", "", "secrets"), like("get", "", "pods/proxy"), like("get", "", "pods/log"),
