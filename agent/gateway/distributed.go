@@ -3,6 +3,7 @@ package gateway
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -24,11 +25,13 @@ const untilComponentAttempt = 250 * time.Millisecond
 // for it never get an answer, and Chroma's Python client has no timeout.
 const longestAnswer = 90 * time.Second
 
+var errLargeBody = errors.New("the body is larger than Chroma accepts")
+
 // A largeRecordError refuses a write.
 type largeRecordError struct{ index, size int }
 
 func (e largeRecordError) Error() string {
-	return fmt.Sprintf("The record at index %d has %d bytes of ID, document, metadata and URI. Distributed Chroma could not index it, "+
+	return fmt.Sprintf("The record at index %d has %d bytes of JSON without its vector. Distributed Chroma could not index it, "+
 		"so the limit is %d MiB. Nothing was written. Split the record.", e.index, e.size, largestRecord>>20)
 }
 
@@ -38,6 +41,8 @@ func checkRecords(e *exchange) error {
 	switch {
 	case !writesRecords:
 		return nil
+	case e.body.rest != nil && e.body.size >= largestBody:
+		return errLargeBody
 	case e.body.rest != nil:
 		return errFull // What is not in memory cannot be checked.
 	case e.body.size <= largestRecord:
@@ -51,35 +56,56 @@ func checkRecords(e *exchange) error {
 	return nil
 }
 
-// recordSizes returns the size of each record in a body, as far as the body is valid. Chroma refuses an invalid one.
+// recordSizes returns the size of each record in a body, as far as the body is valid. Chroma refuses an invalid one. It
+// ignores unknown keys, and also reads the fields from a list.
 func recordSizes(body io.Reader) (sizes []int) {
 	decoder := json.NewDecoder(body)
-	if first, _ := decoder.Token(); first != json.Delim('{') {
-		return nil
-	}
-	for decoder.More() {
-		key, _ := decoder.Token()
-		switch opening, err := decoder.Token(); {
-		case err != nil, opening == json.Delim('{'):
+	first, _ := decoder.Token()
+	for (first == json.Delim('{') || first == json.Delim('[')) && decoder.More() {
+		var key json.Token
+		if first == json.Delim('{') {
+			key, _ = decoder.Token() // The value finds an error.
+		}
+		field, err := elementSizes(decoder)
+		if err != nil {
 			return sizes
-		case opening != json.Delim('['):
+		}
+		if key == "embeddings" {
 			continue
 		}
-		for index := 0; decoder.More(); index++ {
-			var size length
-			if decoder.Decode(&size) != nil {
-				return sizes
-			}
-			if index == len(sizes) {
-				sizes = append(sizes, 0)
-			}
-			if key != "embeddings" {
-				sizes[index] += int(size)
-			}
+		sizes = append(sizes, make([]int, max(0, len(field)-len(sizes)))...)
+		for index, size := range field {
+			sizes[index] += size
 		}
-		_, _ = decoder.Token() // The next key finds an error.
 	}
 	return sizes
+}
+
+// mostRecords whose sizes the gateway keeps in memory. Chroma's clients send fewer than 6,000 at a time.
+const mostRecords = 100_000
+
+// elementSizes reads one value, an element at a time. Only a list has sizes. Those of the last records are added up.
+func elementSizes(decoder *json.Decoder) (sizes []int, err error) {
+	opening, err := decoder.Token()
+	if _, isNested := opening.(json.Delim); !isNested {
+		return nil, err //nolint:wrapcheck // Nobody reads it.
+	}
+	for decoder.More() && err == nil {
+		if opening == json.Delim('{') {
+			_, _ = decoder.Token() // The value finds an error.
+		}
+		var size length
+		err = decoder.Decode(&size)
+		switch {
+		case opening == json.Delim('{'):
+		case len(sizes) < mostRecords:
+			sizes = append(sizes, int(size))
+		default:
+			sizes[mostRecords-1] += int(size)
+		}
+	}
+	_, closing := decoder.Token()
+	return sizes, errors.Join(err, closing)
 }
 
 // The length of a JSON value. Decoding it makes no copy.
@@ -125,7 +151,8 @@ func appendsOnce(operation string) bool {
 // an empty MemberList, the second that of a connection that was never opened. After any other error of the log, such as
 // a connection that broke, the write may be stored.
 func isUnconnected(message string) bool {
-	return strings.Contains(message, "No client found for node") || strings.Contains(message, "tcp connect error")
+	// An error that the log has sent would be inside these quotes, with its own quotes escaped.
+	return strings.Contains(message, "No client found for node") || strings.Contains(message, `, message: "tcp connect error`)
 }
 
 // awaitComponent holds a request until its next attempt.

@@ -17,13 +17,14 @@ import (
 	"github.com/function-chroma/function-chroma/agent/access"
 )
 
-// TestComponentErrors has a frontend that fails once, with the messages of the real one.
+// TestComponentErrors has a frontend that fails once, with the messages in Chroma's source.
 func TestComponentErrors(t *testing.T) {
 	t.Parallel()
 	const (
 		noMember = "No client found for node: Improbable state: no client found for collection"
-		refused  = `Failed to push logs: status: Unavailable, message: "tcp connect error"`
-		broken   = `Failed to push logs: status: Unknown, message: "transport error"`
+		refused  = `Failed to push logs: code: 'The service is currently unavailable', message: "tcp connect error"`
+		ofBucket = `Failed to push logs: code: 'Unknown error', message: "storage error: tcp connect error"`
+		broken   = `Failed to push logs: code: 'Unknown error', message: "transport error"`
 	)
 	record := func(size int) string {
 		return `{"ids": ["a", "b"], "embeddings": [[1], [2]], "documents": null, "metadatas": [null, {"k": "` + strings.Repeat("x", size) + `"}]}`
@@ -38,6 +39,9 @@ func TestComponentErrors(t *testing.T) {
 		"WriteWithoutMember":   {"add", "{}", 500, noMember, want{200, 2}},
 		"WriteNotConnected":    {"delete", "{}", 503, refused, want{200, 2}},
 		"WriteMayBeStored":     {"add", "{}", 503, broken, want{503, 1}},
+		"LogLacksBucket":       {"add", "{}", 500, ofBucket, want{500, 1}},
+		"UnknownKeyFirst":      {"add", `{"x": {"y": [1]}, ` + record(9_000_000)[1:], 200, "", want{400, 0}},
+		"FieldsAsList":         {"add", `[["a"], [[1]], ["` + strings.Repeat("x", 9_000_000) + `"], null]`, 200, "", want{400, 0}},
 		"WriteOfSeveralSteps":  {"fork", "{}", 500, noMember, want{500, 1}},
 		"TextOfUserIsNoReason": {"add", "{}", 400, noMember, want{400, 1}},
 		"Read":                 {"query", "{}", 503, broken, want{200, 2}},

@@ -101,6 +101,8 @@ func (h *holder) refuse(response http.ResponseWriter, err error) {
 	switch {
 	case isLarge:
 		access.Refuse(response, http.StatusBadRequest, large.Error())
+	case errors.Is(err, errLargeBody):
+		access.Refuse(response, http.StatusRequestEntityTooLarge, fmt.Sprintf("The body has more than %d MiB. Nothing was written. Send fewer records at a time.", largestBody>>20))
 	case errors.Is(err, errTimeout):
 		access.Refuse(response, http.StatusServiceUnavailable, fmt.Sprintf("The Chroma server did not answer within %s.", h.timeout)+notSent)
 	case errors.Is(err, errFull):

@@ -73,9 +73,9 @@ spec:
         properties:
           spec:
             description: |-
-              ChromaSpec is the desired state. In mode distributed, the API server refuses access, affinity, backup, gateway, hibernate,
-              imagePullSecrets, podMetadata, serviceAccountName, telemetry, storage.history, storage.keepLog, storage.metadata and storage.source. The other
-              fields of a single-node Chroma have no effect there, and the condition FieldsIgnored lists them.
+              ChromaSpec is the desired state. In mode distributed, the API server refuses affinity, backup, hibernate, imagePullSecrets,
+              podMetadata, serviceAccountName, storage.history, storage.keepLog, storage.metadata and storage.source. The fields access and gateway work
+              there, and telemetry works with a profile. The other fields of a single-node Chroma have no effect there, and the condition FieldsIgnored lists them.
             properties:
               access:
                 description: Access lets only clients with a token reach the server.

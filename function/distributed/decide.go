@@ -102,6 +102,9 @@ func (s system) ttl(c course, server finding.Finding, repairs map[string]repair,
 	if s.refused.None() && (s.postgres.pending() || s.bucket.pending()) {
 		ttl = min(ttl, ttlRolling)
 	}
+	if s.refused.None() && (s.postgres.fails() || s.bucket.fails()) {
+		ttl = min(ttl, ttlWaiting)
+	}
 	for _, known := range repairs {
 		if known.wait > 0 {
 			ttl = min(ttl, known.wait)

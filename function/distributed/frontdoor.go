@@ -120,6 +120,7 @@ func (f frontDoor) policyFinding(state protocol.State, sent []protocol.Resource)
 func (s system) decideFrontDoor(c course, found finding.Finding) (feature.Result, gateway.Routing) {
 	conditions := feature.Conditions(s.chroma.Status.Conditions)
 	frontend, exists := s.workloads[chart.Frontend]
+	// Existing frontends can have clients, even if the status has never shown them ready.
 	server := gateway.Server{WasReady: exists, Created: frontend.CreationTimestamp.Time}
 	switch {
 	case frontend.Status.ReadyReplicas > 0:
@@ -130,7 +131,7 @@ func (s system) decideFrontDoor(c course, found finding.Finding) (feature.Result
 	if found.Reason == finding.ComponentsReady {
 		server.HealthyFor = conditions[finding.ServerReady].Duration(found.Reason, s.Now)
 	}
-	// A question depends on this, so it must not depend on answers.
+	// The gateway asks for its budget only when settled. Both calls of a reconciliation must ask the same, so only the status counts.
 	server.Settled = conditions[finding.ServerReady].Reason == finding.ComponentsReady &&
 		s.chroma.Status.ObservedGeneration == s.chroma.GetGeneration()
 	answered := reconcile.Answered(s.door.questions(s.writes), s.Required)

@@ -2,6 +2,7 @@ package distributed
 
 import (
 	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -26,6 +27,9 @@ type Catalog struct {
 	Compared bool
 }
 
+// confirmationTime lets a second check confirm an outage. One refused connection says little about those of Chroma.
+const confirmationTime = 10 * time.Second
+
 // outageFinding says why requests fail although the Pods may be ready.
 func (s system) outageFinding() finding.Finding {
 	if !s.started() {
@@ -33,9 +37,11 @@ func (s system) outageFinding() finding.Finding {
 	}
 	passed, now := ptr.Deref(s.chroma.Status.PassedChecks, v1alpha1.PassedChecks{}), s.currentChecks()
 	previous := finding.Reason(s.writes.Condition(finding.ServerReady).Reason)
-	outage := func(of service, unchanged bool, reason finding.Reason) finding.Finding {
+	outage := func(of service, kind finding.ConditionType, unchanged bool, reason finding.Reason) finding.Finding {
+		before := s.writes.Condition(kind)
+		lasts := before.Status == metav1.ConditionFalse && s.Now.Sub(before.LastTransitionTime.Time) >= confirmationTime
 		// A function that has just started has no result yet.
-		if unchanged && (of.fails() || of.pending() && previous == reason) {
+		if unchanged && (of.fails() && lasts || (of.fails() || of.pending()) && previous == reason) {
 			return finding.Finding{Reason: reason, Detail: of.check.Text()}
 		}
 		return finding.Finding{}
@@ -45,13 +51,13 @@ func (s system) outageFinding() finding.Finding {
 		outdated = finding.New(finding.PostgresOutdated, finding.Facts{"collections": strings.Join(ids, ", ")})
 	}
 	return finding.First(
-		outage(s.postgres, now.Postgres != "" && now.Postgres == passed.Postgres, finding.PostgresUnavailable),
-		outage(s.bucket, now.ObjectStorage != "" && now.ObjectStorage == passed.ObjectStorage, finding.ObjectStorageUnavailable),
+		outage(s.postgres, finding.PostgresReady, now.Postgres != "" && now.Postgres == passed.Postgres, finding.PostgresUnavailable),
+		outage(s.bucket, finding.ObjectStorageReady, now.ObjectStorage != "" && now.ObjectStorage == passed.ObjectStorage, finding.ObjectStorageUnavailable),
 		outdated,
 	)
 }
 
-// fails says whether the other side causes the failure of a check. A setting of the function says nothing about it.
+// fails says whether a check has failed. A host that the function may not connect to was not checked.
 func (s service) fails() bool {
 	return !s.works() && !s.pending() && s.check.Reason != finding.HostNotAllowed
 }
@@ -167,7 +173,7 @@ func (s system) collectorSymptom() symptom {
 	collector, exists := s.workloads[chart.GarbageCollector]
 	switch catalog := s.catalog(); {
 	case !exists, s.Settings.Checks.Disabled, s.postgres.fails(), s.bucket.fails():
-		return healthy // An outage stops the collector again, so a restart before it does not count.
+		return healthy // This ends the incident: an outage can stop the collector again, which then needs another restart.
 	case catalog == nil:
 		return unclear
 	case !catalog.HasGarbage:

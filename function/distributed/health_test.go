@@ -19,6 +19,7 @@ func TestReadyFollowsChecks(t *testing.T) {
 	away := finding.Finding{Reason: finding.Unreachable}
 	denied := finding.New(finding.HostNotAllowed, finding.Facts{"why": "a setting denies it"})
 	postgresAway := func(c *cluster) { c.checks.Postgres = away }
+	lasts := func(c *cluster) { c.now = c.now.Add(10 * time.Second) }
 	functionRestarts := func(c *cluster) { c.checks = distributed.Checks{} }
 	outdated := func(c *cluster) {
 		c.checks.Catalog = &distributed.Catalog{Outdated: []string{collectionID}, Compared: true}
@@ -28,22 +29,23 @@ func TestReadyFollowsChecks(t *testing.T) {
 		steps []func(*cluster)
 		want  finding.Reason
 	}{
-		"PostgresAway":  {[]func(*cluster){postgresAway}, finding.PostgresUnavailable},
-		"StoreAway":     {[]func(*cluster){func(c *cluster) { c.checks.ObjectStorage = away }}, finding.ObjectStorageUnavailable},
-		"Back":          {[]func(*cluster){postgresAway, func(c *cluster) { c.checks.Postgres.Reason = finding.CheckPassed }}, finding.ComponentsReady},
+		"OneFailure":    {[]func(*cluster){postgresAway}, finding.ComponentsReady},
+		"PostgresAway":  {[]func(*cluster){postgresAway, lasts}, finding.PostgresUnavailable},
+		"StoreAway":     {[]func(*cluster){func(c *cluster) { c.checks.ObjectStorage = away }, lasts}, finding.ObjectStorageUnavailable},
+		"Back":          {[]func(*cluster){postgresAway, lasts, func(c *cluster) { c.checks.Postgres.Reason = finding.CheckPassed }}, finding.ComponentsReady},
 		"NoResult":      {[]func(*cluster){functionRestarts}, finding.ComponentsReady},
-		"AwayNoResult":  {[]func(*cluster){postgresAway, functionRestarts}, finding.PostgresUnavailable},
-		"Disabled":      {[]func(*cluster){postgresAway, func(c *cluster) { c.with.Checks.Disabled = true }}, finding.ComponentsReady},
-		"HostDenied":    {[]func(*cluster){func(c *cluster) { c.checks.Postgres = denied }}, finding.ComponentsReady},
-		"SecretDeleted": {[]func(*cluster){func(c *cluster) { delete(c.others, "Secret/pg") }}, finding.ComponentsReady},
+		"AwayNoResult":  {[]func(*cluster){postgresAway, lasts, functionRestarts}, finding.PostgresUnavailable},
+		"Disabled":      {[]func(*cluster){postgresAway, lasts, func(c *cluster) { c.with.Checks.Disabled = true }}, finding.ComponentsReady},
+		"HostDenied":    {[]func(*cluster){func(c *cluster) { c.checks.Postgres = denied }, lasts}, finding.ComponentsReady},
+		"SecretDeleted": {[]func(*cluster){func(c *cluster) { delete(c.others, "Secret/pg") }, lasts}, finding.ComponentsReady},
 		"NeverPassed": {[]func(*cluster){func(c *cluster) {
 			unstructured.RemoveNestedField(c.xr, "status", "passedChecks")
 			postgresAway(c)
-		}}, finding.ComponentsReady},
+		}, lasts}, finding.ComponentsReady},
 		"MistypedAddress": {[]func(*cluster){func(c *cluster) {
 			c.spec()["postgres"].(map[string]any)["host"] = "other"
 			postgresAway(c)
-		}}, finding.ComponentsReady},
+		}, lasts}, finding.ComponentsReady},
 		"Restored":            {[]func(*cluster){outdated}, finding.PostgresOutdated},
 		"RestoredNotCompared": {[]func(*cluster){outdated, catalog(distributed.Catalog{})}, finding.PostgresOutdated},
 		"RestoredAgain":       {[]func(*cluster){outdated, catalog(distributed.Catalog{Compared: true})}, finding.ComponentsReady},

@@ -21,8 +21,11 @@ func (c *checker) permissions(ctx context.Context, distributed, hasBudgets bool)
 		composed = append(composed, "serviceaccounts", "deployments.apps", "statefulsets.apps", "jobs.batch", "roles.rbac.authorization.k8s.io", "rolebindings.rbac.authorization.k8s.io")
 		required = append(required, "secrets", "memberlists.chroma.cluster")
 	}
+	if hasBudgets && !distributed {
+		composed = append(composed, "deployments.apps") // Only a gateway gives it a budget.
+	}
 	if hasBudgets {
-		composed = append(slices.DeleteFunc(composed, func(resource string) bool { return resource == "deployments.apps" }), "deployments.apps", "poddisruptionbudgets.policy")
+		composed = append(composed, "poddisruptionbudgets.policy")
 	}
 	resources := slices.Concat(composed, required)
 	missing := make([][]string, len(resources))

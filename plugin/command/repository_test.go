@@ -57,7 +57,7 @@ func TestLintRepository(t *testing.T) {
 		chromas = "chroma.chromadotnet.org/v1alpha1"
 		image   = "image: 'docker.io/chromadb/chroma:1.5.9', "
 		vald    = "---\n" + release + "gateway: {indexReplica: 1}}\n"
-		spread  = "spec: {mode: distributed, distributed: {version: 93652ec, postgres: {host: pg, credentialsSecret: {name: a}}, " +
+		spread  = "spec: {mode: distributed, distributed: {version: 93652ec, profile: Production, postgres: {host: pg, credentialsSecret: {name: a}}, " +
 			"objectStorage: {s3: {endpoint: 'http://10.0.0.1', credentialsSecret: {name: b}}}}}\n"
 	)
 	demo, service := chromaNamed("demo", ""), coreObject("Service", "demo-rw", "spec: {ports: [{port: 80}]}")
@@ -100,6 +100,7 @@ func TestLintRepository(t *testing.T) {
 			want:  []string{"warning: NameConflict"},
 		},
 		"SameValdRelease": {files: fileTree{"a.yaml": vald + strings.Replace(vald, "name: demo", "name: b", 1)}, code: exit.Refused, want: []string{"error: belongs to ValdOperatorRelease default/demo"}},
+		"WithoutProfile":  {files: fileTree{"a.yaml": head + strings.Replace(spread, "profile: Production, ", "", 1)}, want: []string{"warning: DeveloperSettings"}},
 		"TwoDistributed":  {files: fileTree{"a.yaml": head + spread + "---\n" + strings.Replace(head, "demo", "b", 1) + spread}, code: exit.Refused, want: []string{"error: DistributedNamespaceTaken"}},
 		"NameTakenForSecondDistributed": {
 			files: fileTree{"a.yaml": strings.Replace(head, "demo", "a, namespace: a", 1) + spread + "---\n" + head + spread + coreObject("Service", "sysdb", "spec: {ports: [{port: 80}]}")},

@@ -14,17 +14,20 @@ import (
 // unseen are the reasons of the main conditions that no scenario shows, each with the explanation.
 func unseen() map[finding.Reason]string {
 	return map[finding.Reason]string{
-		finding.VersionAllowed:         "it is a verdict on versions; the condition says NotBlocked then",
-		finding.UntestedUpgradeAllowed: "it lasts only until the version record has the version; upgrade check shows it",
-		finding.Observing:              "the function returns it only in the first call of a reconciliation, and Crossplane ignores that response",
-		finding.ConfigPending:          "it lasts for one reconciliation, which reports another reason to wait",
-		finding.PodFailed:              "it lasts for one reconciliation, like Evicted, and the simulator has no other failure",
-		finding.Restoring:              "the simulator has no backups",
-		finding.RestoreFailed:          "the simulator has no backups",
-		finding.AccessNeedsSecrets:     "the simulator mounts every volume",
-		finding.IPv6Unsupported:        "the simulator's Pods have no addresses, so it is tested in function/distributed",
-		finding.ClaimRequired:          "it is of an XChroma that has no claim, and status knows Chromas by their claim",
-		finding.PostgresNewer:          "it takes a Postgres that answers, and is tested where one runs: in function/distributed/checks",
+		finding.VersionAllowed:           "it is a verdict on versions; the condition says NotBlocked then",
+		finding.UntestedUpgradeAllowed:   "it lasts only until the version record has the version; upgrade check shows it",
+		finding.Observing:                "the function returns it only in the first call of a reconciliation, and Crossplane ignores that response",
+		finding.ConfigPending:            "it lasts for one reconciliation, which reports another reason to wait",
+		finding.PodFailed:                "it lasts for one reconciliation, like Evicted, and the simulator has no other failure",
+		finding.Restoring:                "the simulator has no backups",
+		finding.RestoreFailed:            "the simulator has no backups",
+		finding.AccessNeedsSecrets:       "the simulator mounts every volume",
+		finding.IPv6Unsupported:          "the simulator's Pods have no addresses, so it is tested in function/distributed",
+		finding.ClaimRequired:            "it is of an XChroma that has no claim, and status knows Chromas by their claim",
+		finding.PostgresUnavailable:      "it takes a check that has passed, and is tested in function/distributed and with the real servers",
+		finding.ObjectStorageUnavailable: "it takes a check that has passed, like PostgresUnavailable",
+		finding.PostgresOutdated:         "it takes a Postgres that answers, like PostgresNewer",
+		finding.PostgresNewer:            "it takes a Postgres that answers, and is tested where one runs: in function/distributed/checks",
 	}
 }
 

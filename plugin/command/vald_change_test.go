@@ -111,7 +111,7 @@ func TestValdChangeInFiles(t *testing.T) {
 		"LintSafe":       {"lint", []string{"replicas: 1", "replicas: 2"}, exit.Fine, "No problems found"},
 		"LintHeld":       {"lint", []string{"persistentVolume:", "#"}, exit.Refused, "StatefulSetChange"},
 		"LintPermission": {"lint", annotated("allow-change: abc"), exit.Fine, "only a cluster can verify"},
-		"LintLeft":       {"lint", []string{"name: default", "name: green"}, exit.Fine, "cluster default is no longer active"},
+		"LintLeft":       {"lint", []string{"name: blue", "name: green"}, exit.Fine, "cluster blue is no longer active"},
 		"LintNew":        {"lint", []string{"name: demo", "name: other"}, exit.Fine, "counts as new"},
 		"PlanHeld":       {"upgrade plan -o json", []string{"768", "256"}, exit.Refused, `"verdict": "Held"`},
 		"PlanDisposable": {"upgrade plan", annotated(`disposable-data: "true"`), exit.Fine, "allowed by an annotation"},

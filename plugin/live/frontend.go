@@ -90,7 +90,10 @@ func (v *View) StalledCollections(ctx context.Context, client *cluster.Client) (
 	for _, reference := range v.Chroma.Status.StalledCollections {
 		collection := v1.StalledCollection{ID: reference.ID, Tenant: reference.Tenant, Database: reference.Database}
 		if err == nil && reference.Tenant != "" {
-			collection, err = withNameAndBacklog(ctx, frontend, path, collection)
+			var failed error
+			if collection, failed = withNameAndBacklog(ctx, frontend, path, collection); failed != nil {
+				v.note(fmt.Errorf("cannot read the name or the backlog of collection %s: %w", reference.ID, failed))
+			}
 		}
 		out = append(out, collection)
 	}

@@ -21,16 +21,20 @@ func (c *Cluster) reachesServer(gateway *unstructured.Unstructured) bool {
 		return false
 	}
 	set, _, _ := unstructured.NestedStringMap(service.Object, "spec", "selector")
-	selects := func(o *unstructured.Unstructured) bool {
-		return labels.SelectorFromSet(set).Matches(labels.Set(o.GetLabels()))
-	}
-	return selects(gateway) || slices.ContainsFunc(c.store.List(kindPod(), gateway.GetNamespace()), func(pod *unstructured.Unstructured) bool {
+	selector := labels.SelectorFromSet(set)
+	selects := func(o *unstructured.Unstructured) bool { return selector.Matches(labels.Set(o.GetLabels())) }
+	// The frontends of a distributed Chroma can be a Deployment without simulated Pods.
+	hasFrontend := slices.ContainsFunc(c.store.List(kindDeployment(), gateway.GetNamespace()), func(o *unstructured.Unstructured) bool {
+		ofPods, _, _ := unstructured.NestedStringMap(o.Object, "spec", "template", "metadata", "labels")
+		return store.At[int64](o, "status", "readyReplicas") > 0 && selector.Matches(labels.Set(ofPods))
+	})
+	return selects(gateway) || hasFrontend || slices.ContainsFunc(c.store.List(kindPod(), gateway.GetNamespace()), func(pod *unstructured.Unstructured) bool {
 		ready, _, _ := Condition(pod, conditionReady)
 		return ready == statusTrue && selects(pod)
 	})
 }
 
-// wakeGateway of the Chroma that a changed Pod or Service belongs to.
+// wakeGateway of the Chroma that a changed Pod, Service or frontend belongs to.
 func (c *Cluster) wakeGateway(change store.Change) {
 	name := store.Text(change.After, "metadata", "labels", chroma.LabelChroma)
 	if key := (store.Key{GVK: kindDeployment(), Namespace: change.Key.Namespace, Name: chroma.GatewayName(name)}); name != "" && c.store.Peek(key) != nil {

@@ -62,7 +62,7 @@ func (c *Cluster) changed(change store.Change) {
 			c.Wake(ActorQuotas, store.KeyOf(quota))
 		}
 	}
-	if key.GVK == kindPod() || key.GVK == kindService() {
+	if key.GVK == kindPod() || key.GVK == kindService() || key.GVK == kindDeployment() && change.After != nil && !isGateway(change.After) {
 		c.wakeGateway(change)
 	}
 	for _, watch := range c.watches {

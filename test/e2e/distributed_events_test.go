@@ -67,7 +67,8 @@ func (in *installation) surviveBadDay() {
 	in.waitSettled(3 * time.Minute)
 	time.Sleep(20 * time.Second)
 	load("stop")
-	in.logf("%d requests failed during the events", len(load("report")))
+	failures := load("report")
+	in.Logf("%d requests failed during the events, among them:\n%s", len(failures), strings.Join(failures[:min(len(failures), 40)], "\n"))
 
 	largest := in.bucketFiles()
 	collections, err := in.query("sysdb", "SELECT id FROM collections WHERE NOT is_deleted AND name ~ '^(load|fork)-'")

@@ -66,9 +66,9 @@ type Chroma struct {
 	Status ChromaStatus `json:"status,omitempty"`
 }
 
-// ChromaSpec is the desired state. In mode distributed, the API server refuses access, affinity, backup, gateway, hibernate,
-// imagePullSecrets, podMetadata, serviceAccountName, telemetry, storage.history, storage.keepLog, storage.metadata and storage.source. The other
-// fields of a single-node Chroma have no effect there, and the condition FieldsIgnored lists them.
+// ChromaSpec is the desired state. In mode distributed, the API server refuses affinity, backup, hibernate, imagePullSecrets,
+// podMetadata, serviceAccountName, storage.history, storage.keepLog, storage.metadata and storage.source. The fields access and gateway work
+// there, and telemetry works with a profile. The other fields of a single-node Chroma have no effect there, and the condition FieldsIgnored lists them.
 //
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'single-node' || (has(self.storage) && has(self.storage.size))`,message="a single-node Chroma needs storage.size: set the size of its volume, for example storage: {size: 10Gi}",fieldPath=`.storage`,reason=FieldValueRequired
 // +kubebuilder:validation:XValidation:rule=`self.mode == 'distributed' || !has(self.distributed)`,message="distributed is only for mode distributed: remove it, or create another Chroma with mode: distributed",fieldPath=`.distributed`,reason=FieldValueForbidden

@@ -47,7 +47,7 @@ func (p Production) Apply(pod *applycorev1.PodSpecApplyConfiguration, memory res
 	folder := applycorev1.EmptyDirVolumeSource()
 	if !memory.IsZero() {
 		// Beside the cache on disk, the folder has the files of the indexes that are being loaded.
-		folder.WithSizeLimit(*resource.NewQuantity(2*diskCacheFactor*memory.Value(), resource.BinarySI))
+		folder.WithSizeLimit(*resource.NewQuantity(2*diskCache(memory)*mebibyte, resource.BinarySI))
 	}
 	pod.WithVolumes(applycorev1.Volume().WithName("cache").WithEmptyDir(folder))
 	container.WithVolumeMounts(applycorev1.VolumeMount().WithName("cache").WithMountPath(cachePath))

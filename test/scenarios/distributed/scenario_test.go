@@ -299,8 +299,11 @@ func TestFailedCheckKeepsRunningSystem(t *testing.T) {
 	s.spec["frontend"] = map[string]any{"replicas": 2}
 	s.apply(name)
 	s.Advance(10 * time.Minute)
-	if got := len(s.ready("rust-frontend-service")); !s.is(newer) || got != 2 {
-		s.oracle.t.Fatalf("the system is ready with 2 frontends, got %d", got)
+	if got := len(s.ready("rust-frontend-service")); got != 2 {
+		s.oracle.t.Fatalf("the system runs with 2 frontends, got %d", got)
+	}
+	if status, because, _ := s.condition("ServerReady"); status != "False" || because != finding.PostgresUnavailable {
+		t.Errorf("ServerReady: got %s %s", status, because)
 	}
 	if status, because, _ := s.condition("PostgresReady"); status != "False" || because != finding.Timeout {
 		t.Errorf("PostgresReady: got %s %s", status, because)

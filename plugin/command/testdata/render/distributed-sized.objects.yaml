@@ -8,12 +8,18 @@ configmap/work-queue-service-config
 deployment.apps/fn-consumer
 deployment.apps/rust-frontend-service
 deployment.apps/sysdb
+deployment.apps/vectors-gateway
 job.batch/sysdb-migration-52ce844
+networkpolicy.networking.k8s.io/chroma-components
 object.kubernetes.m.crossplane.io/compaction-service-memberlist
 object.kubernetes.m.crossplane.io/fn-consumer-memberlist
 object.kubernetes.m.crossplane.io/garbage-collection-service-memberlist
 object.kubernetes.m.crossplane.io/query-service-memberlist
 object.kubernetes.m.crossplane.io/rust-log-service-memberlist
+poddisruptionbudget.policy/compaction-service
+poddisruptionbudget.policy/query-service
+poddisruptionbudget.policy/rust-frontend-service
+poddisruptionbudget.policy/rust-log-service
 role.rbac.authorization.k8s.io/compaction-service-memberlist-readerwriter
 role.rbac.authorization.k8s.io/fn-consumer-memberlist-reader
 role.rbac.authorization.k8s.io/fn-consumer-memberlist-writer
@@ -50,6 +56,7 @@ service/query-service
 service/rust-frontend-service
 service/rust-log-service
 service/sysdb
+service/vectors-server
 service/work-queue-service
 serviceaccount/compaction-service-serviceaccount
 serviceaccount/fn-consumer-service-account

@@ -9,10 +9,13 @@ deployment.apps/fn-consumer
 deployment.apps/rust-frontend-service
 deployment.apps/sysdb
 job.batch/sysdb-migration-93652ec
+networkpolicy.networking.k8s.io/chroma-components
 object.kubernetes.m.crossplane.io/compaction-service-memberlist
 object.kubernetes.m.crossplane.io/garbage-collection-service-memberlist
 object.kubernetes.m.crossplane.io/query-service-memberlist
 object.kubernetes.m.crossplane.io/rust-log-service-memberlist
+poddisruptionbudget.policy/compaction-service
+poddisruptionbudget.policy/query-service
 role.rbac.authorization.k8s.io/compaction-service-memberlist-readerwriter
 role.rbac.authorization.k8s.io/garbage-collection-service-memberlist-readerwriter
 role.rbac.authorization.k8s.io/lease-watcher
