@@ -8,8 +8,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -43,7 +45,7 @@ func (in *installation) startLoad() func(command string) []string {
 
 // surviveBadDay plays a rollout and 30 events under load. Afterwards, nobody helps.
 func (in *installation) surviveBadDay() {
-	secret := in.writeAndDelete()
+	document, metadata := in.writeAndDelete()
 	load := in.startLoad()
 	in.chromaCommand(fine, "restart", "demo", "--yes", "--wait", "--timeout=8m")
 	if failures := load("report"); len(failures) > 0 {
@@ -90,8 +92,11 @@ func (in *installation) surviveBadDay() {
 	if now >= largest {
 		in.Error("the bucket has not shrunk")
 	}
-	if files := in.filesWith(secret); files != "" {
-		in.Errorf("deleted text is still in the bucket:\n%s", files)
+	if files := in.filesWith(document); files != "" {
+		in.Errorf("a deleted document is still in the bucket:\n%s", files)
+	}
+	if files := in.filesWith(metadata); files == "" || strings.Contains(files, "/logs/") {
+		in.Errorf("docs/distributed.md says that a deleted metadata value stays in the index, and only there. It is in:\n%s", files)
 	}
 	// New query services have no caches, so they read each file from the bucket.
 	in.kubectl("delete", "pods", "-l", "app=query-service", "--grace-period=1")
@@ -156,20 +161,22 @@ func (in *installation) events(random *rand.Rand, load func(string) []string) (e
 	return events
 }
 
-// writeAndDelete a text, and write until no version that the collector keeps has it.
-func (in *installation) writeAndDelete() (text string) {
+// writeAndDelete a record, and write until no version that the collector keeps has it.
+func (in *installation) writeAndDelete() (document, metadata string) {
 	collection := in.collection("forgotten")
-	text = strconv.FormatUint(rand.Uint64(), 36) + strconv.FormatUint(rand.Uint64(), 36)
-	in.must(in.add(in.admin(), collection, text))
+	document, metadata = strconv.FormatUint(rand.Uint64(), 36), strconv.FormatUint(rand.Uint64(), 36)
+	records := batch(metadata)
+	records["documents"] = append([]string{document}, slices.Repeat([]string{"kept"}, 9)...)
+	in.must(in.admin().Call(in.Context(), http.MethodPost, recordsPath(collection, "add"), records, nil))
 	in.waitIndexed(collection)
-	if in.filesWith(text) == "" {
-		in.Fatal("the bucket does not show the text, so the test could not see that it is gone")
+	if in.filesWith(document) == "" {
+		in.Fatal("the bucket does not show the document, so the test could not see that it is gone")
 	}
 	in.deleteFirst(collection)
 	in.waitIndexed(collection)
 	in.must(in.add(in.admin(), collection, ""))
 	in.waitIndexed(collection)
-	return text
+	return document, metadata
 }
 
 func (in *installation) bucketFolder() string { return "/run/" + in.namespace + "-store/buckets" }
