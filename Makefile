@@ -207,7 +207,7 @@ e2e-ci: ## Run the cluster tests that CI runs.
 	@E2E_RESTARTS=3 $(MAKE) e2e RUN="^($$(echo $(E2E_CI) | tr ' ' '|'))\$$"
 
 .PHONY: e2e-distributed
-e2e-distributed: $(CACHE)/applications/requirements.txt ## Run the real servers of distributed Chroma. E2E_CHROMA_IMAGES names their images.
+e2e-distributed: $(CACHE)/applications/requirements.txt ## Run the real servers of distributed Chroma. E2E_DISTRIBUTED_IMAGES names their images.
 	PYTHON=$(CACHE)/applications/bin/python $(MAKE) e2e RUN='^TestDistributed(Servers|Example)'
 
 .PHONY: e2e-soak

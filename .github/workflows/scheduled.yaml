@@ -61,7 +61,7 @@ jobs:
           echo '::warning::This machine lacks AVX-512, so the images of distributed Chroma did not run.'
           exit 0
         fi
-        sudo env "PATH=$PATH" .ci/run make e2e-distributed E2E_CHROMA_IMAGES=docker.io
+        sudo env "PATH=$PATH" .ci/run make e2e-distributed E2E_DISTRIBUTED_IMAGES=docker.io
 
   # The newest release of each product against our tables. The log ends with the rows that the tables lack.
   newest:

@@ -77,8 +77,8 @@ func TestDistributedExample(t *testing.T) {
 
 func requireChromaImages(t *testing.T) {
 	t.Helper()
-	if os.Getenv("E2E_CHROMA_IMAGES") == "" {
-		t.Skip("E2E_CHROMA_IMAGES names no images of distributed Chroma")
+	if os.Getenv("E2E_DISTRIBUTED_IMAGES") == "" {
+		t.Skip("E2E_DISTRIBUTED_IMAGES names no images of distributed Chroma")
 	}
 }
 
@@ -92,12 +92,12 @@ func (s *scene) pushChromaImages() chart.Version {
 func (s *scene) copyImages(references ...string) {
 	for _, reference := range references {
 		repository, tag, _ := strings.Cut(reference, ":")
-		image, err := readImage(os.Getenv("E2E_CHROMA_IMAGES"), repository, tag)
+		image, err := readImage(os.Getenv("E2E_DISTRIBUTED_IMAGES"), repository, tag)
 		if err == nil {
 			_, err = pushTags(image, repository, tag)
 		}
 		if err != nil {
-			s.Fatalf("cannot copy %s from E2E_CHROMA_IMAGES: %v", reference, err)
+			s.Fatalf("cannot copy %s from E2E_DISTRIBUTED_IMAGES: %v", reference, err)
 		}
 	}
 }
