@@ -88,7 +88,7 @@ const mostRecords = 100_000
 func elementSizes(decoder *json.Decoder) (sizes []int, err error) {
 	opening, err := decoder.Token()
 	if _, isNested := opening.(json.Delim); !isNested {
-		return nil, err //nolint:wrapcheck // Nobody reads it.
+		return nil, err
 	}
 	for decoder.More() && err == nil {
 		if opening == json.Delim('{') {

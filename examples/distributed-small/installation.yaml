@@ -28,8 +28,13 @@ spec:
         endpoint: http://vectors.svc:7070
         bucket: chroma-storage
         credentialsSecret: {name: chroma-storage}
-    queryService: {replicas: 2}
-    compactionService: {replicas: 1}
+    # With these requests, all fits on a node with two cores.
+    queryService: {replicas: 2, resources: {requests: {cpu: 20m}}}
+    compactionService: {replicas: 1, resources: {requests: {cpu: 20m}}}
+    logService: {resources: {requests: {cpu: 20m}}}
+    garbageCollector: {resources: {requests: {cpu: 10m}}}
+    workQueue: {resources: {requests: {cpu: 10m}}}
+    fnConsumer: {resources: {requests: {cpu: 10m}}}
 ---
 apiVersion: v1
 kind: Service

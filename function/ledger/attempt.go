@@ -57,9 +57,7 @@ func (a Attempt) PodAnnotations() map[string]string {
 func AttemptInStatus(status v1alpha1.ChromaStatus) Attempt {
 	stored := status.DataAttempt
 	if stored == nil {
-		return attemptInText(
-			status.DataBefore,
-		) //nolint:staticcheck // An earlier release, or its definition, has only this field.
+		return attemptInText(status.DataBefore) //nolint:staticcheck // An earlier release or definition has only this field.
 	}
 	return attemptOf(AttemptState(stored.State), FromStatus(v1alpha1.ChromaStatus{
 		DataRecord: stored.Record, DataProduct: stored.Product, DataVersion: stored.Versions[stored.Product],

@@ -37,13 +37,11 @@ func withoutUnreadableTimes(xr *unstructured.Unstructured) (readable *unstructur
 		"backup",
 		"at",
 	)
-	remove(
-		invalidHistory,
-		func(text string) error { _, err := time.ParseDuration(text); return err },
-		"spec",
-		"storage",
-		"history",
-	) //nolint:wrapcheck // Only nil counts.
+	parseDuration := func(text string) error {
+		_, err := time.ParseDuration(text)
+		return err //nolint:wrapcheck // Only nil counts.
+	}
+	remove(invalidHistory, parseDuration, "spec", "storage", "history")
 	// Only the gateway depends on this value, so it gets one that GatewayReady reports.
 	if hold, _, _ := unstructured.NestedFieldNoCopy(xr.Object, "spec", "gateway", "holdTimeout"); hold != nil {
 		text, _ := hold.(string)

@@ -32,6 +32,8 @@ type installation struct {
 }
 
 // TestDistributedServers runs the real servers through a bad day. The steps build on each other.
+//
+//nolint:tparallel // The steps share one Chroma.
 func TestDistributedServers(t *testing.T) {
 	requireChromaImages(t)
 	overlap(t, &nodePorts)
@@ -69,7 +71,7 @@ func TestDistributedExample(t *testing.T) {
 	in.kubectl("apply", "--server-side", "-f", file)
 	in.secret("chroma-postgres", map[string]any{"username": "chroma", "password": postgresPassword})
 	in.secret("chroma-storage", map[string]any{"accessKeyId": "chroma", "secretAccessKey": storeSecret})
-	in.chromaCommand(fine, "token", "create", "vectors", "admin")
+	in.chromaCommand(fine, "token", "create", "vectors", "admin", "--timeout=6m")
 	in.chromaCommand(fine, "status", "vectors", "--watch", "--timeout=6m")
 	in.waitCondition("vectors", "GatewayReady", "True", "GatewayAvailable")
 	in.says(in.chromaCommand(fine, "check", "vectors"), "written, read and removed", "passes requests on")
@@ -78,7 +80,7 @@ func TestDistributedExample(t *testing.T) {
 func requireChromaImages(t *testing.T) {
 	t.Helper()
 	if os.Getenv("E2E_DISTRIBUTED_IMAGES") == "" {
-		t.Skip("E2E_DISTRIBUTED_IMAGES names no images of distributed Chroma")
+		t.Skip("E2E_DISTRIBUTED_IMAGES names no images of distributed Chroma") //nolint:forbidigo // Only the scheduled workflow has them.
 	}
 }
 

@@ -27,11 +27,12 @@ func After(ctx context.Context, db sqlite.Reader, at int64) (found Found, err er
 		c, existed, whole, later := chromadb.Collection{}, false, false, false
 		err := row.Scan(&c.ID, &c.Name, &c.Database, &c.Tenant, &existed, &whole, &later)
 		found.Any = true
-		if existed && whole && c.Database != "" {
+		switch {
+		case existed && whole && c.Database != "":
 			found.Kept = append(found.Kept, c)
-		} else if existed {
+		case existed:
 			found.Lost = append(found.Lost, c)
-		} else if later {
+		case later:
 			found.Later = append(found.Later, c.ID)
 		}
 		return err

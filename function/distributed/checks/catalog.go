@@ -150,7 +150,7 @@ func (l logsIn) cursors(ctx context.Context, ids []string) ([]int64, error) {
 			return err
 		})
 	}
-	return offsets, group.Wait()
+	return offsets, group.Wait() //nolint:wrapcheck // It is an error of cursor.
 }
 
 func (l logsIn) cursor(ctx context.Context, id string) (int64, error) {

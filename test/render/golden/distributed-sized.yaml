@@ -64,6 +64,13 @@ status:
     status: "True"
     type: ChartVerified
   - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: 'New Pods of the gateway cannot start: Secret chroma-tokens in spec.access
+      does not exist. Create the Secret, or correct its name: kubectl edit chroma
+      vectors -n default'
+    reason: GatewayNeedsSecret
+    status: "False"
+    type: GatewayReady
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: ReconcileSuccess
     status: "True"
     type: Synced
@@ -104,6 +111,14 @@ message: 'Pipeline step "chroma": ServiceAccount sysdb-serviceaccount does not e
   yet. The components wait for it.'
 reason: FoundationPending
 severity: Normal
+---
+apiVersion: render.crossplane.io/v1beta1
+kind: Result
+message: 'Pipeline step "chroma": New Pods of the gateway cannot start: Secret chroma-tokens
+  in spec.access does not exist. Create the Secret, or correct its name: kubectl edit
+  chroma vectors -n default'
+reason: GatewayNeedsSecret
+severity: Warning
 ---
 apiVersion: render.crossplane.io/v1beta1
 kind: Result

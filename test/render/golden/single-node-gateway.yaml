@@ -36,11 +36,9 @@ status:
     status: "False"
     type: UpgradeBlocked
   - lastTransitionTime: "2024-01-01T00:00:00Z"
-    message: The gateway needs the image of the agent. An existing gateway keeps its
-      image. Set agent.mode and agent.image in the Input of the Composition, or remove
-      spec.gateway.
-    reason: GatewayNeedsAgent
-    status: "False"
+    message: The gateway is starting. It gets clients after it has reached the server.
+    reason: GatewayStarting
+    status: Unknown
     type: GatewayReady
   - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: ReconcileSuccess
@@ -195,9 +193,8 @@ spec:
     port: 8000
     protocol: TCP
     targetPort: http
-  publishNotReadyAddresses: true
   selector:
-    app.kubernetes.io/component: server
+    app.kubernetes.io/component: gateway
     chroma.chromadotnet.org/chroma: patient
   type: ClusterIP
 ---
@@ -212,14 +209,6 @@ kind: Result
 message: 'Pipeline step "chroma": provider-kubernetes is creating PVC patient-1.'
 reason: PVCPending
 severity: Normal
----
-apiVersion: render.crossplane.io/v1beta1
-kind: Result
-message: 'Pipeline step "chroma": The gateway needs the image of the agent. An existing
-  gateway keeps its image. Set agent.mode and agent.image in the Input of the Composition,
-  or remove spec.gateway.'
-reason: GatewayNeedsAgent
-severity: Warning
 ---
 apiVersion: render.crossplane.io/v1beta1
 kind: Result

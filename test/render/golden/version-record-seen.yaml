@@ -371,6 +371,7 @@ spec:
           chroma.chromadotnet.org/data-ahead: chroma
           chroma.chromadotnet.org/data-incidents-settled: ""
           chroma.chromadotnet.org/data-product: chroma
+          chroma.chromadotnet.org/data-ready: ""
           chroma.chromadotnet.org/data-record: c2b5f9e0-7a3e-4f7c-bb0d-5e2b1f6d9c03/2
           chroma.chromadotnet.org/data-schema: "1"
           chroma.chromadotnet.org/data-version: 1.5.9

@@ -20,6 +20,7 @@ poddisruptionbudget.policy/compaction-service
 poddisruptionbudget.policy/query-service
 poddisruptionbudget.policy/rust-frontend-service
 poddisruptionbudget.policy/rust-log-service
+poddisruptionbudget.policy/vectors-gateway
 role.rbac.authorization.k8s.io/compaction-service-memberlist-readerwriter
 role.rbac.authorization.k8s.io/fn-consumer-memberlist-reader
 role.rbac.authorization.k8s.io/fn-consumer-memberlist-writer
