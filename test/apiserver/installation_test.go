@@ -160,6 +160,10 @@ func (s *server) applyExamples(t *testing.T, claims bool) {
 			return err
 		}
 		for _, object := range objects {
+			if object.GetKind() == "Namespace" {
+				s.wantAccepted(t, object) // The next objects need it.
+				continue
+			}
 			if object.GetNamespace() == "" && object.GetKind() != "XChroma" && object.GetKind() != "Composition" {
 				object.SetNamespace(namespace)
 			}
