@@ -5,7 +5,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/protocol"
@@ -17,9 +16,6 @@ func (a assessment) pvcObject(d decision) protocol.Resource {
 	out := protocol.Resource{Ready: a.volume.state == volumeUsable}
 	var pvc objects.PVC
 	switch {
-	case a.volume.state == volumeAbsent && !a.volume.renewed && namesLostPVC(a.Observed[chroma.RolePVC]):
-		// The field manager of an earlier Chroma keeps the UID in the manifest. Only a new Object can create the PVC.
-		return protocol.Resource{Policy: protocol.Delete}
 	case a.volume.state == volumeAbsent && a.pod == nil: // A Pod would run on a PVC without a record.
 		pvc = a.newPVC()
 	case a.volume.state == volumeUsable:
@@ -33,13 +29,6 @@ func (a assessment) pvcObject(d decision) protocol.Resource {
 	reconcileRequest := protocol.ReconcileRequest(a.Observed[chroma.RolePVC], a.pvc, a.pvcDiffers(d.size))
 	out.Policy, out.Manifest = protocol.Apply, objects.PVCObject(pvc, a.settings.PVCs.ProviderConfig, reconcileRequest)
 	return out
-}
-
-// namesLostPVC says whether the provider fails to write a manifest that still has the UID of a PVC. The Object can be
-// nil.
-func namesLostPVC(object *unstructured.Unstructured) bool {
-	return object != nil && protocol.Current(object) && protocol.Trouble(object) != "" &&
-		protocol.Manifest(object).GetUID() != ""
 }
 
 // newPVC as the spec asks for. Its creation mark says that it is empty.
