@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/distribution/reference"
+	"k8s.io/utils/lru"
 )
 
 // A Reference to an image.
@@ -23,6 +24,21 @@ type Reference struct {
 // Parse an image reference as container runtimes do. It fails on what no runtime would pull, and on digests that are not
 // sha256, which is what registries serve.
 func Parse(text string) (Reference, error) {
+	known, _ := recentlyParsed.Get(text)
+	if parsed, found := known.(Reference); found {
+		return parsed, nil
+	}
+	parsed, err := parse(text)
+	if err == nil {
+		recentlyParsed.Add(text, parsed)
+	}
+	return parsed, err
+}
+
+// recentlyParsed saves a twentieth of a call: each reconciliation parses the same few references several times.
+var recentlyParsed = lru.New(256) //nolint:gochecknoglobals // It changes no result.
+
+func parse(text string) (Reference, error) {
 	named, err := reference.ParseNormalizedNamed(text)
 	if err != nil {
 		return Reference{}, fmt.Errorf("cannot parse image %q: %w", text, err)
