@@ -54,7 +54,7 @@ func TestDistributedServers(t *testing.T) {
 	}
 }
 
-// TestDistributedExample applies the small installation, as its comment says.
+// TestDistributedExample applies the small installation, as its comment says. Then it adds TLS and a read-only token.
 func TestDistributedExample(t *testing.T) {
 	requireChromaImages(t)
 	overlap(t, &nodePorts)
@@ -75,6 +75,24 @@ func TestDistributedExample(t *testing.T) {
 	in.chromaCommand(fine, "status", "vectors", "--watch", "--timeout=6m")
 	in.waitCondition("vectors", "GatewayReady", "True", "GatewayAvailable")
 	in.says(in.chromaCommand(fine, "check", "vectors"), "written, read and removed", "passes requests on")
+
+	in.apply(tlsSecret(t, "certificate"))
+	in.kubectl("patch", "chroma", "vectors", "--type=merge", "-p", `{"spec": {"access": {"tlsSecret": {"name": "certificate"}}}}`)
+	in.chromaCommand(fine, "status", "vectors", "--watch", "--timeout=3m")
+	in.kubectl("rollout", "status", "deployment/vectors-gateway", "--timeout=2m")
+	in.says(in.chromaCommand(fine, "status", "vectors"), "https://rust-frontend-service.vectors.svc:8000")
+	in.chromaCommand(fine, "token", "create", "vectors", "audit", "--read-only")
+	token := in.kubectl("get", "secret", "chroma-tokens", "-o", `go-template={{index .data "reader.audit" | base64decode}}`)
+	address := strings.TrimSuffix(in.config.Host, "/") + "/api/v1/namespaces/vectors/services/https:rust-frontend-service:8000/proxy"
+	reader := client.NewVia(address, &http.Client{Transport: withToken{in.http.Transport, token}})
+	_, reading := reader.Collections(t.Context())
+	_, writing := reader.CreateCollection(t.Context(), client.Collection{Name: "refused"})
+	if reading != nil || statusOfAnswer(writing) != http.StatusForbidden {
+		t.Errorf("a read-only token over TLS: want a list and then 403, got %v and %v", reading, writing)
+	}
+	frontend := in.kubectl("get", "pods", "-l", "app=rust-frontend-service", "--sort-by=.metadata.creationTimestamp", "-o", "jsonpath={.items[-1].metadata.name}")
+	metrics := in.kubectl("get", "--raw", "/api/v1/namespaces/vectors/pods/"+frontend+":8001/proxy/metrics")
+	in.says(metrics, `chroma_request_duration_seconds_count{operation="create_collection",status="403"} 1`)
 }
 
 func requireChromaImages(t *testing.T) {

@@ -176,7 +176,9 @@ func (s *scene) queries() (found []string) {
 	s.readExample("alerts.yaml", &rules)
 	s.readExample("dashboard.json", &dashboard)
 	healthy := strings.NewReplacer("> 0.82", "> 0", "> 0.8", "> 0", "== 0", ">= 0", "!= 0", ">= 0", " offset 15m", "",
-		`, status="False"`, "", `reason="ServerStalled"`, `reason="Intact"`)
+		`, status="False"`, "", `reason="ServerStalled"`, `reason="Intact"`,
+		// This Chroma is not distributed. One rule of kube-state-metrics exports the conditions of all types.
+		`type="Indexing"`, `type="DataIntact"`, `type="GarbageCollected"`, `type="DataIntact"`)
 	for _, rule := range rules.Spec.Groups[0].Rules {
 		found = append(found, healthy.Replace(rule.Expr))
 	}
