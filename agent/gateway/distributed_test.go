@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"encoding/json"
+	"errors"
 	"io"
 	"log/slog"
 	"net/http"
@@ -72,6 +73,21 @@ func TestComponentErrors(t *testing.T) {
 				t.Errorf("want the frontend's message %q, got %q", tc.message, got.Message)
 			}
 		})
+	}
+}
+
+func TestUncheckedWriteCountsAsFull(t *testing.T) {
+	t.Parallel()
+	h := &holder{distributed: true, server: &presence{}} // It has no memory for bodies.
+	h.metrics = newMetrics(h)
+	request := httptest.NewRequestWithContext(t.Context(), http.MethodPost, collection+"/add", strings.NewReader("{}"))
+	if _, err := h.RoundTrip(request); !errors.Is(err, errFull) { //nolint:bodyclose // A refusal has no response.
+		t.Fatalf("want %v, got %v", errFull, err)
+	}
+	response := httptest.NewRecorder()
+	(&Gateway{metrics: h.metrics}).Metrics().ServeHTTP(response, request)
+	if want := `chroma_gateway_hold_duration_seconds_count{result="full"} 1`; !strings.Contains(response.Body.String(), want) {
+		t.Errorf("want %s in:\n%s", want, response.Body)
 	}
 }
 

@@ -47,6 +47,7 @@ func (h *holder) RoundTrip(request *http.Request) (response *http.Response, err 
 	e := &exchange{request: request, effect: access.EffectOf(request), body: content, arrived: time.Now()}
 	if h.distributed {
 		if err := checkRecords(e); err != nil {
+			h.metrics.observe(0, err) // A write that finds the memory full must reach the alert.
 			return nil, err
 		}
 	}
