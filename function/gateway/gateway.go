@@ -61,8 +61,7 @@ type observed struct {
 	// pods are asked for only while some start or stop.
 	pods         []corev1.Pod
 	podsAnswered bool
-	// liveDeployment and liveService can also be objects that the function is about to adopt, but none that is being
-	// deleted.
+	// liveDeployment and liveService include objects that the function will adopt. They are nil during a deletion.
 	liveDeployment *appsv1.Deployment
 	liveService    *corev1.Service
 }

@@ -67,7 +67,7 @@ func (w world) readRecord(v volume) (record, ledger.Readiness) {
 	return r.with(declared), readiness
 }
 
-// readReadiness merges the copy on the PVC with the one that is on its way there.
+// readReadiness merges the copy on the PVC with the one that the provider has not written yet.
 func (w world) readReadiness(pvc types.UID, recorded ledger.Record) ledger.Readiness {
 	var onPVC ledger.Readiness
 	if w.pvc != nil && w.pvc.GetUID() == pvc {
