@@ -61,14 +61,14 @@ func (s *scene) distributedManifest(version string) map[string]any {
 }
 
 // TestDistributed runs a distributed Chroma with test components on a real Postgres and S3 server. It tests the checks, the order of the
-// tiers, an update, the MemberLists and both repairs.
+// tiers, an update, the MemberLists and the repairs.
 func TestDistributed(t *testing.T) {
 	overlap(t, &nodePorts)
 	s := newScene(t, 0)
 	if s.node == nil {
 		skip.CannotRunf(t, "the test components, Postgres and the S3 server need the node of the tests")
 	}
-	s.startPostgres()
+	stopPostgres := s.startPostgres()
 	stopStore := s.startStore()
 	s.pushComponents()
 	versions := distributed.Versions()
@@ -112,7 +112,7 @@ func TestDistributed(t *testing.T) {
 		return "it exists", read[batchv1.Job](s, kindJob, chart.MigrationPrefix+first) == nil
 	})
 
-	s.repairBoth(second, stopStore)
+	s.repairAll(second, stopPostgres, stopStore)
 
 	s.kubectl("delete", "chroma", "demo", "--wait=false")
 	s.waitGone("demo")

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/test/skip"
 )
 
@@ -35,6 +36,7 @@ func TestMonitoring(t *testing.T) {
 	}
 	// The panels also show a backup, requests with tokens, a gateway, a memory limit, a refused change and a ValdOperatorRelease.
 	s.startStore()
+	s.applyDistributed("large") // Two alerts read its conditions.
 	s.createBackupSecret()
 	const token = "T0ken.s3cret~5b2e"
 	s.kubectl("create", "secret", "generic", "demo-tokens", "--from-literal=app="+token)
@@ -72,6 +74,19 @@ func TestMonitoring(t *testing.T) {
 		})
 	})
 	app.waitForData(slices.DeleteFunc(s.queries(), func(query string) bool { return !isWaitingTime(query) }))
+}
+
+// applyDistributed creates a distributed Chroma of stand-ins, with its Postgres and its bucket.
+func (s *scene) applyDistributed(name string) {
+	s.Helper()
+	s.startPostgres()
+	s.makeBucket()
+	s.pushComponents()
+	s.secret("postgres", map[string]any{"username": "chroma", "password": postgresPassword})
+	s.secret("bucket", map[string]any{"accessKeyId": storeKey, "secretAccessKey": storeSecret})
+	object := s.distributedManifest(distributed.Versions()[0].Commit)
+	object["metadata"] = map[string]any{"name": name}
+	s.apply(object)
 }
 
 // waitForData of each query.
@@ -176,9 +191,7 @@ func (s *scene) queries() (found []string) {
 	s.readExample("alerts.yaml", &rules)
 	s.readExample("dashboard.json", &dashboard)
 	healthy := strings.NewReplacer("> 0.82", "> 0", "> 0.8", "> 0", "== 0", ">= 0", "!= 0", ">= 0", " offset 15m", "",
-		`, status="False"`, "", `reason="ServerStalled"`, `reason="Intact"`,
-		// This Chroma is not distributed. One rule of kube-state-metrics exports the conditions of all types.
-		`type="Indexing"`, `type="DataIntact"`, `type="GarbageCollected"`, `type="DataIntact"`)
+		`, status="False"`, "", `reason="ServerStalled"`, `reason="Intact"`)
 	for _, rule := range rules.Spec.Groups[0].Rules {
 		found = append(found, healthy.Replace(rule.Expr))
 	}

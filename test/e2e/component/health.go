@@ -16,7 +16,7 @@ import (
 )
 
 // serveHealth answers the probes.
-func serveHealth(ctx context.Context, serving bool, address string) error {
+func serveHealth(ctx context.Context, serving bool, address string, options ...grpc.ServerOption) error {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
 	if err != nil {
 		return fmt.Errorf("cannot listen: %w", err)
@@ -29,7 +29,7 @@ func serveHealth(ctx context.Context, serving bool, address string) error {
 	for _, service := range []string{"", "chroma.QueryExecutor", "chroma.WorkQueueService"} {
 		answers.SetServingStatus(service, status)
 	}
-	server := grpc.NewServer()
+	server := grpc.NewServer(options...)
 	grpc_health_v1.RegisterHealthServer(server, answers)
 	go func() {
 		<-ctx.Done()

@@ -1,6 +1,6 @@
 // Command component replaces the images of distributed Chroma, which the tests cannot pull. It behaves like each component towards the
-// cluster: it reads the configuration, answers the probes, migrates Postgres and updates the MemberLists. It also has the two failures that
-// last until a restart.
+// cluster: it reads the configuration, answers the probes, migrates Postgres and updates the MemberLists. It also has the failures that
+// outlast their cause.
 package main
 
 import (
@@ -61,7 +61,11 @@ func run(ctx context.Context, arguments []string) error {
 		if err := readConfig(os.Getenv("CONFIG_PATH")); err != nil {
 			return err
 		}
+		go collectGarbage(ctx)
 		return serveHealth(ctx, true, ":50055")
+	case "compaction-service":
+		go compact(ctx)
+		fallthrough
 	default:
 		if err := readConfig(os.Getenv("CONFIG_PATH")); err != nil {
 			return err
