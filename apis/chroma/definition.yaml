@@ -6345,6 +6345,10 @@ spec:
                   message:
                     description: Message about a problem that did not stop the backup.
                     type: string
+                  method:
+                    description: 'Method is API if the backup has records that were
+                      read through the API. Not set: it has the files of a volume.'
+                    type: string
                   records:
                     description: Records of all collections.
                     format: int64
@@ -6641,6 +6645,10 @@ spec:
                     x-kubernetes-list-type: atomic
                   message:
                     description: Message about a problem that did not stop the backup.
+                    type: string
+                  method:
+                    description: 'Method is API if the backup has records that were
+                      read through the API. Not set: it has the files of a volume.'
                     type: string
                   records:
                     description: Records of all collections.

@@ -6353,6 +6353,10 @@ spec:
                   message:
                     description: Message about a problem that did not stop the backup.
                     type: string
+                  method:
+                    description: 'Method is API if the backup has records that were
+                      read through the API. Not set: it has the files of a volume.'
+                    type: string
                   records:
                     description: Records of all collections.
                     format: int64
@@ -6649,6 +6653,10 @@ spec:
                     x-kubernetes-list-type: atomic
                   message:
                     description: Message about a problem that did not stop the backup.
+                    type: string
+                  method:
+                    description: 'Method is API if the backup has records that were
+                      read through the API. Not set: it has the files of a volume.'
                     type: string
                   records:
                     description: Records of all collections.

@@ -13,7 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
-// A Command is a pointer to Prepare, Watch, Gateway, Backup, Restore or Snapshots.
+// A Command is a pointer to the arguments of one command, like Prepare.
 type Command interface {
 	// flags returns the name of the command, and its flags in the order in which they are written.
 	flags() (string, []flag)
@@ -85,6 +85,15 @@ func text(name string, field *string) flag {
 		name:   name,
 		values: func() []string { return []string{*field} },
 		set:    func(value string) error { *field = value; return nil },
+	}
+}
+
+// texts are written in their order, each as a flag of its own.
+func texts(name string, field *[]string) flag {
+	return flag{
+		name:   name,
+		values: func() []string { return *field },
+		set:    func(value string) error { *field = append(*field, value); return nil },
 	}
 }
 

@@ -131,7 +131,16 @@ type BackupStatus struct {
 	// CoversTo is the last second that this backup can restore.
 	// +optional
 	CoversTo *metav1.Time `json:"coversTo,omitempty"`
+	// Method is API if the backup has records that were read through the API. Not set: it has the files of a volume.
+	// +optional
+	Method BackupMethod `json:"method,omitempty"`
 }
+
+// A BackupMethod says how the data got into a backup.
+type BackupMethod string
+
+// BackupThroughAPI is restored through the API of a running server, and never to a second.
+const BackupThroughAPI BackupMethod = "API"
 
 // IncompleteCollections of the backup. None: it restores all records.
 func (s *BackupStatus) IncompleteCollections() []string {

@@ -1,0 +1,123 @@
+package arguments
+
+import "time"
+
+// The commands that move records through the API of a system.
+const (
+	CommandExport = "export"
+	CommandImport = "import"
+	CommandCopy   = "copy"
+)
+
+// Variables with the credentials for Export.Postgres.
+const (
+	VariablePostgresUser     = "SYSDB_USERNAME"
+	VariablePostgresPassword = "SYSDB_PASSWORD"
+)
+
+// A Chroma is how a Job reaches a server.
+type Chroma struct {
+	Server      string `help:"URL of the server."`
+	Tokens      string `help:"Folder with tokens, one in each file. The command prefers one that may write."`
+	Certificate string `help:"Folder with tls.crt, which the server shows, or with ca.crt, which has signed its certificate."`
+}
+
+func (c *Chroma) flags(prefix string) []flag {
+	return []flag{
+		optional(text(prefix+"server", &c.Server)),
+		optional(text(prefix+"tokens", &c.Tokens)),
+		optional(text(prefix+"certificate", &c.Certificate)),
+	}
+}
+
+// A Vald is how a Job reaches one ValdRelease.
+type Vald struct {
+	Gateway string   `help:"Gateway of Vald, as HOST:PORT." name:"vald-gateway"`
+	Agents  []string `help:"Each agent that Vald must have, as HOST:PORT." name:"vald-agent" sep:"none"`
+}
+
+func (v *Vald) flags() []flag {
+	return []flag{optional(text("vald-gateway", &v.Gateway)), texts("vald-agent", &v.Agents)}
+}
+
+// Export backs up a distributed Chroma or a Vald through its API. It has either a Chroma or a Vald.
+type Export struct {
+	Chroma   Chroma `embed:""`
+	Postgres string `help:"URL of the database that lists the tenants, without credentials."`
+	Vald     Vald   `embed:""`
+	Folder   string `help:"Folder for a temporary copy of the records." required:""`
+	UID      string `help:"UID of the object." name:"uid" required:""`
+	// Namespace and Name are restic's host. For a Vald, the name is that of ValdBackupName.
+	Namespace string         `help:"Namespace of the object." required:""`
+	Name      string         `help:"Name of the backups." required:""`
+	Product   string         `help:"Product of the image."`
+	Image     string         `help:"Image of the server."`
+	Keep      map[string]int `help:"Complete snapshots of this object to keep, like daily=7. Without it, all stay." mapsep:"none"`
+}
+
+// ValdBackupName tells the backups of a ValdOperatorRelease from those of a Chroma with the same name, which has no colon.
+func ValdBackupName(name string) string { return "vald:" + name }
+
+func (e *Export) flags() (string, []flag) {
+	return CommandExport, append(append(e.Chroma.flags(""), e.Vald.flags()...),
+		optional(text("postgres", &e.Postgres)),
+		text("folder", &e.Folder),
+		text("uid", &e.UID),
+		text("namespace", &e.Namespace),
+		text("name", &e.Name),
+		optional(text("product", &e.Product)),
+		optional(text("image", &e.Image)),
+		counts("keep", &e.Keep),
+	)
+}
+
+// Import restores a backup that was made through the API. It has either a Chroma or a Vald, which may only have
+// records of this backup.
+type Import struct {
+	Chroma   Chroma     `embed:""`
+	Vald     Vald       `embed:""`
+	Folder   string     `help:"Folder for a temporary copy of the records." required:""`
+	Of       string     `help:"Name of the backups, as NAME or NAMESPACE/NAME." required:""`
+	Snapshot string     `default:"latest" help:"ID of the snapshot, or latest."`
+	Before   *time.Time `help:"Restore the latest snapshot from before this time."`
+}
+
+func (i *Import) flags() (string, []flag) {
+	return CommandImport, append(append(i.Chroma.flags(""), i.Vald.flags()...),
+		text("folder", &i.Folder),
+		text("of", &i.Of),
+		optional(text("snapshot", &i.Snapshot)),
+		timestamp("before", &i.Before),
+	)
+}
+
+// Copy records from one Chroma to another.
+type Copy struct {
+	Source       Chroma   `embed:"" prefix:"source-"`
+	Target       Chroma   `embed:"" prefix:"target-"`
+	Tenants      []string `help:"Tenant to copy." name:"tenant" sep:"none"`
+	Databases    []string `help:"Database to copy." name:"database" sep:"none"`
+	Collections  []string `help:"Collection to copy." name:"collection" sep:"none"`
+	ToTenant     string   `help:"Name of the tenant in the target."`
+	ToDatabase   string   `help:"Name of the database in the target."`
+	ToCollection string   `help:"Name of the collection in the target."`
+	OnlyMissing  bool     `help:"Overwrite no record."`
+	Delete       bool     `help:"Delete the records that only the target has."`
+	DryRun       bool     `help:"Only compare."`
+	Yes          bool     `help:"Overwrite and delete. Without it, the command writes nothing if it would have to."`
+}
+
+func (c *Copy) flags() (string, []flag) {
+	return CommandCopy, append(append(c.Source.flags("source-"), c.Target.flags("target-")...),
+		texts("tenant", &c.Tenants),
+		texts("database", &c.Databases),
+		texts("collection", &c.Collections),
+		optional(text("to-tenant", &c.ToTenant)),
+		optional(text("to-database", &c.ToDatabase)),
+		optional(text("to-collection", &c.ToCollection)),
+		boolean("only-missing", &c.OnlyMissing, false),
+		boolean("delete", &c.Delete, false),
+		boolean("dry-run", &c.DryRun, false),
+		boolean("yes", &c.Yes, false),
+	)
+}

@@ -1,0 +1,71 @@
+package transfer
+
+import (
+	"encoding/json"
+	"slices"
+)
+
+// The names that Chroma's clients use by default.
+const (
+	DefaultTenant   = "default_tenant"
+	DefaultDatabase = "default_database"
+)
+
+// A Database of a tenant.
+type Database struct {
+	Tenant string `json:"tenant"`
+	Name   string `json:"name"`
+}
+
+// A Path names a collection. Vald has only the last part.
+type Path struct {
+	Tenant   string `json:"tenant,omitempty"`
+	Database string `json:"database,omitempty"`
+	Name     string `json:"name"`
+}
+
+func (p Path) String() string {
+	if p.Tenant == "" {
+		return p.Name
+	}
+	return p.Tenant + "/" + p.Database + "/" + p.Name
+}
+
+// A Collection with its settings.
+type Collection struct {
+	Path
+	// ID is chosen by the system that has the collection.
+	ID string `json:"id,omitempty"`
+	// Dimension is 0 before the first record.
+	Dimension int      `json:"dimension,omitempty"`
+	Metadata  Metadata `json:"metadata,omitempty"`
+	// Configuration and Schema are as the system describes them.
+	Configuration json.RawMessage `json:"configuration,omitempty"`
+	Schema        json.RawMessage `json:"schema,omitempty"`
+}
+
+// A Catalog is what a source has.
+type Catalog struct {
+	// Databases include the empty ones.
+	Databases   []Database
+	Collections []Collection
+	// Gaps name what the source has but could not list, like an agent of Vald that does not answer.
+	Gaps []string
+	// AllTenants says that no other tenants exist. Chroma's API cannot list them.
+	AllTenants bool
+}
+
+// A Selection chooses by names. An empty list chooses all that can be listed.
+type Selection struct{ Tenants, Databases, Collections []string }
+
+// HasDatabase says whether a database is chosen.
+func (s Selection) HasDatabase(database Database) bool {
+	return chosen(s.Tenants, database.Tenant) && chosen(s.Databases, database.Name)
+}
+
+// Has says whether a collection is chosen.
+func (s Selection) Has(path Path) bool {
+	return s.HasDatabase(Database{Tenant: path.Tenant, Name: path.Database}) && chosen(s.Collections, path.Name)
+}
+
+func chosen(names []string, name string) bool { return len(names) == 0 || slices.Contains(names, name) }

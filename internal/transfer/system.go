@@ -1,0 +1,60 @@
+// Package transfer copies records from one system to another: it compares both, writes what differs, and reads the
+// result back. A system is a Chroma, a Vald or a backup.
+package transfer
+
+import "context"
+
+// A Source has collections of records.
+type Source interface {
+	// Catalog lists what a selection has. A tenant or database that does not exist is left out.
+	Catalog(ctx context.Context, of Selection) (Catalog, error)
+	// Read opens a collection of the catalog.
+	Read(ctx context.Context, collection Collection) (Reader, error)
+}
+
+// A Reader reads one collection. Several goroutines may call Get.
+type Reader interface {
+	// IDs passes each ID once, in the order of the collection. It skips no record that exists all the time.
+	IDs(ctx context.Context, page func(ids []string) error) error
+	// Get returns the records that exist, in any order. After ErrTooLarge or a RecordError, the caller asks for fewer.
+	Get(ctx context.Context, ids []string) ([]Record, error)
+	// Close also works after the context of the other calls has ended.
+	Close(ctx context.Context) error
+}
+
+// A Target is a Source that accepts writes.
+type Target interface {
+	Source
+	// Admit says, without a write, what becomes of a collection here. Existing is nil if it has to be created.
+	Admit(ctx context.Context, wanted Collection, existing *Collection) (Admission, error)
+	// CreateDatabase also creates its tenant. Both may exist.
+	CreateDatabase(ctx context.Context, database Database) error
+	// Write opens a collection. It creates it if existing is nil, and otherwise gives it the wanted metadata.
+	Write(ctx context.Context, wanted Collection, existing *Collection) (Writer, error)
+}
+
+// An Admission is the answer of a target to a collection.
+type Admission struct {
+	// Refusal says why the target cannot hold the collection. Empty: it can.
+	Refusal string
+	// Changes are sentences about settings that the target does not keep.
+	Changes []string
+	// LacksSparse says that the target cannot hold sparse vectors in the metadata of records.
+	LacksSparse bool
+	// Same says whether the target has stored a record as it should. Nil: only an identical record is the same.
+	Same func(wanted, stored Record) bool
+}
+
+// A Writer changes one collection. A call may be repeated. After ErrTooLarge or a RecordError, the caller writes fewer.
+// The records are durable when Close has returned.
+type Writer interface {
+	Reader
+	// Add records. It leaves those unchanged whose IDs exist.
+	Add(ctx context.Context, records []Record) error
+	// Replace records, so that nothing of their old state stays.
+	Replace(ctx context.Context, changes []Change) error
+	Delete(ctx context.Context, ids []string) error
+}
+
+// A Change of a record.
+type Change struct{ Old, New Record }
