@@ -73,9 +73,9 @@ spec:
         properties:
           spec:
             description: |-
-              ChromaSpec is the desired state. In mode distributed, the API server refuses affinity, backup, hibernate, imagePullSecrets,
-              podMetadata, serviceAccountName, storage.history, storage.keepLog, storage.metadata and storage.source. The fields access and gateway work
-              there, and telemetry works with a profile. The other fields of a single-node Chroma have no effect there, and the condition FieldsIgnored lists them.
+              ChromaSpec is the desired state. In mode distributed, the API server refuses affinity, hibernate, imagePullSecrets,
+              podMetadata, serviceAccountName, storage.history, storage.keepLog, storage.metadata and storage.source. The fields access, backup and gateway
+              work there, and telemetry works with a profile. The other fields of a single-node Chroma have no effect there, and the condition FieldsIgnored lists them.
             properties:
               access:
                 description: Access lets only clients with a token reach the server.
@@ -724,10 +724,11 @@ spec:
                 type: object
                 x-kubernetes-map-type: atomic
               backup:
-                description: Backup saves the data of a single-node Chroma on a schedule.
+                description: Backup saves the data on a schedule. In mode distributed,
+                  it reads the records through the API.
                 properties:
                   keep:
-                    description: 'Keep says how many backups of this Chroma stay in
+                    description: 'Keep says how many backups of this object stay in
                       the repository. Empty: all.'
                     properties:
                       daily:
@@ -821,7 +822,7 @@ spec:
                   repositorySecret:
                     description: |-
                       RepositorySecret has restic's environment variables, like RESTIC_REPOSITORY, RESTIC_PASSWORD and AWS_ACCESS_KEY_ID. Another name
-                      restarts the server, whose agent needs the password.
+                      restarts a single-node Chroma, whose agent needs the password.
                     properties:
                       name:
                         description: Name of the Secret.
@@ -836,8 +837,8 @@ spec:
                     type: object
                   resources:
                     description: |-
-                      Resources of the container that makes a backup. Its copy of the database needs ephemeral-storage. If cpu or memory is not named, the
-                      container requests little of it, and has the limit of the server.
+                      Resources of the container that makes a backup. Its copy of the data needs ephemeral-storage. If cpu or memory is not named, the
+                      container requests little of it. It then has the limits of a single-node Chroma, or else 1 CPU and 1Gi.
                     properties:
                       limits:
                         additionalProperties:
@@ -6252,10 +6253,6 @@ spec:
                 and objectStorage'
               reason: FieldValueRequired
               rule: self.mode != 'distributed' || has(self.distributed)
-            - fieldPath: .backup
-              message: 'backup is only for mode single-node: remove it'
-              reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.backup)
             - fieldPath: .hibernate
               message: 'hibernate is only for mode single-node: remove it'
               reason: FieldValueForbidden
@@ -6343,9 +6340,9 @@ spec:
                     description: Image of the server whose data is in the backup.
                     type: string
                   incomplete:
-                    description: Incomplete collections lack vectors in this backup.
-                      Such a backup is restored only by its ID. A long list ends with
-                      "…".
+                    description: Incomplete names what this backup lacks, like collections
+                      or agents of Vald. Such a backup is restored only by its ID.
+                      A long list ends with "…".
                     items:
                       type: string
                     type: array
@@ -6623,8 +6620,8 @@ spec:
                 description: Image of the last ready Pod.
                 type: string
               incompleteBackup:
-                description: IncompleteBackup is the last backup, if it lacks vectors
-                  of some collections.
+                description: IncompleteBackup is the last backup, if it lacks a part
+                  of the data.
                 properties:
                   collections:
                     description: Collections is the number of collections.
@@ -6644,9 +6641,9 @@ spec:
                     description: Image of the server whose data is in the backup.
                     type: string
                   incomplete:
-                    description: Incomplete collections lack vectors in this backup.
-                      Such a backup is restored only by its ID. A long list ends with
-                      "…".
+                    description: Incomplete names what this backup lacks, like collections
+                      or agents of Vald. Such a backup is restored only by its ID.
+                      A long list ends with "…".
                     items:
                       type: string
                     type: array

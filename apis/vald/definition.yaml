@@ -35,6 +35,192 @@ spec:
           spec:
             description: ValdOperatorReleaseSpec is the desired state.
             properties:
+              backup:
+                description: |-
+                  Backup saves the vectors of the Vald that serves, on a schedule. It needs the delivery Local in the Input of the Composition: with
+                  Objects, the condition BackupReady refuses it.
+                properties:
+                  keep:
+                    description: 'Keep says how many backups of this object stay in
+                      the repository. Empty: all.'
+                    properties:
+                      daily:
+                        description: Daily keeps the last backup of each day, for
+                          the last n days with a backup.
+                        format: int32
+                        minimum: 1
+                        type: integer
+                      last:
+                        description: Last keeps the last n backups.
+                        format: int32
+                        minimum: 1
+                        type: integer
+                      monthly:
+                        description: Monthly keeps the last backup of each month,
+                          for the last n months with a backup.
+                        format: int32
+                        minimum: 1
+                        type: integer
+                      weekly:
+                        description: Weekly keeps the last backup of each week, for
+                          the last n weeks with a backup.
+                        format: int32
+                        minimum: 1
+                        type: integer
+                    type: object
+                  podMetadata:
+                    description: PodMetadata has labels and annotations for the Pods
+                      that make backups. They do not get those in spec.podMetadata.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: Annotations to add. The keys of chroma.chromadotnet.org
+                          and crossplane.io are reserved.
+                        maxProperties: 64
+                        type: object
+                        x-kubernetes-map-type: atomic
+                        x-kubernetes-validations:
+                        - message: an annotation key is a name of at most 63 letters,
+                            digits and - _ . that begins and ends with a letter or
+                            digit, optionally after a lowercase domain and a slash,
+                            like karpenter.sh/do-not-disrupt
+                          rule: self.all(key, key.matches(r'^([^/]{1,253}/)?[^/]{1,63}$')
+                            && key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]$'))
+                        - message: 'the annotations of chroma.chromadotnet.org and
+                            crossplane.io are reserved for the function and Crossplane:
+                            remove them'
+                          rule: self.all(key, !key.matches(r'^([^/]*[.])?(chroma[.]chromadotnet[.]org|crossplane[.]io)/'))
+                      labels:
+                        additionalProperties:
+                          description: A LabelValue has at most 63 letters, digits
+                            and characters of -_.
+                          maxLength: 63
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 'a label value has only letters, digits and -
+                              _ . and begins and ends with a letter or digit: put
+                              other text into an annotation'
+                            rule: self.matches(r'^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$')
+                        description: |-
+                          Labels to add. The keys of chroma.chromadotnet.org and crossplane.io are reserved, as are app.kubernetes.io/name, instance, component
+                          and managed-by.
+                        maxProperties: 64
+                        type: object
+                        x-kubernetes-map-type: atomic
+                        x-kubernetes-validations:
+                        - message: a label key is a name of at most 63 letters, digits
+                            and - _ . that begins and ends with a letter or digit,
+                            optionally after a lowercase domain and a slash, like
+                            example.org/team
+                          rule: self.all(key, key.matches(r'^([^/]{1,253}/)?[^/]{1,63}$')
+                            && key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]$'))
+                        - message: 'the labels of chroma.chromadotnet.org and crossplane.io
+                            are reserved for the function and Crossplane: remove them'
+                          rule: self.all(key, !key.matches(r'^([^/]*[.])?(chroma[.]chromadotnet[.]org|crossplane[.]io)/'))
+                        - message: 'the function sets the labels app.kubernetes.io/name,
+                            instance, component and managed-by: remove them, or use
+                            app.kubernetes.io/part-of'
+                          rule: self.all(key, !key.matches(r'^app[.]kubernetes[.]io/(name|instance|component|managed-by)$'))
+                    type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .labels
+                      message: 'Kubernetes finds the Pods of a Job by the labels job-name,
+                        controller-uid and those of batch.kubernetes.io: remove them'
+                      rule: '!has(self.labels) || self.labels.all(key, !key.matches(r''^(batch[.]kubernetes[.]io/|(job-name|controller-uid)$)''))'
+                    - fieldPath: .annotations
+                      message: 'annotations for AppArmor, seccomp and static Pods
+                        would change how the Pod is secured: remove them'
+                      rule: '!has(self.annotations) || self.annotations.all(key, !key.matches(r''^([^/]*[.]security[.](alpha|beta)[.]kubernetes[.]io/|kubernetes[.]io/config[.])''))'
+                  repositorySecret:
+                    description: |-
+                      RepositorySecret has restic's environment variables, like RESTIC_REPOSITORY, RESTIC_PASSWORD and AWS_ACCESS_KEY_ID. Another name
+                      restarts a single-node Chroma, whose agent needs the password.
+                    properties:
+                      name:
+                        description: Name of the Secret.
+                        maxLength: 253
+                        type: string
+                        x-kubernetes-validations:
+                        - message: 'name must be the name of a Secret: lowercase letters,
+                            digits, hyphens and dots'
+                          rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                    required:
+                    - name
+                    type: object
+                  resources:
+                    description: |-
+                      Resources of the container that makes a backup. Its copy of the data needs ephemeral-storage. If cpu or memory is not named, the
+                      container requests little of it. It then has the limits of a single-node Chroma, or else 1 CPU and 1Gi.
+                    properties:
+                      limits:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          maxLength: 64
+                          pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
+                          x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: 'must be a quantity of at least 0, like cpu:
+                              500m or memory: 2Gi'
+                            rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                              && !self.startsWith(''-'') && self.charAt(size(self)
+                              - 1) in ''0123456789.inumkMGTPE''.split('''')'
+                        description: Limits are the most that the container can use.
+                        maxProperties: 32
+                        type: object
+                      requests:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          maxLength: 64
+                          pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
+                          x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: 'must be a quantity of at least 0, like cpu:
+                              500m or memory: 2Gi'
+                            rule: 'type(self) in [int] ? self >= 0 : self != ''''
+                              && !self.startsWith(''-'') && self.charAt(size(self)
+                              - 1) in ''0123456789.inumkMGTPE''.split('''')'
+                        description: Requests are what the scheduler reserves.
+                        maxProperties: 32
+                        type: object
+                    type: object
+                  schedule:
+                    description: Schedule in the format of cron, like "0 3 * * *"
+                      for each day at 3:00.
+                    maxLength: 100
+                    type: string
+                    x-kubernetes-validations:
+                    - message: schedule must have the five fields of cron, like "0
+                        3 * * *" for each day at 3:00, or be a word like @daily
+                      rule: self.matches(r'^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|[-0-9A-Za-z*/,?]+(
+                        [-0-9A-Za-z*/,?]+){4})$')
+                  serviceAccountName:
+                    description: |-
+                      ServiceAccountName of the Pods that make backups. With workload identity, the Secret needs no keys of the store. Empty: the
+                      ServiceAccount default.
+                    maxLength: 253
+                    type: string
+                    x-kubernetes-validations:
+                    - message: 'serviceAccountName must be the name of a ServiceAccount:
+                        lowercase letters, digits, hyphens and dots'
+                      rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$')
+                  timeZone:
+                    description: 'TimeZone of the schedule, like Europe/Rome. Empty:
+                      the time zone of the cluster, usually UTC.'
+                    maxLength: 64
+                    type: string
+                    x-kubernetes-validations:
+                    - message: timeZone must be the name of a time zone, like Europe/Rome
+                      rule: self.matches(r'^([A-Za-z0-9_+-]+(/[A-Za-z0-9_+-]+)*)?$')
+                        && self != 'Local'
+                required:
+                - repositorySecret
+                - schedule
+                type: object
               infrastructure:
                 description: Infrastructure lists groups of clusters, with their machines.
                 items:
@@ -439,6 +625,88 @@ spec:
           status:
             description: ValdOperatorReleaseStatus is the observed state.
             properties:
+              backup:
+                description: Backup is the last successful backup. It has the vectors
+                  of all agents.
+                properties:
+                  collections:
+                    description: Collections is the number of collections.
+                    format: int64
+                    type: integer
+                  coversFrom:
+                    description: 'CoversFrom is the first second that this backup
+                      can restore. Not set: only a restore can find it out.'
+                    format: date-time
+                    type: string
+                  coversTo:
+                    description: CoversTo is the last second that this backup can
+                      restore.
+                    format: date-time
+                    type: string
+                  image:
+                    description: Image of the server whose data is in the backup.
+                    type: string
+                  incomplete:
+                    description: Incomplete names what this backup lacks, like collections
+                      or agents of Vald. Such a backup is restored only by its ID.
+                      A long list ends with "…".
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  message:
+                    description: Message about a problem that did not stop the backup.
+                    type: string
+                  method:
+                    description: 'Method is API if the backup has records that were
+                      read through the API. Not set: it has the files of a volume.'
+                    type: string
+                  records:
+                    description: Records of all collections.
+                    format: int64
+                    type: integer
+                  repositoryDamage:
+                    description: RepositoryDamage is what restic check reported after
+                      this backup. Older backups may not restore.
+                    type: string
+                  size:
+                    description: Size of the database in bytes, before compression.
+                    format: int64
+                    type: integer
+                  snapshot:
+                    description: Snapshot is the ID of the backup in the repository.
+                    type: string
+                  time:
+                    description: Time of the backup, which has all earlier writes.
+                    format: date-time
+                    type: string
+                required:
+                - size
+                - snapshot
+                - time
+                type: object
+              backupFailure:
+                description: BackupFailure is the last attempt that saved no backup.
+                  It stays until a backup is saved.
+                properties:
+                  message:
+                    description: Message with the cause, if it is known.
+                    type: string
+                  time:
+                    description: Time when the attempt was scheduled, or when its
+                      Pod was created.
+                    format: date-time
+                    type: string
+                  type:
+                    description: Type is Failed or Overdue.
+                    enum:
+                    - Failed
+                    - Overdue
+                    type: string
+                required:
+                - time
+                - type
+                type: object
               clusters:
                 description: Clusters of all entries, active or not, in the order
                   of the spec.
@@ -532,6 +800,66 @@ spec:
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              incompleteBackup:
+                description: IncompleteBackup is the last backup, if it lacks the
+                  vectors of an agent.
+                properties:
+                  collections:
+                    description: Collections is the number of collections.
+                    format: int64
+                    type: integer
+                  coversFrom:
+                    description: 'CoversFrom is the first second that this backup
+                      can restore. Not set: only a restore can find it out.'
+                    format: date-time
+                    type: string
+                  coversTo:
+                    description: CoversTo is the last second that this backup can
+                      restore.
+                    format: date-time
+                    type: string
+                  image:
+                    description: Image of the server whose data is in the backup.
+                    type: string
+                  incomplete:
+                    description: Incomplete names what this backup lacks, like collections
+                      or agents of Vald. Such a backup is restored only by its ID.
+                      A long list ends with "…".
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  message:
+                    description: Message about a problem that did not stop the backup.
+                    type: string
+                  method:
+                    description: 'Method is API if the backup has records that were
+                      read through the API. Not set: it has the files of a volume.'
+                    type: string
+                  records:
+                    description: Records of all collections.
+                    format: int64
+                    type: integer
+                  repositoryDamage:
+                    description: RepositoryDamage is what restic check reported after
+                      this backup. Older backups may not restore.
+                    type: string
+                  size:
+                    description: Size of the database in bytes, before compression.
+                    format: int64
+                    type: integer
+                  snapshot:
+                    description: Snapshot is the ID of the backup in the repository.
+                    type: string
+                  time:
+                    description: Time of the backup, which has all earlier writes.
+                    format: date-time
+                    type: string
+                required:
+                - size
+                - snapshot
+                - time
+                type: object
               managedGeneration:
                 description: |-
                   ManagedGeneration is the generation at the last change of the spec by a user. The ValdReleases have it as a label. Unlike

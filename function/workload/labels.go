@@ -2,7 +2,10 @@
 // agent's image.
 package workload
 
-import chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+import (
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+)
 
 // LabelComponent tells the server from its gateway and its backups.
 const LabelComponent = "app.kubernetes.io/component"
@@ -36,3 +39,16 @@ func Selector(name, component string) map[string]string {
 
 // ServerSelector selects the Pod of the server.
 func ServerSelector(name string) map[string]string { return Selector(name, ComponentServer) }
+
+// ValdLabels returns the labels of the Pods that back up a ValdOperatorRelease (chroma.ComponentBackup) or restore it
+// (chroma.ComponentTransfer). They have none of the labels by which Vald's chart selects its own Pods.
+func ValdLabels(name, component string) map[string]string {
+	labels := ValdSelector(name, component)
+	labels["app.kubernetes.io/managed-by"] = "function-chroma"
+	return labels
+}
+
+// ValdSelector selects the Pods with ValdLabels.
+func ValdSelector(name, component string) map[string]string {
+	return map[string]string{valdv1.LabelOperatorRelease: name, LabelComponent: component}
+}

@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Backup of a single-node Chroma. A CronJob saves the data with restic.
+// Backup of a Chroma or a Vald. A CronJob saves the data with restic.
 type Backup struct {
 	// Schedule in the format of cron, like "0 3 * * *" for each day at 3:00.
 	// +kubebuilder:validation:MaxLength=100
@@ -20,9 +20,9 @@ type Backup struct {
 	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^([A-Za-z0-9_+-]+(/[A-Za-z0-9_+-]+)*)?$') && self != 'Local'`,message="timeZone must be the name of a time zone, like Europe/Rome"
 	TimeZone string `json:"timeZone,omitempty"`
 	// RepositorySecret has restic's environment variables, like RESTIC_REPOSITORY, RESTIC_PASSWORD and AWS_ACCESS_KEY_ID. Another name
-	// restarts the server, whose agent needs the password.
+	// restarts a single-node Chroma, whose agent needs the password.
 	RepositorySecret SecretReference `json:"repositorySecret"`
-	// Keep says how many backups of this Chroma stay in the repository. Empty: all.
+	// Keep says how many backups of this object stay in the repository. Empty: all.
 	// +optional
 	Keep *BackupKeep `json:"keep,omitempty"`
 	// ServiceAccountName of the Pods that make backups. With workload identity, the Secret needs no keys of the store. Empty: the
@@ -32,8 +32,8 @@ type Backup struct {
 	// PodMetadata has labels and annotations for the Pods that make backups. They do not get those in spec.podMetadata.
 	// +optional
 	PodMetadata *PodMetadata `json:"podMetadata,omitempty"`
-	// Resources of the container that makes a backup. Its copy of the database needs ephemeral-storage. If cpu or memory is not named, the
-	// container requests little of it, and has the limit of the server.
+	// Resources of the container that makes a backup. Its copy of the data needs ephemeral-storage. If cpu or memory is not named, the
+	// container requests little of it. It then has the limits of a single-node Chroma, or else 1 CPU and 1Gi.
 	// +optional
 	Resources *Resources `json:"resources,omitempty"`
 }
@@ -118,7 +118,7 @@ type BackupStatus struct {
 	// Message about a problem that did not stop the backup.
 	// +optional
 	Message string `json:"message,omitempty"`
-	// Incomplete collections lack vectors in this backup. Such a backup is restored only by its ID. A long list ends with "…".
+	// Incomplete names what this backup lacks, like collections or agents of Vald. Such a backup is restored only by its ID. A long list ends with "…".
 	// +optional
 	// +listType=atomic
 	Incomplete *[]string `json:"incomplete,omitempty"` // A pointer, so that programs can compare statuses with ==.
@@ -183,7 +183,10 @@ type BackupFailure struct {
 
 // BackupName of the CronJob, of the Service through which it reads the data, and of the Secret that users should create. The name of a
 // CronJob has at most 52 characters, so a long name ends with a hash.
-func BackupName(chroma string) string { return shortened(chroma, "-backup", 52) }
+func BackupName(chroma string) string { return CronJobName(chroma, "-backup") }
+
+// CronJobName is a name with a suffix. If that is too long for a CronJob, a hash replaces the end of the name.
+func CronJobName(name, suffix string) string { return shortened(name, suffix, 52) }
 
 // shortened is the name of a Chroma with a suffix. If that is too long, a hash replaces the end of the Chroma's name.
 func shortened(chroma, suffix string, longest int) string {
@@ -193,5 +196,5 @@ func shortened(chroma, suffix string, longest int) string {
 	}
 	sum := fnv.New32a()
 	_, _ = sum.Write([]byte(chroma)) // It never fails.
-	return fmt.Sprintf("%s-%08x%s", strings.TrimRight(chroma[:longest-len(suffix)-hash], "-"), sum.Sum32(), suffix)
+	return fmt.Sprintf("%s-%08x%s", strings.TrimRight(chroma[:longest-len(suffix)-hash], "-."), sum.Sum32(), suffix)
 }

@@ -66,14 +66,13 @@ type Chroma struct {
 	Status ChromaStatus `json:"status,omitempty"`
 }
 
-// ChromaSpec is the desired state. In mode distributed, the API server refuses affinity, backup, hibernate, imagePullSecrets,
-// podMetadata, serviceAccountName, storage.history, storage.keepLog, storage.metadata and storage.source. The fields access and gateway work
-// there, and telemetry works with a profile. The other fields of a single-node Chroma have no effect there, and the condition FieldsIgnored lists them.
+// ChromaSpec is the desired state. In mode distributed, the API server refuses affinity, hibernate, imagePullSecrets,
+// podMetadata, serviceAccountName, storage.history, storage.keepLog, storage.metadata and storage.source. The fields access, backup and gateway
+// work there, and telemetry works with a profile. The other fields of a single-node Chroma have no effect there, and the condition FieldsIgnored lists them.
 //
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'single-node' || (has(self.storage) && has(self.storage.size))`,message="a single-node Chroma needs storage.size: set the size of its volume, for example storage: {size: 10Gi}",fieldPath=`.storage`,reason=FieldValueRequired
 // +kubebuilder:validation:XValidation:rule=`self.mode == 'distributed' || !has(self.distributed)`,message="distributed is only for mode distributed: remove it, or create another Chroma with mode: distributed",fieldPath=`.distributed`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || has(self.distributed)`,message="mode distributed needs distributed: set its version, postgres and objectStorage",fieldPath=`.distributed`,reason=FieldValueRequired
-// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.backup)`,message="backup is only for mode single-node: remove it",fieldPath=`.backup`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.hibernate) || !self.hibernate`,message="hibernate is only for mode single-node: remove it",fieldPath=`.hibernate`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.telemetry) || has(self.distributed) && has(self.distributed.profile)`,message="in mode distributed, telemetry needs a profile: set distributed.profile: Production, or create a Service otel-collector in the namespace of this Chroma",fieldPath=`.telemetry`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.podMetadata)`,message="podMetadata is only for mode single-node: remove it",fieldPath=`.podMetadata`,reason=FieldValueForbidden
@@ -174,7 +173,7 @@ type ChromaSpec struct {
 	// +optional
 	Gateway *Gateway `json:"gateway,omitempty"`
 
-	// Backup saves the data of a single-node Chroma on a schedule.
+	// Backup saves the data on a schedule. In mode distributed, it reads the records through the API.
 	// +optional
 	Backup *Backup `json:"backup,omitempty"`
 

@@ -118,6 +118,9 @@ const (
 // ComponentBackup is the label app.kubernetes.io/component of the Pods that make backups.
 const ComponentBackup = "backup"
 
+// ComponentTransfer is the label app.kubernetes.io/component of the Pods that restore or copy records through the API.
+const ComponentTransfer = "transfer"
+
 // Names of the objects of a single-node Chroma.
 
 // PVCName of the PVC with the data.

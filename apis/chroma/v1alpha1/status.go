@@ -121,7 +121,7 @@ type ChromaStatus struct {
 	// Backup is the last successful backup. It restores all records.
 	// +optional
 	Backup *BackupStatus `json:"backup,omitempty"`
-	// IncompleteBackup is the last backup, if it lacks vectors of some collections.
+	// IncompleteBackup is the last backup, if it lacks a part of the data.
 	// +optional
 	IncompleteBackup *BackupStatus `json:"incompleteBackup,omitempty"`
 	// BackupFailure is the last attempt that saved no backup. It stays until a backup is saved.

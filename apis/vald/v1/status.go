@@ -49,6 +49,18 @@ type ValdOperatorReleaseStatus struct {
 	// +listType=atomic
 	OldDeliveries []Delivery `json:"oldDeliveries,omitempty"`
 
+	// Backup is the last successful backup. It has the vectors of all agents.
+	// +optional
+	Backup *chroma.BackupStatus `json:"backup,omitempty"`
+
+	// IncompleteBackup is the last backup, if it lacks the vectors of an agent.
+	// +optional
+	IncompleteBackup *chroma.BackupStatus `json:"incompleteBackup,omitempty"`
+
+	// BackupFailure is the last attempt that saved no backup. It stays until a backup is saved.
+	// +optional
+	BackupFailure *chroma.BackupFailure `json:"backupFailure,omitempty"`
+
 	// Retries of writes that the API server refused.
 	// +optional
 	// +listType=map

@@ -3,6 +3,8 @@ package v1
 import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
 // A LogLevel of Vald. Empty: the level of defaults, or else of the configuration.
@@ -35,6 +37,11 @@ type ValdOperatorReleaseSpec struct {
 
 	// VectorEngine describes the Vald in each cluster.
 	VectorEngine VectorEngine `json:"vectorEngine"`
+
+	// Backup saves the vectors of the Vald that serves, on a schedule. It needs the delivery Local in the Input of the Composition: with
+	// Objects, the condition BackupReady refuses it.
+	// +optional
+	Backup *chroma.Backup `json:"backup,omitempty"`
 }
 
 // Infrastructure is a group of clusters with the same role and machines.
