@@ -3,9 +3,7 @@ package valdclient
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"path"
 
 	"google.golang.org/grpc"
@@ -44,6 +42,12 @@ func IsNotFound(err error) bool { return status.Code(err) == codes.NotFound }
 // IsAlreadyExists says whether an insert met the same id, or an upsert the same vector.
 func IsAlreadyExists(err error) bool { return status.Code(err) == codes.AlreadyExists }
 
+// IsInvalid says whether Vald refuses a vector or an id.
+func IsInvalid(err error) bool { return status.Code(err) == codes.InvalidArgument }
+
+// IsUnavailable says whether the server or the connection to it has gone.
+func IsUnavailable(err error) bool { return status.Code(err) == codes.Unavailable }
+
 func call[T any](ctx context.Context, c *Client, method string, request message, decode func(message) (T, error)) (out T, err error) {
 	var answer message
 	if err = c.connection.Invoke(ctx, method, request, &answer); err == nil {
@@ -76,6 +80,15 @@ func (c *Client) GetObject(ctx context.Context, id string) (Vector, error) {
 	return call(ctx, c, "/vald.v1.Object/GetObject", idRequest(id), decodeVector)
 }
 
+// Exists says whether an agent knows an id. It does not read the vector.
+func (c *Client) Exists(ctx context.Context, id string) (bool, error) {
+	_, err := call(ctx, c, "/vald.v1.Object/Exists", message{}.bytes(1, []byte(id)), message.fields)
+	if IsNotFound(err) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
 // Remove deletes a vector.
 func (c *Client) Remove(ctx context.Context, id string) error {
 	_, err := call(ctx, c, "/vald.v1.Remove/Remove", idRequest(id).bytes(2, nil), message.fields)
@@ -99,36 +112,36 @@ func (c *Client) IndexDetail(ctx context.Context) (map[string]Count, error) {
 	return call(ctx, c, "/vald.v1.Index/IndexDetail", nil, byAgent(decodeCount))
 }
 
+// Layout asks a gateway for its agents.
+func (c *Client) Layout(ctx context.Context) (Layout, error) {
+	return call(ctx, c, "/vald.v1.Index/IndexDetail", nil, decodeLayout)
+}
+
 // IndexProperty describes the loaded index of each agent.
 func (c *Client) IndexProperty(ctx context.Context) (map[string]Property, error) {
 	return call(ctx, c, "/vald.v1.Index/IndexProperty", nil, byAgent(decodeProperty))
 }
 
-// CreateAndSaveIndex lets an agent index its new vectors, and write the index to its volume.
+// poolSize is the number of threads that build an index.
+const poolSize = 16
+
+// CreateAndSaveIndex lets an agent index its new vectors, and write the index to its volume. Vald hides most errors of both steps.
 func (c *Client) CreateAndSaveIndex(ctx context.Context) error {
-	const poolSize = 16
 	_, err := call(ctx, c, "/core.v1.Agent/CreateAndSaveIndex", message{}.integer(1, poolSize), message.fields)
 	return err
 }
 
-// ListObjects returns all vectors of an agent, indexed or not. Do not ask a gateway: it reports success although an agent has failed.
-func (c *Client) ListObjects(ctx context.Context) (all []Vector, err error) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	stream, err := c.connection.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true}, "/vald.v1.Object/StreamListObject")
-	if err == nil {
-		err = errors.Join(stream.SendMsg(message{}), stream.CloseSend())
+// CreateIndex lets an agent index its new vectors. It can return before that, if another call does the same.
+func (c *Client) CreateIndex(ctx context.Context) error {
+	_, err := call(ctx, c, "/core.v1.Agent/CreateIndex", message{}.integer(1, poolSize), message.fields)
+	if status.Code(err) == codes.FailedPrecondition { // There is nothing to index.
+		return nil
 	}
-	for err == nil {
-		var answer message
-		if err = stream.RecvMsg(&answer); errors.Is(err, io.EOF) {
-			return all, nil
-		}
-		if err == nil {
-			var vector Vector
-			vector, err = decodeListed(answer)
-			all = append(all, vector)
-		}
-	}
-	return nil, fmt.Errorf("StreamListObject: %w", err)
+	return err
+}
+
+// SaveIndex lets an agent write its index to the volume. The agent tries that only once after each indexing.
+func (c *Client) SaveIndex(ctx context.Context) error {
+	_, err := call(ctx, c, "/core.v1.Agent/SaveIndex", nil, message.fields)
+	return err
 }

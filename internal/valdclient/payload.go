@@ -1,7 +1,9 @@
 package valdclient
 
 import (
-	"fmt"
+	"cmp"
+	"maps"
+	"slices"
 	"strings"
 )
 
@@ -41,8 +43,20 @@ func decodeListed(m message) (Vector, error) {
 	if err != nil {
 		return Vector{}, err
 	}
-	return Vector{}, fmt.Errorf("the agent cannot read a vector: %s", failure.last(2))
+	unreadable := UnreadableError{Message: string(failure.last(2))}
+	if id, named := strings.CutPrefix(unreadable.Message, "failed to get object with uuid: "); named {
+		unreadable.ID = id
+	}
+	return Vector{}, unreadable
 }
+
+// An UnreadableError is an element of a stream. An agent also sends it for a vector that was just removed.
+type UnreadableError struct {
+	// ID is empty if the message does not name it.
+	ID, Message string
+}
+
+func (e UnreadableError) Error() string { return "the agent cannot read a vector: " + e.Message }
 
 // decodeCopies counts the agents in a location.
 func decodeCopies(m message) (int, error) {
@@ -80,6 +94,24 @@ func decodeCount(m message) (Count, error) {
 	return Count{Stored: f.integer(1), Uncommitted: f.integer(2), Indexing: f.integer(3) != 0, Saving: f.integer(4) != 0}, err
 }
 
+// A Layout is what a gateway knows about its agents.
+type Layout struct {
+	// Answering has the addresses of the agents that answer. Known counts the others too.
+	Answering []string
+	Known     int64
+	// Replicas is the number of agents that should have each vector.
+	Replicas int64
+}
+
+func decodeLayout(m message) (Layout, error) {
+	counts, err := byAgent(decodeCount)(m)
+	if err != nil {
+		return Layout{}, err
+	}
+	f, err := m.fields()
+	return Layout{Answering: slices.Sorted(maps.Keys(counts)), Replicas: f.integer(2), Known: f.integer(3)}, err
+}
+
 // A Property describes a loaded index. The types have the longest names that a ValdRelease accepts.
 type Property struct {
 	Dimension int64
@@ -91,11 +123,25 @@ type Property struct {
 // HasDistance says whether the index can have a distance. Vald v1.8.0 numbers the distances differently from NGT, and so reports
 // wrong names. The true name counts too, for a version that corrects this.
 func (p Property) HasDistance(name string) bool {
-	wrong, misnamed := map[string]string{
-		"angle": "hamming", "hamming": "angle", "poincare": "unknown", "lorentz": "unknown",
-		"normalizedangle": "poincare", "normalizedcosine": "lorentz", "innerproduct": "normalizedangle",
-	}[name]
+	wrong, misnamed := wrongDistances[name]
 	return p.DistanceType == name || misnamed && p.DistanceType == wrong
+}
+
+// Distance is the name that a ValdRelease of v1.8.0 has for the reported distance.
+func (p Property) Distance() string {
+	var names []string
+	for name, wrong := range wrongDistances {
+		if p.DistanceType == wrong {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return cmp.Or(strings.Join(names, " or "), p.DistanceType)
+}
+
+var wrongDistances = map[string]string{
+	"angle": "hamming", "hamming": "angle", "poincare": "unknown", "lorentz": "unknown",
+	"normalizedangle": "poincare", "normalizedcosine": "lorentz", "innerproduct": "normalizedangle",
 }
 
 func decodeProperty(m message) (Property, error) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
 )
@@ -78,6 +79,7 @@ func (f fields) floats(number protowire.Number) (out []float32, err error) {
 		if len(packed)%floatSize != 0 {
 			return nil, errors.New("cannot decode the answer: a vector ends within a number")
 		}
+		out = slices.Grow(out, len(packed)/floatSize)
 		for ; len(packed) > 0; packed = packed[floatSize:] {
 			out = append(out, math.Float32frombits(binary.LittleEndian.Uint32(packed)))
 		}

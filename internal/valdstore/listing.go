@@ -1,0 +1,71 @@
+package valdstore
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// An entry says where the newest replica of a vector is.
+type entry struct {
+	id        string
+	timestamp int64
+	// holder has the newest replica, and last is the agent that has listed the ID most recently.
+	holder, last uint16
+	// copies counts the agents that have the ID, if each agent was listed once.
+	copies uint16
+}
+
+// A listing has an entry for each ID, in their order. A map would need twice the memory.
+type listing struct {
+	entries []entry
+	// fresh has the IDs that only the current agent has listed so far.
+	fresh []entry
+}
+
+func (l *listing) find(id string) *entry {
+	i, found := slices.BinarySearchFunc(l.entries, id, func(e entry, id string) int { return strings.Compare(e.id, id) })
+	if !found {
+		return nil
+	}
+	return &l.entries[i]
+}
+
+// add notes a replica. Call merge before you add those of another agent.
+func (l *listing) add(agent uint16, id string, timestamp int64) {
+	known := l.find(id)
+	if known == nil {
+		l.fresh = append(l.fresh, entry{id: id, timestamp: timestamp, holder: agent, last: agent, copies: 1})
+		return
+	}
+	if timestamp > known.timestamp {
+		known.timestamp, known.holder = timestamp, agent
+	}
+	if known.last != agent {
+		known.last = agent
+		known.copies++
+	}
+}
+
+func (l *listing) merge() {
+	// An agent lists an ID twice if it indexes the vector meanwhile.
+	slices.SortFunc(l.fresh, func(a, b entry) int {
+		return cmp.Or(strings.Compare(a.id, b.id), cmp.Compare(b.timestamp, a.timestamp))
+	})
+	fresh := slices.CompactFunc(l.fresh, func(a, b entry) bool { return a.id == b.id })
+	l.fresh = nil
+	if len(l.entries) == 0 {
+		l.entries = fresh
+		return
+	}
+	old := len(l.entries)
+	l.entries = append(l.entries, fresh...)
+	for to := len(l.entries) - 1; len(fresh) > 0; to-- {
+		if next := fresh[len(fresh)-1]; old == 0 || next.id > l.entries[old-1].id {
+			l.entries[to], fresh = next, fresh[:len(fresh)-1]
+		} else {
+			old--
+			l.entries[to] = l.entries[old]
+		}
+	}
+}
