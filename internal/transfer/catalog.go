@@ -11,7 +11,7 @@ const (
 	DefaultDatabase = "default_database"
 )
 
-// A Database of a tenant.
+// A Database of a tenant. Without a name, it stands for a tenant that has none.
 type Database struct {
 	Tenant string `json:"tenant"`
 	Name   string `json:"name"`
@@ -42,6 +42,8 @@ type Collection struct {
 	// Configuration and Schema are as the system describes them.
 	Configuration json.RawMessage `json:"configuration,omitempty"`
 	Schema        json.RawMessage `json:"schema,omitempty"`
+	// Sparse says that records can have sparse vectors in their metadata.
+	Sparse bool `json:"sparse,omitempty"`
 }
 
 // A Catalog is what a source has.

@@ -2,6 +2,7 @@ package transfer
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"maps"
@@ -20,19 +21,6 @@ type Record struct {
 	Timestamp int64
 }
 
-// Metadata keeps each value as JSON, in which 1.0 stays a float and a large integer keeps its digits.
-type Metadata map[string]json.RawMessage
-
-// HasSparse says whether a value is a sparse vector. No other value is an object.
-func (m Metadata) HasSparse() bool {
-	for _, value := range m {
-		if bytes.HasPrefix(value, []byte("{")) {
-			return true
-		}
-	}
-	return false
-}
-
 // Identical says whether two records have the same bits and texts.
 func Identical(a, b Record) bool {
 	return SameTexts(a, b) &&
@@ -49,9 +37,30 @@ func SameTexts(a, b Record) bool {
 // ErrTooLarge says that a call had too many records or bytes.
 var ErrTooLarge = errors.New("too large")
 
+// ErrGone says that a collection was deleted after it was listed.
+var ErrGone = errors.New("the collection was deleted")
+
 // A RecordError says that a system works, but fails for at least one record of a call. Any other error ends the work on
 // the collection.
 type RecordError struct{ Cause error }
 
 func (e RecordError) Error() string { return e.Cause.Error() }
 func (e RecordError) Unwrap() error { return e.Cause }
+
+// VectorBytes returns the components as floats of 32 bits, the lowest byte first.
+func VectorBytes(vector []float32) []byte {
+	out := make([]byte, 0, 4*len(vector))
+	for _, component := range vector {
+		out = binary.LittleEndian.AppendUint32(out, math.Float32bits(component))
+	}
+	return out
+}
+
+// VectorOf is the inverse of VectorBytes.
+func VectorOf(encoded []byte) []float32 {
+	out := make([]float32, len(encoded)/4)
+	for i := range out {
+		out[i] = math.Float32frombits(binary.LittleEndian.Uint32(encoded[4*i:]))
+	}
+	return out
+}

@@ -57,6 +57,7 @@ type CollectionReport struct {
 	// Refusal says why the target cannot hold the collection. Then nothing at all is written.
 	Refusal string `json:"refusal,omitempty"`
 	Counts
+	Examples Examples `json:"examples,omitzero"`
 	// Failures name the first records that are not verified in the target. Counts.Failed has their number.
 	Failures []Failure `json:"failures,omitempty"`
 	// Error says why the work on the collection has ended early.
@@ -74,6 +75,13 @@ type Counts struct {
 	Written int `json:"written"`
 	Deleted int `json:"deleted"`
 	Failed  int `json:"failed"`
+}
+
+// Examples are the first IDs of each kind of difference.
+type Examples struct {
+	Missing   []string `json:"missing,omitempty"`
+	Different []string `json:"different,omitempty"`
+	Surplus   []string `json:"surplus,omitempty"`
 }
 
 // A Failure of one record.

@@ -8,8 +8,13 @@ import "context"
 type Source interface {
 	// Catalog lists what a selection has. A tenant or database that does not exist is left out.
 	Catalog(ctx context.Context, of Selection) (Catalog, error)
-	// Read opens a collection of the catalog.
+	// Read opens a collection of the catalog, or returns ErrGone.
 	Read(ctx context.Context, collection Collection) (Reader, error)
+}
+
+// A Counter is a Source that can count records without listing them.
+type Counter interface {
+	Count(ctx context.Context, collection Collection) (int, error)
 }
 
 // A Reader reads one collection. Several goroutines may call Get.
@@ -39,8 +44,9 @@ type Admission struct {
 	Refusal string
 	// Changes are sentences about settings that the target does not keep.
 	Changes []string
-	// LacksSparse says that the target cannot hold sparse vectors in the metadata of records.
-	LacksSparse bool
+	// CannotHold says what the target cannot hold of a record, like "a sparse vector". If it is not nil, all records are
+	// read before the first write.
+	CannotHold func(Record) string
 	// Same says whether the target has stored a record as it should. Nil: only an identical record is the same.
 	Same func(wanted, stored Record) bool
 }

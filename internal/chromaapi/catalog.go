@@ -1,0 +1,160 @@
+package chromaapi
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/function-chroma/function-chroma/internal/transfer"
+)
+
+// GapTenants is the gap of a catalog whose Config.Tenants has failed. The cause follows it.
+const GapTenants = "the list of tenants"
+
+// described is a collection as the server describes it.
+type described struct {
+	ID            string            `json:"id"`
+	Name          string            `json:"name"`
+	Dimension     int               `json:"dimension"`
+	Metadata      transfer.Metadata `json:"metadata"`
+	Configuration json.RawMessage   `json:"configuration_json"`
+	Schema        json.RawMessage   `json:"schema"`
+}
+
+func (d described) in(tenant, database string) transfer.Collection {
+	return transfer.Collection{
+		Path: transfer.Path{Tenant: tenant, Database: database, Name: d.Name}, ID: d.ID, Dimension: d.Dimension,
+		Metadata: d.Metadata, Configuration: d.Configuration, Schema: d.Schema,
+	}
+}
+
+// An identity says what a token opens.
+type identity struct {
+	Tenant    string   `json:"tenant"`
+	Databases []string `json:"databases"`
+}
+
+// Catalog lists the collections, without the forks of backups.
+func (s *Server) Catalog(ctx context.Context, of transfer.Selection) (transfer.Catalog, error) {
+	catalog, err := s.catalog(ctx, of)
+	catalog.Collections = slices.DeleteFunc(catalog.Collections, isFork)
+	return catalog, err
+}
+
+func (s *Server) catalog(ctx context.Context, of transfer.Selection) (catalog transfer.Catalog, err error) {
+	can, err := s.abilities(ctx)
+	if err != nil {
+		return catalog, err
+	}
+	var own identity
+	if err := s.call(ctx, get("/auth/identity"), &own); statusOf(err) == http.StatusUnauthorized || passes(err) {
+		return catalog, err
+	}
+	tenants := of.Tenants
+	if len(tenants) == 0 && s.config.Tenants != nil {
+		tenants, err = s.config.Tenants(ctx)
+		if catalog.AllTenants = err == nil; err != nil {
+			catalog.Gaps = append(catalog.Gaps, fmt.Sprintf("%s (%v)", GapTenants, err))
+		}
+	}
+	if len(tenants) == 0 {
+		tenants = []string{cmp.Or(own.Tenant, transfer.DefaultTenant)}
+	}
+	for _, tenant := range slices.Compact(slices.Sorted(slices.Values(tenants))) {
+		names, err := s.databases(ctx, tenant, own, of.Databases)
+		if err != nil {
+			return catalog, fmt.Errorf("cannot list the databases of the tenant %q: %w", tenant, err)
+		}
+		for _, name := range names {
+			database := transfer.Database{Tenant: tenant, Name: name}
+			if !of.HasDatabase(database) {
+				continue
+			}
+			collections, err := s.collections(ctx, database)
+			if statusOf(err) == http.StatusNotFound {
+				continue
+			}
+			if err != nil {
+				return catalog, fmt.Errorf("cannot list the collections of %s/%s: %w", tenant, name, err)
+			}
+			catalog.Databases = append(catalog.Databases, database)
+			for _, one := range collections {
+				if collection := one.in(tenant, name); of.Has(collection.Path) {
+					collection.Sparse = can.sparse()
+					catalog.Collections = append(catalog.Collections, collection)
+				}
+			}
+		}
+	}
+	return catalog, nil
+}
+
+// databases of a tenant, sorted. A tenant without any has one without a name.
+func (s *Server) databases(ctx context.Context, tenant string, own identity, chosen []string) (names []string, err error) {
+	all, err := listing[described]{size: 100, id: func(d described) string { return d.Name }, fetch: s.pagesOf(ctx, databasesPath(tenant))}.all()
+	switch status := statusOf(err); {
+	case status == http.StatusForbidden && tenant == own.Tenant && len(chosen) > 0:
+		return chosen, nil
+	case status == http.StatusForbidden && tenant == own.Tenant: // The token opens only these.
+		return own.Databases, nil
+	case status == http.StatusNotFound:
+		return nil, nil
+	case err != nil:
+		return nil, err
+	case len(all) == 0:
+		if err := s.call(ctx, get(pathOf("tenants", tenant)), nil); statusOf(err) == http.StatusNotFound {
+			return nil, nil
+		} else if err != nil {
+			return nil, err
+		}
+		return []string{""}, nil
+	}
+	for _, database := range all {
+		names = append(names, database.Name)
+	}
+	slices.Sort(names)
+	return names, nil
+}
+
+// collections of a database, sorted.
+func (s *Server) collections(ctx context.Context, database transfer.Database) ([]described, error) {
+	if database.Name == "" {
+		return nil, nil
+	}
+	path := collectionsPath(transfer.Path{Tenant: database.Tenant, Database: database.Name})
+	all, err := listing[described]{size: 100, id: func(d described) string { return d.ID }, fetch: s.pagesOf(ctx, path)}.all()
+	slices.SortStableFunc(all, func(a, b described) int { return strings.Compare(a.Name, b.Name) })
+	// A collection that was created again during the listing is there twice. The later one exists.
+	slices.Reverse(all)
+	all = slices.CompactFunc(all, func(a, b described) bool { return a.Name == b.Name })
+	slices.Reverse(all)
+	return all, err
+}
+
+func (s *Server) pagesOf(ctx context.Context, path string) func(offset, limit int) ([]described, error) {
+	return func(offset, limit int) (page []described, err error) {
+		err = s.call(ctx, get(fmt.Sprintf("%s?limit=%d&offset=%d", path, limit, offset)), &page)
+		return page, err
+	}
+}
+
+// CreateDatabase and its tenant, unless they exist.
+func (s *Server) CreateDatabase(ctx context.Context, database transfer.Database) error {
+	create := func(parent, name string) error {
+		if err := s.call(ctx, get(parent+pathOf(name)), nil); statusOf(err) != http.StatusNotFound {
+			return err
+		}
+		if err := s.call(ctx, post(parent, map[string]string{"name": name}), nil); statusOf(err) != http.StatusConflict {
+			return err
+		}
+		return nil
+	}
+	if err := create("/tenants", database.Tenant); err != nil || database.Name == "" {
+		return err
+	}
+	return create(databasesPath(database.Tenant), database.Name)
+}

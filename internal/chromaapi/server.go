@@ -1,0 +1,114 @@
+// Package chromaapi makes any server with Chroma's API a source and a target of package transfer.
+package chromaapi
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/function-chroma/function-chroma/internal/transfer"
+)
+
+// Config says how to reach a server.
+type Config struct {
+	// URL is the part before /api/v2.
+	URL   string
+	Token string
+	// Transport can be nil.
+	Transport http.RoundTripper
+	// Tenants lists all tenants, which the API cannot. Nil: only that of the token is read, unless others are chosen.
+	Tenants func(ctx context.Context) ([]string, error)
+	// Patience is how long a request is repeated, for example while the server restarts. 0: five minutes.
+	Patience time.Duration
+	// FirstContact is the patience before the first answer, when the address can be wrong. 0: five seconds.
+	FirstContact time.Duration
+}
+
+// A Server is a Chroma in any mode, or a VecturaDB.
+type Server struct {
+	config Config
+	client *http.Client
+
+	mutex sync.Mutex
+	known *abilities
+	// lists is nil before the answer of holdsLists.
+	lists *bool
+}
+
+// New returns a server. It connects at the first call.
+func New(config Config) *Server {
+	config.URL = strings.TrimSuffix(strings.TrimRight(config.URL, "/"), "/api/v2")
+	config.Patience, config.FirstContact = cmp.Or(config.Patience, 5*time.Minute), cmp.Or(config.FirstContact, 5*time.Second)
+	// A redirect would take the token to another server.
+	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	return &Server{config: config, client: &http.Client{Transport: config.Transport, CheckRedirect: stay}}
+}
+
+// abilities are what a server says about itself.
+type abilities struct {
+	MaxBatchSize int  `json:"max_batch_size"`
+	Base64       bool `json:"supports_base64_encoding"`
+	// Server is missing in Chroma, and before preview 3 of VecturaDB.
+	Server struct {
+		Name     string   `json:"name"`
+		Features []string `json:"features"`
+	} `json:"server"`
+}
+
+// distributed Chroma advises at most 1,000 records for a write. A single node names the limit of SQLite, which is higher.
+func (a abilities) distributed() bool { return a.MaxBatchSize <= 1000 && a.Server.Name == "" }
+
+func (a abilities) sparse() bool {
+	return a.distributed() || slices.Contains(a.Server.Features, "sparse_vector_index")
+}
+
+func (s *Server) abilities(ctx context.Context) (abilities, error) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if s.known != nil {
+		return *s.known, nil
+	}
+	var answer abilities
+	err := s.callWithin(ctx, s.config.FirstContact, get("/pre-flight-checks"), &answer)
+	if statusOf(err) == http.StatusNotFound || err == nil && answer.MaxBatchSize == 0 {
+		return answer, fmt.Errorf("%s does not have the API v2 of Chroma", s.config.URL)
+	}
+	if err == nil {
+		s.known = &answer
+	}
+	return answer, err
+}
+
+// holdsLists says whether metadata can have lists. An older server cannot even decode such a request. This one has no
+// record, and is for no collection.
+func (s *Server) holdsLists(ctx context.Context, database transfer.Path) (bool, error) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if s.lists != nil {
+		return *s.lists, nil
+	}
+	const none = "00000000-0000-0000-0000-000000000000"
+	body := map[string]any{"ids": []string{}, "metadatas": []any{map[string]any{"list": []int{1}}}}
+	err := s.call(ctx, post(collectionsPath(database)+pathOf(none, "update"), body), nil)
+	if passes(err) {
+		return false, err
+	}
+	s.lists = new(statusOf(err) != http.StatusUnprocessableEntity)
+	return *s.lists, nil
+}
+
+func databasesPath(tenant string) string { return pathOf("tenants", tenant, "databases") }
+
+func collectionsPath(of transfer.Path) string {
+	return databasesPath(of.Tenant) + pathOf(of.Database, "collections")
+}
+
+// pathByID is that of the records of a collection.
+func pathByID(of transfer.Collection) string { return collectionsPath(of.Path) + pathOf(of.ID) }
+
+func pathByName(of transfer.Path) string { return collectionsPath(of) + pathOf(of.Name) }

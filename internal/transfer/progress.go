@@ -1,0 +1,22 @@
+package transfer
+
+import (
+	"fmt"
+	"time"
+)
+
+// ProgressLines returns a function for Options.Progress that prints at most one line in five seconds.
+func ProgressLines(line func(string)) func(Progress) {
+	var last time.Time
+	return func(p Progress) {
+		if time.Since(last) < 5*time.Second {
+			return
+		}
+		last = time.Now()
+		if p.Total < p.Done || p.Total == 0 {
+			line(fmt.Sprintf("%s %s: %d records", p.Step, p.Collection, p.Done))
+		} else {
+			line(fmt.Sprintf("%s %s: %d of %d records", p.Step, p.Collection, p.Done, p.Total))
+		}
+	}
+}
