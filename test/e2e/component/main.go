@@ -63,7 +63,7 @@ func run(ctx context.Context, arguments []string) error {
 		}
 		go collectGarbage(ctx)
 		return serveHealth(ctx, true, ":50055")
-	case "compaction-service":
+	case "compactor-service":
 		go compact(ctx)
 		fallthrough
 	default:
