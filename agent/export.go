@@ -1,96 +1,76 @@
 package main
 
 import (
-	"bufio"
-	"crypto/ed25519"
-	"crypto/subtle"
-	"crypto/tls"
-	"crypto/x509"
+	"context"
+	"errors"
 	"fmt"
-	"math/big"
-	"net/http"
+	"io"
 	"os"
-	"runtime"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgconn"
+
 	"github.com/function-chroma/function-chroma/agent/backup"
-	"github.com/function-chroma/function-chroma/agent/volume"
-	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/chromaapi"
+	"github.com/function-chroma/function-chroma/internal/valdstore"
 )
 
-// headerAgent has the token of the agent in a response to a backup.
-const headerAgent = "Authentication-Info"
+// Export backs up a distributed Chroma or a Vald.
+type Export struct {
+	Repository
+	Patient
+	arguments.Export
+}
 
-// forBackups serves backups, with TLS. The tokens prove who both sides are, not the certificate.
-func (w Watch) forBackups() (http.Handler, *tls.Config, error) {
-	public, private, err := ed25519.GenerateKey(nil)
+// Run writes the progress, and then what the snapshot has, or why there is none.
+func (e Export) Run(ctx context.Context, out io.Writer) error {
+	status, err := e.run(ctx, out)
+	return e.reportBackup(out, status, err)
+}
+
+func (e Export) run(ctx context.Context, out io.Writer) (*v1alpha1.BackupStatus, error) {
+	snapshot, err := e.newSnapshot(e.Folder, backup.Source{UID: e.UID, Namespace: e.Namespace, Name: e.Name}, e.Keep)
 	if err != nil {
-		return nil, nil, fmt.Errorf("cannot create a key: %w", err)
+		return nil, err
 	}
-	template := &x509.Certificate{SerialNumber: big.NewInt(1)}
-	certificate, err := x509.CreateCertificate(nil, template, template, public, private)
-	if err != nil {
-		return nil, nil, fmt.Errorf("cannot create a certificate: %w", err)
-	}
-	routes := http.NewServeMux()
-	routes.HandleFunc("GET "+report.PathExport, w.export)
-	routes.HandleFunc("POST "+report.PathBackup, w.backedUp)
-	authorized := func(response http.ResponseWriter, request *http.Request) {
-		// The kubelet can create the file while the server runs.
-		password, err := os.ReadFile(w.Password)
-		client, agent, unbound := backup.Tokens(string(password), *request.TLS)
-		given := request.Header.Get("Authorization")
-		if err != nil || unbound != nil || len(password) == 0 || subtle.ConstantTimeCompare([]byte(client), []byte(given)) != 1 {
-			http.Error(response, "the request needs the token of this Chroma's backups", http.StatusUnauthorized)
-			return
+	snapshot.image, snapshot.product = e.Image, e.Product
+	if e.Vald.Gateway != "" {
+		vald, err := valdstore.Open(e.Vald)
+		if err != nil {
+			return nil, err
 		}
-		response.Header().Set(headerAgent, agent)
-		routes.ServeHTTP(response, request)
+		defer vald.Close()
+		return snapshot.saveRecords(ctx, vald, time.Now(), out)
 	}
-	return http.HandlerFunc(authorized), &tls.Config{
-		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{{Certificate: [][]byte{certificate}, PrivateKey: private}},
-	}, nil
+	server, err := e.connect(e.Chroma, e.tenants)
+	if err != nil {
+		return nil, err
+	}
+	forks := chromaapi.Forks{Server: server, Warn: func(err error) { fmt.Fprintln(out, err) }}
+	return snapshot.saveRecords(ctx, forks, time.Now(), out)
 }
 
-// backedUp remembers a successful backup for the metrics.
-func (w Watch) backedUp(response http.ResponseWriter, request *http.Request) {
-	if began, err := time.Parse(time.RFC3339, request.FormValue("began")); err != nil {
-		http.Error(response, err.Error(), http.StatusBadRequest)
-	} else if err := w.locked(func() error { return volume.BackedUp(w.Folder, began) }); err != nil {
-		http.Error(response, err.Error(), http.StatusInternalServerError)
+// tenants reads the table of the sysdb.
+func (e Export) tenants(ctx context.Context) (names []string, err error) {
+	config, err := pgconn.ParseConfig(e.Postgres)
+	if err != nil || e.Postgres == "" {
+		return nil, errors.New("--postgres is no URL of a database")
 	}
-}
-
-// export the database to a backup.
-func (w Watch) export(response http.ResponseWriter, request *http.Request) {
-	// Each page is garbage at once. With the agent's small heap, the garbage collector would take more time than the copy.
-	ballast := make([]byte, 8<<20)
-	defer runtime.KeepAlive(ballast)
-	out := &sender{to: response}
-	buffer := bufio.NewWriterSize(out, 1<<20)
-	err := volume.Export(request.Context(), w.Folder, buffer)
-	if err == nil {
-		err = buffer.Flush()
+	config.User, config.Password = os.Getenv(arguments.VariablePostgresUser), os.Getenv(arguments.VariablePostgresPassword)
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	connection, err := pgconn.ConnectConfig(ctx, config)
+	if refusal, ok := errors.AsType[*pgconn.PgError](err); ok { // The texts of both errors have the user.
+		return nil, fmt.Errorf("the login to Postgres fails with SQLSTATE %s", refusal.Code)
+	} else if err != nil {
+		return nil, fmt.Errorf("cannot connect to Postgres at %s", config.Host)
 	}
-	switch {
-	case err == nil:
-	case !out.began:
-		http.Error(response, err.Error(), http.StatusConflict)
-	default:
-		panic(http.ErrAbortHandler) // The client sees that the copy is incomplete.
+	defer connection.Close(ctx)
+	result := connection.ExecParams(ctx, `SELECT id FROM tenants WHERE is_deleted IS NOT TRUE`, nil, nil, nil, nil).Read()
+	for _, row := range result.Rows {
+		names = append(names, string(row[0]))
 	}
-}
-
-// A sender stops if the client does not read for a minute. SQLite cannot shorten its WAL while a copy is open.
-type sender struct {
-	to    http.ResponseWriter
-	began bool
-}
-
-func (s *sender) Write(part []byte) (int, error) {
-	s.began = true
-	if err := http.NewResponseController(s.to).SetWriteDeadline(time.Now().Add(time.Minute)); err != nil {
-		return 0, fmt.Errorf("cannot limit the time of a write: %w", err)
-	}
-	return s.to.Write(part)
+	return names, result.Err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/exit"
 )
 
 // CLI has the commands of the agent.
@@ -24,6 +25,9 @@ type CLI struct {
 	Backup    Backup    `cmd:"" help:"Back up the database of a running server with restic. A CronJob runs this command."`
 	Restore   Restore   `cmd:"" help:"Restore a backup into an empty volume. An init container runs this command."`
 	Snapshots Snapshots `cmd:"" help:"List the backups of a Chroma. kubectl chroma backup list runs this command in a Job."`
+	Export    Export    `cmd:"" help:"Back up a distributed Chroma or a Vald through its API. A CronJob runs this command."`
+	Import    Import    `cmd:"" help:"Restore a backup through the API of an empty system. kubectl chroma restore runs this command in a Job."`
+	Copy      Copy      `cmd:"" help:"Copy records from one Chroma to another. kubectl chroma copy --job runs this command."`
 	Inspect   Inspect   `cmd:"" help:"Show the data format, the collections, and the state of their indexes and logs. No server may use the folder."`
 }
 
@@ -49,5 +53,9 @@ func main() {
 	defer stop()
 	command.BindTo(ctx, (*context.Context)(nil))
 	command.BindTo(os.Stdout, (*io.Writer)(nil))
-	command.FatalIfErrorf(command.Run())
+	err = command.Run()
+	if code := exit.CodeOf(err); code == exit.Refused || code == exit.Unhealthy {
+		command.Exit(int(code)) // The command has reported the cause. Its Job does not try again.
+	}
+	command.FatalIfErrorf(err)
 }

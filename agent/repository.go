@@ -17,12 +17,18 @@ import (
 
 // A Repository of restic. Its address and credentials are in restic's own environment variables.
 type Repository struct {
-	Restic         string `default:"/restic"              help:"Path of the program restic."`
+	Reporting
+
+	Restic string `default:"/restic" help:"Path of the program restic."`
+}
+
+// Reporting is a command with a result.
+type Reporting struct {
 	TerminationLog string `default:"/dev/termination-log" help:"File for the result, which the kubelet copies into the status of the Pod."`
 }
 
 // report the result or the error, and return the error.
-func (r Repository) report(out io.Writer, message string, err error) error {
+func (r Reporting) report(out io.Writer, message string, err error) error {
 	if err != nil {
 		message = err.Error()
 	}
@@ -33,7 +39,7 @@ func (r Repository) report(out io.Writer, message string, err error) error {
 	return err
 }
 
-func (r Repository) reportJSON(out io.Writer, result any, err error) error {
+func (r Reporting) reportJSON(out io.Writer, result any, err error) error {
 	message, failed := json.Marshal(result)
 	return r.report(out, string(message), errors.Join(err, failed))
 }
@@ -64,6 +70,9 @@ func statusOf(id string, size int64, has backup.Contents) v1alpha1.BackupStatus 
 	status := v1alpha1.BackupStatus{Snapshot: id, Size: size, Image: has.Image, Collections: int64(has.Collections), Records: int64(has.Records)}
 	if len(has.Incomplete) > 0 {
 		status.Incomplete = &has.Incomplete
+	}
+	if has.ThroughAPI() {
+		status.Method = v1alpha1.BackupThroughAPI
 	}
 	if !has.History.Empty() {
 		status.CoversFrom, status.CoversTo = new(metav1.NewTime(has.History.From)), new(metav1.NewTime(has.History.To))

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -46,9 +47,15 @@ func (r Restore) restore(ctx context.Context, folder string, out io.Writer) (str
 	if err != nil {
 		return "", err
 	}
-	choice := backup.Choice{Of: r.Of, Snapshot: r.Snapshot}
+	choice := choiceOf(r.Of, r.Snapshot, r.Before)
 	if r.At != nil {
-		result, err := restic.RestoreAt(ctx, all, choice, volume.Moment{At: r.At.Truncate(time.Second), Progress: report.Log(out)}, folder)
+		ofVolumes := slices.DeleteFunc(slices.Clone(all), func(s backup.Snapshot) bool { return s.Contents().ThroughAPI() })
+		if chosen, err := backup.Choose(all, choice); err == nil && chosen.Contents().ThroughAPI() {
+			if _, err := backup.Choose(ofVolumes, choice); err != nil {
+				return "", fmt.Errorf("the backup %.8s was made through the API, and cannot restore to a second", chosen.ID)
+			}
+		}
+		result, err := restic.RestoreAt(ctx, ofVolumes, choice, volume.Moment{At: r.At.Truncate(time.Second), Progress: report.Log(out)}, folder)
 		if err != nil {
 			return "", err
 		}
@@ -57,16 +64,30 @@ func (r Restore) restore(ctx context.Context, folder string, out io.Writer) (str
 		}
 		return result.Message(), nil
 	}
-	if r.Before != nil {
-		choice.Before = *r.Before
-	}
 	chosen, err := backup.Choose(all, choice)
 	if err != nil {
 		return "", err
 	}
+	if chosen.Contents().ThroughAPI() {
+		return "", fmt.Errorf("the backup %.8s was made through the API, so it needs a running server. Create the Chroma again without "+
+			"spec.storage.source, and then run: kubectl chroma restore %.8[1]s --of %s --into NAME", chosen.ID, chosen.Of())
+	}
+	return restored(chosen), restic.Restore(ctx, chosen.ID, folder, report.Log(out))
+}
+
+func choiceOf(of, snapshot string, before *time.Time) backup.Choice {
+	choice := backup.Choice{Of: of, Snapshot: snapshot}
+	if before != nil {
+		choice.Before = *before
+	}
+	return choice
+}
+
+// restored returns the message about a snapshot.
+func restored(chosen backup.Snapshot) string {
 	message := fmt.Sprintf("Restored the snapshot %s of %s from %s.", chosen.ID, chosen.Of(), chosen.Time.UTC().Format(time.RFC3339))
 	if incomplete := chosen.Contents().Incomplete; len(incomplete) > 0 {
 		message += fmt.Sprintf(" It is incomplete: it lacks vectors of %s.", strings.Join(incomplete, ", "))
 	}
-	return message, restic.Restore(ctx, chosen.ID, folder, report.Log(out))
+	return message
 }

@@ -84,3 +84,9 @@ func (s mountedSecret) updated() (_ mountedSecret, changed bool, _ error) {
 	}
 	return next, true, err
 }
+
+// ReadSecret returns the files of a mounted Secret by their keys.
+func ReadSecret(folder string) (map[string][]byte, error) {
+	secret, _, err := mountedSecret{folder: folder}.updated()
+	return secret.data, err
+}

@@ -14,7 +14,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
@@ -59,7 +58,7 @@ func (r Restic) Save(ctx context.Context, folder string, of Source, contents Con
 	for _, tag := range append([]string{series.tag}, contents.tags()...) {
 		arguments = append(arguments, "--tag="+tag)
 	}
-	output, err := r.run(ctx, folder, append(arguments, volume.Files()...)...)
+	output, err := r.run(ctx, folder, append(arguments, contents.files()...)...)
 	if err != nil {
 		return "", err
 	}

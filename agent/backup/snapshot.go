@@ -9,7 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/internal/archive"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 )
 
@@ -78,6 +80,22 @@ type Contents struct {
 	History log.Span
 	// Set is the same for snapshots with the same collections. Empty: the snapshot has no list of them.
 	Set string
+}
+
+// formatOfRecords begins the format of a backup that was made through the API. The version of the archive follows.
+const formatOfRecords = "records-"
+
+// FormatOfRecords is the format of new backups through the API.
+func FormatOfRecords() string { return formatOfRecords + strconv.Itoa(archive.Version) }
+
+// ThroughAPI says that the snapshot has an archive of records instead of the files of a volume.
+func (c Contents) ThroughAPI() bool { return strings.HasPrefix(c.Format, formatOfRecords) }
+
+func (c Contents) files() []string {
+	if c.ThroughAPI() {
+		return archive.Files()
+	}
+	return volume.Files()
 }
 
 // Abridged list of collections, which fits into the termination message of a Pod. A shortened list ends with "…".

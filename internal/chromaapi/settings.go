@@ -132,8 +132,6 @@ func refusal(can abilities, lists bool, wanted transfer.Collection, existing *tr
 	switch what := cannotHold(can, lists && !can.distributed(), wanted.Metadata); {
 	case wanted.Tenant == "":
 		return "These are vectors of Vald, which only a Vald can hold."
-	case existing != nil && existing.ID == wanted.ID:
-		return "The source and the target are the same collection. Choose another target, or another name."
 	case has.sparseIndex && !can.sparse():
 		return "The collection has an index of sparse vectors, which the target cannot hold. VecturaDB and distributed Chroma can."
 	case what != "":

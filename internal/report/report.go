@@ -18,8 +18,11 @@ const (
 	PathVolume = "/volume"
 	// PathCheck takes POST: the next start of the Pod compares every vector. The answer has no body.
 	PathCheck = "/check"
-	// PathExport answers GET on the port for backups with a copy of the database.
+	// PathExport answers GET on the port for backups with a copy of the database. With an unknown format, it answers 501.
+	// A backup then reads the API of the server on this port.
 	PathExport = "/export"
+	// PathTenants answers GET on the port for backups with the names of all tenants.
+	PathTenants = "/tenants"
 	// PathBackup takes POST on the port for backups with the time when a successful backup began. The answer has no body.
 	PathBackup = "/backup"
 	// PathHistory answers GET with the Activity of the collections. With spec.access, it needs a token.

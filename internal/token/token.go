@@ -184,3 +184,12 @@ func (c Client) Value() []byte {
 	}{c.Token, c.Tenant, c.Database, c.ReadOnly})
 	return value
 }
+
+// Administrator is the client whose token the plugin and the Jobs use. It is for the whole server, and can change data if any such client can.
+func Administrator(clients []Client) (Client, bool) {
+	usable := slices.DeleteFunc(slices.Clone(clients), func(c Client) bool { return c.InLimitedSecret || c.Problem != "" })
+	if len(usable) == 0 {
+		return Client{}, false
+	}
+	return usable[max(0, slices.IndexFunc(usable, func(c Client) bool { return !c.ReadOnly }))], true
+}

@@ -31,6 +31,14 @@ func (p Path) String() string {
 	return p.Tenant + "/" + p.Database + "/" + p.Name
 }
 
+// Short leaves out the default tenant and database.
+func (p Path) Short() string {
+	if p.Tenant == DefaultTenant && p.Database == DefaultDatabase {
+		return p.Name
+	}
+	return p.String()
+}
+
 // A Collection with its settings.
 type Collection struct {
 	Path

@@ -1,6 +1,9 @@
 package transfer
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+)
 
 // Options of a copy.
 type Options struct {
@@ -114,6 +117,22 @@ func (r Report) Complete() bool {
 
 // Incomplete says that the collection or one of its records has failed.
 func (c CollectionReport) Incomplete() bool { return c.Refusal != "" || c.Error != "" || c.Failed > 0 }
+
+// Problems returns a sentence for each refusal and error, and for the first failed record of each collection.
+func (r Report) Problems() (all []string) {
+	for _, c := range r.Collections {
+		if c.Refusal != "" {
+			all = append(all, fmt.Sprintf("%s: %s", c.Source.Short(), c.Refusal))
+		}
+		if c.Error != "" {
+			all = append(all, fmt.Sprintf("%s: %s.", c.Source.Short(), c.Error))
+		}
+		if c.Failed > 0 {
+			all = append(all, fmt.Sprintf("%s: failed records: %d, like %.100q: %s.", c.Source.Short(), c.Failed, c.Failures[0].ID, c.Failures[0].Cause))
+		}
+	}
+	return all
+}
 
 // FoundDifference says whether the comparison found that the target differs from the source.
 func (r Report) FoundDifference() bool {

@@ -22,7 +22,7 @@ func admit(wanted transfer.Collection, index valdclient.Property) transfer.Admis
 			"The vectors have the dimension %d, but the index of this Vald has %d. Choose a Vald with spec.vectorEngine.vald.agent.ngt.dimension: %d.",
 			wanted.Dimension, index.Dimension, wanted.Dimension)}
 	}
-	admission := transfer.Admission{LacksSparse: true, Same: func(wanted, stored transfer.Record) bool {
+	admission := transfer.Admission{Same: func(wanted, stored transfer.Record) bool {
 		return same(index, wanted.Vector, stored.Vector)
 	}}
 	if was.DistanceType != index.Distance() {

@@ -1,0 +1,88 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/internal/archive"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/internal/valdstore"
+)
+
+// Import restores a backup through the API of a running system.
+type Import struct {
+	Repository
+	Patient
+	arguments.Import
+}
+
+// Run writes the progress, and then what was restored, or why the restore is not complete.
+func (i Import) Run(ctx context.Context, out io.Writer) error {
+	transfer.LimitMemory()
+	message, err := i.run(ctx, out)
+	if errors.Is(err, archive.ErrOtherData) || errors.Is(err, backup.ErrNoChoice) {
+		err = exit.With(exit.Refused, err)
+	}
+	return i.report(out, message, err)
+}
+
+func (i Import) run(ctx context.Context, out io.Writer) (string, error) {
+	if i.Vald.Gateway == "" {
+		server, err := i.connect(i.Chroma, nil)
+		if err != nil {
+			return "", err
+		}
+		return i.restore(ctx, server, out)
+	}
+	vald, err := valdstore.Open(i.Vald)
+	if err != nil {
+		return "", err
+	}
+	defer vald.Close()
+	return i.restore(ctx, vald, out)
+}
+
+func (i Import) restore(ctx context.Context, to transfer.Target, out io.Writer) (string, error) {
+	restic, folder, err := i.workIn(i.Folder)
+	if err != nil {
+		return "", err
+	}
+	all, err := restic.Snapshots(ctx)
+	if err != nil {
+		return "", err
+	}
+	chosen, err := backup.Choose(all, choiceOf(i.Of, i.Snapshot, i.Before))
+	if err != nil {
+		return "", err
+	}
+	if !chosen.Contents().ThroughAPI() {
+		return "", exit.Errorf(exit.Refused, "the backup %.8s has the files of a volume. Restore it into a new Chroma, and then use kubectl chroma copy: "+
+			"kubectl chroma restore %.8[1]s --of %s --as NAME", chosen.ID, chosen.Of())
+	}
+	if err := restic.Restore(ctx, chosen.ID, folder, report.Log(out)); err != nil {
+		return "", err
+	}
+	from, err := archive.Open(folder)
+	if err != nil {
+		return "", fmt.Errorf("nothing was restored: %w", err)
+	}
+	result, err := from.Restore(ctx, to, logProgress(out))
+	logFailures(out, result)
+	total, problems := result.Total(), strings.Join(result.Problems(), " ")
+	switch {
+	case errors.Is(err, transfer.ErrRefused):
+		return "", exit.Errorf(exit.Refused, "%w. %.1500s", err, problems)
+	case err != nil:
+		return "", err
+	case !result.Complete():
+		return "", fmt.Errorf("the target has only a part of the backup. Correct the cause, and run the restore again. %.1500s", problems)
+	}
+	return fmt.Sprintf("%s Verified records: %d.", restored(chosen), total.Records), nil
+}

@@ -1,0 +1,126 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/archive"
+	"github.com/function-chroma/function-chroma/internal/transfer"
+)
+
+// errIncomplete fails the Job, because scripts and older plugins take a finished Job for a backup that restores everything.
+var errIncomplete = errors.New("the backup was saved, but it lacks vectors")
+
+func (r Reporting) reportBackup(out io.Writer, status *v1alpha1.BackupStatus, err error) error {
+	if err = r.reportJSON(out, status, err); err == nil && len(status.IncompleteCollections()) > 0 {
+		return errIncomplete
+	}
+	return err
+}
+
+// A snapshot is a backup before it is saved.
+type snapshot struct {
+	restic backup.Restic
+	// folder for the copy.
+	folder         string
+	source         backup.Source
+	keep           map[string]int
+	image, product string
+}
+
+// newSnapshot creates its folders below a temporary one.
+func (r Repository) newSnapshot(temporary string, source backup.Source, keep map[string]int) (snapshot, error) {
+	if os.Getenv(backup.PasswordVariable) == "" {
+		return snapshot{}, errors.New("the Secret in spec.backup.repositorySecret does not exist, or has no " + backup.PasswordVariable)
+	}
+	restic, folder, err := r.workIn(temporary)
+	return snapshot{restic: restic, folder: folder, source: source, keep: keep}, err
+}
+
+// workIn returns restic and an empty folder for a copy, both below a temporary folder.
+func (r Repository) workIn(temporary string) (backup.Restic, string, error) {
+	root, err := filepath.Abs(temporary) // restic runs in another folder.
+	copied, scratch := filepath.Join(root, "copy"), filepath.Join(root, "scratch")
+	if err == nil {
+		err = errors.Join(os.RemoveAll(copied), os.MkdirAll(copied, 0o700), os.MkdirAll(scratch, 0o700))
+	}
+	if err != nil {
+		return backup.Restic{}, "", fmt.Errorf("cannot create a folder for the copy: %w", err)
+	}
+	return backup.Restic{Program: r.Restic, Scratch: scratch}, copied, nil
+}
+
+// saveRecords reads all records of a source, and saves them.
+func (s snapshot) saveRecords(ctx context.Context, from transfer.Source, began time.Time, out io.Writer) (*v1alpha1.BackupStatus, error) {
+	transfer.LimitMemory()
+	var problems []string
+	status, err := s.save(ctx, began, func(ctx context.Context, folder string) (backup.Contents, int64, error) {
+		saved, err := archive.Save(ctx, from, folder, logProgress(out))
+		problems = saved.Report.Problems()
+		logFailures(out, saved.Report)
+		return backup.Contents{
+			Format: backup.FormatOfRecords(), Collections: len(saved.Report.Collections), Records: saved.Report.Total().Written,
+			Incomplete: saved.Incomplete,
+		}, saved.Size, err
+	})
+	if err == nil && len(problems) > 0 {
+		status.Message = strings.TrimSpace(fmt.Sprintf("%.500s %s", problems[0], status.Message))
+	}
+	return status, err
+}
+
+// save the folder when fill has said what it restores, and delete the backups that it replaces.
+func (s snapshot) save(ctx context.Context, began time.Time, fill func(ctx context.Context, folder string) (backup.Contents, int64, error)) (
+	*v1alpha1.BackupStatus, error,
+) {
+	// Preparing the repository mostly waits for the store, so both work at the same time.
+	filling, giveUp := context.WithCancel(ctx)
+	defer giveUp()
+	restic, damaged, unprepared, preparing := s.restic, false, error(nil), sync.WaitGroup{}
+	preparing.Go(func() {
+		if damaged, unprepared = restic.Prepare(ctx, s.source); unprepared != nil {
+			giveUp()
+		}
+	})
+	contents, size, err := fill(filling, s.folder)
+	preparing.Wait()
+	if err := cmp.Or(unprepared, err); err != nil {
+		return nil, err
+	}
+	contents.Image, contents.Product, contents.Incomplete = s.image, s.product, backup.Abridged(contents.Incomplete)
+	id, err := restic.Save(ctx, s.folder, s.source, contents)
+	if err != nil {
+		return nil, err
+	}
+	status := statusOf(id, size, contents)
+	status.Time = metav1.NewTime(began.UTC().Truncate(time.Second))
+	if err := restic.Forget(ctx, s.source, contents, s.keep); err != nil {
+		status.Message = "Old backups were not deleted: " + err.Error()
+	}
+	if !damaged {
+		return &status, nil
+	}
+	// The new backup can have saved the lost data again, and the retention can have deleted the damaged backups.
+	const before = "The repository failed restic check before this backup"
+	switch err := restic.Check(ctx); {
+	case backup.IsDamage(err):
+		status.RepositoryDamage = err.Error()
+	case err != nil:
+		status.Message = strings.TrimSpace(fmt.Sprintf("%s, and the next backup checks it again (%v). %s", before, err, status.Message))
+	default:
+		status.Message = strings.TrimSpace(before + ", and passes it now. " + status.Message)
+	}
+	return &status, nil
+}

@@ -1,0 +1,70 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/chromaapi"
+	tokens "github.com/function-chroma/function-chroma/internal/token"
+	"github.com/function-chroma/function-chroma/internal/transfer"
+)
+
+// Patient is a command that waits for a server.
+type Patient struct {
+	Patience time.Duration `default:"5m" help:"How long to wait for a server that does not answer."`
+}
+
+// connect to a Chroma with the token and the certificate in its folders.
+func (p Patient) connect(to arguments.Chroma, tenants func(context.Context) ([]string, error)) (*chromaapi.Server, error) {
+	if to.Server == "" {
+		return nil, errors.New("the URL of a server is missing")
+	}
+	config := chromaapi.Config{URL: to.Server, Tenants: tenants, Patience: p.Patience, FirstContact: p.Patience}
+	if to.Tokens != "" {
+		files, err := access.ReadSecret(to.Tokens)
+		client, found := tokens.Administrator(tokens.Clients(files, nil))
+		if !found {
+			return nil, errors.Join(fmt.Errorf("the Secret with the tokens for %s does not exist, or has none", to.Server), err)
+		}
+		config.Token = client.Token
+	}
+	var pem [2][]byte
+	for i, name := range []string{"tls.crt", "ca.crt"} {
+		var err error
+		if to.Certificate != "" {
+			pem[i], err = os.ReadFile(filepath.Join(to.Certificate, name))
+		}
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return nil, err
+		}
+	}
+	trust, err := chromaapi.Trust(pem[0], pem[1])
+	// A proxy in the Secret of the repository is only for restic.
+	config.Transport = &http.Transport{TLSClientConfig: trust, MaxIdleConnsPerHost: 8, IdleConnTimeout: 30 * time.Second}
+	return chromaapi.New(config), err
+}
+
+func logProgress(out io.Writer) func(transfer.Progress) {
+	return transfer.ProgressLines(func(line string) { fmt.Fprintln(out, line) })
+}
+
+// logFailures names more of them than a termination message has room for.
+func logFailures(out io.Writer, report transfer.Report) {
+	for _, problem := range report.Problems() {
+		fmt.Fprintln(out, problem)
+	}
+	for _, collection := range report.Collections {
+		for _, failure := range collection.Failures {
+			fmt.Fprintf(out, "%s: record %q: %s\n", collection.Source.Short(), failure.ID, failure.Cause)
+		}
+	}
+}
