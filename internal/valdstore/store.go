@@ -46,6 +46,8 @@ type Store struct {
 	clients map[string]*valdclient.Client
 	// surveyed is what the last catalog has described.
 	surveyed *fleet
+	// compared is the last reader. A writer guards what it has listed, because a comparison counts that as written.
+	compared *reader
 }
 
 var _ transfer.Target = (*Store)(nil)
@@ -121,7 +123,8 @@ func (s *Store) Read(context.Context, transfer.Collection) (transfer.Reader, err
 	if s.surveyed == nil {
 		return nil, errors.New("cannot read Vald before its catalog")
 	}
-	return newReader(s.surveyed, s.timing, s.timing.read), nil
+	s.compared = newReader(s.surveyed, s.timing, s.timing.read)
+	return s.compared, nil
 }
 
 // Admit accepts only vectors of a Vald. All agents must answer.
@@ -151,6 +154,17 @@ func (s *Store) Write(ctx context.Context, wanted transfer.Collection, _ *transf
 		return nil, errors.New(refusal)
 	}
 	return s.newWriter(ctx, found)
+}
+
+// takeCompared returns what the last reader has listed, and frees its memory.
+func (s *Store) takeCompared() (entries []entry) {
+	s.lock.Lock()
+	defer s.lock.Unlock()
+	if s.compared != nil && s.compared.listed.Load() != nil {
+		entries = s.compared.listed.Load().entries
+	}
+	s.compared = nil
+	return entries
 }
 
 func (s *Store) wholeFleet(ctx context.Context) (*fleet, error) {

@@ -41,6 +41,9 @@ func (s *Store) newWriter(ctx context.Context, of *fleet) (*writer, error) {
 		store: s, agents: newReader(of, s.timing, s.timing.write), gateway: gateway, index: of.index,
 		written: map[uint64]struct{}{}, seed: maphash.MakeSeed(),
 	}
+	for _, e := range s.takeCompared() {
+		w.written[maphash.String(w.seed, e.id)] = struct{}{}
+	}
 	// A gateway that lacks an agent would crowd the others.
 	err = w.call(ctx, func(ctx context.Context) error {
 		layout, err := gateway.Layout(ctx)

@@ -10,6 +10,15 @@ metadata:
 data:
   ngt.json: {{ toJson $agent.ngt | quote }}
 ---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+spec:
+  clusterIP: None
+  selector: {app: vald-agent, {{ include "labels" . }}}
+  ports: [{name: grpc, port: 8081}]
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -1,5 +1,14 @@
 {{- $name := print (include "prefix" .) "vald-lb-gateway" }}
 {{- if .Values.gateway.lb.enabled }}
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+spec:
+  clusterIP: None
+  selector: {app: vald-lb-gateway, {{ include "labels" . }}}
+  ports: [{name: grpc, port: 8081}]
+---
 # This Pod also does the work of the discoverer and of the index manager.
 apiVersion: apps/v1
 kind: Deployment
