@@ -101,6 +101,8 @@ type Layout struct {
 	Known     int64
 	// Replicas is the number of agents that should have each vector.
 	Replicas int64
+	// Copies adds up the stored and the uncommitted vectors of all agents.
+	Copies int64
 }
 
 func decodeLayout(m message) (Layout, error) {
@@ -109,7 +111,11 @@ func decodeLayout(m message) (Layout, error) {
 		return Layout{}, err
 	}
 	f, err := m.fields()
-	return Layout{Answering: slices.Sorted(maps.Keys(counts)), Replicas: f.integer(2), Known: f.integer(3)}, err
+	layout := Layout{Answering: slices.Sorted(maps.Keys(counts)), Replicas: f.integer(2), Known: f.integer(3)}
+	for _, count := range counts {
+		layout.Copies += count.Stored + count.Uncommitted
+	}
+	return layout, err
 }
 
 // A Property describes a loaded index. The types have the longest names that a ValdRelease accepts.

@@ -29,6 +29,8 @@ func decodings() map[string]decoding {
 			"0a1d0a02766d1217080310201a0948616c66466c6f61742206436f73696e65", untyped(byAgent(decodeProperty)),
 			map[string]Property{"vm": {3, "cosine", "float16"}},
 		},
+		"Layout":       {"0a0a0a02766d12040802100110021803", untyped(decodeLayout), Layout{Answering: []string{"vm"}, Known: 3, Replicas: 2, Copies: 3}},
+		"CutLayout":    {"0a020a05", untyped(decodeLayout), nil},
 		"Unpacked":     {"150000803f1500000040", vector, Vector{Values: []float32{1, 2}}},
 		"Copies":       {"1a01611a0162", untyped(decodeCopies), 2},
 		"Listed":       {"0a030a0161", untyped(decodeListed), Vector{ID: "a"}},
@@ -63,12 +65,25 @@ func FuzzDecode(f *testing.F) {
 		for _, tc := range all {
 			_, _ = tc.decode(answer)
 		}
+		calls := 0
+		if err := passOn(answer, func(Vector) { calls++ }, func(UnreadableError) { calls++ }); (err == nil) != (calls == 1) {
+			t.Errorf("an element of a stream gives %d results and the error %v", calls, err)
+		}
 		vector, _ := decodeVector(answer)
 		again, err := decodeVector(vector.encode())
 		if diff := cmp.Diff(vector.encode(), again.encode()); err != nil || diff != "" {
 			t.Errorf("error %v: -first, +second:\n%s", err, diff)
 		}
 	})
+}
+
+func TestUnreadableVectorHasItsID(t *testing.T) {
+	for text, id := range map[string]string{"failed to get object with uuid: a: b": "a: b", "another message": "", "": ""} {
+		_, err := decodeListed(message{}.bytes(2, message{}.integer(1, 5).bytes(2, []byte(text))))
+		if diff := cmp.Diff(error(UnreadableError{ID: id, Message: text}), err); diff != "" {
+			t.Errorf("-want, +got:\n%s", diff)
+		}
+	}
 }
 
 func TestHasDistanceKnowsWrongNames(t *testing.T) {
@@ -80,6 +95,10 @@ func TestHasDistanceKnowsWrongNames(t *testing.T) {
 		property := Property{DistanceType: reported}
 		if diff := cmp.Diff([]bool{true, false}, []bool{property.HasDistance(configured), property.HasDistance("l2")}); diff != "" {
 			t.Errorf("%s and l2: -want, +got:\n%s", configured, diff)
+		}
+		want := map[bool]string{false: configured, true: "lorentz or poincare"}[reported == "unknown"]
+		if got := property.Distance(); got != want {
+			t.Errorf("%s is reported as %s, and corrected to %s", configured, reported, got)
 		}
 	}
 }

@@ -36,6 +36,7 @@ func admit(wanted transfer.Collection, index valdclient.Property) transfer.Admis
 		effect := map[string]string{float16: " Vald rounds each number to about three digits.", uint8s: " Vald drops the fraction of each number."}
 		admission.Changes = append(admission.Changes,
 			fmt.Sprintf("The object type changes from %s to %s.%s", was.ObjectType, index.ObjectType, effect[index.ObjectType]))
+		admission.CannotHold = func(record transfer.Record) string { return outOfRange(index, record.Vector) }
 	}
 	return admission
 }
@@ -100,10 +101,17 @@ func fits(index valdclient.Property, record transfer.Record) error {
 	case normalizes(index) && length(record.Vector) == 0:
 		return fmt.Errorf("an index with the distance %s drops a vector of zeros", index.Distance())
 	}
-	for _, value := range record.Vector {
-		if index.ObjectType == uint8s && !(value > -1 && value < math.MaxUint8+1) || index.ObjectType == float16 && math.Abs(float64(value)) > float16Max {
-			return fmt.Errorf("the object type %s cannot hold the number %v", index.ObjectType, value)
-		}
+	if what := outOfRange(index, record.Vector); what != "" {
+		return fmt.Errorf("the vector has %s", what)
 	}
 	return nil
+}
+
+func outOfRange(index valdclient.Property, vector []float32) string {
+	for _, value := range vector {
+		if index.ObjectType == uint8s && !(value > -1 && value < math.MaxUint8+1) || index.ObjectType == float16 && math.Abs(float64(value)) > float16Max {
+			return fmt.Sprintf("a number outside the range of %s", index.ObjectType)
+		}
+	}
+	return ""
 }

@@ -76,6 +76,7 @@ func (r *reader) each(call func(i int, m *member)) {
 
 // IDs are sorted, so that the backups of the same vectors are the same.
 func (r *reader) IDs(ctx context.Context, page func(ids []string) error) error {
+	r.listed.Store(nil) // Two listings would need twice the memory.
 	all := &listing{}
 	before := r.counts(ctx)
 	r.list(ctx, all)

@@ -50,7 +50,10 @@ type Store struct {
 	compared *reader
 }
 
-var _ transfer.Target = (*Store)(nil)
+var (
+	_ transfer.Target  = (*Store)(nil)
+	_ transfer.Counter = (*Store)(nil)
+)
 
 // Open connects at the first call.
 func Open(addresses arguments.Vald) (*Store, error) {
@@ -114,6 +117,18 @@ func (s *Store) Catalog(ctx context.Context, of transfer.Selection) (transfer.Ca
 		catalog.Collections = []transfer.Collection{{Path: path, Dimension: int(found.index.Dimension), Configuration: configuration}}
 	}
 	return catalog, nil
+}
+
+// Count estimates the number of vectors, for the progress of a backup. It leaves the errors of servers to the reader.
+func (s *Store) Count(ctx context.Context, _ transfer.Collection) (int, error) {
+	gateway, err := s.client(s.addresses.Gateway)
+	if err != nil {
+		return 0, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.timing.answer)
+	defer cancel()
+	layout, _ := gateway.Layout(ctx)
+	return int(layout.Copies / max(1, min(layout.Replicas, layout.Known))), nil
 }
 
 // Read reads the agents that the catalog has found. If one fails later, Close says so.

@@ -213,21 +213,21 @@ func TestSameAcceptsWhatIndexingChanges(t *testing.T) {
 
 func TestAddNamesWhatIndexingWouldLose(t *testing.T) {
 	t.Parallel()
-	for want, tc := range map[string]struct {
-		distance, object string
-		record           transfer.Record
+	for _, tc := range []struct {
+		want, distance, object string
+		record                 transfer.Record
 	}{
-		"drops a vector of zeros":      {"normalizedcosine", "float", transfer.Record{ID: "a", Vector: []float32{0, 0, 0}}},
-		"cannot hold the number 256":   {"l2", "uint8", transfer.Record{ID: "a", Vector: []float32{0, 256, 0}}},
-		"cannot hold the number -1":    {"l2", "uint8", transfer.Record{ID: "a", Vector: []float32{-1, 0, 0}}},
-		"cannot hold the number 70000": {"l2", "float16", transfer.Record{ID: "a", Vector: []float32{70000, 0, 0}}},
-		"has the dimension 2":          {"l2", "float", transfer.Record{ID: "a", Vector: []float32{1, 2}}},
-		"the ID is empty":              {"l2", "float", transfer.Record{Vector: []float32{1, 2, 3}}},
-		"has a document":               {"l2", "float", transfer.Record{ID: "a", Vector: []float32{1, 2, 3}, Document: new("")}},
+		{"drops a vector of zeros", "normalizedcosine", "float", transfer.Record{ID: "a", Vector: []float32{0, 0, 0}}},
+		{"outside the range of uint8", "l2", "uint8", transfer.Record{ID: "a", Vector: []float32{0, 256, 0}}},
+		{"outside the range of uint8", "l2", "uint8", transfer.Record{ID: "a", Vector: []float32{-1, 0, 0}}},
+		{"outside the range of float16", "l2", "float16", transfer.Record{ID: "a", Vector: []float32{70000, 0, 0}}},
+		{"has the dimension 2", "l2", "float", transfer.Record{ID: "a", Vector: []float32{1, 2}}},
+		{"the ID is empty", "l2", "float", transfer.Record{Vector: []float32{1, 2, 3}}},
+		{"has a document", "l2", "float", transfer.Record{ID: "a", Vector: []float32{1, 2, 3}, Document: new("")}},
 	} {
 		v := newStandIn(t, 1, standin.Config{Dimension: 3, DistanceType: tc.distance, ObjectType: tc.object})
 		err := v.writer(v.store()).Add(t.Context(), []transfer.Record{tc.record})
-		if v.failsWith(want, err); !isRecordError(err) {
+		if v.failsWith(tc.want, err); !isRecordError(err) {
 			t.Errorf("%v is not about a record", err)
 		}
 	}
