@@ -40,7 +40,7 @@ const (
 	atTag       = atOverlay + ".defaults.image.tag"
 )
 
-// A valdSpec has two members: entry is the only one of spec.infrastructure, and vald is spec.vectorEngine.vald.
+// In a valdSpec, entry is the only one of spec.infrastructure, vald is spec.vectorEngine.vald, and backup is spec.backup.
 type valdSpec = values.Values
 
 // A valdScene has the ValdOperatorRelease "small", with Vald's real servers or with the stand-in.
@@ -101,12 +101,13 @@ func (s *valdScene) removeVald() {
 
 func (s *valdScene) manifestOf(spec valdSpec) map[string]any {
 	spec = marked(spec)
+	fields := map[string]any{"infrastructure": []any{spec["entry"]}, "vectorEngine": map[string]any{"name": "small", "vald": spec["vald"]}}
+	if backup, has := spec["backup"]; has {
+		fields["backup"] = backup
+	}
 	return map[string]any{
 		"apiVersion": valdv1.GroupVersion().String(), "kind": valdv1.Kind,
-		"metadata": map[string]any{"name": "small", "namespace": s.namespace},
-		"spec": map[string]any{
-			"infrastructure": []any{spec["entry"]}, "vectorEngine": map[string]any{"name": "small", "vald": spec["vald"]},
-		},
+		"metadata": map[string]any{"name": "small", "namespace": s.namespace}, "spec": fields,
 	}
 }
 
