@@ -11,10 +11,10 @@ import (
 
 // A Vector is one object of Vald.
 type Vector struct {
-	ID     string
-	Values []float32
+	ID     string    `json:"id"`
+	Values []float32 `json:"values"`
 	// Timestamp is in nanoseconds since 1970. In a write, 0 means now.
-	Timestamp int64
+	Timestamp int64 `json:"timestamp"`
 }
 
 func (v Vector) encode() message {
@@ -129,14 +129,14 @@ type Property struct {
 // HasDistance says whether the index can have a distance. Vald v1.8.0 numbers the distances differently from NGT, and so reports
 // wrong names. The true name counts too, for a version that corrects this.
 func (p Property) HasDistance(name string) bool {
-	wrong, misnamed := wrongDistances[name]
+	wrong, misnamed := wrongDistances()[name]
 	return p.DistanceType == name || misnamed && p.DistanceType == wrong
 }
 
 // Distance is the name that a ValdRelease of v1.8.0 has for the reported distance.
 func (p Property) Distance() string {
 	var names []string
-	for name, wrong := range wrongDistances {
+	for name, wrong := range wrongDistances() {
 		if p.DistanceType == wrong {
 			names = append(names, name)
 		}
@@ -145,9 +145,11 @@ func (p Property) Distance() string {
 	return cmp.Or(strings.Join(names, " or "), p.DistanceType)
 }
 
-var wrongDistances = map[string]string{
-	"angle": "hamming", "hamming": "angle", "poincare": "unknown", "lorentz": "unknown",
-	"normalizedangle": "poincare", "normalizedcosine": "lorentz", "innerproduct": "normalizedangle",
+func wrongDistances() map[string]string {
+	return map[string]string{
+		"angle": "hamming", "hamming": "angle", "poincare": "unknown", "lorentz": "unknown",
+		"normalizedangle": "poincare", "normalizedcosine": "lorentz", "innerproduct": "normalizedangle",
+	}
 }
 
 func decodeProperty(m message) (Property, error) {

@@ -19,7 +19,7 @@ func (w *writer) Close(ctx context.Context) error {
 		}
 		all := &listing{}
 		w.agents.list(ctx, all)
-		if err := errors.Join(context.Cause(ctx), w.agents.failures()); err != nil {
+		if err := errors.Join(ctx.Err(), w.agents.failures()); err != nil {
 			return err
 		}
 		lost, short := w.audit(all)
@@ -85,7 +85,7 @@ func (w *writer) replicate(ctx context.Context, ids []string) error {
 			})
 		})
 	})
-	return errors.Join(context.Cause(ctx), w.agents.failures())
+	return errors.Join(ctx.Err(), w.agents.failures())
 }
 
 func emptiest(load []int64, except []int) int {
@@ -103,7 +103,7 @@ func (w *writer) settle(ctx context.Context) error {
 	w.agents.each(func(_ int, m *member) {
 		w.agents.call(ctx, m, m.indexAndSave)
 	})
-	return errors.Join(context.Cause(ctx), w.agents.failures())
+	return errors.Join(ctx.Err(), w.agents.failures())
 }
 
 // indexAndSave ends when the agent was idle twice in a row. Both calls return at once while Vald does the same work for another

@@ -36,7 +36,7 @@ func (s *Store) survey(ctx context.Context, patience time.Duration) (found *flee
 		return nil
 	})
 	if ctx.Err() != nil {
-		return nil, context.Cause(ctx)
+		return nil, ctx.Err()
 	}
 	if len(found.agents) == 0 {
 		return nil, fmt.Errorf("no agent of Vald answers: %w", err)
@@ -218,7 +218,7 @@ func (a agent) watch(ctx context.Context, call func(context.Context) error) erro
 	}()
 	err := call(watched)
 	if err != nil && watched.Err() != nil {
-		return context.Cause(watched)
+		return fmt.Errorf("the call was stopped: %w", context.Cause(watched))
 	}
 	return err
 }

@@ -85,7 +85,7 @@ func (r *reader) IDs(ctx context.Context, page func(ids []string) error) error {
 		r.list(ctx, all)
 	}
 	if ctx.Err() != nil {
-		return context.Cause(ctx)
+		return ctx.Err()
 	}
 	r.listed.Store(all)
 	for entries := range slices.Chunk(all.entries, pageSize) {
@@ -113,7 +113,7 @@ func (r *reader) counts(ctx context.Context) []valdclient.Count {
 
 func (r *reader) list(ctx context.Context, into *listing) {
 	for i, m := range r.members {
-		number := uint16(i) //nolint:gosec // No Vald has that many agents.
+		number := uint16(i)
 		r.call(ctx, m, func(ctx context.Context) error {
 			defer into.merge()
 			return m.client.EachObject(ctx,
@@ -152,7 +152,7 @@ func (r *reader) Get(ctx context.Context, ids []string) ([]transfer.Record, erro
 	}
 	err := r.explain(ctx, listed, found.lacks(vanished), found)
 	if ctx.Err() != nil {
-		return nil, context.Cause(ctx)
+		return nil, ctx.Err()
 	}
 	if err != nil {
 		return nil, err

@@ -35,7 +35,7 @@ func newRealVald(t *testing.T, folder string, agents, replicas int, config stand
 		v.must(json.Unmarshal(encoded, &ngt))
 		v.agents = append(v.agents, v.run(filepath.Join(folder, "agent-ngt"), fmt.Sprint("agent-", i), hosts[i], port, object{"ngt": ngt}))
 	}
-	go standin.Serve(t.Context(), discoverer, standin.Discoverer(hosts)) //nolint:errcheck // It ends with the test.
+	go standin.Serve(t.Context(), discoverer, standin.Discoverer(hosts))
 	options := func(addresses ...string) object {
 		return object{"addrs": addresses, "health_check_duration": "1s", "connection_pool": object{"size": 1},
 			"dial_option": object{"insecure": true, "backoff_max_delay": "1s"}}

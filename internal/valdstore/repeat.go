@@ -34,7 +34,7 @@ func repeat(ctx context.Context, patience, pause time.Duration, try func() error
 func sleep(ctx context.Context, duration time.Duration) error {
 	select {
 	case <-ctx.Done():
-		return context.Cause(ctx)
+		return ctx.Err()
 	case <-time.After(duration):
 		return nil
 	}

@@ -81,7 +81,7 @@ func (v *vald) serve(load func() standin.Answer) *server {
 	s.start = func() { running.Store(new(load())) }
 	s.kill = func() { running.Store(nil) }
 	s.start()
-	go standin.Serve(v.Context(), listener, func(ctx context.Context, method string, request []byte) ([][]byte, error) { //nolint:errcheck // It ends with the test.
+	go standin.Serve(v.Context(), listener, func(ctx context.Context, method string, request []byte) ([][]byte, error) {
 		normal := func() ([][]byte, error) {
 			if answer := running.Load(); answer != nil {
 				return (*answer)(ctx, method, request)

@@ -1,6 +1,7 @@
 package valdstore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -90,7 +91,7 @@ func (w *writer) IDs(ctx context.Context, page func(ids []string) error) error {
 func (w *writer) Get(ctx context.Context, ids []string) ([]transfer.Record, error) {
 	found := newest{}
 	w.agents.fetch(ctx, w.agents.fromAll(ids), found)
-	if err := errors.Join(context.Cause(ctx), w.agents.failures()); err != nil {
+	if err := errors.Join(ctx.Err(), w.agents.failures()); err != nil {
 		return nil, err
 	}
 	return found.records(ids, w.agents.dimension)
@@ -162,8 +163,5 @@ func concurrently[T any](ctx context.Context, all []T, call func(context.Context
 			group.Go(func() error { return call(ctx, item) })
 		}
 	}
-	if err := group.Wait(); err != nil {
-		return err
-	}
-	return context.Cause(ctx)
+	return cmp.Or(group.Wait(), ctx.Err())
 }

@@ -25,7 +25,7 @@ type Answer func(ctx context.Context, method string, request []byte) ([][]byte, 
 func Serve(ctx context.Context, listener net.Listener, answer Answer) error {
 	server := grpc.NewServer(grpc.UnknownServiceHandler(func(_ any, stream grpc.ServerStream) (err error) {
 		for err == nil {
-			err = exchange(stream, answer)
+			err = exchange(ctx, stream, answer)
 		}
 		if errors.Is(err, io.EOF) {
 			return nil
@@ -37,13 +37,13 @@ func Serve(ctx context.Context, listener net.Listener, answer Answer) error {
 }
 
 // exchange answers one request. Empty carries the messages as unknown fields, so the package needs no generated code.
-func exchange(stream grpc.ServerStream, answer Answer) error {
+func exchange(ctx context.Context, stream grpc.ServerStream, answer Answer) error {
 	method, _ := grpc.MethodFromServerStream(stream)
 	request := &emptypb.Empty{}
 	if err := stream.RecvMsg(request); err != nil {
 		return err
 	}
-	answers, failure := answer(stream.Context(), path.Base(method), request.ProtoReflect().GetUnknown())
+	answers, failure := answer(ctx, path.Base(method), request.ProtoReflect().GetUnknown())
 	for _, encoded := range answers {
 		response := &emptypb.Empty{}
 		response.ProtoReflect().SetUnknown(encoded)
