@@ -47,7 +47,8 @@ func decodeRecords(answer []byte) ([]transfer.Record, error) {
 	if err := json.Unmarshal(rest, &in); err != nil {
 		return nil, fmt.Errorf("cannot decode the answer: %w", err)
 	}
-	if count := len(in.IDs); len(vectors) != count || len(in.Documents) != count || len(in.URIs) != count || len(in.Metadatas) != count {
+	if count := len(in.IDs); in.IDs == nil ||
+		len(vectors) != count || len(in.Documents) != count || len(in.URIs) != count || len(in.Metadatas) != count {
 		return nil, errors.New("the answer lacks a vector or another part of a record")
 	}
 	records := make([]transfer.Record, len(in.IDs))

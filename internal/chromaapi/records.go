@@ -56,6 +56,9 @@ func (r records) IDs(ctx context.Context, page func([]string) error) error {
 		ask.most = largestAnswer
 		var answer columns
 		err := r.server.call(ctx, ask, &answer)
+		if err == nil && answer.IDs == nil { // It must not pass for an empty collection.
+			err = errors.New("the answer has no list of IDs")
+		}
 		return answer.IDs, err
 	}
 	if err := r.server.call(ctx, get(r.path+"/count"), &ids.expected); err != nil {

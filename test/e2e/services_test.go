@@ -113,6 +113,8 @@ func (s *scene) postgres() (binaries string, as []string, folder string) {
 func (s *scene) runPostgres() (stop func()) {
 	s.Helper()
 	binaries, as, folder := s.postgres()
+	// Postgres does not start while the process in its lock file exists, even if it was killed.
+	s.inside("", "sh", "-c", `while kill -0 "$(head -n1 "$0")"; do sleep 0.1; done 2>/dev/null`, folder+"/data/postmaster.pid")
 	stop = s.start(append(as, filepath.Join(binaries, "postgres"), "-D", folder+"/data", "-c", "listen_addresses="+cluster.Address,
 		"-c", "port="+strconv.Itoa(postgresPort), "-c", "unix_socket_directories=", "-c", "fsync=off")...)
 	s.wait("PostgreSQL", time.Minute, func() (string, bool) {

@@ -1,0 +1,73 @@
+package chromaapi
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/function-chroma/function-chroma/internal/transfer"
+)
+
+func TestAdmit(t *testing.T) {
+	single, distributed, vectura := abilities{MaxBatchSize: 5461}, abilities{MaxBatchSize: 1000}, abilities{MaxBatchSize: 5461}
+	vectura.Server.Name, vectura.Server.Features = "VecturaDB", []string{"sparse_vector_index"}
+	const sparse = `{"schema": {"keys": {"bm25": {"sparse_vector": {"sparse_vector_index": {"enabled": true}}}}}}`
+	const large = `{"configuration": {"hnsw": {"ef_search": 5000}}}`
+	for name, tc := range map[string]struct {
+		can              abilities
+		wanted, existing string
+		refusal, change  string
+	}{
+		"ToSPANN":              {can: distributed, wanted: large, change: "becomes SPANN"},
+		"ToHNSW":               {can: single, wanted: `{"configuration": {"spann": {"space": "l2"}}}`, change: "becomes HNSW"},
+		"SparseIndex":          {can: single, wanted: sparse, refusal: "index of sparse vectors"},
+		"SparseIndexVecturaDB": {can: vectura, wanted: sparse, change: "new ID"},
+		"LimitOfVecturaDB":     {can: vectura, wanted: large, refusal: "ef_search=5000"},
+		"ListInDistributed":    {can: distributed, wanted: `{"metadata": {"a": [1]}}`, refusal: "a list"},
+		"OldKey":               {can: single, wanted: `{"metadata": {"$a": 1}}`, refusal: `"$a"`},
+		"Vald":                 {can: single, wanted: `{"tenant": ""}`, refusal: "only a Vald"},
+		"OtherFunction":        {can: single, wanted: `{"configuration": {"embedding_function": {"type": "known", "name": "a"}}}`, existing: `{}`, refusal: "embedding function"},
+		"OtherSchema":          {can: vectura, wanted: sparse, existing: `{}`, change: "keeps its own schema"},
+	} {
+		parse := func(text string) *transfer.Collection {
+			collection := &transfer.Collection{Path: transfer.Path{Tenant: "acme"}}
+			if json.Unmarshal([]byte(text), collection) != nil {
+				return nil
+			}
+			return collection
+		}
+		got := admit(tc.can, true, *parse(tc.wanted), parse(tc.existing))
+		if !strings.Contains(got.Refusal, tc.refusal) || (got.Refusal == "") != (tc.refusal == "") || !strings.Contains(strings.Join(got.Changes, " "), tc.change) {
+			t.Errorf("%s: want the refusal %q and the change %q, got %q and %q", name, tc.refusal, tc.change, got.Refusal, got.Changes)
+		}
+	}
+}
+
+func TestOnlyCosineVectorsMayDiffer(t *testing.T) {
+	for _, tc := range []struct {
+		space  string
+		stored float32
+		want   bool
+	}{{"l2", 1.0000001, false}, {"ip", 1.0000001, false}, {"cosine", 1.0000002, true}, {"cosine", 1.000001, false}} {
+		if got := sameIn(tc.space)(transfer.Record{Vector: []float32{1}}, transfer.Record{Vector: []float32{tc.stored}}); got != tc.want {
+			t.Errorf("1 and %v in %s: want %t, got %t", tc.stored, tc.space, tc.want, got)
+		}
+	}
+}
+
+func TestTokenStaysWithItsServer(t *testing.T) {
+	const token = "s3cret"
+	other := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("the client follows a redirect") }))
+	defer other.Close()
+	front := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
+		response.Header().Set("Location", other.URL)
+		http.Error(response, "\x1b[2J"+request.Header.Get("Authorization"), http.StatusTemporaryRedirect)
+	}))
+	defer front.Close()
+	_, err := New(Config{URL: front.URL, Token: token}).Catalog(t.Context(), transfer.Selection{})
+	if want := "the server answers 307: [2JBearer ***"; err == nil || err.Error() != want {
+		t.Errorf("want %q, got %q", want, err)
+	}
+}
