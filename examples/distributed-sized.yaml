@@ -1,4 +1,4 @@
-# A large distributed Chroma on AWS, with tokens, a gateway, and resources and nodes for each component.
+# A large distributed Chroma on AWS, with tokens, a gateway, backups, and resources and nodes for each component.
 apiVersion: chroma.chromadotnet.org/v1alpha1
 kind: Chroma
 metadata:
@@ -11,6 +11,11 @@ spec:
       name: chroma-tokens
   gateway:
     replicas: 3
+  backup: # docs/backup.md says what the Secret has.
+    schedule: "0 3 * * *"
+    repositorySecret:
+      name: vectors-backup
+    keep: {daily: 7, weekly: 4}
   distributed:
     version: 52ce844
     profile: Production

@@ -84,8 +84,8 @@ spec:
                 properties:
                   allowFrom:
                     description: |-
-                      AllowFrom are the peers of a NetworkPolicy, like podSelector: {matchLabels: {app: api}}. Only they can reach the port for clients, if the
-                      network of the cluster enforces NetworkPolicies. Empty: no NetworkPolicy.
+                      AllowFrom are the peers of a NetworkPolicy, like podSelector: {matchLabels: {app: api}}. Only they and the Jobs that copy, restore or
+                      back up records can reach the port for clients, if the network of the cluster enforces NetworkPolicies. Empty: no NetworkPolicy.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
@@ -838,7 +838,8 @@ spec:
                   resources:
                     description: |-
                       Resources of the container that makes a backup. Its copy of the data needs ephemeral-storage. If cpu or memory is not named, the
-                      container requests little of it. It then has the limits of a single-node Chroma, or else 1 CPU and 1Gi.
+                      container of a single-node Chroma requests little of it, and has the limit of the server. Others request 100m and 512Mi, with the
+                      limits 1 and 1Gi.
                     properties:
                       limits:
                         additionalProperties:

@@ -85,6 +85,7 @@ data:
     if fails[server.reason or ""] then return because("Degraded", server) end
     if upgrade.status == "True" then return because("Degraded", upgrade) end
     if switch.reason == "OldClusterUnreachable" then return because("Degraded", switch) end
+    if condition("BackupReady").status == "False" then return because("Degraded", condition("BackupReady")) end
     if waits[server.reason or ""] then return because("Progressing", server) end
     if server.reason == "NoAgents" or server.reason == "ValdNotObservable" then return because("Healthy", server) end
     if switch.status == "True" then return because("Healthy", switch) end

@@ -53,6 +53,7 @@ spec:
         status.conditions.exists(c,
           c.type == 'ServerReady' && c.reason in ['NoNodeWithLabels', 'NoSuchStorageClass', 'ValdPodFailing'] ||
           c.type == 'UpgradeBlocked' && c.status == 'True' ||
+          c.type == 'BackupReady' && c.status == 'False' ||
           c.type == 'SwitchPending' && c.reason == 'OldClusterUnreachable')
     current: |
       status.?phase.orValue('') == 'Completed' &&

@@ -121,6 +121,18 @@ spec:
             summary: "Vald {{ $labels.namespace }}/{{ $labels.valdoperatorrelease }} is not ready, has a failing Pod, or holds a change"
             description: "See the cause: kubectl chroma status vor/{{ $labels.valdoperatorrelease }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#valdneedsattention
+        - alert: ValdBackupOverdue
+          # Like ChromaBackupOverdue.
+          expr: |
+            kube_valdoperatorrelease_status_condition{type="BackupReady", status="False"} == 0
+              and on (namespace, valdoperatorrelease) kube_valdoperatorrelease_status_condition{type="BackupReady", status="False"} offset 15m
+              and on (namespace, valdoperatorrelease)
+                max by (namespace, valdoperatorrelease) (max_over_time(kube_valdoperatorrelease_status_condition{type="BackupReady"}[15m])) == 0
+          labels: {severity: warning}
+          annotations:
+            summary: "Vald {{ $labels.namespace }}/{{ $labels.valdoperatorrelease }} has no recent backup: {{ $labels.reason }}"
+            description: "See the cause: kubectl chroma status vor/{{ $labels.valdoperatorrelease }} -n {{ $labels.namespace }}"
+            runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#valdbackupoverdue
         - alert: CrossplaneDown
           # Meanwhile, conditions keep their last values, so no other alert fires.
           expr: kube_deployment_status_replicas_available{namespace="crossplane-system", deployment="crossplane"} == 0

@@ -48,9 +48,10 @@ kube-state-metrics:
                     path: [status, conditions]
                     labelsFromPath: {type: [type], status: [status], reason: [reason]}
                     valueFrom: [status]
-              - name: status_last_backup_timestamp_seconds
+              - &backup
+                name: status_last_backup_timestamp_seconds
                 help: Time of the last successful backup.
-                # A Chroma without a backup is no error.
+                # An object without a backup is no error.
                 errorLogV: 5
                 each:
                   type: Gauge
@@ -79,6 +80,7 @@ kube-state-metrics:
                     path: [status, phase]
                     list: [WaitingClusterCreate, WaitingCreateVrs, Completed]
               - *conditions
+              - *backup
               - name: status_cluster_created
                 help: Whether the ValdRelease of a cluster exists.
                 each:

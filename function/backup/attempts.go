@@ -27,7 +27,7 @@ const overdue = time.Hour
 type Attempts struct {
 	// Complete is the last backup that restores all records.
 	Complete *chroma.BackupStatus
-	// Incomplete is the last backup that lacks vectors, unless a complete one followed.
+	// Incomplete is the last backup that lacks a part of the data, unless a complete one followed.
 	Incomplete *chroma.BackupStatus
 	// Failure is the last attempt that saved nothing, unless a backup followed.
 	Failure *chroma.BackupFailure
@@ -104,7 +104,7 @@ func (b Backups) failureAfter(
 		if backupPhase(pod) == corev1.PodFailed && savedBy(pod) == nil {
 			failures = append(
 				failures,
-				chroma.BackupFailure{Type: chroma.BackupFailed, Time: pod.CreationTimestamp, Message: causeOfFailure(pod)},
+				chroma.BackupFailure{Type: chroma.BackupFailed, Time: pod.CreationTimestamp, Message: b.causeOfFailure(pod)},
 			)
 		}
 	}
@@ -144,16 +144,19 @@ func scheduledFailure(job batchv1.CronJobStatus, now time.Time) *chroma.BackupFa
 }
 
 // causeOfFailure says why a Pod has failed. An agent that was evicted or killed has reported none.
-func causeOfFailure(pod corev1.Pod) string {
+func (b Backups) causeOfFailure(pod corev1.Pod) string {
 	cause := cmp.Or(protocol.TerminationMessage(pod, chroma.ComponentBackup), pod.Status.Message)
-	if found := protocol.PodFinding(pod); cause == "" && found.Reason == finding.OOMKilled {
+	switch {
+	case cause != "" || protocol.PodFinding(pod).Reason != finding.OOMKilled:
+		return cause
+	case b.Kind == SingleNode:
 		return "Its Pod reached the memory limit in spec.backup.resources or spec.resources."
 	}
-	return cause
+	return "Its Pod reached its memory limit. Raise spec.backup.resources.limits.memory."
 }
 
 // finding describes the last attempt.
-func (a Attempts) finding() finding.Finding {
+func (a Attempts) finding(of Kind) finding.Finding {
 	text := func(at metav1.Time) string { return at.UTC().Format(time.RFC3339) }
 	complete := "none"
 	if a.Complete != nil {
@@ -165,12 +168,7 @@ func (a Attempts) finding() finding.Finding {
 	case a.Failure != nil:
 		return finding.Finding{Reason: finding.BackupFailed, Detail: a.Failure.Message}
 	case a.Incomplete != nil:
-		found := finding.New(finding.BackupIncomplete, finding.Facts{
-			"snapshot": fmt.Sprintf("%.8s", a.Incomplete.Snapshot), "time": text(a.Incomplete.Time),
-			"incomplete": strings.Join(a.Incomplete.IncompleteCollections(), ", "), "last": complete,
-		})
-		found.Detail = a.Incomplete.Warnings()
-		return found
+		return incompleteFinding(a.Incomplete).With(finding.Facts{"time": text(a.Incomplete.Time), "last": complete})
 	case a.Complete == nil:
 		return finding.New(finding.BackupPending, nil)
 	case a.Complete.RepositoryDamage != "":
@@ -180,8 +178,22 @@ func (a Attempts) finding() finding.Finding {
 			Facts:  finding.Facts{"time": complete},
 		}
 	}
+	content := fmt.Sprintf("%d records in %d collections", a.Complete.Records, a.Complete.Collections)
+	if of == Vald {
+		content = fmt.Sprintf("%d vectors", a.Complete.Records)
+	}
 	return finding.Finding{Reason: finding.BackupSucceeded, Detail: a.Complete.Message, Facts: finding.Facts{
-		"time": complete, "size": strconv.FormatInt(max(1, a.Complete.Size/1e6), 10) + " MB",
-		"records": strconv.FormatInt(a.Complete.Records, 10), "collections": strconv.FormatInt(a.Complete.Collections, 10),
+		"time": complete, "size": strconv.FormatInt(max(1, a.Complete.Size/1e6), 10) + " MB", "content": content,
 	}}
+}
+
+// incompleteFinding says what a backup lacks. Through an API, that can also be an agent or the list of tenants.
+func incompleteFinding(backup *chroma.BackupStatus) finding.Finding {
+	names := strings.Join(backup.IncompleteCollections(), ", ")
+	facts := finding.Facts{"snapshot": fmt.Sprintf("%.8s", backup.Snapshot), "lacking": "vectors of " + names}
+	if backup.Method == chroma.BackupThroughAPI {
+		facts["lacking"] = "all or a part of " + names
+		facts["server"] = "" // Its log is not the cause, so a restart is no fix.
+	}
+	return finding.Finding{Reason: finding.BackupIncomplete, Detail: backup.Warnings(), Facts: facts}
 }

@@ -1,5 +1,5 @@
-// Package backup decides about the CronJob that backs up a server, and reports the last attempts. The Pods of the
-// CronJob give their result as a termination message.
+// Package backup decides about the CronJob that backs up a Chroma or a Vald, and reports the last attempts. The Pods of
+// the CronJob give their result as a termination message.
 package backup
 
 import (
@@ -20,21 +20,25 @@ import (
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
 // Names of the questions of the backups.
 const (
-	askPods    = "backups"
-	askAccount = "backup-account"
+	askPods = "backups"
+	// AskAccount asks whether the ServiceAccount of the backups exists.
+	AskAccount = "backup-account"
 	// AskRepository asks whether the Secret of the repository exists.
 	AskRepository = "repository-secret"
 )
 
+// KindCronJob is the kind of the resource that creates the backups.
+const KindCronJob = "CronJob"
+
 // Backups are what a user wants, and after Observe also what exists.
 type Backups struct {
+	Kind            Kind
 	Name, Namespace string
 	// UID and Created are those of the composite. They tell its backups from those of a deleted one with the same name.
 	UID     types.UID
@@ -58,6 +62,12 @@ type Server struct {
 	// AgentImage is that of the running agent, which the backups use too. Empty: no agent runs.
 	AgentImage  string
 	PullSecrets []corev1.LocalObjectReference
+	// API is that of a distributed Chroma or a Vald. Nil: it is unknown, so the CronJob is unchanged.
+	API *API
+	// Delay is a sentence that says when a missing CronJob will be created.
+	Delay string
+	// Refusal says why this server can have no backups, whatever else is wrong.
+	Refusal finding.Finding
 	// Obstacle says why the server cannot deliver its data.
 	Obstacle finding.Finding
 	// LacksVectors says that the next backup would be incomplete.
@@ -74,13 +84,17 @@ func (b Backups) Observe(state protocol.State) (Backups, error) {
 
 // Table declares the composed resources of the backups.
 func (b Backups) Table() feature.Table {
-	return feature.Table{{
-		Role: chroma.RoleBackup, APIVersion: "batch/v1", Kind: "CronJob", Name: chroma.BackupName(b.Name),
-		Wanted: b.Spec != nil, Refusal: finding.BackupRefused,
-	}, {
-		Role: chroma.RoleBackupService, APIVersion: "v1", Kind: "Service", Name: chroma.BackupName(b.Name),
+	table := feature.Table{{
+		Role: chroma.RoleBackup, APIVersion: "batch/v1", Kind: KindCronJob, Name: b.name(),
 		Wanted: b.Spec != nil, Refusal: finding.BackupRefused,
 	}}
+	if b.Kind != SingleNode {
+		return table
+	}
+	return append(table, feature.Row{
+		Role: chroma.RoleBackupService, APIVersion: "v1", Kind: "Service", Name: b.name(),
+		Wanted: b.Spec != nil, Refusal: finding.BackupRefused,
+	})
 }
 
 // Contents identifies what the API server can refuse of each wanted resource, by role. After a refusal, other content
@@ -90,7 +104,10 @@ func (b Backups) Contents() map[string]string {
 		return nil
 	}
 	schedule := b.Spec.Schedule + " " + b.Spec.TimeZone
-	contents := map[string]string{chroma.RoleBackup: schedule, chroma.RoleBackupService: schedule}
+	contents := map[string]string{}
+	for _, row := range b.Table() {
+		contents[row.Role] = schedule
+	}
 	if b.Spec.Resources != nil || !b.Spec.PodMetadata.OrEmpty().IsEmpty() {
 		contents[chroma.RoleBackup] += " " + protocol.Hash([]any{b.Spec.Resources, b.Spec.PodMetadata})
 	}
@@ -105,13 +122,13 @@ func (b Backups) Questions(state protocol.State) map[string]reconcile.Requiremen
 	}
 	questions := b.Table().NameQuestions(state, b.Namespace)
 	questions[askPods] = reconcile.Requirement{
-		APIVersion: "v1", Kind: "Pod", Namespace: b.Namespace, Labels: workload.Selector(b.Name, chroma.ComponentBackup),
+		APIVersion: "v1", Kind: "Pod", Namespace: b.Namespace, Labels: b.podSelector(),
 	}
 	questions[AskRepository] = reconcile.Requirement{
 		APIVersion: "v1", Kind: "Secret", Namespace: b.Namespace, Name: b.Spec.RepositorySecret.Name,
 	}
 	if account := string(b.Spec.ServiceAccountName); account != "" {
-		questions[askAccount] = reconcile.Requirement{
+		questions[AskAccount] = reconcile.Requirement{
 			APIVersion: "v1",
 			Kind:       "ServiceAccount",
 			Namespace:  b.Namespace,
@@ -125,11 +142,10 @@ func (b Backups) Questions(state protocol.State) map[string]reconcile.Requiremen
 func (b Backups) Decide(in feature.Input, server Server, remembered Attempts) (feature.Result, Attempts) {
 	resources := b.Table().Deletions()
 	if b.Spec != nil {
-		resources = append(
-			resources,
-			b.planCronJob(in, server),
-			protocol.Applied(chroma.RoleBackupService, Service(b.Name, b.Namespace)),
-		)
+		resources = append(resources, b.planCronJob(in, server))
+	}
+	if b.Table().Wants(chroma.RoleBackupService) {
+		resources = append(resources, protocol.Applied(chroma.RoleBackupService, Service(b.Name, b.Namespace)))
 	}
 	result, attempts := feature.Result{Resources: in.Writable(resources...)}, b.attempts(remembered, in.Now)
 	found := finding.First(b.Table().WriteFinding(in.State, result.Resources), b.finding(in, server, attempts))
@@ -145,11 +161,11 @@ func (b Backups) Decide(in feature.Input, server Server, remembered Attempts) (f
 	case finding.BackupNeedsSecret, finding.BackupNeedsAccount:
 		result.TTL = feature.TTLWaiting
 	}
-	result.Conditions = in.Report(
-		finding.BackupReady,
-		status,
-		found.With(finding.Facts{"cronjob": chroma.BackupName(b.Name)}),
-	)
+	facts := finding.Facts{"cronjob": b.name()}
+	if b.Kind == SingleNode {
+		facts["server"] = b.Name
+	}
+	result.Conditions = in.Report(finding.BackupReady, status, found.With(facts))
 	return result, attempts
 }
 
@@ -160,7 +176,8 @@ func (b Backups) planCronJob(in feature.Input, server Server) protocol.Resource 
 	// The default resources of a backup are those of the server, so a refused change of these must not reach it.
 	inherited := ptr.Deref(server.Spec.Resources, chroma.Resources{})
 	canInherit := observed == nil || len(admission.ValidateResources(inherited, field.NewPath("spec", "resources"))) == 0
-	if server.AgentImage != "" && len(b.invalid()) == 0 && canInherit {
+	known := server.AgentImage != "" && (b.Kind == SingleNode || server.API != nil)
+	if known && len(b.invalid()) == 0 && canInherit {
 		return protocol.Applied(chroma.RoleBackup, b.CronJob(server))
 	}
 	kept := protocol.Resource{Role: chroma.RoleBackup, Ready: true}
@@ -181,7 +198,7 @@ func (b Backups) invalid() field.ErrorList {
 	)
 }
 
-// finding says whether the last backup succeeded, and whether the next one is possible. None: the Chroma never had
+// finding says whether the last backup succeeded, and whether the next one is possible. None: there never were
 // backups.
 func (b Backups) finding(in feature.Input, server Server, last Attempts) finding.Finding {
 	if b.Spec == nil {
@@ -191,18 +208,23 @@ func (b Backups) finding(in feature.Input, server Server, last Attempts) finding
 		return finding.New(finding.BackupDisabled, nil)
 	}
 	switch invalid := b.invalid(); {
+	case !server.Refusal.None():
+		return server.Refusal
 	case len(invalid) > 0:
 		return finding.Finding{Reason: finding.BackupInvalid, Detail: invalid.ToAggregate().Error()}
 	case in.Names[AskRepository].Absent():
 		return finding.New(finding.BackupNeedsSecret, finding.Facts{AskRepository: b.Spec.RepositorySecret.Name})
-	case b.Spec.ServiceAccountName != "" && in.Names[askAccount].Absent():
-		return finding.New(finding.BackupNeedsAccount, finding.Facts{askAccount: string(b.Spec.ServiceAccountName)})
+	case b.Spec.ServiceAccountName != "" && in.Names[AskAccount].Absent():
+		return finding.New(finding.BackupNeedsAccount, finding.Facts{AskAccount: string(b.Spec.ServiceAccountName)})
 	case !server.Obstacle.None():
 		return server.Obstacle
 	case b.cronJob != nil && ptr.Deref(b.cronJob.Spec.Suspend, false) && !server.Spec.Hibernate:
 		return finding.New(finding.BackupSuspended, nil)
 	}
-	found := last.finding()
+	found := last.finding(b.Kind)
+	if found.Reason == finding.BackupPending && b.cronJob == nil {
+		found.Detail = server.Delay
+	}
 	if server.LacksVectors && found.Level() != finding.Problem {
 		return finding.New(finding.BackupNeedsLog, nil)
 	}

@@ -20,6 +20,7 @@ const (
 	// volumeRepository has the repository's Secret as files: Google's credentials and certificates are files.
 	volumeRepository = "repository"
 	repositoryPath   = "/repository"
+	tmpPath          = "/tmp"
 
 	// missedBackup still begins if the cluster was down at its time. With a shorter time, a cluster that is stopped each
 	// night would never have a backup, and no backup would be overdue.
@@ -54,17 +55,17 @@ func Service(name, namespace string) *applycorev1.ServiceApplyConfiguration {
 // CronJob returns the CronJob of the backups. Its Pods mount no volume of the server, so they never keep the server
 // from moving.
 func (b Backups) CronJob(server Server) *applybatchv1.CronJobApplyConfiguration {
-	name, spec := b.Name, b.Spec
+	spec := b.Spec
 	pod := applycorev1.PodSpec().
 		WithRestartPolicy(corev1.RestartPolicyNever).
 		WithEnableServiceLinks(false).
 		WithAutomountServiceAccountToken(false).
 		WithSecurityContext(workload.PodSecurity(b.Security)).
-		WithContainers(b.container(server)).
 		WithVolumes(
 			applycorev1.Volume().WithName(workload.VolumeTmp).WithEmptyDir(applycorev1.EmptyDirVolumeSource()),
 			RepositoryVolume(spec.RepositorySecret.Name),
 		)
+	pod.WithContainers(b.container(pod, server))
 	workload.OnNodesOf(pod, server.Spec)
 	for _, secret := range server.PullSecrets {
 		workload.AddPullSecret(pod, secret.Name)
@@ -75,7 +76,7 @@ func (b Backups) CronJob(server Server) *applybatchv1.CronJobApplyConfiguration 
 	template := applycorev1.PodTemplateSpec().
 		WithLabels(spec.PodMetadata.OrEmpty().LabelSet()).
 		WithAnnotations(spec.PodMetadata.OrEmpty().Annotations).
-		WithLabels(Labels(name)).
+		WithLabels(b.podLabels()).
 		WithSpec(pod)
 	concurrency := batchv1.ForbidConcurrent
 	if b.lingers() { // Its Job would hold back the next backups for a day.
@@ -85,7 +86,7 @@ func (b Backups) CronJob(server Server) *applybatchv1.CronJobApplyConfiguration 
 		WithSchedule(spec.Schedule).
 		WithConcurrencyPolicy(concurrency).
 		WithStartingDeadlineSeconds(missedBackup).
-		WithJobTemplate(applybatchv1.JobTemplateSpec().WithLabels(Labels(name)).WithSpec(applybatchv1.JobSpec().
+		WithJobTemplate(applybatchv1.JobTemplateSpec().WithLabels(b.podLabels()).WithSpec(applybatchv1.JobSpec().
 			// A drained node uses up one of three attempts. A failure policy could ignore it, but would wait forever for a lost
 			// node.
 			WithBackoffLimit(2).
@@ -97,33 +98,42 @@ func (b Backups) CronJob(server Server) *applybatchv1.CronJobApplyConfiguration 
 	if server.Spec.Hibernate {
 		out.WithSuspend(true) // Otherwise the field belongs to the user.
 	}
-	return applybatchv1.CronJob(chroma.BackupName(name), b.Namespace).WithLabels(workload.Labels(name)).WithSpec(out)
+	return applybatchv1.CronJob(b.name(), b.Namespace).WithLabels(b.objectLabels()).WithSpec(out)
 }
 
-func (b Backups) container(server Server) *applycorev1.ContainerApplyConfiguration {
-	name, namespace := b.Name, b.Namespace
-	command := arguments.Backup{
-		Agent:  fmt.Sprintf("https://%s.%s.svc:%d", chroma.BackupName(name), namespace, report.PortBackups),
-		Folder: "/tmp",
-		UID:    string(b.UID), Namespace: namespace, Name: name, Product: string(server.Product), Image: server.Image,
-	}
-	if keep := b.Spec.Keep; keep != nil {
-		command.Keep = map[string]int{
-			"last":    int(keep.Last),
-			"daily":   int(keep.Daily),
-			"weekly":  int(keep.Weekly),
-			"monthly": int(keep.Monthly),
-		}
-	}
-	return WithRepository(applycorev1.Container().
+// container returns the container of a backup, and adds the volumes of its command to the Pod.
+func (b Backups) container(
+	pod *applycorev1.PodSpecApplyConfiguration,
+	server Server,
+) *applycorev1.ContainerApplyConfiguration {
+	container := WithRepository(applycorev1.Container().
 		WithName(chroma.ComponentBackup).
 		WithImage(server.AgentImage).
 		WithCommand(workload.AgentProgram).
-		WithArgs(arguments.Write(&command)...).
 		WithSecurityContext(workload.ContainerSecurity()).
-		WithResources(resources(server.Spec.Resources, b.Spec.Resources)).
-		WithVolumeMounts(applycorev1.VolumeMount().WithName(workload.VolumeTmp).WithMountPath("/tmp")),
+		WithVolumeMounts(applycorev1.VolumeMount().WithName(workload.VolumeTmp).WithMountPath(tmpPath)),
 		b.Spec.RepositorySecret.Name)
+	if server.API != nil {
+		b.export(pod, container, server)
+		return container
+	}
+	command := arguments.Backup{
+		Agent:  fmt.Sprintf("https://%s.%s.svc:%d", b.name(), b.Namespace, report.PortBackups),
+		Folder: tmpPath, UID: string(b.UID), Namespace: b.Namespace, Name: b.Name,
+		Product: string(server.Product), Image: server.Image, Keep: b.keep(),
+	}
+	return container.WithArgs(arguments.Write(&command)...).
+		WithResources(resources(server.Spec.Resources, b.Spec.Resources))
+}
+
+func (b Backups) keep() map[string]int {
+	keep := b.Spec.Keep
+	if keep == nil {
+		return nil
+	}
+	return map[string]int{
+		"last": int(keep.Last), "daily": int(keep.Daily), "weekly": int(keep.Weekly), "monthly": int(keep.Monthly),
+	}
 }
 
 func resources(server, own *chroma.Resources) *applycorev1.ResourceRequirementsApplyConfiguration {

@@ -3,7 +3,8 @@
 // Each file has one question. world.go: which objects exist? plan.go: which objects does the spec need? names.go: who owns the
 // names? data.go: does the spec have the database and the bucket with the data? history.go and migration.go: which versions migrated
 // the database? course.go: which tiers can start? health.go: do requests work, and is the data indexed? repair.go: which component needs a
-// restart? resources.go: apply, keep or delete each object? frontdoor.go: how do clients reach the frontends?
+// restart? resources.go: apply, keep or delete each object? frontdoor.go: how do clients reach the frontends? backups.go: what does a
+// backup read?
 package distributed
 
 import (
@@ -55,7 +56,8 @@ func Decide(request reconcile.Request, checks Checks) (reconcile.Result, error) 
 			return reconcile.Result{}, err
 		}
 	}
-	writes, err := s.writes.Plan(append(resources, door.Resources...))
+	backups, attempts := s.decideBackups()
+	writes, err := s.writes.Plan(slices.Concat(resources, door.Resources, backups.Resources))
 	if err != nil {
 		return reconcile.Result{}, err
 	}
@@ -63,15 +65,17 @@ func Decide(request reconcile.Request, checks Checks) (reconcile.Result, error) 
 	requirements := s.requirements()
 	maps.Copy(requirements, door.Questions)
 	blocked := finding.First(course.blocked, refused, finding.New(finding.NotBlocked, nil))
-	conditions := slices.Concat(s.conditions(server, blocked, repairedFinding(repairs)), s.catalogConditions(repairs), door.Conditions)
+	conditions := slices.Concat(s.conditions(server, blocked, repairedFinding(repairs)), s.catalogConditions(repairs), door.Conditions, backups.Conditions)
+	status := s.status(server, repairs, writes.Retries)
+	status.Backup, status.IncompleteBackup, status.BackupFailure = attempts.Complete, attempts.Incomplete, attempts.Failure
 	return reconcile.Result{
 		Resources:    writes.Resources,
 		Requirements: requirements,
 		Conditions:   conditions,
 		Events:       s.writes.Events(conditions),
-		Status:       s.status(server, repairs, writes.Retries),
+		Status:       status,
 		Ready:        server.Reason == finding.ComponentsReady && door.Unready.None(),
-		TTL:          s.ttl(course, server, repairs, writes.Again, door.TTL),
+		TTL:          s.ttl(course, server, repairs, writes.Again, door.TTL, backups.TTL),
 	}, nil
 }
 
@@ -87,7 +91,7 @@ func (s system) serverFinding(c course, refused finding.Finding) finding.Finding
 	return finding.First(waiting, s.readyFinding())
 }
 
-// ttl is the time to the next reconciliation. Refused writes and the gateway may need it sooner.
+// ttl is the time to the next reconciliation. Refused writes and the features may need it sooner.
 func (s system) ttl(c course, server finding.Finding, repairs map[string]repair, sooner ...time.Duration) time.Duration {
 	ttl := ttlWaiting
 	switch {

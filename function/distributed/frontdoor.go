@@ -31,15 +31,17 @@ const ServiceRole = "service-" + chart.FrontendWorkload
 type frontDoor struct {
 	gateway   gateway.Gateway
 	allowFrom []networkingv1.NetworkPolicyPeer
-	placement gateway.Placement
-	rules     admission.Rules
+	// hasBackups says that the Pods of backups are clients too.
+	hasBackups bool
+	placement  gateway.Placement
+	rules      admission.Rules
 }
 
 func observeFrontDoor(w world, state protocol.State) (frontDoor, error) {
 	spec := w.chroma.Spec
 	frontend := ptr.Deref(ptr.Deref(spec.Distributed, v1alpha1.Distributed{}).Frontend, v1alpha1.Frontend{})
 	door := frontDoor{
-		allowFrom: ptr.Deref(spec.Access, v1alpha1.Access{}).AllowFrom,
+		allowFrom: ptr.Deref(spec.Access, v1alpha1.Access{}).AllowFrom, hasBackups: spec.Backup != nil,
 		placement: gateway.Placement{Spec: v1alpha1.ChromaSpec{
 			NodeSelector: frontend.NodeSelector, Tolerations: frontend.Tolerations, Resources: frontend.Resources,
 		}},
@@ -99,6 +101,9 @@ func (f frontDoor) decide(in feature.Input, server gateway.Server) (feature.Resu
 	resources := table.Deletions()
 	if table.Wants(v1alpha1.RoleNetworkPolicy) {
 		policy := access.NetworkPolicy(f.gateway.Name, f.gateway.Namespace, f.allowFrom)
+		if f.hasBackups {
+			access.AdmitBackups(policy, f.gateway.Name)
+		}
 		if f.gateway.MayRun() {
 			policy = gateway.CoverGateway(policy)
 		}
@@ -158,7 +163,7 @@ func (w world) proxy() (*chart.Proxy, finding.Finding) {
 		return nil, finding.Finding{}
 	}
 	proxy := &chart.Proxy{Access: *w.chroma.Spec.Access, Agent: w.Settings.Agent, Security: w.Settings.Security}
-	proxy.Agent.Image = cmp.Or(parts.AgentImage(w.Settings.Agent, w.Required), w.workloads[chart.Frontend].proxyImage())
+	proxy.Agent.Image = cmp.Or(parts.AgentImage(w.Settings.Agent, w.Required), w.workloads[chart.Frontend].imageOf(chart.ProxyContainer))
 	switch {
 	case proxy.Agent.Image != "" && !proxy.Agent.Disabled:
 		return proxy, finding.Finding{}

@@ -1,6 +1,7 @@
 package distributed
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -35,8 +37,9 @@ type system struct {
 	wanted           map[string]chart.Object
 	postgres, bucket service
 	// writes say what is in the way of writing an object.
-	writes protocol.State
-	door   frontDoor
+	writes  protocol.State
+	door    frontDoor
+	backups backup.Backups
 	// withoutProxy says why the frontend cannot get the proxy that the spec wants.
 	withoutProxy finding.Finding
 }
@@ -56,13 +59,15 @@ func newSystem(w world) (system, error) {
 		s.wanted[object.Role] = object
 	}
 	in := s.input()
-	var err error
-	s.door, err = observeFrontDoor(w, protocol.State{Input: in})
+	var doorErr, backupsErr error
+	s.door, doorErr = observeFrontDoor(w, protocol.State{Input: in})
+	s.backups, backupsErr = observeBackups(w, protocol.State{Input: in})
 	if in.Content != nil {
 		maps.Copy(in.Content, s.door.contents())
+		maps.Copy(in.Content, s.backups.Contents())
 	}
 	s.writes = protocol.Observe(in)
-	return s, err
+	return s, errors.Join(doorErr, backupsErr)
 }
 
 // planOf the spec, whatever exists.

@@ -45,7 +45,8 @@ func (s system) requirements() map[string]reconcile.Requirement {
 	ask(askPostgresSecret, "v1", "Secret", spec.Postgres.CredentialsSecret.Name, nil)
 	ask(askBucketSecret, "v1", "Secret", spec.ObjectStorage.S3.CredentialsSecret.Name, nil)
 	maps.Copy(out, s.door.questions(s.writes))
-	if s.chroma.Spec.Access != nil {
+	maps.Copy(out, s.backups.Questions(s.writes))
+	if s.chroma.Spec.Access != nil || s.chroma.Spec.Backup != nil {
 		maps.Copy(out, parts.AgentQuestions(s.Settings.Agent))
 	}
 

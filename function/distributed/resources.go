@@ -23,7 +23,9 @@ func (s system) resources(c course, repairs map[string]repair) ([]protocol.Resou
 	for role := range s.wanted {
 		roles[role] = s.Observed[role]
 	}
-	maps.DeleteFunc(roles, func(role string, _ *unstructured.Unstructured) bool { return s.door.composes(role) })
+	maps.DeleteFunc(roles, func(role string, _ *unstructured.Unstructured) bool {
+		return s.door.composes(role) || role == v1alpha1.RoleBackup
+	})
 	out := make([]protocol.Resource, 0, len(roles))
 	for _, role := range slices.Sorted(maps.Keys(roles)) {
 		resource := protocol.Resource{Role: role, Policy: s.policy(role, c), Ready: s.ready(role)}

@@ -13,6 +13,14 @@ func Endpoint(namespace string) string {
 	return "http://" + chart.FrontendWorkload + "." + namespace + ".svc:8000"
 }
 
+// endpoint with the scheme that the frontends serve.
+func (w world) endpoint() string {
+	if access := w.servedAccess(); access != nil && access.TLSSecret != nil {
+		return strings.Replace(Endpoint(w.Namespace), "http:", "https:", 1)
+	}
+	return Endpoint(w.Namespace)
+}
+
 // status of the Chroma. Crossplane removes what it leaves out.
 func (s system) status(server finding.Finding, repairs map[string]repair, retries []v1alpha1.Retry) *v1alpha1.ChromaStatus {
 	status := &v1alpha1.ChromaStatus{
@@ -27,10 +35,7 @@ func (s system) status(server finding.Finding, repairs map[string]repair, retrie
 		OutdatedCollections: s.outdatedCollections(),
 	}
 	if s.Namespace != "" {
-		status.Endpoint = Endpoint(s.Namespace)
-		if access := s.servedAccess(); access != nil && access.TLSSecret != nil {
-			status.Endpoint = strings.Replace(status.Endpoint, "http:", "https:", 1)
-		}
+		status.Endpoint = s.endpoint()
 	}
 	s.record(status)
 	if migrated := len(status.VersionHistory); migrated > 0 {

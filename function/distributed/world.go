@@ -153,10 +153,10 @@ func (w workload) refusal() string {
 	return ""
 }
 
-// proxyImage returns the image of the agent in the frontend. Empty: it has none.
-func (w workload) proxyImage() string {
+// imageOf returns the image of a container. Empty: the workload has no such container.
+func (w workload) imageOf(name string) string {
 	for _, container := range w.Spec.Template.Spec.Containers {
-		if container.Name == chart.ProxyContainer {
+		if container.Name == name {
 			return container.Image
 		}
 	}

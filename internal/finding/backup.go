@@ -1,39 +1,52 @@
 package finding
 
-// Backup is the part of the table for the backups of a single-node Chroma.
+import (
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+)
+
+// Backup is the part of the table for the backups of a Chroma or a Vald.
 //
-// <cronjob> makes the backups, and has the name of the Secret that users should create.
+// <cronjob> makes the backups. Only a single-node Chroma has the fact <server>, which is its name.
 func Backup() []Entry {
-	now := do("To start a backup now", "kubectl chroma backup create <name> -n <namespace> --wait")
-	log := do("Correct the cause. To read the log", "kubectl logs -n <namespace> -l "+backupPods+" --prefix --tail=20")
-	completeLog := do("Correct the cause, which the condition DataIntact shows. Then restart the server", "kubectl chroma restart <name> -n <namespace>")
+	now := do("To start a backup now", "kubectl chroma backup create <target> -n <namespace> --wait")
+	log := do("Correct the cause. To read the log", "kubectl logs -n <namespace> -l <backup-pods> --prefix --tail=20")
+	completeLog := do("Correct the cause, which the condition DataIntact shows. Then restart the server", "kubectl chroma restart <server> -n <namespace>")
+	const edit = "kubectl edit <type> <name> -n <namespace>"
 	return []Entry{
-		good(BackupSucceeded, on(BackupReady), "The last backup is from <time>. It has <records> records in <collections> collections (<size>).", now),
+		good(BackupSucceeded, on(BackupReady), "The last backup is from <time>. It has <content> (<size>).", now),
 		waiting(BackupPending, on(BackupReady), "There is no backup yet. The first one follows the schedule.", now),
 		problem(BackupFailed, on(BackupReady), "The last backup failed.", log, now).
 			because("A failure counts until a backup succeeds."),
-		problem(BackupIncomplete, on(BackupReady), "The backup <snapshot> from <time> is incomplete: it lacks vectors of <incomplete>. The last complete backup: <last>.",
-			completeLog, now).
-			because("The backup restores all other collections. It is never the latest backup, so you restore it by its ID."),
+		problem(BackupIncomplete, on(BackupReady), "The backup <snapshot> from <time> is incomplete: it lacks <lacking>. The last complete backup: <last>.",
+			completeLog, log, now).
+			because("The backup restores all that it has. It is never the latest backup, so you restore it by its ID."),
 		problem(BackupRepositoryDamaged, on(BackupReady), "The backup from <time> succeeded, but the repository fails its check, so older backups may not restore.",
 			advise("Find out what deletes files in the store, like a lifecycle rule. Then delete the damaged backups, which restic repair snapshots --dry-run shows."), now),
 		problem(BackupOverdue, on(BackupReady), "The backup scheduled for <scheduled> has not succeeded within an hour. The last successful backup: <last>.",
-			do("To see why", "kubectl get jobs,pods -n <namespace> -l "+backupPods)),
+			do("To see why", "kubectl get jobs,pods -n <namespace> -l <backup-pods>")),
 		problem(BackupSuspended, on(BackupReady), "CronJob <cronjob> is suspended, so there are no scheduled backups.",
 			do("To resume them", "kubectl patch cronjob <cronjob> -n <namespace> -p", `{"spec":{"suspend":false}}`)),
 		problem(BackupInvalid, on(BackupReady), "The function ignores the invalid spec.backup, and leaves an existing CronJob unchanged.",
-			do("To correct spec.backup", "kubectl edit chroma <name> -n <namespace>")),
-		problem(BackupRefused, on(BackupReady), "The API server refused the CronJob or its Service.",
+			do("To correct spec.backup", edit)),
+		problem(BackupRefused, on(BackupReady), "The API server refused an object of the backups.",
 			do("To see why", "kubectl events -n <events> --for=<xr>"),
-			do("To correct spec.backup", "kubectl edit chroma <name> -n <namespace>")),
+			do("To correct spec.backup", edit)),
 		problem(BackupNeedsSecret, on(BackupReady), "Backups are not possible: Secret <repository-secret> in spec.backup.repositorySecret does not exist.",
 			do("Correct the name, or create the Secret from a file with restic's variables", "kubectl create secret generic <repository-secret> -n <namespace> --from-env-file=backup.env")),
 		problem(BackupNeedsAccount, on(BackupReady), "Backups are not possible: ServiceAccount <backup-account> in spec.backup.serviceAccountName does not exist.",
 			do("Correct the name, or create the ServiceAccount", "kubectl create serviceaccount <backup-account> -n <namespace>")),
-		problem(BackupNeedsAgent, on(BackupReady), "Backups are not possible: the server runs without the agent.",
-			advise("Set agent.mode to <agent-mode> in the Input of the Composition. Then restart the server."),
-			do("To restart the server", "kubectl chroma restart <name> -n <namespace>")).
-			because("A backup reads the data from the agent."),
+		problem(BackupNeedsAgent, on(BackupReady), "Backups are not possible without the agent.",
+			advise("Set agent.mode to <agent-mode> in the Input of the Composition."),
+			advise("Set <image-setting> in the Input of the Composition."),
+			do("To start the server with the agent", "kubectl chroma restart <server> -n <namespace>")).
+			because("The agent of function-chroma is the program that creates a backup. It also reads the volume of a single-node Chroma."),
+		problem(BackupNeedsLocalVald, on(BackupReady), "The function refuses spec.backup: with vald.delivery Objects in the Input of the Composition, it runs no Pods beside Vald.",
+			do("To remove spec.backup", edit),
+			advise("For backups, install function-chroma in the cluster of Vald, with the delivery Local.")),
+		problem(BackupCannotReachVald, on(BackupReady), "A backup cannot read this Vald.",
+			do("To change the overlay, or to remove spec.backup", edit)).
+			because("A backup calls the gateway and each agent with gRPC, without TLS. The agents need a StatefulSet and its headless Service."),
 		problem(BackupNeedsLog, on(BackupReady), "The next backup may lack vectors: Chroma's write-ahead log is incomplete.", completeLog).
 			because("A backup has its vectors in the log. One that lacks vectors is saved as an incomplete backup."),
 		problem(BackupNeedsDisk, on(BackupReady), "Backups are not possible: the volume is on a network file system, like NFS.",
@@ -43,5 +56,11 @@ func Backup() []Entry {
 	}
 }
 
-// backupPods selects the Jobs and Pods of the backups of a Chroma.
-const backupPods = "chroma.chromadotnet.org/chroma=<name>,app.kubernetes.io/component=backup"
+// backupPods selects the Jobs and Pods of the backups of a composite.
+func backupPods(kind, name string) string {
+	label := chroma.LabelChroma
+	if kind == valdv1.Kind {
+		label = valdv1.LabelOperatorRelease
+	}
+	return label + "=" + name + ",app.kubernetes.io/component=" + chroma.ComponentBackup
+}

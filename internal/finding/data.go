@@ -52,12 +52,12 @@ func Data() []Entry {
 			keep).
 			because("VecturaDB stopped during these writes, and finishes them when a client uses the collection. The agent cannot finish " +
 				"them in a data format that it does not know. It refuses before Chroma opens the data, and the last server starts again."),
-		problem(DataFormatUnknown, on(), "Backups, restore to a second, erasure, the guard against inherited data and the protection against power failures may end: "+
+		problem(DataFormatUnknown, on(), "Restore to a second, erasure, the guard against inherited data and the protection against power failures may end: "+
 			"this release does not know the data format of <version>.",
 			advise("Update function-chroma, or take snapshots of the volume.")).
 			because("They continue if the server keeps the tables and files that the agent knows. The condition DataIntact says so once the server runs."),
-		problem(BackupsAtRisk, on(), "Do not rely on spec.backup: every backup fails if <version> has changed the data format. "+
-			"Take snapshots of the volume until a backup of this version succeeds.",
+		problem(BackupsAtRisk, on(), "If <version> has changed the data format, backups read the records through the API. "+
+			"They then cannot restore to a second, and you restore them with kubectl chroma restore --into.",
 			do("To try a backup once the server runs", "kubectl chroma backup create <name> -n <namespace>")),
 		problem(DataVersionUnknown, on(UpgradeBlocked), "It is unknown which version opened this data (incident <incident>). Until you declare the version, the function does not start or replace the server.",
 			do("The last known product is <other-product>. To find and declare a version of <other-product>", "kubectl chroma incident show <name> -n <namespace>"),

@@ -3,11 +3,15 @@
 package finding
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 )
 
 // A Finding is a reason and the facts about one object. The zero Finding says that nothing is wrong.
@@ -142,7 +146,24 @@ func (f Finding) fact(name string) string {
 	case name == "type/name" && about.Name != "":
 		return strings.ToLower(about.Kind) + "/" + about.Name
 	}
-	return f.Facts[name]
+	return cmp.Or(f.Facts[name], f.composite(name))
+}
+
+// composite returns the facts that follow from the kind and the name of the composite. <target> is an argument of the plugin.
+func (f Finding) composite(fact string) string {
+	switch kind, name := cmp.Or(f.Facts["kind"], chroma.Kind), f.Facts["name"]; {
+	case name == "":
+		return ""
+	case fact == "type":
+		return strings.ToLower(kind)
+	case fact == "backup-pods":
+		return backupPods(kind, name)
+	case fact == "target" && kind == valdv1.Kind:
+		return "vor/" + name
+	case fact == "target":
+		return name
+	}
+	return ""
 }
 
 func (f Finding) about() Object {

@@ -94,7 +94,7 @@ const (
 // Restored is the reason of an event.
 const Restored Reason = "Restored"
 
-// BackupReady says whether the last backup of a single-node Chroma succeeded. It is there only with a backup in the spec.
+// BackupReady says whether the last backup succeeded. It is there only with a backup in the spec.
 const BackupReady ConditionType = "BackupReady"
 
 // Reasons of BackupReady.
@@ -115,6 +115,9 @@ const (
 	BackupNeedsSecret       Reason = "BackupNeedsSecret"
 	BackupIncomplete        Reason = "BackupIncomplete"
 	BackupRepositoryDamaged Reason = "BackupRepositoryDamaged"
+
+	BackupNeedsLocalVald  Reason = "BackupNeedsLocalVald"
+	BackupCannotReachVald Reason = "BackupCannotReachVald"
 )
 
 // GatewayReady says whether clients reach a Chroma through its gateway. It appears with the first gateway in the spec.

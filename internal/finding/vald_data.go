@@ -1,39 +1,46 @@
 package finding
 
-import (
-	"slices"
-
-	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
-)
+import valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 
 // valdChanges is the part of the table for held changes. The message has the safe way, so that a condition has room for the command.
+// <vald-with-backups> is the name of a ValdOperatorRelease that has spec.backup, and keeps its dimension.
 func valdChanges() []Entry {
-	const newVald = " To keep the vectors, revert the change. Then create a new Vald in another namespace, and insert them there."
+	const (
+		steps    = " set spec.backup, and stop the writers. Then back up, allow the change, and restore."
+		backUp   = " To keep the vectors," + steps
+		newVald  = " revert the change, and fill a new Vald in another namespace."
+		safeWays = backUp + " With the delivery Objects," + newVald
+	)
+	allow := do("Until then, Vald is unchanged in cluster <clusters>. To apply the change anyway", "kubectl chroma allow change vor/<name> -n <namespace>")
+	annotate := do("To allow it without the plugin", annotateVald+valdv1.AnnotationAllowChange+"=<ids>")
+	dispose := do("If you can always insert the vectors again, allow all changes", annotateVald+valdv1.AnnotationDisposableData+"=true")
 	held := func(why Reason, message string) Entry {
 		return problem(why, on(UpgradeBlocked), message,
-			do("Until then, Vald is unchanged in cluster <clusters>. To apply the change anyway", "kubectl chroma allow change vor/<name> -n <namespace>"),
-			do("To allow it without the plugin", annotateVald+valdv1.AnnotationAllowChange+"=<ids>"),
-			do("If you can always insert the vectors again, allow all changes", annotateVald+valdv1.AnnotationDisposableData+"=true"))
+			do("To back up the vectors", "kubectl chroma backup create vor/<vald-with-backups> -n <namespace> --wait"), allow,
+			do("To restore them after the change (if a later backup exists, replace latest with the ID)",
+				"kubectl chroma restore latest --into vor/<vald-with-backups> -n <namespace>"), annotate, dispose)
 	}
 	otherIndex := held(PVCHasOtherIndex, "These PVCs have vectors that do not fit the index: <changes>. They would be lost or searched wrongly. "+
 		"To keep the vectors, use the earlier settings, or another namespace.").
 		because("The PVCs of an earlier Vald or of removed agents stay, and new agents use them. Their annotations record the settings of the index.")
 	otherIndex.Conditions = on(UpgradeBlocked, VectorsSaved)
-	otherIndex.Fixes = slices.Insert(otherIndex.Fixes, 2,
-		do("To finish an allowed change, delete the old index with its vectors", "kubectl delete pvc,pod -l app=<agents> -n <namespace>"))
+	otherIndex.Fixes = []Fix{
+		allow, annotate, do("To finish an allowed change, delete the old index with its vectors", "kubectl delete pvc,pod -l app=<agents> -n <namespace>"), dispose,
+	}
 	return []Entry{
-		held(IndexSettingsChange, "The stored vectors do not fit the changed index: <changes>. They would be lost or searched wrongly."+newVald).
+		held(IndexSettingsChange, "The stored vectors do not fit the changed index: <changes>. They would be lost or searched wrongly. "+
+			"For another dimension, or with the delivery Objects,"+newVald+" Otherwise,"+steps).
 			because("An agent reads these settings only when it starts. It then deletes each vector of another dimension, and saves the empty index. " +
 				"A saved index keeps its distance and its object type. So after you allow the change, delete the agents' PVCs and Pods."),
 		otherIndex,
 		held(StatefulSetChange, "Kubernetes cannot change the StatefulSet of the agents: <changes>. You would have to delete it, "+
-			"and new volumes start empty."+newVald).
+			"and new volumes start empty."+safeWays).
 			because("The Helm upgrade would fail again and again. After you allow the change, the condition Completed has the next command."),
-		held(AgentsStartEmpty, "The agents would not find their vectors, and start empty: <changes>."+newVald),
-		held(FewerAgents, "Vald would lose the vectors of the removed agents: <changes>. To keep the vectors, you need an indexReplica of 2 or more. "+
+		held(AgentsStartEmpty, "The agents would not find their vectors, and start empty: <changes>."+safeWays),
+		held(FewerAgents, "Vald would lose the vectors of the removed agents: <changes>."+backUp+" Without a backup, you need an indexReplica of 2 or more. "+
 			"Remove only one agent, with agent.minReplicas in the overlay, and run Vald's index correction before and after.").
 			because("Vald moves no vectors between agents, and all replicas of a vector can be in the removed ones. Their PVCs stay."),
-		held(RestartLosesVectors, "The agents have no volumes, and would lose all vectors in the restart for these fields: <changes>."+newVald).
+		held(RestartLosesVectors, "The agents have no volumes, and would lose all vectors in the restart for these fields: <changes>."+safeWays).
 			because("Kubernetes replaces the agents one by one, and nothing fills them again. A higher indexReplica does not help."),
 		problem(StatefulSetOutdated, on(), "Kubernetes refuses to change the StatefulSet of ValdRelease <vald-release>: <changes>.",
 			do("Revert the change, or delete the StatefulSet in its cluster. That deletes all vectors that are only in memory",

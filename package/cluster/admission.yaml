@@ -130,6 +130,11 @@ spec:
       apiVersions: ["*"]
       resources: [chromas, chromas/status, xchromas, xchromas/status]
       operations: [CREATE, UPDATE]
+    # For its spec.backup.
+    - apiGroups: [vald.vdaas.org]
+      apiVersions: ["*"]
+      resources: [valdoperatorreleases]
+      operations: [CREATE, UPDATE]
   matchConditions:
   # Crossplane may create Pods. This spares its many writes the evaluation.
   - name: not-crossplane
@@ -207,6 +212,10 @@ spec:
     - apiGroups: [chroma.chromadotnet.org]
       apiVersions: ["*"]
       resources: [chromas, xchromas]
+      operations: [CREATE, UPDATE]
+    - apiGroups: [vald.vdaas.org]
+      apiVersions: ["*"]
+      resources: [valdoperatorreleases]
       operations: [CREATE, UPDATE]
   matchConditions:
   # Crossplane copies a claim that is older than this policy to its XChroma, where the function reports the mistake.

@@ -201,7 +201,7 @@ What the reasons of conditions and events mean, and how to fix them. ` + "`kubec
 	}{
 		{"Single-node Chroma", finding.SingleNode()},
 		{"Volume of a single-node Chroma", finding.Volume()},
-		{"Backups of a single-node Chroma", finding.Backup()},
+		{"Backups", finding.Backup()},
 		{"The gateway of a single-node Chroma", finding.Gateway()},
 		{"Images and data of a single-node Chroma", finding.Data()},
 		{"Distributed Chroma", finding.Distributed()},

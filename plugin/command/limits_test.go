@@ -113,8 +113,8 @@ func TestUnknownFormatShowsNoFigures(t *testing.T) {
 }
 
 func TestUnknownFormatNamesPromises(t *testing.T) {
-	const promises = "restore to a second, erasure, the guard against inherited data and the protection against power failures may end"
-	const backup, backups = `, backup: {schedule: "0 3 * * *", repositorySecret: {name: backups}}`, "every backup fails"
+	const promises = "to a second, erasure, the guard against inherited data and the protection against power failures may end"
+	const backup, backups = `, backup: {schedule: "0 3 * * *", repositorySecret: {name: backups}}`, "backups read the records through the API"
 	cases := map[string]struct {
 		image, more       string
 		promises, backups bool

@@ -108,7 +108,7 @@ func kindsWith(reason finding.Reason) []string {
 		return slices.ContainsFunc(slices.Concat(tables...), func(entry finding.Entry) bool { return entry.Reason == reason })
 	}
 	switch {
-	case in(finding.SingleNode(), finding.Volume(), finding.Backup(), finding.Gateway(), finding.Data()):
+	case in(finding.SingleNode(), finding.Volume(), finding.Gateway(), finding.Data()):
 		return []string{ofSingleNode}
 	case in(finding.Distributed()):
 		return []string{ofDistributed}

@@ -163,6 +163,8 @@ func (v *View) source(client *cluster.Client, about subject) predict.Source {
 		case forbidden && v.SingleNode() && (kind == cluster.Secret() || kind == cluster.ServiceAccount()):
 			v.SecretAssumed = v.SecretAssumed || kind == cluster.Secret() // The function reads only the name.
 			return assumed, nil
+		case forbidden && name == backup.AskAccount:
+			return assumed, nil
 		case forbidden && about == onlyImage:
 			return nil, nil
 		case err != nil:

@@ -8,7 +8,6 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/settings"
@@ -42,9 +41,6 @@ func Prerequisites(composite *unstructured.Unstructured) []*unstructured.Unstruc
 		if namespace != "" {
 			out = append(out, store.Key{GVK: corev1.SchemeGroupVersion.WithKind("Namespace"), Name: namespace}.Object(nil))
 		}
-	}
-	if composite.GroupVersionKind().Group != chroma.Group {
-		return out
 	}
 	if class := store.Text(composite, "spec", "storage", "storageClass"); class != "" {
 		out = append(out, store.Key{GVK: cluster.StorageClass(), Name: class}.Object(map[string]any{

@@ -38,6 +38,10 @@ func valdFindings(object manifest.Object, expected prediction) (findings []v1.Fi
 			}
 		}
 	}
+	if backups := conditionIn(expected.conditions, finding.BackupReady); backups.Reason == finding.BackupNeedsLocalVald ||
+		backups.Reason == finding.BackupCannotReachVald {
+		findings = append(findings, findingIn(object, v1.LevelError, backups))
+	}
 	if saved := conditionIn(expected.conditions, finding.VectorsSaved); saved.Status == metav1.ConditionFalse {
 		found := findingIn(object, v1.LevelWarning, saved)
 		if saved.Reason == finding.VolumeTooSmall {

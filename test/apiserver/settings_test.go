@@ -28,6 +28,7 @@ import (
 const usersOfSettings = `
 {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: tenant}, rules: [
   {apiGroups: [chroma.chromadotnet.org], resources: [chromas, chromas/status, xchromas, xchromas/status], verbs: ["*"]},
+  {apiGroups: [vald.vdaas.org], resources: [valdoperatorreleases], verbs: ["*"]},
   {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [delete]}]}
 ---
 {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: tenant},
@@ -143,6 +144,29 @@ func TestPoliciesForSettings(t *testing.T) {
 		wantRefusal(t, tc.name, tc.refusal, func() error {
 			object := chromaOf("new", tc.spec)
 			_, err := s.as(tc.user).of(object).Create(t.Context(), object, metav1.CreateOptions{DryRun: dry})
+			return err
+		})
+	}
+	const valdSpec = "infrastructure: [], vectorEngine: {name: a, vald: {agent: {ngt: {dimension: 2}}, gateway: {indexReplica: 1}}}, "
+	const valdBackup = valdSpec + "backup: {schedule: '@daily', repositorySecret: {name: a}, "
+	for _, tc := range []struct{ name, user, spec, refusal string }{
+		{"ValdAccount", "tenant", valdBackup + "serviceAccountName: a}", needsPods},
+		{"ValdResources", "tenant", valdBackup + "resources: {requests: {cpu: 2}, limits: {cpu: 1}}}", "spec.backup.resources.requests[cpu]"},
+		{"ValdWithPods", "developer", valdBackup + "serviceAccountName: a}", ""},
+		{"ValdPlainBackup", "tenant", valdBackup + "}", ""},
+		{"ValdWithoutBackup", "tenant", valdSpec, ""},
+	} {
+		wantRefusal(t, tc.name, tc.refusal, func() error {
+			object := objectsIn(t, "{apiVersion: vald.vdaas.org/v1, kind: ValdOperatorRelease, metadata: {namespace: default, name: new}, spec: {"+tc.spec+"}}")[0]
+			_, err := s.as(tc.user).of(object).Create(t.Context(), object, metav1.CreateOptions{DryRun: dry})
+			return err
+		})
+	}
+	vald := objectsIn(t, "{apiVersion: vald.vdaas.org/v1, kind: ValdOperatorRelease, metadata: {namespace: default, name: demo}, spec: {"+valdBackup+"serviceAccountName: a}}}")[0]
+	s.create(t, vald)
+	for patch, refusal := range map[string]string{`{"serviceAccountName":"b"}`: needsPods, `{"schedule":"@hourly"}`: ""} {
+		wantRefusal(t, patch, refusal, func() error {
+			_, err := s.as("tenant").of(vald).Patch(t.Context(), "demo", types.MergePatchType, []byte(`{"spec":{"backup":`+patch+`}}`), metav1.PatchOptions{DryRun: dry})
 			return err
 		})
 	}

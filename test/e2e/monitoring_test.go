@@ -59,6 +59,7 @@ func TestMonitoring(t *testing.T) {
 	s.apply(monitored("1.5.0"))
 	search := s.valdManifest()
 	setStandby(search, true, valdv1.Cluster{Name: "taiwan"}) // Without an id, there are no ValdReleases yet.
+	search["spec"].(map[string]any)["backup"] = map[string]any{"schedule": "0 3 1 1 *", "repositorySecret": map[string]any{"name": "demo-backup"}}
 	s.apply(search)
 
 	s.startPrometheus()

@@ -33,7 +33,8 @@ type Backup struct {
 	// +optional
 	PodMetadata *PodMetadata `json:"podMetadata,omitempty"`
 	// Resources of the container that makes a backup. Its copy of the data needs ephemeral-storage. If cpu or memory is not named, the
-	// container requests little of it. It then has the limits of a single-node Chroma, or else 1 CPU and 1Gi.
+	// container of a single-node Chroma requests little of it, and has the limit of the server. Others request 100m and 512Mi, with the
+	// limits 1 and 1Gi.
 	// +optional
 	Resources *Resources `json:"resources,omitempty"`
 }

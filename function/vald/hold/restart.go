@@ -19,10 +19,9 @@ func (c Change) podFields() []string {
 
 // podValues returns the values that can reach an agent, with the image tag that it gets.
 func podValues(v values.Values) map[string]any {
-	tag := v.Text("agent.image.tag", v.Text("defaults.image.tag", "v1.8.0"))
 	registry := v.Text("defaults.image.registry", "")
 	return map[string]any{
-		"agent":    v.With("agent.image.tag", tag).At("agent"),
+		"agent":    v.With("agent.image.tag", v.AgentTag()).At("agent"),
 		"defaults": map[string]any{"server_config": v.At("defaults.server_config"), "image": map[string]any{"registry": registry}},
 	}
 }

@@ -121,6 +121,9 @@ func (w world) wish(release vald.Release) (wish, error) {
 			out.newVolume = wanted
 		}
 	}
+	if w.wantsBackups() {
+		release.Manifest["spec"] = map[string]any(values.Of(release.Manifest).Admitting(w.vor.GetName()))
+	}
 	object := &unstructured.Unstructured{Object: release.Manifest}
 	generation := labels.Set{w.config.VRS.ManagedGenerationLabel: strconv.FormatInt(w.managedGeneration(), 10)}
 	object.SetLabels(labels.Merge(object.GetLabels(), generation))

@@ -2,6 +2,7 @@
 package lifecycle
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -53,7 +54,16 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 		switching = w.switchPending(old)
 		ofVectors = slices.Concat(w.serverReady(wishes), w.upgradeBlocked(wishes), w.vectorsSaved(wishes))
 	}
-	plan, err := state.Plan(resources)
+	backups, attempts, err := w.decideBackups(state, wishes)
+	if err != nil {
+		return reconcile.Result{}, err
+	}
+	if len(backups.Questions) > 0 {
+		maps.Copy(backups.Questions, requirements)
+		requirements = backups.Questions
+	}
+	ofVectors = append(ofVectors, backups.Conditions...)
+	plan, err := state.Plan(append(resources, backups.Resources...))
 	if err != nil {
 		return reconcile.Result{}, err
 	}
@@ -61,16 +71,16 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 	if slices.ContainsFunc(wishes, w.isChanging) {
 		ttl = min(ttl, ttlRequired)
 	}
-	if plan.Again > 0 {
-		ttl = min(ttl, plan.Again)
-	}
+	ttl = min(ttl, cmp.Or(plan.Again, ttl), cmp.Or(backups.TTL, ttl))
 	conditions := w.conditions(outcomes)
+	status := w.status(wishes, conditions, len(outcomes), old.switching, plan.Retries)
+	status.Backup, status.IncompleteBackup, status.BackupFailure = attempts.Complete, attempts.Incomplete, attempts.Failure
 	return reconcile.Result{
 		Resources:    plan.Resources,
 		Requirements: requirements,
 		Conditions:   slices.Concat(conditions, w.fieldsIgnored(wishes), switching, ofVectors),
 		Events:       slices.Concat(w.events(conditions[:len(outcomes)]), warningsOf(state.Events(ofVectors))),
-		Status:       w.status(wishes, conditions, len(outcomes), old.switching, plan.Retries),
+		Status:       status,
 		Ready:        len(outcomes) == len(phases()) && outcomes[2].state == finding.Succeeded && w.serves(wishes),
 		TTL:          state.Responsive(ttl),
 	}, nil

@@ -125,10 +125,18 @@ func heldFinding(wishes []wish) finding.Finding {
 // upgradeBlocked reports held changes. The Vald Operator has no such condition, so it appears only if needed.
 func (w world) upgradeBlocked(wishes []wish) []reconcile.Condition {
 	if held := heldFinding(wishes); !held.None() {
+		if w.wantsBackups() && !slices.ContainsFunc(wishes, changesDimension) {
+			held = held.With(finding.Facts{"vald-with-backups": w.vor.GetName()})
+		}
 		return w.optional(finding.UpgradeBlocked, metav1.ConditionTrue, held)
 	}
 	if _, before := w.before[finding.UpgradeBlocked]; !before {
 		return nil
 	}
 	return w.optional(finding.UpgradeBlocked, metav1.ConditionFalse, finding.New(finding.NotBlocked, nil))
+}
+
+// changesDimension says whether no backup of a Vald could be restored after its change.
+func changesDimension(of wish) bool {
+	return of.change.From != nil && of.change.From.Index().Dimension != of.change.To.Index().Dimension
 }

@@ -61,10 +61,17 @@ func localQuestions(namespace string, wanted values.Values) map[string]reconcile
 	ofVald := map[string]string{values.LabelName: values.ChartName}
 	return map[string]reconcile.Requirement{
 		askPods:         {APIVersion: "v1", Kind: "Pod", Namespace: namespace, Labels: ofVald},
-		askStatefulSets: {APIVersion: appsv1.SchemeGroupVersion.String(), Kind: values.KindStatefulSet, Namespace: namespace, Labels: ofVald},
+		askStatefulSets: statefulSetsQuestion(namespace),
 		askPVCs: {
 			APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: namespace, Labels: map[string]string{values.LabelApp: wanted.Agents().Name},
 		},
+	}
+}
+
+func statefulSetsQuestion(namespace string) reconcile.Requirement {
+	return reconcile.Requirement{
+		APIVersion: appsv1.SchemeGroupVersion.String(), Kind: values.KindStatefulSet, Namespace: namespace,
+		Labels: map[string]string{values.LabelName: values.ChartName},
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -77,7 +78,12 @@ func (w world) requirementsOfWishes(wishes []wish, auxiliaries map[string]protoc
 
 // owner of the composed resources. The Vald Operator marks its ValdReleases, too: they are adopted.
 func (w world) owner() protocol.Owner {
-	return protocol.OwnerOf(w.Request, valdv1.LabelManagedResource, w.kind())
+	owner := protocol.OwnerOf(w.Request, valdv1.LabelManagedResource, w.kind())
+	marksRelease := owner.Marks
+	owner.Marks = func(object metav1.Object) bool {
+		return marksRelease(object) || object.GetLabels()[valdv1.LabelOperatorRelease] == owner.Name
+	}
+	return owner
 }
 
 // kind of the resource for each cluster.

@@ -66,6 +66,8 @@ func (w world) input(wishes []wish, auxiliaries map[string]protocol.Object) prot
 		Owner: w.owner(), Observed: maps.Clone(w.observed), Names: map[string]reconcile.Found{}, Content: map[string]string{},
 		Conditions: w.vor.Status.Conditions, Retries: w.vor.Status.Retries, Now: w.Now,
 	}
+	maps.Copy(in.Names, w.Required)
+	maps.Copy(in.Content, w.backups().Contents())
 	for role, object := range w.Observed {
 		if w.Marked(role, valdv1.LabelManagedResource, object.GetKind()) {
 			in.Observed[role] = object

@@ -392,6 +392,30 @@ tests:
               summary: "Vald v/c is not ready, has a failing Pod, or holds a change"
               description: "See the cause: kubectl chroma status vor/c -n v"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#valdneedsattention
+  - name: ValdBackupOverdue
+    interval: 1m
+    input_series:
+      - series: 'kube_valdoperatorrelease_status_condition{namespace="search", valdoperatorrelease="prod", type="BackupReady", status="False", reason="BackupFailed"}'
+        values: 0x9 stale
+      - series: 'kube_valdoperatorrelease_status_condition{namespace="search", valdoperatorrelease="prod", type="BackupReady", status="False", reason="BackupIncomplete"}'
+        values: _x10 0x10
+      - series: 'kube_valdoperatorrelease_status_condition{namespace="search", valdoperatorrelease="new", type="BackupReady", status="Unknown", reason="BackupPending"}'
+        values: 0x20
+      # A backup of this Vald succeeded between two failures.
+      - series: 'kube_valdoperatorrelease_status_condition{namespace="search", valdoperatorrelease="other", type="BackupReady", status="False", reason="BackupFailed"}'
+        values: 0x4 stale _x4 0x10
+      - series: 'kube_valdoperatorrelease_status_condition{namespace="search", valdoperatorrelease="other", type="BackupReady", status="True", reason="BackupSucceeded"}'
+        values: _x5 1x4 stale
+    alert_rule_test:
+      - {eval_time: 14m, alertname: ValdBackupOverdue}
+      - eval_time: 16m
+        alertname: ValdBackupOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: search, valdoperatorrelease: prod, type: BackupReady, status: "False", reason: BackupIncomplete}
+            exp_annotations:
+              summary: "Vald search/prod has no recent backup: BackupIncomplete"
+              description: "See the cause: kubectl chroma status vor/prod -n search"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#valdbackupoverdue
   - name: CrossplaneDown
     interval: 1m
     input_series:

@@ -5,6 +5,7 @@ configmap/query-service-config
 configmap/rust-frontend-service-config
 configmap/rust-log-service-config
 configmap/work-queue-service-config
+cronjob.batch/vectors-backup
 deployment.apps/fn-consumer
 deployment.apps/rust-frontend-service
 deployment.apps/sysdb

@@ -46,6 +46,16 @@ spec:
       protocol: TCP
     - port: 8003
       protocol: TCP
+  - from:
+    - podSelector:
+        matchExpressions:
+        - key: chroma.chromadotnet.org/chroma
+          operator: Exists
+        matchLabels:
+          app.kubernetes.io/component: transfer
+    ports:
+    - port: 8000
+      protocol: TCP
   podSelector:
     matchLabels:
       app.kubernetes.io/component: server

@@ -1,3 +1,113 @@
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: backup
+  labels:
+    app.kubernetes.io/component: backup
+    app.kubernetes.io/managed-by: function-chroma
+    crossplane.io/composite: my-vor
+    vald.vdaas.org/managed-resource: CronJob
+    vald.vdaas.org/operator-release: my-vor
+  name: my-vor-vald-backup
+  namespace: vald
+spec:
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    metadata:
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/managed-by: function-chroma
+        vald.vdaas.org/operator-release: my-vor
+    spec:
+      activeDeadlineSeconds: 86400
+      backoffLimit: 2
+      template:
+        metadata:
+          labels:
+            app.kubernetes.io/component: backup
+            app.kubernetes.io/managed-by: function-chroma
+            vald.vdaas.org/operator-release: my-vor
+        spec:
+          automountServiceAccountToken: false
+          containers:
+          - args:
+            - export
+            - --vald-gateway=vald-lb-gateway.vald.svc:8081
+            - --vald-agent=vald-agent-0.vald-agent.vald.svc:8081
+            - --vald-agent=vald-agent-1.vald-agent.vald.svc:8081
+            - --vald-agent=vald-agent-2.vald-agent.vald.svc:8081
+            - --vald-agent=vald-agent-3.vald-agent.vald.svc:8081
+            - --vald-agent=vald-agent-4.vald-agent.vald.svc:8081
+            - --vald-agent=vald-agent-5.vald-agent.vald.svc:8081
+            - --vald-agent=vald-agent-6.vald-agent.vald.svc:8081
+            - --vald-agent=vald-agent-7.vald-agent.vald.svc:8081
+            - --folder=/tmp
+            - --uid=8ff34739-0000-4000-8000-000000000009
+            - --namespace=vald
+            - --name=vald:my-vor
+            - --product=vald
+            - --image=vdaas/vald-agent-ngt:nightly
+            - --keep=daily=7
+            - --keep=weekly=4
+            command:
+            - /agent
+            envFrom:
+            - secretRef:
+                name: products-backup
+                optional: true
+            image: ghcr.io/function-chroma/function-chroma:v0.1.0
+            name: backup
+            resources:
+              limits:
+                cpu: "1"
+                memory: 1Gi
+              requests:
+                cpu: 100m
+                memory: 512Mi
+            securityContext:
+              allowPrivilegeEscalation: false
+              capabilities:
+                drop:
+                - ALL
+              readOnlyRootFilesystem: true
+            volumeMounts:
+            - mountPath: /tmp
+              name: tmp
+            - mountPath: /repository
+              name: repository
+              readOnly: true
+          enableServiceLinks: false
+          nodeSelector:
+            namespace: vald
+            type: general
+          restartPolicy: Never
+          securityContext:
+            fsGroup: 1000
+            fsGroupChangePolicy: OnRootMismatch
+            runAsGroup: 1000
+            runAsNonRoot: true
+            runAsUser: 1000
+            seccompProfile:
+              type: RuntimeDefault
+          tolerations:
+          - effect: NoSchedule
+            key: namespace
+            operator: Equal
+            value: vald
+          - key: type
+            operator: Equal
+            value: general
+          volumes:
+          - emptyDir: {}
+            name: tmp
+          - name: repository
+            secret:
+              optional: true
+              secretName: products-backup
+  schedule: 0 3 * * *
+  startingDeadlineSeconds: 86400
+---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
 metadata:

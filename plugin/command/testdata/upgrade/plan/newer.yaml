@@ -13,9 +13,9 @@ nextSteps:
     --wait
   why: To change the image
 notes:
-- 'backups, restore to a second, erasure, the guard against inherited data and the
-  protection against power failures may end: this release does not know the data format
-  of Chroma 1.5.10. After the upgrade, check the condition DataIntact'
+- 'restore to a second, erasure, the guard against inherited data and the protection
+  against power failures may end: this release does not know the data format of Chroma
+  1.5.10. After the upgrade, check the condition DataIntact'
 recorded: Chroma 1.5.10
 replaced: true
 runs: docker.io/chromadb/chroma:1.5.10

@@ -1,0 +1,87 @@
+package backup
+
+import (
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/workload"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/settings"
+)
+
+// An API is how a backup reads a distributed Chroma or a Vald.
+type API struct {
+	// Chroma is the URL for clients, and Access what the server checks. Nil: it is open to everyone.
+	Chroma string
+	Access *chroma.Access
+	// Postgres is the URL of the database with the tenants. PostgresSecret has the keys username and password.
+	Postgres, PostgresSecret string
+
+	Vald arguments.Vald
+}
+
+// WithAgent returns the server with the function's own agent, for a system that runs none beside its data.
+func (s Server) WithAgent(agent settings.Agent, answers map[string]reconcile.Found) Server {
+	for _, name := range agent.PullSecrets {
+		s.PullSecrets = append(s.PullSecrets, corev1.LocalObjectReference{Name: name})
+	}
+	switch image := workload.AgentImage(agent, answers); {
+	case agent.Disabled:
+		s.Obstacle = finding.First(s.Obstacle, finding.New(finding.BackupNeedsAgent, finding.Facts{"agent-mode": "Enabled"}))
+	case image != "":
+		s.AgentImage = image
+	// The plugin has no FunctionRevision.
+	case !agent.Unavailable() && reconcile.Answered(workload.AgentQuestions(agent), answers):
+		s.Obstacle = finding.First(s.Obstacle, finding.Finding{
+			Reason: finding.BackupNeedsAgent, Detail: "The function does not know its own image.",
+			Facts: finding.Facts{"image-setting": "agent.image"},
+		})
+	}
+	return s
+}
+
+// export gives a container the command that reads through an API, and what the command needs.
+func (b Backups) export(
+	pod *applycorev1.PodSpecApplyConfiguration,
+	container *applycorev1.ContainerApplyConfiguration,
+	server Server,
+) {
+	api := server.API
+	command := arguments.Export{
+		Chroma: ReachChroma(pod, container, "", api.Chroma, api.Access), Postgres: api.Postgres, Vald: api.Vald,
+		Folder: tmpPath, UID: string(b.UID), Namespace: b.Namespace, Name: b.Name,
+		Product: string(server.Product), Image: server.Image, Keep: b.keep(),
+	}
+	if b.Kind == Vald {
+		command.Name = arguments.ValdBackupName(b.Name)
+	}
+	if secret := api.PostgresSecret; secret != "" {
+		container.WithEnv(
+			optionalKey(arguments.VariablePostgresUser, secret, "username"),
+			optionalKey(arguments.VariablePostgresPassword, secret, "password"),
+		)
+	}
+	container.WithArgs(arguments.Write(&command)...).
+		WithResources(workload.WithOwnResources(TransferResources(), b.Spec.Resources))
+}
+
+// optionalKey lets the Pod start without the Secret. Its backup is then incomplete, which is better than none.
+func optionalKey(variable, secret, key string) *applycorev1.EnvVarApplyConfiguration {
+	return applycorev1.EnvVar().WithName(variable).WithValueFrom(applycorev1.EnvVarSource().
+		WithSecretKeyRef(applycorev1.SecretKeySelector().WithName(secret).WithKey(key).WithOptional(true)))
+}
+
+// TransferResources are the defaults of a container that moves records through an API. The agent needs up to 256 MiB,
+// and restic about as much. A quota can ask for both limits.
+func TransferResources() chroma.Resources {
+	list := func(cpu, memory string) corev1.ResourceList {
+		return corev1.ResourceList{
+			corev1.ResourceCPU: resource.MustParse(cpu), corev1.ResourceMemory: resource.MustParse(memory),
+		}
+	}
+	return chroma.Resources{Requests: list("100m", "512Mi"), Limits: list("1", "1Gi")}
+}

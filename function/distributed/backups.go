@@ -1,0 +1,59 @@
+package distributed
+
+import (
+	"net"
+	"net/url"
+	"strconv"
+
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/backup"
+	"github.com/function-chroma/function-chroma/function/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/feature"
+	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/internal/finding"
+)
+
+func observeBackups(w world, state protocol.State) (backup.Backups, error) {
+	return backup.Backups{
+		Kind: backup.Distributed, Name: w.Name, Namespace: w.Namespace, UID: w.chroma.GetUID(), Created: w.chroma.CreationTimestamp,
+		Spec: w.chroma.Spec.Backup, Security: w.Settings.Security,
+	}.Observe(state)
+}
+
+// decideBackups also works while a change is held back: that is when users want a backup.
+func (s system) decideBackups() (feature.Result, backup.Attempts) {
+	status := s.chroma.Status
+	in := feature.Input{State: s.writes, Facts: s.facts(), Previous: feature.Conditions(status.Conditions)[finding.BackupReady]}
+	remembered := backup.Attempts{Complete: status.Backup, Incomplete: status.IncompleteBackup, Failure: status.BackupFailure}
+	return s.backups.Decide(in, s.serverForBackups(), remembered)
+}
+
+// serverForBackups describes the frontends that run. The tenants must come from their own database, so the CronJob is unchanged while
+// the spec names another one.
+func (s system) serverForBackups() backup.Server {
+	server := backup.Server{Spec: s.door.placement.Spec, Product: v1alpha1.ProductChroma}.WithAgent(s.Settings.Agent, s.Required)
+	server.Spec.Resources = nil
+	frontend, exists := s.workloads[chart.Frontend]
+	switch {
+	case !exists:
+		server.Delay = "The function creates the CronJob after the frontend."
+	case !s.refused.None() || !s.sameDatabase():
+		server.Delay = "The function creates the CronJob when it accepts the spec: see the condition UpgradeBlocked."
+	default:
+		server.Image = frontend.imageOf(chart.FrontendWorkload)
+		server.API = &backup.API{
+			Chroma: s.endpoint(), Access: s.servedAccess(),
+			Postgres: postgresURL(s.values.Postgres), PostgresSecret: s.values.Postgres.Secret,
+		}
+	}
+	return server
+}
+
+// postgresURL has no credentials.
+func postgresURL(of chart.Postgres) string {
+	address := url.URL{
+		Scheme: "postgres", Host: net.JoinHostPort(of.Host, strconv.Itoa(int(of.Port))), Path: of.Database,
+		RawQuery: url.Values{"sslmode": {of.SSLMode}}.Encode(),
+	}
+	return address.String()
+}

@@ -1,0 +1,69 @@
+package backups_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+)
+
+func TestDistributedBackupPassesAccess(t *testing.T) {
+	w := newWorld(t, distributed, withAgent)
+	w.set("spec.access", "{tokensSecret: {name: tokens}, tlsSecret: {name: tls}, allowFrom: [{podSelector: {matchLabels: {app: api}}}]}")
+	w.set("spec.backup", scheduled)
+	const want = "--server=https://rust-frontend-service.default.svc:8000 --tokens=/tokens --certificate=/certificate"
+	if got := w.command(); !strings.Contains(got, want) {
+		t.Errorf("want %s in %s", want, got)
+	}
+	pod, variables := w.pod(), map[string]string{}
+	for _, variable := range pod.Spec.Containers[0].Env {
+		variables[variable.Name] = variable.ValueFrom.SecretKeyRef.Name + "/" + variable.ValueFrom.SecretKeyRef.Key
+	}
+	if diff := cmp.Diff(map[string]string{"SYSDB_USERNAME": "postgres/username", "SYSDB_PASSWORD": "postgres/password"}, variables); diff != "" {
+		t.Errorf("variables: -want, +got:\n%s", diff)
+	}
+	admitted := func() bool {
+		var policy networkingv1.NetworkPolicy
+		w.must(reconcile.Decode(w.Get(store.Kind("networking.k8s.io/v1", "NetworkPolicy"), namespace, chroma.NetworkPolicyName(name)), &policy))
+		return slices.ContainsFunc(policy.Spec.Ingress, func(rule networkingv1.NetworkPolicyIngressRule) bool {
+			return rule.Ports[0].Port.IntVal == 8000 && slices.ContainsFunc(rule.From, func(peer networkingv1.NetworkPolicyPeer) bool {
+				selector, err := metav1.LabelSelectorAsSelector(peer.PodSelector)
+				return err == nil && selector.Matches(labels.Set(pod.Labels))
+			})
+		})
+	}
+	with := admitted()
+	w.removeBackup()
+	if without := admitted(); !with || without {
+		t.Errorf("the NetworkPolicy admits a backup with spec.backup: %t, and without: %t", with, without)
+	}
+}
+
+func TestDistributedBackupKeepsDatabaseOfRefusedChange(t *testing.T) {
+	w := newWorld(t, distributed, withAgent)
+	w.set("spec.backup", scheduled)
+	before := w.command()
+	w.set("spec.distributed.postgres.database", "other")
+	w.expect(finding.UpgradeBlocked, "True DataChange")
+	if diff := cmp.Diff(before, w.command()); diff != "" {
+		t.Errorf("-before, +after:\n%s", diff)
+	}
+}
+
+func TestDistributedBackupStartsDuringRefusedDowngrade(t *testing.T) {
+	w := newWorld(t, distributed, withAgent)
+	w.set("spec.distributed.version", "93652ec")
+	w.set("spec.backup", scheduled)
+	if got := w.command(); !strings.Contains(got, ":52ce844") {
+		t.Errorf("want the image that runs, got %s", got)
+	}
+}
