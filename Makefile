@@ -208,7 +208,7 @@ e2e-ci: ## Run the cluster tests that CI runs.
 
 .PHONY: e2e-distributed
 e2e-distributed: $(CACHE)/applications/requirements.txt ## Run the real servers of distributed Chroma. E2E_DISTRIBUTED_IMAGES names their images.
-	PYTHON=$(CACHE)/applications/bin/python $(MAKE) e2e RUN='^TestDistributed(Servers|Example)'
+	PYTHON=$(CACHE)/applications/bin/python $(MAKE) e2e RUN='^TestDistributed(Servers|Example|Backup)'
 
 .PHONY: e2e-soak
 e2e-soak: ## Kill each component ten times during upgrades.
@@ -253,6 +253,10 @@ $(CACHE)/applications/requirements.txt: test/applications/requirements.txt
 .PHONY: bench-index
 bench-index: ## Compare the build of a vector index with hnswlib. Needs g++ and libhnswlib-dev: RECORDS=100000.
 	RECORDS=$(RECORDS) GOGC=25 $(TEST) -run '^$$' -bench '^BenchmarkBuild$$' -benchtime 1x -timeout 0 ./agent/volume/hnsw
+
+.PHONY: bench-copy
+bench-copy: $(CACHE)/applications/requirements.txt ## Compare a copy with a loop of Chroma's Python client: RECORDS=100000.
+	PYTHON=$(CACHE)/applications/bin/python RECORDS=$(RECORDS) $(TEST) -run '^$$' -bench '^BenchmarkCopy' -benchtime 1x -timeout 0 ./agent
 
 .PHONY: bench-backup
 bench-backup: ## Measure a backup of 1 GB and its restore on a new, real cluster.

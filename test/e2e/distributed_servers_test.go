@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -39,7 +40,7 @@ func TestDistributedServers(t *testing.T) {
 	overlap(t, &nodePorts)
 	s := newScene(t, 0)
 	in := &installation{scene: s, owner: s, stopPostgres: s.startPostgres(), stopStore: s.startStore()}
-	in.install()
+	in.install(nil)
 	for _, step := range []struct {
 		name string
 		run  func()
@@ -122,7 +123,8 @@ func (s *scene) copyImages(references ...string) {
 	}
 }
 
-func (in *installation) install() {
+// install the Chroma demo, with more fields in its spec.
+func (in *installation) install(more map[string]any) {
 	version := in.pushChromaImages()
 	in.makeBucket()
 	in.secret("postgres", map[string]any{"username": "chroma", "password": postgresPassword})
@@ -134,6 +136,7 @@ func (in *installation) install() {
 			component["resources"].(map[string]any)["limits"] = map[string]any{"cpu": "1"} // The memory limits are the chart's.
 		}
 	}
+	maps.Copy(manifest["spec"].(map[string]any), more)
 	in.apply(manifest)
 	in.waitSettled(5 * time.Minute)
 }

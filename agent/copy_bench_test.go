@@ -1,0 +1,141 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/prometheus/procfs"
+
+	"github.com/function-chroma/function-chroma/test/dataset"
+	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/skip"
+)
+
+// pythonLoop is what users write without a copier. It verifies nothing.
+const pythonLoop = `
+import sys, chromadb
+source = chromadb.HttpClient(host="127.0.0.1", port=int(sys.argv[1])).get_collection("documents")
+target = chromadb.HttpClient(host="127.0.0.1", port=int(sys.argv[2])).create_collection("documents")
+for offset in range(0, source.count(), 1000):
+    page = source.get(limit=1000, offset=offset, include=["embeddings", "documents", "metadatas"])
+    target.add(ids=page["ids"], embeddings=page["embeddings"], documents=page["documents"], metadatas=page["metadatas"])
+assert target.count() == source.count()
+`
+
+func emptyServer(b *testing.B) *server.Server {
+	b.Helper()
+	return server.Start(b, server.Require(b, version), server.Options{Volume: b.TempDir()})
+}
+
+// filledServer has records with IDs of 36 characters, a sentence and three values of metadata.
+func filledServer(b *testing.B, count, dimension int, configuration string) *server.Server {
+	b.Helper()
+	running, random := emptyServer(b), rand.New(rand.NewPCG(1, 2))
+	chroma := client.New(running.URL)
+	_, err := chroma.CreateCollection(b.Context(), client.Collection{Name: "documents", Configuration: []byte(configuration)})
+	must(b, err)
+	for first := 0; first < count; first += 1000 {
+		records := map[string]dataset.Record{}
+		for i := first; i < min(count, first+1000); i++ {
+			vector := make([]float32, dimension)
+			for j := range vector {
+				vector[j] = float32(random.NormFloat64())
+			}
+			records[fmt.Sprintf("%016x-%019d", random.Uint64(), i)] = dataset.Record{
+				Vector: vector, Document: new(fmt.Sprintf("Document %d tells of topic %d in a short sentence.", i, random.IntN(1000))),
+				Metadata: map[string]any{"page": int64(i), "source": fmt.Sprint("file-", i/100), "score": dataset.Float(random.Float64())},
+			}
+		}
+		must(b, dataset.Write(b.Context(), chroma, dataset.Default("documents"), "add", records))
+	}
+	return running
+}
+
+// measure a command: its seconds, and its largest resident memory in MiB.
+func measure(b *testing.B, command *exec.Cmd) (seconds, memory float64) {
+	b.Helper()
+	command.Stderr = b.Output()
+	began, ended := time.Now(), make(chan error)
+	must(b, command.Start())
+	go func() { ended <- command.Wait() }()
+	for {
+		select {
+		case err := <-ended:
+			must(b, err)
+			return time.Since(began).Seconds(), memory
+		case <-time.After(50 * time.Millisecond):
+			// The usage that Wait returns would include this process, from which the command was forked.
+			if process, err := procfs.NewProc(command.Process.Pid); err == nil {
+				status, _ := process.NewStatus()
+				memory = max(memory, float64(status.VmHWM)/(1<<20))
+			}
+		}
+	}
+}
+
+func measureCopy(b *testing.B, from, to *server.Server) (seconds, memory float64) {
+	b.Helper()
+	command := agent(b, "copy", "--source-server="+from.URL, "--target-server="+to.URL, "--termination-log="+filepath.Join(b.TempDir(), "log"))
+	command.Env = append(command.Env, "GOGC=100")
+	return measure(b, command)
+}
+
+// BenchmarkCopy copies RECORDS with 384 dimensions twice. The loop of Chroma's Python client copies them before and after.
+func BenchmarkCopy(b *testing.B) {
+	python := os.Getenv("PYTHON")
+	if python == "" {
+		skip.CannotRunf(b, "PYTHON names no Python with Chroma's client: run make bench-copy")
+	}
+	count, err := strconv.Atoi(cmp.Or(os.Getenv("RECORDS"), "100000"))
+	must(b, err)
+	from := filledServer(b, count, 384, "{}")
+	loop := func() float64 {
+		to := emptyServer(b)
+		defer to.Kill()
+		port := func(of *server.Server) string { address, _ := url.Parse(of.URL); return address.Port() }
+		command := exec.CommandContext(b.Context(), python, "-c", pythonLoop, port(from), port(to))
+		command.Env = append(os.Environ(), "ANONYMIZED_TELEMETRY=False")
+		seconds, _ := measure(b, command)
+		return seconds
+	}
+	for b.Loop() {
+		before, to := loop(), emptyServer(b)
+		first, firstMemory := measureCopy(b, from, to)
+		second, secondMemory := measureCopy(b, from, to)
+		must(b, to.Kill())
+		peer := (before + loop()) / 2
+		b.ReportMetric(peer, "loop-s")
+		b.ReportMetric(first/peer, "first/loop")
+		b.ReportMetric(second/peer, "second/loop")
+		b.ReportMetric(max(firstMemory, secondMemory), "MiB")
+	}
+}
+
+// BenchmarkCopyGrowth copies RECORDS and ten times as many. Short vectors and a sparse graph keep the index out of the time.
+func BenchmarkCopyGrowth(b *testing.B) {
+	count, err := strconv.Atoi(cmp.Or(os.Getenv("RECORDS"), "100000"))
+	must(b, err)
+	const cheapIndex = `{"hnsw": {"ef_construction": 4, "max_neighbors": 4, "sync_threshold": 100000}}`
+	for b.Loop() {
+		var first, second [2]float64
+		for i, count := range []int{count, 10 * count} {
+			from, to := filledServer(b, count, 8, cheapIndex), emptyServer(b)
+			var firstMemory, secondMemory float64
+			first[i], firstMemory = measureCopy(b, from, to)
+			second[i], secondMemory = measureCopy(b, from, to)
+			must(b, from.Kill(), to.Kill())
+			b.Logf("%d records: %.1f s and %.0f MiB, then %.1f s and %.0f MiB", count, first[i], firstMemory, second[i], secondMemory)
+		}
+		b.ReportMetric(first[1]/first[0], "first-growth")
+		b.ReportMetric(second[1]/second[0], "second-growth")
+	}
+}
