@@ -189,7 +189,7 @@ e2e: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Run the tests on a new, real cluster. 
 # The cluster tests of CI: one for each kind of guarantee, without the slow tests.
 E2E_CI := TestLeavesNothing TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \
   TestRefusals TestWebhook TestDistributedObjects TestVald TestPlan TestPluginClaimVariant TestRestoredPVC \
-  TestDamagedIndexIsRebuilt TestServerStartsWithoutAgent TestMistypedTag TestBackup TestAccess TestMonitoring TestHistory TestChart TestGateway \
+  TestDamagedIndexIsRebuilt TestServerStartsWithoutAgent TestMistypedTag TestBackup TestCopy TestAccess TestMonitoring TestHistory TestChart TestGateway \
   TestValdKeepsVectors
 
 .PHONY: e2e-oldest e2e-newest

@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/cobra"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/backup"
 	"github.com/function-chroma/function-chroma/plugin/change"
@@ -27,7 +26,7 @@ func newUntestedUpgrade(f factory.Factory) *cobra.Command {
 		Short: "Allow one version of VecturaDB that was never tested on the data",
 		Long: `Allow one version of VecturaDB that was never tested on the data. Back up first: the new version can change the data so that
 only a backup brings the earlier version back. If the spec has the image already, the upgrade starts at once.
-If the agent does not know the data format of the running version, backups fail. Take a volume snapshot instead.
+If the agent does not know the data format of the running version, a backup reads the records through the API.
 
 The command writes the version into the annotation ` + chroma.AnnotationAllowUntestedUpgrade + `.
 The annotation allows no other version, no downgrade, and no change back to Chroma.`,
@@ -75,7 +74,7 @@ func (o *untestedOptions) decide(ctx context.Context, v *live.View) (change.Acti
 	if o.image != "" {
 		action.Next = fmt.Sprintf("kubectl chroma upgrade apply %s --image %s", change.Arguments(v.Object), o.image)
 	}
-	switch obstacle := backupObstacle(v.Chroma.Status.Volume, verdict.Data); {
+	switch obstacle := backupObstacle(v.Chroma.Status.Volume); {
 	case obstacle != "" && o.backup:
 		return change.Action{}, exit.Errorf(exit.Refused, "cannot back up %s: %s. Omit --backup. %s", name, obstacle, snapshotAdvice(v))
 	case obstacle != "":
@@ -97,18 +96,9 @@ func (o *untestedOptions) decide(ctx context.Context, v *live.View) (change.Acti
 	return action, nil
 }
 
-// backupObstacle says why the agent cannot back up a volume. Empty: nothing is known against it. The migrations of an unknown version stay
-// after a return to Chroma.
-func backupObstacle(volume *chroma.VolumeStatus, data compatibility.Data) string {
-	if volume == nil {
-		return ""
-	}
-	for _, version := range data.Versions {
-		if volume.State == chroma.VolumeNotChecked && !version.Known() {
-			return "the agent does not know the data format"
-		}
-	}
-	if volume.WithoutWAL {
+// backupObstacle says why the agent cannot back up a volume. Empty: nothing is known against it.
+func backupObstacle(volume *chroma.VolumeStatus) string {
+	if volume != nil && volume.WithoutWAL {
 		return "SQLite's WAL mode does not work on the volume"
 	}
 	return ""

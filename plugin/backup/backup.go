@@ -1,4 +1,4 @@
-// Package backup has the commands for backups, restores and hibernation of single-node Chromas.
+// Package backup has the commands for backups and restores, and for the hibernation of single-node Chromas.
 package backup
 
 import (
@@ -17,8 +17,8 @@ import (
 func New(f factory.Factory) *cobra.Command {
 	return factory.Group(&cobra.Command{
 		Use:   "backup COMMAND",
-		Short: "Back up a single-node Chroma, and list the last backups",
-		Long:  "Back up a single-node Chroma, and list the last backups. spec.backup of the Chroma has the schedule and the repository.",
+		Short: "Back up a Chroma or a Vald, and list the last backups",
+		Long:  "Back up a Chroma or a Vald, and list the last backups. spec.backup of the object has the schedule and the repository.",
 		Example: `  kubectl chroma backup create demo --wait
   kubectl chroma backup list -A`,
 	}, newCreate(f), newList(f))
@@ -26,15 +26,7 @@ func New(f factory.Factory) *cobra.Command {
 
 func newCreate(f factory.Factory) *cobra.Command {
 	o, wait, timeout := &change.Options{Factory: f}, false, time.Duration(0)
-	command := o.Command(&cobra.Command{
-		Use:   "create NAME",
-		Short: "Back up a single-node Chroma now",
-		Long:  "Back up a single-node Chroma now, with a Job from the CronJob of its scheduled backups. The server keeps working.",
-		Example: `  kubectl chroma backup create demo --wait
-
-  # In a script
-  kubectl chroma backup create demo --wait --timeout 30m`,
-	}, func(ctx context.Context, v *live.View) (change.Action, error) {
+	decide := func(ctx context.Context, v *live.View) (change.Action, error) {
 		job, err := jobOf(ctx, o, v)
 		if err != nil {
 			return change.Action{}, err
@@ -49,7 +41,20 @@ func newCreate(f factory.Factory) *cobra.Command {
 			action.Next = fmt.Sprintf("kubectl logs -n %s job/%s -f", job.GetNamespace(), job.GetName())
 		}
 		return action, nil
-	})
+	}
+	command := &cobra.Command{
+		Use:   "create NAME | vor/NAME",
+		Short: "Back up a Chroma or a Vald now",
+		Long:  "Back up a Chroma or a Vald now, with a Job from the CronJob of its scheduled backups. The server keeps working.",
+		Example: `  kubectl chroma backup create demo --wait
+  kubectl chroma backup create vor/demo --wait
+
+  # In a script
+  kubectl chroma backup create demo --wait --timeout 30m`,
+		Args: factory.Arguments(1, 1, "a name"),
+		RunE: func(command *cobra.Command, args []string) error { return o.Either(command.Context(), args[0], decide) },
+	}
+	o.AddFlags(command.Flags())
 	command.Flags().BoolVar(&wait, "wait", false, "wait until the backup has ended")
 	command.Flags().DurationVar(&timeout, "timeout", 0, "how long --wait waits, like 10m; 0 means no limit")
 	return command

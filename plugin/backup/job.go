@@ -1,24 +1,23 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
-	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
@@ -29,7 +28,7 @@ func jobOf(ctx context.Context, o *change.Options, v *live.View, edits ...func(*
 	case v.SingleNode() && v.Chroma.Spec.Hibernate:
 		return nil, exit.Errorf(exit.Refused, "the server of %s is stopped, and a backup reads the data from it. To start the server: kubectl chroma wake %s", change.Name(v.Object), change.Arguments(v.Object))
 	case ready.Reason == string(finding.BackupNeedsAgent), ready.Reason == string(finding.BackupNeedsDisk):
-		return nil, exit.Errorf(exit.Refused, "%s To see how to fix this: kubectl chroma explain %s", ready.Message, change.Arguments(v.Object))
+		return nil, exit.Errorf(exit.Refused, "%s To see how to fix this: kubectl chroma explain %s", ready.Message, ownerOf(v.Object).arguments())
 	}
 	from, err := cronJobOf(ctx, o, v)
 	if err != nil {
@@ -47,15 +46,17 @@ func jobOf(ctx context.Context, o *change.Options, v *live.View, edits ...func(*
 	})
 }
 
-// cronJobOf the backups of a Chroma.
+// cronJobOf the backups of a Chroma or a ValdOperatorRelease.
 func cronJobOf(ctx context.Context, o *change.Options, v *live.View) (*batchv1.CronJob, error) {
-	switch {
-	case !v.SingleNode():
-		return nil, exit.Errorf(exit.Usage, "%s is distributed, and has no backups. A dump of Postgres is none: after a minute, the bucket lacks files that it needs", change.Name(v.Object))
-	case v.Chroma.Spec.Backup == nil:
+	if live.BackupsOf(v.Object).Spec == nil {
 		return nil, exit.Errorf(exit.Refused, "%s has no spec.backup, which names the repository for backups", change.Name(v.Object))
 	}
-	object, err := o.Cluster.Get(ctx, cluster.CronJob(), v.Namespace(), chroma.BackupName(v.Name()))
+	of := ownerOf(v.Object)
+	object, err := o.Cluster.Find(ctx, cluster.CronJob(), v.Namespace(), of.cronJob())
+	if err == nil && object == nil {
+		why := cmp.Or(live.ConditionOf(v.Object, string(finding.BackupReady)).Message, "The function has not created it yet.")
+		err = exit.Errorf(exit.Refused, "%s has no CronJob %s. %s To see how to fix this: kubectl chroma explain %s", change.Name(v.Object), of.cronJob(), why, of.arguments())
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -101,67 +102,21 @@ func run(ctx context.Context, o *change.Options, of *live.View, job *unstructure
 		fmt.Fprintln(o.Streams.ErrOut, "Warning:", warnings)
 	}
 	if len(backup.IncompleteCollections()) > 0 {
-		return nil, exit.Errorf(exit.Unhealthy, "the backup %.8s was saved, but it is incomplete: it lacks vectors of %s. To see how to fix this: kubectl chroma explain %s",
-			backup.Snapshot, strings.Join(backup.IncompleteCollections(), ", "), change.Arguments(of.Object))
+		return nil, exit.Errorf(exit.Unhealthy, "the backup %.8s was saved, but it is incomplete: it %s. To see how to fix this: kubectl chroma explain %s",
+			backup.Snapshot, lacks(&backup), ownerOf(of.Object).arguments())
 	}
-	_, err = fmt.Fprintf(o.Streams.Out, "The backup %.8s has %s.\n", backup.Snapshot, contents(backup))
+	_, err = fmt.Fprintf(o.Streams.Out, "The backup %.8s has %s.\n", backup.Snapshot, contents(ownerOf(of.Object), backup))
 	return &backup, err
 }
 
 // await the end of a Job, and return its last Pod with what the Pod reported.
-func await(ctx context.Context, o *change.Options, job *unstructured.Unstructured, timeout time.Duration, what string) (pod *unstructured.Unstructured, result string, err error) {
-	succeeded, last := false, reportingPod{}
-	err = o.Wait(ctx, timeout, what, func(ctx context.Context) (bool, error) {
-		now, err := o.Cluster.Get(ctx, job.GroupVersionKind(), job.GetNamespace(), job.GetName())
-		if err != nil {
-			return false, err
-		}
-		succeeded = live.ConditionOf(now, string(batchv1.JobComplete)).Status == "True"
-		if last, err = lastPod(ctx, o, job); err != nil {
-			return false, err
-		}
-		if last.lingers {
-			succeeded = last.succeeded
-		}
-		return succeeded || last.lingers || live.ConditionOf(now, string(batchv1.JobFailed)).Status == "True", nil
-	})
+func await(ctx context.Context, o *change.Options, object *unstructured.Unstructured, timeout time.Duration, what string) (pod *unstructured.Unstructured, result string, err error) {
+	end, err := job.Await(ctx, o, object, chroma.ComponentBackup, timeout, what)
 	if err != nil {
 		return nil, "", err
 	}
-	if !succeeded || last.object == nil {
-		err = exit.Errorf(exit.Unhealthy, "%s failed: %s", what, last.result)
+	if !end.Succeeded || end.Pod == nil {
+		err = exit.Errorf(exit.Unhealthy, "%s failed: %s", what, end.Message)
 	}
-	return last.object, last.result, err
-}
-
-// A reportingPod of a Job.
-type reportingPod struct {
-	// object is nil if no Pod has reported anything.
-	object *unstructured.Unstructured
-	result string
-	// lingers says that a sidecar keeps the Pod running, so that its Job does not end. Then succeeded is the outcome.
-	lingers, succeeded bool
-}
-
-// lastPod of a Job that reported something.
-func lastPod(ctx context.Context, o *change.Options, job *unstructured.Unstructured) (reportingPod, error) {
-	pods, err := o.Cluster.List(ctx, cluster.Pod(), job.GetNamespace(), batchv1.JobNameLabel+"="+job.GetName())
-	if err != nil {
-		return reportingPod{}, err
-	}
-	last := reportingPod{result: "its Pods have reported nothing"}
-	for _, object := range pods {
-		pod := corev1.Pod{}
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &pod); err != nil {
-			return reportingPod{}, fmt.Errorf("cannot read Pod %s: %w", object.GetName(), err)
-		}
-		words := protocol.TerminationMessage(pod, chroma.ComponentBackup)
-		if words != "" && (last.object == nil || !pod.CreationTimestamp.Time.Before(last.object.GetCreationTimestamp().Time)) {
-			last = reportingPod{
-				object: object, result: words, lingers: protocol.Lingers(pod, chroma.ComponentBackup),
-				succeeded: protocol.PhaseWithoutSidecars(pod, chroma.ComponentBackup) == corev1.PodSucceeded,
-			}
-		}
-	}
-	return last, nil
+	return end.Pod, end.Message, err
 }

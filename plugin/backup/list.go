@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -8,7 +9,7 @@ import (
 	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/runtime"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/cluster"
@@ -21,15 +22,16 @@ import (
 func newList(f factory.Factory) *cobra.Command {
 	all, output := false, ""
 	command := &cobra.Command{
-		Use:   "list [NAME]",
-		Short: "List the last backup of each Chroma, or all backups of one",
-		Long: `List the last successful backup of each Chroma that has scheduled backups. If an incomplete backup followed it,
-a second row shows that backup.
+		Use:   "list [NAME | vor/NAME]",
+		Short: "List the last backup of each Chroma and Vald, or all backups of one",
+		Long: `List the last successful backup of each Chroma and Vald that has scheduled backups. If an incomplete backup
+followed it, a second row shows that backup.
 
-With a name, list all backups of this Chroma in the repository. A short Job reads them, because only the Pods of the backups
+With a name, list all backups of this object in the repository. A short Job reads them, because only the Pods of the backups
 get the password. Kubernetes deletes the Job after a minute.
 
-COVERS has the times that restore --at can reach with a backup. With a dash, only a restore can find them out.`,
+METHOD is Files for a backup of a volume, and API for records that were read from the server. COVERS has the times that
+restore --at can reach with a backup of files. With a dash, only a restore can find them out.`,
 		Example: `  kubectl chroma backup list -A
   kubectl chroma backup list demo`,
 		Args: factory.Arguments(0, 1, "at most one name"),
@@ -49,34 +51,38 @@ COVERS has the times that restore --at can reach with a backup. With a dash, onl
 	return command
 }
 
-// printLast backup of each Chroma, from its status.
+// printLast backup of each Chroma and ValdOperatorRelease, from its status.
 func printLast(ctx context.Context, f factory.Factory, client *cluster.Client, namespace, output string) error {
 	found, err := client.List(ctx, cluster.Chroma(), namespace, "")
 	if err != nil {
 		return err
 	}
+	releases, err := client.List(ctx, cluster.ValdOperatorRelease(), namespace, "")
+	switch {
+	case apierrors.IsForbidden(err):
+		fmt.Fprintln(f.Streams.ErrOut, "note:", err)
+	case err != nil && !cluster.NoKind(err):
+		return err
+	}
 	list := newDocument()
 	rows := [][]terminal.Cell{terminal.Plain(append([]string{"NAMESPACE", "NAME", "SCHEDULE"}, header()...)...)}
-	for _, object := range found {
-		of := chroma.Chroma{}
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &of); err != nil {
-			return fmt.Errorf("cannot read Chroma %s: %w", object.GetName(), err)
-		}
-		if of.Spec.Backup == nil && of.Status.Backup == nil && of.Status.IncompleteBackup == nil {
+	for _, object := range append(found, releases...) {
+		of, last := ownerOf(object), live.BackupsOf(object)
+		if last == (live.Backups{}) {
 			continue
 		}
 		schedule := "-"
-		if of.Spec.Backup != nil {
-			schedule = of.Spec.Backup.Schedule
+		if last.Spec != nil {
+			schedule = last.Spec.Schedule
 		}
-		backups := []*chroma.BackupStatus{of.Status.Backup}
-		if of.Status.IncompleteBackup != nil {
-			backups = append(backups, of.Status.IncompleteBackup)
+		backups := []*chroma.BackupStatus{last.Complete}
+		if last.Incomplete != nil {
+			backups = append(backups, last.Incomplete)
 		}
 		for _, backup := range backups {
-			rows = append(rows, terminal.Plain(append([]string{of.Namespace, of.Name, schedule}, columns(backup)...)...))
+			rows = append(rows, terminal.Plain(append([]string{of.namespace, of.argument(), schedule}, columns(of, backup)...)...))
 			if backup != nil {
-				list.Items = append(list.Items, itemOf(&of, backup))
+				list.Items = append(list.Items, *live.DescribeBackup(object, backup))
 			}
 		}
 	}
@@ -84,7 +90,7 @@ func printLast(ctx context.Context, f factory.Factory, client *cluster.Client, n
 		return terminal.Document(f.Streams.Out, output, list)
 	}
 	if len(rows) == 1 {
-		_, err := fmt.Fprintln(f.Streams.ErrOut, "No Chroma has spec.backup.")
+		_, err := fmt.Fprintln(f.Streams.ErrOut, "No Chroma or ValdOperatorRelease has spec.backup.")
 		return err
 	}
 	return terminal.Table(f.Streams.Out, rows)
@@ -94,45 +100,36 @@ func newDocument() v1.BackupList {
 	return v1.BackupList{Header: v1.HeaderOf(v1.KindBackupList), Items: []v1.Backup{}}
 }
 
-// itemOf a document, for a backup of a Chroma.
-func itemOf(of *chroma.Chroma, backup *chroma.BackupStatus) v1.Backup {
-	item := v1.Backup{
-		Namespace: of.Namespace, Name: of.Name, Snapshot: backup.Snapshot, Time: live.Timestamp(backup.Time.Time), Size: backup.Size,
-		Image: backup.Image, Collections: backup.Collections, Records: backup.Records, Incomplete: backup.IncompleteCollections(),
-	}
-	if hasTimes(backup) {
-		item.CoversFrom, item.CoversTo = live.Timestamp(backup.CoversFrom.Time), live.Timestamp(backup.CoversTo.Time)
-	}
-	return item
-}
-
-func header() []string { return []string{"BACKUP", "TIME", "IMAGE", "CONTENTS", "COVERS"} }
+func header() []string { return []string{"BACKUP", "TIME", "IMAGE", "METHOD", "CONTENTS", "COVERS"} }
 
 // columns about a backup. Nil: there is none.
-func columns(of *chroma.BackupStatus) []string {
+func columns(whose owner, of *chroma.BackupStatus) []string {
 	if of == nil {
-		return []string{"-", "-", "-", "-", "-"}
+		return []string{"-", "-", "-", "-", "-", "-"}
 	}
 	image := of.Image[strings.LastIndex(of.Image, "/")+1:]
-	has := contents(*of)
+	has := contents(whose, *of)
 	if len(of.IncompleteCollections()) > 0 {
-		has = "incomplete, lacks vectors of " + strings.Join(of.IncompleteCollections(), ", ") + "; " + has
+		has = "incomplete, " + lacks(of) + "; " + has
 	}
 	times := "-"
 	if hasTimes(of) {
 		times = live.Timestamp(of.CoversFrom.Time) + " to " + live.Timestamp(of.CoversTo.Time)
 	}
-	return []string{fmt.Sprintf("%.8s", of.Snapshot), live.Timestamp(of.Time.Time), terminal.Dash(image), has, times}
+	return []string{fmt.Sprintf("%.8s", of.Snapshot), live.Timestamp(of.Time.Time), terminal.Dash(image), cmp.Or(string(of.Method), v1.BackupOfFiles), has, times}
 }
 
 // contents of a backup, as users read them. A user who made it with restic did not say what it has.
-func contents(of chroma.BackupStatus) string {
+func contents(whose owner, of chroma.BackupStatus) string {
 	size := humanize.IBytes(uint64(max(0, of.Size)))
-	if of.Image == "" {
+	if of.Image == "" && !throughAPI(&of) {
 		return size
 	}
 	number := func(of int64, noun string) string {
 		return humanize.Comma(of) + " " + english.PluralWord(int(of), noun, "")
+	}
+	if whose.isVald() {
+		return number(of.Records, "vector") + ", " + size
 	}
 	return fmt.Sprintf("%s in %s, %s", number(of.Records, "record"), number(of.Collections, "collection"), size)
 }

@@ -66,6 +66,13 @@ func refusal(all []chroma.BackupStatus, of, snapshot string, at time.Time) error
 	if len(all) == 0 {
 		return exit.Errorf(exit.Refused, "the repository has no complete backup of %s that matches %s.", of, snapshot)
 	}
+	matches, note := len(all), ""
+	if all = slices.DeleteFunc(all, func(b chroma.BackupStatus) bool { return throughAPI(&b) }); len(all) == 0 {
+		return exit.Errorf(exit.Refused, "%s. Name a backup of %s without --at.", noHistory, of)
+	}
+	if len(all) < matches {
+		note = " Backups through the API have no history."
+	}
 	gap, earlier := coverage.Gap{At: at}, chroma.BackupStatus{}
 	for _, b := range all {
 		switch {
@@ -77,7 +84,7 @@ func refusal(all []chroma.BackupStatus, of, snapshot string, at time.Time) error
 			earlier = b
 		}
 	}
-	message := gap.Describe(of, id)
+	message := gap.Describe(of, id) + note
 	if earlier.Time.After(gap.Before) {
 		message += fmt.Sprintf(" The backup %.8s from %s does not say which times it covers. To restore it, name its ID without --at.",
 			earlier.Snapshot, coverage.Text(earlier.Time.Time))

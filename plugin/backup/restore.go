@@ -16,12 +16,14 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/target"
 )
 
 type restoreOptions struct {
 	change.Options
-	as, of, secret, account, size, at string
+	as, into, of, secret, account, size, at, image string
 	// rewind is nil without --at.
 	rewind *rewind
 }
@@ -30,10 +32,10 @@ type restoreOptions struct {
 func NewRestore(f factory.Factory) *cobra.Command {
 	o := &restoreOptions{Options: change.Options{Factory: f}}
 	command := &cobra.Command{
-		Use:   "restore {SNAPSHOT | --at TIME} --as NAME",
-		Short: "Create a Chroma from a backup",
-		Long: `Create a Chroma from a backup. Existing data is never overwritten. Without --of, the backup is one of a
-Chroma with the new name.
+		Use:   "restore {SNAPSHOT | --at TIME} {--as|--into} NAME",
+		Short: "Restore a backup as a new Chroma, or into an empty Chroma or Vald",
+		Long: `Restore a backup as a new Chroma, or into an empty Chroma or Vald. Existing data is never overwritten. Without
+--of, the backup is one of an object with the name in --as or --into.
 
 If the Chroma of the backup is still in the namespace, the new Chroma gets its settings, except for
 spec.service and spec.backup, and both accept the same tokens. The restore has the ServiceAccount, the labels
@@ -43,10 +45,20 @@ With --at, the new Chroma gets the records as they were at the end of that secon
 the last backup, the command backs up the running Chroma first. It never restores another time.
 
 With --wait, the command shows how far the agent is with the download and with each index. With --at, it then
-names the collections that the new Chroma lacks.`,
+names the collections that the new Chroma lacks.
+
+A backup with the method API has records instead of files: that of a distributed Chroma, of a Vald, or of a
+single node with an unknown data format. A Job writes them to a running server, and the command waits for its
+end. Such a backup cannot restore to a second.
+
+--into takes an empty Chroma of any mode, or a ValdOperatorRelease as vor/NAME. Vald has indexed and saved the
+vectors when the command ends. Run the command again to continue a restore that has failed.
+
+--as creates a single-node Chroma for such a backup. Of a distributed Chroma, it gets only spec.access. If the
+Chroma of the backup is gone, create an empty one, and use --into.`,
 		Example: `  kubectl chroma restore latest --of demo --as demo-copy --wait
   kubectl chroma restore --of demo --at 2025-12-18T09:41:07Z --as good --wait
-
+  kubectl chroma restore latest --into vor/demo
   # After the namespace was lost. Create the Secret demo-backup first.
   kubectl chroma restore latest --of apps/demo --as demo -n new`,
 		Args: func(command *cobra.Command, args []string) error {
@@ -60,6 +72,12 @@ names the collections that the new Chroma lacks.`,
 			if len(args) > 0 {
 				snapshot = args[0]
 			}
+			if command.Flags().Changed("into") {
+				if command.Flags().Changed("at") {
+					return exit.Errorf(exit.Usage, "--at does not work with --into: %s", noHistory)
+				}
+				return o.restoreInto(command.Context(), snapshot)
+			}
 			if command.Flags().Changed("at") { // An empty value must not restore the latest backup.
 				return o.restoreAt(command.Context(), snapshot)
 			}
@@ -68,12 +86,17 @@ names the collections that the new Chroma lacks.`,
 	}
 	flags := command.Flags()
 	flags.StringVar(&o.as, "as", "", "`name` of the new Chroma")
-	flags.StringVar(&o.of, "of", "", "`Chroma` of the backup, as [NAMESPACE/]NAME")
+	flags.StringVar(&o.into, "into", "", "`name` of an empty Chroma, or vor/NAME")
+	flags.StringVar(&o.of, "of", "", "`object` of the backup, as [NAMESPACE/]NAME")
 	flags.StringVar(&o.at, "at", "", "`time` to go back to, or how long ago, like 10m")
 	flags.StringVar(&o.secret, "secret", "", "`Secret` of the repository (default NAME-backup)")
 	flags.StringVar(&o.account, "service-account", "", "`name` of the ServiceAccount for the restore")
 	flags.StringVar(&o.size, "size", "", "`size` of the new volume, like 10Gi")
-	_ = command.MarkFlagRequired("as")
+	flags.StringVar(&o.image, "image", "", job.ImageUsage)
+	factory.RareFlags(flags, "image", "service-account")
+	command.MarkFlagsOneRequired("as", "into")
+	command.MarkFlagsMutuallyExclusive("as", "into")
+	command.MarkFlagsMutuallyExclusive("size", "into")
 	o.AddFollowFlags(flags)
 	o.AddFlags(flags)
 	return command
@@ -108,6 +131,9 @@ func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Ac
 	if !qualified {
 		from, name = namespace, of // If it is still there.
 	}
+	if target.IsVald(of) && from != namespace {
+		return change.Action{}, exit.Errorf(exit.Usage, "--of %s has only vectors, which restore into a ValdOperatorRelease: use --into vor/NAME", of)
+	}
 	object := named(cluster.Chroma(), o.as)
 	object.SetNamespace(namespace)
 	for _, taken := range []*unstructured.Unstructured{named(cluster.Chroma(), o.as), named(cluster.PersistentVolumeClaim(), chroma.PVCName(o.as))} {
@@ -125,11 +151,14 @@ func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Ac
 		if original, err = client.Find(ctx, cluster.Chroma(), namespace, name); err != nil {
 			return change.Action{}, err
 		}
-		if original != nil {
-			of, object.Object["spec"] = from+"/"+name, settingsOf(original)
-			o.secret = cmp.Or(o.secret, live.Text(original, "spec", "backup", "repositorySecret", "name"))
-			source = identityOf(original)
+	}
+	if original != nil {
+		if action, decided, err := o.decideForRecords(ctx, object, original, snapshot); decided {
+			return action, err
 		}
+		of, object.Object["spec"] = from+"/"+name, settingsOf(original)
+		o.secret = cmp.Or(o.secret, live.Text(original, "spec", "backup", "repositorySecret", "name"))
+		source = identityOf(original)
 	}
 	source["repositorySecret"], source["of"], source["snapshot"] = map[string]any{"name": cmp.Or(o.secret, chroma.BackupName(name))}, of, snapshot
 	if o.account != "" {
@@ -150,6 +179,22 @@ func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Ac
 	}
 	action.Notes = append(action.Notes, accessNotes(object, original)...)
 	return action, nil
+}
+
+// decideForRecords decides only if the backup was made through the API, or if that cannot be found out.
+func (o *restoreOptions) decideForRecords(ctx context.Context, object, original *unstructured.Unstructured, snapshot string) (action change.Action, decided bool, err error) {
+	if o.rewind != nil {
+		if isDistributed(original) {
+			return action, true, exit.Errorf(exit.Refused, "%s is distributed, and %s. Name a backup instead of --at. To list them: kubectl chroma backup list %s",
+				change.Name(original), noHistory, change.Arguments(original))
+		}
+		return action, false, nil // An earlier backup with files can cover the time.
+	}
+	records, err := o.hasRecords(ctx, original, snapshot)
+	if err == nil && records {
+		action, err = o.fresh(object, original, snapshot)
+	}
+	return action, records || err != nil, err
 }
 
 func named(kind schema.GroupVersionKind, name string) *unstructured.Unstructured {

@@ -90,7 +90,7 @@ func (r *rewind) cover(ctx context.Context) error {
 		return nil
 	}
 	last, advice := v.Chroma.Status.Backup, ""
-	if r.snapshot == latest && !reaches(last, r.at) {
+	if r.snapshot == latest && !reaches(last, r.at) && !throughAPI(last) {
 		if runs(v) {
 			if last, err = r.backUp(ctx, v); err != nil {
 				return fmt.Errorf("%s was not created: %w", change.Name(r.object), err)
@@ -127,7 +127,10 @@ func (r *rewind) source(ctx context.Context) (*live.View, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !v.SingleNode() || v.Chroma.Spec.Backup == nil {
+	if v.Distributed() {
+		return nil, exit.Errorf(exit.Refused, "%s is distributed, and %s. Name a backup instead of --at", change.Name(object), noHistory)
+	}
+	if v.Chroma.Spec.Backup == nil {
 		r.notef("no backup is started, because %s has no spec.backup", change.Name(object))
 		return nil, nil
 	}

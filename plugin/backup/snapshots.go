@@ -11,6 +11,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/plugin/change"
@@ -25,9 +26,9 @@ const (
 	lifetime = 60
 )
 
-// printSnapshots of a Chroma in its repository.
+// printSnapshots of an object in its repository.
 func printSnapshots(ctx context.Context, f factory.Factory, argument, output string) error {
-	client, v, err := live.Chroma(ctx, f, argument)
+	client, v, err := live.Either(ctx, f, argument)
 	if err != nil {
 		return err
 	}
@@ -38,7 +39,7 @@ func printSnapshots(ctx context.Context, f factory.Factory, argument, output str
 	if output != "" {
 		list := newDocument()
 		for i := range found {
-			list.Items = append(list.Items, itemOf(v.Chroma, &found[i]))
+			list.Items = append(list.Items, *live.DescribeBackup(v.Object, &found[i]))
 		}
 		return terminal.Document(f.Streams.Out, output, list)
 	}
@@ -48,12 +49,12 @@ func printSnapshots(ctx context.Context, f factory.Factory, argument, output str
 	}
 	rows := [][]terminal.Cell{terminal.Plain(header()...)}
 	for _, one := range found {
-		rows = append(rows, terminal.Plain(columns(&one)...))
+		rows = append(rows, terminal.Plain(columns(ownerOf(v.Object), &one)...))
 	}
 	return terminal.Table(f.Streams.Out, rows)
 }
 
-// snapshotsOf a Chroma, the oldest first. A Job reads them from the repository.
+// snapshotsOf an object, the oldest first. A Job reads them from the repository.
 func snapshotsOf(ctx context.Context, o *change.Options, v *live.View, timeout time.Duration) ([]chroma.BackupStatus, error) {
 	from, err := cronJobOf(ctx, o, v)
 	if err != nil {
@@ -64,8 +65,8 @@ func snapshotsOf(ctx context.Context, o *change.Options, v *live.View, timeout t
 		job.Name = from.Name + "-ls-" + strconv.FormatInt(o.Now().Unix(), 36) // A backup can start in the same second.
 		job.Spec.ActiveDeadlineSeconds, job.Spec.TTLSecondsAfterFinished = new(int64(deadline)), new(int32(lifetime))
 		job.Spec.BackoffLimit = new(int32(0))
-		maps.DeleteFunc(job.Spec.Template.Labels, func(key, _ string) bool { return chroma.ReservedLabel(key) })
-		job.Spec.Template.Spec.Containers[0].Args = arguments.Write(&arguments.Snapshots{Of: v.Namespace() + "/" + v.Name()})
+		maps.DeleteFunc(job.Spec.Template.Labels, func(key, _ string) bool { return chroma.ReservedLabel(key) || key == valdv1.LabelOperatorRelease })
+		job.Spec.Template.Spec.Containers[0].Args = arguments.Write(&arguments.Snapshots{Of: ownerOf(v.Object).host()})
 	})
 	if err != nil {
 		return nil, err

@@ -83,8 +83,19 @@ type Action struct {
 
 // Chroma runs an action on the Chroma that an argument names.
 func (o *Options) Chroma(ctx context.Context, argument string, decide func(context.Context, *live.View) (Action, error)) error {
+	return o.on(ctx, live.Chroma, argument, decide)
+}
+
+// Either is Chroma for an argument that can also name a ValdOperatorRelease.
+func (o *Options) Either(ctx context.Context, argument string, decide func(context.Context, *live.View) (Action, error)) error {
+	return o.on(ctx, live.Either, argument, decide)
+}
+
+type reader func(context.Context, factory.Factory, string) (*cluster.Client, *live.View, error)
+
+func (o *Options) on(ctx context.Context, read reader, argument string, decide func(context.Context, *live.View) (Action, error)) error {
 	return o.Run(ctx, func(ctx context.Context) (Action, error) {
-		client, view, err := live.Chroma(ctx, o.Factory, argument)
+		client, view, err := read(ctx, o.Factory, argument)
 		if err != nil {
 			return Action{}, err
 		}

@@ -94,11 +94,12 @@ func TestAllowUntestedUpgrade(t *testing.T) {
 		"Distributed": {Reason: "A distributed Chroma has no image.", State: "distributed-ready", Args: args("--yes"), Code: exit.Usage},
 		"Revoke":      {Reason: "The permission can be removed.", State: blocked, Before: annotated, Args: args("--revoke"), Writes: 1},
 		"UnknownFormat": {
-			Reason: "The agent cannot back up the data of a later preview.", State: "blocked-sparse-writes",
-			Args: args("--image", preview, "--yes"), Want: "Backups are not possible", Writes: 1,
+			Reason: "The agent backs up the data of a later preview through the API.", State: "blocked-sparse-writes",
+			Args: args("--image", preview, "--yes"), Want: "Back up first", Writes: 1,
 		},
-		"BackupOfUnknownFormat": {
-			Reason: "A backup that must fail does not start.", State: "blocked-sparse-writes", Args: backup, Code: exit.Refused, Want: "snapshot",
+		"WithoutWAL": {
+			Reason: "A backup that must fail does not start.", State: blocked, Args: backup, Code: exit.Refused, Want: "snapshot",
+			Before: set("Chroma", "demo", `{status: {volume: {withoutWAL: true}}}`),
 		},
 		"Apply": {
 			Reason: "A refused upgrade names the command.", State: "ready", Args: []string{"upgrade", "apply", "demo", "--image", preview, "--check-registry=false", "--yes"},

@@ -79,7 +79,7 @@ func TestBackup(t *testing.T) {
 		"NoUpgradeAfterIncomplete": {Reason: "Without a complete backup, the image stays.", State: "backup", Args: upgrade, Before: says(incompleteResult), Fault: job("Failed"), Code: exit.Unhealthy, Want: "the image was not changed", Writes: 1},
 		"NoSpec":                   {Reason: "Without spec.backup there is no repository.", State: "ready", Args: create(), Code: exit.Refused, Want: "spec.backup"},
 		"Hibernated":               {Reason: "The backup would wait for the server, and fail.", State: "hibernated", Args: create(), Code: exit.Refused, Want: "kubectl chroma wake"},
-		"Distributed":              {Reason: "A distributed Chroma has its data elsewhere.", State: "distributed-ready", Args: create(), Code: exit.Usage, Want: "Postgres"},
+		"Distributed":              {Reason: "It needs a repository too.", State: "distributed-ready", Args: create(), Code: exit.Refused, Want: "spec.backup"},
 		"Upgrade":                  {Reason: "The image changes after the backup.", State: "backup", Args: upgrade, Before: says(result), Fault: job("Complete"), Writes: 2},
 		"NoUpgrade":                {Reason: "Without a backup, the image stays.", State: "backup", Args: upgrade, Before: says("wrong password"), Fault: job("Failed"), Code: exit.Unhealthy, Want: "the image was not changed", Writes: 1},
 	}
@@ -166,7 +166,7 @@ func TestSnapshots(t *testing.T) {
 		"JSON":        {Reason: "Programs get the whole ID.", State: "backup", Args: []string{"-o", "json"}, Before: says("[]"), Fault: logged("[" + covering("00:10:00", "00:30:00") + "]"), Want: `"coversTo": "2026-01-01T00:30:00Z"`, Writes: 1},
 		"None":        {Reason: "The first backup follows.", State: "backup", Before: says("[]"), Fault: logged("[]"), Want: "no backups", Writes: 1},
 		"Fails":       {Reason: "The Pod says why.", State: "backup", Before: says("wrong password"), Fault: job("Failed"), Code: exit.Unhealthy, Want: "wrong password", Writes: 1},
-		"Distributed": {Reason: "A distributed Chroma has its data elsewhere.", State: "distributed-ready", Code: exit.Usage, Want: "Postgres"},
+		"Distributed": {Reason: "It needs a repository too.", State: "distributed-ready", Code: exit.Refused, Want: "spec.backup"},
 	}
 	for name, tc := range cases {
 		tc.Args = append([]string{"backup", "list", "demo"}, tc.Args...)

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/token"
 )
@@ -30,9 +31,21 @@ func complete(root *cobra.Command, f factory.Factory) {
 		return ""
 	})
 	images := objects(f, cluster.Chroma(), func(object *unstructured.Unstructured) string { return live.Text(object, "status", "image") })
+	either := func(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+		if strings.HasPrefix(typed, "vor/") {
+			return releases(c, args, typed)
+		}
+		return chromas(c, args, typed)
+	}
 	for _, command := range below(root) {
-		argument := cobra.NoFileCompletions
+		argument, arguments := cobra.NoFileCompletions, 1
 		switch use := command.Use; {
+		case command.Name() == "restore":
+			argument = cobra.FixedCompletions([]string{"latest"}, cobra.ShellCompDirectiveNoFileComp)
+			_ = command.RegisterFlagCompletionFunc("of", either)
+			_ = command.RegisterFlagCompletionFunc("into", either)
+		case strings.HasSuffix(use, "SOURCE TARGET"):
+			argument, arguments = chromas, 2
 		case strings.Contains(use, "PVC"):
 			argument = objects(f, cluster.PersistentVolumeClaim(), name)
 		case strings.Contains(use, "NAME") && command.Parent().Name() == "incident":
@@ -40,12 +53,7 @@ func complete(root *cobra.Command, f factory.Factory) {
 		case use == command.Name()+" vor/NAME":
 			argument = releases
 		case strings.Contains(use, "vor/NAME"):
-			argument = func(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
-				if strings.HasPrefix(typed, "vor/") {
-					return releases(c, args, typed)
-				}
-				return chromas(c, args, typed)
-			}
+			argument = either
 		case strings.Contains(use, "NAME"):
 			argument = chromas
 		}
@@ -54,13 +62,13 @@ func complete(root *cobra.Command, f factory.Factory) {
 				if len(args) == 1 && command.Name() == "revoke" {
 					return clients(f)(c, args, typed)
 				}
-				if len(args) > 0 {
+				if len(args) >= arguments {
 					return nil, cobra.ShellCompDirectiveNoFileComp
 				}
 				return argument(c, args, typed)
 			}
 		}
-		if command.Flags().Lookup("image") != nil {
+		if flag := command.Flags().Lookup("image"); flag != nil && flag.Usage != job.ImageUsage {
 			_ = command.RegisterFlagCompletionFunc("image", func(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
 				running, directive := images(c, args, typed)
 				if !slices.Contains(running, settings.DefaultImage) {

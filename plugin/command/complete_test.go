@@ -27,6 +27,11 @@ func TestCompletionFromTheCluster(t *testing.T) {
 		"IncidentList": {reason: "A list takes no name.", state: "incident", args: []string{"incident", "list", ""}, want: ":4\n"},
 		"Client":       {reason: "The clients of the Chroma.", state: "tokens", args: []string{"token", "revoke", "demo", "a"}, want: "acme\nadmin\n:4\n"},
 		"NewClient":    {reason: "A new client has a new name.", state: "tokens", args: []string{"token", "create", "demo", ""}, want: ":4\n"},
+		"CopyTarget":   {reason: "A copy has two names.", args: []string{"copy", "other", "d"}, want: "demo\n"},
+		"CopyDone":     {reason: "It has no third.", args: []string{"copy", "other", "demo", ""}, want: ":4\n"},
+		"AgentImage":   {reason: "The agent has no image of Chroma.", args: []string{"copy", "--image", "docker"}, want: ":0\n"},
+		"Snapshot":     {reason: "A restore takes no name of a Chroma first.", args: []string{"restore", "l"}, want: "latest\n"},
+		"Into":         {reason: "Its target can be a Vald.", state: "vald-completed", args: []string{"restore", "latest", "--into", "vor/"}, want: "vor/demo\n"},
 		"Done":         {reason: "A second name is not completed.", args: []string{"status", "demo", ""}, want: ":4\n"},
 	}
 	for name, tc := range cases {

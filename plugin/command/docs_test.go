@@ -139,7 +139,10 @@ same permissions as the real change.
 - With ` + "`spec.gateway`" + `, ` + "`restart`, `repair`, `compact` and `upgrade`" + ` need to get ` + "`deployments`" + `.
 - ` + "For a distributed Chroma, `restart` must patch the Chroma. With `spec.access.allowFrom`, `check` and `status` reach a frontend through `pods/portforward`." + `
 - ` + "`delete --wait`" + ` of a distributed Chroma also lists its Objects.
-- ` + "`restore` uses its optional permissions only with `--at`, to start a backup and to list the backups." + `
+- ` + "`restore` needs `jobs` and must list `pods` for `--at`, and for a backup through the API. With `--into`, it creates no Chroma." + `
+  ` + "For a Vald, it must also get `valdreleases` and `statefulsets`." + `
+- ` + "`copy` needs no permission for two URLs. For a named Chroma, it must list `pods`, create `pods/portforward`, and get the Secret with the tokens." + `
+  ` + "`copy --job` needs `jobs` and `pods/log` instead of the last two. The Job itself has no permissions." + `
 - ` + "`restart --wait`, `repair`, `compact`, `restore --wait` and `upgrade apply --wait`" + ` also need the permissions of ` + "`status`" + `.
 - ` + "`install`" + ` needs permissions only with ` + "`--apply`" + `.
 

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/backup"
 	"github.com/function-chroma/function-chroma/plugin/check"
 	"github.com/function-chroma/function-chroma/plugin/completion"
+	"github.com/function-chroma/function-chroma/plugin/copying"
 	"github.com/function-chroma/function-chroma/plugin/deletion"
 	"github.com/function-chroma/function-chroma/plugin/deprecated"
 	"github.com/function-chroma/function-chroma/plugin/explain"
@@ -55,7 +56,7 @@ func New(streams genericiooptions.IOStreams, getenv func(string) string, now fun
 	}
 	group("See what is running", status.New(f), explain.New(f), check.New(f), history.New(f), portforward.New(f), report.New(f))
 	group("Change a Chroma", upgrade.New(f), restart.New(f), restart.NewRepair(f), restart.NewCompact(f), backup.NewHibernate(f), backup.NewWake(f), deletion.New(f))
-	group("Protect its data", backup.New(f), backup.NewRestore(f), allow.New(f), incident.New(f), volume.New(f), token.New(f))
+	group("Protect its data", backup.New(f), backup.NewRestore(f), copying.New(f), allow.New(f), incident.New(f), volume.New(f), token.New(f))
 	group("Without a cluster", lint.New(f), render.New(f))
 	group("Set up", install.New(f), version.New(f), completion.New(streams, plugin), newOptions(plugin))
 	plugin.SetHelpCommand(newHelp(plugin))

@@ -18,6 +18,9 @@ func (o *options) distributed(ctx context.Context, v *live.View) error {
 	if err := o.Delete(ctx, v.Object); err != nil || o.Dry() {
 		return err
 	}
+	if err := o.backups(v); err != nil {
+		return err
+	}
 	if !o.wait {
 		return o.say("The data in Postgres and the bucket is kept.")
 	}

@@ -40,11 +40,23 @@ func (o *options) singleNode(ctx context.Context, v *live.View, policy chroma.PV
 	if err := o.Delete(ctx, v.Object); err != nil {
 		return restore(err, v, before, policy)
 	}
-	if err := o.data(ctx, v, policy); err != nil || v.Chroma.Spec.Backup == nil {
+	if err := o.data(ctx, v, policy); err != nil {
 		return err
 	}
-	return o.say("Its backups are kept. To restore the last one: kubectl chroma restore latest --of %s/%s --as NAME --secret %s -n %[1]s",
-		v.Namespace(), v.Name(), v.Chroma.Spec.Backup.RepositorySecret.Name)
+	return o.backups(v)
+}
+
+// backups of a deleted Chroma are kept. Those through the API restore only into a running server.
+func (o *options) backups(v *live.View) error {
+	if v.Chroma.Spec.Backup == nil {
+		return nil
+	}
+	how, flag := "To restore the last one", "--as"
+	if last := v.Chroma.Status.Backup; v.Distributed() || last != nil && last.Method == chroma.BackupThroughAPI {
+		how, flag = "To restore the last one into an empty Chroma", "--into"
+	}
+	return o.say("Its backups are kept. %s: kubectl chroma restore latest --of %s/%s %s NAME --secret %s -n %[2]s",
+		how, v.Namespace(), v.Name(), flag, v.Chroma.Spec.Backup.RepositorySecret.Name)
 }
 
 // restore says how to undo a change of the policy that this command may have made before it failed.

@@ -28,6 +28,7 @@ type Factory struct {
 // A Connection to the API server, from the kubeconfig and the flags.
 type Connection struct {
 	config clientcmd.ClientConfig
+	rules  clientcmd.ClientConfigLoader
 	flags  *clientcmd.ConfigOverrides
 }
 
@@ -41,7 +42,7 @@ func NewConnection(flags *pflag.FlagSet) Connection {
 	names.AuthOverrideFlags.Username, names.AuthOverrideFlags.Password = clientcmd.FlagInfo{}, clientcmd.FlagInfo{}
 	clientcmd.BindOverrideFlags(overrides, flags, names)
 	flags.StringVar(&rules.ExplicitPath, clientcmd.RecommendedConfigPathFlag, "", "Path to the kubeconfig file to use for CLI requests.")
-	return Connection{config: clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, overrides), flags: overrides}
+	return Connection{config: clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, overrides), rules: rules, flags: overrides}
 }
 
 // ImpersonateExtra adds a value to the extra attributes of the impersonated user.
@@ -51,6 +52,22 @@ func (c Connection) ImpersonateExtra(key, value string) {
 		user.ImpersonateUserExtra = map[string][]string{}
 	}
 	user.ImpersonateUserExtra[key] = append(user.ImpersonateUserExtra[key], value)
+}
+
+// InContext of the kubeconfig with this name. Empty: the same. Flags with an address or credentials are meant for the first cluster, so
+// the other one does not get them.
+func (f Factory) InContext(name string) Factory {
+	if name == "" {
+		return f
+	}
+	first := f.Connection.flags
+	flags := &clientcmd.ConfigOverrides{CurrentContext: name, Timeout: first.Timeout}
+	flags.Context.Namespace = first.Context.Namespace
+	user := &flags.AuthInfo
+	user.Impersonate, user.ImpersonateUID = first.AuthInfo.Impersonate, first.AuthInfo.ImpersonateUID
+	user.ImpersonateGroups, user.ImpersonateUserExtra = first.AuthInfo.ImpersonateGroups, first.AuthInfo.ImpersonateUserExtra
+	f.Connection.config, f.Connection.flags = clientcmd.NewNonInteractiveDeferredLoadingClientConfig(f.Connection.rules, flags), flags
+	return f
 }
 
 // Palette for standard output.

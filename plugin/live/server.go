@@ -5,9 +5,16 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
 )
 
 // DefaultTenant is the tenant that clients use by default. The API cannot list the others.
@@ -70,4 +77,23 @@ func listPages[T any](ctx context.Context, server *cluster.Client, path string) 
 			return all, nil
 		}
 	}
+}
+
+// ServerPod is the Pod of the server, or of a frontend of a distributed Chroma. A ready Pod is preferred.
+func ServerPod(ctx context.Context, client *cluster.Client, object *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+	selector := workload.ServerSelector(object.GetName())
+	if Text(object, "spec", "mode") == string(chroma.ModeDistributed) {
+		selector = labels.Set{chart.LabelApp: chart.FrontendWorkload}
+	}
+	pods, err := client.List(ctx, cluster.Pod(), object.GetNamespace(), labels.FormatLabels(selector))
+	if err != nil {
+		return nil, err
+	}
+	if len(pods) == 0 {
+		return nil, exit.Errorf(exit.Unhealthy, "there is no Pod at the moment. To see why: kubectl chroma status %s -n %s", object.GetName(), object.GetNamespace())
+	}
+	ready := slices.IndexFunc(pods, func(pod *unstructured.Unstructured) bool {
+		return pod.GetDeletionTimestamp() == nil && ConditionOf(pod, "Ready").Status == "True"
+	})
+	return pods[max(0, ready)], nil
 }

@@ -34,6 +34,14 @@ func Vald(ctx context.Context, f factory.Factory, argument string) (*cluster.Cli
 	return client, v, err
 }
 
+// Either returns the basis of a decision about the Chroma or the ValdOperatorRelease that an argument names.
+func Either(ctx context.Context, f factory.Factory, argument string) (*cluster.Client, *View, error) {
+	if target.IsVald(argument) {
+		return Vald(ctx, f, argument)
+	}
+	return Chroma(ctx, f, argument)
+}
+
 // ValdStatus decodes the status of a ValdOperatorRelease, from the cluster or from an Answer.
 func ValdStatus(status any) (out valdv1.ValdOperatorReleaseStatus) {
 	_ = convert(status, &out) // The API server has checked the types.

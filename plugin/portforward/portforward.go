@@ -4,18 +4,14 @@ package portforward
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
-	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/cluster"
-	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -55,7 +51,7 @@ func (o *options) run(ctx context.Context, argument string) error {
 	if err != nil {
 		return err
 	}
-	pod, err := podOf(ctx, client, object)
+	pod, err := live.ServerPod(ctx, client, object)
 	if err != nil {
 		return err
 	}
@@ -85,25 +81,6 @@ func (o *options) explain(ctx context.Context, client *cluster.Client, pod *unst
 		host := service + "." + pod.GetNamespace() + ".svc"
 		fmt.Fprintf(out, "The certificate is for %s: add the line \"127.0.0.1 %s\" to /etc/hosts, and connect to that name.\n", host, host)
 	}
-}
-
-// podOf the server, or of a frontend of a distributed Chroma. A ready Pod is preferred.
-func podOf(ctx context.Context, client *cluster.Client, object *unstructured.Unstructured) (*unstructured.Unstructured, error) {
-	selector := workload.ServerSelector(object.GetName())
-	if live.Text(object, "spec", "mode") == string(chroma.ModeDistributed) {
-		selector = labels.Set{chart.LabelApp: chart.FrontendWorkload}
-	}
-	pods, err := client.List(ctx, cluster.Pod(), object.GetNamespace(), labels.FormatLabels(selector))
-	if err != nil {
-		return nil, err
-	}
-	if len(pods) == 0 {
-		return nil, exit.Errorf(exit.Unhealthy, "there is no Pod at the moment. To see why: kubectl chroma status %s -n %s", object.GetName(), object.GetNamespace())
-	}
-	ready := slices.IndexFunc(pods, func(pod *unstructured.Unstructured) bool {
-		return pod.GetDeletionTimestamp() == nil && live.ConditionOf(pod, "Ready").Status == "True"
-	})
-	return pods[max(0, ready)], nil
 }
 
 func (o *options) forward(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) error {

@@ -38,7 +38,7 @@ func modelOf(v *live.View) v1.Status {
 	} else {
 		out.Clusters = clustersOf(v)
 	}
-	out.Resources = resourcesOf(v)
+	out.Resources, out.Backups = resourcesOf(v), backupsOf(v)
 	judge(v, &out, conditions)
 	addDeprecated(v, &out)
 	return out

@@ -63,6 +63,7 @@ func (p printer) body(s v1.Status) string {
 	p.stalled(s.StalledCollections)
 	p.clusters(s)
 	p.vald(s)
+	p.backups(s.Backups)
 	if p.verbose {
 		p.crossplane(s.Crossplane)
 		p.resources(s)

@@ -2,6 +2,7 @@ package fakeapi
 
 import (
 	"io"
+	"net"
 	"net/http"
 	"path"
 	"strings"
@@ -13,42 +14,51 @@ import (
 	"k8s.io/apimachinery/pkg/util/httpstream/spdy"
 )
 
-// forward serves a port-forward to a Pod of Vald, as the API server and the kubelet do.
+// forward serves a port-forward to a Pod of Vald or of Chroma, as the API server and the kubelet do.
 func (s *Server) forward(w http.ResponseWriter, r *http.Request) bool {
 	pod := path.Base(path.Dir(r.URL.Path))
-	if path.Base(r.URL.Path) != "portforward" || !strings.Contains(pod, "vald-") {
+	switch isVald := strings.Contains(pod, "vald-"); {
+	case path.Base(r.URL.Path) != "portforward", !isVald && s.Chroma == nil:
 		return false
-	}
-	if s.Vald == nil {
+	case !isVald:
+		forwardTo(w, r, "8000", func() (net.Conn, error) { return (&net.Dialer{}).DialContext(r.Context(), "tcp", s.Chroma(pod)) })
+	case s.Vald == nil:
 		Fail(w, apierrors.NewServiceUnavailable("error dialing backend"))
-		return true
+	default:
+		listener, server := bufconn.Listen(1<<16), s.Vald.server(pod)
+		go func() { _ = server.Serve(listener) }()
+		defer server.Stop()
+		forwardTo(w, r, "8081", listener.Dial)
 	}
+	return true
+}
+
+func forwardTo(w http.ResponseWriter, r *http.Request, port string, dial func() (net.Conn, error)) {
 	if _, err := httpstream.Handshake(r, w, []string{"portforward.k8s.io"}); err != nil {
-		return true
+		return
 	}
-	listener, server := bufconn.Listen(1<<16), s.Vald.server(pod)
-	go func() { _ = server.Serve(listener) }()
-	defer server.Stop()
 	connection := spdy.NewResponseUpgrader().UpgradeResponse(w, r, func(stream httpstream.Stream, accepted <-chan struct{}) error {
 		go func() {
 			<-accepted
-			relay(stream, listener)
+			relay(stream, port, dial)
 		}()
 		return nil
 	})
 	if connection != nil {
 		<-connection.CloseChan()
 	}
-	return true
 }
 
-func relay(stream httpstream.Stream, to *bufconn.Listener) {
+func relay(stream httpstream.Stream, port string, dial func() (net.Conn, error)) {
 	defer stream.Close()
-	if stream.Headers().Get(corev1.StreamType) != corev1.StreamTypeData || stream.Headers().Get(corev1.PortHeader) != "8081" {
+	if stream.Headers().Get(corev1.StreamType) != corev1.StreamTypeData || stream.Headers().Get(corev1.PortHeader) != port {
 		return
 	}
-	if server, err := to.Dial(); err == nil {
-		go func() { _, _ = io.Copy(server, stream) }()
+	if server, err := dial(); err == nil {
+		go func() {
+			_, _ = io.Copy(server, stream)
+			_ = server.Close()
+		}()
 		_, _ = io.Copy(stream, server)
 	}
 }

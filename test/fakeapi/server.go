@@ -42,6 +42,8 @@ type Server struct {
 	Agent *report.Volume
 	// Vald answers on the forwarded ports of Vald's Pods, and needs RealTime. Nil: the kubelet cannot be reached.
 	Vald *Vald
+	// Chroma returns the address of the server behind the forwarded port of a Pod, and needs RealTime. Nil: no port is forwarded.
+	Chroma func(pod string) string
 	// MetricsStatus is the HTTP status of the metrics API. Default: 200.
 	MetricsStatus int
 	// RealTime is for commands that also connect to other servers: Run then uses the network and the real clock.

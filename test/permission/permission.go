@@ -86,6 +86,19 @@ func vald() []Rule {
 	}
 }
 
+// release is a ValdOperatorRelease with its ValdReleases.
+func release() []Rule {
+	return []Rule{like("get", groupVald, "valdoperatorreleases"), like("get", groupVald, "valdreleases"), like("list", groupVald, "valdreleases")}
+}
+
+// transferring records in a Job, beside a Chroma with spec.access or spec.backup.
+func transferring() []Rule {
+	return []Rule{
+		like("get", "batch", "cronjobs"), like("get", "networking.k8s.io", "networkpolicies"), like("create", "batch", "jobs"), like("get", "batch", "jobs"),
+		like("list", "", "pods"), like("get", "", "pods/log"), like("list", "", "events"), like("list", groupPackages, "functions"),
+	}
+}
+
 // parts are the objects that distributed Chromas and ValdOperatorReleases are composed of.
 func parts() []Rule {
 	out := vald()
@@ -145,9 +158,9 @@ func Commands() []Command {
 	forward := like("create", "", "pods/portforward")
 	return []Command{
 		{"allow", both(firm(append(reading(), patch, like("patch", groupVald, "valdoperatorreleases")), getXChromas), vald())},
-		{"backup create", append(reading(), need("get", "batch", "cronjobs"), need("create", "batch", "jobs"), like("get", "batch", "jobs"), like("list", "", "pods"))},
-		{"backup list", append(reading(), like("list", groupChroma, "chromas"), like("get", "batch", "cronjobs"), like("create", "batch", "jobs"),
-			like("get", "batch", "jobs"), like("list", "", "pods"), like("get", "", "pods/log"))},
+		{"backup create", both(append(reading(), need("get", "batch", "cronjobs"), need("create", "batch", "jobs"), like("get", "batch", "jobs"), like("list", "", "pods")), release())},
+		{"backup list", both(append(reading(), like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("get", "batch", "cronjobs"),
+			like("create", "batch", "jobs"), like("get", "batch", "jobs"), like("list", "", "pods"), like("get", "", "pods/log")), release())},
 		{"check", both(append(deciding(), forward,
 			like("create", "authorization.k8s.io", "subjectaccessreviews"), like("list", "storage.k8s.io", "storageclasses"), like("list", "", "nodes"),
 			like("get", "", "services/proxy"), like("create", "", "services/proxy"), like("delete", "", "services/proxy"), like("get", "", "secrets"),
@@ -159,6 +172,7 @@ func Commands() []Command {
 			like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("list", "", "persistentvolumeclaims"), like("list", "", "namespaces"),
 			like("get", groupChroma, "chromas"), like("get", "", "secrets"),
 		}},
+		{"copy", both(append(reading(), forward, like("get", "", "secrets")), transferring())},
 		{"delete", firm(append(reading(), patch, need("delete", groupChroma, "chromas"), like("list", groupProvider, "objects")), getPVCs, getXChromas)},
 		{"explain", both(view(), parts())},
 		{"hibernate", firm(append(reading(), patch), getXChromas)},
@@ -174,8 +188,7 @@ func Commands() []Command {
 		{"report", both(append(view(), like("get", "", "pods/log"), like("get", groupPackages, "deploymentruntimeconfigs"), like("get", "", "secrets"), like("get", "", "pods/proxy")), parts())},
 		{"repair", append(restarting(), like("get", "", "secrets"), need("get", "", "pods/proxy"), need("create", "", "pods/proxy"))},
 		{"restart", append(restarting(), like("patch", groupChroma, "chromas"))},
-		{"restore", firm(append(reading(), need("create", groupChroma, "chromas"), like("get", "batch", "cronjobs"), like("create", "batch", "jobs"),
-			like("get", "batch", "jobs"), like("list", "", "pods"), like("get", "", "pods/log")), getPVCs)},
+		{"restore", firm(both(both(append(reading(), need("create", groupChroma, "chromas"), like("get", "apps", "statefulsets")), transferring()), release()), getPVCs)},
 		{"status", both(append(view(), forward, like("get", "", "secrets"), like("get", "", "pods/proxy"), like("get", "", "pods/log"),
 			like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases")), parts())},
 		{"token create", firm(append(changingTokens(), need("create", "", "secrets"), need("create", "", "pods/proxy")), "get pods")},

@@ -10,14 +10,21 @@ type BackupList struct {
 	Items []Backup `json:"items"`
 }
 
-// Backup of a single-node Chroma.
+// BackupOfFiles is the method of a backup that has the files of a volume.
+const BackupOfFiles = "Files"
+
+// Backup of a Chroma or a Vald.
 type Backup struct {
-	// The namespace of the Chroma.
+	// The kind of the object: Chroma or ValdOperatorRelease.
+	Of string `json:"of"`
+	// The namespace of the object.
 	Namespace string `json:"namespace"`
-	// The name of the Chroma.
+	// The name of the object.
 	Name string `json:"name"`
 	// The ID of the backup in the repository.
 	Snapshot string `json:"snapshot"`
+	// Files for a backup of a volume, or API for records that were read from the server.
+	Method string `json:"method"`
 	// The time of the backup.
 	Time string `json:"time"`
 	// The size in bytes, before compression.
@@ -28,10 +35,20 @@ type Backup struct {
 	Collections int64 `json:"collections"`
 	// The number of records.
 	Records int64 `json:"records"`
-	// The collections that lack vectors.
+	// What an incomplete backup lacks: vectors of collections, agents of Vald, or the list of tenants.
 	Incomplete []string `json:"incomplete,omitempty"`
-	// The first second that the backup can restore. Missing if only a restore can find it out.
+	// The first second that the backup can restore. Missing with the method API, or if only a restore can find it out.
 	CoversFrom string `json:"coversFrom,omitempty"`
 	// The last second that the backup can restore.
 	CoversTo string `json:"coversTo,omitempty"`
+}
+
+// Backups of an object in its Status.
+type Backups struct {
+	// The schedule in spec.backup.
+	Schedule string `json:"schedule,omitempty"`
+	// The last complete backup.
+	Last *Backup `json:"last,omitempty"`
+	// The last backup, if it is incomplete.
+	Incomplete *Backup `json:"incomplete,omitempty"`
 }

@@ -60,6 +60,8 @@ type Status struct {
 	Pod *Pod `json:"pod,omitempty"`
 	// The gateway of a Chroma.
 	Gateway *Gateway `json:"gateway,omitempty"`
+	// The backups. Missing without spec.backup, unless the status still has a backup.
+	Backups *Backups `json:"backups,omitempty"`
 	// The components of a distributed Chroma.
 	Components []Component `json:"components,omitempty"`
 	// Up to five collections of a distributed Chroma whose indexing stands still.

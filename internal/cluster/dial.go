@@ -1,0 +1,98 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/portforward"
+	"k8s.io/client-go/transport/spdy"
+
+	"github.com/function-chroma/function-chroma/internal/exit"
+)
+
+// Dial a port of a Pod. Unlike Forward, it opens no local port, and a connection that breaks ends no other.
+func (c *Client) Dial(ctx context.Context, pod *unstructured.Unstructured, port int) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, c.patience)
+	defer cancel()
+	type result struct {
+		connection net.Conn
+		err        error
+	}
+	// The upgrade of the connection does not notice the end of the context.
+	done := make(chan result)
+	go func() {
+		connection, err := c.dial(ctx, pod, port)
+		select {
+		case done <- result{connection, err}:
+		case <-ctx.Done():
+			if err == nil {
+				_ = connection.Close()
+			}
+		}
+	}()
+	select {
+	case got := <-done:
+		if got.err != nil {
+			return nil, fmt.Errorf("cannot forward to Pod %s: %w", pod.GetName(), got.err)
+		}
+		return got.connection, nil
+	case <-ctx.Done():
+		return nil, exit.Errorf(exit.TimedOut, "cannot forward to Pod %s: no answer within %s", pod.GetName(), c.patience)
+	}
+}
+
+func (c *Client) dial(ctx context.Context, pod *unstructured.Unstructured, port int) (net.Conn, error) {
+	address, _, err := rest.DefaultServerUrlFor(c.config)
+	if err != nil {
+		return nil, err
+	}
+	address = address.JoinPath("api", "v1", "namespaces", pod.GetNamespace(), "pods", pod.GetName(), "portforward")
+	transport, upgrader, err := spdy.RoundTripperFor(c.Config())
+	if err != nil {
+		return nil, err
+	}
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, address.String(), nil)
+	if err != nil {
+		return nil, fmt.Errorf("cannot create the request: %w", err)
+	}
+	upgraded, _, err := spdy.Negotiate(upgrader, &http.Client{Transport: transport}, request, portforward.PortForwardProtocolV1Name)
+	if err != nil {
+		return nil, err
+	}
+	// The kubelet waits for both streams.
+	var streams [2]io.ReadWriter
+	for i, kind := range []string{corev1.StreamTypeError, corev1.StreamTypeData} {
+		header := http.Header{}
+		header.Set(corev1.StreamType, kind)
+		header.Set(corev1.PortHeader, strconv.Itoa(port))
+		header.Set(corev1.PortForwardRequestIDHeader, "0")
+		if streams[i], err = upgraded.CreateStream(header); err != nil {
+			_ = upgraded.Close()
+			return nil, err
+		}
+	}
+	failures, data := streams[0], streams[1]
+	// A pipe has the deadlines that the streams lack.
+	near, far := net.Pipe()
+	go func() {
+		if count, _ := io.Copy(io.Discard, failures); count > 0 {
+			_ = far.Close()
+		}
+	}()
+	go func() {
+		_, _ = io.Copy(far, data)
+		_ = far.Close()
+	}()
+	go func() {
+		_, _ = io.Copy(data, far)
+		_ = upgraded.Close()
+	}()
+	return near, nil
+}

@@ -1,0 +1,198 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/utils/ptr"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/function/backup"
+	"github.com/function-chroma/function-chroma/function/workload"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/job"
+	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/target"
+)
+
+var snapshotPattern = regexp.MustCompile(`^(latest|[0-9a-f]{4,64})$`)
+
+// A load is the restore of a backup through the API of a running server.
+type load struct {
+	*restoreOptions
+
+	snapshot string
+	from     owner
+	// original has the backups. Nil: it is gone, or in another namespace.
+	original *unstructured.Unstructured
+	// began is when the user asked, which gives latest its meaning.
+	began time.Time
+}
+
+// restoreInto an object that exists. The agent refuses it unless it is empty.
+func (o *restoreOptions) restoreInto(ctx context.Context, snapshot string) error {
+	if !snapshotPattern.MatchString(snapshot) {
+		return exit.Errorf(exit.Usage, "%q is neither latest nor the ID of a backup, which has at least 4 hexadecimal characters", snapshot)
+	}
+	client, v, err := live.Either(ctx, o.Factory, o.into)
+	if err != nil {
+		return err
+	}
+	o.Cluster = client
+	l := load{restoreOptions: o, snapshot: snapshot, began: o.Now()}
+	if l.from, err = o.ownerFor(ctx, ownerOf(v.Object)); err != nil {
+		return err
+	}
+	if l.from.namespace == v.Namespace() {
+		if l.original, err = client.Find(ctx, l.from.kind, l.from.namespace, l.from.name); err != nil {
+			return err
+		}
+	}
+	switch {
+	case v.SingleNode() && v.Chroma.Spec.Hibernate:
+		return exit.Errorf(exit.Refused, "the server of %s is stopped, and the restore writes to it. To start the server: kubectl chroma wake %s", change.Name(v.Object), change.Arguments(v.Object))
+	case len(v.RemoteValds()) > 0:
+		return exit.Errorf(exit.Refused, "%s delivers its Vald through Objects, so no Job here can reach it. Restore into a ValdOperatorRelease with the delivery Local", change.Name(v.Object))
+	}
+	return l.run(ctx, v.Object)
+}
+
+// ownerFor a target is the object in --of, which has the kind of the target. Without a namespace, it has that of the target if it
+// exists there. Otherwise the agent looks for the name in all namespaces.
+func (o *restoreOptions) ownerFor(ctx context.Context, into owner) (owner, error) {
+	from := owner{kind: into.kind, name: cmp.Or(o.of, into.name)}
+	if name, err := target.Vald(from.name); err == nil {
+		if !into.isVald() {
+			return from, exit.Errorf(exit.Usage, "--of %s has only vectors, which restore into a ValdOperatorRelease: use --into vor/NAME", o.of)
+		}
+		from.name = name
+	}
+	if namespace, name, qualified := strings.Cut(from.name, "/"); qualified {
+		from.namespace, from.name = namespace, name
+	}
+	if len(validation.IsDNS1123Subdomain(from.name)) > 0 || strings.HasPrefix(o.of, "/") {
+		return from, exit.Errorf(exit.Usage, "--of must be NAME or NAMESPACE/NAME, not %q", o.of)
+	}
+	if from.namespace != "" {
+		return from, nil
+	}
+	found, err := o.Cluster.Find(ctx, from.kind, into.namespace, from.name)
+	// An object that was created again in another namespace has no backups under its own name yet.
+	if backups := live.BackupsOf(found); found != nil && (from.name != into.name || backups.Complete != nil || backups.Incomplete != nil) {
+		from.namespace = into.namespace
+	}
+	return from, err
+}
+
+// run the Job as soon as the target serves, and wait for its end.
+func (l load) run(ctx context.Context, into *unstructured.Unstructured) error {
+	var v *live.View
+	err := l.Watch(ctx, l.Timeout, change.Name(into), func(ctx context.Context) (string, bool, error) {
+		object, err := l.Cluster.Get(ctx, into.GroupVersionKind(), into.GetNamespace(), into.GetName())
+		if err == nil {
+			v, err = live.Basis(ctx, l.Cluster, object, l.Now())
+		}
+		if err != nil {
+			return "", false, err
+		}
+		ready := live.ConditionOf(object, string(finding.ServerReady))
+		return strings.TrimSpace("waiting until " + change.Name(into) + " serves. " + ready.Message), ready.Status == "True" || l.Dry(), nil
+	})
+	if err != nil {
+		return err
+	}
+	v.ReadFrontend(ctx, l.Cluster)
+	object, err := l.job(ctx, v)
+	if err != nil {
+		return err
+	}
+	end, _, err := job.Run(ctx, &l.Options, l.Streams.Out, object, chroma.ComponentBackup)
+	switch {
+	case err != nil || l.Dry():
+		return err
+	case end.Code == exit.Refused:
+		return exit.Errorf(exit.Refused, "the restore was refused: %s", end.Message)
+	case !end.Succeeded:
+		return exit.Errorf(exit.Unhealthy, "the restore failed: %s", end.Message)
+	}
+	_, err = fmt.Fprintln(l.Streams.Out, end.Message)
+	return err
+}
+
+func (l load) job(ctx context.Context, v *live.View) (*unstructured.Unstructured, error) {
+	agent, err := job.FindAgent(ctx, l.Cluster, l.image, v)
+	if err != nil {
+		return nil, err
+	}
+	t := job.NewTransfer(chroma.ComponentBackup)
+	t.Namespace, t.Name, t.Agent = v.Namespace(), chroma.CronJobName(v.Name(), "-restore"), agent
+	// The identity belongs to the repository, so both come from the same spec.
+	t.Settings = ptr.Deref(cmp.Or(live.BackupsOf(l.original).Spec, live.BackupsOf(v.Object).Spec), chroma.Backup{})
+	t.Settings.ServiceAccountName = cmp.Or(chroma.ServiceAccountName(l.account), t.Settings.ServiceAccountName)
+	secret := cmp.Or(l.secret, t.Settings.RepositorySecret.Name, l.from.cronJob())
+	backup.WithRepository(t.Container, secret)
+	t.Pod.WithVolumes(backup.RepositoryVolume(secret))
+	command := &arguments.Import{Folder: job.Folder, Of: l.from.host(), Snapshot: l.snapshot, Before: l.before()}
+	if v.Chroma != nil {
+		t.Labels, t.Nodes = workload.ComponentLabels(v.Name(), chroma.ComponentTransfer), v.Chroma.Spec
+		command.Chroma = t.Reach("", v.Chroma)
+	} else {
+		t.Labels = workload.ValdLabels(v.Name(), chroma.ComponentTransfer)
+		if command.Vald, err = addressesOf(ctx, l.Cluster, v); err != nil {
+			return nil, err
+		}
+	}
+	return t.Object(command, l.Now())
+}
+
+// before keeps a retry of the Job on the same snapshot, also if a backup is saved meanwhile. The user's clock can be behind that of
+// the last backup.
+func (l load) before() *time.Time {
+	if l.snapshot != latest {
+		return nil
+	}
+	now := l.began
+	if last := live.BackupsOf(l.original).Complete; last != nil && last.Time.After(now) {
+		now = last.Time.Time
+	}
+	return new(now.Truncate(time.Second).Add(time.Second))
+}
+
+// addressesOf the gateway and of all agents of the Vald that serves.
+func addressesOf(ctx context.Context, client *cluster.Client, v *live.View) (arguments.Vald, error) {
+	local, err := v.LocalVald(ctx, client)
+	if err != nil {
+		return arguments.Vald{}, err
+	}
+	if local == nil {
+		return arguments.Vald{}, exit.Errorf(exit.Refused, "cannot find a %s of %s. To see why: kubectl chroma status %s", valdv1.KindValdRelease, change.Name(v.Object), ownerOf(v.Object).arguments())
+	}
+	agents := local.Values.Agents()
+	// An autoscaler can have added agents, and each one must save its index.
+	set, err := client.Find(ctx, appsv1.SchemeGroupVersion.WithKind("StatefulSet"), v.Namespace(), agents.Name)
+	if err != nil {
+		return arguments.Vald{}, err
+	}
+	if set != nil {
+		if replicas, found, _ := unstructured.NestedInt64(set.Object, "spec", "replicas"); found {
+			agents.Replicas = replicas
+		}
+	}
+	addresses, err := local.Values.Addresses(v.Namespace(), agents.Replicas)
+	if err != nil {
+		return addresses, exit.Errorf(exit.Refused, "cannot restore into %s, because %w", change.Name(v.Object), err)
+	}
+	return addresses, nil
+}

@@ -1,0 +1,156 @@
+package job
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dustin/go-humanize"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/fields"
+
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/live"
+)
+
+// Run a Job: create it, and print its log as progress until it has ended. The line about its creation goes to a writer.
+// The document is the last line of JSON in the log of the last Pod, if any.
+func Run(ctx context.Context, o *change.Options, to io.Writer, object *unstructured.Unstructured, container string) (end End, document string, err error) {
+	err = o.Write(to, object, "created", "", func(dryRun bool) error { return o.Cluster.Create(ctx, object, dryRun) })
+	if err != nil || o.Dry() {
+		return End{}, "", err
+	}
+	reference := fmt.Sprintf("-n %s job/%s", object.GetNamespace(), object.GetName())
+	fmt.Fprintf(o.Streams.ErrOut, "The Job goes on if you leave. To see its log later: kubectl logs %s -f\n", reference)
+	f := follower{Options: o, job: object, container: container}
+	if err := o.Watch(ctx, o.Timeout, "Job "+object.GetName(), f.look); err != nil {
+		return End{}, "", fmt.Errorf("%w\nThe Job goes on unless it was deleted. To stop it: kubectl delete %s", err, reference)
+	}
+	return f.end, f.document, nil
+}
+
+// A follower prints the log of each Pod of a Job once.
+type follower struct {
+	*change.Options
+
+	job       *unstructured.Unstructured
+	container string
+	end       End
+
+	// pod whose log is read, how many of its lines are printed, and whether that was all.
+	pod      string
+	printed  int
+	finished bool
+	document string
+	// unread counts the failures to read a log that has ended.
+	unread int
+}
+
+// look at the Job once. While a Pod runs, this lasts as long as its log.
+func (f *follower) look(ctx context.Context) (state string, done bool, err error) {
+	now, err := read(ctx, f.Cluster, f.job, f.container)
+	if err != nil {
+		return "", false, err
+	}
+	f.end, done = now.end()
+	if len(now.attempts) == 0 {
+		return "waiting for the Pod of the Job" + f.warning(ctx, f.job), done, nil
+	}
+	last := now.attempts[len(now.attempts)-1]
+	if name := last.object.GetName(); name != f.pod {
+		f.pod, f.printed, f.finished, f.document, f.unread = name, 0, false, "", 0
+	}
+	if !last.started() {
+		return "waiting for Pod " + f.pod + f.warning(ctx, last.object), done, nil
+	}
+	if err := f.print(ctx, last); err != nil {
+		return "", false, err
+	}
+	if last.ended() != nil && last.ended().ExitCode != 0 {
+		return fmt.Sprintf("Pod %s has failed: %s", f.pod, last.cause()), done, nil
+	}
+	return "waiting for the end of the Job", done, nil
+}
+
+// print the new lines of a log. The error says to try again.
+func (f *follower) print(ctx context.Context, of attempt) error {
+	if f.finished {
+		return nil
+	}
+	const patience = 5
+	err := f.copyLog(ctx, of)
+	if of.ended() != nil && err != nil {
+		f.unread++
+	}
+	switch {
+	case err == nil:
+		f.finished = of.ended() != nil
+	case apierrors.IsForbidden(err), f.unread >= patience: // The node of the Pod can be gone.
+		f.finished = true
+		fmt.Fprintf(f.Streams.ErrOut, "note: cannot read the log of Pod %s: %v\n", f.pod, err)
+	default:
+		return fmt.Errorf("cannot read the log of Pod %s: %s", f.pod, err.Error()) // Unwrapped, so that each cause is tried again.
+	}
+	return nil
+}
+
+func (f *follower) copyLog(ctx context.Context, of attempt) error {
+	log, err := f.Cluster.Read(ctx, cluster.Log{Pod: of.object, Container: f.container, Follow: of.ended() == nil, Tail: -1})
+	if err != nil {
+		return err
+	}
+	defer log.Close()
+	for number, lines := 1, bufio.NewReader(log); ; number++ {
+		line, err := lines.ReadString('\n')
+		switch {
+		case errors.Is(err, io.EOF) && (line == "" || of.ended() == nil):
+			return nil
+		case err != nil && !errors.Is(err, io.EOF):
+			return err //nolint:wrapcheck // The caller names the log.
+		}
+		if download := report.LastProgress(line); download != nil {
+			line = fmt.Sprintf("downloading the backup: %s of %s", humanize.IBytes(uint64(max(0, download.Done))), humanize.IBytes(uint64(max(0, download.Total))))
+		}
+		if strings.HasPrefix(line, "{") {
+			f.document = line
+		} else if number > f.printed {
+			f.printed = number
+			fmt.Fprintln(f.Streams.ErrOut, strings.TrimSuffix(line, "\n"))
+		}
+	}
+}
+
+// warning is the end of a sentence with the last warning about an object. Only events name a missing Secret or a full quota.
+func (f *follower) warning(ctx context.Context, about *unstructured.Unstructured) string {
+	of := fields.Set{"involvedObject.kind": about.GetKind(), "involvedObject.name": about.GetName(), "type": corev1.EventTypeWarning}
+	events, _ := f.Cluster.ListWhere(ctx, cluster.Event(), about.GetNamespace(), of.String()) // The wait works without them.
+	if len(events) == 0 {
+		return ""
+	}
+	last := slices.MaxFunc(events, func(a, b *unstructured.Unstructured) int {
+		return cmp.Compare(live.Text(a, "lastTimestamp"), live.Text(b, "lastTimestamp"))
+	})
+	return ": " + live.Text(last, "message")
+}
+
+// Await the end of a Job, without its log. What it does is a part of messages.
+func Await(ctx context.Context, o *change.Options, object *unstructured.Unstructured, container string, timeout time.Duration, what string) (end End, err error) {
+	err = o.Wait(ctx, timeout, what, func(ctx context.Context) (done bool, err error) {
+		now, err := read(ctx, o.Cluster, object, container)
+		if err == nil {
+			end, done = now.end()
+		}
+		return done, err
+	})
+	return end, err
+}

@@ -1,0 +1,112 @@
+package job
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/plugin/live"
+)
+
+// The End of a Job.
+type End struct {
+	Succeeded bool
+	// Pod that has reported the message. Nil: none has.
+	Pod *unstructured.Unstructured
+	// Message is the last termination message, or else what Kubernetes says about the last Pod.
+	Message string
+	// Code is the exit code of the last Pod. A failure without a code of the agent is exit.Error.
+	Code exit.Code
+}
+
+// The state of a Job at one moment.
+type state struct {
+	job *unstructured.Unstructured
+	// attempts, the oldest first.
+	attempts []attempt
+}
+
+// An attempt is a Pod of a Job.
+type attempt struct {
+	object    *unstructured.Unstructured
+	pod       corev1.Pod
+	container string
+}
+
+func read(ctx context.Context, client *cluster.Client, job *unstructured.Unstructured, container string) (state, error) {
+	now, err := client.Get(ctx, job.GroupVersionKind(), job.GetNamespace(), job.GetName())
+	if err != nil {
+		return state{}, err
+	}
+	pods, err := client.List(ctx, cluster.Pod(), job.GetNamespace(), batchv1.JobNameLabel+"="+job.GetName())
+	if err != nil {
+		return state{}, err
+	}
+	out := state{job: now}
+	for _, object := range pods {
+		one := attempt{object: object, container: container}
+		if err := reconcile.Decode(object, &one.pod); err != nil {
+			return state{}, fmt.Errorf("cannot read Pod %s: %w", object.GetName(), err)
+		}
+		out.attempts = append(out.attempts, one)
+	}
+	slices.SortStableFunc(out.attempts, func(a, b attempt) int { return a.pod.CreationTimestamp.Compare(b.pod.CreationTimestamp.Time) })
+	return out, nil
+}
+
+// end of the Job, and whether it has come. The sidecar of a service mesh keeps a Pod running: its container then decides.
+func (s state) end() (End, bool) {
+	end := End{Succeeded: live.ConditionOf(s.job, string(batchv1.JobComplete)).Status == "True", Message: "its Pods have reported nothing", Code: exit.Error}
+	done := end.Succeeded || live.ConditionOf(s.job, string(batchv1.JobFailed)).Status == "True"
+	for _, one := range s.attempts {
+		if message := protocol.TerminationMessage(one.pod, one.container); message != "" {
+			end.Pod, end.Message = one.object, message
+		} else if end.Pod == nil {
+			end.Message = cmp.Or(one.cause(), end.Message)
+		}
+		if protocol.Lingers(one.pod, one.container) {
+			end.Succeeded, done = protocol.PhaseWithoutSidecars(one.pod, one.container) == corev1.PodSucceeded, true
+		}
+		end.Code = exit.Error
+		if ended := one.ended(); ended != nil && slices.Contains([]exit.Code{exit.Refused, exit.Unhealthy}, exit.Code(ended.ExitCode)) {
+			end.Code = exit.Code(ended.ExitCode)
+		}
+	}
+	if end.Succeeded {
+		end.Code = exit.Fine
+	}
+	return end, done
+}
+
+func (a attempt) state() corev1.ContainerState {
+	for _, status := range a.pod.Status.ContainerStatuses {
+		if status.Name == a.container {
+			return status.State
+		}
+	}
+	return corev1.ContainerState{}
+}
+
+func (a attempt) started() bool { return a.state().Running != nil || a.ended() != nil }
+
+// ended is nil while the container has not ended.
+func (a attempt) ended() *corev1.ContainerStateTerminated { return a.state().Terminated }
+
+// cause of a failure. An agent that was evicted or killed has reported none. Empty: it has not failed.
+func (a attempt) cause() string {
+	ended := a.ended()
+	if ended == nil || ended.ExitCode == 0 {
+		return a.pod.Status.Message
+	}
+	return cmp.Or(strings.TrimSpace(ended.Message), a.pod.Status.Message, fmt.Sprintf("its container ended with exit code %d (%s)", ended.ExitCode, ended.Reason))
+}

@@ -1,0 +1,40 @@
+package status
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/dustin/go-humanize"
+
+	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/terminal"
+)
+
+func backupsOf(v *live.View) *v1.Backups {
+	all := live.BackupsOf(v.Object)
+	if all == (live.Backups{}) {
+		return nil
+	}
+	out := &v1.Backups{Last: live.DescribeBackup(v.Object, all.Complete), Incomplete: live.DescribeBackup(v.Object, all.Incomplete)}
+	if all.Spec != nil {
+		out.Schedule = strings.TrimSpace(all.Spec.Schedule + " " + all.Spec.TimeZone)
+	}
+	return out
+}
+
+func (p printer) backups(of *v1.Backups) {
+	if of == nil {
+		return
+	}
+	p.section("Backups")
+	p.line("Schedule", of.Schedule)
+	if of.Last == nil {
+		p.line("Last", "none is complete yet")
+	} else {
+		p.line("Last", fmt.Sprintf("%.8s  %s ago  %s records, %s", of.Last.Snapshot, p.age(of.Last.Time), humanize.Comma(of.Last.Records), size(of.Last.Size)))
+	}
+	if last := of.Incomplete; last != nil {
+		p.line("Incomplete", p.palette.Warn(fmt.Sprintf("%.8s  %s ago  not complete: %s", last.Snapshot, p.age(last.Time), terminal.Escape(strings.Join(last.Incomplete, ", ")))))
+	}
+}
