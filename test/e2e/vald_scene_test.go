@@ -115,10 +115,13 @@ func (s *valdScene) manifestOf(spec valdSpec) map[string]any {
 func (s *valdScene) propose(spec valdSpec) {
 	s.Helper()
 	s.apply(s.manifestOf(spec))
+	applied := s.vor().Generation
 	s.wait("a status for the spec", patience, func() (string, bool) {
 		vor := s.vor()
 		synced := meta.FindStatusCondition(vor.Status.Conditions, "Synced") // Crossplane writes the conditions after the other fields.
-		return fmt.Sprint(synced), synced != nil && synced.Status == metav1.ConditionTrue && synced.ObservedGeneration == vor.Generation
+		// Synced has the generation after Crossplane's own write, which can include a spec that the function has not seen.
+		seen := vor.Status.ObservedGeneration >= applied
+		return fmt.Sprint(synced), seen && synced != nil && synced.Status == metav1.ConditionTrue && synced.ObservedGeneration == vor.Generation
 	})
 }
 
