@@ -76,8 +76,9 @@ spec:
                 properties:
                   allowFrom:
                     description: |-
-                      AllowFrom are the peers of a NetworkPolicy, like podSelector: {matchLabels: {app: api}}. Only they and the Jobs that copy, restore or
-                      back up records can reach the port for clients, if the network of the cluster enforces NetworkPolicies. Empty: no NetworkPolicy.
+                      AllowFrom are the peers of a NetworkPolicy, like podSelector: {matchLabels: {app: api}}. Only they can reach the port for clients, if the
+                      network of the cluster enforces NetworkPolicies. With spec.backup, a distributed Chroma also admits its backups and restores.
+                      Empty: no NetworkPolicy.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of

@@ -39,12 +39,7 @@ func TestNetworkPolicy(t *testing.T) {
 	want := networkingv1.NetworkPolicySpec{
 		PodSelector: metav1.LabelSelector{MatchLabels: workload.ServerSelector("demo")},
 		PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
-		Ingress: []networkingv1.NetworkPolicyIngressRule{{Ports: ports(workload.Port), From: peers}, {Ports: ports(workload.AgentPort, 8003)}, {
-			Ports: ports(workload.Port), From: []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{
-				MatchLabels:      map[string]string{"app.kubernetes.io/component": "transfer"},
-				MatchExpressions: []metav1.LabelSelectorRequirement{{Key: "chroma.chromadotnet.org/chroma", Operator: "Exists"}},
-			}}},
-		}},
+		Ingress:     []networkingv1.NetworkPolicyIngressRule{{Ports: ports(workload.Port), From: peers}, {Ports: ports(workload.AgentPort, 8003)}},
 	}
 	if diff := cmp.Diff(want, got.Spec); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)

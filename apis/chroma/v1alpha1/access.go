@@ -23,8 +23,9 @@ type Access struct {
 	// TLSSecret of type kubernetes.io/tls, for example from cert-manager. With it, the server accepts only TLS.
 	// +optional
 	TLSSecret *SecretReference `json:"tlsSecret,omitempty"`
-	// AllowFrom are the peers of a NetworkPolicy, like podSelector: {matchLabels: {app: api}}. Only they and the Jobs that copy, restore or
-	// back up records can reach the port for clients, if the network of the cluster enforces NetworkPolicies. Empty: no NetworkPolicy.
+	// AllowFrom are the peers of a NetworkPolicy, like podSelector: {matchLabels: {app: api}}. Only they can reach the port for clients, if the
+	// network of the cluster enforces NetworkPolicies. With spec.backup, a distributed Chroma also admits its backups and restores.
+	// Empty: no NetworkPolicy.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64

@@ -71,6 +71,13 @@ status:
     status: "False"
     type: GatewayReady
   - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: 'Backups are not possible: Secret vectors-backup in spec.backup.repositorySecret
+      does not exist. Correct the name, or create the Secret from a file with restic''s
+      variables: kubectl create secret generic vectors-backup -n default --from-env-file=backup.env'
+    reason: BackupNeedsSecret
+    status: "False"
+    type: BackupReady
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: ReconcileSuccess
     status: "True"
     type: Synced
@@ -118,6 +125,15 @@ message: 'Pipeline step "chroma": New Pods of the gateway cannot start: Secret c
   in spec.access does not exist. Create the Secret, or correct its name: kubectl edit
   chroma vectors -n default'
 reason: GatewayNeedsSecret
+severity: Warning
+---
+apiVersion: render.crossplane.io/v1beta1
+kind: Result
+message: 'Pipeline step "chroma": Backups are not possible: Secret vectors-backup
+  in spec.backup.repositorySecret does not exist. Correct the name, or create the
+  Secret from a file with restic''s variables: kubectl create secret generic vectors-backup
+  -n default --from-env-file=backup.env'
+reason: BackupNeedsSecret
 severity: Warning
 ---
 apiVersion: render.crossplane.io/v1beta1

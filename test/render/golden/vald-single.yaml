@@ -44,6 +44,13 @@ status:
     status: "True"
     type: VectorsSaved
   - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: 'Backups are not possible: Secret products-backup in spec.backup.repositorySecret
+      does not exist. Correct the name, or create the Secret from a file with restic''s
+      variables: kubectl create secret generic products-backup -n vald --from-env-file=backup.env'
+    reason: BackupNeedsSecret
+    status: "False"
+    type: BackupReady
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: ReconcileSuccess
     status: "True"
     type: Synced
@@ -55,7 +62,7 @@ status:
   progress:
     completed: 1
     total: 3
-  specHash: ac21afce31e155a209963e91c2cae139
+  specHash: cee4f00e0237924ea2536618011ded73
 ---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
@@ -304,6 +311,15 @@ kind: Result
 message: 'Successfully selected composition: valdoperatorreleases.vald.vdaas.org'
 reason: SelectComposition
 severity: Normal
+---
+apiVersion: render.crossplane.io/v1beta1
+kind: Result
+message: 'Pipeline step "vald": Backups are not possible: Secret products-backup in
+  spec.backup.repositorySecret does not exist. Correct the name, or create the Secret
+  from a file with restic''s variables: kubectl create secret generic products-backup
+  -n vald --from-env-file=backup.env'
+reason: BackupNeedsSecret
+severity: Warning
 ---
 apiVersion: render.crossplane.io/v1beta1
 kind: Result

@@ -12,6 +12,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
@@ -31,20 +32,24 @@ func TestDistributedBackupPassesAccess(t *testing.T) {
 	if diff := cmp.Diff(map[string]string{"SYSDB_USERNAME": "postgres/username", "SYSDB_PASSWORD": "postgres/password"}, variables); diff != "" {
 		t.Errorf("variables: -want, +got:\n%s", diff)
 	}
-	admitted := func() bool {
+	admitted := func(pod labels.Set) bool {
 		var policy networkingv1.NetworkPolicy
 		w.must(reconcile.Decode(w.Get(store.Kind("networking.k8s.io/v1", "NetworkPolicy"), namespace, chroma.NetworkPolicyName(name)), &policy))
 		return slices.ContainsFunc(policy.Spec.Ingress, func(rule networkingv1.NetworkPolicyIngressRule) bool {
 			return rule.Ports[0].Port.IntVal == 8000 && slices.ContainsFunc(rule.From, func(peer networkingv1.NetworkPolicyPeer) bool {
 				selector, err := metav1.LabelSelectorAsSelector(peer.PodSelector)
-				return err == nil && selector.Matches(labels.Set(pod.Labels))
+				return err == nil && selector.Matches(pod)
 			})
 		})
 	}
-	with := admitted()
+	got := map[string]bool{
+		"backup": admitted(pod.Labels), "restore": admitted(workload.Selector(name, chroma.ComponentTransfer)),
+		"another Chroma's backup": admitted(workload.Selector("other", chroma.ComponentBackup)),
+	}
 	w.removeBackup()
-	if without := admitted(); !with || without {
-		t.Errorf("the NetworkPolicy admits a backup with spec.backup: %t, and without: %t", with, without)
+	got["without spec.backup"] = admitted(pod.Labels)
+	if diff := cmp.Diff(map[string]bool{"backup": true, "restore": true, "another Chroma's backup": false, "without spec.backup": false}, got); diff != "" {
+		t.Errorf("admitted: -want, +got:\n%s", diff)
 	}
 }
 

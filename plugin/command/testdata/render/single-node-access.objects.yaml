@@ -46,16 +46,6 @@ spec:
       protocol: TCP
     - port: 8003
       protocol: TCP
-  - from:
-    - podSelector:
-        matchExpressions:
-        - key: chroma.chromadotnet.org/chroma
-          operator: Exists
-        matchLabels:
-          app.kubernetes.io/component: transfer
-    ports:
-    - port: 8000
-      protocol: TCP
   podSelector:
     matchLabels:
       app.kubernetes.io/component: server
