@@ -122,6 +122,17 @@ func TestHealthOfScenarios(t *testing.T) {
 	}
 }
 
+func TestFailedBackupDegradesVald(t *testing.T) {
+	objects := fixture.Load(t, "vald-completed")
+	release := objects[slices.IndexFunc(objects, func(o *unstructured.Unstructured) bool { return o.GetKind() == vald.Kind })]
+	conditions, _, _ := unstructured.NestedSlice(release.Object, "status", "conditions")
+	failed := map[string]any{"type": "BackupReady", "status": "False", "reason": "BackupFailed"}
+	must(t, unstructured.SetNestedSlice(release.Object, append(conditions, failed), "status", "conditions"))
+	if diff := gocmp.Diff(both(degraded, "BackupFailed"), newTools(t).judge(t, objects, "demo")); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}
+
 // TestHealthOfReleases judges the statuses that earlier releases wrote with a real Crossplane.
 func TestHealthOfReleases(t *testing.T) {
 	recorded, err := filepath.Glob("../releases/testdata/*/objects.json.gz")
