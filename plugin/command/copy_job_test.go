@@ -53,7 +53,7 @@ func TestCopyJob(t *testing.T) {
 		"FailsLater":  of("A report without a failed record is no success.", far+" demo", "The copy is not verified.", exit.Error, &ending{code: 1, message: "cannot create the database", log: copied}),
 		"NoReport":    of("Success needs a report.", far+" demo", "no report", exit.Error, &ending{log: "comparing\n"}),
 		"Namespace":   of("No Secret is copied.", "old/demo demo", "--source-token-secret", exit.Usage, nil),
-		"Context":     of("The Job has no kubeconfig.", "demo demo --target-context other", "as a URL", exit.Usage, nil),
+		"Context":     of("The Job has no kubeconfig.", "old demo --target-context other", "as a URL", exit.Usage, nil),
 		"File":        of("The Job has no files of the user.", far+" demo --source-token-file token", "cannot read your files", exit.Usage, nil),
 		"Localhost":   of("Docker is not in the Pod.", "http://localhost:8000 demo", "the Job itself", exit.Usage, nil),
 		"NoSecret":    of("The Pod would wait for it.", far+" demo --source-token-secret none", "none does not exist", exit.Error, nil),

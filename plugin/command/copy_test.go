@@ -292,8 +292,8 @@ func TestCopyRefusesBeforeConnecting(t *testing.T) {
 		"EmptyToken":       {"URL URL/b --source-token-file EMPTY", "is empty", exit.Error},
 		"TokenWithLines":   {"URL URL/b --target-token-file LINES", "several lines", exit.Error},
 		"Itself":           {"URL LOCAL/api/v2/", "its own target", exit.Refused},
-		"SameName":         {"URL URL --collection a --to-collection a", "its own target", exit.Refused},
-		"TargetIsChosen":   {"URL URL --to-database b", "its own target", exit.Refused},
+		"SameName":         {"URL URL/ --collection a --to-collection a", "its own target", exit.Refused},
+		"TargetIsChosen":   {"URL URL/ --to-database b", "its own target", exit.Refused},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -304,7 +304,7 @@ func TestCopyRefusesBeforeConnecting(t *testing.T) {
 
 func TestCopyNeedsRunningServer(t *testing.T) {
 	of := func(reason, state, want string, code exit.Code) fixture.Change {
-		return fixture.Change{Reason: reason, State: state, Args: strings.Fields("copy demo demo --collection a --to-collection b"), Want: want, Code: code}
+		return fixture.Change{Reason: reason, State: state, Args: strings.Fields("copy demo default/demo --collection a --to-collection b"), Want: want, Code: code}
 	}
 	for name, tc := range map[string]fixture.Change{
 		"Hibernated": of("The server is stopped on purpose.", "hibernated", "kubectl chroma wake demo", exit.Refused),

@@ -111,3 +111,20 @@ func TestRestoreRecords(t *testing.T) {
 		t.Run(name, tc.Test)
 	}
 }
+
+// The function is not asked about a distributed Chroma, so the plugin must know the names in the fixes.
+func TestExplainNamesObjectsOfBackups(t *testing.T) {
+	for reason, want := range map[string]string{
+		"BackupFailed":       "-l chroma.chromadotnet.org/chroma=demo,app.kubernetes.io/component=backup",
+		"BackupIncomplete":   "kubectl chroma backup create demo -n default",
+		"BackupSuspended":    "kubectl patch cronjob demo-backup",
+		"BackupNeedsSecret":  "kubectl create secret generic store",
+		"BackupNeedsAccount": "kubectl create serviceaccount saver",
+	} {
+		server := fixture.Serve(t, fixture.Load(t, "distributed-ready")...)
+		inTurn(backedUp("Chroma", "demo-backup"), set("Chroma", "demo", `{status: {conditions: [{type: BackupReady, status: "False", reason: `+reason+`}]}}`))(server)
+		if got := fixture.Run(t, server, "", "explain", "demo", "-n", "default"); !strings.Contains(got.Out, want) || strings.Contains(got.Out, "chroma restart") {
+			t.Errorf("%s: want %q and no fix for a single node, got:\n%s", reason, want, got)
+		}
+	}
+}

@@ -108,7 +108,10 @@ func (o *options) validate(flags *pflag.FlagSet, args []string) (err error) {
 		return exit.Errorf(exit.Usage, "--image is only for --job")
 	}
 	for i, s := range o.sides() {
-		if err := s.parse(args[i]); err != nil {
+		if err = s.parse(args[i]); err == nil && o.asJob {
+			err = s.fitsJob(o.Factory)
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -117,11 +120,6 @@ func (o *options) validate(flags *pflag.FlagSet, args []string) (err error) {
 
 func (o *options) run(ctx context.Context) error {
 	for _, s := range o.sides() {
-		if o.asJob {
-			if err := s.fitsJob(o.Factory); err != nil {
-				return err
-			}
-		}
 		if err := s.find(ctx, o.Factory); err != nil {
 			return err
 		}

@@ -121,11 +121,11 @@ func outcome(report transfer.Report, result v1.CopyResult, asked transfer.Option
 	sum := report.Total()
 	switch {
 	case report.FoundDifference():
-		lines = append(lines, "This pass found differences.")
+		lines = append(lines, "This run found differences.")
 	case report.Complete():
-		lines = append(lines, "This pass found no difference.")
+		lines = append(lines, "This run found no difference.")
 	default:
-		lines = append(lines, "This pass found no difference in what it could compare.")
+		lines = append(lines, "This run found no difference in what it could compare.")
 	}
 	if asked.OnlyMissing && sum.Different > 0 {
 		lines = append(lines, fmt.Sprintf("--only-missing keeps %s in the target.", number(sum.Different, "different record")))

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
@@ -42,9 +43,13 @@ func factsOf(v *live.View) finding.Facts {
 	if v.Machinery.Step != nil {
 		facts["function"] = v.Machinery.Step.Function.Name
 	}
+	if spec := live.BackupsOf(v.Object).Spec; spec != nil {
+		facts["cronjob"] = chroma.BackupName(v.Name())
+		facts["repository-secret"], facts["backup-account"] = spec.RepositorySecret.Name, string(spec.ServiceAccountName)
+	}
 	switch {
 	case v.Chroma == nil:
-		facts["target"] = "vor/" + v.Name()
+		facts["target"], facts["cronjob"] = "vor/"+v.Name(), valdv1.BackupName(v.Name())
 	case v.Distributed():
 		facts["current"] = v.Chroma.Status.Version
 		facts["gateway"], facts["service"] = chroma.GatewayName(v.Name()), chart.FrontendWorkload
@@ -53,6 +58,9 @@ func factsOf(v *live.View) finding.Facts {
 		facts["gateway"], facts["service"] = chroma.GatewayName(v.Name()), chroma.ServiceName(v.Name())
 		facts["incident"] = v.Chroma.Status.DataVersionUnknownIncident
 		facts["running"] = v.Chroma.Status.Image
+		if last := v.Chroma.Status.IncompleteBackup; last == nil || last.Method != chroma.BackupThroughAPI {
+			facts["server"] = v.Name() // A restart completes the log, which only a backup of files needs.
+		}
 		if v.PVC != nil {
 			facts["found-pvc"] = facts["pvc"]
 		} else if v.PVCError == nil {

@@ -81,7 +81,7 @@ func TestCopy(t *testing.T) {
 	s.says(s.chromaCommand(misused, inJob...), "to overwrite in", `"id-1", "id-2"`, "use --yes")
 	s.says(s.chromaCommand(fine, append(inJob, "--yes")...), "Wrote 20 records and deleted 2. The copy is verified.")
 	equal()
-	s.says(s.chromaCommand(fine, "copy", old.namespace+"/demo", "demo"), "This pass found no difference.")
+	s.says(s.chromaCommand(fine, "copy", old.namespace+"/demo", "demo"), "This run found no difference.")
 	const ofJobs = "--selector=app.kubernetes.io/component=transfer"
 	if pods := strings.Fields(s.kubectl("get", "pods", ofJobs, "-o", "name")); len(pods) != 2 {
 		t.Errorf("want no retry of the Job that lacked --yes, got %v", pods)
