@@ -8,22 +8,20 @@ import (
 	"strings"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/arguments"
-	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/status"
 	"github.com/function-chroma/function-chroma/plugin/target"
 )
 
@@ -96,10 +94,9 @@ func (o *restoreOptions) ownerFor(ctx context.Context, into owner) (owner, error
 	return from, err
 }
 
-// run the Job as soon as the target serves, and wait for its end.
-func (l load) run(ctx context.Context, into *unstructured.Unstructured) error {
-	var v *live.View
-	err := l.Watch(ctx, l.Timeout, change.Name(into), func(ctx context.Context) (string, bool, error) {
+// ready waits until the target serves with its latest spec. Only a Vald has agents.
+func (l load) ready(ctx context.Context, into *unstructured.Unstructured) (v *live.View, vald agents, err error) {
+	err = l.Watch(ctx, l.Timeout, change.Name(into), func(ctx context.Context) (string, bool, error) {
 		object, err := l.Cluster.Get(ctx, into.GroupVersionKind(), into.GetNamespace(), into.GetName())
 		if err == nil {
 			v, err = live.Basis(ctx, l.Cluster, object, l.Now())
@@ -107,14 +104,29 @@ func (l load) run(ctx context.Context, into *unstructured.Unstructured) error {
 		if err != nil {
 			return "", false, err
 		}
-		ready := live.ConditionOf(object, string(finding.ServerReady))
-		return strings.TrimSpace("waiting until " + change.Name(into) + " serves. " + ready.Message), ready.Status == "True" || l.Dry(), nil
+		switch ready := live.ConditionOf(object, string(finding.ServerReady)); {
+		case l.Dry():
+		case ready.Status != "True":
+			return strings.TrimSpace("waiting until " + change.Name(into) + " serves. " + ready.Message), false, nil
+		case v.CompositeError() == nil && status.Behind(v):
+			return "waiting until Crossplane has reconciled " + change.Name(into), false, nil
+		}
+		if v.Chroma == nil {
+			vald, err = agentsOf(ctx, l.Cluster, v)
+		}
+		return "waiting until all agents are updated", err == nil && (!vald.rolling || l.Dry()), err
 	})
+	return v, vald, err
+}
+
+// run the Job as soon as the target is ready, and wait for its end.
+func (l load) run(ctx context.Context, into *unstructured.Unstructured) error {
+	v, vald, err := l.ready(ctx, into)
 	if err != nil {
 		return err
 	}
 	v.ReadFrontend(ctx, l.Cluster)
-	object, err := l.job(ctx, v)
+	object, err := l.job(ctx, v, vald)
 	if err != nil {
 		return err
 	}
@@ -127,11 +139,16 @@ func (l load) run(ctx context.Context, into *unstructured.Unstructured) error {
 	case !end.Succeeded:
 		return exit.Errorf(exit.Unhealthy, "the restore failed: %s", end.Message)
 	}
+	if v.Chroma == nil {
+		if err := vald.confirm(ctx, l.Cluster, v); err != nil {
+			return err
+		}
+	}
 	_, err = fmt.Fprintln(l.Streams.Out, end.Message)
 	return err
 }
 
-func (l load) job(ctx context.Context, v *live.View) (*unstructured.Unstructured, error) {
+func (l load) job(ctx context.Context, v *live.View, vald agents) (*unstructured.Unstructured, error) {
 	agent, err := job.FindAgent(ctx, l.Cluster, l.image, v)
 	if err != nil {
 		return nil, err
@@ -150,7 +167,7 @@ func (l load) job(ctx context.Context, v *live.View) (*unstructured.Unstructured
 		command.Chroma = t.Reach("", v.Chroma)
 	} else {
 		t.Labels = workload.ValdLabels(v.Name(), chroma.ComponentTransfer)
-		if command.Vald, err = addressesOf(ctx, l.Cluster, v); err != nil {
+		if command.Vald, err = vald.addresses(v); err != nil {
 			return nil, err
 		}
 	}
@@ -168,31 +185,4 @@ func (l load) before() *time.Time {
 		now = last.Time.Time
 	}
 	return new(now.Truncate(time.Second).Add(time.Second))
-}
-
-// addressesOf the gateway and of all agents of the Vald that serves.
-func addressesOf(ctx context.Context, client *cluster.Client, v *live.View) (arguments.Vald, error) {
-	local, err := v.LocalVald(ctx, client)
-	if err != nil {
-		return arguments.Vald{}, err
-	}
-	if local == nil {
-		return arguments.Vald{}, exit.Errorf(exit.Refused, "cannot find a %s of %s. To see why: kubectl chroma status %s", valdv1.KindValdRelease, change.Name(v.Object), ownerOf(v.Object).arguments())
-	}
-	agents := local.Values.Agents()
-	// An autoscaler can have added agents, and each one must save its index.
-	set, err := client.Find(ctx, appsv1.SchemeGroupVersion.WithKind("StatefulSet"), v.Namespace(), agents.Name)
-	if err != nil {
-		return arguments.Vald{}, err
-	}
-	if set != nil {
-		if replicas, found, _ := unstructured.NestedInt64(set.Object, "spec", "replicas"); found {
-			agents.Replicas = replicas
-		}
-	}
-	addresses, err := local.Values.Addresses(v.Namespace(), agents.Replicas)
-	if err != nil {
-		return addresses, exit.Errorf(exit.Refused, "cannot restore into %s, because %w", change.Name(v.Object), err)
-	}
-	return addresses, nil
 }

@@ -84,6 +84,8 @@ func (c jobCase) Test(t *testing.T) {
 	change.Before = inTurn(c.Before, func(s *fixture.Server) { server = s })
 	change.Fault = func(w http.ResponseWriter, r *http.Request) bool {
 		switch {
+		case len(server.Requests()) > 1000: // The command would wait forever.
+			server.Interrupt()
 		case c.Fault != nil && c.Fault(w, r):
 			return true
 		case c.ending == nil:

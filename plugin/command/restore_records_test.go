@@ -2,6 +2,7 @@ package command_test
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -70,7 +71,7 @@ func TestRestoreRecords(t *testing.T) {
 	distributed, vald := inTurn(installed, backedUp("Chroma", "demo-backup")), inTurn(installed, backedUp(vor, "demo-vald-backup"))
 	protected := inTurn(distributed, set("Chroma", "demo", `{spec: {access: {tokensSecret: {name: tokens}, tlsSecret: {name: tls}}}}`))
 	unknownFormat := inTurn(installed, set("Chroma", "demo", `{status: {backup: `+apiBackup+`}}`))
-	scaled := with(`{apiVersion: apps/v1, kind: StatefulSet, metadata: {namespace: default, name: vald-agent}, spec: {replicas: 3}}`)
+	scaled := set("StatefulSet", "vald-agent", `{spec: {replicas: 3}, status: {replicas: 3}}`)
 	done := &ending{message: "Restored the snapshot aaaa1111.", log: `{"step":"Download","done":1024,"total":4096}` + "\nwriting books: 10 of 5000 records\n"}
 	of := func(reason, state string, before func(*fixture.Server), args, want string, code exit.Code, writes int, end *ending) jobCase {
 		return jobCase{fixture.Change{Reason: reason, State: state, Before: before, Args: strings.Fields("restore " + args), Want: want, Code: code, Writes: writes}, end}
@@ -78,12 +79,8 @@ func TestRestoreRecords(t *testing.T) {
 	cases := map[string]jobCase{
 		"IntoDistributed": of("The Job has the identity of the backups, and no private key.", "distributed-ready", protected, "latest --into demo", "downloading the backup: 1.0 KiB of 4.0 KiB", exit.Fine, 1, done),
 		"IntoSingleNode":  of("The original is gone.", "tokens", nil, "aaaa --of apps/big --into demo --service-account saver", "Restored", exit.Fine, 1, done),
-		"IntoVald": of("Each agent of the StatefulSet must save its index.", "vald-completed", inTurn(vald, func(s *fixture.Server) {
-			if s.Has("StatefulSet", "vald-agent") {
-				s.Edit("StatefulSet", "vald-agent", nil)
-			}
-		}, scaled), "latest --into vor/demo", "Restored", exit.Fine, 1, done),
-		"OtherVald": of("A name in --of is that of a Vald.", "vald-completed", installed, "latest --of apps/old --into vor/demo --secret store", "Restored", exit.Fine, 1, done),
+		"IntoVald":        of("Each agent of the StatefulSet must save its index.", "vald-completed", inTurn(vald, scaled), "latest --into vor/demo", "Restored", exit.Fine, 1, done),
+		"OtherVald":       of("A name in --of is that of a Vald.", "vald-completed", installed, "latest --of apps/old --into vor/demo --secret store", "Restored", exit.Fine, 1, done),
 		"ClockBehind": of("latest includes a backup from after the user's time.", "distributed-ready", inTurn(distributed, set("Chroma", "demo", `{status: {backup: {time: "2026-01-01T01:02:00Z"}}}`)),
 			"latest --into demo", "Restored", exit.Fine, 1, done),
 		"NotEmpty":   of("The agent refuses the target.", "distributed-ready", distributed, "latest --into demo", "refused: the target has other records", exit.Refused, 1, &ending{code: 3, message: "the target has other records"}),
@@ -107,6 +104,19 @@ func TestRestoreRecords(t *testing.T) {
 		"EarlierFiles":    of("A backup from before the upgrade fills the volume.", "backup", unknownFormat, "1a2b --of demo --as copy", "next:", exit.Fine, 2, &ending{message: "2", log: "[" + result + "," + apiBackup + "]"}),
 		"AtUnknownFormat": of("A new backup would have no history either.", "backup", unknownFormat, "--at 10m --of demo --as copy", "cannot restore to a second", exit.Refused, 1, &ending{message: "1", log: "[" + apiBackup + "]"}),
 	}
+	cases["AgentsRoll"] = of("The old agents are about to lose their vectors.", "vald-completed", inTurn(vald, set("StatefulSet", "vald-agent", `{status: {updateRevision: next}}`)),
+		"latest --into vor/demo --timeout 3s", "waiting until all agents are updated", exit.TimedOut, 0, nil)
+	cases["ChangeAllowed"] = of("The function has not applied the change yet.", "vald-held-dimension",
+		inTurn(vald, set(vor, "demo", `{metadata: {annotations: {vald.vdaas.org/disposable-data: "true"}}}`)), "latest --into vor/demo --timeout 3s", "has reconciled", exit.TimedOut, 0, nil)
+	var server *fixture.Server
+	changing := of("The Job has seen the old agents.", "vald-completed", inTurn(vald, func(s *fixture.Server) { server = s }), "latest --into vor/demo", "changed during the restore", exit.Unhealthy, 1, done)
+	changing.Fault = func(_ http.ResponseWriter, r *http.Request) bool {
+		if r.Method == http.MethodPost {
+			set("StatefulSet", "vald-agent", `{status: {currentRevision: next, updateRevision: next}}`)(server)
+		}
+		return false
+	}
+	cases["AgentsChange"] = changing
 	for name, tc := range cases {
 		t.Run(name, tc.Test)
 	}

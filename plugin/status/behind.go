@@ -12,8 +12,8 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
-// behind tells whether Crossplane has not reconciled the latest change of the spec or of our annotations.
-func behind(v *live.View) bool {
+// Behind tells whether Crossplane has not reconciled the latest change of the spec or of our annotations.
+func Behind(v *live.View) bool {
 	if v.XR == nil {
 		return true
 	}

@@ -57,7 +57,7 @@ func answered(v *live.View) bool {
 func judge(v *live.View, out *v1.Status, conditions []v1.Condition) {
 	now := situation{
 		deleting: v.Object.GetDeletionTimestamp() != nil, paused: out.Crossplane.Paused, machinery: machineryTrouble(v.Machinery),
-		replaced: !v.Replaced.None(), incident: out.Data != nil && out.Data.Unknown, behind: behind(v), cutOff: isCutOff(out.Conditions), conditions: conditions,
+		replaced: !v.Replaced.None(), incident: out.Data != nil && out.Data.Unknown, behind: Behind(v), cutOff: isCutOff(out.Conditions), conditions: conditions,
 	}
 	attention, serves := now.attention()
 	out.Healthy, out.Attention = serves, attention.Reason

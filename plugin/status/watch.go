@@ -95,7 +95,7 @@ func (o *Options) follow(ctx context.Context, failure Failure) error {
 func settled(v *live.View, s v1.Status) bool {
 	change := finding.Reason(latest(s, string(finding.UpgradeBlocked)).Reason) // The old server is ready while it waits for its replacement.
 	unfinished := []string{string(chroma.PhaseCreating), string(chroma.PhaseUpdating), string(vald.PhaseWaitingClusterCreate), string(vald.PhaseWaitingCreateVrs)}
-	if !s.Healthy || behind(v) || finding.Lookup(change).Level == finding.Waiting || slices.Contains(unfinished, s.Phase) {
+	if !s.Healthy || Behind(v) || finding.Lookup(change).Level == finding.Waiting || slices.Contains(unfinished, s.Phase) {
 		return false
 	}
 	return live.ConditionOf(v.XR, string(finding.ServerReady)).Status != statusFalse && (v.Answer == nil || v.Answer.Ready)
