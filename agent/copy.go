@@ -15,7 +15,7 @@ import (
 // Copy records from one Chroma to another.
 type Copy struct {
 	Reporting
-	Patient
+	Connecting
 	arguments.Copy
 }
 

@@ -20,7 +20,7 @@ import (
 // Export backs up a distributed Chroma or a Vald.
 type Export struct {
 	Repository
-	Patient
+	Connecting
 	arguments.Export
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/function-chroma/function-chroma/agent/backup"
@@ -19,7 +20,7 @@ import (
 // Import restores a backup through the API of a running system.
 type Import struct {
 	Repository
-	Patient
+	Connecting
 	arguments.Import
 }
 
@@ -82,7 +83,21 @@ func (i Import) restore(ctx context.Context, to transfer.Target, out io.Writer) 
 	case err != nil:
 		return "", err
 	case !result.Complete():
-		return "", fmt.Errorf("the target has only a part of the backup. Correct the cause, and run the restore again. %.1500s", problems)
+		return "", fmt.Errorf("the target has only a part of the backup. Correct the cause, and restore %.8s again. %.1500s", chosen.ID, problems)
 	}
-	return fmt.Sprintf("%s Verified records: %d.", restored(chosen), total.Records), nil
+	sentences := []string{restored(chosen), fmt.Sprintf("Verified records: %d.", total.Records)}
+	if present := total.Records - total.Written; present > 0 {
+		sentences = append(sentences, fmt.Sprintf("The target had %d of them already.", present))
+	}
+	if lacks := from.Incomplete(); len(lacks) > 0 {
+		sentences = append(sentences, fmt.Sprintf("The backup is incomplete. It lacks all or a part of: %.800s.", strings.Join(lacks, ", ")))
+	}
+	for _, collection := range result.Collections {
+		for _, change := range collection.Changes {
+			if !slices.Contains(sentences, change) {
+				sentences = append(sentences, change)
+			}
+		}
+	}
+	return strings.Join(sentences, " "), nil
 }

@@ -72,7 +72,11 @@ func (r Restore) restore(ctx context.Context, folder string, out io.Writer) (str
 		return "", fmt.Errorf("the backup %.8s was made through the API, so it needs a running server. Create the Chroma again without "+
 			"spec.storage.source, and then run: kubectl chroma restore %.8[1]s --of %s --into NAME", chosen.ID, chosen.Of())
 	}
-	return restored(chosen), restic.Restore(ctx, chosen.ID, folder, report.Log(out))
+	message := restored(chosen)
+	if incomplete := chosen.Contents().Incomplete; len(incomplete) > 0 {
+		message += fmt.Sprintf(" It is incomplete: it lacks vectors of %s.", strings.Join(incomplete, ", "))
+	}
+	return message, restic.Restore(ctx, chosen.ID, folder, report.Log(out))
 }
 
 func choiceOf(of, snapshot string, before *time.Time) backup.Choice {
@@ -85,9 +89,5 @@ func choiceOf(of, snapshot string, before *time.Time) backup.Choice {
 
 // restored returns the message about a snapshot.
 func restored(chosen backup.Snapshot) string {
-	message := fmt.Sprintf("Restored the snapshot %s of %s from %s.", chosen.ID, chosen.Of(), chosen.Time.UTC().Format(time.RFC3339))
-	if incomplete := chosen.Contents().Incomplete; len(incomplete) > 0 {
-		message += fmt.Sprintf(" It is incomplete: it lacks vectors of %s.", strings.Join(incomplete, ", "))
-	}
-	return message
+	return fmt.Sprintf("Restored the snapshot %s of %s from %s.", chosen.ID, chosen.Of(), chosen.Time.UTC().Format(time.RFC3339))
 }

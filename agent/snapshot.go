@@ -21,7 +21,7 @@ import (
 )
 
 // errIncomplete fails the Job, because scripts and older plugins take a finished Job for a backup that restores everything.
-var errIncomplete = errors.New("the backup was saved, but it lacks vectors")
+var errIncomplete = errors.New("the backup was saved, but it is incomplete")
 
 func (r Reporting) reportBackup(out io.Writer, status *v1alpha1.BackupStatus, err error) error {
 	if err = r.reportJSON(out, status, err); err == nil && len(status.IncompleteCollections()) > 0 {

@@ -18,17 +18,17 @@ import (
 	"github.com/function-chroma/function-chroma/internal/transfer"
 )
 
-// Patient is a command that waits for a server.
-type Patient struct {
+// Connecting is a command that uses the API of a Chroma.
+type Connecting struct {
 	Patience time.Duration `default:"5m" help:"How long to wait for a server that does not answer."`
 }
 
 // connect to a Chroma with the token and the certificate in its folders.
-func (p Patient) connect(to arguments.Chroma, tenants func(context.Context) ([]string, error)) (*chromaapi.Server, error) {
+func (c Connecting) connect(to arguments.Chroma, tenants func(context.Context) ([]string, error)) (*chromaapi.Server, error) {
 	if to.Server == "" {
 		return nil, errors.New("the URL of a server is missing")
 	}
-	config := chromaapi.Config{URL: to.Server, Tenants: tenants, Patience: p.Patience, FirstContact: p.Patience}
+	config := chromaapi.Config{URL: to.Server, Tenants: tenants, Patience: c.Patience, FirstContact: c.Patience}
 	if to.Tokens != "" {
 		files, err := access.ReadSecret(to.Tokens)
 		client, found := tokens.Administrator(tokens.Clients(files, nil))

@@ -51,7 +51,7 @@ func (s *Server) catalog(ctx context.Context, of transfer.Selection) (catalog tr
 		return catalog, err
 	}
 	var own identity
-	if err := s.call(ctx, get("/auth/identity"), &own); statusOf(err) == http.StatusUnauthorized || passes(err) {
+	if err := s.call(ctx, get("/auth/identity"), &own); statusOf(err) == http.StatusUnauthorized || isTransient(err) {
 		return catalog, err
 	}
 	tenants := of.Tenants
@@ -75,7 +75,7 @@ func (s *Server) catalog(ctx context.Context, of transfer.Selection) (catalog tr
 				continue
 			}
 			collections, err := s.collections(ctx, database)
-			if statusOf(err) == http.StatusNotFound {
+			if isAbsent(err) {
 				continue
 			}
 			if err != nil {
@@ -101,12 +101,12 @@ func (s *Server) databases(ctx context.Context, tenant string, own identity, cho
 		return chosen, nil
 	case status == http.StatusForbidden && tenant == own.Tenant: // The token opens only these.
 		return own.Databases, nil
-	case status == http.StatusNotFound:
+	case isAbsent(err):
 		return nil, nil
 	case err != nil:
 		return nil, err
 	case len(all) == 0:
-		if err := s.call(ctx, get(pathOf("tenants", tenant)), nil); statusOf(err) == http.StatusNotFound {
+		if err := s.call(ctx, get(pathOf("tenants", tenant)), nil); isAbsent(err) {
 			return nil, nil
 		} else if err != nil {
 			return nil, err

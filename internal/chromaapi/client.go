@@ -33,8 +33,9 @@ type request struct {
 
 // A statusError is an answer without success.
 type statusError struct {
-	status  int
-	message string
+	status int
+	// kind is Chroma's name for the error. A proxy has none.
+	kind, message string
 	// retryAfter is what the server asks for. 0: nothing.
 	retryAfter time.Duration
 }
@@ -67,8 +68,14 @@ func statusOf(err error) int {
 	return 0
 }
 
-// passes says whether an error can end by itself, like that of a server that restarts.
-func passes(err error) bool {
+// isAbsent says that Chroma itself does not have an object. The 404 of a proxy proves nothing.
+func isAbsent(err error) bool {
+	answer, ok := errors.AsType[*statusError](err)
+	return ok && answer.status == http.StatusNotFound && answer.kind != ""
+}
+
+// isTransient says whether an error can end by itself, like that of a server that restarts.
+func isTransient(err error) bool {
 	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
 	switch status := statusOf(err); {
 	case err == nil, untrusted, errors.Is(err, transfer.ErrTooLarge), errors.Is(err, http.ErrSchemeMismatch):
@@ -81,7 +88,7 @@ func passes(err error) bool {
 	}
 }
 
-// persist repeats an attempt while its error passes, and the patience lasts.
+// persist repeats an attempt while its error is transient, and the patience lasts.
 func persist(ctx context.Context, patience time.Duration, attempt func() (again bool, err error)) error {
 	var deadline time.Time
 	for pause := 100 * time.Millisecond; ; pause = min(2*pause, 5*time.Second) {
@@ -113,7 +120,7 @@ func (s *Server) callWithin(ctx context.Context, patience time.Duration, r reque
 	var answer []byte
 	err := persist(ctx, patience, func() (again bool, err error) {
 		answer, err = s.send(ctx, r)
-		return passes(err), err
+		return isTransient(err), err
 	})
 	if err != nil || into == nil {
 		return err
@@ -179,6 +186,7 @@ func readAtMost(response *http.Response, most int64) ([]byte, error) {
 func (s *Server) errorOf(response *http.Response) error {
 	text, _ := io.ReadAll(io.LimitReader(response.Body, 1<<16))
 	answer := struct {
+		Kind    string `json:"error"`
 		Message string `json:"message"`
 	}{Message: string(text)}
 	_ = json.Unmarshal(text, &answer) // Otherwise the text is the message.
@@ -188,7 +196,7 @@ func (s *Server) errorOf(response *http.Response) error {
 	words := strings.FieldsFunc(answer.Message, func(r rune) bool { return r == ' ' || !strconv.IsPrint(r) })
 	seconds, _ := strconv.Atoi(response.Header.Get("Retry-After"))
 	return &statusError{
-		status: response.StatusCode, message: fmt.Sprintf("%.300s", strings.Join(words, " ")),
+		status: response.StatusCode, kind: answer.Kind, message: fmt.Sprintf("%.300s", strings.Join(words, " ")),
 		retryAfter: time.Duration(seconds) * time.Second,
 	}
 }

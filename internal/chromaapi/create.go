@@ -39,9 +39,9 @@ func (s *Server) create(ctx context.Context, wanted transfer.Collection) (transf
 	// Chroma takes these keys for a second configuration, which must not stand beside a schema.
 	metadata := maps.Clone(wanted.Metadata)
 	maps.DeleteFunc(metadata, func(key string, _ json.RawMessage) bool { return strings.HasPrefix(key, "hnsw:") })
-	has := settingsOf(wanted)
+	want := settingsOf(wanted)
 	// An older server ignores the schema. A newer one refuses both if neither is the default, and then needs only the schema.
-	body := map[string]any{"name": wanted.Name, "get_or_create": true, "configuration": has, "schema": wanted.Schema}
+	body := map[string]any{"name": wanted.Name, "configuration": want, "schema": wanted.Schema}
 	if len(metadata) > 0 {
 		body["metadata"] = metadata
 	}
@@ -51,16 +51,28 @@ func (s *Server) create(ctx context.Context, wanted transfer.Collection) (transf
 		delete(body, "configuration")
 		err = s.call(ctx, post(collectionsPath(wanted.Path), body), &answer)
 	}
+	// Either the answer to an earlier attempt was lost, or a client has created the collection since the comparison.
+	existed := statusOf(err) == http.StatusConflict
+	if existed {
+		err = s.call(ctx, get(pathByName(wanted.Path)), &answer)
+	}
 	if err != nil {
 		return transfer.Collection{}, err
 	}
 	created := answer.in(wanted.Tenant, wanted.Database)
 	got := settingsOf(created)
-	if conflict := got.conflict(has); conflict != "" {
-		return created, fmt.Errorf("the target has created it with %s", conflict)
+	fault := got.conflict(want)
+	if fault == "" && !slices.Equal(got.indexes, want.indexes) {
+		fault = "other indexes than its schema has"
 	}
-	if !slices.Equal(got.indexes, has.indexes) {
-		return created, errors.New("the target has created it without the indexes of its schema. Run the copy again to accept this")
+	switch {
+	case existed && (fault != "" || !transfer.SameMetadata(created.Metadata, metadata)):
+		return created, errors.New("a client has created it meanwhile. Start again")
+	case fault != "":
+		// If it stayed, the next run would take it for the choice of the user.
+		return created, errors.Join(
+			fmt.Errorf("the target creates it with %s. Upgrade the target, or create the collection there yourself", fault),
+			s.call(ctx, request{method: http.MethodDelete, path: pathByName(wanted.Path)}, nil))
 	}
 	return created, nil
 }

@@ -27,10 +27,16 @@ type records struct {
 // Count the records of a collection.
 func (s *Server) Count(ctx context.Context, collection transfer.Collection) (count int, err error) {
 	err = s.call(ctx, get(pathByID(collection)+"/count"), &count)
-	if statusOf(err) == http.StatusNotFound {
-		return 0, transfer.ErrGone
+	if !isAbsent(err) {
+		return count, err
 	}
-	return count, err
+	switch err := s.call(ctx, get(pathByName(collection.Path)), nil); {
+	case isAbsent(err):
+		return 0, transfer.ErrGone
+	case err != nil:
+		return 0, err
+	}
+	return 0, errors.New("a client has deleted the collection and created it again. Start again")
 }
 
 // Read opens a collection that clients may change meanwhile.
@@ -125,7 +131,7 @@ func (r records) write(ctx context.Context, verb string, all []transfer.Record) 
 		return fmt.Errorf("the batch is %w", transfer.ErrTooLarge)
 	}
 	for _, record := range all {
-		if r.can.distributed() && textSize(record) > largestDistributed {
+		if r.can.distributed() && textSize(record) > largestDistributed { // It has grown since the comparison.
 			return transfer.RecordError{Cause: errors.New("distributed Chroma cannot index a record with more than 4 MiB")}
 		}
 	}
@@ -145,20 +151,20 @@ func textSize(record transfer.Record) (size int) {
 	return size
 }
 
-// call the server about some records. Chroma answers 500 for a record that it cannot read, and while one of its
-// components restarts. Only in the first case can it count the records, and fails again afterwards.
+// call the server about some records. Chroma answers 500 both for a record that it cannot read, and while a component
+// restarts. The record is at fault if the request fails again between two successful counts of the collection.
 func (r records) call(ctx context.Context, ask request) (answer json.RawMessage, err error) {
 	counted := false
 	err = persist(ctx, r.server.config.Patience, func() (again bool, err error) {
 		answer, err = r.server.send(ctx, ask)
-		if statusOf(err) == http.StatusInternalServerError && passes(err) {
+		if statusOf(err) == http.StatusInternalServerError && isTransient(err) {
 			if _, failed := r.server.send(ctx, get(r.path+"/count")); failed == nil {
 				answer, err = r.server.send(ctx, ask)
 				_, failed = r.server.send(ctx, get(r.path+"/count"))
 				counted = failed == nil && statusOf(err) == http.StatusInternalServerError
 			}
 		}
-		return passes(err) && !counted, err
+		return isTransient(err) && !counted, err
 	})
 	if status := statusOf(err); counted || status == http.StatusBadRequest || status == http.StatusUnprocessableEntity ||
 		status == http.StatusNotImplemented {

@@ -84,8 +84,8 @@ func (s *Server) abilities(ctx context.Context) (abilities, error) {
 	return answer, err
 }
 
-// holdsLists says whether metadata can have lists. An older server cannot even decode such a request. This one has no
-// record, and is for no collection.
+// holdsLists says whether metadata can have lists. An older server answers 422 to any request with a list. The request
+// changes nothing, because it names no record and no existing collection.
 func (s *Server) holdsLists(ctx context.Context, database transfer.Path) (bool, error) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -95,7 +95,7 @@ func (s *Server) holdsLists(ctx context.Context, database transfer.Path) (bool, 
 	const none = "00000000-0000-0000-0000-000000000000"
 	body := map[string]any{"ids": []string{}, "metadatas": []any{map[string]any{"list": []int{1}}}}
 	err := s.call(ctx, post(collectionsPath(database)+pathOf(none, "update"), body), nil)
-	if passes(err) {
+	if isTransient(err) {
 		return false, err
 	}
 	s.lists = new(statusOf(err) != http.StatusUnprocessableEntity)

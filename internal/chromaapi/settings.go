@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"math"
 	"reflect"
 	"slices"
@@ -97,22 +96,27 @@ func (s *Server) Admit(ctx context.Context, wanted transfer.Collection, existing
 }
 
 func admit(can abilities, lists bool, wanted transfer.Collection, existing *transfer.Collection) transfer.Admission {
-	has := settingsOf(wanted)
-	out := transfer.Admission{Refusal: refusal(can, lists, wanted, existing), Same: sameIn(has.space())}
+	want := settingsOf(wanted)
+	out := transfer.Admission{Refusal: refusal(can, lists, wanted, existing), Same: sameIn(want.space())}
 	switch {
-	case existing != nil && !slices.Equal(settingsOf(*existing).indexes, has.indexes):
+	case existing != nil && !slices.Equal(settingsOf(*existing).indexes, want.indexes):
 		out.Changes = append(out.Changes, "The collection in the target keeps its own schema, which has other indexes.")
 	case existing != nil:
-	case can.distributed() && has.SPANN == nil:
+	case can.distributed() && want.SPANN == nil:
 		out.Changes = append(out.Changes, "The index becomes SPANN with default settings. The settings of HNSW are not kept.")
-	case !can.distributed() && has.SPANN != nil:
+	case !can.distributed() && want.SPANN != nil:
 		out.Changes = append(out.Changes, "The index becomes HNSW with default settings. The settings of SPANN are not kept.")
 	}
 	if existing == nil {
 		out.Changes = append(out.Changes, "The collection gets a new ID.")
 	}
-	if !lists || wanted.Sparse && !can.sparse() {
-		out.CannotHold = func(record transfer.Record) string { return cannotHold(can, lists, record.Metadata) }
+	if !lists || can.distributed() || wanted.Sparse && !can.sparse() {
+		out.CannotHold = func(record transfer.Record) string {
+			if can.distributed() && textSize(record) > largestDistributed {
+				return "more than 4 MiB"
+			}
+			return cannotHold(can, lists, record.Metadata)
+		}
 	}
 	return out
 }
@@ -124,31 +128,31 @@ func cannotHold(can abilities, lists bool, metadata transfer.Metadata) string {
 	case !lists && metadata.HasList():
 		return "a list in its metadata"
 	}
+	for key := range metadata {
+		if strings.HasPrefix(key, "#") || strings.HasPrefix(key, "$") { // Only older versions accepted it.
+			return fmt.Sprintf("the key %q in its metadata", key)
+		}
+	}
 	return ""
 }
 
 func refusal(can abilities, lists bool, wanted transfer.Collection, existing *transfer.Collection) string {
-	has := settingsOf(wanted)
+	want := settingsOf(wanted)
 	switch what := cannotHold(can, lists && !can.distributed(), wanted.Metadata); {
 	case wanted.Tenant == "":
 		return "These are vectors of Vald, which only a Vald can hold."
-	case has.sparseIndex && !can.sparse():
+	case want.sparseIndex && !can.sparse():
 		return "The collection has an index of sparse vectors, which the target cannot hold. VecturaDB and distributed Chroma can."
 	case what != "":
 		return fmt.Sprintf("The collection itself has %s, which the target cannot hold.", what)
 	case existing != nil && existing.Dimension != 0 && wanted.Dimension != 0 && existing.Dimension != wanted.Dimension:
 		return fmt.Sprintf("The collection in the target has the dimension %d instead of %d. Choose another name.", existing.Dimension, wanted.Dimension)
-	case existing != nil && settingsOf(*existing).conflict(has) != "":
-		return fmt.Sprintf("The collection in the target has %s. Choose another name.", settingsOf(*existing).conflict(has))
+	case existing != nil && settingsOf(*existing).conflict(want) != "":
+		return fmt.Sprintf("The collection in the target has %s. Choose another name.", settingsOf(*existing).conflict(want))
 	case existing != nil:
 		return ""
 	}
-	for _, key := range slices.Sorted(maps.Keys(wanted.Metadata)) {
-		if strings.HasPrefix(key, "#") || strings.HasPrefix(key, "$") {
-			return fmt.Sprintf("The metadata of the collection has the key %q, which Chroma no longer accepts. Rename the key.", key)
-		}
-	}
-	for _, setting := range compatibility.SettingsOf(wanted.Name, has.HNSW) {
+	for _, setting := range compatibility.SettingsOf(wanted.Name, want.HNSW) {
 		if limit, broken := compatibility.AllLimits().Broken(setting); broken && can.Server.Name == "VecturaDB" {
 			return fmt.Sprintf("The collection has %s=%v, but VecturaDB allows %v to %v.", setting.Name, setting.Value, limit.Least, limit.Most)
 		}

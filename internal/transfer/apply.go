@@ -25,8 +25,8 @@ type writing struct {
 
 	from Reader
 	to   Writer
-	// one write at a time. Reads overlap with it.
-	one sync.Mutex
+	// writeLock allows one write at a time. Reads overlap with it.
+	writeLock sync.Mutex
 }
 
 // apply what the comparison has found.
@@ -128,8 +128,8 @@ func (w *writing) write(ctx context.Context, records []Record, may intent) (acce
 }
 
 func (w *writing) add(ctx context.Context, records []Record) (accepted []Record, err error) {
-	w.one.Lock()
-	defer w.one.Unlock()
+	w.writeLock.Lock()
+	defer w.writeLock.Unlock()
 	err = inBatches(&w.writes, records, func(batch []Record) error {
 		err := w.to.Add(ctx, batch)
 		if err == nil {
@@ -155,8 +155,8 @@ func (w *writing) correct(ctx context.Context, wanted []Record, stored map[strin
 	if err != nil {
 		return nil, err
 	}
-	w.one.Lock()
-	defer w.one.Unlock()
+	w.writeLock.Lock()
+	defer w.writeLock.Unlock()
 	err = inBatches(&w.writes, changes, func(batch []Change) error {
 		if err := w.to.Replace(ctx, batch); err != nil {
 			return err
@@ -169,12 +169,11 @@ func (w *writing) correct(ctx context.Context, wanted []Record, stored map[strin
 	return accepted, err
 }
 
-// verify written records. A wrong one is written once more, unless it can be the work of a client. Chroma can give a new
-// record the lists of a deleted one.
+// verify written records. A wrong one is written once more, unless it can be the work of a client.
 func (w *writing) verify(ctx context.Context, records []Record, may intent) error {
 	return w.readBack(ctx, w.to, records, func(wanted []Record, stored map[string]Record) error {
 		again, err := w.judge(wanted, stored, func(record, has Record, found bool) bool {
-			return !found || may == overwrite || w.onlySurplusKeys(record, has)
+			return !found || may == overwrite || w.onlyInheritedLists(record, has)
 		})
 		if err != nil || len(again) == 0 {
 			return err

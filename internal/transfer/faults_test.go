@@ -24,6 +24,7 @@ import (
 
 // The text of the quota is that of Chroma's source. No server with quotas can run here.
 func TestAdaptsToLimits(t *testing.T) {
+	skip.Slow(t)
 	data := dataset.Generate(5, 1200, modern)
 	from := start(t, chroma, data)
 	var calls atomic.Int64

@@ -32,7 +32,7 @@ func Compare(ctx context.Context, from Source, to Target, options Options) (*Pla
 	if err != nil {
 		return nil, fmt.Errorf("cannot list the source: %w", err)
 	}
-	if err := cmp.Or(unmatched(options.Selection, catalog), collision(catalog.Collections, options.Rename)); err != nil {
+	if err := cmp.Or(unknownName(options.Selection, catalog), collision(catalog.Collections, options.Rename)); err != nil {
 		return nil, err
 	}
 	p := &Plan{from: from, to: to, options: options, catalog: catalog, databases: wantedDatabases(catalog, options)}
@@ -59,7 +59,7 @@ func Compare(ctx context.Context, from Source, to Target, options Options) (*Pla
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		if !errors.Is(err, ErrGone) {
+		if !errors.Is(err, ErrGone) || len(options.Selection.Collections) > 0 {
 			t.end(err)
 			p.tasks = append(p.tasks, t)
 		}
@@ -93,7 +93,7 @@ func (p *Plan) apply(ctx context.Context) error {
 			continue
 		}
 		err := t.apply(ctx, p.from, p.to)
-		if t.finished = true; errors.Is(err, ErrGone) {
+		if t.finished = true; errors.Is(err, ErrGone) && len(p.options.Selection.Collections) == 0 {
 			t.report.Changes = append(t.report.Changes, "It was deleted in the source during the copy.")
 		} else {
 			t.end(err)
@@ -156,8 +156,8 @@ func wantedDatabases(catalog Catalog, options Options) (all []Database) {
 	return all
 }
 
-// unmatched returns an error for a chosen name that the source does not have. A typing error must not look like success.
-func unmatched(selection Selection, catalog Catalog) error {
+// unknownName returns an error for a chosen name that the source does not have. A typing error must not look like success.
+func unknownName(selection Selection, catalog Catalog) error {
 	var found Selection
 	for _, database := range catalog.Databases {
 		found.Tenants, found.Databases = append(found.Tenants, database.Tenant), append(found.Databases, database.Name)

@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// mostNamed failures of a collection. After mostFailures in a row, the cause is not in single records.
-	mostNamed, mostFailures = 100, 1000
+	// mostNamed failures of a collection. After mostFailures of the target in a row, the cause is not in single records.
+	mostNamed, mostFailures = 1000, 1000
 	mostExamples            = 10
 )
 
@@ -65,11 +65,12 @@ func (t *task) same(wanted, stored Record) bool {
 	return t.admission.Same(wanted, stored)
 }
 
-// onlySurplusKeys says whether a stored record is right except for additional keys in its metadata.
-func (t *task) onlySurplusKeys(wanted, stored Record) bool {
+// onlyInheritedLists says whether a stored record is right except for additional lists in its metadata. Without our agent,
+// Chroma 1.5 leaves the lists of a deleted collection in its tables, and a new record inherits them.
+func (t *task) onlyInheritedLists(wanted, stored Record) bool {
 	stored.Metadata = maps.Clone(stored.Metadata)
-	for key := range stored.Metadata {
-		if wanted.Metadata[key] == nil {
+	for key, value := range stored.Metadata {
+		if wanted.Metadata[key] == nil && (Metadata{key: value}).HasList() {
 			delete(stored.Metadata, key)
 		}
 	}
@@ -90,6 +91,10 @@ func (t *task) advance(records int, count func()) {
 	if records > 0 {
 		t.failuresInRow = 0
 	}
+	t.tell()
+}
+
+func (t *task) tell() {
 	if t.options.Progress != nil {
 		t.options.Progress(t.progress)
 	}
@@ -102,6 +107,11 @@ func (t *task) failure(what string) func(id string, cause error) error {
 		defer t.mutex.Unlock()
 		if t.report.Failed++; len(t.report.Failures) < mostNamed {
 			t.report.Failures = append(t.report.Failures, Failure{ID: id, Cause: what + ": " + cause.Error()})
+		}
+		if what == sourceFails { // Healthy records can follow, and exist nowhere else.
+			t.progress.Done++
+			t.tell()
+			return nil
 		}
 		if t.failuresInRow++; t.failuresInRow >= mostFailures {
 			// It must not wrap the cause, for which a caller would try a smaller batch.

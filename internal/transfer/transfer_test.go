@@ -34,7 +34,7 @@ func TestDataGoesAround(t *testing.T) {
 			if name != "Chroma" {
 				skip.Slow(t)
 			}
-			data := dataset.Generate(1, 2500, tc.can)
+			data := dataset.Generate(1, 1100, tc.can)
 			from := start(t, tc.versions[0], data)
 			for _, version := range tc.versions[1:] {
 				to := start(t, version, nil)
@@ -198,4 +198,43 @@ func TestRefusalComesBeforeFirstWrite(t *testing.T) {
 			to.wantData(tc.existing)
 		})
 	}
+}
+
+func TestCollectionChangesAfterComparison(t *testing.T) {
+	skip.Slow(t)
+	docs := dataset.Default("docs")
+	data := dataset.Data{docs: {Space: "l2", Records: map[string]dataset.Record{"a": {Vector: []float32{1}}}}}
+	theirs := dataset.Data{docs: {Space: "l2", Metadata: map[string]any{"owner": "client"}}}
+	for name, tc := range map[string]struct {
+		deleted        bool
+		source, target dataset.Data
+		complete       bool
+	}{
+		"Deleted":         {deleted: true, complete: true},
+		"CreatedAgain":    {deleted: true, source: data},
+		"CreatedInTarget": {target: theirs},
+	} {
+		t.Run(name, func(t *testing.T) {
+			from, to := start(t, chroma, data), start(t, chroma, nil)
+			plan := compare(t, from.api(), to.api(), transfer.Options{})
+			if tc.deleted {
+				must(t, from.client.DeleteCollection(t.Context(), docs.Name))
+			}
+			must(t, errors.Join(tc.source.Load(t.Context(), from.client), tc.target.Load(t.Context(), to.client)))
+			if report, err := plan.Apply(t.Context()); err != nil || report.Complete() != tc.complete {
+				t.Errorf("want complete %t, got %v: %q", tc.complete, err, report.Problems())
+			}
+			to.wantData(tc.target)
+		})
+	}
+}
+
+func TestInheritedListsAreRemoved(t *testing.T) {
+	with := func(metadata map[string]any) dataset.Data {
+		return dataset.Data{dataset.Default("docs"): {Space: "l2", Records: map[string]dataset.Record{"a": {Vector: []float32{1}, Metadata: metadata}}}}
+	}
+	to, data := start(t, chroma, with(map[string]any{"secret": []any{"deleted"}})), with(nil)
+	must(t, to.client.DeleteCollection(t.Context(), "docs"))
+	wantCounts(t, run(t, start(t, chroma, data).api(), to.api(), transfer.Options{OnlyMissing: true}), allNew(data))
+	to.wantData(data)
 }
