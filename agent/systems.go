@@ -29,6 +29,7 @@ func (c Connecting) connect(to arguments.Chroma, tenants func(context.Context) (
 		return nil, errors.New("the URL of a server is missing")
 	}
 	config := chromaapi.Config{URL: to.Server, Tenants: tenants, Patience: c.Patience, FirstContact: c.Patience}
+	config.Waiting = func(cause error) { fmt.Fprintf(os.Stderr, "waiting for %s: %v\n", to.Server, cause) }
 	if to.Tokens != "" {
 		files, err := access.ReadSecret(to.Tokens)
 		client, found := tokens.Administrator(tokens.Clients(files, nil))

@@ -22,6 +22,9 @@ import (
 // longestRequest after which a request is repeated. One can hang for good in a frontend of distributed Chroma.
 const longestRequest = 3 * time.Minute
 
+// longestPause between two attempts.
+const longestPause = 5 * time.Second
+
 // A request to the server. All requests of this package can be repeated.
 type request struct {
 	method, path string
@@ -74,11 +77,17 @@ func isAbsent(err error) bool {
 	return ok && answer.status == http.StatusNotFound && answer.kind != ""
 }
 
+// isBadSchema says that the server refuses a schema. Chroma 1.3 answers 500 for that.
+func isBadSchema(err error) bool {
+	answer, ok := errors.AsType[*statusError](err)
+	return ok && strings.Contains(answer.message, "Failed to reconcile schema")
+}
+
 // isTransient says whether an error can end by itself, like that of a server that restarts.
 func isTransient(err error) bool {
 	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
 	switch status := statusOf(err); {
-	case err == nil, untrusted, errors.Is(err, transfer.ErrTooLarge), errors.Is(err, http.ErrSchemeMismatch):
+	case err == nil, untrusted, errors.Is(err, transfer.ErrTooLarge), errors.Is(err, http.ErrSchemeMismatch), isBadSchema(err):
 		return false
 	case status == 0:
 		return true
@@ -89,15 +98,21 @@ func isTransient(err error) bool {
 }
 
 // persist repeats an attempt while its error is transient, and the patience lasts.
-func persist(ctx context.Context, patience time.Duration, attempt func() (again bool, err error)) error {
+func (s *Server) persist(ctx context.Context, patience time.Duration, attempt func() (again bool, err error)) error {
 	var deadline time.Time
-	for pause := 100 * time.Millisecond; ; pause = min(2*pause, 5*time.Second) {
+	for pause := 100 * time.Millisecond; ; pause = min(2*pause, longestPause) {
 		again, err := attempt()
 		if deadline.IsZero() {
 			deadline = time.Now().Add(patience)
 		}
+		if ctx.Err() != nil && err != nil {
+			return ctx.Err()
+		}
 		if !again || time.Now().After(deadline) {
 			return err
+		}
+		if pause == longestPause && s.config.Waiting != nil {
+			s.config.Waiting(err)
 		}
 		wait := pause
 		if answer, ok := errors.AsType[*statusError](err); ok {
@@ -105,7 +120,7 @@ func persist(ctx context.Context, patience time.Duration, attempt func() (again 
 		}
 		select {
 		case <-ctx.Done():
-			return errors.Join(ctx.Err(), err)
+			return ctx.Err()
 		case <-time.After(wait):
 		}
 	}
@@ -118,7 +133,7 @@ func (s *Server) call(ctx context.Context, r request, into any) error {
 
 func (s *Server) callWithin(ctx context.Context, patience time.Duration, r request, into any) error {
 	var answer []byte
-	err := persist(ctx, patience, func() (again bool, err error) {
+	err := s.persist(ctx, patience, func() (again bool, err error) {
 		answer, err = s.send(ctx, r)
 		return isTransient(err), err
 	})

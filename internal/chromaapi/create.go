@@ -47,7 +47,7 @@ func (s *Server) create(ctx context.Context, wanted transfer.Collection) (transf
 	}
 	var answer described
 	err := s.call(ctx, post(collectionsPath(wanted.Path), body), &answer)
-	if statusOf(err) == http.StatusBadRequest && len(wanted.Schema) > len("null") {
+	if (statusOf(err) == http.StatusBadRequest || isBadSchema(err)) && len(wanted.Schema) > len("null") {
 		delete(body, "configuration")
 		err = s.call(ctx, post(collectionsPath(wanted.Path), body), &answer)
 	}

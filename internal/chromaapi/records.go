@@ -155,7 +155,7 @@ func textSize(record transfer.Record) (size int) {
 // restarts. The record is at fault if the request fails again between two successful counts of the collection.
 func (r records) call(ctx context.Context, ask request) (answer json.RawMessage, err error) {
 	counted := false
-	err = persist(ctx, r.server.config.Patience, func() (again bool, err error) {
+	err = r.server.persist(ctx, r.server.config.Patience, func() (again bool, err error) {
 		answer, err = r.server.send(ctx, ask)
 		if statusOf(err) == http.StatusInternalServerError && isTransient(err) {
 			if _, failed := r.server.send(ctx, get(r.path+"/count")); failed == nil {

@@ -25,6 +25,8 @@ type Config struct {
 	Tenants func(ctx context.Context) ([]string, error)
 	// Patience is how long a request is repeated, for example while the server restarts. 0: five minutes.
 	Patience time.Duration
+	// Waiting can be nil. It gets the cause every few seconds while a request is repeated, from several goroutines.
+	Waiting func(cause error)
 	// FirstContact is the patience before the first answer, when the address can be wrong. 0: five seconds.
 	FirstContact time.Duration
 }
@@ -36,8 +38,8 @@ type Server struct {
 
 	mutex sync.Mutex
 	known *abilities
-	// lists is nil before the answer of holdsLists.
-	lists *bool
+	// probed is nil until the first collection is admitted.
+	probed *abilities
 }
 
 // New returns a server. It connects at the first call.
@@ -58,6 +60,9 @@ type abilities struct {
 		Name     string   `json:"name"`
 		Features []string `json:"features"`
 	} `json:"server"`
+
+	// lists in metadata and schemas are known only after probe.
+	lists, schemas bool
 }
 
 // distributed Chroma advises at most 1,000 records for a write. A single node names the limit of SQLite, which is higher.
@@ -84,22 +89,31 @@ func (s *Server) abilities(ctx context.Context) (abilities, error) {
 	return answer, err
 }
 
-// holdsLists says whether metadata can have lists. An older server answers 422 to any request with a list. The request
-// changes nothing, because it names no record and no existing collection.
-func (s *Server) holdsLists(ctx context.Context, database transfer.Path) (bool, error) {
+// probe finds out what the server does not say about itself. Neither request can change anything: one names no record and
+// no existing collection, and the other has no name. A server answers 422 if it cannot decode a request.
+func (s *Server) probe(ctx context.Context, database transfer.Path) (abilities, error) {
+	can, err := s.abilities(ctx)
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if s.lists != nil {
-		return *s.lists, nil
+	if err != nil {
+		return can, err
+	}
+	if s.probed != nil {
+		return *s.probed, nil
 	}
 	const none = "00000000-0000-0000-0000-000000000000"
-	body := map[string]any{"ids": []string{}, "metadatas": []any{map[string]any{"list": []int{1}}}}
-	err := s.call(ctx, post(collectionsPath(database)+pathOf(none, "update"), body), nil)
-	if isTransient(err) {
-		return false, err
+	withList := map[string]any{"ids": []string{}, "metadatas": []any{map[string]any{"list": []int{1}}}}
+	err = s.call(ctx, post(collectionsPath(database)+pathOf(none, "update"), withList), nil)
+	can.lists, can.schemas = statusOf(err) != http.StatusUnprocessableEntity, true
+	if !can.lists { // Schemas are older than lists. A server without them ignores even an invalid one.
+		err = s.call(ctx, post(collectionsPath(database), map[string]any{"name": "", "schema": map[string]any{}}), nil)
+		can.schemas = statusOf(err) == http.StatusUnprocessableEntity
 	}
-	s.lists = new(statusOf(err) != http.StatusUnprocessableEntity)
-	return *s.lists, nil
+	if isTransient(err) {
+		return can, err
+	}
+	s.probed = &can
+	return can, nil
 }
 
 func databasesPath(tenant string) string { return pathOf("tenants", tenant, "databases") }

@@ -1,12 +1,14 @@
 package chromaapi
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"math"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -19,7 +21,7 @@ type settings struct {
 	HNSW  map[string]any `json:"hnsw,omitempty"`
 	SPANN map[string]any `json:"spann,omitempty"`
 	// EmbeddingFunction is nil if the collection has none.
-	EmbeddingFunction map[string]any `json:"embedding_function,omitempty"`
+	EmbeddingFunction transfer.Metadata `json:"embedding_function,omitempty"`
 
 	// indexes are those that the schema turns on or off, against its defaults and Chroma's.
 	indexes     []string
@@ -34,7 +36,7 @@ type indexesByType map[string]map[string]*struct {
 func settingsOf(collection transfer.Collection) settings {
 	var s settings
 	_ = json.Unmarshal(collection.Configuration, &s) // A server can leave out either.
-	if s.EmbeddingFunction["type"] != "known" {
+	if string(s.EmbeddingFunction["type"]) != `"known"` {
 		s.EmbeddingFunction = nil
 	}
 	var schema struct {
@@ -74,33 +76,39 @@ func (s settings) space() string {
 	return cmp.Or(ofHNSW, ofSPANN, "l2")
 }
 
+// hasOtherTuning says whether both have the same kind of vector index, with other settings.
+func (s settings) hasOtherTuning(wanted settings) bool {
+	return (s.HNSW == nil) == (wanted.HNSW == nil) && !reflect.DeepEqual([]any{s.HNSW, s.SPANN}, []any{wanted.HNSW, wanted.SPANN})
+}
+
 // conflict says why a collection with these settings cannot take the records of one with other settings.
 func (s settings) conflict(wanted settings) string {
 	switch {
 	case s.space() != wanted.space():
 		return fmt.Sprintf("the distance %s instead of %s", s.space(), wanted.space())
-	case !reflect.DeepEqual(s.EmbeddingFunction, wanted.EmbeddingFunction):
-		return "another embedding function" // Its configuration can have secrets.
+	case !bytes.Equal(s.EmbeddingFunction["name"], wanted.EmbeddingFunction["name"]):
+		name := func(of settings) string { return cmp.Or(string(of.EmbeddingFunction["name"]), "none") }
+		return fmt.Sprintf("the embedding function %s instead of %s", name(s), name(wanted))
+	case !transfer.SameMetadata(s.EmbeddingFunction, wanted.EmbeddingFunction):
+		return "another configuration of the embedding function" // It can have secrets.
 	}
 	return ""
 }
 
 // Admit says what becomes of a collection on this server.
 func (s *Server) Admit(ctx context.Context, wanted transfer.Collection, existing *transfer.Collection) (transfer.Admission, error) {
-	can, err := s.abilities(ctx)
-	if err != nil {
-		return transfer.Admission{}, err
-	}
-	lists, err := s.holdsLists(ctx, wanted.Path)
-	return admit(can, lists, wanted, existing), err
+	can, err := s.probe(ctx, wanted.Path)
+	return admit(can, wanted, existing), err
 }
 
-func admit(can abilities, lists bool, wanted transfer.Collection, existing *transfer.Collection) transfer.Admission {
+func admit(can abilities, wanted transfer.Collection, existing *transfer.Collection) transfer.Admission {
 	want := settingsOf(wanted)
-	out := transfer.Admission{Refusal: refusal(can, lists, wanted, existing), Same: sameIn(want.space())}
+	out := transfer.Admission{Refusal: refusal(can, wanted, existing), Same: sameIn(want.space())}
 	switch {
 	case existing != nil && !slices.Equal(settingsOf(*existing).indexes, want.indexes):
 		out.Changes = append(out.Changes, "The collection in the target keeps its own schema, which has other indexes.")
+	case existing != nil && settingsOf(*existing).hasOtherTuning(want):
+		out.Changes = append(out.Changes, "The collection in the target keeps its own settings of the vector index, which differ.")
 	case existing != nil:
 	case can.distributed() && want.SPANN == nil:
 		out.Changes = append(out.Changes, "The index becomes SPANN with default settings. The settings of HNSW are not kept.")
@@ -110,12 +118,12 @@ func admit(can abilities, lists bool, wanted transfer.Collection, existing *tran
 	if existing == nil {
 		out.Changes = append(out.Changes, "The collection gets a new ID.")
 	}
-	if !lists || can.distributed() || wanted.Sparse && !can.sparse() {
+	if !can.lists || can.distributed() || wanted.Sparse && !can.sparse() {
 		out.CannotHold = func(record transfer.Record) string {
 			if can.distributed() && textSize(record) > largestDistributed {
 				return "more than 4 MiB"
 			}
-			return cannotHold(can, lists, record.Metadata)
+			return cannotHold(can, can.lists, record.Metadata)
 		}
 	}
 	return out
@@ -136,9 +144,11 @@ func cannotHold(can abilities, lists bool, metadata transfer.Metadata) string {
 	return ""
 }
 
-func refusal(can abilities, lists bool, wanted transfer.Collection, existing *transfer.Collection) string {
+var validName = regexp.MustCompile(`^[a-zA-Z0-9][a-zA-Z0-9._+-]{1,510}[a-zA-Z0-9]$`)
+
+func refusal(can abilities, wanted transfer.Collection, existing *transfer.Collection) string {
 	want := settingsOf(wanted)
-	switch what := cannotHold(can, lists && !can.distributed(), wanted.Metadata); {
+	switch what := cannotHold(can, can.lists && !can.distributed(), wanted.Metadata); {
 	case wanted.Tenant == "":
 		return "These are vectors of Vald, which only a Vald can hold."
 	case want.sparseIndex && !can.sparse():
@@ -146,11 +156,15 @@ func refusal(can abilities, lists bool, wanted transfer.Collection, existing *tr
 	case what != "":
 		return fmt.Sprintf("The collection itself has %s, which the target cannot hold.", what)
 	case existing != nil && existing.Dimension != 0 && wanted.Dimension != 0 && existing.Dimension != wanted.Dimension:
-		return fmt.Sprintf("The collection in the target has the dimension %d instead of %d. Choose another name.", existing.Dimension, wanted.Dimension)
+		return fmt.Sprintf("The collection in the target has the dimension %d instead of %d. Choose another name with --to-collection.", existing.Dimension, wanted.Dimension)
 	case existing != nil && settingsOf(*existing).conflict(want) != "":
-		return fmt.Sprintf("The collection in the target has %s. Choose another name.", settingsOf(*existing).conflict(want))
+		return fmt.Sprintf("The collection in the target has %s. Choose another name with --to-collection.", settingsOf(*existing).conflict(want))
 	case existing != nil:
 		return ""
+	case len(want.indexes) > 0 && !can.schemas:
+		return "The collection has a schema with its own indexes, which needs Chroma 1.3 or newer."
+	case !validName.MatchString(wanted.Name) || len(wanted.Database) < 3 || len(wanted.Tenant) < 3:
+		return fmt.Sprintf("The target cannot have the name %q. Each part needs three characters, and a collection only letters, digits and . _ -", wanted.Path)
 	}
 	for _, setting := range compatibility.SettingsOf(wanted.Name, want.HNSW) {
 		if limit, broken := compatibility.AllLimits().Broken(setting); broken && can.Server.Name == "VecturaDB" {

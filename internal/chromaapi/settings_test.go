@@ -29,16 +29,19 @@ func TestAdmit(t *testing.T) {
 		"OldKey":               {can: single, wanted: `{"metadata": {"$a": 1}}`, refusal: `"$a"`},
 		"Vald":                 {can: single, wanted: `{"tenant": ""}`, refusal: "only a Vald"},
 		"OtherFunction":        {can: single, wanted: `{"configuration": {"embedding_function": {"type": "known", "name": "a"}}}`, existing: `{}`, refusal: "embedding function"},
+		"ShortName":            {can: single, wanted: `{"name": "x"}`, refusal: "three characters"},
+		"OtherTuning":          {can: single, wanted: large, existing: `{"configuration": {"hnsw": {"ef_search": 1}}}`, change: "own settings"},
 		"OtherSchema":          {can: vectura, wanted: sparse, existing: `{}`, change: "keeps its own schema"},
 	} {
 		parse := func(text string) *transfer.Collection {
-			collection := &transfer.Collection{Path: transfer.Path{Tenant: "acme"}}
+			collection := &transfer.Collection{Path: transfer.Path{Tenant: "acme", Database: "shop", Name: "docs"}}
 			if json.Unmarshal([]byte(text), collection) != nil {
 				return nil
 			}
 			return collection
 		}
-		got := admit(tc.can, true, *parse(tc.wanted), parse(tc.existing))
+		tc.can.lists, tc.can.schemas = true, true
+		got := admit(tc.can, *parse(tc.wanted), parse(tc.existing))
 		if !strings.Contains(got.Refusal, tc.refusal) || (got.Refusal == "") != (tc.refusal == "") || !strings.Contains(strings.Join(got.Changes, " "), tc.change) {
 			t.Errorf("%s: want the refusal %q and the change %q, got %q and %q", name, tc.refusal, tc.change, got.Refusal, got.Changes)
 		}

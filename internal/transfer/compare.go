@@ -25,6 +25,9 @@ func (t *task) compare(ctx context.Context, from Source, to Target) (err error) 
 		}
 	}
 	if t.report.Refusal != "" {
+		if t.existing == nil {
+			t.report.Missing = t.report.Records
+		}
 		return nil
 	}
 	t.begin(StepCompare, t.report.Records)

@@ -24,7 +24,9 @@ import (
 const (
 	chroma    = "1.5.9"
 	oldChroma = "1.0.21"
-	vecturaDB = "1.0.0-preview.3.post1"
+	// firstSchemas answers 500 where later versions answer 400.
+	firstSchemas = "1.3.3"
+	vecturaDB    = "1.0.0-preview.3.post1"
 )
 
 var modern = dataset.Abilities{Lists: true, Schemas: true}

@@ -165,10 +165,11 @@ func unknownName(selection Selection, catalog Catalog) error {
 	for _, collection := range catalog.Collections {
 		found.Collections = append(found.Collections, collection.Name)
 	}
+	where := map[string]string{"database": " in the chosen tenants", "collection": " in the chosen tenants and databases"}
 	first := func(kind string, wanted, found []string) error {
 		for _, name := range wanted {
 			if !slices.Contains(found, name) {
-				return fmt.Errorf("%w the %s %q: the chosen part of the source has none with this name", ErrSelection, kind, name)
+				return fmt.Errorf("%w the %s %q: the source has none with this name%s", ErrSelection, kind, name, where[kind])
 			}
 		}
 		return nil

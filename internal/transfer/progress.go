@@ -3,6 +3,8 @@ package transfer
 import (
 	"fmt"
 	"time"
+
+	"github.com/dustin/go-humanize"
 )
 
 // ProgressLines returns a function for Options.Progress that prints at most one line in five seconds.
@@ -14,9 +16,9 @@ func ProgressLines(line func(string)) func(Progress) {
 		}
 		last = time.Now()
 		if p.Total < p.Done || p.Total == 0 {
-			line(fmt.Sprintf("%s %s: %d records", p.Step, p.Collection, p.Done))
+			line(fmt.Sprintf("%s %s: %s", p.Step, p.Collection, humanize.Comma(int64(p.Done))))
 		} else {
-			line(fmt.Sprintf("%s %s: %d of %d records", p.Step, p.Collection, p.Done, p.Total))
+			line(fmt.Sprintf("%s %s: %s of %s", p.Step, p.Collection, humanize.Comma(int64(p.Done)), humanize.Comma(int64(p.Total))))
 		}
 	}
 }

@@ -25,10 +25,11 @@ func TestDataGoesAround(t *testing.T) {
 		can      dataset.Abilities
 		versions []string
 	}{
-		"Chroma":    {modern, []string{chroma, chroma}},
-		"VecturaDB": {modern, []string{chroma, vecturaDB, chroma}},
-		"Sparse":    {dataset.Abilities{Lists: true, Schemas: true, Sparse: true}, []string{vecturaDB, vecturaDB}},
-		"Old":       {dataset.Abilities{}, []string{oldChroma, chroma, oldChroma}},
+		"Chroma":       {modern, []string{chroma, chroma}},
+		"VecturaDB":    {modern, []string{chroma, vecturaDB, chroma}},
+		"Sparse":       {dataset.Abilities{Lists: true, Schemas: true, Sparse: true}, []string{vecturaDB, vecturaDB}},
+		"FirstSchemas": {dataset.Abilities{Schemas: true}, []string{chroma, firstSchemas}},
+		"Old":          {dataset.Abilities{}, []string{oldChroma, chroma, oldChroma}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if name != "Chroma" {
@@ -185,6 +186,7 @@ func TestRefusalComesBeforeFirstWrite(t *testing.T) {
 	}{
 		"Sparse":    {vecturaDB, chroma, dataset.Abilities{Sparse: true}, nil, "a sparse vector"},
 		"List":      {chroma, oldChroma, dataset.Abilities{Lists: true}, nil, "a list in its metadata"},
+		"Schema":    {chroma, oldChroma, dataset.Abilities{Schemas: true}, nil, "needs Chroma 1.3"},
 		"Distance":  {chroma, chroma, modern, one("ip", 8), "the distance ip instead of l2"},
 		"Dimension": {chroma, chroma, modern, one("l2", 2), "the dimension 2 instead of 8"},
 	} {
