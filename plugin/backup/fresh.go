@@ -7,10 +7,13 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
@@ -73,10 +76,17 @@ func (o *restoreOptions) fresh(object, original *unstructured.Unstructured, snap
 	unstructured.RemoveNestedField(spec, "storage", "source")
 	size := cmp.Or(o.size, live.Text(object, "spec", "storage", "size"), sizeFor(live.BackupsOf(original).Complete))
 	_ = unstructured.SetNestedField(spec, size, "storage", "size") // storage is a map.
+	notes := accessNotes(object, original)
+	if job.KeepsOut(*reconcile.Convert[chroma.ChromaSpec](spec)) {
+		peers, _, _ := unstructured.NestedSlice(spec, "access", "allowFrom")
+		peer, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(new(job.Peer())) // It has only strings.
+		_ = unstructured.SetNestedSlice(spec, append(peers, peer), "access", "allowFrom")
+		notes = append(notes, "spec.access.allowFrom of the new Chroma also admits the Job. You can remove this last peer after the restore")
+	}
 	l := load{restoreOptions: o, snapshot: snapshot, from: ownerOf(original), original: original, began: o.Now()}
 	o.Follow = false // The load waits.
 	return change.Action{
-		Notes:       accessNotes(object, original),
+		Notes:       notes,
 		Explanation: fmt.Sprintf("The backup has records. So a Job writes them into %s, as soon as its server is ready.", change.Name(object)),
 		Write: func(ctx context.Context) error {
 			if err := o.Create(ctx, object); err != nil || o.Dry() {
@@ -93,7 +103,7 @@ func (o *restoreOptions) fresh(object, original *unstructured.Unstructured, snap
 // again is the command that continues a load.
 func (l load) again(into *unstructured.Unstructured) string {
 	command := fmt.Sprintf("kubectl chroma restore %s --of %s --into %s -n %s", l.snapshot, l.from.name, into.GetName(), into.GetNamespace())
-	for _, flag := range [][2]string{{"--secret", l.secret}, {"--service-account", l.account}, {"--image", l.image}} {
+	for _, flag := range [][2]string{{"--secret", l.secret}, {"--service-account", l.account}, {"--agent-image", l.agentImage}} {
 		if flag[1] != "" {
 			command += " " + flag[0] + " " + flag[1]
 		}

@@ -149,7 +149,7 @@ func (l load) run(ctx context.Context, into *unstructured.Unstructured) error {
 }
 
 func (l load) job(ctx context.Context, v *live.View, vald agents) (*unstructured.Unstructured, error) {
-	agent, err := job.FindAgent(ctx, l.Cluster, l.image, v)
+	agent, err := job.FindAgent(ctx, l.Cluster, l.agentImage, v)
 	if err != nil {
 		return nil, err
 	}
@@ -164,7 +164,7 @@ func (l load) job(ctx context.Context, v *live.View, vald agents) (*unstructured
 	command := &arguments.Import{Folder: job.Folder, Of: l.from.host(), Snapshot: l.snapshot, Before: l.before()}
 	if v.Chroma != nil {
 		t.Labels, t.Nodes = workload.ComponentLabels(v.Name(), chroma.ComponentTransfer), v.Chroma.Spec
-		command.Chroma = t.Reach("", v.Chroma)
+		command.Chroma = t.Reach("", v.Chroma, l.Streams.ErrOut)
 	} else {
 		t.Labels = workload.ValdLabels(v.Name(), chroma.ComponentTransfer)
 		if command.Vald, err = vald.addresses(v); err != nil {

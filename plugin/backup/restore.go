@@ -23,7 +23,7 @@ import (
 
 type restoreOptions struct {
 	change.Options
-	as, into, of, secret, account, size, at, image string
+	as, into, of, secret, account, size, at, agentImage string
 	// rewind is nil without --at.
 	rewind *rewind
 }
@@ -92,8 +92,8 @@ Chroma of the backup is gone, create an empty one, and use --into.`,
 	flags.StringVar(&o.secret, "secret", "", "`Secret` of the repository (default NAME-backup)")
 	flags.StringVar(&o.account, "service-account", "", "`name` of the ServiceAccount for the restore")
 	flags.StringVar(&o.size, "size", "", "`size` of the new volume, like 10Gi")
-	flags.StringVar(&o.image, "image", "", job.ImageUsage)
-	factory.RareFlags(flags, "image", "service-account")
+	flags.StringVar(&o.agentImage, "agent-image", "", job.ImageUsage)
+	factory.RareFlags(flags, "agent-image", "service-account")
 	command.MarkFlagsOneRequired("as", "into")
 	command.MarkFlagsMutuallyExclusive("as", "into")
 	command.MarkFlagsMutuallyExclusive("size", "into")

@@ -40,7 +40,7 @@ func TestCopyJob(t *testing.T) {
 		"FromURL": of("The Job gets single keys of the user's Secret.", far+" demo --source-token-secret old --source-ca-secret old", "The copy is verified.", exit.Fine, &ending{log: copied}),
 		"AllFlags": of("The agent gets each choice.", "demo default/demo --tenant a --tenant b --database d --collection c --to-tenant t --to-database e --to-collection x "+
 			"--only-missing --delete --yes --dry-run --target-token-secret old:CHROMA_HOST -o yaml", "result: Compared", exit.Fine, &ending{log: logOfCopy(false, transfer.CollectionReport{})}),
-		"TwoURLs": of("No Chroma tells the image.", far+" http://chroma.example.org --image example.org/agent", "verified", exit.Fine, &ending{log: copied}),
+		"TwoURLs": of("No Chroma tells the image.", far+" http://chroma.example.org --agent-image example.org/agent", "verified", exit.Fine, &ending{log: copied}),
 		"NeedsYes": of("The Job cannot ask.", far+" demo", "use --yes", exit.Usage, &ending{code: 3, message: "it needs --yes", log: logOfCopy(false, transfer.CollectionReport{
 			Counts: transfer.Counts{Records: 9, Different: 7}, Examples: transfer.Examples{Different: []string{"a", "b\x1b[2J"}},
 		})}),

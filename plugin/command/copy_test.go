@@ -288,7 +288,7 @@ func TestCopyRefusesBeforeConnecting(t *testing.T) {
 		"TokenAsSecret":    {"URL URL/b --source-token-secret s3cret_Token", "name of a Secret", exit.Usage},
 		"CAWithoutTLS":     {"URL URL/b --source-ca-file a", "https://", exit.Usage},
 		"UnusedContext":    {"URL URL/b --source-context a", "no effect", exit.Usage},
-		"ImageWithoutJob":  {"URL URL/b --image a", "only for --job", exit.Usage},
+		"ImageWithoutJob":  {"URL URL/b --agent-image a", "only for --job", exit.Usage},
 		"EmptyToken":       {"URL URL/b --source-token-file EMPTY", "is empty", exit.Error},
 		"TokenWithLines":   {"URL URL/b --target-token-file LINES", "several lines", exit.Error},
 		"Itself":           {"URL LOCAL/api/v2/", "its own target", exit.Refused},

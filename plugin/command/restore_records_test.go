@@ -86,7 +86,7 @@ func TestRestoreRecords(t *testing.T) {
 		"NotEmpty":   of("The agent refuses the target.", "distributed-ready", distributed, "latest --into demo", "refused: the target has other records", exit.Refused, 1, &ending{code: 3, message: "the target has other records"}),
 		"Killed":     of("The agent has reported nothing.", "distributed-ready", distributed, "latest --into demo", "exit code 137", exit.Unhealthy, 1, &ending{code: 137}),
 		"DryRun":     of("Nothing is written.", "distributed-ready", distributed, "latest --into demo --dry-run client", "would be created", exit.Fine, 0, nil),
-		"NoImage":    of("No Pod has the agent.", "distributed-ready", nil, "latest --into demo", "--image", exit.Error, 0, nil),
+		"NoImage":    of("No Pod has the agent.", "distributed-ready", nil, "latest --into demo", "--agent-image", exit.Error, 0, nil),
 		"NotReady":   of("The Job starts only when the server serves.", "distributed-migrating", installed, "latest --into demo --timeout 3s", "waiting until", exit.TimedOut, 0, nil),
 		"Hibernated": of("The server must run.", "hibernated", nil, "latest --into demo", "kubectl chroma wake", exit.Refused, 0, nil),
 		"Remote": of("No Job reaches another cluster.", "vald-completed", set(vor, "demo", `{status: {clusters: [{name: blue, created: true, providerConfig: blue}]}}`),

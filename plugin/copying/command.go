@@ -18,11 +18,11 @@ import (
 type options struct {
 	change.Options
 
-	source, target *side
-	engine         transfer.Options
-	compareOnly    bool
-	asJob          bool
-	image, output  string
+	source, target     *side
+	engine             transfer.Options
+	compareOnly        bool
+	asJob              bool
+	agentImage, output string
 }
 
 // New command.
@@ -82,9 +82,9 @@ func (o *options) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&o.engine.Delete, "delete", false, "delete the records that only the target has")
 	flags.BoolVarP(&o.Yes, "yes", "y", false, "overwrite and delete without a question")
 	flags.BoolVar(&o.asJob, "job", false, "run in the cluster")
-	flags.StringVar(&o.image, "image", "", job.ImageUsage)
+	flags.StringVar(&o.agentImage, "agent-image", "", job.ImageUsage)
 	factory.OutputFlag(flags, &o.output)
-	factory.RareFlags(flags, "image")
+	factory.RareFlags(flags, "agent-image")
 	for _, s := range o.sides() {
 		s.addFlags(flags)
 	}
@@ -104,8 +104,8 @@ func (o *options) validate(flags *pflag.FlagSet, args []string) (err error) {
 		return err
 	case o.engine.Rename.Name != "" && len(o.engine.Selection.Collections) != 1:
 		return exit.Errorf(exit.Usage, "--to-collection needs exactly one --collection")
-	case o.image != "" && !o.asJob:
-		return exit.Errorf(exit.Usage, "--image is only for --job")
+	case o.agentImage != "" && !o.asJob:
+		return exit.Errorf(exit.Usage, "--agent-image is only for --job")
 	}
 	for i, s := range o.sides() {
 		if err = s.parse(args[i]); err == nil && o.asJob {

@@ -33,6 +33,7 @@ func (s *side) connect(ctx context.Context, getenv func(string) string, say func
 	if strings.ContainsFunc(config.Token, unicode.IsControl) {
 		return nil, nil, fmt.Errorf("the token of the %s has several lines or a control character. Give only the token", s.role)
 	}
+	config.Waiting = func(cause error) { say(fmt.Sprintf("waiting for the %s: %s", s.role, printable(cause.Error()))) }
 	transport := &http.Transport{MaxIdleConnsPerHost: idleConnections}
 	config.Transport = transport
 	if s.url != nil {

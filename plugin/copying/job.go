@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -91,12 +92,12 @@ func (o *options) job(ctx context.Context, namespace string) (*unstructured.Unst
 		}
 	}
 	var err error
-	if t.Agent, err = job.FindAgent(ctx, o.Cluster, o.image, views...); err != nil {
+	if t.Agent, err = job.FindAgent(ctx, o.Cluster, o.agentImage, views...); err != nil {
 		return nil, err
 	}
 	chosen, rename := o.engine.Selection, o.engine.Rename
 	return t.Object(&arguments.Copy{
-		Source: o.source.mount(t), Target: o.target.mount(t),
+		Source: o.source.mount(t, o.Streams.ErrOut), Target: o.target.mount(t, o.Streams.ErrOut),
 		Tenants: chosen.Tenants, Databases: chosen.Databases, Collections: chosen.Collections,
 		ToTenant: rename.Tenant, ToDatabase: rename.Database, ToCollection: rename.Name,
 		OnlyMissing: o.engine.OnlyMissing, Delete: o.engine.Delete, DryRun: o.compareOnly, Yes: o.Yes,
@@ -114,7 +115,7 @@ func (s *side) checkSecrets(ctx context.Context) error {
 }
 
 // mount what the Job needs to reach the side.
-func (s *side) mount(t *job.Transfer) (server arguments.Chroma) {
+func (s *side) mount(t *job.Transfer, warnings io.Writer) (server arguments.Chroma) {
 	if s.view == nil {
 		server.Server = s.url.String()
 	} else {
@@ -122,7 +123,7 @@ func (s *side) mount(t *job.Transfer) (server arguments.Chroma) {
 		if of.Spec.Access != nil && s.token.isSet() {
 			of.Spec.Access.TokensSecret.Name = "" // The Job gets only the user's token.
 		}
-		server = t.Reach(s.role+"-", of)
+		server = t.Reach(s.role+"-", of, warnings)
 	}
 	one := func(from origin, name, file string) string {
 		name = s.flag(name)

@@ -2,6 +2,7 @@ package copying
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -26,7 +27,7 @@ func text(report transfer.Report, result v1.CopyResult, asked transfer.Options) 
 			fmt.Fprintf(&out, "%s:\n  %s\n\n", name(c.Source), strings.Join(lines, "\n  "))
 		}
 	}
-	for _, line := range append(coverage(report, asked.Selection), outcome(report, result, asked)...) {
+	for _, line := range slices.Concat(changes(report), coverage(report, asked.Selection), outcome(report, result, asked)) {
 		out.WriteString(line + "\n")
 	}
 	return out.String()
@@ -63,10 +64,7 @@ func details(c transfer.CollectionReport, applied bool) (lines []string) {
 		}
 	}
 	add("refused", c.Refusal)
-	for _, change := range c.Changes {
-		add("changes", change)
-	}
-	if c.OtherMetadata {
+	if c.OtherMetadata && !applied {
 		add("differs", "the metadata of the collection")
 	}
 	if !applied {
@@ -81,6 +79,24 @@ func details(c transfer.CollectionReport, applied bool) (lines []string) {
 		add("failed", number(more, "more record"))
 	}
 	add("error", c.Error)
+	return lines
+}
+
+// changes has one line for each, with its first collections.
+func changes(report transfer.Report) (lines []string) {
+	var order []string
+	collections := map[string][]string{}
+	for _, c := range report.Collections {
+		for _, change := range c.Changes {
+			if collections[change] == nil {
+				order = append(order, change)
+			}
+			collections[change] = append(collections[change], c.Source.Short())
+		}
+	}
+	for _, change := range order {
+		lines = append(lines, examples(collections[change], len(collections[change]))+": "+printable(change))
+	}
 	return lines
 }
 

@@ -50,7 +50,7 @@ func FindAgent(ctx context.Context, client *cluster.Client, image string, beside
 		}
 	}
 	if agent.Image == "" {
-		return Agent{}, errors.Join(unread, errors.New("cannot find the image of the agent for the Job. It is the image of the function: name it with --image"))
+		return Agent{}, errors.Join(unread, errors.New("cannot find the image of the agent for the Job. It is the image of the function: name it with --agent-image"))
 	}
 	return agent, nil
 }
