@@ -125,7 +125,8 @@ func (s *Store) Count(ctx context.Context, _ transfer.Collection) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, s.timing.answer)
+	const brief = 3 * time.Second // The gateway waits for an agent that is down.
+	ctx, cancel := context.WithTimeout(ctx, brief)
 	defer cancel()
 	layout, _ := gateway.Layout(ctx)
 	return int(layout.Copies / max(1, min(layout.Replicas, layout.Known))), nil
