@@ -8,7 +8,7 @@ import (
 // Options of a copy.
 type Options struct {
 	Selection Selection
-	// Rename has the names in the target. An empty part stays as it is in the source.
+	// Rename has the names in the target. An empty part keeps the name of the source.
 	Rename Path
 	// OnlyMissing overwrites nothing.
 	OnlyMissing bool

@@ -58,7 +58,7 @@ func TestDistributedBackup(t *testing.T) {
 	maps.Copy(data[plain].Records, changed)
 	in.must(dataset.Delete(t.Context(), in.client("fork-rw", ""), plain, ids[:200]...))
 	in.must(dataset.Write(t.Context(), in.client("fork-rw", ""), plain, "add", changed))
-	copyAll(refused, "fork", "demo", "--delete")
+	in.says(copyAll(misused, "fork", "demo", "--delete"), "overwrite 150 records and delete 50")
 	copyAll(fine, "fork", "demo", "--delete", "--yes", "--job")
 	in.wantData(in.admin(), data)
 
