@@ -57,7 +57,7 @@ func runSysdb(ctx context.Context, words []string) error {
 		return fmt.Errorf("cannot reach the API server: %w", err)
 	}
 	go keepLists(ctx, client, flags["kubernetes-namespace"])
-	return serveHealth(ctx, true, ":50051", serveCatalog(address.String()))
+	return serveHealth(ctx, true, ":50051", serveCatalog(address.String())) //nolint:contextcheck // Each call has its own context.
 }
 
 // keepLists updates the MemberLists until the lease is lost. As in the real sysdb, the updates never start again.
