@@ -8,12 +8,15 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/prometheus/procfs"
 
+	"github.com/function-chroma/function-chroma/test/bulk"
 	"github.com/function-chroma/function-chroma/test/dataset"
 	"github.com/function-chroma/function-chroma/test/server"
 	"github.com/function-chroma/function-chroma/test/server/client"
@@ -37,16 +40,16 @@ func emptyServer(b *testing.B) *server.Server {
 }
 
 // filledServer has records with IDs of 36 characters, a sentence and three values of metadata.
-func filledServer(b *testing.B, count, dimension int, configuration string) *server.Server {
+func filledServer(b *testing.B, count int) *server.Server {
 	b.Helper()
 	running, random := emptyServer(b), rand.New(rand.NewPCG(1, 2))
 	chroma := client.New(running.URL)
-	_, err := chroma.CreateCollection(b.Context(), client.Collection{Name: "documents", Configuration: []byte(configuration)})
+	_, err := chroma.CreateCollection(b.Context(), client.Collection{Name: "documents"})
 	must(b, err)
 	for first := 0; first < count; first += 1000 {
 		records := map[string]dataset.Record{}
 		for i := first; i < min(count, first+1000); i++ {
-			vector := make([]float32, dimension)
+			vector := make([]float32, 384)
 			for j := range vector {
 				vector[j] = float32(random.NormFloat64())
 			}
@@ -97,7 +100,7 @@ func BenchmarkCopy(b *testing.B) {
 	}
 	count, err := strconv.Atoi(cmp.Or(os.Getenv("RECORDS"), "100000"))
 	must(b, err)
-	from := filledServer(b, count, 384, "{}")
+	from := filledServer(b, count)
 	loop := func() float64 {
 		to := emptyServer(b)
 		defer to.Kill()
@@ -120,19 +123,33 @@ func BenchmarkCopy(b *testing.B) {
 	}
 }
 
-// BenchmarkCopyGrowth copies RECORDS and ten times as many. Short vectors and a sparse graph keep the index out of the time.
+// BenchmarkCopyGrowth reads RECORDS and ten times as many from a real server. Chroma would need an hour to write them. So the
+// first copy goes into a backup, which has no index, and the second compares the server with itself.
 func BenchmarkCopyGrowth(b *testing.B) {
 	count, err := strconv.Atoi(cmp.Or(os.Getenv("RECORDS"), "100000"))
 	must(b, err)
-	const cheapIndex = `{"hnsw": {"ef_construction": 4, "max_neighbors": 4, "sync_threshold": 100000}}`
 	for b.Loop() {
 		var first, second [2]float64
 		for i, count := range []int{count, 10 * count} {
-			from, to := filledServer(b, count, 8, cheapIndex), emptyServer(b)
+			f := start(b, 0)
+			_, err := bulk.SmallRecords(b.Context(), f.chroma, f.folder, "bulk", count)
+			must(b, err)
+			f.stop()
+			prepare(b, f.folder, version) // It builds the index.
+			running := server.Start(b, server.Require(b, version), server.Options{Volume: f.folder})
+			f.chroma = client.New(running.URL)
+			f = f.withLaterMigration(running)
+			log := filepath.Join(b.TempDir(), "log")
+			backup := agent(b, append(f.arguments(b), "--restic="+restic(b), "--termination-log="+log)...)
+			backup.Env = slices.Concat(backup.Env, f.store.secret("demo", password), []string{"GOGC=100"})
 			var firstMemory, secondMemory float64
-			first[i], firstMemory = measureCopy(b, from, to)
-			second[i], secondMemory = measureCopy(b, from, to)
-			must(b, from.Kill(), to.Kill())
+			first[i], firstMemory = measure(b, backup)
+			if result, _ := os.ReadFile(log); !strings.Contains(string(result), fmt.Sprintf(`"records":%d,"method":"API"`, count)) {
+				b.Fatalf("want %d records through the API, got %s", count, result)
+			}
+			second[i], secondMemory = measureCopy(b, running, running)
+			f.stop()
+			must(b, running.Kill())
 			b.Logf("%d records: %.1f s and %.0f MiB, then %.1f s and %.0f MiB", count, first[i], firstMemory, second[i], secondMemory)
 		}
 		b.ReportMetric(first[1]/first[0], "first-growth")

@@ -26,8 +26,14 @@ func withUnknownFormat(t *testing.T, data dataset.Data) fixture {
 	running := server.Start(t, server.Require(t, version), server.Options{Volume: f.folder})
 	f.chroma = client.New(running.URL)
 	must(t, data.Load(t.Context(), f.chroma))
+	return f.withLaterMigration(running)
+}
+
+// withLaterMigration adds one that the agent does not know, and starts the agent.
+func (f fixture) withLaterMigration(running *server.Server) fixture {
+	f.Helper()
 	f.sql(`INSERT INTO migrations VALUES ('sysdb', 11, '00011-later.sqlite.sql', 'ALTER TABLE segments ADD COLUMN file_paths TEXT', 'hash')`)
-	_, f.stop = watch(t, f.folder, "--password="+f.password, "--backups="+f.backups, "--server="+running.URL)
+	_, f.stop = watch(f.TB, f.folder, "--password="+f.password, "--backups="+f.backups, "--server="+running.URL)
 	return f
 }
 

@@ -50,11 +50,36 @@ func document(record int) string {
 // Collection with a number of records, whose IDs are their numbers. The server on the folder writes the first one. It does not know the
 // others, so only a restored copy serves them.
 func Collection(ctx context.Context, chroma *client.Client, folder, name string, records int) (id string, err error) {
-	collection, err := chroma.CreateCollection(ctx, client.Collection{Name: name})
+	return fill(ctx, chroma, folder, client.Collection{Name: name}, records, shape{id: strconv.Itoa, vector: Vector, document: document})
+}
+
+// SmallRecords is Collection with IDs of 36 characters, short vectors and documents, and an index that is quick to build.
+func SmallRecords(ctx context.Context, chroma *client.Client, folder, name string, records int) (id string, err error) {
+	wanted := client.Collection{Name: name, Configuration: []byte(`{"hnsw": {"ef_construction": 8, "max_neighbors": 4}}`)}
+	return fill(ctx, chroma, folder, wanted, records, shape{
+		id: func(record int) string {
+			return fmt.Sprintf("%016x-%019d", rand.NewPCG(uint64(record), 4).Uint64(), record)
+		},
+		vector: func(record int) []float32 {
+			random := rand.New(rand.NewPCG(uint64(record), 5))
+			return []float32{random.Float32(), random.Float32(), random.Float32(), random.Float32()}
+		},
+		document: strconv.Itoa,
+	})
+}
+
+// A shape gives the parts of a record from its number.
+type shape struct {
+	id, document func(record int) string
+	vector       func(record int) []float32
+}
+
+func fill(ctx context.Context, chroma *client.Client, folder string, wanted client.Collection, records int, of shape) (id string, err error) {
+	collection, err := chroma.CreateCollection(ctx, wanted)
 	if err != nil {
 		return "", err
 	}
-	first := client.Records{IDs: []string{"0"}, Embeddings: [][]float32{Vector(0)}, Documents: []*string{new(document(0))}}
+	first := client.Records{IDs: []string{of.id(0)}, Embeddings: [][]float32{of.vector(0)}, Documents: []*string{new(of.document(0))}}
 	if err := chroma.Add(ctx, collection.ID, first); err != nil {
 		return "", err
 	}
@@ -65,7 +90,7 @@ func Collection(ctx context.Context, chroma *client.Client, folder, name string,
 	defer func() { err = errors.Join(err, database.Close()) }()
 	const batch = 5000 // SQLite's WAL stays small.
 	for from := 1; from < records; from += batch {
-		if err := insert(ctx, database, collection.ID, from, min(from+batch, records)); err != nil {
+		if err := insert(ctx, database, collection.ID, from, min(from+batch, records), of); err != nil {
 			return "", fmt.Errorf("cannot write the records from %d on: %w", from, err)
 		}
 	}
@@ -73,7 +98,7 @@ func Collection(ctx context.Context, chroma *client.Client, folder, name string,
 }
 
 // insert records into the log, and from there into the tables.
-func insert(ctx context.Context, database *sql.DB, collection string, from, to int) error {
+func insert(ctx context.Context, database *sql.DB, collection string, from, to int, of shape) error {
 	transaction, err := database.BeginTx(ctx, nil)
 	if err != nil {
 		return err
@@ -89,11 +114,11 @@ func insert(ctx context.Context, database *sql.DB, collection string, from, to i
 	}
 	defer log.Close()
 	for record := from; record < to; record++ {
-		vector, err := binary.Append(nil, binary.LittleEndian, Vector(record))
+		vector, err := binary.Append(nil, binary.LittleEndian, of.vector(record))
 		if err != nil {
 			return err
 		}
-		if _, err := log.ExecContext(ctx, "persistent://default/default/"+collection, strconv.Itoa(record), vector, `{"chroma:document":"`+document(record)+`"}`); err != nil {
+		if _, err := log.ExecContext(ctx, "persistent://default/default/"+collection, of.id(record), vector, `{"chroma:document":"`+of.document(record)+`"}`); err != nil {
 			return err
 		}
 	}
