@@ -44,7 +44,7 @@ func (l listing[T]) each(page func([]T) error) error {
 		if err := page(fresh); err != nil {
 			return err
 		}
-		next := offset + len(items) - max(1, len(items)/20)
+		next := offset + len(items) - min(max(1, len(items)/20), 5000)
 		if len(items) < l.size && (offset+len(items) >= l.expected || next <= offset) {
 			return nil
 		}

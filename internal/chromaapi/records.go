@@ -13,6 +13,8 @@ import (
 const (
 	// largestAnswer with several records. It limits the memory of a copy.
 	largestAnswer = 8 << 20
+	// largestList of IDs.
+	largestList = 24 << 20
 	// largestDistributed record. Distributed Chroma acknowledges a much larger one, and then never indexes the collection again.
 	largestDistributed = 4 << 20
 )
@@ -51,15 +53,15 @@ func (s *Server) Read(ctx context.Context, collection transfer.Collection) (tran
 func (records) Close(context.Context) error { return nil }
 
 func (r records) IDs(ctx context.Context, page func([]string) error) error {
-	// A single node skips the earlier records for each page, so few pages keep the time linear. Distributed Chroma
-	// seeks, but reads whole records.
-	ids := listing[string]{size: 100_000, id: func(id string) string { return id }}
+	// A single node sorts all earlier records for each page, so the pages are as large as the memory of both sides allows.
+	// Distributed Chroma seeks, but reads whole records.
+	ids := listing[string]{size: 1 << 19, id: func(id string) string { return id }}
 	if r.can.distributed() {
 		ids.size = 10_000
 	}
 	ids.fetch = func(offset, limit int) ([]string, error) {
 		ask := post(r.path+"/get", map[string]any{"include": []string{}, "offset": offset, "limit": limit})
-		ask.most = largestAnswer
+		ask.most = largestList
 		var answer columns
 		err := r.server.call(ctx, ask, &answer)
 		if err == nil && answer.IDs == nil { // It must not pass for an empty collection.
