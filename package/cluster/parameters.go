@@ -113,14 +113,20 @@ func (p Parameters) validate() error {
 			return fmt.Errorf("pull secret %d is not the name of a Secret: use lowercase letters, digits, hyphens and dots", i+1)
 		}
 	}
+	_, err := p.Settings()
+	return err
+}
+
+// Settings returns the Input that the function of this installation gets, or says why it cannot be installed.
+func (p Parameters) Settings() (map[string]any, error) {
 	if _, err := settings.Parse(p.Input, settings.Environment{}); err != nil {
-		return err
+		return nil, err
 	}
 	parsed, err := settings.Parse(p.input(), settings.Environment{})
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return validateSettings(parsed)
+	return p.input(), validateSettings(parsed)
 }
 
 // validateSettings refuses settings with which the function would run, but new Pods would lack their agent or their image.

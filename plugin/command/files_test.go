@@ -53,7 +53,7 @@ func TestFilesOfUsers(t *testing.T) {
 		{command: "lint -f input-claims.yaml -f distributed-with-resources.yaml -f vald-agent-pool-zero.yaml -f vald-index-replicas.yaml -o json", want: []string{
 			"claims is the old name of pvcs", "SingleNodeFields", "AgentPoolEmpty", "TooFewAgents", `"level": "warning"`,
 		}},
-		{command: "lint -f -", stdin: plain + plain, want: []string{"warning: standard input: kind: line 6 repeats this key of line 2"}},
+		{command: "lint -f -", stdin: plain + plain, want: []string{"warning: standard input:6: kind: line 6 repeats this key of line 2"}},
 		{command: "lint -f -", stdin: strings.Replace(plain, "Chroma", "chroma", 1), code: exit.Refused, want: []string{"has no kind chroma"}},
 		{command: "lint -f -", stdin: plain + "---\napiVersion: v1\nkind: Secret\nmetadata: {name: a, namespace: b}\nstringData: {pin: 4711}\n", code: exit.Refused, want: []string{"Secret b/a: .stringData.pin: expected string" + quotes}},
 		{command: "lint -f - -f ../render/inputs/composition-other.yaml", stdin: plain, want: []string{fine}},

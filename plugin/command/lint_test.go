@@ -31,8 +31,8 @@ func TestLint(t *testing.T) {
 		not    string
 	}{
 		"Fine":            {reason: "Nothing is wrong.", file: head + "spec: {storage: {size: 1Gi}}\n", want: []string{"No problems found"}},
-		"Rule":            {reason: "A rule of the API is told with field and way out.", file: head + "spec: {image: 'docker.io/chromadb/chroma:latest', storage: {size: 1Gi}}\n", code: exit.Refused, want: []string{"error: standard input: Chroma default/demo: spec.image", "1.5.9"}},
-		"Unknown":         {reason: "An unknown field is an error.", file: head + "spec: {storag: {size: 1Gi}}\n", code: exit.Refused, want: []string{"spec.storag: unknown field. To see the fields: kubectl explain chroma.spec"}},
+		"Rule":            {reason: "A rule of the API is told with field and way out.", file: head + "spec: {image: 'docker.io/chromadb/chroma:latest', storage: {size: 1Gi}}\n", code: exit.Refused, want: []string{"error: standard input:4: Chroma default/demo: spec.image", "1.5.9"}},
+		"Unknown":         {reason: "An unknown field is an error.", file: head + "spec: {storag: {size: 1Gi}}\n", code: exit.Refused, want: []string{"spec.storag: unknown field. Did you mean storage?"}},
 		"Function":        {reason: "What only the function knows is an error with its reason.", file: head + "spec: {image: 'example.org/chroma:1.5.9', storage: {size: 1Gi}}\n", code: exit.Refused, want: []string{"ImageNotAllowed"}},
 		"Overlay":         {reason: "A field without effect is an error.", file: release + "gateway: {indexReplica: 2}, overlay: {agent: {minReplicas: 3}}}\n", code: exit.Refused, want: []string{"UnknownFields", "spec.vectorEngine.vald.overlay.agent"}},
 		"IndexReplica":    {reason: "Too few agents are a warning.", file: release + "gateway: {indexReplica: 3}}\n", want: []string{"warning: ", "TooFewAgents"}},
@@ -50,7 +50,7 @@ func TestLint(t *testing.T) {
 		"LongAnnotation":  {reason: "The API server would refuse the PVC.", file: head + "spec: {storage: {size: 1Gi, metadata: {annotations: {a: " + strings.Repeat("a", 256<<10) + "}}}}\n", code: exit.Refused, want: []string{"spec.storage.metadata.annotations", "Too long"}},
 		"Accounts":        {reason: "The ServiceAccounts can be in other files.", file: head + "spec: {storage: {size: 1Gi}, serviceAccountName: a, backup: {schedule: '@daily', repositorySecret: {name: a}, serviceAccountName: b}}\n", want: []string{"No problems found"}},
 		"JSON":            {reason: "Programs get a versioned document.", file: head + "spec: {storage: {size: 0}}\n", args: []string{"-o", "json"}, code: exit.Refused, want: []string{`"kind": "LintResult"`}},
-		"NoFile":          {reason: "A file is needed.", args: []string{}, code: exit.Usage, want: []string{"filename"}},
+		"NoFile":          {reason: "A file is needed.", args: []string{}, code: exit.Usage, want: []string{"takes files or folders"}},
 		"NothingToDo":     {reason: "A file without our kinds is a usage error.", file: "apiVersion: v1\nkind: Secret\nmetadata: {name: x}\n", code: exit.Usage, want: []string{"contain no Chroma"}},
 		"OtherVersion":    {reason: "A version that is not served is named.", file: strings.Replace(head, "v1alpha1", "v1", 1) + "spec: {storage: {size: 1Gi}}\n", code: exit.Refused, want: []string{"is not served"}},
 	}

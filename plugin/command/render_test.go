@@ -53,7 +53,7 @@ func TestRenderErrors(t *testing.T) {
 			reason: "Without a file there is nothing to do, and that is a usage error.",
 			args:   []string{"render"},
 			code:   exit.Usage,
-			want:   []string{"filename", "--help"},
+			want:   []string{"takes files or folders", "--help"},
 		},
 		"MissingFile": {
 			reason: "The error names the file that is not there.",
@@ -86,14 +86,14 @@ func TestRenderErrors(t *testing.T) {
 			stdin:  chromaHead + "spec: {storage: {size: 1Gi, clas: fast}}\n",
 			args:   []string{"render", "-f", "-"},
 			code:   exit.Refused,
-			want:   []string{"standard input: Chroma default/demo", "spec.storage.clas"},
+			want:   []string{"standard input:4: Chroma default/demo", "spec.storage.clas"},
 		},
 		"RuleOfTheAPI": {
 			reason: "What the API server would refuse is refused with its own words: file, object, field and the way out.",
 			stdin:  chromaHead + "spec: {image: 'docker.io/chromadb/chroma:latest', storage: {size: 1Gi}}\n",
 			args:   []string{"render", "-f", "-"},
 			code:   exit.Refused,
-			want:   []string{"standard input: Chroma default/demo", "spec.image", "1.5.9"},
+			want:   []string{"standard input:4: Chroma default/demo", "spec.image", "1.5.9"},
 		},
 		"RuleOfTheFunction": {
 			reason: "A repository that may not run is refused by the function, and the exit code says so.",
@@ -103,11 +103,11 @@ func TestRenderErrors(t *testing.T) {
 			want:   []string{"Chroma demo", "ImageNotAllowed"},
 		},
 		"NotReady": {
-			reason: "The error says why the Chroma does not become ready, and what to type.",
+			reason: "The error says why the Chroma does not become ready, and what to do.",
 			stdin:  chromaHead + "spec: {storage: {size: 1Gi}}\n---\napiVersion: v1\nkind: Service\nmetadata: {name: demo-rw, namespace: default}\nspec: {ports: [{port: 80}]}\n",
 			args:   []string{"render", "-f", "-", "-o", "name"},
 			code:   exit.Unhealthy,
-			want:   []string{"does not become ready: NameConflict: Service demo-rw already exists", "kubectl get service/demo-rw -n default"},
+			want:   []string{"does not become ready: NameConflict: Service demo-rw already exists", "choose another name"},
 		},
 		"Format": {
 			reason: "An unknown format is a usage error that names the known ones.",
@@ -167,7 +167,7 @@ func TestOneMistakeIsOneError(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			got := fixture.Run(t, nil, chromaHead+"spec: "+tc.spec+"\n", "render", "-f", "-")
-			want := "error: standard input: Chroma default/demo: " + tc.want + "\n"
+			want := "error: standard input:4: Chroma default/demo: " + tc.want + "\n"
 			if diff := cmp.Diff(want, got.Err); got.Code != exit.Refused || diff != "" {
 				t.Errorf("exit code %d, -want, +got:\n%s", got.Code, diff)
 			}

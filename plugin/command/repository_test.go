@@ -114,6 +114,14 @@ func TestLintRepository(t *testing.T) {
 		}},
 		"StorageQuota": {files: fileTree{"a.yaml": demo + chromaNamed("b", "") + quota("requests.storage: 1Gi")}, want: []string{"warning: default/b: spec.storage: ResourceQuota q"}},
 
+		"CompositionOfOtherObject": {
+			files:        fileTree{"a.yaml": chromaNamed("a", "product: chroma, crossplane: {compositionRef: {name: strict}}") + chromaNamed("b", image)},
+			compositions: compositionNamed("strict", chromas, "Chroma", strict), want: []string{"warning: default/b: spec.crossplane.compositionRef: Crossplane can choose"},
+		},
+		"CompositionOfPackage": {
+			files:        fileTree{"a.yaml": chromaNamed("a", image+"crossplane: {compositionRef: {name: chromas.chroma.chromadotnet.org}}")},
+			compositions: compositionNamed("strict", chromas, "Chroma", strict),
+		},
 		"CompositionByName": {
 			files:        fileTree{"a.yaml": chromaNamed("a", image+"crossplane: {compositionRef: {name: strict}}") + chromaNamed("b", image+"crossplane: {compositionRef: {name: loose}}")},
 			compositions: compositions, code: exit.Refused, want: []string{"error: default/a: ImageNotAllowed"},
@@ -132,11 +140,11 @@ func TestLintRepository(t *testing.T) {
 
 		"Kustomize": {
 			files: fileTree{"a.yaml": demo, "b.yaml": "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\n", "kustomization.yaml": "resources: [a.yaml]\n"},
-			want:  []string{"warning: | kubectl chroma lint -f -", "warning: | kubectl chroma lint -f -"},
+			want:  []string{"warning: | kubectl chroma lint -", "warning: | kubectl chroma lint -"},
 		},
 		"ForeignFile": {
-			files: fileTree{"a.json": "{}", "b.yaml": chromaNamed("a", "typo: 1")}, code: exit.Error,
-			want: []string{"error: a.json: document 1", "error: spec.typo"},
+			files: fileTree{"a.json": `{"spec": {}}`, "c.json": "{}", "b.yaml": chromaNamed("a", "typo: 1")}, code: exit.Error,
+			want: []string{"error: a.json:1: document 1", "warning: c.json: skipped", "error: spec.typo"},
 		},
 		"DocumentEnd":  {files: fileTree{"a.yaml": demo + "...\n# comment\n" + demo + "...\n" + head}, want: []string{"warning: after the ... in line 13", "warning: already has this object"}},
 		"Twice":        {files: fileTree{"a.yaml": demo, "b.yaml": demo}, want: []string{"warning: a.yaml already has this object"}},

@@ -2,12 +2,9 @@
 package install
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -15,14 +12,13 @@ import (
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	yamlutil "k8s.io/apimachinery/pkg/util/yaml"
-	"sigs.k8s.io/yaml"
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/package/cluster"
 	"github.com/function-chroma/function-chroma/package/setup"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
@@ -87,35 +83,13 @@ func (o *options) run(ctx context.Context) error {
 	return err
 }
 
-// documentsIn a text that have a content. Decoding it would ignore all but the first.
-func documentsIn(text []byte) (count int) {
-	for decoder := yamlutil.NewYAMLToJSONDecoder(bytes.NewReader(text)); ; {
-		var content any
-		if decoder.Decode(&content) != nil {
-			return count
-		}
-		if content != nil {
-			count++
-		}
-	}
-}
-
 func (o *options) readInput() error {
-	var text []byte
-	var err error
-	switch o.inputFile {
-	case "":
+	if o.inputFile == "" {
 		return nil
-	case "-":
-		text, err = io.ReadAll(o.Streams.In)
-	default:
-		text, err = os.ReadFile(o.inputFile)
 	}
-	if err == nil && documentsIn(text) > 1 {
-		err = errors.New("it has several YAML documents: join them, and remove the line ---")
-	}
+	text, err := manifest.ReadText(o.Streams.In, o.inputFile)
 	if err == nil {
-		err = yaml.UnmarshalStrict(text, &o.with.Input)
+		o.with.Input, err = manifest.DecodeSettings(text)
 	}
 	if err != nil {
 		return fmt.Errorf("cannot read --input %s: %w", o.inputFile, err)

@@ -22,21 +22,22 @@ func New(f factory.Factory) *cobra.Command {
 	var files render.Files
 	var output string
 	command := &cobra.Command{
-		Use:   "lint -f FILE",
+		Use:   "lint FILE...",
 		Short: "Check files with Chromas and ValdOperatorReleases, without a cluster",
 		Long: `Check files against the schema and rules of the API, and the rules of the function. Use it in pull requests and editors.
-Warnings do not change the exit code.
+Each finding has its file and line. Warnings do not change the exit code. In a folder, a file that is plainly no manifest, like
+Helm values, gets a warning.
 
 For a ValdOperatorRelease, the command also finds values with which Vald crashes, searches badly or loses vectors. With
 --previous, a change that the function would hold is an error.
 
 To check an image against existing data, use kubectl chroma upgrade check -f FILE.
 
-` + manifest.Limits(),
-		Example: `  kubectl chroma lint -f chroma.yaml
-  kubectl chroma lint -R -f deploy/ --composition composition.yaml -o json
-  git show main:vald.yaml | kubectl chroma lint -f vald.yaml --previous -`,
-		Args: factory.Arguments(0, 0, "files only with -f"),
+` + render.InputHelp + "\n\n" + manifest.Limits(),
+		Example: `  kubectl chroma lint chroma.yaml
+  kubectl chroma lint -R deploy/ --input values.yaml -o json
+  git show main:vald.yaml | kubectl chroma lint vald.yaml --previous -`,
+		Args: files.TakeArguments,
 		RunE: func(command *cobra.Command, _ []string) error {
 			files.Stdin, files.Namespace = f.Streams.In, f.NamespaceFlag()
 			findings, incomplete := render.Lint(command.Context(), files)

@@ -29,6 +29,7 @@ func decode(source string, from io.Reader) (Content, error) {
 		return Content{}, err
 	}
 	out := Content{Repeated: outline.repeated, Skipped: afterDocumentEnds(source, text)}
+	file := &locator{text: text}
 	documents := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(text), 4096)
 	for number := 0; ; {
 		var document runtime.RawExtension
@@ -38,20 +39,23 @@ func decode(source string, from io.Reader) (Content, error) {
 		case errors.Is(err, io.EOF):
 			return out, nil
 		case errors.Is(err, io.ErrUnexpectedEOF):
-			return Content{}, fmt.Errorf("the file ends inside document %d: check that the file is complete, and that all brackets and quotes are closed", number+1)
+			return Content{}, lineError{line: 1 + newlines(bytes.TrimRight(text, " \r\n")), error: fmt.Errorf(
+				"the file ends inside document %d: check that the file is complete, and that all brackets and quotes are closed", number+1)}
 		case err != nil:
 			return Content{}, outline.explain(text, err)
 		case len(document.Raw) == 0 || string(document.Raw) == "null":
 			continue
 		}
 		number++
-		objects, err := objectsOf(document.Raw, filepath.Base(source))
+		objects, err := objectsOf(document.Raw, Object{Source: source, file: file, document: number})
 		if err != nil {
-			return Content{}, fmt.Errorf("document %d: %w", number, err)
+			err = fmt.Errorf("document %d: %w", number, err)
+			if isForeign(source, text) {
+				err = foreignError{err}
+			}
+			return Content{}, err
 		}
-		for _, object := range objects {
-			out.Objects = append(out.Objects, Object{Unstructured: object, Source: source})
-		}
+		out.Objects = append(out.Objects, objects...)
 	}
 }
 
@@ -67,7 +71,7 @@ func afterDocumentEnds(source string, text []byte) []Note {
 		case bytes.HasPrefix(line, []byte("...")) && (len(words) == 3 || line[3] == ' ' || line[3] == '\t'):
 			end = number
 		case end > 0 && len(words) > 0 && words[0] != '#' && words[0] != '%':
-			out = append(out, Note{Source: source, Message: fmt.Sprintf("kubectl ignores the text after the ... in line %d. To start another object, use a line with ---.", end)})
+			out = append(out, Note{Source: source, Line: number, Message: fmt.Sprintf("kubectl ignores the text after the ... in line %d. To start another object, use a line with ---.", end)})
 			end = 0
 		}
 	}
@@ -91,7 +95,7 @@ func textOf(from io.Reader) ([]byte, error) {
 }
 
 // objectsOf a document in JSON. Errors do not quote the document: it can be a Secret.
-func objectsOf(document []byte, file string) ([]*unstructured.Unstructured, error) {
+func objectsOf(document []byte, place Object) ([]Object, error) {
 	var content any
 	if err := utiljson.Unmarshal(document, &content); err != nil {
 		return nil, withoutValues(nil, err)
@@ -99,18 +103,20 @@ func objectsOf(document []byte, file string) ([]*unstructured.Unstructured, erro
 	if deeperThan(content, maxLevels) {
 		return nil, errTooDeep
 	}
+	file := filepath.Base(place.Source)
 	// Kustomize knows its file by the name, and needs neither field.
 	if fields, isMap := content.(map[string]any); isMap && fields["apiVersion"] == nil && (file == "kustomization.yaml" || file == "kustomization.yml") {
 		fields["apiVersion"], fields["kind"] = GroupKustomize+"/v1beta1", "Kustomization"
 	}
-	return flatten(content, &unstructured.Unstructured{})
+	return flatten(content, &unstructured.Unstructured{}, place)
 }
 
 // flatten an object or a List. The items of a list of one kind need not repeat the kind.
-func flatten(content any, ofList *unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
+func flatten(content any, ofList *unstructured.Unstructured, place Object) ([]Object, error) {
+	refuse := func(field string, err error) error { return lineError{error: err, line: place.Line(field)} }
 	fields, ok := content.(map[string]any)
 	if !ok {
-		return nil, errors.New("this is not an object with apiVersion and kind: put a line with --- between objects, or use a List")
+		return nil, refuse("", errors.New("this is not an object with apiVersion and kind: put a line with --- between objects, or use a List"))
 	}
 	object := &unstructured.Unstructured{Object: fields}
 	if fields["kind"] == nil && fields["apiVersion"] == nil {
@@ -118,19 +124,22 @@ func flatten(content any, ofList *unstructured.Unstructured) ([]*unstructured.Un
 		object.SetKind(strings.TrimSuffix(ofList.GetKind(), "List"))
 	}
 	if object.GetKind() == "" || object.GetAPIVersion() == "" {
-		return nil, fmt.Errorf("%s needs apiVersion and kind: set both, or remove the file if it is not for Kubernetes", cmp.Or(object.GetKind(), "the object"))
+		return nil, refuse("", fmt.Errorf("%s needs apiVersion and kind: set both, or remove the file if it is not for Kubernetes", cmp.Or(object.GetKind(), "the object")))
 	}
 	items, isList := fields["items"]
 	if !isList {
-		return []*unstructured.Unstructured{object}, nil
+		place.Unstructured = object
+		return []Object{place}, nil
 	}
 	list, ok := items.([]any)
 	if !ok && items != nil {
-		return nil, fmt.Errorf("items of %s must be a list", object.GetKind())
+		return nil, refuse("items", fmt.Errorf("items of %s must be a list", object.GetKind()))
 	}
-	var out []*unstructured.Unstructured
+	var out []Object
 	for i, item := range list {
-		objects, err := flatten(item, object)
+		inList := place
+		inList.item += fmt.Sprintf(".items[%d]", i)
+		objects, err := flatten(item, object, inList)
 		if err != nil {
 			return nil, fmt.Errorf("items[%d]: %w", i, err)
 		}

@@ -26,7 +26,13 @@ const GroupKustomize = "kustomize.config.k8s.io"
 // An Object and its file.
 type Object struct {
 	*unstructured.Unstructured
+
 	Source string
+
+	file *locator
+	// document is the number of the object's document, and item its path in a List, like .items[2].
+	document int
+	item     string
 }
 
 // Title is the kind, the namespace and the name as the file has them, also if they are not strings.
@@ -61,16 +67,24 @@ type Content struct {
 	Skipped []Note
 	// Unreadable files. The content has none of their objects.
 	Unreadable []Note
+	// Foreign files of a folder are plainly for other programs. Only ReadContent accepts them.
+	Foreign []string
+
+	acceptsForeign bool
 }
 
 // A Note about a file.
-type Note struct{ Source, Message string }
+type Note struct {
+	Source, Message string
+	// Line is 0 for the whole file.
+	Line int
+}
 
 // Err names the files that cannot be read, or says that there are no objects.
 func (c Content) Err() error {
 	var failed []error
 	for _, file := range c.Unreadable {
-		failed = append(failed, fmt.Errorf("%s: %s", file.Source, file.Message))
+		failed = append(failed, fmt.Errorf("%s: %s", Position(file.Source, file.Line), file.Message))
 	}
 	switch {
 	case len(failed) > 0:
@@ -83,8 +97,8 @@ func (c Content) Err() error {
 
 // Read all objects, and report all errors. The name "-" means standard input. A folder counts with its YAML and JSON files.
 func Read(stdin io.Reader, recursive bool, names ...string) ([]Object, error) {
-	content, err := ReadContent(stdin, recursive, names...)
-	if err != nil {
+	var content Content
+	if err := content.read(stdin, recursive, names); err != nil {
 		return nil, err
 	}
 	return content.Objects, nil
@@ -92,23 +106,32 @@ func Read(stdin io.Reader, recursive bool, names ...string) ([]Object, error) {
 
 // ReadContent is Read for commands that also warn. After an error, the content has the objects of the other files.
 func ReadContent(stdin io.Reader, recursive bool, names ...string) (Content, error) {
-	var out Content
+	out := Content{acceptsForeign: true}
+	err := out.read(stdin, recursive, names)
+	return out, err
+}
+
+func (c *Content) read(stdin io.Reader, recursive bool, names []string) error {
 	for _, name := range names {
 		switch {
 		case name == standardInput:
-			out.add("standard input", stdin)
+			c.add("standard input", stdin, false)
 		case strings.HasPrefix(name, "http://"), strings.HasPrefix(name, "https://"):
-			out.fail(MaskCredentials(name), errors.New("download the file first"))
+			c.fail(MaskCredentials(name), errors.New("download the file first"))
 		default:
-			out.visit(name, recursive)
+			c.visit(name, recursive)
 		}
 	}
-	return out, out.Err()
+	return c.Err()
 }
 
-func (c *Content) add(source string, from io.Reader) {
+// add a file. A file that the user names is meant as a manifest, but a folder can have other files.
+func (c *Content) add(source string, from io.Reader, inFolder bool) {
 	file, err := decode(source, from)
-	if err != nil {
+	switch _, foreign := errors.AsType[foreignError](err); {
+	case foreign && inFolder && c.acceptsForeign:
+		c.Foreign = append(c.Foreign, source)
+	case err != nil:
 		c.fail(source, err)
 	}
 	c.Objects, c.Repeated, c.Skipped = append(c.Objects, file.Objects...), append(c.Repeated, file.Repeated...), append(c.Skipped, file.Skipped...)
@@ -118,7 +141,8 @@ func (c *Content) fail(source string, err error) {
 	if ofPath, ok := errors.AsType[*fs.PathError](err); ok {
 		err = ofPath.Err // The note has the path already.
 	}
-	c.Unreadable = append(c.Unreadable, Note{Source: source, Message: err.Error()})
+	located, _ := errors.AsType[lineError](err)
+	c.Unreadable = append(c.Unreadable, Note{Source: source, Line: located.line, Message: err.Error()})
 }
 
 // visit a file, or the YAML and JSON files of a folder.
@@ -134,22 +158,22 @@ func (c *Content) visit(name string, recursive bool) {
 			return filepath.SkipDir
 		case entry.IsDir():
 		case path == name, slices.Contains([]string{".json", ".yaml", ".yml"}, filepath.Ext(path)):
-			c.open(path)
+			c.open(path, path != name)
 		case recursive && entry.Type() == fs.ModeSymlink && isFolder(path):
-			c.Skipped = append(c.Skipped, Note{Source: path, Message: "this is a link to a folder, and -R does not follow links. To read the folder, give it to -f."})
+			c.Skipped = append(c.Skipped, Note{Source: path, Message: "this is a link to a folder, and -R does not follow links. To read the folder, name it too."})
 		}
 		return nil
 	})
 }
 
-func (c *Content) open(path string) {
+func (c *Content) open(path string, inFolder bool) {
 	file, err := os.Open(path) //nolint:gosec // The user names the file.
 	if err != nil {
 		c.fail(path, err)
 		return
 	}
 	defer file.Close()
-	c.add(path, file)
+	c.add(path, file, inFolder)
 }
 
 func isFolder(path string) bool {
@@ -168,7 +192,7 @@ func Chromas(stdin io.Reader, namespace string, names ...string) ([]*unstructure
 	for _, object := range objects {
 		for _, problem := range object.Problems() {
 			if !problem.Warning {
-				refused = append(refused, fmt.Errorf("%s: %s: %s", object, problem.Field, problem.Message))
+				refused = append(refused, fmt.Errorf("%s: %s: %s: %s", Position(object.Source, object.Line(problem.Field)), object.Title(), problem.Field, problem.Message))
 			}
 		}
 		if object.GroupVersionKind().GroupKind() != chroma.GroupVersionKind().GroupKind() {

@@ -214,6 +214,9 @@ func FuzzRead(f *testing.F) {
 		objects, _ := Read(bytes.NewReader(file), false, "-")
 		for _, object := range objects {
 			problems := object.Problems()
+			if line := object.Line("metadata.labels[a]"); line < 1 {
+				t.Errorf("%s has line %d", object, line)
+			}
 			text, err := object.MarshalJSON()
 			if err != nil {
 				t.Fatal(err)

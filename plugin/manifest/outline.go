@@ -167,8 +167,13 @@ var (
 
 // explain why kubectl's decoder refuses a file. Its own errors count the lines from the start of the document.
 func (o *outline) explain(text []byte, refusal error) error {
-	if o.broken != nil && !bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) {
+	line := 0
+	switch {
+	case startsAsJSON(text):
+		line = lineOfBrokenJSON(text)
+	case o.broken != nil:
 		refusal = o.broken
+		line = lineOf(withoutValues(text, refusal))
 	}
 	refusal = withoutValues(text, refusal)
 	for _, cause := range []struct {
@@ -182,10 +187,15 @@ func (o *outline) explain(text []byte, refusal error) error {
 		{tabs, "is indented with a tab: use spaces"},
 	} {
 		if at := cause.mark.FindIndex(text); at != nil {
-			return fmt.Errorf("%w. Line %d %s", refusal, 1+bytes.Count(text[:at[0]], []byte("\n")), cause.fix)
+			marked := 1 + newlines(text[:at[0]])
+			// The parser notices a fault up to a line later. A mark elsewhere can be in a valid text.
+			if line == 0 || line == marked+1 {
+				line = marked
+			}
+			return lineError{error: fmt.Errorf("%w. Line %d %s", refusal, marked, cause.fix), line: line}
 		}
 	}
-	return refusal
+	return lineError{error: refusal, line: line}
 }
 
 // deeperThan says whether a decoded value has more levels of maps and lists.

@@ -25,15 +25,6 @@ type Problem struct {
 // Problems of an object that need no schema of its kind: in its metadata, and in the spelling of our kinds.
 func (o Object) Problems() []Problem { return append(o.mistyped(), o.invalidMetadata()...) }
 
-// UnknownField is the problem of a field that the kind does not have.
-func (o Object) UnknownField(path string) Problem {
-	if space.MatchString(path) {
-		return Problem{Field: path, Unknown: true, Message: "unknown field, because its name has a no-break or wide space. Indent with plain spaces."}
-	}
-	parent, _, _ := strings.Cut(path[:max(0, strings.LastIndex(path, "."))], "[")
-	return Problem{Field: path, Unknown: true, Message: "unknown field. To see the fields: kubectl explain " + strings.Trim(strings.ToLower(o.GetKind())+"."+parent, ".")}
-}
-
 // Complete an object as kubectl create and the API server do: with a namespace and a generated name. Fields of another type
 // are unchanged.
 func (o Object) Complete(namespace string) {
@@ -84,7 +75,7 @@ func (o Object) invalidMetadata() []Problem {
 		out = append(out, Problem{Field: "metadata", Message: err.Error()})
 	}
 	for _, field := range unknown {
-		out = append(out, o.UnknownField(field))
+		out = append(out, metadataFields().Unknown(field))
 	}
 	switch {
 	case o.GetName() != "", o.GetGenerateName() != "":

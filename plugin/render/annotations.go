@@ -36,11 +36,11 @@ func formOf(key string) valueForm {
 	case chroma.AnnotationAllowUntestedUpgrade:
 		return valueForm{versionValue, `use the version to allow, like "1.0.0-preview.10"`}
 	case chroma.AnnotationAllowDataChange:
-		return valueForm{dataChangeValue, `use "<old> -> <new>", or kubectl chroma allow data-change`}
+		return valueForm{dataChangeValue, `use "<old> -> <new>"`}
 	case chroma.AnnotationDeclaredDataVersion:
-		return valueForm{declarationValue, `use "<version>/<code of the incident>", or kubectl chroma incident declare`}
+		return valueForm{declarationValue, `use "<version>/<code of the incident>"`}
 	case chroma.AnnotationAcceptPVC, chroma.AnnotationAcceptClaim: //nolint:staticcheck // It keeps working.
-		return valueForm{pvcValue, `use "<uid>" or "new/<lost uid>", or kubectl chroma volume accept`}
+		return valueForm{pvcValue, `use "<uid>" or "new/<lost uid>"`}
 	}
 	return valueForm{}
 }

@@ -2,6 +2,7 @@ package render
 
 import (
 	"fmt"
+	"slices"
 	"time"
 	_ "time/tzdata" // Windows and small images have no time zones.
 
@@ -47,7 +48,12 @@ func problemsOfComposed(object manifest.Object) []manifest.Problem {
 			problems = append(problems, problem)
 		}
 	}
-	return append(problems, smallGateway(object)...)
+	amounts := implausibleAmounts(object.Object["spec"], "spec")
+	for _, small := range smallGateway(object) {
+		// One warning for a field is enough.
+		amounts = append(slices.DeleteFunc(amounts, func(p manifest.Problem) bool { return p.Field == small.Field }), small)
+	}
+	return append(problems, amounts...)
 }
 
 // smallGateway can be killed while it holds requests, which then fail.

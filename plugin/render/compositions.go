@@ -19,7 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
-// A composition that calls this function. The zero composition has the default settings.
+// A composition that calls this function. Without a name, it stands for the Composition of our package.
 type composition struct {
 	name, source string
 	labels       labels.Set
@@ -70,16 +70,30 @@ func (s *scene) addComposition(o manifest.Object) error {
 
 // allowAnyNodes changes settings that require Nodes with certain labels: files do not have the Nodes.
 func (s *scene) allowAnyNodes() {
-	path := []string{"vald", "config", "operator", "node_pool", "require_match"}
+	s.installation.allowAnyNodes()
 	for _, ofKind := range s.compositions {
-		for i, c := range ofKind {
-			if required, _, _ := unstructured.NestedBool(c.input, path...); required {
-				with, err := settings.Parse(c.input, preview.Offline())
-				ofKind[i].checksWrongNodes = err == nil && with.Vald.DeliverObjects
-				unstructured.RemoveNestedField(c.input, path...)
-			}
+		for i := range ofKind {
+			ofKind[i].allowAnyNodes()
 		}
 	}
+}
+
+func (c *composition) allowAnyNodes() {
+	path := []string{"vald", "config", "operator", "node_pool", "require_match"}
+	if required, _, _ := unstructured.NestedBool(c.input, path...); required {
+		with, err := settings.Parse(c.input, preview.Offline())
+		c.checksWrongNodes = err == nil && with.Vald.DeliverObjects
+		unstructured.RemoveNestedField(c.input, path...)
+	}
+}
+
+// valdSettingsOf an object are in its Composition, or else in the installation.
+func (s *scene) valdSettingsOf(object manifest.Object) composition {
+	chosen, _ := s.compositionOf(object)
+	if _, replaces := chosen.input["vald"]; replaces {
+		return chosen
+	}
+	return s.installation
 }
 
 // composedKind is the kind that a Composition for the object names: for a claim, XChroma.
@@ -90,20 +104,25 @@ func (s *scene) composedKind(object manifest.Object) schema.GroupVersionKind {
 	return object.GroupVersionKind()
 }
 
-// compositionOf an object, by its compositionRef or compositionSelector. In doubt it is the last one, with a warning.
-func (s *scene) compositionOf(object manifest.Object) (composition, *manifest.Problem) {
-	kind := s.composedKind(object)
+// choiceOf an object: the name or the labels of the Composition that it wants, and the field that says so.
+func (s *scene) choiceOf(object manifest.Object) (name string, selector map[string]string, field string) {
 	path := []string{"spec", "crossplane"}
-	if kind == cluster.XChroma() {
+	if s.composedKind(object) == cluster.XChroma() {
 		path = path[:1]
 	}
 	fields := store.At[map[string]any](object.Unstructured, path...)
-	name, _, _ := unstructured.NestedString(fields, "compositionRef", "name")
-	selector, _, _ := unstructured.NestedStringMap(fields, "compositionSelector", "matchLabels")
-	field := strings.Join(path, ".") + ".compositionRef"
+	name, _, _ = unstructured.NestedString(fields, "compositionRef", "name")
+	selector, _, _ = unstructured.NestedStringMap(fields, "compositionSelector", "matchLabels")
 	if name == "" && len(selector) > 0 {
-		field = strings.Join(path, ".") + ".compositionSelector"
+		return name, selector, strings.Join(path, ".") + ".compositionSelector"
 	}
+	return name, selector, strings.Join(path, ".") + ".compositionRef"
+}
+
+// compositionOf an object, by its compositionRef or compositionSelector. In doubt it is the last one, with a warning.
+func (s *scene) compositionOf(object manifest.Object) (composition, *manifest.Problem) {
+	kind := s.composedKind(object)
+	name, selector, field := s.choiceOf(object)
 	all := s.compositions[kind]
 	matching := slices.DeleteFunc(slices.Clone(all), func(c composition) bool {
 		return name != "" && c.name != name || name == "" && !labels.SelectorFromSet(selector).Matches(c.labels)
@@ -114,12 +133,19 @@ func (s *scene) compositionOf(object manifest.Object) (composition, *manifest.Pr
 	// Crossplane writes this name into each object that uses the Composition of our package.
 	packaged := strings.ToLower(kind.Kind) + "s." + kind.Group
 	switch {
-	case len(matching) == 1, len(all) == 0 && (name == packaged || name == "" && len(selector) == 0):
+	case len(matching) == 1 && name == "" && len(selector) == 0 && matching[0].name != packaged && s.named[matching[0].name]:
+		// A Composition that other objects name is probably only for them.
+		return composition{}, warning("Crossplane can choose %s or the Composition %s. The result uses the second. Name one here.", matching[0], packaged)
+	case len(matching) == 1, len(matching) == 0 && (name == packaged || name == "" && len(selector) == 0):
 		return last(matching), nil
 	case len(matching) > 1:
 		return last(matching), warning("%d Compositions match, so the result uses %s. Name one here, and give only one of that name.", len(matching), last(matching))
 	}
-	return last(all), warning("the files do not have this Composition, so the result uses %s. Give it with --composition.", last(all))
+	used := last(all)
+	if len(all) == 0 {
+		used = s.installation
+	}
+	return last(all), warning("the files do not have this Composition, so the result uses %s. Give it with --composition.", used)
 }
 
 func last(all []composition) composition {
@@ -130,8 +156,11 @@ func last(all []composition) composition {
 }
 
 func (c composition) String() string {
-	if c.source == "" {
+	switch {
+	case c.source == "":
 		return "the default settings"
+	case c.name == "":
+		return "the settings of " + c.source
 	}
 	return fmt.Sprintf("Composition %s of %s", c.name, c.source)
 }
@@ -139,5 +168,5 @@ func (c composition) String() string {
 // settings of the function for an object.
 func (s *scene) settings(object manifest.Object) (settings.Settings, error) {
 	chosen, _ := s.compositionOf(object)
-	return settings.Parse(chosen.input, preview.Offline())
+	return settings.Parse(chosen.input, s.environment())
 }

@@ -44,13 +44,33 @@ type Files struct {
 	// required and observed are only for render.
 	required, observed []string
 	recursive, claims  bool
+	// input is the file with the settings of the installation.
+	input string
 }
 
 // AddFlags to a command.
 func (f *Files) AddFlags(command *cobra.Command) {
 	f.AddSourceFlags(command.Flags(), "Chromas and ValdOperatorReleases")
-	_ = command.MarkFlagRequired("filename")
+	command.Flags().StringVar(&f.input, "input", "", "a `file` with the settings of the installation, or the chart's values")
 	command.Flags().BoolVar(&f.claims, "claims", false, "treat a Chroma as the claim of an XChroma")
+}
+
+// TakeArguments checks the arguments of a command, and adds them to the files of -f.
+func (f *Files) TakeArguments(command *cobra.Command, args []string) error {
+	f.composites = append(f.composites, args...)
+	readers := 0
+	for _, name := range slices.Concat(f.composites, f.compositions, f.previous, f.required, f.observed, []string{f.input}) {
+		if name == "-" {
+			readers++
+		}
+	}
+	switch {
+	case len(f.composites) == 0:
+		return exit.Errorf(exit.Usage, "%s takes files or folders, or - for standard input, but got 0", command.CommandPath())
+	case readers > 1:
+		return exit.Errorf(exit.Usage, "standard input can be read only once: use - for one file")
+	}
+	return nil
 }
 
 // AddSourceFlags adds only the flags that name files.
@@ -77,6 +97,10 @@ type scene struct {
 	running map[string]bool
 	// compositions of this function by kind of composite, in the order of the files.
 	compositions map[schema.GroupVersionKind][]composition
+	// named are the Compositions that a composite names.
+	named map[string]bool
+	// installation has the settings for all Compositions. It has no name.
+	installation composition
 	claims       bool
 	// findings about the files and the Compositions.
 	findings []v1.Finding
@@ -86,7 +110,9 @@ type scene struct {
 	storage map[string]corev1.ResourceList
 
 	validators map[definition.Kind]*validation.Validator
-	defaults   definition.Defaults
+	// fields of the kinds in which a field was unknown.
+	fields   map[definition.Kind]manifest.Fields
+	defaults definition.Defaults
 }
 
 // scene of the files. Objects beside the composites are part of the cluster.
@@ -94,7 +120,10 @@ func (f *Files) scene() (*scene, error) {
 	s := &scene{
 		claims: f.claims, others: preview.Pool{}, byNamespace: map[string][]manifest.Object{}, running: map[string]bool{},
 		compositions: map[schema.GroupVersionKind][]composition{}, validators: map[definition.Kind]*validation.Validator{},
-		storage: map[string]corev1.ResourceList{},
+		storage: map[string]corev1.ResourceList{}, fields: map[definition.Kind]manifest.Fields{}, named: map[string]bool{},
+	}
+	if err := s.readInput(f); err != nil {
+		return nil, err
 	}
 	var given, compositions, required []manifest.Object
 	var errs [5]error
@@ -111,6 +140,9 @@ func (f *Files) scene() (*scene, error) {
 		return nil, err
 	}
 	s.objects = slices.Concat(given, required)
+	if err := s.findInstallation(s.objects); err != nil {
+		return nil, err
+	}
 	for i, o := range s.objects {
 		o.Complete(namespaceFor(o, cmp.Or(f.Namespace, simulator.Namespace)))
 		if i < len(given) && o.Composite() {
@@ -130,6 +162,10 @@ func (f *Files) scene() (*scene, error) {
 		s.byNamespace[o.GetNamespace()] = append(s.byNamespace[o.GetNamespace()], o)
 	}
 	s.detectClaims()
+	for _, o := range s.composites {
+		name, _, _ := s.choiceOf(o)
+		s.named[name] = true
+	}
 	s.warnOfDuplicates()
 	// An object with a problem can be a mistyped Chroma.
 	if s.incomplete == nil && len(s.composites) == 0 && !slices.ContainsFunc(given, func(o manifest.Object) bool { return hasErrors(findingsOf(o, o.Problems())) }) {
@@ -146,20 +182,26 @@ func (s *scene) read(f *Files, names []string) ([]manifest.Object, error) {
 	}
 	content, err := manifest.ReadContent(f.Stdin, f.recursive, names...)
 	for _, file := range content.Unreadable {
-		s.findings = append(s.findings, v1.Finding{Source: file.Source, Level: v1.LevelError, Message: file.Message})
+		s.findings = append(s.findings, v1.Finding{Source: file.Source, Line: file.Line, Level: v1.LevelError, Message: file.Message})
 	}
 	for _, part := range content.Skipped {
-		s.findings = append(s.findings, v1.Finding{Source: part.Source, Level: v1.LevelWarning, Message: part.Message})
+		s.findings = append(s.findings, v1.Finding{Source: part.Source, Line: part.Line, Level: v1.LevelWarning, Message: part.Message})
+	}
+	for _, source := range content.Foreign {
+		if source != filepath.Clean(f.input) {
+			s.findings = append(s.findings, v1.Finding{Source: source, Level: v1.LevelWarning,
+				Message: "skipped, because it has no apiVersion and no kind. If it is a manifest, set both. kubectl apply refuses this file."})
+		}
 	}
 	for _, key := range content.Repeated {
-		s.findings = append(s.findings, v1.Finding{Source: key.Source, Field: key.Key, Level: v1.LevelWarning, Message: fmt.Sprintf(
+		s.findings = append(s.findings, v1.Finding{Source: key.Source, Line: key.Line, Field: key.Key, Level: v1.LevelWarning, Message: fmt.Sprintf(
 			"line %d repeats this key of line %d, and only the last value counts. Remove one key, or put a line with --- between two objects.", key.Line, key.First)})
 	}
 	return slices.DeleteFunc(content.Objects, func(o manifest.Object) bool {
 		if o.GroupVersionKind().Group != manifest.GroupKustomize {
 			return false
 		}
-		s.warnf(o, "", "only Kustomize reads this file, so the other files count without its changes. To check the result: kustomize build %s | kubectl chroma lint -f -",
+		s.warnf(o, "", "only Kustomize reads this file, so the other files count without its changes. To check the result: kustomize build %s | kubectl chroma lint -",
 			finding.Quote(filepath.Dir(o.Source)))
 		return true
 	}), err

@@ -56,7 +56,7 @@ func Lint(ctx context.Context, files Files) ([]v1.Finding, error) {
 			findings = append(findings, slices.Concat(before.admit(object, expected), s.unprotected(object))...)
 			findings = superseded(append(findings, s.heldChange(object)...), valdFindings(object, expected))
 		}
-		if chosen, _ := s.compositionOf(object); chosen.checksWrongNodes && object.GetKind() == vald.Kind {
+		if chosen := s.valdSettingsOf(object); chosen.checksWrongNodes && object.GetKind() == vald.Kind {
 			findings = append(findings, findingFor(object, v1.LevelWarning, finding.Finding{Reason: finding.NodesNotVisible, Detail: "Set require_match to false in " + chosen.String()}))
 		}
 	}
@@ -65,7 +65,7 @@ func Lint(ctx context.Context, files Files) ([]v1.Finding, error) {
 
 // Text of a finding, without its level.
 func Text(of v1.Finding) string {
-	parts := []string{of.Source, of.Object, of.Field, of.Reason, of.Message}
+	parts := []string{manifest.Position(of.Source, of.Line), of.Object, of.Field, of.Reason, of.Message}
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ": ")
 }
 
@@ -129,20 +129,19 @@ func objections(object manifest.Object, conditions []reconcile.Condition) []v1.F
 }
 
 func findingIn(object manifest.Object, level string, c reconcile.Condition) v1.Finding {
-	return v1.Finding{Source: object.Source, Object: object.Title(), Reason: string(c.Reason), Message: messageInFile(c), Level: level}
+	return findingWith(object, level, c.Reason, messageInFile(c))
 }
 
 // findingFor a file. It has no fixes of the function, which are for a cluster.
 func findingFor(object manifest.Object, level string, found finding.Finding) v1.Finding {
-	return v1.Finding{Source: object.Source, Object: object.Title(), Reason: string(found.Reason), Message: manifest.MaskCredentials(found.Text()), Level: level}
+	return findingWith(object, level, found.Reason, manifest.MaskCredentials(found.Text()))
 }
 
-// messageInFile returns the message of a condition for an object that is only in a file. Crossplane's own conditions have no finding.
-func messageInFile(c reconcile.Condition) string {
-	if c.Finding.None() {
-		return manifest.MaskCredentials(c.Message)
+func findingWith(object manifest.Object, level string, reason finding.Reason, message string) v1.Finding {
+	return v1.Finding{
+		Source: object.Source, Line: object.Line(fieldAtFault(reason, message)), Object: object.Title(),
+		Reason: string(reason), Message: message, Level: level,
 	}
-	return manifest.MaskCredentials(c.Finding.MessageInFile())
 }
 
 // levelOf a condition. Empty: it objects to nothing in the files.

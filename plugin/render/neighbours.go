@@ -93,7 +93,7 @@ func (n neighbours) admit(object manifest.Object, expected prediction) []v1.Find
 	// The function can also object to what another composite has composed. The conditions of a simulation name no file.
 	for _, c := range expected.conditions {
 		if c.Reason == finding.NameConflict {
-			return []v1.Finding{{Source: object.Source, Object: object.Title(), Reason: string(c.Reason), Message: messageInFile(c), Level: v1.LevelWarning}}
+			return []v1.Finding{findingIn(object, v1.LevelWarning, c)}
 		}
 	}
 	return nil

@@ -44,7 +44,7 @@ func problemsOfOther(object manifest.Object) []manifest.Problem {
 	case scheme.Scheme.IsVersionRegistered(kind.GroupVersion()):
 		// A later Kubernetes can have the kind.
 		return append(problemsOf(errs), manifest.Problem{Field: "kind", Warning: true, Message: fmt.Sprintf(
-			"%s is not known to have the kind %s, so the object is not checked. To see the kinds: kubectl api-resources", object.GetAPIVersion(), kind.Kind)})
+			"%s is not known to have the kind %s, so the object is not checked. Check the spelling.", object.GetAPIVersion(), kind.Kind)})
 	}
 	return problemsOf(errs)
 }

@@ -3,6 +3,7 @@ package render
 import (
 	"cmp"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -13,6 +14,16 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
+
+// exposed warns of a Service that can be reached from outside the cluster, if clients need no token.
+func exposed(object manifest.Object) []manifest.Problem {
+	kind := corev1.ServiceType(store.Text(object.Unstructured, "spec", "service", "type"))
+	if kind != corev1.ServiceTypeLoadBalancer && kind != corev1.ServiceTypeNodePort || store.At[any](object.Unstructured, "spec", "access") != nil {
+		return nil
+	}
+	return []manifest.Problem{{Field: "spec.service.type", Warning: true, Message: "everyone who reaches this " + string(kind) +
+		" can read and delete the data. Set spec.access.tokensSecret, or use the type ClusterIP."}}
+}
 
 // unprotected warns of a distributed Chroma without a profile. It also warns of an image whose data the agent may not understand, and
 // again if the file relies on backups.

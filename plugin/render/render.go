@@ -32,19 +32,19 @@ type options struct {
 func New(f factory.Factory) *cobra.Command {
 	o := &options{}
 	command := &cobra.Command{
-		Use:   "render -f FILE",
+		Use:   "render FILE...",
 		Short: "Print what the function composes, without a cluster",
 		Long: `Run the function in a simulated cluster until nothing changes any more, and print the objects: those that it composed, and
 those that provider-kubernetes created from them. The same files give the same output.
 
 The simulated cluster has one node, a StorageClass whose volumes can grow, and every image. The agent has the image of this release, unless
-a Composition sets agent.image.
+the settings have agent.image.
 
-` + manifest.Limits(),
-		Example: `  kubectl chroma render -f chroma.yaml                      # the objects
-  kubectl chroma render -f chroma.yaml --trace              # each reconciliation
-  kubectl chroma render -f chroma.yaml --required pvc.yaml  # with an existing PVC`,
-		Args: factory.Arguments(0, 0, "files only with -f"),
+` + InputHelp + "\n\n" + manifest.Limits(),
+		Example: `  kubectl chroma render chroma.yaml                      # the objects
+  kubectl chroma render chroma.yaml --trace              # each reconciliation
+  kubectl chroma render chroma.yaml --required pvc.yaml  # with an existing PVC`,
+		Args: o.TakeArguments,
 		RunE: func(command *cobra.Command, _ []string) error {
 			o.Stdin, o.Namespace = f.Streams.In, f.NamespaceFlag()
 			return o.run(command.Context(), f)

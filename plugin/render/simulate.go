@@ -162,7 +162,7 @@ func (s *scene) prepare(composites []manifest.Object, withSteps bool) (*preview.
 		chosen, _ := s.compositionOf(object)
 		inputs[s.composedKind(object)] = chosen.input
 	}
-	run, err := preview.New(preview.Setting{Claims: s.claims, Inputs: inputs, Environment: preview.Offline(), Others: s.others, Quick: quick})
+	run, err := preview.New(preview.Setting{Claims: s.claims, Inputs: inputs, Environment: s.environment(), Others: s.others, Quick: quick})
 	if err != nil {
 		return nil, err
 	}

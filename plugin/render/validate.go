@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -11,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/apis/definition"
 	"github.com/function-chroma/function-chroma/apis/definition/validation"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
@@ -32,7 +34,7 @@ func (s *scene) problems(object manifest.Object) ([]v1.Finding, error) {
 			return nil, fmt.Errorf("%s: %w", object, err)
 		}
 		if problems = append(problems, more...); len(more) == 0 {
-			problems = slices.Concat(problems, problemsOfComposed(object), ignoredAnnotations(object), s.countStorage(object))
+			problems = slices.Concat(problems, problemsOfComposed(object), exposed(object), ignoredAnnotations(object), s.countStorage(object))
 		}
 		if _, warning := s.compositionOf(object); warning != nil && !s.hasCluster {
 			problems = append(problems, *warning)
@@ -52,7 +54,10 @@ func findingsOf(object manifest.Object, problems []manifest.Problem) []v1.Findin
 		if problem.Warning {
 			level = v1.LevelWarning
 		}
-		out = append(out, v1.Finding{Source: object.Source, Object: object.Title(), Field: problem.Field, Message: manifest.MaskCredentials(problem.Message), Level: level})
+		out = append(out, v1.Finding{
+			Source: object.Source, Line: object.Line(cmp.Or(problem.Field, fieldAtFault("", problem.Message))), Object: object.Title(),
+			Field: problem.Field, Message: manifest.MaskCredentials(problem.Message), Level: level,
+		})
 	}
 	return out
 }
@@ -84,9 +89,16 @@ func (s *scene) problemsOfComposite(object manifest.Object) ([]manifest.Problem,
 	if err != nil {
 		return nil, err
 	}
+	if len(unknown) > 0 && s.fields[kind] == nil {
+		crd, err := definition.CustomResourceDefinition(kind)
+		if err != nil {
+			return nil, err
+		}
+		s.fields[kind] = manifest.FieldsOf(crd.Spec.Versions[0].Schema.OpenAPIV3Schema)
+	}
 	var out []manifest.Problem
 	for _, field := range unknown {
-		out = append(out, object.UnknownField(field))
+		out = append(out, s.fields[kind].Unknown(field))
 	}
 	sent := asNew(object.Unstructured)
 	if object.GetKind() == chroma.KindXChroma {

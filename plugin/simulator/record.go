@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
@@ -73,11 +75,37 @@ func Short(value any) string {
 	if value == nil {
 		return "(none)"
 	}
-	text := fmt.Sprint(value)
+	text := inline(value)
 	if len(text) > longest {
-		return text[:longest] + "…"
+		return strings.ToValidUTF8(text[:longest], "") + "…"
 	}
 	return text
+}
+
+// inline writes a value like YAML on one line.
+func inline(value any) string {
+	var parts []string
+	switch value := value.(type) {
+	case map[string]any:
+		for _, key := range slices.Sorted(maps.Keys(value)) {
+			parts = append(parts, key+": "+inline(value[key]))
+		}
+		return "{" + strings.Join(parts, ", ") + "}"
+	case []any:
+		for _, item := range value {
+			parts = append(parts, inline(item))
+		}
+		return "[" + strings.Join(parts, ", ") + "]"
+	case nil:
+		return "null"
+	case float64:
+		return strconv.FormatFloat(value, 'f', -1, 64)
+	case string:
+		if value == "" || strings.Contains(value, "\n") {
+			return strconv.Quote(value)
+		}
+	}
+	return fmt.Sprint(value)
 }
 
 func compare(path string, before, after any) []Difference {

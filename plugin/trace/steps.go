@@ -106,7 +106,7 @@ func statusOf(write simulator.Write) []string {
 	var out []string
 	for _, difference := range write.Differences() {
 		if field, found := strings.CutPrefix(difference.Path, "status."); found && !slices.Contains(internal, field) {
-			out = append(out, field+": "+heldChange.ReplaceAllString(simulator.Short(difference.After), "heldChange:ID"))
+			out = append(out, field+": "+heldChange.ReplaceAllString(simulator.Short(difference.After), "heldChange: ID"))
 		}
 	}
 	return out
@@ -162,4 +162,4 @@ func changeOf(change store.Change) string {
 }
 
 // heldChange matches the id of a held change. That of a simulation allows nothing in a cluster.
-var heldChange = regexp.MustCompile(`heldChange:[0-9a-f]+`)
+var heldChange = regexp.MustCompile(`heldChange: [0-9a-f]+`)

@@ -295,7 +295,7 @@ func (s *server) tryResources(t *testing.T, crd *extv1.CustomResourceDefinition)
 		got := fixture.Run(t, nil, "", command, "-f", folder, fmt.Sprint("--claims=", slices.Contains(crd.Spec.Names.Categories, "claim")))
 		text := got.Out + got.Err
 		missing := slices.DeleteFunc(slices.Clone(fields), func(field string) bool { return strings.Contains(text, field) })
-		if got.Code != exit.Refused || len(missing) > 0 || strings.Count(text, ".json: ") != len(fields) || strings.Contains(text, "should match") {
+		if got.Code != exit.Refused || len(missing) > 0 || strings.Count(text, ".json:1: ") != len(fields) || strings.Contains(text, "should match") {
 			t.Errorf("%s: want one error with a fix for each file, also for %q, got:\n%s", command, missing, got)
 		}
 	}

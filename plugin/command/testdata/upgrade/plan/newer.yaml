@@ -42,8 +42,8 @@ steps:
   writes:
   - changes:
     - provider-kubernetes reconciles it at once
-    - 'spec.forProvider.manifest.metadata.annotations.chroma.chromadotnet.org/data-ahead:  ->
-      chroma'
+    - 'spec.forProvider.manifest.metadata.annotations.chroma.chromadotnet.org/data-ahead:
+      "" -> chroma'
     - 'spec.forProvider.manifest.metadata.annotations.chroma.chromadotnet.org/data-record:
       2e2ac0ea-0000-4000-8000-00000000000a/3 -> 2e2ac0ea-0000-4000-8000-00000000000a/5'
     - 'spec.forProvider.manifest.metadata.annotations.chroma.chromadotnet.org/data-version:
@@ -129,7 +129,7 @@ steps:
   - changes:
     - provider-kubernetes reconciles it at once
     - 'spec.forProvider.manifest.metadata.annotations.chroma.chromadotnet.org/data-ahead:
-      chroma -> '
+      chroma -> ""'
     - 'spec.forProvider.manifest.metadata.annotations.chroma.chromadotnet.org/data-ready:
       chroma=1.5.9 -> chroma=1.5.10'
     - 'spec.forProvider.manifest.metadata.annotations.chroma.chromadotnet.org/data-record:
