@@ -65,7 +65,7 @@ func (i Import) restore(ctx context.Context, to transfer.Target, out io.Writer) 
 	}
 	if !chosen.Contents().ThroughAPI() {
 		return "", exit.Errorf(exit.Refused, "the backup %.8s has the files of a volume. Restore it into a new Chroma, and then use kubectl chroma copy: "+
-			"kubectl chroma restore %.8[1]s --of %s --as NAME", chosen.ID, chosen.Of())
+			"kubectl chroma restore %.8[1]s --of %s --name NAME", chosen.ID, chosen.Of())
 	}
 	if err := restic.Restore(ctx, chosen.ID, folder, report.Log(out)); err != nil {
 		return "", err

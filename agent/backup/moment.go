@@ -70,7 +70,7 @@ func (s sorted) offerWhole() string {
 	if best.ID == "" {
 		return ""
 	}
-	return fmt.Sprintf(" The backup %.8[1]s has no history, so it restores only its own time, %[2]s: kubectl chroma restore %.8[1]s --of %[3]s --as NAME",
+	return fmt.Sprintf(" The backup %.8[1]s has no history, so it restores only its own time, %[2]s: kubectl chroma restore %.8[1]s --of %[3]s --name NAME",
 		best.ID, coverage.Text(best.Time), best.Of())
 }
 

@@ -41,7 +41,7 @@ func TestChooseAt(t *testing.T) {
 	}
 	whole := func(id, at string) string {
 		return " The backup " + id + " has no history, so it restores only its own time, 2026-12-18T" + at + ":01:00Z: " +
-			"kubectl chroma restore " + id + " --of apps/demo --as NAME"
+			"kubectl chroma restore " + id + " --of apps/demo --name NAME"
 	}
 	cases := map[string]struct {
 		all      []Snapshot

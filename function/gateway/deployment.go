@@ -105,7 +105,11 @@ func (d decision) missingSecret() finding.Finding {
 	questions := d.gateway.secretQuestions()
 	for _, question := range []string{AskTokens, AskCertificate} {
 		if secret, asked := questions[question]; asked && d.Names[question].Absent() {
-			return finding.New(finding.GatewayNeedsSecret, finding.Facts{"secret": secret.Name})
+			facts := finding.Facts{"secret": secret.Name}
+			if question == AskTokens {
+				facts["tokens-secret"] = secret.Name
+			}
+			return finding.New(finding.GatewayNeedsSecret, facts)
 		}
 	}
 	return finding.Finding{}

@@ -5,7 +5,7 @@ package finding
 // <paused> is the paused object as an argument of kubectl, <release> the version of the plugin, <role> that of a composed object.
 func Crossplane() []Entry {
 	resume := do("To let Crossplane continue", "kubectl annotate <paused> -n <namespace> crossplane.io/paused-")
-	install := do("To install the function and its Compositions", "kubectl chroma install --version <release> --claims=<claims> --apply")
+	install := do("To install the function and its Compositions", "kubectl chroma install --registry REGISTRY --version <release> --claims=<claims> --apply")
 	follow := do("To follow the progress", "kubectl chroma status <target> -n <namespace> -w")
 	return []Entry{
 		waiting(Deleting, on(), "<object> is being deleted, together with its composed resources.",

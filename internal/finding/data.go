@@ -69,7 +69,7 @@ func Data() []Entry {
 			advise("Use a reference like docker.io/chromadb/chroma:1.5.9."),
 			keep),
 		problem(ImageNotAllowed, on(UpgradeBlocked), "The repository <repository> is not allowed on this cluster.",
-			advise("Use an allowed repository, or ask an administrator to add it to images.allowed in the Input of the Composition."),
+			advise("Use an allowed repository, or ask an administrator to add it to images.allowed in the installation's settings (the chart's value input, or install --input)."),
 			keep),
 		problem(ImageWithoutVersion, on(UpgradeBlocked), "The image <image> has no exact version, so the function cannot protect the data.",
 			advise("Use a tag like <example>. A digest may follow."),

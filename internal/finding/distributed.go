@@ -88,7 +88,7 @@ func Distributed() []Entry {
 		problem(VirtualHostNotResolvable, on(ObjectStorageReady), "<service> cannot be used: Chroma connects to <host>, and that name does not resolve.",
 			advise("Use an IP address in spec.distributed.objectStorage.s3.endpoint, or make the name resolve.")),
 		problem(HostNotAllowed, on(PostgresReady, ObjectStorageReady), "The function does not connect to <service>: <why>.",
-			advise("Use another address, or ask an administrator to change checks.hosts in the Input of the Composition.")),
+			advise("Use another address, or ask an administrator to change checks.hosts in the installation's settings (the chart's value input, or install --input).")),
 		waiting(MigrationPending, on(Migrated), "Postgres is not migrated to version <version> yet."),
 		good(MigrationComplete, on(Migrated), "Postgres is migrated to version <version>."),
 		waiting(MembersMissing, on(MembersReady), "<object> does not list all Pods yet. The components cannot find the missing Pods.",

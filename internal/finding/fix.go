@@ -34,28 +34,20 @@ func (f Fix) InFile() string {
 }
 
 // Line is the command for a shell.
-func (f Fix) Line() string { return f.line(plain) }
-
-// Template is the command of a fix in the table, whose placeholders stay readable.
-func (f Fix) Template() string { return f.line(plain + "<>") }
-
-// plain characters need no quotes in a shell.
-const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:@=,+%"
-
-func (f Fix) line(allowed string) string {
+func (f Fix) Line() string {
 	words := make([]string, 0, len(f.Command))
 	for _, argument := range f.Command {
-		words = append(words, quote(argument, allowed))
+		words = append(words, Quote(argument))
 	}
 	return strings.Join(words, " ")
 }
 
-// Quote a word for a shell, if it needs quotes.
-func Quote(word string) string { return quote(word, plain) }
+// plain characters need no quotes in a shell.
+const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:@=,+%"
 
-// quote words that have other characters than the allowed ones.
-func quote(word, allowed string) string {
-	if word != "" && strings.Trim(word, allowed) == "" {
+// Quote a word for a shell, if it needs quotes.
+func Quote(word string) string {
+	if word != "" && strings.Trim(word, plain) == "" {
 		return word
 	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"

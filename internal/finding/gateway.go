@@ -25,8 +25,9 @@ func Gateway() []Entry {
 			do("To see why", "kubectl events -n <events> --for=<xr>"),
 			do("Correct the cause. To check the permissions of Crossplane", "kubectl chroma check <name> -n <namespace>"), edit),
 		problem(GatewayNeedsAgent, on(GatewayReady), "The gateway needs the image of the agent. An existing gateway keeps its image.",
-			advise("Set agent.mode and agent.image in the Input of the Composition, or remove spec.gateway.")),
+			advise("Set agent.mode and agent.image in the installation's settings (the chart's value input, or install --input), or remove spec.gateway.")),
 		problem(GatewayNeedsSecret, on(GatewayReady), "New Pods of the gateway cannot start: Secret <secret> in spec.access does not exist.",
+			createToken(),
 			do("Create the Secret, or correct its name", "kubectl edit chroma <name> -n <namespace>")),
 		waiting(GatewayStopping, on(GatewayReady), "spec.gateway is not set. The gateway stops after Service <service> leads to the server.", pods).
 			because("Its Pods first finish their requests."),

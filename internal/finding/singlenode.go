@@ -17,7 +17,6 @@ func SingleNode() []Entry {
 	goBack := do("To go back to the last image", "kubectl chroma upgrade apply <name> -n <namespace> --image <running>")
 	sizeBack := do("To keep the size", "kubectl patch chroma <name> -n <namespace> --type=merge -p", `{"spec":{"storage":{"size":"<size>"}}}`)
 	events := do("To see why", "kubectl events -n <events> --for=<xr>")
-	createToken := do("To create a token for a client with the name CLIENT", "kubectl create secret generic <tokens-secret> -n <namespace> --from-literal=CLIENT=TOKEN")
 	retry := advise("Correct the cause. The function retries automatically.")
 	return []Entry{
 		good(PodReady, on(ServerReady), "Pod <pod> is ready."),
@@ -38,13 +37,13 @@ func SingleNode() []Entry {
 			do("If the Secret of the repository is wrong, correct it. To restore another backup, delete the Chroma and its empty PVC, and create the Chroma again", "kubectl delete -n <namespace> chroma/<name> pvc/<pvc>")).
 			because("Kubernetes repeats the restore from its beginning. The server starts only after a successful restore."),
 		problem(RestoreNeedsAgent, on(ServerReady), "The backup cannot be restored, because the agent cannot run. The server does not start without its data.",
-			advise("Correct the cause, or set agent.mode and agent.image in the Input of the Composition.")),
+			advise("Correct the cause, or set agent.mode and agent.image in the installation's settings (the chart's value input, or install --input).")),
 		problem(AccessNeedsAgent, on(ServerReady, UpgradeBlocked), "spec.access needs the agent, which checks the tokens. The agent cannot run.",
-			advise("Correct the cause, or set agent.mode and agent.image in the Input of the Composition.")).
+			advise("Correct the cause, or set agent.mode and agent.image in the installation's settings (the chart's value input, or install --input).")).
 			because("Without the agent, a server would be open to everyone who can reach the Service. So the function starts no server. A running server is unchanged."),
 		waiting(AccessNeedsSecrets, on(ServerReady), "Pod <pod> waits for its volumes. The Secrets in spec.access must exist.",
 			do("To see what is missing", "kubectl events -n <namespace> --for=pod/<pod>"),
-			createToken),
+			createToken()),
 		problem(NetworkPolicyRefused, on(ServerReady), "The API server refused the NetworkPolicy for spec.access.allowFrom.",
 			events,
 			do("To correct spec.access", "kubectl edit chroma <name> -n <namespace>")),
@@ -108,7 +107,7 @@ func SingleNode() []Entry {
 				"kubectl taint node <node> node.kubernetes.io/out-of-service=nodeshutdown:NoExecute")),
 		problem(InvalidSpec, on(ServerReady, UpgradeBlocked), "The spec is invalid.",
 			do("A name cannot be changed. Delete the Chroma and create it with another name", "kubectl delete chroma <invalid-name> -n <namespace>"),
-			createToken,
+			createToken(),
 			do("To create the ServiceAccount", "kubectl create serviceaccount <service-account> -n <namespace>"),
 			do("To correct it", "kubectl edit chroma <name> -n <namespace>")),
 		problem(ClaimRequired, on(ServerReady), "This XChroma was created directly, and does nothing. Crossplane creates an XChroma for each Chroma.",
@@ -129,4 +128,9 @@ func SingleNode() []Entry {
 // unneeded annotation of a change that was allowed: it would silently allow the next one.
 func unneeded() Fix {
 	return do("Remove the annotation that is no longer needed", "kubectl annotate chroma <name> -n <namespace> <unneeded>-")
+}
+
+// createToken is the fix for a missing Secret with the tokens.
+func createToken() Fix {
+	return do("To create Secret <tokens-secret> with a token for a client", "kubectl chroma token create <name> CLIENT -n <namespace>")
 }

@@ -58,7 +58,7 @@ func valdPhases() []Entry {
 			do("To set the number of machines, or to remove the pool agent", editVald)).
 			because("Without require_match, the agents still run only on Nodes of the pool agent. If you remove the pool, they run in the pool general."),
 		problem(NodesNotVisible, on(FieldsIgnored), "node_pool.require_match checks the Nodes of Crossplane's cluster, but delivery: Objects writes the ValdReleases to other clusters.",
-			advise("Ask an administrator to set vald.config.operator.node_pool.require_match to false in the Input of the Composition.")).
+			advise("Ask an administrator to set vald.config.operator.node_pool.require_match to false in the installation's settings (the chart's value input, or install --input).")).
 			because("The function sees only the Nodes of its own cluster."),
 		good(FieldsKnown, on(FieldsIgnored), "All fields have an effect."),
 		good(ConfigWithoutMeaning, on(), "The function ignores the keys of the configuration that configure the Vald Operator's own process: <keys>."),

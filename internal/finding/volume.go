@@ -4,7 +4,7 @@ package finding
 //
 // <collections> are the names of the collections that a finding is about.
 func Volume() []Entry {
-	restore := do("To restore it beside this Chroma", "kubectl chroma restore ID --of <name> --as <name>-restored -n <namespace>")
+	restore := do("To restore it beside this Chroma", "kubectl chroma restore ID --of <name> --name <name>-restored -n <namespace>")
 	return append([]Entry{
 		good(Intact, on(DataIntact), "The data is intact, and a power failure cannot lose records."),
 		good(IndexRebuilt, on(DataIntact), "The vector indexes of <collections> were damaged or missing. The agent built them again from Chroma's write-ahead log, and no record is lost.").
@@ -42,13 +42,13 @@ func Volume() []Entry {
 			advise("Move the data to a PVC on a local or block disk.")).
 			because("SQLite's WAL mode does not work on this volume, for example on NFS. Without it, SQLite does not sync the end of a transaction."),
 		problem(NotChecked, on(DataIntact), "The agent has not checked the data, so a power failure can damage it.",
-			advise("Set <agent-setting> in the Input of the Composition. The next Pod then has the agent."),
-			advise("Correct the cause, or set another image in agent.image in the Input of the Composition. After an hour, the next Pod tries <agent-image> again."),
+			advise("Set <agent-setting> in the installation's settings (the chart's value input, or install --input). The next Pod then has the agent."),
+			advise("Correct the cause, or set another image in agent.image in the installation's settings (the chart's value input, or install --input). After an hour, the next Pod tries <agent-image> again."),
 			advise("This release of function-chroma does not know <new-version>. The agent protects its data only if it knows the files that the server writes. "+
 				"If this lasts while the server runs, update function-chroma, or take snapshots of the volume."),
 			do("To check the data, restart the server", "kubectl chroma restart <name> -n <namespace>")).
 			because("The agent checks the data before the server starts, and keeps Chroma's write-ahead log, from which it builds damaged indexes again."),
 		good(AgentDisabled, on(DataIntact), "The agent is disabled, so a power failure can damage the data.",
-			advise("To enable it, set agent.mode to Enabled in the Input of the Composition.")),
+			advise("To enable it, set agent.mode to Enabled in the installation's settings (the chart's value input, or install --input).")),
 	}, history()...)
 }

@@ -114,7 +114,7 @@ func parseImages(in *input.Input, environment Environment, out *Settings) field.
 func defaultImage(in *input.Images, environment Environment) (text, from string) {
 	switch {
 	case in != nil && in.Default != "":
-		return in.Default, "images.default in the Input of the Composition"
+		return in.Default, "images.default in the installation's settings"
 	case environment.DefaultImage != "":
 		return environment.DefaultImage, "the environment variable CHROMA_DEFAULT_IMAGE of the function"
 	}

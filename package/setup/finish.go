@@ -80,7 +80,7 @@ func (i Installation) pending(ctx context.Context, definitions *definitionWatch)
 		if err != nil {
 			return "", err
 		}
-		if trouble := troubleOf(found); trouble != "" {
+		if trouble := TroubleOf(found); trouble != "" {
 			waiting = append(waiting, trouble)
 		} else if kind != cluster.Function() {
 			// A Configuration is healthy even if the API server refuses the CRDs of its definitions.
@@ -112,8 +112,8 @@ func (i Installation) pending(ctx context.Context, definitions *definitionWatch)
 	return "", nil
 }
 
-// troubleOf a package. Empty: it is healthy at the address in its spec.
-func troubleOf(of *unstructured.Unstructured) string {
+// TroubleOf a package. Empty: it is healthy at the address in its spec.
+func TroubleOf(of *unstructured.Unstructured) string {
 	name := of.GetKind() + " " + of.GetName()
 	for _, kind := range []string{"Installed", "Healthy"} {
 		switch condition := conditionOf(of, kind); {
@@ -135,7 +135,7 @@ func troubleOfProvider(providers []*unstructured.Unstructured) string {
 	trouble := "provider-kubernetes"
 	for _, provider := range providers {
 		if strings.Contains(text(provider, "spec", "package"), "provider-kubernetes") {
-			if trouble = troubleOf(provider); trouble == "" {
+			if trouble = TroubleOf(provider); trouble == "" {
 				break
 			}
 		}

@@ -13,19 +13,35 @@ import (
 	manifests "github.com/function-chroma/function-chroma/package/cluster"
 )
 
-// Remove the installation, unless a Chroma or a ValdOperatorRelease exists: Kubernetes deletes every XChroma with the Configuration,
-// and the others need the function, the permissions and the policies.
+// Remove the installation, unless it has users.
 func (i Installation) Remove(ctx context.Context) error {
-	for _, kind := range []schema.GroupVersionKind{cluster.Chroma(), cluster.XChroma(), cluster.ValdOperatorRelease()} {
-		users, err := i.Client.List(ctx, kind, "", "")
-		if err != nil && !apierrors.IsNotFound(err) {
-			return fmt.Errorf("nothing was removed: %w", err)
-		}
-		if len(users) > 0 {
-			i.Tell(fmt.Sprintf("Nothing was removed, because %s %s exists. To list all: kubectl chroma status -A", kind.Kind, users[0].GetName()))
-			return nil
-		}
+	users, err := i.Users(ctx)
+	if err != nil {
+		return err
 	}
+	if len(users) > 0 {
+		i.Tell(fmt.Sprintf("Nothing was removed, because %s %s exists. To list all: kubectl chroma status -A", users[0].GetKind(), users[0].GetName()))
+		return nil
+	}
+	return i.RemoveUnused(ctx)
+}
+
+// Users of the installation. Kubernetes deletes every XChroma with the Configuration, and the others
+// need the function, the permissions and the policies.
+func (i Installation) Users(ctx context.Context) ([]*unstructured.Unstructured, error) {
+	var users []*unstructured.Unstructured
+	for _, kind := range []schema.GroupVersionKind{cluster.Chroma(), cluster.XChroma(), cluster.ValdOperatorRelease()} {
+		found, err := i.Client.List(ctx, kind, "", "")
+		if err != nil && !apierrors.IsNotFound(err) {
+			return nil, fmt.Errorf("nothing was removed: %w", err)
+		}
+		users = append(users, found...)
+	}
+	return users, nil
+}
+
+// RemoveUnused removes an installation in which the caller has found no Users.
+func (i Installation) RemoveUnused(ctx context.Context) error {
 	for _, object := range i.Removable() {
 		if err := i.await(ctx, func() (string, error) { return i.remove(ctx, object) }); err != nil {
 			return err

@@ -21,7 +21,8 @@ func newDataChange(f factory.Factory) *cobra.Command {
 		Short: "Allow another database or bucket for a distributed Chroma",
 		Long: `Allow another database or bucket for a distributed Chroma. The condition UpgradeBlocked shows the complete
 command, with the values of --from and --to. The command writes the annotation ` + chroma.AnnotationAllowDataChange + `.`,
-		Example: `  kubectl chroma allow data-change demo --from postgres:5432/sysdb --to db.example.com:5432/sysdb
+		Example: `  kubectl chroma allow data-change demo --from postgres:5432/sysdb \
+    --to db.example.com:5432/sysdb
 
   # Remove the permission again
   kubectl chroma allow data-change demo --revoke`,

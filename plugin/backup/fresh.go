@@ -74,6 +74,7 @@ func (o *restoreOptions) fresh(object, original *unstructured.Unstructured, snap
 	}
 	object.Object["spec"] = spec
 	unstructured.RemoveNestedField(spec, "storage", "source")
+	o.setImage(object, original)
 	size := cmp.Or(o.size, live.Text(object, "spec", "storage", "size"), sizeFor(live.BackupsOf(original).Complete))
 	_ = unstructured.SetNestedField(spec, size, "storage", "size") // storage is a map.
 	notes := accessNotes(object, original)

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/image"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/job"
@@ -23,7 +24,7 @@ import (
 
 type restoreOptions struct {
 	change.Options
-	as, into, of, secret, account, size, at, agentImage string
+	name, into, of, secret, account, size, at, image, agentImage string
 	// rewind is nil without --at.
 	rewind *rewind
 }
@@ -32,10 +33,10 @@ type restoreOptions struct {
 func NewRestore(f factory.Factory) *cobra.Command {
 	o := &restoreOptions{Options: change.Options{Factory: f}}
 	command := &cobra.Command{
-		Use:   "restore {SNAPSHOT | --at TIME} {--as|--into} NAME",
+		Use:   "restore {SNAPSHOT | --at TIME} {--name|--into} NAME",
 		Short: "Restore a backup as a new Chroma, or into an empty Chroma or Vald",
 		Long: `Restore a backup as a new Chroma, or into an empty Chroma or Vald. Existing data is never overwritten. Without
---of, the backup is one of an object with the name in --as or --into.
+--of, the backup is one of an object with the name in --name or --into.
 
 If the Chroma of the backup is still in the namespace, the new Chroma gets its settings, except for
 spec.service and spec.backup, and both accept the same tokens. The restore has the ServiceAccount, the labels
@@ -43,6 +44,9 @@ and the annotations of its backups. Otherwise the new Chroma gets the defaults, 
 
 With --at, the new Chroma gets the records as they were at the end of that second. If the time is newer than
 the last backup, the command backs up the running Chroma first. It never restores another time.
+
+To go back after an upgrade, name a backup from before the upgrade, and the old version with --image. A version
+alone keeps the repository of the image.
 
 With --wait, the command shows how far the agent is with the download and with each index. With --at, it then
 names the collections that the new Chroma lacks.
@@ -54,13 +58,14 @@ end. Such a backup cannot restore to a second.
 --into takes an empty Chroma of any mode, or a ValdOperatorRelease as vor/NAME. Vald has indexed and saved the
 vectors when the command ends. Run the command again to continue a restore that has failed.
 
---as creates a single-node Chroma for such a backup. Of a distributed Chroma, it gets only spec.access. If the
+--name creates a single-node Chroma for such a backup. Of a distributed Chroma, it gets only spec.access. If the
 Chroma of the backup is gone, create an empty one, and use --into.`,
-		Example: `  kubectl chroma restore latest --of demo --as demo-copy --wait
-  kubectl chroma restore --of demo --at 2025-12-18T09:41:07Z --as good --wait
+		Example: `  kubectl chroma restore latest --of demo --name demo-copy --wait
+  kubectl chroma restore --of demo --at 2025-12-18T09:41:07Z --name good --wait
+  kubectl chroma restore 1a2b3c4d --of demo --name before --image 1.4.1
   kubectl chroma restore latest --into vor/demo
   # After the namespace was lost. Create the Secret demo-backup first.
-  kubectl chroma restore latest --of apps/demo --as demo -n new`,
+  kubectl chroma restore latest --of apps/demo --name demo -n new`,
 		Args: func(command *cobra.Command, args []string) error {
 			if len(args) == 0 && command.Flags().Changed("at") {
 				return nil
@@ -68,6 +73,11 @@ Chroma of the backup is gone, create an empty one, and use --into.`,
 			return factory.Arguments(1, 1, "the ID of a snapshot, or latest")(command, args)
 		},
 		RunE: func(command *cobra.Command, args []string) error {
+			if command.Flags().Changed("image") {
+				if err := change.CheckImage(o.image); err != nil {
+					return err
+				}
+			}
 			snapshot := latest
 			if len(args) > 0 {
 				snapshot = args[0]
@@ -85,18 +95,19 @@ Chroma of the backup is gone, create an empty one, and use --into.`,
 		},
 	}
 	flags := command.Flags()
-	flags.StringVar(&o.as, "as", "", "`name` of the new Chroma")
+	flags.StringVar(&o.name, "name", "", "`name` of the new Chroma")
 	flags.StringVar(&o.into, "into", "", "`name` of an empty Chroma, or vor/NAME")
 	flags.StringVar(&o.of, "of", "", "`object` of the backup, as [NAMESPACE/]NAME")
 	flags.StringVar(&o.at, "at", "", "`time` to go back to, or how long ago, like 10m")
 	flags.StringVar(&o.secret, "secret", "", "`Secret` of the repository (default NAME-backup)")
 	flags.StringVar(&o.account, "service-account", "", "`name` of the ServiceAccount for the restore")
 	flags.StringVar(&o.size, "size", "", "`size` of the new volume, like 10Gi")
+	flags.StringVar(&o.image, "image", "", "`image` of the new Chroma, or only its version")
 	flags.StringVar(&o.agentImage, "agent-image", "", job.ImageUsage)
-	factory.RareFlags(flags, "agent-image", "service-account")
-	command.MarkFlagsOneRequired("as", "into")
-	command.MarkFlagsMutuallyExclusive("as", "into")
+	command.MarkFlagsOneRequired("name", "into")
+	command.MarkFlagsMutuallyExclusive("name", "into")
 	command.MarkFlagsMutuallyExclusive("size", "into")
+	command.MarkFlagsMutuallyExclusive("image", "into")
 	o.AddFollowFlags(flags)
 	o.AddFlags(flags)
 	return command
@@ -126,7 +137,7 @@ func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Ac
 		return change.Action{}, err
 	}
 	o.Cluster = client
-	of := cmp.Or(o.of, o.as)
+	of := cmp.Or(o.of, o.name)
 	from, name, qualified := strings.Cut(of, "/")
 	if !qualified {
 		from, name = namespace, of // If it is still there.
@@ -134,15 +145,15 @@ func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Ac
 	if target.IsVald(of) && from != namespace {
 		return change.Action{}, exit.Errorf(exit.Usage, "--of %s has only vectors, which restore into a ValdOperatorRelease: use --into vor/NAME", of)
 	}
-	object := named(cluster.Chroma(), o.as)
+	object := named(cluster.Chroma(), o.name)
 	object.SetNamespace(namespace)
-	for _, taken := range []*unstructured.Unstructured{named(cluster.Chroma(), o.as), named(cluster.PersistentVolumeClaim(), chroma.PVCName(o.as))} {
+	for _, taken := range []*unstructured.Unstructured{named(cluster.Chroma(), o.name), named(cluster.PersistentVolumeClaim(), chroma.PVCName(o.name))} {
 		found, err := client.Find(ctx, taken.GroupVersionKind(), namespace, taken.GetName())
 		if err != nil {
 			return change.Action{}, err
 		}
 		if found != nil {
-			return change.Action{}, exit.Errorf(exit.Refused, "%s %s exists, and a backup is never restored over existing data: choose another name with --as", taken.GetKind(), taken.GetName())
+			return change.Action{}, exit.Errorf(exit.Refused, "%s %s exists, and a backup is never restored over existing data: choose another name with --name", taken.GetKind(), taken.GetName())
 		}
 	}
 	source := map[string]any{}
@@ -170,6 +181,7 @@ func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Ac
 	if err := unstructured.SetNestedMap(object.Object, source, "spec", "storage", "source", "backup"); err != nil {
 		return change.Action{}, fmt.Errorf("cannot create the Chroma: %w", err)
 	}
+	o.setImage(object, original)
 	size := cmp.Or(o.size, live.Text(object, "spec", "storage", "size"), "10Gi")
 	_ = unstructured.SetNestedField(object.Object, size, "spec", "storage", "size") // storage is a map.
 	action := change.Action{Chroma: object, Write: func(ctx context.Context) error { return o.Create(ctx, object) }}
@@ -179,6 +191,21 @@ func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Ac
 	}
 	action.Notes = append(action.Notes, accessNotes(object, original)...)
 	return action, nil
+}
+
+// setImage of the new Chroma, if the flag has one. The original can be nil.
+func (o *restoreOptions) setImage(object, original *unstructured.Unstructured) {
+	if o.image == "" {
+		return
+	}
+	current := cmp.Or(live.Text(original, "spec", "image"), live.Text(original, "status", "defaultImage"))
+	wanted := change.ImageLike(o.image, current, live.Text(original, "status", "image"))
+	_ = unstructured.SetNestedField(object.Object, wanted, "spec", "image") // spec is a map.
+	// The original's spec.product is about its own repository.
+	before, _ := image.Parse(current)
+	if after, _ := image.Parse(wanted); after.Repository != before.Repository {
+		unstructured.RemoveNestedField(object.Object, "spec", "product")
+	}
 }
 
 // decideForRecords decides only if the backup was made through the API, or if that cannot be found out.

@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/image"
 	"github.com/function-chroma/function-chroma/internal/settings"
@@ -77,15 +78,28 @@ func verdictOf(verdict reconcile.ImageVerdict, of *chroma.Chroma, wanted string)
 // ImageOf a flag. A version alone, like 1.5.10, is that version from the repository of the spec. The status can name
 // a mirror, to which a webhook has moved the image.
 func ImageOf(v *live.View, flag string) string {
+	return ImageLike(flag, cmp.Or(v.Chroma.Spec.Image, v.Chroma.Status.DefaultImage), v.Chroma.Status.Image)
+}
+
+// ImageLike returns the image of a flag. A version alone gets the repository of the first valid image, or the default one.
+func ImageLike(flag string, images ...string) string {
 	if flag == "" || strings.ContainsAny(flag, "/:@") {
 		return flag
 	}
-	for _, current := range []string{cmp.Or(v.Chroma.Spec.Image, v.Chroma.Status.DefaultImage), cmp.Or(v.Chroma.Status.Image, settings.DefaultImage)} {
+	for _, current := range append(slices.Clone(images), settings.DefaultImage) {
 		if parsed, err := image.Parse(current); err == nil {
 			return parsed.Repository + ":" + flag
 		}
 	}
 	return flag
+}
+
+// CheckImage refuses a value of --image that is neither an image nor a tag. The error omits the value, which can have a password.
+func CheckImage(flag string) error {
+	if _, err := image.Parse(ImageLike(flag)); err != nil {
+		return exit.Errorf(exit.Usage, "--image is neither an image nor a version: write it like 1.5.9 or docker.io/chromadb/chroma:1.5.9")
+	}
+	return nil
 }
 
 // Fixes for the first finding. The commands that allow an image name it if the spec does not.

@@ -56,8 +56,11 @@ func NewWith(f factory.Factory, more More) *cobra.Command {
 	c := &checker{factory: f, more: more}
 	command := &cobra.Command{
 		Use:   "check [NAME | vor/NAME] [-f FILE]",
-		Short: "Check what a Chroma or a Vald needs, and that its server can write",
-		Long: `Check what a Chroma needs: the definitions, the permissions of Crossplane, the function, and the StorageClass. If Crossplane
+		Short: "Check the cluster, or that a Chroma or a Vald works",
+		Long: `Without a name and without -f, check the cluster, before or after the installation: Kubernetes, Crossplane, the default
+StorageClass, the packages, and definitions of other operators. The command exits with 4 if you cannot create a Chroma.
+
+Otherwise, check what a Chroma needs: the definitions, the permissions of Crossplane, the function, and the StorageClass. If Crossplane
 lacks a permission, reconciliation hangs silently. If Crossplane has not applied a definition, a dry run shows why.
 
 For a running single-node server, the command creates a collection, writes to it and deletes it. The readiness probe does
@@ -73,20 +76,25 @@ Then it writes, reads and removes a record through a frontend, in a collection o
 
 For a ValdOperatorRelease, it checks the deployment, the Pods and the metrics API. It compares the index of each agent with the
 ValdRelease. Then it inserts, reads and removes a vector through the gateway. It cannot reach a Vald in another cluster.`,
-		Example: `  kubectl chroma check demo            # permissions, function, server
+		Example: `  kubectl chroma check                 # what the cluster lacks
+  kubectl chroma check demo            # permissions, function, server
   kubectl chroma check demo --deep     # search each collection too
   kubectl chroma check -f chroma.yaml  # before you create it
   kubectl chroma check vor/search      # agents, gateway, metrics API`,
-		Args: factory.Arguments(0, 1, "a name, or -f"),
+		Args: factory.Arguments(0, 1, "at most one name"),
 		RunE: func(command *cobra.Command, args []string) error {
-			if (len(args) == 1) == (len(c.filenames) > 0) {
-				return exit.Errorf(exit.Usage, "name a Chroma, or a file with -f")
+			if len(args) == 1 && len(c.filenames) > 0 {
+				return exit.Errorf(exit.Usage, "name a Chroma, or a file with -f, but not both")
 			}
 			if c.deep && len(args) == 0 {
 				return exit.Errorf(exit.Usage, "--deep needs a running server: name a Chroma")
 			}
 			var err error
 			switch {
+			case len(args) == 0 && !command.Flags().Changed("filename"):
+				err = c.installation(command.Context(), command.Flags().Changed("crossplane-namespace"))
+			case len(c.filenames) == 0 && len(args) == 0:
+				err = exit.Errorf(exit.Usage, "-f is empty: name a file")
 			case len(args) == 0:
 				err = c.planned(command.Context())
 			case target.IsVald(args[0]):
@@ -105,7 +113,7 @@ ValdRelease. Then it inserts, reads and removes a vector through the gateway. It
 	flags.StringVar(&c.namespace, "crossplane-namespace", "crossplane-system", "the namespace of Crossplane")
 	flags.StringVar(&c.account, "crossplane-account", "crossplane", "the ServiceAccount of Crossplane")
 	flags.BoolVar(&c.write, "write", true, "write test data and delete it; false only reads")
-	flags.BoolVar(&c.deep, "deep", false, "search each collection of a running single-node server")
+	flags.BoolVar(&c.deep, "deep", false, "search each collection of a single-node server; this loads all indexes into its memory")
 	factory.OutputFlag(flags, &c.output)
 	return command
 }

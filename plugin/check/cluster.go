@@ -25,7 +25,7 @@ func (c *checker) function(v *live.View) {
 		if v.IsClaim() {
 			claims = " --claims"
 		}
-		c.addf(name, failed, "%s is not installed. To install it: kubectl chroma install --version VERSION%s --apply", step.Function.Name, claims)
+		c.addf(name, failed, "%s is not installed. To install it: %s%s", step.Function.Name, installCommand, claims)
 	case of.Function == nil:
 		c.addf(name, skipped, "%s cannot be read", step.Function.Name)
 	case live.ConditionOf(of.Function, "Healthy").Status != "True":
@@ -55,12 +55,14 @@ func (c *checker) kubernetes(ctx context.Context) {
 	}
 }
 
+const annotationDefault = "storageclass.kubernetes.io/is-default-class"
+
 // storageClass of the PVC. Without a name it is the default one.
 func (c *checker) storageClass(ctx context.Context, wanted string) {
 	const name = "StorageClass"
 	classes, err := c.client.List(ctx, cluster.StorageClass(), "", "")
 	i := slices.IndexFunc(classes, func(class *unstructured.Unstructured) bool {
-		return class.GetName() == wanted || wanted == "" && class.GetAnnotations()["storageclass.kubernetes.io/is-default-class"] == "true"
+		return class.GetName() == wanted || wanted == "" && class.GetAnnotations()[annotationDefault] == "true"
 	})
 	switch {
 	case err != nil:
@@ -69,8 +71,11 @@ func (c *checker) storageClass(ctx context.Context, wanted string) {
 		c.addf(name, passed, "%s", classes[i].GetName())
 	case wanted != "":
 		c.addf(name, failed, "StorageClass %s does not exist: create it, or correct spec.storage.storageClass", wanted)
+	case len(classes) == 0:
+		c.addf(name, failed, "the cluster has no default StorageClass, and no other one. Install a storage driver. To see the result: kubectl get storageclasses")
 	default:
-		c.addf(name, failed, "the cluster has no default StorageClass: set spec.storage.storageClass")
+		c.addf(name, failed, "the cluster has no default StorageClass: set spec.storage.storageClass. Or choose a default: kubectl annotate --overwrite storageclass %s %s=true",
+			classes[0].GetName(), annotationDefault)
 	}
 }
 

@@ -37,7 +37,7 @@ func (c *checker) definitions(ctx context.Context, reading error) {
 	case err != nil && missing != "":
 		c.addf(name, failed, "%san administrator has to run this check to see why (%v)", missing, err)
 	case missing != "":
-		c.addf(name, failed, "%sfunction-chroma is not installed, or its Configuration is not healthy. To install it: kubectl chroma install --version VERSION --apply", missing)
+		c.addf(name, failed, "%sfunction-chroma is not installed, or its Configuration is not healthy. To install it: %s", missing, installCommand)
 	case err != nil:
 		c.addf(name, skipped, "%v", err)
 	case reading != nil:

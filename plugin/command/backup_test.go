@@ -91,22 +91,28 @@ func TestBackup(t *testing.T) {
 func TestRestore(t *testing.T) {
 	restore := func(more ...string) []string { return append([]string{"restore", "latest"}, more...) }
 	cases := map[string]fixture.Change{
-		"Copy": {Reason: "The new Chroma has the settings of the first, but no backups.", State: "backup", Args: restore("--of", "demo", "--as", "copy"), Writes: 1},
-		"Service": {Reason: "The copy must not get the requests of the original's clients.", State: "backup", Args: restore("--of", "demo", "--as", "copy"), Writes: 1, Before: func(s *fixture.Server) {
+		"Copy": {Reason: "The new Chroma has the settings of the first, but no backups.", State: "backup", Args: restore("--of", "demo", "--name", "copy"), Writes: 1},
+		"Service": {Reason: "The copy must not get the requests of the original's clients.", State: "backup", Args: restore("--of", "demo", "--name", "copy"), Writes: 1, Before: func(s *fixture.Server) {
 			s.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
 				_ = unstructured.SetNestedStringMap(u.Object, map[string]string{"external-dns.alpha.kubernetes.io/hostname": "chroma.example.org"}, "spec", "service", "annotations")
 			})
 		}},
-		"Identity": {Reason: "The restore reaches the repository as the backups do.", State: "backup", Args: restore("--of", "demo", "--as", "copy"), Writes: 1, Before: func(s *fixture.Server) {
+		"Identity": {Reason: "The restore reaches the repository as the backups do.", State: "backup", Args: restore("--of", "demo", "--name", "copy"), Writes: 1, Before: func(s *fixture.Server) {
 			s.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
 				_ = unstructured.SetNestedField(u.Object, "backup", "spec", "backup", "serviceAccountName")
 				_ = unstructured.SetNestedField(u.Object, "true", "spec", "backup", "podMetadata", "labels", "azure.workload.identity/use")
 			})
 		}},
-		"Account":   {Reason: "No Chroma is left to name it.", State: "ready", Args: restore("--of", "apps/demo", "--as", "copy", "--service-account", "backup"), Writes: 1},
-		"Lost":      {Reason: "The Chroma of the backup was in a namespace that is lost.", State: "ready", Args: restore("--of", "apps/demo", "--as", "copy", "--size", "20Gi"), Writes: 1},
-		"Exists":    {Reason: "A backup is never restored over data.", State: "backup", Args: restore("--as", "demo"), Code: exit.Refused, Want: "choose another name"},
-		"PVCExists": {Reason: "The volume of a deleted Chroma has data too.", State: "retained", Args: restore("--as", "demo"), Code: exit.Refused, Want: "PersistentVolumeClaim demo-1 exists"},
+		"Account": {Reason: "No Chroma is left to name it.", State: "ready", Args: restore("--of", "apps/demo", "--name", "copy", "--service-account", "backup"), Writes: 1},
+		"Lost":    {Reason: "The Chroma of the backup was in a namespace that is lost.", State: "ready", Args: restore("--of", "apps/demo", "--name", "copy", "--size", "20Gi"), Writes: 1},
+		"Version": {Reason: "A version alone keeps the repository.", State: "backup", Args: restore("--of", "demo", "--name", "copy", "--image", "1.4.1"), Writes: 1,
+			Before: setField("Chroma", "demo", "registry.example.com/chroma:1.5.9", "spec", "image")},
+		"OtherProduct": {Reason: "The product of the original is not that of another repository.", State: "backup", Writes: 1,
+			Args: restore("--of", "demo", "--name", "copy", "--image", "registry.example.com/chroma:1.4.1"), Before: setField("Chroma", "demo", "vecturadb", "spec", "product")},
+		"LostVersion": {Reason: "No Chroma is left to name a repository.", State: "ready", Args: restore("--of", "apps/demo", "--name", "copy", "--image", "1.4.1"), Writes: 1},
+		"EmptyImage":  {Reason: "An unset variable must not restore with the new image.", State: "backup", Args: restore("--of", "demo", "--name", "copy", "--image", ""), Code: exit.Usage, Want: "--image"},
+		"Exists":      {Reason: "A backup is never restored over data.", State: "backup", Args: restore("--name", "demo"), Code: exit.Refused, Want: "choose another name"},
+		"PVCExists":   {Reason: "The volume of a deleted Chroma has data too.", State: "retained", Args: restore("--name", "demo"), Code: exit.Refused, Want: "PersistentVolumeClaim demo-1 exists"},
 	}
 	for name, tc := range cases {
 		t.Run(name, tc.Test)

@@ -97,8 +97,6 @@ func TestOldCommands(t *testing.T) {
 		"TreeLostPVC":      {state: "pvc-lost", args: "tree demo -o yaml", want: []string{"kind: Tree", "health: bad kind: PersistentVolumeClaim"}, advice: "--verbose"},
 		"TreeDistributed":  {state: "distributed-ready", args: "tree demo", want: []string{"StatefulSet query-service 2/2 ready │ ├─ Pod query-service-0"}, advice: "--verbose"},
 		"TreeVald":         {state: "vald-completed", args: "tree vor/demo", want: []string{"└─ ValdRelease"}, advice: "--verbose"},
-		"LogsNoPod":        {state: "pvc-lost", args: "logs demo", code: exit.Unhealthy, advice: "kubectl logs"},
-		"LogsNoComponents": {state: "ready", args: "logs demo --component sysdb", code: exit.Usage, advice: "no components"},
 		"Force": {
 			state: "incident", args: "incident declare demo --version 0.0.1 --force -y",
 			want: []string{"changed"}, advice: "kubectl annotate", write: `declared-data-version":"0.0.1/`,
@@ -162,7 +160,7 @@ func TestOldCommands(t *testing.T) {
 }
 
 func TestOldNamesAreHidden(t *testing.T) {
-	old := regexp.MustCompile(`(?m)^ *(accept-claim|adopt|claims|endpoint|events|logs|tree)\s|, (claims|endpoint|events|logs|tree)\b|--(cache-dir|as-user-extra|probe|postgres|bucket|component|force|output)\b`)
+	old := regexp.MustCompile(`(?m)^ *(accept-claim|adopt|claims|endpoint|events|tree)\s|, (claims|endpoint|events|tree)\b|--(cache-dir|as-user-extra|probe|postgres|bucket|component|force|output)\b`)
 	shown := []string{"--help", "help", "options", "__complete e", "__complete help e", "__complete version --", "__complete check --p", "restart --help", "incident declare --help", "help explain", "install --help"}
 	for _, args := range shown {
 		if got := fixture.Run(t, nil, "", strings.Fields(args)...); got.Code != exit.Fine || old.MatchString(got.Out) {
@@ -226,33 +224,27 @@ func TestOldFlagsImpersonate(t *testing.T) {
 	}
 }
 
-func TestOldLogs(t *testing.T) {
-	cases := map[string]struct{ state, args, want string }{
-		"ServerAndNotAgent": {"access", "logs demo -p --tail 3", "container=chroma&previous=true&tailLines=3\n"},
-		"FollowOverSilence": {"ready", "logs demo -f", "container=chroma&follow=true&previous=false\nlater\n"},
-		"Component": {
-			"distributed-ready", "logs demo --component queryService",
-			"query-service-0  container=query-service&previous=false\nquery-service-1  container=query-service&previous=false\n",
-		},
+func TestRestoreTakesAsForNameOrUser(t *testing.T) {
+	cases := map[string]struct {
+		args, user string
+		warns      bool
+	}{
+		"Name":     {args: "--as copy", warns: true},
+		"User":     {args: "--name copy --as ann", user: "ann"},
+		"Reversed": {args: "--as ann --name copy", user: "ann"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			server := fixture.Serve(t, fixture.Load(t, tc.state)...)
-			server.Fault = func(w http.ResponseWriter, r *http.Request) bool {
-				if !strings.HasSuffix(r.URL.Path, "/log") {
-					return false
+			server := fixture.Serve(t, fixture.Load(t, "backup")...)
+			server.Fault = func(_ http.ResponseWriter, r *http.Request) bool {
+				if user := r.Header.Get("Impersonate-User"); user != tc.user {
+					t.Errorf("%s: want the user %q, got %q", r.URL.Path, tc.user, user)
 				}
-				fmt.Fprintln(w, r.URL.RawQuery)
-				if r.URL.Query().Has("follow") {
-					w.(http.Flusher).Flush()
-					time.Sleep(time.Minute)
-					fmt.Fprintln(w, "later")
-				}
-				return true
+				return false
 			}
-			got := fixture.Run(t, server, "", strings.Fields(tc.args)...)
-			if diff := cmp.Diff(tc.want, got.Out); diff != "" || got.Code != exit.Fine {
-				t.Errorf("-want, +got:\n%s\n%s", diff, got)
+			got := fixture.Run(t, server, "", strings.Fields("restore latest --of demo "+tc.args)...)
+			if got.Code != exit.Fine || !server.Has("Chroma", "copy") || strings.Contains(got.Err, "deprecated. Use: --name") != tc.warns {
+				t.Errorf("want Chroma copy, and a warning: %t, got:\n%s", tc.warns, got)
 			}
 		})
 	}

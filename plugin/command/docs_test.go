@@ -18,6 +18,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/command"
+	"github.com/function-chroma/function-chroma/plugin/explain"
 	"github.com/function-chroma/function-chroma/test/permission"
 )
 
@@ -144,7 +145,7 @@ same permissions as the real change.
 - ` + "`copy` needs no permission for two URLs. For a named Chroma, it must list `pods`, create `pods/portforward`, and get the Secret with the tokens." + `
   ` + "`copy --job` needs `jobs` and `pods/log` instead of the last two. The Job itself has no permissions." + `
 - ` + "`restart --wait`, `repair`, `compact`, `restore --wait` and `upgrade apply --wait`" + ` also need the permissions of ` + "`status`" + `.
-- ` + "`install`" + ` needs permissions only with ` + "`--apply`" + `.
+- ` + "`install` and `create`" + ` need permissions only with ` + "`--apply`" + `.
 
 The last table has the [API group](#api-groups) of each resource.
 `)
@@ -214,6 +215,7 @@ What the reasons of conditions and events mean, and how to fix them. ` + "`kubec
 	} {
 		fmt.Fprintf(&out, "\n## %s\n\n| Reason | Conditions | Meaning | Fixes |\n|---|---|---|---|\n", table.about)
 		for _, entry := range table.entries {
+			entry = explain.InGeneral(entry)
 			conditions := make([]string, 0, len(entry.Conditions))
 			for _, condition := range entry.Conditions {
 				conditions = append(conditions, string(condition))
@@ -225,7 +227,7 @@ What the reasons of conditions and events mean, and how to fix them. ` + "`kubec
 	return out.String()
 }
 
-// advice is all fixes, one a line, with their placeholders.
+// advice is all fixes, one a line.
 func advice(fixes []finding.Fix) string {
 	if len(fixes) == 0 {
 		return "Nothing needs to be done."
@@ -234,7 +236,7 @@ func advice(fixes []finding.Fix) string {
 	for _, fix := range fixes {
 		text := fix.Purpose
 		if len(fix.Command) > 0 {
-			text += ": " + fix.Template()
+			text += ": " + fix.Line()
 		}
 		lines = append(lines, text)
 	}

@@ -1,12 +1,17 @@
 package command_test
 
 import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/test/fixture"
 )
 
@@ -18,7 +23,7 @@ func TestExplain(t *testing.T) {
 		code   exit.Code
 		want   []string
 	}{
-		"Reason":     {reason: "A reason needs no cluster.", args: []string{"DowngradeChangesFormat"}, want: []string{"data format", "kubectl chroma allow format-downgrade"}},
+		"Reason":     {reason: "A reason needs no cluster.", args: []string{"DowngradeChangesFormat"}, want: []string{"Downgrade refused", "kubectl chroma allow format-downgrade"}},
 		"LowerCase":  {reason: "Reasons are found in lower case too, if no object has the name.", state: "ready", args: []string{"downgrade"}, want: []string{"kubectl chroma allow downgrade"}},
 		"Unknown":    {reason: "An unknown reason is a usage error that names those near it.", args: []string{"PVCLoss"}, code: exit.Usage, want: []string{"PVCLost"}},
 		"Condition":  {reason: "The type of a condition has its reasons.", args: []string{"UpgradeBlocked"}, want: []string{"refuses or delays a change", "DowngradeChangesFormat"}},
@@ -94,6 +99,50 @@ func TestVorExplainsCause(t *testing.T) {
 			if !strings.Contains(strings.Join(strings.Fields(got.Out), " "), text) {
 				t.Errorf("%s: want %q, got:\n%s", state, text, got)
 			}
+		}
+	}
+}
+
+func TestExplainPrintsNoInternals(t *testing.T) {
+	for _, entry := range finding.Table() {
+		got := fixture.Run(t, nil, "", "explain", string(entry.Reason))
+		if internal := regexp.MustCompile(`<[a-z/-]+>|Input of the\s+Composition`).FindString(got.Out); internal != "" || got.Code != exit.Fine {
+			t.Errorf("%s: want words instead of %q in plugin/explain/general.go, got:\n%s", entry.Reason, internal, got)
+		}
+		commands := regexp.MustCompile(`(?m)^ +kubectl .*$`).FindAllString(got.Out, -1)
+		if slices.Sort(commands); len(slices.Compact(slices.Clone(commands))) < len(commands) {
+			t.Errorf("%s: want each command once, got:\n%s", entry.Reason, got)
+		}
+	}
+}
+
+func TestExplainKnowsNamesInDocs(t *testing.T) {
+	// These look like reasons: kinds, values of fields, names in code, and errors of Chroma.
+	other := regexp.MustCompile(`^(Test|Benchmark|ReadWrite)|(Client|Config|Name|ForbiddenError)$|^(DaemonSet|StatefulSet|StorageClass|NodePort|LoadBalancer|` +
+		`GitOps|CompositeResourceDefinition|Vald(Operator)?Releases?|MemberLists?|IfNotPresent|CrossNamespacePodAffinity|OwnerReferencesPermissionEnforcement|RoleLedger|ColumnNotFound|NotFound)$`)
+	names := regexp.MustCompile("(?m)(?:`|^#+ |alert: )([A-Z]+[a-z]+(?:[A-Z][a-z]+)+)(?:`|$)")
+	pages, err := filepath.Glob(docs + "/*.md")
+	if err != nil || len(pages) == 0 {
+		t.Fatalf("cannot find the pages: %v", err)
+	}
+	pageOf := map[string]string{}
+	for _, page := range append(pages, "../../examples/monitoring/alerts.yaml") {
+		text, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if slices.Contains([]string{"fields.md", "output.md"}, filepath.Base(page)) { // Their headings are Go types.
+			continue
+		}
+		for _, match := range names.FindAllStringSubmatch(string(text), -1) {
+			if !other.MatchString(match[1]) {
+				pageOf[match[1]] = page
+			}
+		}
+	}
+	for name, page := range pageOf {
+		if got := fixture.Run(t, nil, "", "explain", name); got.Code != exit.Fine || !strings.Contains(got.Out, "Meaning") {
+			t.Errorf("%s names %s: add it to plugin/explain/others.go, or here if it is no reason and no alert. Got:\n%s", page, name, got)
 		}
 	}
 }

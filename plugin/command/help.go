@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -9,18 +10,17 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/deprecated"
-	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
 // screen is the width of the help.
 const screen = 80
 
-// newHelp is the command that prints the whole help. --help prints one screen of it.
+// newHelp is the command that prints the same as --help.
 func newHelp(root *cobra.Command) *cobra.Command {
 	return &cobra.Command{
 		Use:   "help [COMMAND]",
-		Short: "Print all details of a command",
+		Short: "Print the help of a command",
 		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 			var names []string
 			if of, left, _ := root.Find(args); len(left) == 0 {
@@ -32,13 +32,13 @@ func newHelp(root *cobra.Command) *cobra.Command {
 			}
 			return names, cobra.ShellCompDirectiveNoFileComp
 		},
-		Hidden: true, // The last line of the help names it.
+		Hidden: true, // --help does the same.
 		RunE: func(c *cobra.Command, args []string) error {
 			of, left, err := root.Find(args)
 			if err != nil || len(left) > 0 {
 				return exit.Errorf(exit.Usage, "unknown command %q", strings.Join(args, " "))
 			}
-			_, err = fmt.Fprint(c.OutOrStdout(), help(of, true))
+			_, err = fmt.Fprint(c.OutOrStdout(), help(of))
 			return err
 		},
 	}
@@ -61,55 +61,71 @@ func newOptions(root *cobra.Command) *cobra.Command {
 	}
 }
 
-// help of a command: examples before flags. Without details it fits one screen.
-func help(of *cobra.Command, details bool) string {
-	parts := []string{of.Short}
-	if details {
-		parts = []string{of.Long}
-	}
+// help of a command: its description, and examples before flags.
+func help(of *cobra.Command) string {
+	parts := []string{reflow(cmp.Or(of.Long, of.Short))}
 	if of.HasExample() {
 		parts = append(parts, "Examples:\n"+of.Example)
 	}
-	if of.HasAvailableSubCommands() {
-		parts = append(parts, "Commands:\n"+commandsOf(of, details))
-	}
+	parts = append(parts, commandsOf(of)...)
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	of.LocalNonPersistentFlags().VisitAll(func(flag *pflag.Flag) {
-		if _, rare := flag.Annotations[factory.AnnotationRare]; flag.Name != "help" && (details || !rare) {
+		if flag.Name != "help" {
 			flags.AddFlag(flag)
 		}
 	})
 	if flags.HasAvailableFlags() {
 		parts = append(parts, "Flags:\n"+strings.TrimRight(flags.FlagUsagesWrapped(screen), "\n"))
 	}
-	path := strings.TrimPrefix(of.CommandPath(), of.Root().CommandPath())
-	usage := "Usage: " + of.Root().CommandPath() + strings.TrimSuffix(path, of.Name()) + of.Use
+	usage := of.CommandPath() + strings.TrimPrefix(of.Use, of.Name())
 	if !of.HasParent() {
-		usage = "Usage: " + of.CommandPath() + " COMMAND"
+		usage = of.CommandPath() + " COMMAND"
 	}
 	if strings.Contains(of.Use, "vor/NAME") {
 		usage += "\nvor/NAME is a ValdOperatorRelease."
 	}
-	return strings.Join(append(parts, usage+"\nMore: kubectl chroma help"+path+", kubectl chroma options\n"), "\n\n")
+	return strings.Join(append(parts, "Usage: "+usage+"\nFlags of all commands, and exit codes: kubectl chroma options\n"), "\n\n")
 }
 
-// commandsOf a command, with what they do. The root command has too many for one screen, so --help has only their names.
-func commandsOf(of *cobra.Command, details bool) string {
-	var lines []string
-	for _, group := range append(of.Groups(), &cobra.Group{}) {
-		var names []string
-		for _, command := range of.Commands() {
-			if !command.IsAvailableCommand() || command.GroupID != group.ID {
-				continue
-			}
-			names = append(names, command.Name())
-			if details || group.ID == "" {
-				lines = append(lines, "  "+terminal.Pad(command.Name(), command.NamePadding())+" "+command.Short)
-			}
+// reflow a description for the screen. An indented line and an item of a list begin a new line.
+func reflow(text string) string {
+	var blocks []string
+	for line := range strings.SplitSeq(text, "\n") {
+		last := len(blocks) - 1
+		if last < 0 || line == "" || blocks[last] == "" || blocks[last][0] == ' ' || line[0] == ' ' || line[0] == '-' && line[1] == ' ' {
+			blocks = append(blocks, line)
+			continue
 		}
-		if !details && group.ID != "" {
-			lines = append(lines, "  "+terminal.Pad(group.Title+":", screen/4)+" "+strings.Join(names, ", "))
+		blocks[last] += " " + line
+	}
+	for i, block := range blocks {
+		if !strings.HasPrefix(block, " ") {
+			blocks[i] = strings.Join(terminal.Wrap(block, screen), "\n")
 		}
 	}
-	return strings.Join(lines, "\n")
+	return strings.Join(blocks, "\n")
+}
+
+// commandsOf a command with what they do, one text for each group.
+func commandsOf(of *cobra.Command) []string {
+	width := 0
+	for _, command := range of.Commands() {
+		if command.IsAvailableCommand() {
+			width = max(width, len(command.Name()))
+		}
+	}
+	indent := strings.Repeat(" ", width+4)
+	var groups []string
+	for _, group := range append(of.Groups(), &cobra.Group{Title: "Commands"}) {
+		text := ""
+		for _, command := range of.Commands() {
+			if command.IsAvailableCommand() && command.GroupID == group.ID {
+				text += "\n  " + terminal.Pad(command.Name(), width+2) + strings.Join(terminal.Wrap(command.Short, screen-len(indent)), "\n"+indent)
+			}
+		}
+		if text != "" {
+			groups = append(groups, group.Title+":"+text)
+		}
+	}
+	return groups
 }

@@ -86,7 +86,7 @@ func TestHistory(t *testing.T) {
 	cases := map[string]fixture.Change{
 		"Deletion": {
 			Reason: "--at includes its second, so the command has the second before.", Args: args(), Fault: counting(load, written(2*time.Hour, "films", 5, 3, 1), mistake),
-			Want: "kubectl chroma restore --of demo --at 2026-01-01T00:39:59Z --as demo-restored -n default",
+			Want: "kubectl chroma restore --of demo --at 2026-01-01T00:39:59Z --name demo-restored -n default",
 		},
 		"Busy": {
 			Reason: "Two days of writes fit on a screen, and the restore keeps the good writes of the row.", Args: args(), Fault: counting(busy...),
@@ -96,7 +96,7 @@ func TestHistory(t *testing.T) {
 			Reason: "The job began in the interval before.", Args: args("--interval", "1m"), Want: "The deletion of 10,010 records of books began at 2026-01-01T00:39:58Z",
 			Fault: counting(written(time.Hour, "books", 0, 0, 50), written(20*time.Minute+2*time.Second, "books", 0, 0, 10), mistake),
 		},
-		"OnlyChanges": {Reason: "A job can overwrite records too.", Args: args(), Fault: counting(load, written(time.Hour, "books", 0, 500, 0), written(time.Minute, "books", 1, 0, 0)), Want: "--at 2025-12-31T23:59:59Z --as"},
+		"OnlyChanges": {Reason: "A job can overwrite records too.", Args: args(), Fault: counting(load, written(time.Hour, "books", 0, 500, 0), written(time.Minute, "books", 1, 0, 0)), Want: "--at 2025-12-31T23:59:59Z --name"},
 		"Filtered": {
 			Reason: "Times can have an offset, or be a duration.", Args: args("--since", "2026-01-01T01:00:00+01:00", "--until", "10m", "--collection", "books"),
 			Fault: counting(load, written(30*time.Minute, "films", 1, 0, 0), mistake, written(time.Minute, "books", 1, 0, 0)), Want: "from 2026-01-01T00:00:00Z to 2026-01-01T00:50:00Z",

@@ -63,9 +63,13 @@ func invocations() map[string]fixture.Invocation {
 		"delete vectors":      {State: "distributed-ready", Command: "delete", Args: []string{"delete", "demo", "--keep-data", "-y"}},
 		"delete and wait":     {State: "distributed-ready", Command: "delete", Args: []string{"delete", "demo", "--keep-data", "-y", "--wait", "--timeout", "1s"}},
 		"upgrade check claim": {State: "claim-backed", Command: "upgrade check", Args: []string{"upgrade", "check", "demo", "--image", "docker.io/chromadb/chroma:1.5.9"}},
-		"restore":             {State: "backup", Command: "restore", Args: []string{"restore", "latest", "--of", "demo", "--as", "copy"}},
+		"restore":             {State: "backup", Command: "restore", Args: []string{"restore", "latest", "--of", "demo", "--name", "copy"}},
 		"copy":                {State: "tokens", Command: "copy", Args: []string{"copy", "demo", "demo", "--collection", "a", "--to-collection", "b"}},
 		"install":             {State: "ready", Command: "install", Args: []string{"install", "--apply", "-y", "--version", "v0.1.0", "--timeout=1s"}},
+		"check cluster":       {State: "ready", Command: "check", Args: []string{"check"}},
+		"create":              {State: "ready", Command: "create", Args: []string{"create", "team", "--tokens", "--tls-secret", "tls", "--apply"}},
+		"logs":                {State: "ready", Command: "logs", Args: []string{"logs", "demo"}},
+		"logs vectors":        {State: "distributed-ready", Command: "logs", Args: []string{"logs", "demo"}},
 		"version":             {State: "ready", Command: "version", Args: []string{"version"}},
 	})
 	return out

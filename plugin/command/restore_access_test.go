@@ -40,7 +40,7 @@ func TestRestoredChromaHasSameTokens(t *testing.T) {
 					_ = unstructured.SetNestedMap(u.Object, *reconcile.Convert[map[string]any](tc.original), "spec", "access")
 				}
 			})
-			got := fixture.Run(t, server, "", strings.Fields("restore --as past -n default "+tc.args)...)
+			got := fixture.Run(t, server, "", strings.Fields("restore --name past -n default "+tc.args)...)
 			if got.Code != exit.Fine || !strings.Contains(got.Err, tc.note) {
 				t.Fatalf("want a new Chroma and %q, got:\n%s", tc.note, got)
 			}

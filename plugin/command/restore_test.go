@@ -85,7 +85,7 @@ func TestRestoreToTime(t *testing.T) {
 		"ClientDryRun":  {args: "--at 0s --dry-run client", want: "chroma default/copy would be created"},
 		"ServerDryRun":  {args: "--at 0s --dry-run server", want: "chroma default/copy created (server dry run)"},
 		"OlderFunction": {args: "--at 10m", fault: olderAPI, code: exit.Refused, want: "cannot restore to a time"},
-		"NameTaken":     {args: "--at 10m --as demo", code: exit.Refused, want: "choose another name"},
+		"NameTaken":     {args: "--at 10m --name demo", code: exit.Refused, want: "choose another name"},
 		"Empty":         {args: "latest --at=", code: exit.Usage, want: "--at must be"},
 		"Future":        {args: "--at 2026-01-01T01:00:01Z", code: exit.Usage, want: "in the future"},
 		"NoChoice":      {code: exit.Usage, want: "the ID of a snapshot"},
@@ -101,7 +101,7 @@ func TestRestoreToTime(t *testing.T) {
 				_ = unstructured.SetNestedField(u.Object, tc.stopped, "spec", "hibernate")
 			})
 			server.Fault = tc.fault
-			got := fixture.Run(t, server, "", strings.Fields("restore --of demo --as copy -n default "+tc.args)...)
+			got := fixture.Run(t, server, "", strings.Fields("restore --of demo --name copy -n default "+tc.args)...)
 			if got.Code != tc.code || !strings.Contains(got.Out+got.Err, tc.want) {
 				t.Errorf("want exit code %d and %q, got:\n%s", tc.code, tc.want, got)
 			}
@@ -163,7 +163,7 @@ func TestRestoreToTimeEndsWithResult(t *testing.T) {
 				}
 				return true
 			}
-			got := fixture.Run(t, server, "", strings.Fields("restore --of apps/demo --at 10m --as demo -n default --wait --timeout 10s")...)
+			got := fixture.Run(t, server, "", strings.Fields("restore --of apps/demo --at 10m --name demo -n default --wait --timeout 10s")...)
 			if got.Code != tc.code || !strings.HasSuffix(got.Out, tc.want) && !strings.HasSuffix(got.Err, tc.want) {
 				t.Errorf("want exit code %d and the end %q, got:\n%s", tc.code, tc.want, got)
 			}

@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/check"
 	"github.com/function-chroma/function-chroma/plugin/completion"
 	"github.com/function-chroma/function-chroma/plugin/copying"
+	"github.com/function-chroma/function-chroma/plugin/create"
 	"github.com/function-chroma/function-chroma/plugin/deletion"
 	"github.com/function-chroma/function-chroma/plugin/deprecated"
 	"github.com/function-chroma/function-chroma/plugin/explain"
@@ -22,6 +23,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/incident"
 	"github.com/function-chroma/function-chroma/plugin/install"
 	"github.com/function-chroma/function-chroma/plugin/lint"
+	"github.com/function-chroma/function-chroma/plugin/logs"
 	"github.com/function-chroma/function-chroma/plugin/portforward"
 	"github.com/function-chroma/function-chroma/plugin/render"
 	"github.com/function-chroma/function-chroma/plugin/report"
@@ -54,13 +56,15 @@ func New(streams genericiooptions.IOStreams, getenv func(string) string, now fun
 		}
 		plugin.AddCommand(commands...)
 	}
-	group("See what is running", status.New(f), explain.New(f), check.New(f), history.New(f), portforward.New(f), report.New(f))
-	group("Change a Chroma", upgrade.New(f), restart.New(f), restart.NewRepair(f), restart.NewCompact(f), backup.NewHibernate(f), backup.NewWake(f), deletion.New(f))
+	group("See what is running", status.New(f), explain.New(f), check.New(f), logs.New(f), history.New(f), portforward.New(f), report.New(f))
+	group("Create and change a Chroma",
+		create.New(f), upgrade.New(f), restart.New(f), restart.NewRepair(f), restart.NewCompact(f), backup.NewHibernate(f), backup.NewWake(f), deletion.New(f))
 	group("Protect its data", backup.New(f), backup.NewRestore(f), copying.New(f), allow.New(f), incident.New(f), volume.New(f), token.New(f))
 	group("Without a cluster", lint.New(f), render.New(f))
-	group("Set up", install.New(f), version.New(f), completion.New(streams, plugin), newOptions(plugin))
+	group("Set up", install.New(f), install.NewUninstall(f), version.New(f), completion.New(streams, plugin), newOptions(plugin))
 	plugin.SetHelpCommand(newHelp(plugin))
-	plugin.SetHelpFunc(func(of *cobra.Command, _ []string) { _, _ = fmt.Fprint(streams.Out, help(of, false)) })
+	plugin.SetHelpFunc(func(of *cobra.Command, _ []string) { _, _ = fmt.Fprint(streams.Out, help(of)) })
+	version.AddFlag(plugin)
 	deprecated.Attach(plugin, f)
 	complete(plugin, f)
 	return plugin

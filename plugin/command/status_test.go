@@ -210,7 +210,7 @@ func TestMissingCompositionIsReported(t *testing.T) {
 		}}, "status", "conditions")
 	})
 	got := fixture.Run(t, server, "", "status", "demo", "-n", "default")
-	for _, want := range []string{"Crossplane has no Composition for Chroma demo: cannot fetch Composition: not found", "kubectl chroma install --version"} {
+	for _, want := range []string{"Crossplane has no Composition for Chroma demo: cannot fetch Composition: not found", "kubectl chroma install --registry"} {
 		if got.Code != exit.Unhealthy || !strings.Contains(got.Out, want) {
 			t.Errorf("the status lacks the cause: want %q, got:\n%s", want, got)
 		}
@@ -279,5 +279,37 @@ func TestMissingSecret(t *testing.T) {
 	got := fixture.Run(t, server, "", "status", "demo", "-n", "default")
 	if !strings.Contains(strings.Join(strings.Fields(got.Out), " "), message) || strings.Contains(got.Out, "stopping") || strings.Contains(got.String(), "cannot") {
 		t.Errorf("want the message of the function, got:\n%s", got)
+	}
+}
+
+func TestHealthyStatusOmitsEarlierWarnings(t *testing.T) {
+	server := fixture.Serve(t, fixture.Load(t, "ready")...)
+	for reason, at := range map[string]string{"Earlier": "2025-01-01T00:00:00Z", "Later": "2026-01-01T00:59:00Z"} {
+		server.Add(&unstructured.Unstructured{Object: map[string]any{
+			"apiVersion": "v1", "kind": "Event", "metadata": map[string]any{"name": reason, "namespace": "default"},
+			"involvedObject": map[string]any{"kind": "Pod", "name": "demo-1"}, "type": "Warning", "reason": reason, "lastTimestamp": at,
+		}})
+	}
+	for flags, earlier := range map[string]bool{"": false, "--verbose": true} {
+		got := fixture.Run(t, server, "", strings.Fields("status demo "+flags)...)
+		if !strings.Contains(got.Out, "Later") || strings.Contains(got.Out, "Earlier") != earlier {
+			t.Errorf("status %s: want the later warning, and the earlier one: %t, got:\n%s", flags, earlier, got)
+		}
+	}
+}
+
+func TestMissingTokensSuggestTokenCreate(t *testing.T) {
+	for field, value := range map[string]any{"resources": map[string]any{"limits": map[string]any{"memory": "7Gi"}}, "gateway": map[string]any{}} {
+		server := fixture.Serve(t, slices.DeleteFunc(fixture.Load(t, "tokens"), func(u *unstructured.Unstructured) bool { return u.GetKind() == "Secret" })...)
+		setField("Chroma", "demo", value, "spec", field)(server)
+		// The cluster gets the conditions that the function has decided.
+		decision := decoded[map[string]any](t, fixture.Run(t, server, "", "status", "demo", "-o", "json"))["decision"]
+		setField("Chroma", "demo", decision, "status", "conditions")(server)
+		for _, command := range []string{"status", "explain"} {
+			got := fixture.Run(t, server, "", command, "demo")
+			if !strings.Contains(got.Out, "kubectl chroma token create demo CLIENT -n default") || strings.Contains(got.Out, "kubectl edit") {
+				t.Errorf("%s with a new spec.%s: want only token create, got:\n%s", command, field, got)
+			}
+		}
 	}
 }

@@ -3,6 +3,10 @@ package command_test
 import (
 	"strings"
 	"testing"
+	"unicode/utf8"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/spf13/pflag"
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/fixture"
@@ -61,16 +65,31 @@ func TestCommandWithoutKubeconfigSaysSo(t *testing.T) {
 	}
 }
 
-func TestHelpFitsOneScreen(t *testing.T) {
+func TestHelpIsComplete(t *testing.T) {
 	for _, of := range all(root()) {
 		args := strings.Fields(of.CommandPath())[2:]
 		got := fixture.Run(t, nil, "", append(args, "--help")...)
-		rows := 0
-		for line := range strings.Lines(got.Out) {
-			rows += (len(line) + 79) / 80
+		if diff := cmp.Diff(fixture.Run(t, nil, "", append([]string{"help"}, args...)...).Out, got.Out); diff != "" || got.Code != exit.Fine {
+			t.Errorf("%s: -help COMMAND, +--help:\n%s", of.CommandPath(), diff)
 		}
-		if rows > 24 || got.Code != exit.Fine {
-			t.Errorf("%s --help: want at most 24 rows of 80 characters, got %d:\n%s", of.CommandPath(), rows, got)
+		for line := range strings.SplitSeq(got.Out, "\n") {
+			if utf8.RuneCountInString(line) > 80 {
+				t.Errorf("%s --help: want at most 80 columns, got %q", of.CommandPath(), line)
+			}
+		}
+		want := []string{of.Long}
+		of.LocalNonPersistentFlags().VisitAll(func(flag *pflag.Flag) {
+			if !flag.Hidden {
+				want = append(want, "--"+flag.Name+" ")
+			}
+		})
+		for _, below := range of.Commands() {
+			if !below.Hidden {
+				want = append(want, below.Name()+" "+below.Short)
+			}
+		}
+		for _, text := range want {
+			containing(t, got.Out, strings.Join(strings.Fields(text), " "))
 		}
 		if !of.HasSubCommands() && strings.Index(got.Out, "Examples:") > strings.Index(got.Out+"Flags:", "Flags:") {
 			t.Errorf("%s --help: want examples before flags, got:\n%s", of.CommandPath(), got)
@@ -78,9 +97,10 @@ func TestHelpFitsOneScreen(t *testing.T) {
 	}
 }
 
-func TestDetailedHelpHasRareFlags(t *testing.T) {
-	if got := fixture.Run(t, nil, "", "help", "install"); !strings.Contains(got.Out, "--keep-default") {
-		t.Errorf("want all flags, got:\n%s", got)
+func TestVersionFlagNeedsNoCluster(t *testing.T) {
+	got := fixture.Run(t, nil, "", "--version")
+	if diff := cmp.Diff(fixture.Run(t, nil, "", "version", "--client").String(), got.String()); diff != "" {
+		t.Errorf("-version --client, +--version:\n%s", diff)
 	}
 }
 
@@ -102,8 +122,8 @@ func TestHelpCommandPrintsDetails(t *testing.T) {
 		code exit.Code
 		want string
 	}{
-		"All":     {args: []string{"help"}, want: "port-forward Forward a local port to the server"},
-		"Command": {args: []string{"help", "upgrade", "apply"}, want: "If a GitOps controller writes spec.image"},
+		"All":     {args: []string{"help"}, want: "port-forward  Forward a local port to the server"},
+		"Command": {args: []string{"help", "upgrade", "apply"}, want: "GitOps"},
 		"Unknown": {args: []string{"help", "upgrade", "all"}, code: exit.Usage, want: `unknown command "upgrade all"`},
 	}
 	for name, tc := range cases {

@@ -84,7 +84,6 @@ func (o *options) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&o.asJob, "job", false, "run in the cluster")
 	flags.StringVar(&o.agentImage, "agent-image", "", job.ImageUsage)
 	factory.OutputFlag(flags, &o.output)
-	factory.RareFlags(flags, "agent-image")
 	for _, s := range o.sides() {
 		s.addFlags(flags)
 	}

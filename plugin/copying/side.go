@@ -51,7 +51,6 @@ func (s *side) addFlags(flags *pflag.FlagSet) {
 	s.token.key, s.authority.key = "CHROMA_TOKEN", "ca.crt" // As token create --secret writes them.
 	add := func(to *string, name, usage string) {
 		flags.StringVar(to, s.flag(name), "", fmt.Sprintf(usage, s.role))
-		factory.RareFlags(flags, s.flag(name))
 	}
 	add(&s.context, flagContext, "`name` of the kubeconfig's context with the %s")
 	add(&s.token.file, flagTokenFile, "`file` with the token for the %s")

@@ -51,7 +51,7 @@ func (o *options) backups(v *live.View) error {
 	if v.Chroma.Spec.Backup == nil {
 		return nil
 	}
-	how, flag := "To restore the last one", "--as"
+	how, flag := "To restore the last one", "--name"
 	if last := v.Chroma.Status.Backup; v.Distributed() || last != nil && last.Method == chroma.BackupThroughAPI {
 		how, flag = "To restore the last one into an empty Chroma", "--into"
 	}

@@ -26,7 +26,6 @@ func Attach(root *cobra.Command, f factory.Factory) {
 		{newClaims(f), "kubectl chroma volume list"},
 		{newEndpoint(f), "kubectl get chroma NAME -o jsonpath={.status.endpoint}"},
 		{newEvents(f), "kubectl chroma status NAME --verbose"},
-		{newLogs(f), "kubectl logs POD"},
 		{newTree(f), "kubectl chroma status NAME --verbose"},
 	} {
 		old.command.Hidden = true
@@ -41,6 +40,7 @@ func Attach(root *cobra.Command, f factory.Factory) {
 	replace(root, newRestart(f))
 	replace(child(root, "incident"), newDeclare(f))
 	extendInstall(f, child(root, "install"))
+	extendRestore(f, root, child(root, "restore"))
 	extendStatus(f, child(root, "status"))
 	extendVersion(f, child(root, "version"))
 	extendConnection(f, root.PersistentFlags())

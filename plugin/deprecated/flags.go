@@ -2,6 +2,7 @@ package deprecated
 
 import (
 	"context"
+	"errors"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -63,5 +64,24 @@ func withOutput(command *cobra.Command, advice string, run func(ctx context.Cont
 			return current(c, args)
 		}
 		return run(c.Context(), args, format)
+	}
+}
+
+// extendRestore with --as for the name of the new Chroma. If another flag names the target, --as is kubectl's flag.
+func extendRestore(f factory.Factory, root, command *cobra.Command) {
+	flags := command.Flags()
+	as := flags.String("as", "", "the name of the new Chroma")
+	flags.Lookup("as").Hidden = true
+	// The hook of the root command requires --name or --into, so a PreRunE would be too late.
+	command.PersistentPreRunE = func(c *cobra.Command, args []string) (err error) {
+		switch {
+		case !flags.Changed("as"):
+		case flags.Changed("name"), flags.Changed("into"):
+			err = root.PersistentFlags().Set("as", *as)
+		default:
+			warn(f, "--as of restore", "Use: --name")
+			err = flags.Set("name", *as)
+		}
+		return errors.Join(err, root.PersistentPreRunE(c, args))
 	}
 }

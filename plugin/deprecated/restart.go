@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/logs"
 	"github.com/function-chroma/function-chroma/plugin/restart"
 )
 
@@ -43,9 +44,9 @@ func newRestart(f factory.Factory) *cobra.Command {
 // workloadOf a component. A workload of that name that belongs to something else is refused.
 func workloadOf(ctx context.Context, client *cluster.Client, v *live.View, name string) (*unstructured.Unstructured, error) {
 	if !v.Distributed() {
-		return nil, withoutComponents(v.Object)
+		return nil, logs.WithoutComponents(v.Object)
 	}
-	of, err := findComponent(components(), name)
+	of, err := logs.FindComponent(logs.Components(), name)
 	if err != nil {
 		return nil, err
 	}

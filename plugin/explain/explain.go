@@ -28,15 +28,18 @@ func New(f factory.Factory) *cobra.Command {
 // NewWith a function that gives the current name of a reason.
 func NewWith(f factory.Factory, current func(string) string) *cobra.Command {
 	return &cobra.Command{
-		Use:   "explain REASON | CONDITION | NAME | vor/NAME",
-		Short: "Explain a reason, and how to fix it",
-		Long: `Explain a reason of a condition or an event, and how to fix it. If you name a condition type, the command lists its reasons. If
+		Use:   "explain REASON | CONDITION | ALERT | NAME | vor/NAME",
+		Short: "Explain a problem, a reason or an alert, and how to fix it",
+		Long: `Explain a reason of a condition or an event, or an alert, and how to fix it. If you name a condition type, the command lists its reasons. If
 you name an object, it explains all conditions of the object. Only the name of an object needs a connection to the cluster.`,
 		Example: `  # A reason
   kubectl chroma explain DowngradeChangesFormat
 
   # The type of a condition
   kubectl chroma explain UpgradeBlocked
+
+  # An alert
+  kubectl chroma explain ChromaBackupOverdue
 
   # All conditions of a Chroma
   kubectl chroma explain demo`,
@@ -73,7 +76,7 @@ type explanation struct {
 // names of reasons and of condition types that match.
 func names(match func(string) bool) []string {
 	all := []string{"Ready", "Synced", "Responsive"} // Crossplane's own.
-	for _, entry := range finding.Table() {
+	for _, entry := range slices.Concat(finding.Table(), others()) {
 		all = append(all, string(entry.Reason))
 		for _, condition := range entry.Conditions {
 			all = append(all, string(condition))
@@ -94,7 +97,7 @@ func find(ctx context.Context, f factory.Factory, argument string, current func(
 		if len(found) == 0 {
 			const alike = 4
 			near := names(func(name string) bool { return strings.HasPrefix(name, argument[:min(alike, len(argument))]) })
-			return nil, exit.Errorf(exit.Usage, "unknown reason or condition %q. Similar ones: %s", argument, cmp.Or(strings.Join(near, ", "), "none"))
+			return nil, exit.Errorf(exit.Usage, "unknown reason, condition or alert %q. Similar ones: %s", argument, cmp.Or(strings.Join(near, ", "), "none"))
 		}
 		return explainName(found[0]), nil
 	}
@@ -126,6 +129,11 @@ func explainName(name string) []explanation {
 	var out []explanation
 	if finding.Lookup(finding.Reason(name)).Message != "" {
 		out = append(out, explain(name))
+	}
+	for _, entry := range others() {
+		if string(entry.Reason) == name {
+			out = append(out, explainEntry(entry))
+		}
 	}
 	kind := finding.ConditionType(name)
 	if kind.Meaning() == "" {
@@ -165,7 +173,7 @@ func conditionsOf(view *live.View, current func(string) string) ([]explanation, 
 		}
 		one.nextSteps = nil
 		if found.Level() != finding.Good {
-			for _, fix := range found.Fixes() {
+			for _, fix := range status.FixesOf(found) {
 				one.nextSteps = append(one.nextSteps, v1.NextStep{Why: fix.Purpose, Command: fix.Line()})
 			}
 		}
@@ -188,13 +196,16 @@ func grouped(all []explanation, one explanation) []explanation {
 }
 
 func explain(reason string) explanation {
-	entry := finding.Lookup(finding.Reason(reason))
-	out := explanation{reason: reason, meaning: strings.TrimSpace(inGeneral(entry.Reason, entry.Message) + " " + entry.Background)}
+	return explainEntry(InGeneral(finding.Lookup(finding.Reason(reason))))
+}
+
+func explainEntry(entry finding.Entry) explanation {
+	out := explanation{reason: string(entry.Reason), meaning: strings.TrimSpace(entry.Message + " " + entry.Background)}
 	for _, condition := range entry.Conditions {
 		out.conditions = append(out.conditions, string(condition))
 	}
 	for _, fix := range entry.Fixes {
-		out.nextSteps = append(out.nextSteps, v1.NextStep{Why: inGeneral(entry.Reason, fix.Purpose), Command: fix.Template()})
+		out.nextSteps = append(out.nextSteps, v1.NextStep{Why: fix.Purpose, Command: fix.Line()})
 	}
 	return out
 }

@@ -57,13 +57,3 @@ func Arguments(least, most int, what string) cobra.PositionalArgs {
 		return nil
 	}
 }
-
-// AnnotationRare marks a flag that only the detailed help lists, so that --help fits one screen.
-const AnnotationRare = "rare"
-
-// RareFlags are left out of --help.
-func RareFlags(flags *pflag.FlagSet, names ...string) {
-	for _, name := range names {
-		flags.Lookup(name).Annotations = map[string][]string{AnnotationRare: nil}
-	}
-}

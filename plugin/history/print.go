@@ -54,7 +54,7 @@ func restore(v *live.View, write time.Time) (before, command string) {
 		return "", ""
 	}
 	before = live.Timestamp(write.Add(-time.Second))
-	return before, fmt.Sprintf("kubectl chroma restore --of %[1]s --at %[2]s --as %[1]s-restored -n %[3]s", v.Name(), before, v.Namespace())
+	return before, fmt.Sprintf("kubectl chroma restore --of %[1]s --at %[2]s --name %[1]s-restored -n %[3]s", v.Name(), before, v.Namespace())
 }
 
 func (r result) nextSteps(v *live.View) (steps []v1.NextStep) {

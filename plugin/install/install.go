@@ -42,8 +42,14 @@ configuration. With --version, the command also prints the function and the Conf
 With --apply, the command applies them, and overwrites the changes of other users in these objects. With --version, it then waits
 until you can create a Chroma, and fails if the API server refuses a definition. An existing provider-kubernetes keeps its settings,
 and an existing MemberList definition is unchanged. Repeat your flags for each upgrade.`,
-		Example: `  kubectl chroma install --version v0.1.0          # print the manifests
-  kubectl chroma install --version v0.1.0 --apply  # apply them, and wait`,
+		Example: `  # In a clone, push the packages to a registry that the cluster can read
+  make package push REGISTRY=$REGISTRY VERSION=v0.1.0
+
+  # Print the manifests
+  kubectl chroma install --registry $REGISTRY --version v0.1.0
+
+  # Apply them, and wait
+  kubectl chroma install --registry $REGISTRY --version v0.1.0 --apply`,
 		Args: factory.Arguments(0, 0, "no arguments"),
 		RunE: func(command *cobra.Command, _ []string) error { return o.run(command.Context()) },
 	}
@@ -62,7 +68,6 @@ and an existing MemberList definition is unchanged. Repeat your flags for each u
 	flags.StringVar(&o.with.Version, "version", "", "the version of the packages, like v0.1.0; without it no package is installed")
 	flags.BoolVar(&o.wait, "wait", true, "with --apply and --version, wait until the packages are healthy")
 	o.AddFlags(flags)
-	factory.RareFlags(flags, "crossplane-namespace", "keep-default", "openshift-provider", "skip-provider", "timeout", "wait")
 	return command
 }
 

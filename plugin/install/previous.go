@@ -17,6 +17,12 @@ import (
 	manifests "github.com/function-chroma/function-chroma/package/cluster"
 )
 
+// Helm's annotations on each object of a release.
+const (
+	annotationRelease          = "meta.helm.sh/release-name"
+	annotationReleaseNamespace = "meta.helm.sh/release-namespace"
+)
+
 // checkPrevious installation. A forgotten flag must not remove its settings, like the list of allowed images.
 func (o *options) checkPrevious(ctx context.Context) error {
 	config, err := o.Cluster.Get(ctx, cluster.DeploymentRuntimeConfig(), "", manifests.Name)
@@ -26,7 +32,7 @@ func (o *options) checkPrevious(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if release := config.GetAnnotations()["meta.helm.sh/release-name"]; release != "" {
+	if release := config.GetAnnotations()[annotationRelease]; release != "" {
 		return exit.Errorf(exit.Refused, "the Helm release %s has installed function-chroma, so nothing was changed. Use helm upgrade", release)
 	}
 	if o.inputFile != "" {

@@ -42,8 +42,8 @@ the settings have agent.image.
 
 ` + InputHelp + "\n\n" + manifest.Limits(),
 		Example: `  kubectl chroma render chroma.yaml                      # the objects
-  kubectl chroma render chroma.yaml --trace              # each reconciliation
-  kubectl chroma render chroma.yaml --required pvc.yaml  # with an existing PVC`,
+  kubectl chroma render chroma.yaml --trace              # each step
+  kubectl chroma render chroma.yaml --required pvc.yaml  # with its PVC`,
 		Args: o.TakeArguments,
 		RunE: func(command *cobra.Command, _ []string) error {
 			o.Stdin, o.Namespace = f.Streams.In, f.NamespaceFlag()

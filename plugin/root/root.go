@@ -44,10 +44,11 @@ func New(streams genericiooptions.IOStreams, getenv func(string) string, now fun
 		Long: `Manage Chroma and Vald on Crossplane.
 
 The plugin uses the code of the composition function, so both decide the same if they have the same version.`,
-		Example: `  kubectl chroma status                           # what is running, and what is wrong
+		Example: `  kubectl chroma check                            # what the cluster lacks
+  kubectl chroma create demo --apply              # a first Chroma
+  kubectl chroma status                           # what runs, and what is wrong
   kubectl chroma explain demo                     # the cause, and how to fix it
-  kubectl chroma upgrade plan demo --image 1.5.9  # preview an upgrade
-  kubectl chroma check demo --deep                # test the server and its data`,
+  kubectl chroma upgrade plan demo --image 1.5.9  # preview an upgrade`,
 		Annotations:       map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl chroma"},
 		SilenceErrors:     true,
 		SilenceUsage:      true,

@@ -61,12 +61,25 @@ func (p printer) list(title string, s v1.Status, conditions []v1.Condition) {
 	}
 }
 
+// readySince is when a healthy object became ready: earlier warnings are over. Empty: it needs attention, or the time is unknown.
+func readySince(s v1.Status) string {
+	since := ""
+	for _, kind := range []string{string(finding.ServerReady), "Ready"} {
+		if condition := live.Find(s.Conditions, kind); s.Healthy && s.Attention == "" && condition.Status == statusTrue {
+			since = max(since, condition.Since) // These timestamps sort as text.
+		}
+	}
+	return since
+}
+
 // events that say more than the conditions, or all of them when verbose.
 func (p printer) events(s v1.Status) {
 	shown := s.Events
 	if !p.verbose {
+		since := readySince(s)
 		shown = slices.DeleteFunc(slices.Clone(shown), func(event v1.Event) bool {
-			return !event.Warning || slices.ContainsFunc(s.Conditions, func(c v1.Condition) bool { return c.Reason == event.Reason })
+			return !event.Warning || since != "" && event.Last <= since ||
+				slices.ContainsFunc(s.Conditions, func(c v1.Condition) bool { return c.Reason == event.Reason })
 		})
 		shown = shown[max(0, len(shown)-eventsShown):]
 	}

@@ -2,6 +2,7 @@ package status
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -29,6 +30,13 @@ func FindingOf(v *live.View, condition v1.Condition) finding.Finding {
 		}
 	}
 	return found.With(factsOf(v))
+}
+
+// FixesOf a finding. If the spec only waits for its first token, an edit is no fix.
+func FixesOf(found finding.Finding) []finding.Fix {
+	return slices.DeleteFunc(found.Fixes(), func(fix finding.Fix) bool {
+		return found.Facts["tokens-secret"] != "" && slices.Index(fix.Command, "edit") == 1
+	})
 }
 
 // factsOf an object that fixes need.

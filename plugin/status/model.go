@@ -80,7 +80,7 @@ func judge(v *live.View, out *v1.Status, conditions []v1.Condition) {
 		attention.Finding = v.Replaced
 	}
 	found := FindingOf(v, attention)
-	fixes := found.Fixes()
+	fixes := FixesOf(found)
 	text := attention.Message
 	if !attention.Finding.None() {
 		text = found.Text()

@@ -1,10 +1,12 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/dustin/go-humanize"
 
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/report"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 )
@@ -15,6 +17,27 @@ func progressOf(progress *report.Progress) *v1.Progress {
 		return nil
 	}
 	return &v1.Progress{Step: string(progress.Step), Collection: progress.Collection, Done: progress.Done, Total: progress.Total}
+}
+
+// startLines remembers how far the start of a Pod has come. Between two steps, neither the log nor the condition names one.
+type startLines struct {
+	// step is from the agent's log, and detail from the condition.
+	step, detail string
+}
+
+// line for a status. prepared says that the agent's work before the start is done.
+func (l *startLines) line(s v1.Status, prepared bool) string {
+	switch {
+	case s.Pod != nil && s.Pod.Progress != nil:
+		l.step = "The agent is " + work(s.Pod.Progress) + "."
+	case s.Pod == nil || s.Attention != string(finding.PodStarting):
+		*l = startLines{}
+	case s.Headline != finding.New(finding.PodStarting, finding.Facts{"pod": s.Pod.Name}).Text():
+		l.detail = s.Headline
+	case prepared && cmp.Or(l.step, l.detail) != "":
+		return "The agent has finished, and the server is starting."
+	}
+	return cmp.Or(l.step, l.detail, s.Headline)
 }
 
 // work of the agent as text. It has a percentage, because --watch prints each change. Empty: the agent does not say what it does.

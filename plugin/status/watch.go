@@ -42,6 +42,7 @@ func Follow(ctx context.Context, f factory.Factory, client *cluster.Client, obje
 func (o *Options) follow(ctx context.Context, failure Failure) error {
 	var last v1.Status
 	var failed error
+	var start startLines
 	err := o.factory.Watch(ctx, o.timeout, "a ready server that has the latest spec", func(ctx context.Context) (string, bool, error) {
 		view, err := live.Glance(ctx, o.client, o.target.Kind, o.namespace, o.target.Name, o.factory.Now())
 		if err == nil {
@@ -66,11 +67,8 @@ func (o *Options) follow(ctx context.Context, failure Failure) error {
 			view.ReadClients(ctx, o.client)
 			last = withVald(ctx, o.client, view, modelOf(view))
 		}
-		line := last.Headline
-		switch {
-		case last.Pod != nil && last.Pod.Progress != nil:
-			line = "The agent is " + work(last.Pod.Progress) + "."
-		case ready && isPending:
+		line := start.line(last, view.Prepared() != nil)
+		if ready && isPending {
 			line = string(pending)
 		}
 		if last.Phase != "" {

@@ -13,10 +13,10 @@ const DefaultWidth = 120
 // Wrap text between words. A word that is longer than the width stays whole, and so does a command at the end, so that it can be
 // copied.
 func Wrap(text string, width int) []string {
-	const command = ": kubectl "
 	var lines []string
 	for paragraph := range strings.SplitSeq(text, "\n") {
-		if start := strings.LastIndex(paragraph, command); start >= 0 && utf8.RuneCountInString(paragraph) > width {
+		start := max(strings.LastIndex(paragraph, ": kubectl "), strings.LastIndex(paragraph, ": helm "))
+		if start >= 0 && utf8.RuneCountInString(paragraph) > width {
 			lines = append(lines, Wrap(paragraph[:start+1], width)...)
 			lines = append(lines, "  "+paragraph[start+2:])
 			continue

@@ -65,7 +65,6 @@ You can run the same command again: the client keeps its token. A client that ex
 	o.AddFlags(flags)
 	addTimeoutFlag(flags, &o.Timeout)
 	factory.OutputFlag(flags, &o.output)
-	factory.RareFlags(flags, "yes", "timeout")
 	return command
 }
 

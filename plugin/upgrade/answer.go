@@ -63,7 +63,7 @@ func answer(ctx context.Context, client *cluster.Client, v *live.View, q questio
 	out.FormatBefore, out.FormatAfter = compatibility.FormatOf(crossing.From), compatibility.FormatOf(crossing.To)
 	out.Trial = trialOf(crossing)
 	if back, changes := verdict.Back(v.Chroma); changes && out.Allowed && !crossing.From.Equal(crossing.To) {
-		out.WayBack = textOf(back)
+		out.WayBack = wayBack(v, back)
 	}
 	return out, nil
 }
@@ -89,6 +89,15 @@ func trialOf(crossing compatibility.Crossing) string {
 		return "not tested with these versions. With similar ones: " + crossing.Trial.Outcome
 	}
 	return crossing.Trial.Outcome
+}
+
+// wayBack from an upgrade. If the old image cannot simply open the data again, a backup is the safe way.
+func wayBack(v *live.View, back change.Verdict) string {
+	if back.Allowed || v.Chroma.Spec.Backup == nil {
+		return textOf(back)
+	}
+	return fmt.Sprintf("%s\nTo restore a backup from before the upgrade: kubectl chroma restore ID --of %[2]s --name %[2]s-restored --image %s -n %s",
+		textOf(back), v.Name(), back.Image, v.Namespace())
 }
 
 // textOf a way back: its risk, and the command that allows it.

@@ -58,6 +58,8 @@ would be after kubectl apply.`,
 	flags.StringVar(&o.image, "image", "", "the image to check, or only its version, like 1.5.10")
 	flags.StringSliceVarP(&o.filenames, "filename", "f", nil, "files and folders with Chromas; - reads standard input")
 	o.selection.addFlags(flags, "check")
+	keepLast := o.selection.lastSelector(flags)
+	command.PreRun = func(*cobra.Command, []string) { keepLast(f.Streams.ErrOut) }
 	factory.OutputFlag(flags, &o.output)
 	command.MarkFlagsOneRequired("image", "filename")
 	return command

@@ -200,7 +200,7 @@ func compare(view *live.View, verdict change.Verdict, upgraded chroma.ChromaStat
 	if !changes {
 		return
 	}
-	plan.WayBack = textOf(back)
+	plan.WayBack = wayBack(view, back)
 	if !back.Allowed && back.Finding().Reason != finding.Downgrade {
 		plan.NextSteps = slices.Insert(plan.NextSteps, 0, v1.NextStep{Why: fmt.Sprintf("Back up PVC %s first.", chroma.PVCName(view.Name()))})
 	}

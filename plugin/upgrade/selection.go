@@ -18,6 +18,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/image"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
@@ -42,6 +43,19 @@ func (s *selection) addFlags(flags *pflag.FlagSet, verb string) {
 // joinSelectors lets a repeated --selector need all of its labels. In check, the last one counts, as in earlier releases.
 func (s *selection) joinSelectors(flags *pflag.FlagSet) {
 	flags.Lookup("selector").Value = &selectorFlag{text: &s.selector}
+}
+
+// lastSelector lets only the last --selector count. The function that it returns runs after parsing, and warns about the others.
+func (s *selection) lastSelector(flags *pflag.FlagSet) func(warnings io.Writer) {
+	given := &selectorFlag{text: &s.selector}
+	flags.Lookup("selector").Value = given
+	return func(warnings io.Writer) {
+		if len(given.parts) > 1 {
+			s.selector = given.parts[len(given.parts)-1]
+			_, _ = fmt.Fprintf(warnings, "warning: only the last --selector counts in upgrade check. To need all labels, as plan and apply do, use: -l %s\n",
+				finding.Quote(given.String()))
+		}
+	}
 }
 
 // A selectorFlag joins its values. In kubectl only the last one counts, which would upgrade more Chromas.

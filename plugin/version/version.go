@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"runtime"
 	"runtime/debug"
 
@@ -26,11 +27,7 @@ func New(f factory.Factory) *cobra.Command {
 		Example: `  kubectl chroma version --client`,
 		Args:    factory.Arguments(0, 0, "no arguments"),
 		RunE: func(command *cobra.Command, _ []string) error {
-			version := "(devel)"
-			if info, ok := debug.ReadBuildInfo(); ok {
-				version = cmp.Or(info.Main.Version, version)
-			}
-			if _, err := fmt.Fprintf(f.Streams.Out, "kubectl-chroma %s (%s/%s, %s)\n", version, runtime.GOOS, runtime.GOARCH, runtime.Version()); err != nil || clientOnly {
+			if err := printClient(f.Streams.Out); err != nil || clientOnly {
 				return err
 			}
 			return functions(command.Context(), f)
@@ -38,6 +35,27 @@ func New(f factory.Factory) *cobra.Command {
 	}
 	command.Flags().BoolVar(&clientOnly, "client", false, "print only the version of the plugin, without a cluster")
 	return command
+}
+
+// AddFlag --version to the root command. Cobra's own flag needs templates, which make the program larger.
+func AddFlag(root *cobra.Command) {
+	wanted := root.Flags().Bool("version", false, "print the version of the plugin")
+	run := root.RunE
+	root.RunE = func(command *cobra.Command, args []string) error {
+		if *wanted {
+			return printClient(command.OutOrStdout())
+		}
+		return run(command, args)
+	}
+}
+
+func printClient(to io.Writer) error {
+	version := "(devel)"
+	if info, ok := debug.ReadBuildInfo(); ok {
+		version = cmp.Or(info.Main.Version, version)
+	}
+	_, err := fmt.Fprintf(to, "kubectl-chroma %s (%s/%s, %s)\n", version, runtime.GOOS, runtime.GOARCH, runtime.Version())
+	return err
 }
 
 // functions of this project in the cluster.

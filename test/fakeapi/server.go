@@ -182,7 +182,7 @@ func (s *Server) write(w http.ResponseWriter, r *http.Request, where Location, b
 			Fail(w, apierrors.NewConflict(where.Resource.GroupResource(), where.Name, fmt.Errorf("the UID in the precondition (%s) does not match", *of.UID)))
 			return
 		}
-		if !dry {
+		if !dry && len(options.DryRun) == 0 {
 			s.objects = slices.Delete(slices.Clone(s.objects), i, i+1)
 		}
 		reply(w, object.Object)

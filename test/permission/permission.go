@@ -166,6 +166,8 @@ func Commands() []Command {
 			like("get", "", "services/proxy"), like("create", "", "services/proxy"), like("delete", "", "services/proxy"), like("get", "", "secrets"),
 			like("get", "", "pods/proxy"), like("list", "discovery.k8s.io", "endpointslices"),
 			like("get", groupCrossplane, "compositeresourcedefinitions"), like("patch", "apiextensions.k8s.io", "customresourcedefinitions"),
+			like("get", "apiextensions.k8s.io", "customresourcedefinitions"), like("list", "apps", "deployments"), like("get", groupProvider, "clusterproviderconfigs"),
+			like("list", groupPackages, "functions"), like("list", groupPackages, "configurations"), like("list", groupPackages, "providers"),
 		), vald())},
 		{"compact", decided(append(withAgent(deciding()), patch), "list pods", "get nodes")},
 		{"completion", []Rule{
@@ -173,6 +175,7 @@ func Commands() []Command {
 			like("get", groupChroma, "chromas"), like("get", "", "secrets"),
 		}},
 		{"copy", both(append(reading(), forward, like("get", "", "secrets")), transferring())},
+		{"create", []Rule{need("get", groupChroma, "chromas"), need("create", groupChroma, "chromas"), like("get", "", "persistentvolumeclaims"), like("get", "", "secrets")}},
 		{"delete", firm(append(reading(), patch, need("delete", groupChroma, "chromas"), like("list", groupProvider, "objects")), getPVCs, getXChromas)},
 		{"explain", both(view(), parts())},
 		{"hibernate", firm(append(reading(), patch), getXChromas)},
@@ -182,6 +185,7 @@ func Commands() []Command {
 		{"incident show", reading()},
 		{"install", install()},
 		{"lint", nil},
+		{"logs", []Rule{need("get", groupChroma, "chromas"), need("get", "", "pods"), need("list", "", "pods"), need("get", "", "pods/log")}},
 		{"options", nil},
 		{"port-forward", []Rule{need("get", groupChroma, "chromas"), need("list", "", "pods"), need("create", "", "pods/portforward")}},
 		{"render", nil},
@@ -194,6 +198,7 @@ func Commands() []Command {
 		{"token create", firm(append(changingTokens(), need("create", "", "secrets"), need("create", "", "pods/proxy")), "get pods")},
 		{"token list", readingTokens()},
 		{"token revoke", append(changingTokens(), like("list", "", "secrets"))},
+		{"uninstall", uninstall()},
 		{"upgrade apply", upgrading(decided(append(deciding(), patch, need("create", "", "pods"), like("get", "batch", "cronjobs"), like("create", "batch", "jobs"),
 			like("get", "batch", "jobs"), like("list", groupChroma, "chromas"))))},
 		{"upgrade check", both(upgrading(decided(deciding())), []Rule{like("list", groupChroma, "chromas")})},
@@ -222,4 +227,24 @@ func install() []Rule {
 		like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("list", groupProvider, "objects"),
 		like("get", "apiextensions.k8s.io", "customresourcedefinitions"), like("get", groupCrossplane, "compositeresourcedefinitions"),
 	}
+}
+
+// uninstall deletes what install has applied, after it has found no user in any namespace.
+func uninstall() []Rule {
+	rules := []Rule{
+		need("list", groupChroma, "chromas"), need("list", groupChroma, "xchromas"), need("list", groupVald, "valdoperatorreleases"),
+		need("list", groupPackages, "functions"), need("list", groupPackages, "configurations"), need("list", groupPackages, "configurationrevisions"),
+	}
+	for _, part := range []Rule{
+		{Group: groupRights, Resource: "clusterroles"}, {Group: groupRights, Resource: "clusterrolebindings"},
+		{Group: groupAdmission, Resource: "validatingadmissionpolicies"}, {Group: groupAdmission, Resource: "validatingadmissionpolicybindings"},
+		{Group: groupPackages, Resource: "deploymentruntimeconfigs"}, {Group: groupPackages, Resource: "imageconfigs"},
+		{Group: groupPackages, Resource: "functions"}, {Group: groupPackages, Resource: "configurations"},
+		{Group: "policy", Resource: "poddisruptionbudgets"}, {Group: "networking.k8s.io", Resource: "networkpolicies"},
+		{Group: groupProvider, Resource: "clusterproviderconfigs"}, {Group: groupCrossplane, Resource: "managedresourceactivationpolicies"},
+		{Resource: "serviceaccounts"}, {Resource: "secrets"},
+	} {
+		rules = append(rules, need("get", part.Group, part.Resource), need("delete", part.Group, part.Resource))
+	}
+	return rules
 }

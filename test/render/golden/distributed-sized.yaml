@@ -65,8 +65,8 @@ status:
     type: ChartVerified
   - lastTransitionTime: "2024-01-01T00:00:00Z"
     message: 'New Pods of the gateway cannot start: Secret chroma-tokens in spec.access
-      does not exist. Create the Secret, or correct its name: kubectl edit chroma
-      vectors -n default'
+      does not exist. To create Secret chroma-tokens with a token for a client: kubectl
+      chroma token create vectors CLIENT -n default'
     reason: GatewayNeedsSecret
     status: "False"
     type: GatewayReady
@@ -122,8 +122,8 @@ severity: Normal
 apiVersion: render.crossplane.io/v1beta1
 kind: Result
 message: 'Pipeline step "chroma": New Pods of the gateway cannot start: Secret chroma-tokens
-  in spec.access does not exist. Create the Secret, or correct its name: kubectl edit
-  chroma vectors -n default'
+  in spec.access does not exist. To create Secret chroma-tokens with a token for a
+  client: kubectl chroma token create vectors CLIENT -n default'
 reason: GatewayNeedsSecret
 severity: Warning
 ---

@@ -1,9 +1,9 @@
-package deprecated
+// Package logs is kubectl chroma logs: what the containers of a Chroma have printed.
+package logs
 
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,7 +16,6 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/change"
@@ -24,31 +23,41 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
-type logsOptions struct {
+type options struct {
 	factory   factory.Factory
 	log       cluster.Log
 	component string
 }
 
-func newLogs(f factory.Factory) *cobra.Command {
-	o := &logsOptions{factory: f}
+// New command.
+func New(f factory.Factory) *cobra.Command {
+	o := &options{factory: f}
 	command := &cobra.Command{
-		Use: "logs NAME",
-		Long: `Print the log of the server, or the logs of the components of a distributed Chroma. If there are several Pods, each line
-begins with the name of its Pod. The command exits with 4 if there is no Pod.`,
+		Use:   "logs NAME",
+		Short: "Print the logs of the server and its agent",
+		Long: `Print the logs of all containers of the server's Pod, or of the components of a distributed Chroma. If there are several logs,
+each line begins with its source. The command exits with 4 if there is no Pod.
+
+The server runs in the container chroma. The agent restores a backup in restore, checks the data in prepare, and runs beside the
+server in watch. With spec.access, watch has the log of the requests, and report says what the agent has found.`,
+		Example: `  kubectl chroma logs demo
+  kubectl chroma logs demo -c watch -f  # follow the requests of clients
+  kubectl chroma logs demo --previous   # after a crash
+  kubectl chroma logs vectors --component queryService`,
 		Args: factory.Arguments(1, 1, "a name"),
 		RunE: func(command *cobra.Command, args []string) error { return o.run(command.Context(), args[0]) },
 	}
 	flags := command.Flags()
 	flags.BoolVarP(&o.log.Follow, "follow", "f", false, "print new lines until you interrupt")
-	flags.BoolVarP(&o.log.Previous, "previous", "p", false, "print the log of the previous container")
+	flags.BoolVarP(&o.log.Previous, "previous", "p", false, "print the previous logs of restarted containers")
 	flags.Int64Var(&o.log.Tail, "tail", -1, "print only this many lines from the end; -1 means all")
+	flags.StringVarP(&o.log.Container, "container", "c", "", "print only the log of the container with this `name`")
 	flags.StringVar(&o.component, "component", "", "print only the logs of this component, like queryService")
 	return command
 }
 
 // run reads all logs at once, so that one that hangs delays no other. Without --follow, it prints them one after the other.
-func (o *logsOptions) run(ctx context.Context, argument string) error {
+func (o *options) run(ctx context.Context, argument string) error {
 	client, object, err := live.Object(ctx, o.factory, argument)
 	if err != nil {
 		return err
@@ -60,25 +69,29 @@ func (o *logsOptions) run(ctx context.Context, argument string) error {
 	if len(pods) == 0 {
 		return exit.Errorf(exit.Unhealthy, "%s has no such Pod at the moment. To see why: kubectl chroma status %s", change.Name(object), change.Arguments(object))
 	}
+	sources, err := sourcesOf(pods, o.log)
+	if err != nil {
+		return err
+	}
 	var group sync.WaitGroup
 	var lock sync.Mutex
-	buffers, errs := make([]bytes.Buffer, len(pods)), make([]error, len(pods))
-	for i, pod := range pods {
+	buffers, errs := make([]bytes.Buffer, len(sources)), make([]error, len(sources))
+	for i, source := range sources {
 		to, prefix := o.factory.Streams.Out, ""
-		if len(pods) > 1 {
-			prefix = pod.GetName() + "  "
+		if len(sources) > 1 {
+			prefix = source.name + "  "
 			if !o.log.Follow {
 				to = &buffers[i]
 			}
 		}
 		group.Go(func() {
-			err := o.stream(ctx, client, pod, func(line string) {
+			err := stream(ctx, client, source.Log, func(line string) {
 				lock.Lock()
 				defer lock.Unlock()
 				_, _ = fmt.Fprintln(to, prefix+line)
 			})
 			if err != nil {
-				errs[i] = fmt.Errorf("cannot read the log of Pod %s: %w", pod.GetName(), err)
+				errs[i] = fmt.Errorf("cannot read the log of container %s of Pod %s: %w", source.Container, source.Pod.GetName(), err)
 			}
 		})
 	}
@@ -94,10 +107,10 @@ func (o *logsOptions) run(ctx context.Context, argument string) error {
 }
 
 // pods of a Chroma, oldest first.
-func (o *logsOptions) pods(ctx context.Context, client *cluster.Client, object *unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
+func (o *options) pods(ctx context.Context, client *cluster.Client, object *unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
 	if live.Text(object, "spec", "mode") != string(chroma.ModeDistributed) {
 		if o.component != "" {
-			return nil, withoutComponents(object)
+			return nil, WithoutComponents(object)
 		}
 		pod, err := client.Find(ctx, cluster.Pod(), object.GetNamespace(), chroma.PodName(object.GetName()))
 		if pod == nil {
@@ -105,9 +118,9 @@ func (o *logsOptions) pods(ctx context.Context, client *cluster.Client, object *
 		}
 		return []*unstructured.Unstructured{pod}, nil
 	}
-	wanted := append(components(), chart.Component{Name: "migration", Workload: strings.TrimSuffix(chart.MigrationPrefix, "-")})
+	wanted := append(Components(), chart.Component{Name: "migration", Workload: strings.TrimSuffix(chart.MigrationPrefix, "-")})
 	if o.component != "" {
-		one, err := findComponent(wanted, o.component)
+		one, err := FindComponent(wanted, o.component)
 		if err != nil {
 			return nil, err
 		}
@@ -124,10 +137,8 @@ func (o *logsOptions) pods(ctx context.Context, client *cluster.Client, object *
 	return pods, err
 }
 
-// stream the log of a Pod's server, line by line.
-func (o *logsOptions) stream(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured, each func(string)) error {
-	log := o.log
-	log.Pod, log.Container = pod, serverContainer(pod)
+// stream a log, line by line.
+func stream(ctx context.Context, client *cluster.Client, log cluster.Log, each func(string)) error {
 	body, err := client.Read(ctx, log)
 	if err != nil {
 		return err
@@ -140,17 +151,4 @@ func (o *logsOptions) stream(ctx context.Context, client *cluster.Client, pod *u
 		each(lines.Text())
 	}
 	return lines.Err()
-}
-
-// serverContainer of a Pod, and not the agent or a sidecar that stands first.
-func serverContainer(pod *unstructured.Unstructured) string {
-	containers, _, _ := unstructured.NestedSlice(pod.Object, "spec", "containers")
-	chosen := ""
-	for _, one := range containers {
-		fields, _ := one.(map[string]any)
-		if name, _ := fields["name"].(string); chosen == "" || name == objects.Container {
-			chosen = name
-		}
-	}
-	return cmp.Or(pod.GetAnnotations()["kubectl.kubernetes.io/default-container"], chosen)
 }

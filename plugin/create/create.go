@@ -1,0 +1,160 @@
+// Package create is kubectl chroma create: the first manifest of a single-node Chroma.
+package create
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/yaml"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/factory"
+)
+
+type options struct {
+	change.Options
+	wish  wish
+	apply bool
+}
+
+// New command.
+func New(f factory.Factory) *cobra.Command {
+	o := &options{Options: change.Options{Factory: f}}
+	command := &cobra.Command{
+		Use:   "create NAME",
+		Short: "Print or apply the manifest of a new Chroma",
+		Long: `Print the manifest of a single-node Chroma. With --apply, the command creates the Chroma, and prints the next commands.
+It never changes an existing Chroma.
+
+With --vectors and --dimension, the command estimates the memory and the size of the volume. Otherwise the Chroma gets 2Gi of
+memory and a volume of 10Gi.
+
+Without --tokens, everyone who can reach the Service can read and delete the data. With it, the server starts when you have
+created the first token.`,
+		Example: `  # A manifest for a million vectors
+  kubectl chroma create demo --vectors 1000000 --dimension 768 > demo.yaml
+
+  # A Chroma for a team
+  kubectl chroma create team --tokens --tls-secret team-tls \
+    --backup-secret team-backup --gateway --apply`,
+		Args:              factory.Arguments(1, 1, "a name"),
+		ValidArgsFunction: cobra.NoFileCompletions,
+		RunE: func(command *cobra.Command, args []string) error {
+			o.wish.name = args[0]
+			if err := o.validate(command.Flags()); err != nil {
+				return exit.With(exit.Usage, err)
+			}
+			for _, note := range o.wish.notes() {
+				_, _ = fmt.Fprintln(f.Streams.ErrOut, "note: "+note)
+			}
+			if o.apply {
+				return o.Run(command.Context(), o.decide)
+			}
+			return o.print()
+		},
+	}
+	flags, w := command.Flags(), &o.wish
+	flags.BoolVar(&o.apply, "apply", false, "create the Chroma instead of printing it")
+	flags.StringVar(&w.size, "size", "", "`size` of the volume, like 10Gi")
+	flags.StringVar(&w.memory, "memory", "", "`size` of the server's memory, like 4Gi")
+	flags.StringVar(&w.image, "image", "", "`image` of the server, or only its version; without it, the default of the installation")
+	flags.BoolVar(&w.tokens, "tokens", false, "admit only clients with a token in the Secret NAME-tokens")
+	flags.StringVar(&w.tlsSecret, "tls-secret", "", "`name` of a Secret with a certificate; needs --tokens")
+	flags.StringVar(&w.backupSecret, "backup-secret", "", "`name` of a Secret with a repository for backups")
+	flags.StringVar(&w.schedule, "schedule", "0 3 * * *", "when to back up, in the format of `cron`")
+	flags.BoolVar(&w.gateway, "gateway", false, "hold requests while the server restarts")
+	flags.Int64Var(&w.data.vectors, "vectors", 0, "`number` of vectors in all collections")
+	flags.Int64Var(&w.data.dimension, "dimension", 0, "`number` of dimensions of a vector")
+	flags.Int64Var(&w.data.documentBytes, "document-bytes", 500, "average `number` of bytes in a document")
+	command.MarkFlagsRequiredTogether("vectors", "dimension")
+	o.AddFlags(flags)
+	return command
+}
+
+func (o *options) validate(flags *pflag.FlagSet) error {
+	problems := []error{o.wish.validate()}
+	if flags.Changed("vectors") {
+		problems = append(problems, o.wish.data.validate())
+	}
+	if flags.Changed("image") {
+		problems = append(problems, change.CheckImage(o.wish.image))
+	}
+	// An unset variable of a script must not omit a protection.
+	for _, name := range []string{"tls-secret", "backup-secret"} {
+		if flag := flags.Lookup(name); flag.Changed && flag.Value.String() == "" {
+			problems = append(problems, fmt.Errorf("--%s is empty: name a Secret", name))
+		}
+	}
+	for _, pair := range [][2]string{{"schedule", "backup-secret"}, {"document-bytes", "vectors"}, {"dry-run", "apply"}} {
+		if flags.Changed(pair[0]) && !flags.Changed(pair[1]) {
+			problems = append(problems, fmt.Errorf("--%s needs --%s", pair[0], pair[1]))
+		}
+	}
+	return errors.Join(problems...)
+}
+
+// print needs no cluster, so the manifest has only the namespace of the flag.
+func (o *options) print() error {
+	text, err := yaml.Marshal(o.wish.manifest(o.NamespaceFlag()).Object)
+	if err != nil {
+		return fmt.Errorf("cannot encode the manifest: %w", err)
+	}
+	_, err = o.Streams.Out.Write(text)
+	return err
+}
+
+func (o *options) decide(ctx context.Context) (change.Action, error) {
+	client, namespace, err := o.ClientAndNamespace()
+	if err != nil {
+		return change.Action{}, err
+	}
+	o.Cluster = client
+	w, object := o.wish, o.wish.manifest(namespace)
+	switch found, err := client.Find(ctx, cluster.Chroma(), namespace, w.name); {
+	case cluster.NoKind(err):
+		return change.Action{}, exit.Errorf(exit.Unhealthy, "the cluster does not know the kind Chroma. To see what it lacks: kubectl chroma check")
+	case err != nil:
+		return change.Action{}, err
+	case found != nil:
+		return change.Action{}, exit.Errorf(exit.Refused, "%s exists, and is unchanged. Choose another name, or change it: kubectl edit chroma %s",
+			change.Name(found), change.Arguments(found))
+	}
+	// These reads only improve the advice, so an error counts as no answer.
+	exists := func(kind schema.GroupVersionKind, name string) (is, known bool) {
+		found, err := client.Find(ctx, kind, namespace, name)
+		return found != nil, err == nil
+	}
+	var notes, next []string
+	if is, _ := exists(cluster.PersistentVolumeClaim(), chroma.PVCName(w.name)); is {
+		notes = append(notes, fmt.Sprintf("PVC %s exists. If a deleted Chroma has left it, the new Chroma uses its data", chroma.PVCName(w.name)))
+	}
+	lacks := func(secret string) bool {
+		if secret == "" {
+			return false
+		}
+		is, known := exists(cluster.Secret(), secret)
+		return known && !is
+	}
+	if lacks(w.tlsSecret) {
+		next = append(next, fmt.Sprintf("kubectl create secret tls %s -n %s --cert tls.crt --key tls.key", w.tlsSecret, namespace))
+	}
+	if lacks(w.backupSecret) {
+		next = append(next, fmt.Sprintf("kubectl create secret generic %s -n %s --from-env-file=backup.env", w.backupSecret, namespace))
+	}
+	if w.tokens {
+		next = append(next, "kubectl chroma token create "+change.Arguments(object)+" CLIENT")
+	}
+	next = append(next, "kubectl chroma status "+change.Arguments(object)+" -w")
+	return change.Action{
+		Notes: notes, Next: strings.Join(next, "\nnext: "),
+		Write: func(ctx context.Context) error { return o.Create(ctx, object) },
+	}, nil
+}

@@ -1,0 +1,121 @@
+package create
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/robfig/cron/v3"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/plugin/change"
+)
+
+// A wish is what the flags say about a new Chroma.
+type wish struct {
+	name, size, memory, image         string
+	tlsSecret, backupSecret, schedule string
+	tokens, gateway                   bool
+	data                              data
+}
+
+// sizes of the volume and of the memory. A flag wins over the estimate.
+func (w wish) sizes() (size, memory string) {
+	if w.data.vectors > 0 {
+		return cmp.Or(w.size, w.data.disk()), cmp.Or(w.memory, w.data.memory())
+	}
+	return cmp.Or(w.size, "10Gi"), cmp.Or(w.memory, "2Gi")
+}
+
+func (w wish) tokensSecret() string { return w.name + "-tokens" }
+
+// manifest of the Chroma. The namespace can be empty.
+func (w wish) manifest(namespace string) *unstructured.Unstructured {
+	type fields = map[string]any
+	size, memory := w.sizes()
+	spec := fields{
+		"storage":   fields{"size": size},
+		"resources": fields{"requests": fields{"cpu": "250m", "memory": memory}, "limits": fields{"memory": memory}},
+	}
+	if w.image != "" {
+		spec["image"] = change.ImageLike(w.image)
+	}
+	if w.tokens {
+		access := fields{"tokensSecret": fields{"name": w.tokensSecret()}}
+		if w.tlsSecret != "" {
+			access["tlsSecret"] = fields{"name": w.tlsSecret}
+		}
+		spec["access"] = access
+	}
+	if w.backupSecret != "" {
+		spec["backup"] = fields{"schedule": w.schedule, "repositorySecret": fields{"name": w.backupSecret}}
+	}
+	if w.gateway {
+		spec["gateway"] = fields{"replicas": int64(2)}
+	}
+	object := &unstructured.Unstructured{Object: fields{"spec": spec}}
+	object.SetGroupVersionKind(cluster.Chroma())
+	object.SetName(w.name)
+	object.SetNamespace(namespace)
+	return object
+}
+
+// validate the flags here, because a printed manifest reaches no API server.
+func (w wish) validate() error {
+	var problems []error
+	refuse := func(wrong bool, format string, arguments ...any) {
+		if wrong {
+			problems = append(problems, fmt.Errorf(format, arguments...))
+		}
+	}
+	refuse(len(validation.IsDNS1035Label(w.name))+len(validation.IsDNS1035Label(chroma.ServiceName(w.name))) > 0,
+		"%q cannot be the name of a Chroma: use at most 60 lowercase letters, digits and hyphens, and begin with a letter", w.name)
+	for _, flag := range [][2]string{{"--size", w.size}, {"--memory", w.memory}} {
+		quantity, err := resource.ParseQuantity(flag[1])
+		refuse(flag[1] != "" && (err != nil || quantity.CmpInt64(128*mebibyte) < 0), "%s is %q: write at least 128Mi, with a unit, like 4Gi", flag[0], flag[1])
+	}
+	for _, flag := range [][2]string{{"--tls-secret", w.tlsSecret}, {"--backup-secret", w.backupSecret}} {
+		// The text can be the content of the Secret.
+		refuse(flag[1] != "" && len(validation.IsDNS1123Subdomain(flag[1])) > 0, "%s is not the name of a Secret: use lowercase letters, digits, hyphens and dots", flag[0])
+	}
+	refuse(w.tlsSecret != "" && !w.tokens, "--tls-secret needs --tokens: the same proxy checks tokens and serves TLS")
+	// The parser also takes time zones and intervals, which the API server refuses.
+	isPlain := !strings.Contains(w.schedule, "=") && !strings.HasPrefix(w.schedule, "@every")
+	refuse(!isPlain || !isCron(w.schedule),
+		`--schedule is %q: write the five fields of cron, like "0 3 * * *", or a word like @daily`, w.schedule)
+	return errors.Join(problems...)
+}
+
+// validate the numbers. The limits keep the sizes within those of Kubernetes.
+func (d data) validate() error {
+	const mostVectors, mostDimensions, mostBytes = 10_000_000_000, 65536, 10_000_000
+	switch {
+	case d.vectors < 1 || d.vectors > mostVectors:
+		return fmt.Errorf("--vectors is %d: write a number from 1 to %d", d.vectors, mostVectors)
+	case d.dimension < 1 || d.dimension > mostDimensions:
+		return fmt.Errorf("--dimension is %d: write a number from 1 to %d", d.dimension, mostDimensions)
+	case d.documentBytes < 0 || d.documentBytes > mostBytes:
+		return fmt.Errorf("--document-bytes is %d: write a number from 0 to %d", d.documentBytes, mostBytes)
+	}
+	return nil
+}
+
+// notes about flags that are smaller than the estimate.
+func (w wish) notes() (notes []string) {
+	for _, flag := range [][3]string{{"--size", w.size, w.data.disk()}, {"--memory", w.memory, w.data.memory()}} {
+		if given, err := resource.ParseQuantity(flag[1]); err == nil && w.data.vectors > 0 && given.Cmp(resource.MustParse(flag[2])) < 0 {
+			notes = append(notes, fmt.Sprintf("%s is %s, but these vectors need about %s", flag[0], flag[1], flag[2]))
+		}
+	}
+	return notes
+}
+
+func isCron(schedule string) bool {
+	_, err := cron.ParseStandard(schedule)
+	return err == nil
+}

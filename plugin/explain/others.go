@@ -1,0 +1,65 @@
+package explain
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/function-chroma/function-chroma/internal/finding"
+)
+
+// others are the names that users meet, but that the function does not write.
+func others() []finding.Entry { return slices.Concat(ofCrossplane(), alerts()) }
+
+func entry(name, meaning string, fixes ...finding.Fix) finding.Entry {
+	return finding.Entry{Reason: finding.Reason(name), Message: meaning, Fixes: fixes}
+}
+
+func do(purpose, command string) finding.Fix {
+	return finding.Fix{Purpose: purpose, Command: strings.Fields(command)}
+}
+
+// ofCrossplane are the reasons of Crossplane's own conditions.
+func ofCrossplane() []finding.Entry {
+	const refused = "Crossplane cannot reconcile the object: the function has failed, or the API server has refused a write."
+	why := do("To see the error", "kubectl chroma status NAME -n NAMESPACE --verbose")
+	return []finding.Entry{
+		entry("WatchCircuitOpen", "The object and its composed resources have changed often, so Crossplane reacts more slowly for some minutes. Running servers continue.",
+			finding.Fix{Purpose: "Wait. If it happens often, start Crossplane with the argument --circuit-breaker-burst=500."}),
+		entry("WatchCircuitClosed", "Crossplane reacts to changes at once."),
+		entry("ReconcileSuccess", "Crossplane has written all composed resources."),
+		entry("ReconcileError", refused, why),
+		entry("ReconcilePaused", "The annotation crossplane.io/paused stops Crossplane. Changes to the spec have no effect.",
+			do("To let Crossplane continue", "kubectl annotate chroma NAME -n NAMESPACE crossplane.io/paused-")),
+		entry("ApiError", "This reason of ChromaDB.Operator is now ReconcileError. "+refused, why),
+	}
+}
+
+// alerts of examples/monitoring/alerts.yaml.
+func alerts() []finding.Entry {
+	cause := do("To see the cause and its fix", "kubectl chroma explain NAME -n NAMESPACE")
+	ofVald := do("To see the cause and its fix", "kubectl chroma status vor/NAME -n NAMESPACE")
+	const overdue = "For 15 minutes, the last backup has been failed, incomplete or an hour late."
+	return []finding.Entry{
+		entry("ChromaDown", "The server has not been ready for 5 minutes.", cause),
+		entry("ChromaGatewayFailedRequests", "The gateway has given up requests: the server was away for too long, the gateway was full, or the server crashed during a write.",
+			do("To see why the server was away", "kubectl chroma status NAME -n NAMESPACE --verbose"),
+			do("To raise spec.gateway.holdTimeout or spec.gateway.replicas", "kubectl edit chroma NAME -n NAMESPACE")),
+		entry("ChromaDataDamaged", "The agent has found damaged or missing data.", cause),
+		entry("ChromaServerStalled", "Writes have failed for 5 minutes, because the server no longer applies its write-ahead log.", cause),
+		entry("ChromaVolumeAlmostFull", "The volume is almost full. Above 85 %, the agent no longer protects the data against a power failure.",
+			do("To raise spec.storage.size", "kubectl edit chroma NAME -n NAMESPACE"),
+			do("To free space, which ends the history", "kubectl chroma compact NAME -n NAMESPACE")),
+		entry("ChromaMemoryLimitTooLow", "All indexes together need more than 80 % of the memory limit. The server loads an index at its first query, which can then kill it.",
+			do("To raise spec.resources.limits.memory", "kubectl edit chroma NAME -n NAMESPACE")),
+		entry("ChromaBackupOverdue", overdue, cause, do("To start a backup after that", "kubectl chroma backup create NAME -n NAMESPACE --wait")),
+		entry("ChromaUpgradeBlocked", "The function refuses a change of the spec. The running server continues.", cause),
+		entry("ChromaIndexingStalled", "A distributed Chroma does not index some collections. If their backlog grows, their writes fail.", cause),
+		entry("ChromaGarbageNotCollected", "A distributed Chroma does not delete old versions from its bucket. No data is lost.", cause),
+		entry("ValdNeedsAttention", "For 15 minutes, a Vald has not been ready, has had a failing Pod, or has held a change.", ofVald),
+		entry("ValdBackupOverdue", overdue, ofVald, do("To start a backup after that", "kubectl chroma backup create vor/NAME -n NAMESPACE --wait")),
+		entry("CrossplaneDown", "Crossplane does not run. Servers continue, but changes have no effect, and nothing replaces a stopped server.",
+			do("To see why", "kubectl describe pods -n crossplane-system -l app=crossplane")),
+		entry("FunctionChromaFailing", "Crossplane cannot reconcile an object. Servers continue, but changes have no effect, and nothing replaces a stopped server.",
+			do("To check the function and the permissions", "kubectl chroma check NAME -n NAMESPACE")),
+	}
+}

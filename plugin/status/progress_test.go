@@ -1,0 +1,36 @@
+package status
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+)
+
+func TestStartNeverFallsBack(t *testing.T) {
+	const bare, checks = "Pod demo-1 is starting.", "Pod demo-1 is starting. The agent is checking the data."
+	const shrinks = "The agent is shrinking the database."
+	var start startLines
+	for i, step := range []struct {
+		attention, headline string
+		progress            *v1.Progress
+		prepared            bool
+		want                string
+	}{
+		{attention: "PodStarting", headline: bare, want: bare},
+		{attention: "PodStarting", headline: checks, want: checks},
+		{attention: "PodStarting", headline: bare, want: checks},
+		{attention: "PodStarting", headline: checks, progress: &v1.Progress{Step: "ShrinkDatabase"}, want: shrinks},
+		{attention: "PodStarting", headline: checks, want: shrinks},
+		{attention: "PodStarting", headline: bare, want: shrinks},
+		{attention: "PodStarting", headline: bare, prepared: true, want: "The agent has finished, and the server is starting."},
+		{attention: "OOMKilled", headline: "It needs memory.", prepared: true, want: "It needs memory."},
+		{attention: "PodStarting", headline: bare, want: bare},
+	} {
+		s := v1.Status{Attention: step.attention, Headline: step.headline, Pod: &v1.Pod{Name: "demo-1", Progress: step.progress}}
+		if diff := cmp.Diff(step.want, start.line(s, step.prepared)); diff != "" {
+			t.Errorf("step %d: -want, +got:\n%s", i, diff)
+		}
+	}
+}
