@@ -18,6 +18,8 @@ spec:
     corsAllowOrigins:
     - https://app.example.com
     - http://localhost:3000
+  access: # without tokens, everyone who reaches the load balancer could delete the data
+    tokensSecret: {name: search-tokens}
   service:
     type: LoadBalancer
     annotations:

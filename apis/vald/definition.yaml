@@ -37,7 +37,7 @@ spec:
             properties:
               backup:
                 description: |-
-                  Backup saves the vectors of the Vald that serves, on a schedule. It needs the delivery Local in the Input of the Composition: with
+                  Backup saves the vectors of the Vald that serves, on a schedule. It needs the delivery Local in the settings of the installation: with
                   Objects, the condition BackupReady refuses it.
                 properties:
                   keep:
@@ -445,14 +445,15 @@ spec:
                             properties:
                               accessMode:
                                 description: 'AccessMode of the volumes. Empty: the
-                                  mode in vald.config in the Input of the Composition.'
+                                  mode in vald.config in the settings of the installation.'
                                 type: string
                               enabled:
                                 description: Enabled is true if the agents have volumes.
                                 type: boolean
                               storageClass:
                                 description: 'StorageClass of the volumes. Empty:
-                                  the class in vald.config in the Input of the Composition.'
+                                  the class in vald.config in the settings of the
+                                  installation.'
                                 type: string
                             required:
                             - enabled
@@ -512,7 +513,7 @@ spec:
                             properties:
                               enabled:
                                 description: Enabled creates an Ingress, unless vald.config
-                                  in the Input of the Composition forbids it.
+                                  in the settings of the installation forbids it.
                                 type: boolean
                               host:
                                 description: Host of the ingress.
@@ -530,7 +531,7 @@ spec:
                             type: string
                           serviceType:
                             description: 'ServiceType of the gateway. Empty: the type
-                              in vald.config in the Input of the Composition.'
+                              in vald.config in the settings of the installation.'
                             enum:
                             - ""
                             - ClusterIP

@@ -79,15 +79,10 @@ func (f Finding) Text() string {
 }
 
 // Message of a condition or an event: what happened and, unless it ends by itself, the first fix.
-func (f Finding) Message() string { return f.message(Fix.String) }
-
-// MessageInFile is Message for a composite that is only in a file.
-func (f Finding) MessageInFile() string { return f.message(Fix.InFile) }
-
-func (f Finding) message(print func(Fix) string) string {
+func (f Finding) Message() string {
 	text, fixes := f.Text(), f.Fixes()
 	if f.Level() != Waiting && len(fixes) > 0 {
-		text = strings.TrimSpace(text + " " + print(fixes[0]))
+		text = strings.TrimSpace(text + " " + fixes[0].String())
 	}
 	return text
 }

@@ -14,15 +14,16 @@ type data struct {
 const (
 	// memoryOfVector is what an index needs for a vector, beside its numbers.
 	memoryOfVector = 565
-	// memoryOfServer is for the server, its requests and one collection.
-	memoryOfServer = 103e6
+	// memoryOfServer is for the server, one collection, and writes in large batches.
+	memoryOfServer = 200e6
 	// memoryShare of the limit, above which the alert ChromaMemoryLimitTooLow fires.
 	memoryShare = 0.8
 )
 
 // A vector is on the disk twice, in the log and in the index. A document is also in the index for full-text search.
+// BenchmarkSize in agent measures this.
 const (
-	diskOfNumber, diskOfDocumentByte, diskOfRecord = 8, 6, 1000
+	diskOfNumber, diskOfDocumentByte, diskOfRecord = 8, 11, 1300
 	// diskReserve leaves room for the history and for a compaction.
 	diskReserve = 2
 )

@@ -13,11 +13,11 @@ func TestSizes(t *testing.T) {
 	}{
 		"One":        {data{1, 2, 0}, [2]string{"256Mi", "1Gi"}},
 		"Small":      {data{100_000, 384, 500}, [2]string{"512Mi", "2Gi"}},
-		"WholeGi":    {data{300_000, 384, 500}, [2]string{"1Gi", "4Gi"}},
-		"BetweenGi":  {data{500_000, 384, 500}, [2]string{"1536Mi", "7Gi"}},
-		"Million":    {data{1_000_000, 768, 500}, [2]string{"5Gi", "19Gi"}},
-		"Documents":  {data{1_000_000, 768, 4000}, [2]string{"5Gi", "59Gi"}},
-		"TenMillion": {data{10_000_000, 1536, 500}, [2]string{"79Gi", "304Gi"}},
+		"WholeGi":    {data{300_000, 384, 500}, [2]string{"1Gi", "6Gi"}},
+		"BetweenGi":  {data{500_000, 384, 500}, [2]string{"1536Mi", "10Gi"}},
+		"Million":    {data{1_000_000, 768, 500}, [2]string{"5Gi", "25Gi"}},
+		"Documents":  {data{1_000_000, 768, 4000}, [2]string{"5Gi", "96Gi"}},
+		"TenMillion": {data{10_000_000, 1536, 500}, [2]string{"79Gi", "356Gi"}},
 	}
 	for name, tc := range cases {
 		if diff := cmp.Diff(tc.want, [2]string{tc.data.memory(), tc.data.disk()}); diff != "" {

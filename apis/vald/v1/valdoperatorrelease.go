@@ -38,7 +38,7 @@ type ValdOperatorReleaseSpec struct {
 	// VectorEngine describes the Vald in each cluster.
 	VectorEngine VectorEngine `json:"vectorEngine"`
 
-	// Backup saves the vectors of the Vald that serves, on a schedule. It needs the delivery Local in the Input of the Composition: with
+	// Backup saves the vectors of the Vald that serves, on a schedule. It needs the delivery Local in the settings of the installation: with
 	// Objects, the condition BackupReady refuses it.
 	// +optional
 	Backup *chroma.Backup `json:"backup,omitempty"`
@@ -223,11 +223,11 @@ type PersistentVolume struct {
 	// Enabled is true if the agents have volumes.
 	Enabled bool `json:"enabled"`
 
-	// StorageClass of the volumes. Empty: the class in vald.config in the Input of the Composition.
+	// StorageClass of the volumes. Empty: the class in vald.config in the settings of the installation.
 	// +optional
 	StorageClass string `json:"storageClass,omitempty"`
 
-	// AccessMode of the volumes. Empty: the mode in vald.config in the Input of the Composition.
+	// AccessMode of the volumes. Empty: the mode in vald.config in the settings of the installation.
 	// +optional
 	AccessMode string `json:"accessMode,omitempty"`
 }
@@ -290,7 +290,7 @@ type Gateway struct {
 	// +kubebuilder:validation:Minimum=1
 	IndexReplica int64 `json:"indexReplica"`
 
-	// ServiceType of the gateway. Empty: the type in vald.config in the Input of the Composition.
+	// ServiceType of the gateway. Empty: the type in vald.config in the settings of the installation.
 	// +optional
 	// +kubebuilder:validation:Enum="";ClusterIP;NodePort;LoadBalancer
 	ServiceType string `json:"serviceType,omitempty"`
@@ -302,7 +302,7 @@ type Gateway struct {
 
 // Ingress to the gateway.
 type Ingress struct {
-	// Enabled creates an Ingress, unless vald.config in the Input of the Composition forbids it.
+	// Enabled creates an Ingress, unless vald.config in the settings of the installation forbids it.
 	// +optional
 	Enabled bool `json:"enabled,omitempty"`
 
