@@ -199,7 +199,7 @@ e2e-newest: ## Run the cluster tests with the newest Kubernetes and Helm that we
 	PACKAGED= $(NEWEST) $(MAKE) e2e
 
 .PHONY: e2e-tools
-e2e-tools: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Build the tools for the cluster tests. The first time is slow: see docs/figures.md.
+e2e-tools: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Build the tools for the cluster tests. The first time is slow: see docs/development/figures.md.
 
 .PHONY: e2e-ci
 e2e-ci: ## Run the cluster tests that CI runs.
@@ -209,6 +209,10 @@ e2e-ci: ## Run the cluster tests that CI runs.
 .PHONY: e2e-distributed
 e2e-distributed: $(CACHE)/applications/requirements.txt ## Run the real servers of distributed Chroma. E2E_DISTRIBUTED_IMAGES names their images.
 	PYTHON=$(CACHE)/applications/bin/python $(MAKE) e2e RUN='^TestDistributed(Servers|Example|Backup)'
+
+.PHONY: e2e-tutorial
+e2e-tutorial: $(CACHE)/applications/requirements.txt ## Run the commands of the tutorial on a new, real cluster.
+	PYTHON=$(CACHE)/applications/bin/python $(MAKE) e2e RUN='^TestTutorial$$$$'
 
 .PHONY: e2e-soak
 e2e-soak: ## Kill each component ten times during upgrades.

@@ -40,7 +40,8 @@ func pages(t *testing.T) map[string]string {
 func TestPluginCommandsRun(t *testing.T) {
 	t.Chdir("..")
 	command := regexp.MustCompile("(?m)(?:^ {4,}|`)kubectl chroma ([^`|>#\n]*)")
-	examples := strings.NewReplacer("NAMESPACE", "default", "NAME", "demo", "REASON", "PodReady", "COMMAND", "status", "chroma.yaml", "examples/single-node.yaml")
+	examples := strings.NewReplacer("NAMESPACE", "default", "NAME", "demo", "REASON", "PodReady", "COMMAND", "status", "chroma.yaml", "examples/single-node.yaml",
+		"$REGISTRY", "registry.example.com/chroma", "$GOOD", "10m", "settings.yaml", "package/chart/values.yaml")
 	// Some pages only name a command, and there is no terminal to confirm a change.
 	expected := regexp.MustCompile("but got 0|required|no terminal")
 	server, ran := fixture.Serve(t, fixture.Load(t, "ready")...), map[string]bool{}
@@ -111,7 +112,7 @@ func TestReleaseIsTheSameEverywhere(t *testing.T) {
 		{`(chromadb/chroma:[\d.]+\d)`, image},
 	}
 	texts := pages(t)
-	for _, pattern := range []string{"examples/*.yaml", "examples/monitoring/*", "package/*.*", "package/cluster/*.yaml"} {
+	for _, pattern := range []string{"examples/*.yaml", "examples/monitoring/*", "package/*.*", "package/cluster/*.yaml", "function/workload/agent.go"} {
 		found, err := filepath.Glob(pattern)
 		if err != nil {
 			t.Fatal(err)

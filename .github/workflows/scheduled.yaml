@@ -18,6 +18,7 @@ jobs:
         - histories
         - trial-power
         - applications-test
+        - e2e-tutorial
         # With the newest Kubernetes, which conda-forge lacks.
         - plugin-apiserver PACKAGED= HELM_VERSION=4.2.0
         # All cluster tests: both lines of Crossplane, and both ends of Kubernetes and Helm.

@@ -8,7 +8,7 @@ import (
 
 // The function records a version before it creates the Pod. If the image does not exist, because of a mistyped tag for
 // example, the version never opens the data. Until that is decided, the version belongs to an attempt. This file has
-// all rules by which an attempt changes. docs/version-record.md shows the same table.
+// all rules by which an attempt changes. docs/development/version-record.md shows the same table.
 
 // An event is a state of the Pod, as far as it shows whether a server has started, or a step of the function.
 type event string

@@ -241,7 +241,7 @@ func TestAttemptEndsIfDeletedPodStarts(t *testing.T) {
 
 // UPDATE=1 writes the table into the page.
 func TestTransitionsAreDocumented(t *testing.T) {
-	const file, head = "../../docs/version-record.md", "| Attempt | Event | Next | The versions of the attempt |\n|---|---|---|---|\n"
+	const file, head = "../../docs/development/version-record.md", "| Attempt | Event | Next | The versions of the attempt |\n|---|---|---|---|\n"
 	table := &strings.Builder{}
 	for _, row := range append(transitions(), transitionOn("any", "any other")) {
 		fmt.Fprintf(table, "| %s | %s | %s | %s |\n", cmp.Or(row.from, "none"), row.on, cmp.Or(row.to, "none"), row.effect)

@@ -170,7 +170,7 @@ func TestOldNamesAreHidden(t *testing.T) {
 }
 
 func TestOldNamesAreDocumented(t *testing.T) {
-	page, err := os.ReadFile(docs + "/old-names.md")
+	page, err := os.ReadFile(docs + "/earlier-releases.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -136,7 +136,7 @@ func TestValdVolumes(t *testing.T) {
 	s.says(s.kubectl("get", "pvc", "-o", "jsonpath={..storageClassName}"), other+" "+other)
 }
 
-// TestValdFewerAgents removes a machine whose two agents have both replicas of some vectors, in the way of docs/vald.md.
+// TestValdFewerAgents removes a machine whose two agents have both replicas of some vectors, in the way of docs/vald-data.md.
 func TestValdFewerAgents(t *testing.T) {
 	overlap(t)
 	s := newValdScene(t)
