@@ -94,7 +94,7 @@ up: $(BIN)/kubectl-chroma ## Start a local cluster with everything from this che
 	@CACHE='$(CACHE)' BIN='$(BIN)' VERSION='$(VERSION)' NODE_TOOLS='$(NODE_TOOLS)' test/up.sh up
 
 .PHONY: up-test
-up-test: down ## Run the commands of the README in a new local cluster, and delete it.
+up-test: down ## Run make up and its first commands in a new local cluster, and delete it.
 	$(MAKE) up
 	export PATH='$(CACHE)'/up:$$PATH; kubectl apply -f examples/single-node.yaml; \
 	  kubectl wait --for=condition=Ready chroma/demo --timeout=5m; kubectl chroma check demo --deep

@@ -160,6 +160,13 @@ func (s *scene) documented(page, section string) []string {
 	}
 	_, after, _ := strings.Cut(string(text), "\n## "+section+"\n")
 	after, _, _ = strings.Cut(after, "\n## ")
+	var fenced []string
+	for _, block := range regexp.MustCompile("(?s)```bash\n(.*?)```").FindAllStringSubmatch(after, -1) {
+		fenced = append(fenced, block[1])
+	}
+	if len(fenced) > 0 {
+		return fenced
+	}
 	commands := regexp.MustCompile(`(?m)(?:^ {4}.*\n)+`).FindAllString(after, -1)
 	for i := range commands {
 		commands[i] = regexp.MustCompile(`(?m)^ {4}`).ReplaceAllString(commands[i], "")
