@@ -2,6 +2,8 @@
 package access
 
 import (
+	"strings"
+
 	corev1 "k8s.io/api/core/v1"
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
@@ -65,4 +67,12 @@ func Of(pod *corev1.Pod) *chroma.Access {
 // secretVolume is not optional: without the Secret, the Pod does not start.
 func secretVolume(name string, secret chroma.SecretReference) *applycorev1.VolumeApplyConfiguration {
 	return applycorev1.Volume().WithName(name).WithSecret(applycorev1.SecretVolumeSource().WithSecretName(secret.Name))
+}
+
+// URL returns a plain endpoint with the scheme that an access needs, which can be nil.
+func URL(endpoint string, with *chroma.Access) string {
+	if with != nil && with.TLSSecret != nil {
+		return strings.Replace(endpoint, "http:", "https:", 1)
+	}
+	return endpoint
 }

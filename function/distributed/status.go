@@ -1,9 +1,8 @@
 package distributed
 
 import (
-	"strings"
-
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/access"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -15,10 +14,7 @@ func Endpoint(namespace string) string {
 
 // endpoint with the scheme that the frontends serve.
 func (w world) endpoint() string {
-	if access := w.servedAccess(); access != nil && access.TLSSecret != nil {
-		return strings.Replace(Endpoint(w.Namespace), "http:", "https:", 1)
-	}
-	return Endpoint(w.Namespace)
+	return access.URL(Endpoint(w.Namespace), w.servedAccess())
 }
 
 // status of the Chroma. Crossplane removes what it leaves out.

@@ -2,11 +2,9 @@ package singlenode
 
 import (
 	"fmt"
+	corev1 "k8s.io/api/core/v1"
 	"path"
 	"slices"
-	"strings"
-
-	corev1 "k8s.io/api/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/access"
@@ -84,11 +82,7 @@ func (w world) servedAccess() *chroma.Access {
 
 // endpoint for clients.
 func (w world) endpoint() string {
-	endpoint := chroma.Endpoint(w.chroma.GetName(), w.chroma.GetNamespace())
-	if access := w.servedAccess(); access != nil && access.TLSSecret != nil {
-		return strings.Replace(endpoint, "http:", "https:", 1)
-	}
-	return endpoint
+	return access.URL(chroma.Endpoint(w.chroma.GetName(), w.chroma.GetNamespace()), w.servedAccess())
 }
 
 func (w world) restrictsClients() bool {

@@ -2,6 +2,7 @@ package setup
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -43,6 +44,12 @@ func (i Installation) Users(ctx context.Context) ([]*unstructured.Unstructured, 
 // RemoveUnused removes an installation in which the caller has found no Users.
 func (i Installation) RemoveUnused(ctx context.Context) error {
 	for _, object := range i.Removable() {
+		// The deletions before it can take minutes, in which a tool can create a Chroma again.
+		if object.GroupVersionKind() == packageKind("Configuration") {
+			if users, err := i.Users(ctx); err != nil || len(users) > 0 {
+				return errors.Join(errors.New("the removal has stopped, because a Chroma or a Vald can exist again. Install function-chroma again"), err)
+			}
+		}
 		if err := i.await(ctx, func() (string, error) { return i.remove(ctx, object) }); err != nil {
 			return err
 		}

@@ -45,12 +45,13 @@ func TestCreateRefusesFlags(t *testing.T) {
 func TestCreateApplies(t *testing.T) {
 	args := func(text string) []string { return strings.Fields("create --apply " + text) }
 	for name, tc := range map[string]fixture.Change{
-		"Team":     {Reason: "The next commands create the Secrets.", State: "ready", Args: args("team " + team), Want: "token create -n default team CLIENT", Writes: 1},
-		"Exists":   {Reason: "An existing Chroma is never changed.", State: "ready", Args: args("demo"), Code: exit.Refused, Want: "is unchanged"},
-		"Retained": {Reason: "The new Chroma is not empty.", State: "retained", Args: args("demo"), Want: "PVC demo-1 exists", Writes: 1},
-		"TooSmall": {Reason: "A flag wins over the estimate.", State: "ready", Args: args("big --vectors 1000000 --dimension 768 --memory 1Gi"), Want: "about 5Gi", Writes: 1},
-		"DryRun":   {Reason: "A dry run writes nothing.", State: "ready", Args: args("team --dry-run server"), Want: "server dry run"},
-		"NoKind":   {Reason: "Nothing is installed.", State: "ready", Args: args("team"), Fault: without("chromadotnet.org/v1alpha1"), Code: exit.Unhealthy, Want: "kubectl chroma check"},
+		"Team":                 {Reason: "The next commands create the Secrets.", State: "ready", Args: args("team " + team), Want: "token create -n default team CLIENT", Writes: 1},
+		"Exists":               {Reason: "An existing Chroma is never changed.", State: "ready", Args: args("demo"), Code: exit.Refused, Want: "is unchanged"},
+		"Retained":             {Reason: "The new Chroma would open old data.", State: "retained", Args: args("demo"), Want: "PVC demo-1 exists", Code: exit.Usage},
+		"RetainedAndConfirmed": {Reason: "The user wants the old data.", State: "retained", Args: args("demo --yes"), Writes: 1},
+		"TooSmall":             {Reason: "A flag wins over the estimate.", State: "ready", Args: args("big --vectors 1000000 --dimension 768 --memory 1Gi"), Want: "about 5Gi", Writes: 1},
+		"DryRun":               {Reason: "A dry run writes nothing.", State: "ready", Args: args("team --dry-run server"), Want: "server dry run"},
+		"NoKind":               {Reason: "Nothing is installed.", State: "ready", Args: args("team"), Fault: without("chromadotnet.org/v1alpha1"), Code: exit.Unhealthy, Want: "kubectl chroma check"},
 	} {
 		t.Run(name, tc.Test)
 	}

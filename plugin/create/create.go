@@ -65,7 +65,7 @@ created the first token.`,
 	flags.BoolVar(&o.apply, "apply", false, "create the Chroma instead of printing it")
 	flags.StringVar(&w.size, "size", "", "`size` of the volume, like 10Gi")
 	flags.StringVar(&w.memory, "memory", "", "`size` of the server's memory, like 4Gi")
-	flags.StringVar(&w.image, "image", "", "`image` of the server, or only its version; without it, the default of the installation")
+	flags.StringVar(&w.image, "image", "", "`image` of the server, or a version of the official one; without it, the default of the installation")
 	flags.BoolVar(&w.tokens, "tokens", false, "admit only clients with a token in the Secret NAME-tokens")
 	flags.StringVar(&w.tlsSecret, "tls-secret", "", "`name` of a Secret with a certificate; needs --tokens")
 	flags.StringVar(&w.backupSecret, "backup-secret", "", "`name` of a Secret with a repository for backups")
@@ -132,9 +132,10 @@ func (o *options) decide(ctx context.Context) (change.Action, error) {
 		found, err := client.Find(ctx, kind, namespace, name)
 		return found != nil, err == nil
 	}
-	var notes, next []string
+	var next []string
+	question := ""
 	if is, _ := exists(cluster.PersistentVolumeClaim(), chroma.PVCName(w.name)); is {
-		notes = append(notes, fmt.Sprintf("PVC %s exists. If a deleted Chroma has left it, the new Chroma uses its data", chroma.PVCName(w.name)))
+		question = fmt.Sprintf("PVC %s exists. Open its data with the image and the access of the new Chroma?", chroma.PVCName(w.name))
 	}
 	lacks := func(secret string) bool {
 		if secret == "" {
@@ -154,7 +155,7 @@ func (o *options) decide(ctx context.Context) (change.Action, error) {
 	}
 	next = append(next, "kubectl chroma status "+change.Arguments(object)+" -w")
 	return change.Action{
-		Notes: notes, Next: strings.Join(next, "\nnext: "),
+		Question: question, Next: strings.Join(next, "\nnext: "),
 		Write: func(ctx context.Context) error { return o.Create(ctx, object) },
 	}, nil
 }

@@ -4,17 +4,21 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/package/setup"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/pipeline"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
@@ -67,6 +71,9 @@ func (o *uninstallOptions) decide(ctx context.Context) (change.Action, error) {
 	if err := errors.Join(inUse(users), ofHelm(objects)); err != nil {
 		return change.Action{}, exit.With(exit.Refused, err)
 	}
+	if err := o.ownsPackages(ctx, objects); err != nil {
+		return change.Action{}, err
+	}
 	action := change.Action{
 		Question: fmt.Sprintf("Delete these %d objects?", len(objects)),
 		Write:    func(ctx context.Context) error { return o.remove(ctx, installation) },
@@ -93,12 +100,28 @@ func (o *uninstallOptions) remove(ctx context.Context, installation setup.Instal
 	return installation.RemoveUnused(ctx)
 }
 
+// ownsPackages refuses the removal if a function would stay, and lose its permissions and policies.
+func (o *uninstallOptions) ownsPackages(ctx context.Context, removable []*unstructured.Unstructured) error {
+	functions, err := o.Cluster.List(ctx, cluster.Function(), "", "")
+	if err != nil && !apierrors.IsNotFound(err) {
+		return fmt.Errorf("nothing was removed: %w", err)
+	}
+	for _, function := range functions {
+		if pipeline.IsFunction(function.GetName()) && !slices.Contains(namesOf(removable), change.Name(function)) {
+			return exit.Errorf(exit.Refused, "nothing was removed, because install has not created %s. Delete it and its Configuration first. "+
+				"To list them: kubectl get configurations.pkg.crossplane.io,functions.pkg.crossplane.io", change.Name(function))
+		}
+	}
+	return nil
+}
+
 // inUse refuses the removal while the installation has users.
 func inUse(users []*unstructured.Unstructured) error {
 	if len(users) == 0 {
 		return nil
 	}
-	return fmt.Errorf("nothing was removed, because these objects need function-chroma: %s. Delete them first. To list all: kubectl chroma status -A",
+	return fmt.Errorf("nothing was removed, because these objects need function-chroma: %s. Delete them first, unless another operator manages them: "+
+		"kubectl chroma check tells you. To list all: kubectl chroma status -A",
 		finding.Few(namesOf(users)))
 }
 

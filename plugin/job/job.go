@@ -7,13 +7,13 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	applybatchv1 "k8s.io/client-go/applyconfigurations/batch/v1"
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/exit"
@@ -53,10 +53,6 @@ func NewTransfer(container string) *Transfer {
 
 // Object is the Job that runs a command. It can be called once.
 func (t *Transfer) Object(command arguments.Command, now time.Time) (*unstructured.Unstructured, error) {
-	defaults := chroma.Resources{
-		Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("256Mi")},
-		Limits:   corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("1"), corev1.ResourceMemory: resource.MustParse("1Gi")},
-	}
 	t.Pod.WithRestartPolicy(corev1.RestartPolicyNever).
 		WithEnableServiceLinks(false).
 		WithAutomountServiceAccountToken(false).
@@ -67,7 +63,7 @@ func (t *Transfer) Object(command arguments.Command, now time.Time) (*unstructur
 			WithCommand(workload.AgentProgram).
 			WithArgs(arguments.Write(command)...).
 			WithSecurityContext(workload.ContainerSecurity()).
-			WithResources(workload.WithOwnResources(defaults, t.Settings.Resources)).
+			WithResources(workload.WithOwnResources(backup.TransferResources(), t.Settings.Resources)).
 			WithVolumeMounts(applycorev1.VolumeMount().WithName(workload.VolumeTmp).WithMountPath(Folder)))
 	workload.OnNodesOf(t.Pod, t.Nodes)
 	for _, secret := range t.Agent.PullSecrets {

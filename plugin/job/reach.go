@@ -5,12 +5,12 @@ import (
 	"io"
 	"reflect"
 	"slices"
-	"strings"
 
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/access"
 	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/workload"
@@ -23,10 +23,7 @@ func Endpoint(of *chroma.Chroma) string {
 	if of.Spec.Mode == chroma.ModeDistributed {
 		url = distributed.Endpoint(of.Namespace)
 	}
-	if of.Spec.Access != nil && of.Spec.Access.TLSSecret != nil {
-		url = strings.Replace(url, "http:", "https:", 1)
-	}
-	return url
+	return access.URL(url, of.Spec.Access)
 }
 
 // Peer admits the Jobs of a namespace in spec.access.allowFrom.

@@ -10,6 +10,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/access"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/history"
+	"github.com/function-chroma/function-chroma/internal/token"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
@@ -71,10 +72,10 @@ func authorize(ctx context.Context, client *cluster.Client, pod *unstructured.Un
 }
 
 // Token for the whole server in a Pod, and its key in the Secret. A token that may change data is preferred.
-func Token(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) (key, token string, err error) {
+func Token(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) (key, value string, err error) {
 	secrets := AccessOf(pod)
 	clients, err := secrets.Clients(ctx, client, pod.GetNamespace())
-	switch chosen, found := Administrator(clients); {
+	switch chosen, found := token.Administrator(clients); {
 	case found:
 		return chosen.Name, chosen.Token, nil
 	case err != nil:

@@ -3,7 +3,6 @@ package live
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -68,13 +67,4 @@ func (v *View) InvalidClients() []v1.Client {
 		}
 	}
 	return out
-}
-
-// Administrator is the client whose token the plugin uses. It is for the whole server, and can change data if any such client can.
-func Administrator(clients []token.Client) (token.Client, bool) {
-	usable := slices.DeleteFunc(slices.Clone(clients), func(c token.Client) bool { return c.InLimitedSecret || c.Problem != "" })
-	if len(usable) == 0 {
-		return token.Client{}, false
-	}
-	return usable[max(0, slices.IndexFunc(usable, func(c token.Client) bool { return !c.ReadOnly }))], true
 }

@@ -27,6 +27,7 @@ type options struct {
 	factory   factory.Factory
 	log       cluster.Log
 	component string
+	all       bool
 }
 
 // New command.
@@ -35,12 +36,13 @@ func New(f factory.Factory) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "logs NAME",
 		Short: "Print the logs of the server and its agent",
-		Long: `Print the logs of all containers of the server's Pod, or of the components of a distributed Chroma. If there are several logs,
+		Long: `Print the log of the server, or those of the components of a distributed Chroma. If there are several logs,
 each line begins with its source. The command exits with 4 if there is no Pod.
 
 The server runs in the container chroma. The agent restores a backup in restore, checks the data in prepare, and runs beside the
 server in watch. With spec.access, watch has the log of the requests, and report says what the agent has found.`,
 		Example: `  kubectl chroma logs demo
+  kubectl chroma logs demo --all-containers
   kubectl chroma logs demo -c watch -f  # follow the requests of clients
   kubectl chroma logs demo --previous   # after a crash
   kubectl chroma logs vectors --component queryService`,
@@ -52,6 +54,7 @@ server in watch. With spec.access, watch has the log of the requests, and report
 	flags.BoolVarP(&o.log.Previous, "previous", "p", false, "print the previous logs of restarted containers")
 	flags.Int64Var(&o.log.Tail, "tail", -1, "print only this many lines from the end; -1 means all")
 	flags.StringVarP(&o.log.Container, "container", "c", "", "print only the log of the container with this `name`")
+	flags.BoolVar(&o.all, "all-containers", false, "also print the logs of the agent")
 	flags.StringVar(&o.component, "component", "", "print only the logs of this component, like queryService")
 	return command
 }
@@ -69,7 +72,7 @@ func (o *options) run(ctx context.Context, argument string) error {
 	if len(pods) == 0 {
 		return exit.Errorf(exit.Unhealthy, "%s has no such Pod at the moment. To see why: kubectl chroma status %s", change.Name(object), change.Arguments(object))
 	}
-	sources, err := sourcesOf(pods, o.log)
+	sources, err := sourcesOf(pods, o.log, o.all)
 	if err != nil {
 		return err
 	}

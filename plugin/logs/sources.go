@@ -19,8 +19,8 @@ type source struct {
 	name string
 }
 
-// sourcesOf some Pods, in the order in which their containers start.
-func sourcesOf(pods []*unstructured.Unstructured, wanted cluster.Log) ([]source, error) {
+// sourcesOf some Pods, in the order in which their containers start. The server is the first container after the init containers.
+func sourcesOf(pods []*unstructured.Unstructured, wanted cluster.Log, allContainers bool) ([]source, error) {
 	var existing, all []source
 	var names []string
 	for _, object := range pods {
@@ -29,6 +29,9 @@ func sourcesOf(pods []*unstructured.Unstructured, wanted cluster.Log) ([]source,
 			return nil, fmt.Errorf("cannot read Pod %s: %w", object.GetName(), err)
 		}
 		containers := slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers)
+		if !allContainers && wanted.Container == "" {
+			containers = pod.Spec.Containers[:min(1, len(pod.Spec.Containers))]
+		}
 		for _, container := range containers {
 			names = append(names, container.Name)
 			if wanted.Container != "" && wanted.Container != container.Name {

@@ -121,8 +121,8 @@ func decideRevocation(ctx context.Context, o *change.Options, v *live.View, name
 		}
 		action.Notes = append(action.Notes, notes...)
 	}
-	_, had := live.Administrator(k.clients)
-	if _, has := live.Administrator(slices.DeleteFunc(slices.Clone(k.clients), func(c token.Client) bool { return slices.Contains(removed, c) })); had && !has {
+	_, had := token.Administrator(k.clients)
+	if _, has := token.Administrator(slices.DeleteFunc(slices.Clone(k.clients), func(c token.Client) bool { return slices.Contains(removed, c) })); had && !has {
 		action.Notes = append(action.Notes, "no token for the whole server remains: check, history and token create --tenant need one")
 	}
 	return action, nil

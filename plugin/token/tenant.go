@@ -25,7 +25,7 @@ func (c parent) String() string { return fmt.Sprintf("%s %q", c.kind, c.name) }
 
 // missing tenant and database of a client. A token for a tenant gets a database too, because the Python client does not connect without one.
 func (k keyring) missing(ctx context.Context, scope token.Scope) ([]parent, error) {
-	administrator, found := live.Administrator(k.clients)
+	administrator, found := token.Administrator(k.clients)
 	if !found {
 		return nil, k.needsAdministrator()
 	}
@@ -55,7 +55,7 @@ func (k keyring) needsAdministrator() error {
 
 // createAll parents. Chroma has no dry run.
 func (k keyring) createAll(ctx context.Context, o *change.Options, log io.Writer, parents []parent) error {
-	administrator, _ := live.Administrator(k.clients)
+	administrator, _ := token.Administrator(k.clients)
 	for _, one := range parents {
 		if o.Dry() {
 			fmt.Fprintf(log, "%s would be created\n", one)

@@ -16,7 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/skip"
 )
 
-// TestExample applies the example in the README.
+// TestExample applies the smallest example.
 func TestExample(t *testing.T) {
 	s := newScene(t, 1)
 	text, err := os.ReadFile(filepath.Join(s.root, "examples", "single-node.yaml"))

@@ -139,7 +139,7 @@ func TestPluginUninstalls(t *testing.T) {
 	s.chromaCommand(fine, "token", "create", "demo", "admin")
 	s.chromaCommand(fine, "status", "demo", "--watch", "--timeout", "3m")
 	s.chromaCommand(fine, "check", "demo")
-	s.says(s.chromaCommand(fine, "logs", "demo"), "chroma  ", "watch  ", "admin")
+	s.says(s.chromaCommand(fine, "logs", "demo", "--all-containers"), "chroma  ", "watch  ", "admin")
 	s.says(s.chromaCommand(refused, "uninstall", "--yes"), "chroma "+s.namespace+"/demo")
 
 	s.chromaCommand(fine, "delete", "demo", "--keep-data", "--wait", "--yes")
