@@ -165,7 +165,7 @@ metadata: {name: search, namespace: apps}
 		"InUse":    {args: "--yes", users: users, code: exit.Refused, want: "chroma apps/demo, valdoperatorrelease apps/search"},
 		"Unknown":  {args: "--yes", fault: fixture.Forbid("/xchromas"), code: exit.Error, want: "nothing was removed"},
 		"OwnPackage": {
-			args: "--yes", before: setField("Function", "function-chroma", map[string]any{}, "metadata", "labels"), code: exit.Refused, want: "install has not created",
+			args: "--yes", before: setField("Function", "function-chroma-function-chroma", map[string]any{}, "metadata", "labels"), code: exit.Refused, want: "install has not created",
 		},
 		"Helm":     {args: "--yes", before: helm, code: exit.Refused, want: "helm uninstall ours -n tools"},
 	}

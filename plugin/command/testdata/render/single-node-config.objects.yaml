@@ -45,7 +45,7 @@ spec:
         annotations:
           argocd.argoproj.io/compare-options: IgnoreExtraneous
           argocd.argoproj.io/sync-options: Prune=false,Delete=false
-          chroma.chromadotnet.org/created-for: 8ff34739-0000-4000-8000-000000000009/2026-01-01T00:00:00Z
+          chroma.chromadotnet.org/created-for: 2e2ac0ea-0000-4000-8000-00000000000a/2026-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server
           app.kubernetes.io/instance: search
@@ -54,7 +54,7 @@ spec:
           chroma.chromadotnet.org/chroma: search
         name: search-1
         namespace: default
-        uid: 08d12dfd-0000-4000-8000-00000000000d
+        uid: a708a7ae-0000-4000-8000-00000000000e
       spec:
         accessModes:
         - ReadWriteOnce
@@ -74,7 +74,7 @@ apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
 metadata:
   annotations:
-    chroma.chromadotnet.org/reconcile-request: "43"
+    chroma.chromadotnet.org/reconcile-request: "44"
     crossplane.io/composition-resource-name: version-record
   labels:
     app.kubernetes.io/component: server
@@ -96,7 +96,7 @@ spec:
           chroma.chromadotnet.org/data-incidents-settled: ""
           chroma.chromadotnet.org/data-product: chroma
           chroma.chromadotnet.org/data-ready: chroma=1.5.9
-          chroma.chromadotnet.org/data-record: 08d12dfd-0000-4000-8000-00000000000d/3
+          chroma.chromadotnet.org/data-record: a708a7ae-0000-4000-8000-00000000000e/3
           chroma.chromadotnet.org/data-schema: "1"
           chroma.chromadotnet.org/data-version: 1.5.9
           chroma.chromadotnet.org/data-version-unknown: ""
@@ -104,7 +104,7 @@ spec:
           chroma.chromadotnet.org/recovery-image: docker.io/chromadb/chroma:1.5.9
         name: search-1
         namespace: default
-        uid: 08d12dfd-0000-4000-8000-00000000000d
+        uid: a708a7ae-0000-4000-8000-00000000000e
   managementPolicies:
   - Observe
   - Create
@@ -125,8 +125,8 @@ metadata:
       persist_path: /data
       port: 8000
       stdout_tracing: true
-    chroma.chromadotnet.org/data-before: '{"dataRecord":"08d12dfd-0000-4000-8000-00000000000d/0","dataSchema":1}'
-    chroma.chromadotnet.org/user-hash: 1d2b3055116c4a0e
+    chroma.chromadotnet.org/data-before: '{"dataRecord":"a708a7ae-0000-4000-8000-00000000000e/0","dataSchema":1}'
+    chroma.chromadotnet.org/user-hash: 6b4edbd52a912007
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
     crossplane.io/composition-resource-name: pod
@@ -145,6 +145,11 @@ spec:
   - args:
     - run
     - /config.yaml
+    env:
+    - name: CHROMA_LISTEN_ADDRESS
+      value: 127.0.0.1
+    - name: CHROMA_PORT
+      value: "8002"
     image: docker.io/chromadb/chroma:1.5.9
     imagePullPolicy: IfNotPresent
     livenessProbe:
@@ -199,6 +204,9 @@ spec:
   - args:
     - watch
     - --folder=/data
+    - --server=http://127.0.0.1:8002
+    - --tokens=/tokens
+    - --limited-tokens=/limited-tokens
     command:
     - /agent
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
@@ -210,8 +218,8 @@ spec:
       protocol: TCP
     resources:
       limits:
-        cpu: 100m
-        memory: 64Mi
+        cpu: "1"
+        memory: 256Mi
       requests:
         cpu: 100m
         memory: 64Mi
@@ -228,13 +236,51 @@ spec:
       name: data
     - mountPath: /tmp
       name: tmp
+    - mountPath: /tokens
+      name: tokens
+      readOnly: true
+    - mountPath: /limited-tokens
+      name: limited-tokens
+      readOnly: true
+  - args:
+    - watch
+    - --report=/data
+    - --folder=/none
+    - --address=127.0.0.1:0
+    - --backups=127.0.0.1:0
+    command:
+    - /agent
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    imagePullPolicy: IfNotPresent
+    name: report
+    resources:
+      limits:
+        cpu: 50m
+        memory: 32Mi
+      requests:
+        cpu: 50m
+        memory: 32Mi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    terminationMessagePath: /dev/termination-log
+    terminationMessagePolicy: File
+    volumeMounts:
+    - mountPath: /data
+      name: data
+      readOnly: true
+    - mountPath: /tmp
+      name: tmp
   dnsPolicy: ClusterFirst
   enableServiceLinks: false
   initContainers:
   - args:
     - prepare
     - --folder=/data
-    - --pvc=08d12dfd-0000-4000-8000-00000000000d
+    - --pvc=a708a7ae-0000-4000-8000-00000000000e
     - --version=chroma=1.5.9
     command:
     - /agent
@@ -293,6 +339,13 @@ spec:
     name: config
   - emptyDir: {}
     name: tmp
+  - name: tokens
+    secret:
+      secretName: search-tokens
+  - name: limited-tokens
+    secret:
+      optional: true
+      secretName: search-limited-tokens
 ---
 apiVersion: v1
 kind: Service
@@ -330,12 +383,12 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
-    chroma.chromadotnet.org/created-for: 8ff34739-0000-4000-8000-000000000009/2026-01-01T00:00:00Z
+    chroma.chromadotnet.org/created-for: 2e2ac0ea-0000-4000-8000-00000000000a/2026-01-01T00:00:00Z
     chroma.chromadotnet.org/data-ahead: ""
     chroma.chromadotnet.org/data-incidents-settled: ""
     chroma.chromadotnet.org/data-product: chroma
     chroma.chromadotnet.org/data-ready: chroma=1.5.9
-    chroma.chromadotnet.org/data-record: 08d12dfd-0000-4000-8000-00000000000d/3
+    chroma.chromadotnet.org/data-record: a708a7ae-0000-4000-8000-00000000000e/3
     chroma.chromadotnet.org/data-schema: "1"
     chroma.chromadotnet.org/data-version: 1.5.9
     chroma.chromadotnet.org/data-version-unknown: ""

@@ -1,0 +1,713 @@
+apiVersion: v1
+data:
+  config.yaml: |
+    persist_path: /data
+    port: 8000
+    stdout_tracing: true
+kind: ConfigMap
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: config
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: team
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: team
+    crossplane.io/composite: team
+  name: team-config
+  namespace: default
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: backup
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: team
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: team
+    crossplane.io/composite: team
+  name: team-backup
+  namespace: default
+spec:
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    metadata:
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/instance: team
+        app.kubernetes.io/managed-by: function-chroma
+        app.kubernetes.io/name: chroma
+        chroma.chromadotnet.org/chroma: team
+    spec:
+      activeDeadlineSeconds: 86400
+      backoffLimit: 2
+      template:
+        metadata:
+          labels:
+            app.kubernetes.io/component: backup
+            app.kubernetes.io/instance: team
+            app.kubernetes.io/managed-by: function-chroma
+            app.kubernetes.io/name: chroma
+            chroma.chromadotnet.org/chroma: team
+        spec:
+          automountServiceAccountToken: false
+          containers:
+          - args:
+            - backup
+            - --agent=https://team-backup.default.svc:8003
+            - --folder=/tmp
+            - --uid=2e2ac0ea-0000-4000-8000-00000000000a
+            - --namespace=default
+            - --name=team
+            - --product=chroma
+            - --image=docker.io/chromadb/chroma:1.5.9
+            - --keep=daily=7
+            - --keep=monthly=6
+            - --keep=weekly=4
+            command:
+            - /agent
+            envFrom:
+            - secretRef:
+                name: team-backup
+                optional: true
+            image: ghcr.io/function-chroma/function-chroma:v0.1.0
+            name: backup
+            resources:
+              limits:
+                memory: 2Gi
+              requests:
+                cpu: 100m
+                memory: 128Mi
+            securityContext:
+              allowPrivilegeEscalation: false
+              capabilities:
+                drop:
+                - ALL
+              readOnlyRootFilesystem: true
+            volumeMounts:
+            - mountPath: /tmp
+              name: tmp
+            - mountPath: /repository
+              name: repository
+              readOnly: true
+          enableServiceLinks: false
+          restartPolicy: Never
+          securityContext:
+            fsGroup: 1000
+            fsGroupChangePolicy: OnRootMismatch
+            runAsGroup: 1000
+            runAsNonRoot: true
+            runAsUser: 1000
+            seccompProfile:
+              type: RuntimeDefault
+          volumes:
+          - emptyDir: {}
+            name: tmp
+          - name: repository
+            secret:
+              optional: true
+              secretName: team-backup
+  schedule: 0 3 * * *
+  startingDeadlineSeconds: 86400
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: gateway
+  labels:
+    app.kubernetes.io/component: gateway
+    app.kubernetes.io/instance: team
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: team
+    crossplane.io/composite: team
+  name: team-gateway
+  namespace: default
+spec:
+  replicas: 2
+  revisionHistoryLimit: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: gateway
+      chroma.chromadotnet.org/chroma: team
+  strategy:
+    rollingUpdate:
+      maxSurge: 1
+      maxUnavailable: 0
+    type: RollingUpdate
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: gateway
+        app.kubernetes.io/instance: team
+        app.kubernetes.io/managed-by: function-chroma
+        app.kubernetes.io/name: chroma
+        chroma.chromadotnet.org/chroma: team
+    spec:
+      automountServiceAccountToken: false
+      containers:
+      - args:
+        - gateway
+        - --server=https://team-server.default.svc:8000
+        - --hold-timeout=1m0s
+        - --tokens=/tokens
+        - --limited-tokens=/limited-tokens
+        - --certificate=/certificate
+        command:
+        - /agent
+        image: ghcr.io/function-chroma/function-chroma:v0.1.0
+        livenessProbe:
+          failureThreshold: 6
+          periodSeconds: 10
+          tcpSocket:
+            port: agent
+          timeoutSeconds: 5
+        name: gateway
+        ports:
+        - containerPort: 8000
+          name: http
+          protocol: TCP
+        - containerPort: 8001
+          name: agent
+          protocol: TCP
+        - containerPort: 8004
+          name: hibernated
+          protocol: TCP
+        readinessProbe:
+          failureThreshold: 5
+          httpGet:
+            path: /ready
+            port: agent
+          periodSeconds: 2
+          timeoutSeconds: 5
+        resources:
+          limits:
+            memory: 256Mi
+          requests:
+            cpu: 50m
+            memory: 64Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+        volumeMounts:
+        - mountPath: /tokens
+          name: tokens
+          readOnly: true
+        - mountPath: /limited-tokens
+          name: limited-tokens
+          readOnly: true
+        - mountPath: /certificate
+          name: certificate
+          readOnly: true
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      terminationGracePeriodSeconds: 120
+      topologySpreadConstraints:
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/component: gateway
+            chroma.chromadotnet.org/chroma: team
+        matchLabelKeys:
+        - pod-template-hash
+        maxSkew: 1
+        topologyKey: kubernetes.io/hostname
+        whenUnsatisfiable: ScheduleAnyway
+      volumes:
+      - name: tokens
+        secret:
+          secretName: team-tokens
+      - name: limited-tokens
+        secret:
+          optional: true
+          secretName: team-limited-tokens
+      - name: certificate
+        secret:
+          secretName: team-tls
+---
+apiVersion: kubernetes.m.crossplane.io/v1alpha1
+kind: Object
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: pvc
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: team
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: team
+    crossplane.io/composite: team
+  name: team-pvc
+  namespace: default
+spec:
+  forProvider:
+    manifest:
+      apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        annotations:
+          argocd.argoproj.io/compare-options: IgnoreExtraneous
+          argocd.argoproj.io/sync-options: Prune=false,Delete=false
+          chroma.chromadotnet.org/created-for: 2e2ac0ea-0000-4000-8000-00000000000a/2026-01-01T00:00:00Z
+        labels:
+          app.kubernetes.io/component: server
+          app.kubernetes.io/instance: team
+          app.kubernetes.io/managed-by: chroma-operator
+          app.kubernetes.io/name: chroma
+          chroma.chromadotnet.org/chroma: team
+        name: team-1
+        namespace: default
+        uid: e3779b10-0000-4000-8000-000000000010
+      spec:
+        accessModes:
+        - ReadWriteOnce
+        resources:
+          requests:
+            storage: 10Gi
+        storageClassName: standard
+  managementPolicies:
+  - Observe
+  - Create
+  - Update
+  providerConfigRef:
+    kind: ClusterProviderConfig
+    name: default
+---
+apiVersion: kubernetes.m.crossplane.io/v1alpha1
+kind: Object
+metadata:
+  annotations:
+    chroma.chromadotnet.org/reconcile-request: "48"
+    crossplane.io/composition-resource-name: version-record
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: team
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: team
+    crossplane.io/composite: team
+  name: team-version-record
+  namespace: default
+spec:
+  forProvider:
+    manifest:
+      apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        annotations:
+          chroma.chromadotnet.org/data-ahead: ""
+          chroma.chromadotnet.org/data-incidents-settled: ""
+          chroma.chromadotnet.org/data-product: chroma
+          chroma.chromadotnet.org/data-ready: chroma=1.5.9
+          chroma.chromadotnet.org/data-record: e3779b10-0000-4000-8000-000000000010/3
+          chroma.chromadotnet.org/data-schema: "1"
+          chroma.chromadotnet.org/data-version: 1.5.9
+          chroma.chromadotnet.org/data-version-unknown: ""
+          chroma.chromadotnet.org/data-versions: chroma=1.5.9
+          chroma.chromadotnet.org/recovery-image: docker.io/chromadb/chroma:1.5.9
+        name: team-1
+        namespace: default
+        uid: e3779b10-0000-4000-8000-000000000010
+  managementPolicies:
+  - Observe
+  - Create
+  - Update
+  providerConfigRef:
+    kind: ClusterProviderConfig
+    name: default
+---
+apiVersion: v1
+kind: Pod
+metadata:
+  annotations:
+    chroma.chromadotnet.org/config: |
+      persist_path: /data
+      port: 8000
+      stdout_tracing: true
+    chroma.chromadotnet.org/data-before: '{"dataRecord":"e3779b10-0000-4000-8000-000000000010/0","dataSchema":1}'
+    chroma.chromadotnet.org/user-hash: d660add9956a9508
+    chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
+    chroma.chromadotnet.org/wanted-product: chroma
+    crossplane.io/composition-resource-name: pod
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: team
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: team
+    crossplane.io/composite: team
+  name: team-1
+  namespace: default
+spec:
+  automountServiceAccountToken: false
+  containers:
+  - args:
+    - run
+    - /config.yaml
+    env:
+    - name: CHROMA_LISTEN_ADDRESS
+      value: 127.0.0.1
+    - name: CHROMA_PORT
+      value: "8002"
+    image: docker.io/chromadb/chroma:1.5.9
+    imagePullPolicy: IfNotPresent
+    livenessProbe:
+      failureThreshold: 6
+      httpGet:
+        path: /api/v2/heartbeat
+        port: http
+        scheme: HTTPS
+      periodSeconds: 10
+      timeoutSeconds: 5
+    name: chroma
+    ports:
+    - containerPort: 8000
+      name: http
+      protocol: TCP
+    readinessProbe:
+      failureThreshold: 3
+      httpGet:
+        path: /api/v2/heartbeat
+        port: http
+        scheme: HTTPS
+      periodSeconds: 5
+      timeoutSeconds: 5
+    resources:
+      limits:
+        memory: 2Gi
+      requests:
+        cpu: 250m
+        memory: 2Gi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    startupProbe:
+      failureThreshold: 600
+      httpGet:
+        path: /api/v2/heartbeat
+        port: http
+        scheme: HTTPS
+      periodSeconds: 1
+      timeoutSeconds: 5
+    terminationMessagePath: /dev/termination-log
+    terminationMessagePolicy: File
+    volumeMounts:
+    - mountPath: /data
+      name: data
+    - mountPath: /config.yaml
+      name: config
+      readOnly: true
+      subPath: config.yaml
+    - mountPath: /tmp
+      name: tmp
+  - args:
+    - watch
+    - --folder=/data
+    - --server=http://127.0.0.1:8002
+    - --tokens=/tokens
+    - --certificate=/certificate
+    - --limited-tokens=/limited-tokens
+    command:
+    - /agent
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    imagePullPolicy: IfNotPresent
+    name: watch
+    ports:
+    - containerPort: 8001
+      name: agent
+      protocol: TCP
+    resources:
+      limits:
+        cpu: "1"
+        memory: 256Mi
+      requests:
+        cpu: 100m
+        memory: 64Mi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    terminationMessagePath: /dev/termination-log
+    terminationMessagePolicy: File
+    volumeMounts:
+    - mountPath: /data
+      name: data
+    - mountPath: /tmp
+      name: tmp
+    - mountPath: /backup
+      name: backup
+      readOnly: true
+    - mountPath: /tokens
+      name: tokens
+      readOnly: true
+    - mountPath: /limited-tokens
+      name: limited-tokens
+      readOnly: true
+    - mountPath: /certificate
+      name: certificate
+      readOnly: true
+  - args:
+    - watch
+    - --report=/data
+    - --folder=/none
+    - --address=127.0.0.1:0
+    - --backups=127.0.0.1:0
+    command:
+    - /agent
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    imagePullPolicy: IfNotPresent
+    name: report
+    resources:
+      limits:
+        cpu: 50m
+        memory: 32Mi
+      requests:
+        cpu: 50m
+        memory: 32Mi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    terminationMessagePath: /dev/termination-log
+    terminationMessagePolicy: File
+    volumeMounts:
+    - mountPath: /data
+      name: data
+      readOnly: true
+    - mountPath: /tmp
+      name: tmp
+  dnsPolicy: ClusterFirst
+  enableServiceLinks: false
+  initContainers:
+  - args:
+    - prepare
+    - --folder=/data
+    - --pvc=e3779b10-0000-4000-8000-000000000010
+    - --version=chroma=1.5.9
+    command:
+    - /agent
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    name: prepare
+    resources:
+      limits:
+        memory: 2Gi
+      requests:
+        cpu: 250m
+        memory: 2Gi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /data
+      name: data
+    - mountPath: /tmp
+      name: tmp
+  restartPolicy: Always
+  schedulerName: default-scheduler
+  securityContext:
+    fsGroup: 1000
+    fsGroupChangePolicy: OnRootMismatch
+    runAsGroup: 1000
+    runAsNonRoot: true
+    runAsUser: 1000
+    seccompProfile:
+      type: RuntimeDefault
+  terminationGracePeriodSeconds: 30
+  tolerations:
+  - effect: NoExecute
+    key: node.kubernetes.io/not-ready
+    operator: Exists
+    tolerationSeconds: 300
+  - effect: NoExecute
+    key: node.kubernetes.io/unreachable
+    operator: Exists
+    tolerationSeconds: 300
+  volumes:
+  - name: data
+    persistentVolumeClaim:
+      claimName: team-1
+  - configMap:
+      name: team-config
+    name: config
+  - emptyDir: {}
+    name: tmp
+  - name: backup
+    secret:
+      items:
+      - key: RESTIC_PASSWORD
+        path: RESTIC_PASSWORD
+      optional: true
+      secretName: team-backup
+  - name: tokens
+    secret:
+      secretName: team-tokens
+  - name: limited-tokens
+    secret:
+      optional: true
+      secretName: team-limited-tokens
+  - name: certificate
+    secret:
+      secretName: team-tls
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: gateway-budget
+  labels:
+    app.kubernetes.io/component: gateway
+    app.kubernetes.io/instance: team
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: team
+    crossplane.io/composite: team
+  name: team-gateway
+  namespace: default
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: gateway
+      chroma.chromadotnet.org/chroma: team
+  unhealthyPodEvictionPolicy: AlwaysAllow
+---
+apiVersion: v1
+kind: Service
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: backup-service
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: team
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: team
+    crossplane.io/composite: team
+  name: team-backup
+  namespace: default
+spec:
+  internalTrafficPolicy: Cluster
+  ports:
+  - name: backup
+    port: 8003
+    protocol: TCP
+    targetPort: 8003
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/component: server
+    chroma.chromadotnet.org/chroma: team
+  sessionAffinity: None
+  type: ClusterIP
+---
+apiVersion: v1
+kind: Service
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: service
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: team
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: team
+    crossplane.io/composite: team
+  name: team-rw
+  namespace: default
+spec:
+  internalTrafficPolicy: Cluster
+  ports:
+  - name: http
+    port: 8000
+    protocol: TCP
+    targetPort: http
+  selector:
+    app.kubernetes.io/component: gateway
+    chroma.chromadotnet.org/chroma: team
+  sessionAffinity: None
+  type: ClusterIP
+---
+apiVersion: v1
+kind: Service
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: server-service
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: team
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: team
+    crossplane.io/composite: team
+  name: team-server
+  namespace: default
+spec:
+  internalTrafficPolicy: Cluster
+  ports:
+  - name: http
+    port: 8000
+    protocol: TCP
+    targetPort: http
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/component: server
+    chroma.chromadotnet.org/chroma: team
+  sessionAffinity: None
+  type: ClusterIP
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  annotations:
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    chroma.chromadotnet.org/created-for: 2e2ac0ea-0000-4000-8000-00000000000a/2026-01-01T00:00:00Z
+    chroma.chromadotnet.org/data-ahead: ""
+    chroma.chromadotnet.org/data-incidents-settled: ""
+    chroma.chromadotnet.org/data-product: chroma
+    chroma.chromadotnet.org/data-ready: chroma=1.5.9
+    chroma.chromadotnet.org/data-record: e3779b10-0000-4000-8000-000000000010/3
+    chroma.chromadotnet.org/data-schema: "1"
+    chroma.chromadotnet.org/data-version: 1.5.9
+    chroma.chromadotnet.org/data-version-unknown: ""
+    chroma.chromadotnet.org/data-versions: chroma=1.5.9
+    chroma.chromadotnet.org/recovery-image: docker.io/chromadb/chroma:1.5.9
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: team
+    app.kubernetes.io/managed-by: chroma-operator
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: team
+  name: team-1
+  namespace: default
+spec:
+  accessModes:
+  - ReadWriteOnce
+  resources:
+    requests:
+      storage: 10Gi
+  storageClassName: standard
+  volumeMode: Filesystem
