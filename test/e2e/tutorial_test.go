@@ -21,7 +21,7 @@ func TestTutorial(t *testing.T) {
 	if python == "" {
 		t.Skip("PYTHON names no Python with Chroma's client: run make e2e-tutorial") //nolint:forbidigo // The test needs a cluster of its own.
 	}
-	s := newScene(t, 2)
+	s := newChartScene(t, 2)
 	store, err := os.ReadFile(filepath.Join(s.root, "examples", "tutorial", "store.yaml"))
 	if err != nil {
 		t.Fatal(err)
@@ -34,7 +34,7 @@ func TestTutorial(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.chromaCommand(fine, "uninstall", "--yes")
+	s.removeChart()
 	s.says(s.chromaCommand(unhealthy, "check"), "kubectl chroma install")
 
 	log := filepath.Join(t.TempDir(), "output")
