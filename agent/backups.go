@@ -83,7 +83,9 @@ func (w Watch) tenants(response http.ResponseWriter, request *http.Request) {
 		http.Error(response, err.Error(), http.StatusConflict)
 		return
 	}
-	_ = json.NewEncoder(response).Encode(names)
+	if json.NewEncoder(response).Encode(names) != nil {
+		panic(http.ErrAbortHandler) // The client sees that the list is incomplete.
+	}
 }
 
 // export the database to a backup.

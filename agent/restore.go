@@ -49,20 +49,7 @@ func (r Restore) restore(ctx context.Context, folder string, out io.Writer) (str
 	}
 	choice := choiceOf(r.Of, r.Snapshot, r.Before)
 	if r.At != nil {
-		ofVolumes := slices.DeleteFunc(slices.Clone(all), func(s backup.Snapshot) bool { return s.Contents().ThroughAPI() })
-		if chosen, err := backup.Choose(all, choice); err == nil && chosen.Contents().ThroughAPI() {
-			if _, err := backup.Choose(ofVolumes, choice); err != nil {
-				return "", fmt.Errorf("the backup %.8s was made through the API, and cannot restore to a second", chosen.ID)
-			}
-		}
-		result, err := restic.RestoreAt(ctx, ofVolumes, choice, volume.Moment{At: r.At.Truncate(time.Second), Progress: report.Log(out)}, folder)
-		if err != nil {
-			return "", err
-		}
-		if details := result.Details(); details != result.Message() {
-			fmt.Fprintf(out, "%s\n\nIn short:\n", details)
-		}
-		return result.Message(), nil
+		return r.restoreAt(ctx, restic, all, choice, folder, out)
 	}
 	chosen, err := backup.Choose(all, choice)
 	if err != nil {
@@ -77,6 +64,24 @@ func (r Restore) restore(ctx context.Context, folder string, out io.Writer) (str
 		message += fmt.Sprintf(" It is incomplete: it lacks vectors of %s.", strings.Join(incomplete, ", "))
 	}
 	return message, restic.Restore(ctx, chosen.ID, folder, report.Log(out))
+}
+
+// restoreAt restores to a second, which only the backups of a volume can.
+func (r Restore) restoreAt(ctx context.Context, restic backup.Restic, all []backup.Snapshot, choice backup.Choice, folder string, out io.Writer) (string, error) {
+	ofVolumes := slices.DeleteFunc(slices.Clone(all), func(s backup.Snapshot) bool { return s.Contents().ThroughAPI() })
+	if chosen, err := backup.Choose(all, choice); err == nil && chosen.Contents().ThroughAPI() {
+		if _, err := backup.Choose(ofVolumes, choice); err != nil {
+			return "", fmt.Errorf("the backup %.8s was made through the API, and cannot restore to a second", chosen.ID)
+		}
+	}
+	result, err := restic.RestoreAt(ctx, ofVolumes, choice, volume.Moment{At: r.At.Truncate(time.Second), Progress: report.Log(out)}, folder)
+	if err != nil {
+		return "", err
+	}
+	if details := result.Details(); details != result.Message() {
+		fmt.Fprintf(out, "%s\n\nIn short:\n", details)
+	}
+	return result.Message(), nil
 }
 
 func choiceOf(of, snapshot string, before *time.Time) backup.Choice {

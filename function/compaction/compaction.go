@@ -91,7 +91,8 @@ func (in Input) unanswered() *chroma.CompactResult {
 		return in.result(agent.Request, chroma.CompactFailed, cmp.Or(report.Message, "The agent could not read the volume."))
 	}
 	return in.result(agent.Request, chroma.CompactUnsupported,
-		fmt.Sprintf("The agent %s is too old: update or remove agent.image in the installation's settings (the chart's value input, or install --input).", agent.Image))
+		fmt.Sprintf("The agent %s is too old: update or remove agent.image "+
+			"in the installation's settings (the chart's value input, or install --input).", agent.Image))
 }
 
 func (in Input) result(request string, state chroma.CompactState, message string) *chroma.CompactResult {

@@ -69,7 +69,8 @@ func (a assessment) restart(plan podPlan) (podPlan, heldRestart) {
 	case a.settings.Agent.Unavailable():
 		return plan, heldRestart{}
 	case a.settings.Agent.Disabled:
-		return plan, heldRestart{noAgent: "The agent is disabled: set agent.mode to Enabled in the installation's settings (the chart's value input, or install --input)."}
+		return plan, heldRestart{noAgent: "The agent is disabled: set agent.mode to Enabled " +
+			"in the installation's settings (the chart's value input, or install --input)."}
 	case !hasAgent(a.pod):
 		return plan, heldRestart{noAgent: "The server runs without the agent. The condition DataIntact says why."}
 	case reportOf(a.pod) == nil, a.record.attempt.Pending():

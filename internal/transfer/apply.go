@@ -109,7 +109,7 @@ func (w *writing) copy(ctx context.Context, list lister, may intent) error {
 		return nil
 	})
 	if err := group.Wait(); err != nil || unread == nil {
-		return err
+		return err //nolint:wrapcheck // Each goroutine adds the context.
 	}
 	return fmt.Errorf("cannot read the source: %w", unread)
 }

@@ -94,7 +94,7 @@ func (t *task) compareRecords(ctx context.Context, from Source, target Reader, u
 		return working.Err()
 	})
 	if err := group.Wait(); err != nil || unlisted == nil {
-		return err
+		return err //nolint:wrapcheck // Each goroutine adds the context.
 	}
 	return fmt.Errorf("cannot list the records of the source: %w", unlisted)
 }

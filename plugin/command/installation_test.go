@@ -167,7 +167,7 @@ metadata: {name: search, namespace: apps}
 		"OwnPackage": {
 			args: "--yes", before: setField("Function", "function-chroma-function-chroma", map[string]any{}, "metadata", "labels"), code: exit.Refused, want: "install has not created",
 		},
-		"Helm":     {args: "--yes", before: helm, code: exit.Refused, want: "helm uninstall ours -n tools"},
+		"Helm": {args: "--yes", before: helm, code: exit.Refused, want: "helm uninstall ours -n tools"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

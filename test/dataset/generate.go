@@ -34,7 +34,7 @@ type Generator struct {
 }
 
 func (g Generator) text() string {
-	parts := []string{"", "word", " ", "größe", "向量", "🙂", `"`, `\`, "\n", "<&>", "\u2028", "/", "%2F", "'; --", `"embeddings":[[1]]`}
+	parts := []string{"", "word", " ", "größe", "\u5411\u91cf", "🙂", `"`, `\`, "\n", "<&>", "\u2028", "/", "%2F", "'; --", `"embeddings":[[1]]`}
 	return parts[g.IntN(len(parts))] + parts[g.IntN(len(parts))]
 }
 
