@@ -4,6 +4,7 @@ apiVersion: chroma.chromadotnet.org/v1alpha1
 kind: Chroma
 metadata:
   name: team
+  namespace: default
 spec:
   image: docker.io/chromadb/chroma:1.5.9
   # Enough for half a million vectors with 384 dimensions: see docs/sizing.md.

@@ -58,4 +58,5 @@ func TestTutorial(t *testing.T) {
 	}
 	s.says(string(output), "\n[['apple', 'pear']]\n", "\n0 records\n", "\n4 records\n", "The copy is verified")
 	s.waitGone("team")
+	s.chromaCommand(fine, "uninstall", "--yes")
 }

@@ -3,29 +3,25 @@ apiVersion: chroma.chromadotnet.org/v1alpha1
 kind: Chroma
 metadata:
   name: team
+  namespace: default
 spec:
   crossplane:
     resourceRefs:
     - apiVersion: kubernetes.m.crossplane.io/v1alpha1
       kind: Object
       name: team-pvc
-      namespace: default
     - apiVersion: v1
       kind: ConfigMap
       name: team-config
-      namespace: default
     - apiVersion: v1
       kind: Service
       name: team-backup
-      namespace: default
     - apiVersion: v1
       kind: Service
       name: team-rw
-      namespace: default
     - apiVersion: v1
       kind: Service
       name: team-server
-      namespace: default
 status:
   conditions:
   - lastTransitionTime: "2024-01-01T00:00:00Z"
@@ -89,7 +85,7 @@ metadata:
     controller: true
     kind: Chroma
     name: team
-    uid: fdfecee5-282f-5e4d-bb7a-b1a918440eb6
+    uid: ab529674-4ade-59a9-8998-30df6616d377
 spec:
   clusterIP: None
   ports:
@@ -127,7 +123,7 @@ metadata:
     controller: true
     kind: Chroma
     name: team
-    uid: fdfecee5-282f-5e4d-bb7a-b1a918440eb6
+    uid: ab529674-4ade-59a9-8998-30df6616d377
 ---
 apiVersion: kubernetes.m.crossplane.io/v1alpha1
 kind: Object
@@ -149,7 +145,7 @@ metadata:
     controller: true
     kind: Chroma
     name: team
-    uid: fdfecee5-282f-5e4d-bb7a-b1a918440eb6
+    uid: ab529674-4ade-59a9-8998-30df6616d377
 spec:
   forProvider:
     manifest:
@@ -159,7 +155,7 @@ spec:
         annotations:
           argocd.argoproj.io/compare-options: IgnoreExtraneous
           argocd.argoproj.io/sync-options: Prune=false,Delete=false
-          chroma.chromadotnet.org/created-for: fdfecee5-282f-5e4d-bb7a-b1a918440eb6/0001-01-01T00:00:00Z
+          chroma.chromadotnet.org/created-for: ab529674-4ade-59a9-8998-30df6616d377/0001-01-01T00:00:00Z
         labels:
           app.kubernetes.io/component: server
           app.kubernetes.io/instance: team
@@ -202,7 +198,7 @@ metadata:
     controller: true
     kind: Chroma
     name: team
-    uid: fdfecee5-282f-5e4d-bb7a-b1a918440eb6
+    uid: ab529674-4ade-59a9-8998-30df6616d377
 spec:
   ports:
   - name: http
@@ -235,7 +231,7 @@ metadata:
     controller: true
     kind: Chroma
     name: team
-    uid: fdfecee5-282f-5e4d-bb7a-b1a918440eb6
+    uid: ab529674-4ade-59a9-8998-30df6616d377
 spec:
   ports:
   - name: http
