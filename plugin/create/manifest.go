@@ -77,7 +77,7 @@ func (w wish) validate() error {
 		"%q cannot be the name of a Chroma: use at most 60 lowercase letters, digits and hyphens, and begin with a letter", w.name)
 	for _, flag := range [][2]string{{"--size", w.size}, {"--memory", w.memory}} {
 		quantity, err := resource.ParseQuantity(flag[1])
-		refuse(flag[1] != "" && (err != nil || quantity.CmpInt64(128*mebibyte) < 0), "%s is %q: write at least 128Mi, with a unit, like 4Gi", flag[0], flag[1])
+		refuse(flag[1] != "" && (err != nil || quantity.CmpInt64(128*mebibyte) < 0), "%s is %q: write at least 128Mi, with the unit Mi or Gi, like 4Gi", flag[0], flag[1])
 	}
 	for _, flag := range [][2]string{{"--tls-secret", w.tlsSecret}, {"--backup-secret", w.backupSecret}} {
 		// The text can be the content of the Secret.

@@ -25,6 +25,18 @@ func exposed(object manifest.Object) []manifest.Problem {
 		" can read and delete the data. Set spec.access.tokensSecret, or use the type ClusterIP."}}
 }
 
+// emptyProtections warns of a key without a value. The API server drops it, so the Chroma lacks what its author has asked for.
+func emptyProtections(object manifest.Object) (problems []manifest.Problem) {
+	for _, field := range []string{"access", "backup", "gateway"} {
+		if value, written, _ := unstructured.NestedFieldNoCopy(object.Object, "spec", field); written && value == nil {
+			problems = append(problems, manifest.Problem{
+				Field: "spec." + field, Warning: true, Message: "a key without a value has no effect. Add its fields, or {} for the defaults of a gateway.",
+			})
+		}
+	}
+	return problems
+}
+
 // unprotected warns of a distributed Chroma without a profile. It also warns of an image whose data the agent may not understand, and
 // again if the file relies on backups.
 func (s *scene) unprotected(object manifest.Object) []v1.Finding {
