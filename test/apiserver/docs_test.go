@@ -27,7 +27,8 @@ func TestKubectlCommandsOfDocs(t *testing.T) {
 	command := regexp.MustCompile(`(?m)^ {4,}(kubectl (?:annotate|apply|create|delete|get|label|patch) (?:-f - <<END(?s:.*?)\n {4}END$|[^|>\n]*))`)
 	// The kinds belong to the Prometheus Operator and the snapshot controller. A dry run creates no namespace for the next command.
 	expected := regexp.MustCompile(`(?i)podmonitor|prometheusrule|"VolumeSnapshot"|NotFound|namespaces "apps" not found`)
-	examples, ran := strings.NewReplacer("NAMESPACE", namespace, "NAME", "demo", "SIZE", "20Gi", "VERSION", "v0.1.0", "backup.env", "/dev/null"), 0
+	examples, ran := strings.NewReplacer("NAMESPACE", namespace, "NAME", "demo", "SIZE", "20Gi", "VERSION", "v0.1.0", "backup.env", "/dev/null", "token.txt", "/dev/null",
+		"--namespace big", "--namespace "+namespace), 0
 	for _, page := range append(pages, "../../README.md") {
 		text, err := os.ReadFile(page)
 		if err != nil {

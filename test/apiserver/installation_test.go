@@ -148,7 +148,7 @@ func (s *server) applyExamples(t *testing.T, claims bool) {
 	var withoutObjects []string
 	examples := os.DirFS("../../examples")
 	err := fs.WalkDir(examples, ".", func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
+		if err != nil || entry.IsDir() || strings.HasSuffix(path, ".sh") {
 			return err
 		}
 		text, err := fs.ReadFile(examples, path)
