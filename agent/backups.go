@@ -83,7 +83,7 @@ func (w Watch) tenants(response http.ResponseWriter, request *http.Request) {
 		http.Error(response, err.Error(), http.StatusConflict)
 		return
 	}
-	if json.NewEncoder(response).Encode(names) != nil {
+	if err := json.NewEncoder(response).Encode(names); err != nil {
 		panic(http.ErrAbortHandler) // The client sees that the list is incomplete.
 	}
 }
