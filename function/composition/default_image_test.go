@@ -23,7 +23,7 @@ import (
 
 func TestUnusableDefaultImageStopsOnlyChromasThatNeedIt(t *testing.T) {
 	skip.Slow(t)
-	const variable, field = "variable CHROMA_DEFAULT_IMAGE", "images.default in the Input"
+	const variable, field = "variable CHROMA_DEFAULT_IMAGE", "images.default in the installation's settings"
 	const before, after = "docker.io/chromadb/chroma:1.5.8", "docker.io/chromadb/chroma:1.5.9"
 	cases := map[string]struct {
 		environment, input string

@@ -34,6 +34,4 @@
   lines:
   - plugin adopt requires --as
   - plugin incident declare requires --version
-  - plugin lint requires --filename
-  - plugin render requires --filename
   - plugin upgrade apply requires --image
