@@ -69,10 +69,14 @@ func (s *Server) create(ctx context.Context, wanted transfer.Collection) (transf
 	case existed && (fault != "" || !transfer.SameMetadata(created.Metadata, metadata)):
 		return created, errors.New("a client has created it meanwhile. Start again")
 	case fault != "":
-		// If it stayed, the next run would take it for the choice of the user.
-		return created, errors.Join(
-			fmt.Errorf("the target creates it with %s. Upgrade the target, or create the collection there yourself", fault),
-			s.call(ctx, request{method: http.MethodDelete, path: pathByName(wanted.Path)}, nil))
+		// If it stayed, the next run would take it for the choice of the user. But a client can have written to it
+		// already, or can do so before a repeated request.
+		if count, err := s.Count(ctx, created); err == nil && count == 0 {
+			if _, err := s.send(ctx, request{method: http.MethodDelete, path: pathByName(wanted.Path)}); err == nil {
+				return created, fmt.Errorf("the target creates it with %s. Upgrade the target, or create the collection there yourself", fault)
+			}
+		}
+		return created, fmt.Errorf("the target has created it with %s. Check the collection there before you start again", fault)
 	}
 	return created, nil
 }
