@@ -49,6 +49,9 @@ type Admission struct {
 	CannotHold func(Record) string
 	// Same says whether the target has stored a record as it should. Nil: only an identical record is the same.
 	Same func(wanted, stored Record) bool
+	// SameDistance says whether the target's distance between a query and a vector of the source is that of the source,
+	// within the tolerance of both indexes. Nil: the user has chosen another distance.
+	SameDistance func(query, vector []float32, inSource, inTarget float64) bool
 }
 
 // A Writer changes one collection. A call may be repeated. After ErrTooLarge or a RecordError, the caller writes fewer.
