@@ -23,6 +23,9 @@ func BenchmarkIndexMemory(b *testing.B) {
 		{collections: 1, records: 120_000, dimension: 16},
 		{collections: 1, records: 30_000, dimension: 384, deleted: 20_000},
 		{collections: 50, records: 20, dimension: 384},
+		{collections: 150, records: 5, dimension: 4},
+		{collections: 150, records: 5, dimension: 384},
+		{collections: 150, records: 5, dimension: 3072},
 	} {
 		b.Run(fmt.Sprintf("%dx%dx%d-%d", data.collections, data.records, data.dimension, data.deleted), func(b *testing.B) {
 			folder, ids := data.write(b)

@@ -13,7 +13,8 @@ const team = "--tokens --tls-secret team-tls --backup-secret team-backup --gatew
 func TestCreatedManifestPassesLint(t *testing.T) {
 	for name, flags := range map[string]string{
 		"Plain": "", "Team": team + " --schedule @daily --image 1.5.0 -n apps", "Sized": "--size 50Gi --memory 8Gi",
-		"Tiny": "--vectors 1 --dimension 2", "Million": "--vectors 1000000 --dimension 768 --document-bytes 4000",
+		"Collections": "--vectors 750 --dimension 384 --collections 150",
+		"Tiny":        "--vectors 1 --dimension 2", "Million": "--vectors 1000000 --dimension 768 --document-bytes 4000",
 	} {
 		t.Run(name, func(t *testing.T) {
 			args := strings.Fields("create team " + flags)
@@ -33,6 +34,7 @@ func TestCreateRefusesFlags(t *testing.T) {
 		"a --tls-secret tls": "needs --tokens", "a --tokens --tls-secret=": "is empty", "a --backup-secret KEY=SECRET": "not the name of a Secret",
 		"a --schedule @daily": "needs --backup-secret", "a --backup-secret b --schedule nightly": "--schedule", "a --backup-secret b --schedule TZ=UTC": "--schedule",
 		"a --vectors 5": "dimension", "a --vectors 0 --dimension 2": "--vectors is 0", "a --vectors 5 --dimension -1": "--dimension is -1",
+		"a --collections 5": "needs --vectors", "a --vectors 5 --dimension 2 --collections 0": "--collections is 0",
 		"a --document-bytes 5": "needs --vectors", "a --dry-run client": "needs --apply",
 	} {
 		got := fixture.Run(t, nil, "", strings.Fields("create "+args)...)

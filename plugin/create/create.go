@@ -35,7 +35,7 @@ func New(f factory.Factory) *cobra.Command {
 It never changes an existing Chroma.
 
 With --vectors and --dimension, the command estimates the memory and the size of the volume. Otherwise the Chroma gets 2Gi of
-memory and a volume of 10Gi.
+memory and a volume of 10Gi. Add --collections if you have more than a few: each one needs memory, however small it is.
 
 Without --tokens, everyone who can reach the Service can read and delete the data. With it, the server starts when you have
 created the first token.`,
@@ -72,6 +72,7 @@ created the first token.`,
 	flags.StringVar(&w.schedule, "schedule", "0 3 * * *", "when to back up, in the format of `cron`")
 	flags.BoolVar(&w.gateway, "gateway", false, "hold requests while the server restarts")
 	flags.Int64Var(&w.data.vectors, "vectors", 0, "`number` of vectors in all collections")
+	flags.Int64Var(&w.data.collections, "collections", 1, "`number` of collections in all tenants and databases")
 	flags.Int64Var(&w.data.dimension, "dimension", 0, "`number` of dimensions of a vector")
 	flags.Int64Var(&w.data.documentBytes, "document-bytes", 500, "average `number` of bytes in a document")
 	command.MarkFlagsRequiredTogether("vectors", "dimension")
@@ -93,7 +94,9 @@ func (o *options) validate(flags *pflag.FlagSet) error {
 			problems = append(problems, fmt.Errorf("--%s is empty: name a Secret", name))
 		}
 	}
-	for _, pair := range [][2]string{{"schedule", "backup-secret"}, {"document-bytes", "vectors"}, {"dry-run", "apply"}} {
+	for _, pair := range [][2]string{
+		{"schedule", "backup-secret"}, {"document-bytes", "vectors"}, {"collections", "vectors"}, {"dry-run", "apply"},
+	} {
 		if flags.Changed(pair[0]) && !flags.Changed(pair[1]) {
 			problems = append(problems, fmt.Errorf("--%s needs --%s", pair[0], pair[1]))
 		}

@@ -93,12 +93,14 @@ func (w wish) validate() error {
 
 // validate the numbers. The limits keep the sizes within those of Kubernetes.
 func (d data) validate() error {
-	const mostVectors, mostDimensions, mostBytes = 10_000_000_000, 65536, 10_000_000
+	const mostVectors, mostDimensions, mostBytes, mostCollections = 10_000_000_000, 65536, 10_000_000, 1_000_000
 	switch {
 	case d.vectors < 1 || d.vectors > mostVectors:
 		return fmt.Errorf("--vectors is %d: write a number from 1 to %d", d.vectors, mostVectors)
 	case d.dimension < 1 || d.dimension > mostDimensions:
 		return fmt.Errorf("--dimension is %d: write a number from 1 to %d", d.dimension, mostDimensions)
+	case d.collections < 1 || d.collections > mostCollections:
+		return fmt.Errorf("--collections is %d: write a number from 1 to %d", d.collections, mostCollections)
 	case d.documentBytes < 0 || d.documentBytes > mostBytes:
 		return fmt.Errorf("--document-bytes is %d: write a number from 0 to %d", d.documentBytes, mostBytes)
 	}

@@ -14,15 +14,9 @@ import (
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/internal/sizing"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/live"
-)
-
-const (
-	// serverMemory is what the server needs without any index.
-	serverMemory = 100e6
-	// nearLimit is the share of the memory limit above which the status warns, as the alert of examples/monitoring does.
-	nearLimit = 0.8
 )
 
 // volumeOf an answer of the agent. The function's status of the volume can withdraw a promise: the agent does not know the image of the server.
@@ -35,7 +29,7 @@ func volumeOf(volume *report.Volume, status *chroma.VolumeStatus, memoryLimit in
 		LogSize: volume.LogSize, LogKept: volume.LogKept, FreePages: volume.FreePages,
 		HistorySince: live.Timestamp(volume.HistorySince), NotCompacted: volume.NotCompacted, OnlyTotals: volume.OnlyTotals,
 		IndexMemory: volume.IndexMemory, MemoryLimit: memoryLimit, ContentUnknown: volume.LacksFigures(),
-		NearMemoryLimit: memoryLimit > 0 && volume.IndexMemory > 0 && float64(volume.IndexMemory+serverMemory) > nearLimit*float64(memoryLimit),
+		NearMemoryLimit: volume.IndexMemory > 0 && sizing.NearLimit(sizing.ServerMemory+volume.IndexMemory, memoryLimit),
 	}
 	if estimate := volume.Compact; estimate != nil {
 		out.Compact = &v1.CompactEstimate{Frees: estimate.Frees, Needs: estimate.Needs, Folders: estimate.Folders}

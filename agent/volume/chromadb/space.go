@@ -14,5 +14,4 @@ func EntrySpace(dimension int) float64 {
 const (
 	EntryOverhead   = 190 // Of an entry of the log, with its SQL index.
 	ElementOverhead = 40  // Of an element in the files of an index.
-	MemoryOverhead  = 420 // Of its ID in the server.
 )

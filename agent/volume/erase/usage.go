@@ -10,6 +10,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/internal/sizing"
 )
 
 // Usage of a volume. Sizes are in bytes.
@@ -24,9 +25,6 @@ type Usage struct {
 	// Memory that the server needs for all indexes.
 	Memory int64
 }
-
-// collectionMemory is what the server needs for an index, however few records it has. BenchmarkIndexMemory measures it.
-const collectionMemory = 3_000_000
 
 // ReadUsage from counts and from samples of the log, which can have gigabytes.
 func ReadUsage(ctx context.Context, db sqlite.Reader) (u Usage, err error) {
@@ -67,7 +65,9 @@ func (u *Usage) addIndex(c *chromadb.Collection, records, file int64) {
 	u.indexes += stored * (element + chromadb.ElementOverhead)
 	u.presentIndexes += min(stored, records) * (element + chromadb.ElementOverhead)
 	u.largestIndex = max(u.largestIndex, present)
-	u.Memory += collectionMemory + max(stored, records)*(element+chromadb.MemoryOverhead)
+	loaded := max(stored, records)
+	// Links beyond the default count as a part of the vector.
+	u.Memory += sizing.IndexMemory(1, loaded, loaded*(element-sizing.LinkMemory))
 }
 
 // Erasure estimates what a request to compact does.
