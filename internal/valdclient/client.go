@@ -48,6 +48,9 @@ func IsInvalid(err error) bool { return status.Code(err) == codes.InvalidArgumen
 // IsUnavailable says whether the server or the connection to it has gone.
 func IsUnavailable(err error) bool { return status.Code(err) == codes.Unavailable }
 
+// IsTooLarge says whether a message exceeds the limit of gRPC.
+func IsTooLarge(err error) bool { return status.Code(err) == codes.ResourceExhausted }
+
 func call[T any](ctx context.Context, c *Client, method string, request message, decode func(message) (T, error)) (out T, err error) {
 	var answer message
 	if err = c.connection.Invoke(ctx, method, request, &answer); err == nil {
@@ -100,6 +103,12 @@ func (c *Client) Search(ctx context.Context, values []float32, limit int) ([]Nei
 	const anyRadius, epsilon = -1, 0.1
 	config := message{}.integer(2, int64(limit)).float(3, anyRadius).float(4, epsilon)
 	return call(ctx, c, "/vald.v1.Search/Search", message{}.floats(1, values).bytes(2, config), decodeNeighbors)
+}
+
+// LinearSearch is an exact Search, which reads all indexed vectors.
+func (c *Client) LinearSearch(ctx context.Context, values []float32, limit int) ([]Neighbor, error) {
+	request := message{}.floats(1, values).bytes(2, message{}.integer(2, int64(limit)))
+	return call(ctx, c, "/vald.v1.Search/LinearSearch", request, decodeNeighbors)
 }
 
 // IndexInfo counts the vectors of an agent. A gateway adds up all replicas.

@@ -1,16 +1,16 @@
 package valdstore
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math"
-	"slices"
-	"strings"
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 )
+
+const ngtFields = "spec.vectorEngine.vald.agent.ngt."
 
 func admit(wanted transfer.Collection, index valdclient.Property) transfer.Admission {
 	var was settings
@@ -22,71 +22,56 @@ func admit(wanted transfer.Collection, index valdclient.Property) transfer.Admis
 			"The vectors have the dimension %d, but the index of this Vald has %d. Choose a Vald with spec.vectorEngine.vald.agent.ngt.dimension: %d.",
 			wanted.Dimension, index.Dimension, wanted.Dimension)}
 	}
-	admission := transfer.Admission{Same: func(wanted, stored transfer.Record) bool {
-		return same(index, wanted.Vector, stored.Vector)
-	}}
-	if was.DistanceType != index.Distance() {
-		change := fmt.Sprintf("The distance changes from %s to %s.", was.DistanceType, index.Distance())
-		if normalizes(index) {
-			change += " Vald scales each vector to the length 1."
-		}
-		admission.Changes = append(admission.Changes, change)
+	now := settingsOf(index)
+	if flaw := flawOf(was, now); flaw != nil {
+		return transfer.Admission{Refusal: fmt.Sprintf("With %s and %s, the index of this Vald %s. Set %s%s to %s.",
+			now.ObjectType, now.DistanceType, flaw.Effect, ngtFields, flaw.Field, flaw.Fix)}
 	}
-	if was.ObjectType != index.ObjectType {
-		effect := map[string]string{float16: " Vald rounds each number to about three digits.", uint8s: " Vald drops the fraction of each number."}
-		admission.Changes = append(admission.Changes,
-			fmt.Sprintf("The object type changes from %s to %s.%s", was.ObjectType, index.ObjectType, effect[index.ObjectType]))
-		admission.CannotHold = func(record transfer.Record) string { return outOfRange(index, record.Vector) }
+	admission := transfer.Admission{
+		Changes: changes(was, now),
+		Same:    func(wanted, stored transfer.Record) bool { return now.same(wanted.Vector, stored.Vector) },
+	}
+	// With the same settings, the target rounds an unindexed vector only as the source would have done.
+	if was != now {
+		admission.CannotHold = func(record transfer.Record) string {
+			return cmp.Or(now.destroys(record.Vector), now.blurs(record.Vector))
+		}
+	}
+	if was == now || was.DistanceType == now.DistanceType && !valdclient.ComparesBits(now.DistanceType) {
+		admission.SameDistance = sameDistance(was, now)
 	}
 	return admission
 }
 
-// The object types that hold less than a float32.
-const (
-	float16 = "float16"
-	uint8s  = "uint8"
-)
-
-func normalizes(index valdclient.Property) bool {
-	return strings.HasPrefix(index.Distance(), "normalized")
+func flawOf(was, now settings) *valdclient.Flaw {
+	if was != now && valdclient.ComparesBits(now.DistanceType) && now.ObjectType != uint8s {
+		return &valdclient.Flaw{Field: "objectType", Effect: "compares the bits of floating-point numbers", Fix: uint8s}
+	}
+	return valdclient.FlawOf(now.DistanceType, now.ObjectType)
 }
 
-// The tolerances are relative. That of float16 covers two roundings: before and after the vector is scaled.
-const (
-	scaledTolerance  = 1e-5
-	float16Tolerance = 1.0 / (1 << 9)
-	// float16Step is the distance between the smallest numbers.
-	float16Step = 1.0 / (1 << 24)
-	float16Max  = 65504
-)
-
-// same accepts a vector as it was sent, and as indexing changes it.
-func same(index valdclient.Property, wanted, stored []float32) bool {
-	if slices.EqualFunc(wanted, stored, func(a, b float32) bool { return math.Float32bits(a) == math.Float32bits(b) }) {
-		return true
-	}
-	scale, relative, absolute := 1.0, 0.0, 0.0
-	if normalizes(index) {
-		scale, relative, absolute = 1/length(wanted), scaledTolerance, math.SmallestNonzeroFloat32
-	}
-	if index.ObjectType == float16 {
-		relative, absolute = float16Tolerance, float16Step*(1+scale)
-	}
-	return slices.EqualFunc(wanted, stored, func(sent, got float32) bool {
-		expected := float64(sent) * scale
-		if index.ObjectType == uint8s {
-			expected = math.Trunc(expected)
+func changes(was, now settings) (all []string) {
+	if was.DistanceType != now.DistanceType {
+		change := fmt.Sprintf("The distance changes from %s to %s.", was.DistanceType, now.DistanceType)
+		if now.normalizes() {
+			change += " Vald scales each vector to the length 1."
 		}
-		return math.Abs(float64(got)-expected) <= relative*math.Abs(expected)+absolute
-	})
-}
-
-func length(vector []float32) float64 {
-	sum := 0.0
-	for _, value := range vector {
-		sum += float64(value) * float64(value)
+		all = append(all, change)
 	}
-	return math.Sqrt(sum)
+	if was.ObjectType != now.ObjectType {
+		change := fmt.Sprintf("The object type changes from %s to %s.", was.ObjectType, now.ObjectType)
+		if now.ObjectType == float16 {
+			change += " Vald rounds each number to about three digits."
+		} else if valdclient.ComparesBits(now.DistanceType) {
+			change += " The distances change too, because Vald compares the bits of the numbers."
+		}
+		all = append(all, change)
+	}
+	if flaw := valdclient.FlawOf(was.DistanceType, was.ObjectType); flaw != nil {
+		all = append(all, fmt.Sprintf("The vectors are probably damaged: with %s and %s, the index of the source %s.",
+			was.ObjectType, was.DistanceType, flaw.Effect))
+	}
+	return all
 }
 
 // fits refuses what Vald would accept and return unchanged, but drop or damage later, when it indexes.
@@ -98,20 +83,9 @@ func fits(index valdclient.Property, record transfer.Record) error {
 		return errors.New("the record has a document, a URI or metadata, which Vald cannot hold")
 	case int64(len(record.Vector)) != index.Dimension:
 		return fmt.Errorf("the vector has the dimension %d, but the index has %d", len(record.Vector), index.Dimension)
-	case normalizes(index) && length(record.Vector) == 0:
-		return fmt.Errorf("an index with the distance %s drops a vector of zeros", index.Distance())
 	}
-	if what := outOfRange(index, record.Vector); what != "" {
-		return fmt.Errorf("the vector has %s", what)
+	if what := settingsOf(index).destroys(record.Vector); what != "" {
+		return fmt.Errorf("the record has %s", what)
 	}
 	return nil
-}
-
-func outOfRange(index valdclient.Property, vector []float32) string {
-	for _, value := range vector {
-		if index.ObjectType == uint8s && !(value > -1 && value < math.MaxUint8+1) || index.ObjectType == float16 && math.Abs(float64(value)) > float16Max {
-			return fmt.Sprintf("a number outside the range of %s", index.ObjectType)
-		}
-	}
-	return ""
 }

@@ -69,3 +69,9 @@ func (l *listing) merge() {
 		}
 	}
 }
+
+// has says whether the newest listed replica of a vector has this timestamp.
+func (l *listing) has(id string, timestamp int64) bool {
+	e := l.find(id)
+	return e != nil && e.timestamp == timestamp
+}

@@ -21,6 +21,7 @@ const pageSize = 1000
 type reader struct {
 	members   []*member
 	dimension int
+	settings  settings
 	timing    timing
 	patience  time.Duration
 	// listed is nil before IDs.
@@ -41,7 +42,7 @@ type member struct {
 }
 
 func newReader(of *fleet, timing timing, patience time.Duration) *reader {
-	r := &reader{dimension: int(of.index.Dimension), timing: timing, patience: patience}
+	r := &reader{dimension: int(of.index.Dimension), settings: settingsOf(of.index), timing: timing, patience: patience}
 	for _, a := range of.agents {
 		r.members = append(r.members, &member{agent: a})
 	}
@@ -176,13 +177,17 @@ func (r *reader) fetch(ctx context.Context, asked [][]string, into newest) [][]v
 		}
 	})
 	for _, vectors := range answers {
-		for _, vector := range vectors {
-			if known, has := into[vector.ID]; !has || vector.Timestamp > known.Timestamp {
-				into[vector.ID] = vector
-			}
-		}
+		into.add(vectors)
 	}
 	return answers
+}
+
+func (n newest) add(vectors []valdclient.Vector) {
+	for _, vector := range vectors {
+		if known, has := n[vector.ID]; !has || vector.Timestamp > known.Timestamp {
+			n[vector.ID] = vector
+		}
+	}
 }
 
 // explain tells a removed vector from a damaged or a lost one. An agent says "not found" for all three.

@@ -102,6 +102,10 @@ type settings struct {
 	ObjectType   string `json:"objectType"`
 }
 
+func settingsOf(index valdclient.Property) settings {
+	return settings{DistanceType: index.Distance(), ObjectType: index.ObjectType}
+}
+
 // Catalog has the one collection, even if it is empty. Agents that do not answer are its gaps.
 func (s *Store) Catalog(ctx context.Context, of transfer.Selection) (transfer.Catalog, error) {
 	found, err := s.survey(ctx, s.timing.read)
@@ -110,7 +114,7 @@ func (s *Store) Catalog(ctx context.Context, of transfer.Selection) (transfer.Ca
 	}
 	catalog := transfer.Catalog{AllTenants: true, Gaps: found.gaps}
 	if path := (transfer.Path{Name: Collection}); of.Has(path) {
-		configuration, err := json.Marshal(settings{DistanceType: found.index.Distance(), ObjectType: found.index.ObjectType})
+		configuration, err := json.Marshal(settingsOf(found.index))
 		if err != nil {
 			return transfer.Catalog{}, fmt.Errorf("cannot describe the index of Vald: %w", err)
 		}

@@ -46,7 +46,8 @@ func TestTransferRefusesNumbersOutOfRange(t *testing.T) {
 	from.insert(from.agents[0], append(vectors(3), transfer.Record{ID: "large", Vector: []float32{1, 300, 3}})...)
 	plan, err := transfer.Compare(t.Context(), from.store(), to.store(), transfer.Options{})
 	from.must(err)
-	const want = `The record "large" has a number outside the range of uint8, which the target cannot hold.`
+	const want = `The record "large" has a number outside the range of uint8 ` +
+		`(it needs spec.vectorEngine.vald.agent.ngt.objectType: float), which the target cannot hold.`
 	if got := plan.Report().Collections[0].Refusal; got != want {
 		t.Errorf("got the refusal %q", got)
 	}

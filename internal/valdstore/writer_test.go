@@ -201,8 +201,8 @@ func TestSameAcceptsWhatIndexingChanges(t *testing.T) {
 				v.must(writer.Close(t.Context()))
 				for i, stored := range v.read(store).Records {
 					other := []float32{all[i].Vector[0]*1.02 + 1.5, all[i].Vector[1], all[i].Vector[2]}
-					index := store.surveyed.index
-					if got := fmt.Sprint(same(index, all[i].Vector, stored.Vector), same(index, other, stored.Vector)); got != "true false" {
+					index := settingsOf(store.surveyed.index)
+					if got := fmt.Sprint(index.same(all[i].Vector, stored.Vector), index.same(other, stored.Vector)); got != "true false" {
 						t.Errorf("%v and %v are the same as %v: %s", all[i].Vector, other, stored.Vector, got)
 					}
 				}
@@ -217,7 +217,7 @@ func TestAddNamesWhatIndexingWouldLose(t *testing.T) {
 		want, distance, object string
 		record                 transfer.Record
 	}{
-		{"drops a vector of zeros", "normalizedcosine", "float", transfer.Record{ID: "a", Vector: []float32{0, 0, 0}}},
+		{"a vector of length 0", "normalizedcosine", "float", transfer.Record{ID: "a", Vector: []float32{0, 0, 0}}},
 		{"outside the range of uint8", "l2", "uint8", transfer.Record{ID: "a", Vector: []float32{0, 256, 0}}},
 		{"outside the range of uint8", "l2", "uint8", transfer.Record{ID: "a", Vector: []float32{-1, 0, 0}}},
 		{"outside the range of float16", "l2", "float16", transfer.Record{ID: "a", Vector: []float32{70000, 0, 0}}},

@@ -19,6 +19,8 @@ import (
 // Paths of the values that a field of a ValdOperatorRelease sets.
 const (
 	dimension     = "agent.ngt.dimension"
+	distanceType  = "agent.ngt.distance_type"
+	objectType    = "agent.ngt.object_type"
 	creationEdges = "agent.ngt.creation_edge_size"
 	searchEdges   = "agent.ngt.search_edge_size"
 	indexDuration = "manager.index.indexer.auto_index_check_duration"
@@ -26,7 +28,7 @@ const (
 
 // Problems judges the values of a generated ValdRelease. The overlay shows which field the user has to correct.
 func Problems(release, overlay values.Values) []manifest.Problem {
-	problems := slices.Concat(index(release), texts(release, ""), sidecar(release), slowIndexing(release))
+	problems := slices.Concat(index(release), types(release), texts(release, ""), sidecar(release), slowIndexing(release))
 	for i := range problems {
 		problems[i].Field = fieldOf(problems[i].Field, overlay)
 	}
@@ -37,6 +39,7 @@ func fieldOf(path string, overlay values.Values) string {
 	const prefix = "spec.vectorEngine.vald."
 	field, mapped := map[string]string{
 		dimension: "agent.ngt.dimension", creationEdges: "agent.ngt.creationEdgeSize", searchEdges: "agent.ngt.searchEdgeSize",
+		distanceType: "agent.ngt.distanceType", objectType: "agent.ngt.objectType",
 		indexDuration: "indexer.indexDuration", "manager.index.indexer.auto_save_index_wait_duration": "indexer.saveDuration",
 		"manager.index.creator.schedule": "indexer.indexSchedule", "manager.index.saver.schedule": "indexer.saveSchedule",
 	}[path]
@@ -74,6 +77,21 @@ func index(release values.Values) (problems []manifest.Problem) {
 		problems = append(problems, warnf(searchEdges, "with %d, searches miss many of the nearest vectors: use 50, as Vald's chart does", size))
 	}
 	return problems
+}
+
+func types(release values.Values) []manifest.Problem {
+	distance, object := release.Index().DistanceType, release.Index().ObjectType
+	switch flaw := valdclient.FlawOf(distance, object); {
+	case flaw != nil:
+		return []manifest.Problem{refusef("agent.ngt."+flaw.Key,
+			"with %s and %s, the index %s: use %s", object, distance, flaw.Effect, flaw.Fix)}
+	case valdclient.ComparesBits(distance) && object != "uint8":
+		return []manifest.Problem{warnf(objectType, "%s compares the bits of floating-point numbers: use uint8", distance)}
+	case distance == "innerproduct":
+		return []manifest.Problem{warnf(distanceType,
+			"Vald v1.8.0 searches with l2 instead of the inner product: use cos, or vectors of equal length")}
+	}
+	return nil
 }
 
 var (

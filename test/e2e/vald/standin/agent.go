@@ -135,8 +135,9 @@ func (a *Agent) Answer(_ context.Context, method string, request []byte) (answer
 			}
 		}
 		return answers, nil
-	case "Search":
-		return one(encodeNeighbors(nearest(a.indexed, floats(field(request, 1))))), nil
+	case "Search", "LinearSearch":
+		found, err := a.config.search(a.indexed, floats(field(request, 1)))
+		return one(encodeNeighbors(closest(found, limitOf(request)))), err
 	case "IndexInfo":
 		return one(encodeCount(valdclient.Count{Stored: int64(len(a.indexed)), Uncommitted: int64(len(a.inserts) + len(a.removals))})), nil
 	case "IndexProperty":

@@ -54,11 +54,11 @@ func (g Gateway) Answer(ctx context.Context, method string, request []byte) ([][
 	case "Search":
 		var all []valdclient.Neighbor
 		_ = g.each(ctx, func(ctx context.Context, _ string, agent *valdclient.Client) error {
-			found, err := agent.Search(ctx, floats(field(request, 1)), 1)
+			found, err := agent.Search(ctx, floats(field(request, 1)), limitOf(request))
 			all = append(all, found...)
 			return err
 		})
-		return one(encodeNeighbors(closest(all))), nil
+		return one(encodeNeighbors(closest(all, limitOf(request)))), nil
 	case "IndexDetail":
 		known, err := g.Discover(ctx)
 		counts, _ := g.join(ctx, method, vector)

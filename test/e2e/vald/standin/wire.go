@@ -104,6 +104,12 @@ func vectorOf(method string, request []byte) valdclient.Vector {
 	return valdclient.Vector{ID: string(field(vector, 1)), Values: floats(field(vector, 2)), Timestamp: int64(timestamp)}
 }
 
+// limitOf reads the number of results that a search asks for.
+func limitOf(request []byte) int {
+	limit, _ := protowire.ConsumeVarint(rawField(field(request, 2), 2))
+	return int(limit)
+}
+
 func floats(packed []byte) []float32 {
 	values := make([]float32, len(packed)/4)
 	_, _ = binary.Decode(packed, binary.LittleEndian, values) // There are enough bytes.
