@@ -6,7 +6,6 @@ import (
 	"crypto/subtle"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/json"
 	"fmt"
 	"math/big"
 	"net/http"
@@ -73,18 +72,6 @@ func (w Watch) backedUp(response http.ResponseWriter, request *http.Request) {
 		http.Error(response, err.Error(), http.StatusBadRequest)
 	} else if err := w.locked(func() error { return volume.BackedUp(w.Folder, began) }); err != nil {
 		http.Error(response, err.Error(), http.StatusInternalServerError)
-	}
-}
-
-// tenants answers with all tenants, which the API of the server cannot list.
-func (w Watch) tenants(response http.ResponseWriter, request *http.Request) {
-	names, err := volume.Tenants(request.Context(), w.Folder)
-	if err != nil {
-		http.Error(response, err.Error(), http.StatusConflict)
-		return
-	}
-	if err := json.NewEncoder(response).Encode(names); err != nil {
-		panic(http.ErrAbortHandler) // The client sees that the list is incomplete.
 	}
 }
 

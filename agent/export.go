@@ -2,13 +2,9 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"os"
 	"time"
-
-	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/function-chroma/function-chroma/agent/backup"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -50,27 +46,4 @@ func (e Export) run(ctx context.Context, out io.Writer) (*v1alpha1.BackupStatus,
 	}
 	forks := chromaapi.Forks{Server: server, Warn: func(err error) { fmt.Fprintln(out, err) }}
 	return snapshot.saveRecords(ctx, forks, time.Now(), out)
-}
-
-// tenants reads the table of the sysdb.
-func (e Export) tenants(ctx context.Context) (names []string, err error) {
-	config, err := pgconn.ParseConfig(e.Postgres)
-	if err != nil || e.Postgres == "" {
-		return nil, errors.New("--postgres is no URL of a database")
-	}
-	config.User, config.Password = os.Getenv(arguments.VariablePostgresUser), os.Getenv(arguments.VariablePostgresPassword)
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	connection, err := pgconn.ConnectConfig(ctx, config)
-	if refusal, ok := errors.AsType[*pgconn.PgError](err); ok { // The texts of both errors have the user.
-		return nil, fmt.Errorf("the login to Postgres fails with SQLSTATE %s", refusal.Code)
-	} else if err != nil {
-		return nil, fmt.Errorf("cannot connect to Postgres at %s", config.Host)
-	}
-	defer connection.Close(ctx)
-	result := connection.ExecParams(ctx, `SELECT id FROM tenants WHERE is_deleted IS NOT TRUE`, nil, nil, nil, nil).Read()
-	for _, row := range result.Rows {
-		names = append(names, string(row[0]))
-	}
-	return names, result.Err
 }

@@ -163,6 +163,7 @@ func (w Watch) forPlugin() http.Handler {
 			http.Error(response, err.Error(), http.StatusInternalServerError)
 		}
 	})
+	routes.Handle("GET "+report.PathTenants, w.tenantsForPlugin())
 	routes.Handle("GET "+report.PathHistory, w.history())
 	routes.Handle("GET "+report.PathMetrics, w.metrics())
 	return routes

@@ -4,13 +4,18 @@ import "net/http"
 
 // ProtectHistory lets only clients with a token for the whole server through, because the history names the collections of all tenants.
 func ProtectHistory(tokens *Tokens, history http.Handler) http.Handler {
+	return ProtectNames(tokens, "the history", history)
+}
+
+// ProtectNames of all tenants in the answer of a handler. The refusal says what needs the token.
+func ProtectNames(tokens *Tokens, what string, handler http.Handler) http.Handler {
 	return http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
 		if !tokens.current().seesAllNames(request.Header) {
 			response.Header().Set("WWW-Authenticate", "Bearer")
-			http.Error(response, "the history needs a token for the whole server", http.StatusUnauthorized)
+			http.Error(response, what+" needs a token for the whole server", http.StatusUnauthorized)
 			return
 		}
-		history.ServeHTTP(response, request)
+		handler.ServeHTTP(response, request)
 	})
 }
 

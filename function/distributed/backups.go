@@ -1,10 +1,6 @@
 package distributed
 
 import (
-	"net"
-	"net/url"
-	"strconv"
-
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
@@ -43,17 +39,8 @@ func (s system) serverForBackups() backup.Server {
 		server.Image = frontend.imageOf(chart.FrontendWorkload)
 		server.API = &backup.API{
 			Chroma: s.endpoint(), Access: s.servedAccess(),
-			Postgres: postgresURL(s.values.Postgres), PostgresSecret: s.values.Postgres.Secret,
+			Postgres: s.values.Postgres.URL(), PostgresSecret: s.values.Postgres.Secret,
 		}
 	}
 	return server
-}
-
-// postgresURL has no credentials.
-func postgresURL(of chart.Postgres) string {
-	address := url.URL{
-		Scheme: "postgres", Host: net.JoinHostPort(of.Host, strconv.Itoa(int(of.Port))), Path: of.Database,
-		RawQuery: url.Values{"sslmode": {of.SSLMode}}.Encode(),
-	}
-	return address.String()
 }

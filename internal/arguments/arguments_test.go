@@ -135,5 +135,6 @@ func TestRoundTrip(t *testing.T) {
 		roundTrip(t, restore)
 		roundTrip(t, Watch{Report: maybe(), Folder: word(), Address: word(), Backups: word(), Server: word(), Tokens: maybe(), Certificate: maybe()})
 		roundTrip(t, Snapshots{Of: word()})
+		roundTrip(t, Tenants{Postgres: word()})
 	}
 }

@@ -21,7 +21,8 @@ const (
 	// PathExport answers GET on the port for backups with a copy of the database. With an unknown format, it answers 501.
 	// A backup then reads the API of the server on this port.
 	PathExport = "/export"
-	// PathTenants answers GET on the port for backups with the names of all tenants.
+	// PathTenants answers GET on the port for backups with the names of all tenants. On Port, it answers only through
+	// a forwarded port. With spec.access, it needs the same token there as PathHistory.
 	PathTenants = "/tenants"
 	// PathBackup takes POST on the port for backups with the time when a successful backup began. The answer has no body.
 	PathBackup = "/backup"

@@ -144,6 +144,8 @@ same permissions as the real change.
   ` + "For a Vald, it must also get `valdreleases` and `statefulsets`." + `
 - ` + "`copy` needs no permission for two URLs. For a named Chroma, it must list `pods`, create `pods/portforward`, and get the Secret with the tokens." + `
   ` + "`copy --job` needs `jobs` and `pods/log` instead of the last two. The Job itself has no permissions." + `
+  ` + "To list the tenants of a single node, `copy` needs `pods/portforward` and a token, also with `--job`." + `
+  ` + "For a distributed Chroma, it needs `jobs` and `pods/log`. Without them, only `--all-tenants` fails." + `
 - ` + "`restart --wait`, `repair`, `compact`, `restore --wait` and `upgrade apply --wait`" + ` also need the permissions of ` + "`status`" + `.
 - ` + "`install` and `create`" + ` need permissions only with ` + "`--apply`" + `.
 

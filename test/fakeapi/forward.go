@@ -18,29 +18,42 @@ import (
 func (s *Server) forward(w http.ResponseWriter, r *http.Request) bool {
 	pod := path.Base(path.Dir(r.URL.Path))
 	switch isVald := strings.Contains(pod, "vald-"); {
-	case path.Base(r.URL.Path) != "portforward", !isVald && s.Chroma == nil:
+	case path.Base(r.URL.Path) != "portforward", !isVald && s.Chroma == nil && s.AgentAddress == "":
 		return false
 	case !isVald:
-		forwardTo(w, r, "8000", func() (net.Conn, error) { return (&net.Dialer{}).DialContext(r.Context(), "tcp", s.Chroma(pod)) })
+		open := ports{}
+		dial := func(address string) (net.Conn, error) {
+			return (&net.Dialer{}).DialContext(r.Context(), "tcp", address)
+		}
+		if s.Chroma != nil {
+			open["8000"] = func() (net.Conn, error) { return dial(s.Chroma(pod)) }
+		}
+		if s.AgentAddress != "" {
+			open["8001"] = func() (net.Conn, error) { return dial(s.AgentAddress) }
+		}
+		forwardTo(w, r, open)
 	case s.Vald == nil:
 		Fail(w, apierrors.NewServiceUnavailable("error dialing backend"))
 	default:
 		listener, server := bufconn.Listen(1<<16), s.Vald.server(pod)
 		go func() { _ = server.Serve(listener) }()
 		defer server.Stop()
-		forwardTo(w, r, "8081", listener.Dial)
+		forwardTo(w, r, ports{"8081": listener.Dial})
 	}
 	return true
 }
 
-func forwardTo(w http.ResponseWriter, r *http.Request, port string, dial func() (net.Conn, error)) {
+// ports of a Pod, by their numbers.
+type ports map[string]func() (net.Conn, error)
+
+func forwardTo(w http.ResponseWriter, r *http.Request, open ports) {
 	if _, err := httpstream.Handshake(r, w, []string{"portforward.k8s.io"}); err != nil {
 		return
 	}
 	connection := spdy.NewResponseUpgrader().UpgradeResponse(w, r, func(stream httpstream.Stream, accepted <-chan struct{}) error {
 		go func() {
 			<-accepted
-			relay(stream, port, dial)
+			relay(stream, open)
 		}()
 		return nil
 	})
@@ -49,9 +62,10 @@ func forwardTo(w http.ResponseWriter, r *http.Request, port string, dial func() 
 	}
 }
 
-func relay(stream httpstream.Stream, port string, dial func() (net.Conn, error)) {
+func relay(stream httpstream.Stream, open ports) {
 	defer stream.Close()
-	if stream.Headers().Get(corev1.StreamType) != corev1.StreamTypeData || stream.Headers().Get(corev1.PortHeader) != port {
+	dial := open[stream.Headers().Get(corev1.PortHeader)]
+	if stream.Headers().Get(corev1.StreamType) != corev1.StreamTypeData || dial == nil {
 		return
 	}
 	if server, err := dial(); err == nil {

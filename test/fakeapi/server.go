@@ -44,6 +44,8 @@ type Server struct {
 	Vald *Vald
 	// Chroma returns the address of the server behind the forwarded port of a Pod, and needs RealTime. Nil: no port is forwarded.
 	Chroma func(pod string) string
+	// AgentAddress is like Chroma, for the port of the agent in all Pods. Empty: this port is not forwarded.
+	AgentAddress string
 	// MetricsStatus is the HTTP status of the metrics API. Default: 200.
 	MetricsStatus int
 	// RealTime is for commands that also connect to other servers: Run then uses the network and the real clock.

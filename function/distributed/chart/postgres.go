@@ -1,0 +1,43 @@
+package chart
+
+import (
+	"net"
+	"net/url"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// URL of the database, without credentials.
+func (p Postgres) URL() string {
+	address := url.URL{
+		Scheme: "postgres", Host: net.JoinHostPort(p.Host, strconv.Itoa(int(p.Port))), Path: p.Database,
+		RawQuery: url.Values{"sslmode": {p.SSLMode}}.Encode(),
+	}
+	return address.String()
+}
+
+// PostgresOf a Pod of the sysdb. The spec can name another database, while the function refuses that change.
+func PostgresOf(pod corev1.PodSpec) (Postgres, bool) {
+	for _, container := range pod.Containers {
+		flags := map[string]string{}
+		for word := range strings.FieldsSeq(strings.Join(container.Command, " ")) {
+			name, value, _ := strings.Cut(word, "=")
+			flags[name] = value
+		}
+		port, err := strconv.ParseInt(flags["--db-port"], 10, 32)
+		if err != nil {
+			continue
+		}
+		for _, variable := range container.Env {
+			if from := variable.ValueFrom; variable.Name == "POSTGRES_PASSWORD" && from != nil && from.SecretKeyRef != nil {
+				return Postgres{
+					Host: flags["--db-address"], Port: int32(port), Database: flags["--db-name"], SSLMode: flags["--ssl-mode"],
+					Secret: from.SecretKeyRef.Name,
+				}, true
+			}
+		}
+	}
+	return Postgres{}, false
+}
