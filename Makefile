@@ -244,10 +244,16 @@ histories: ## Test repairs, compactions, erasures and restores on random data: H
 	HISTORIES=$(or $(HISTORIES),500) VECTURADB_HISTORIES=$(or $(VECTURADB_HISTORIES),100) \
 		$(TEST) -count=1 -timeout 180m -run 'TestHistories|TestTimelines' ./test/history
 
+OLD_CHROMAS := $(foreach version,0.4.24 0.5.23 0.6.3 1.0.21,$(CACHE)/old/$(version)/bin/chroma)
+
 .PHONY: applications-test
-applications-test: $(CACHE)/applications/requirements.txt $(RESTIC) ## Test the Python clients, LangChain and LlamaIndex through the gateway.
+applications-test: $(CACHE)/applications/requirements.txt $(OLD_CHROMAS) $(RESTIC) ## Test Python applications through the gateway, and on copies of old folders.
 	go build -o $(BIN)/agent ./agent
-	AGENT=$(BIN)/agent PYTHON=$(CACHE)/applications/bin/python $(TEST) -tags tools -count=1 -v ./test/applications
+	AGENT=$(BIN)/agent PYTHON=$(CACHE)/applications/bin/python OLD_PYTHONS=$(CACHE)/old $(TEST) -tags tools -count=1 -v ./test/applications
+
+$(CACHE)/old/%/bin/chroma:
+	python3 -m venv --clear $(CACHE)/old/$*
+	$(CACHE)/old/$*/bin/pip install --quiet --no-compile chromadb==$* 'numpy<2'
 
 $(CACHE)/applications/requirements.txt: test/applications/requirements.txt
 	python3 -m venv --clear $(@D)

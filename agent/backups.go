@@ -48,7 +48,9 @@ func (w Watch) forBackups() (http.Handler, *tls.Config, error) {
 		request.Out.Header.Del("Authorization")
 	}}
 	routes.Handle("GET /api/v2/", api)
-	routes.Handle("POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection}/get", api)
+	for _, verb := range []string{"get", "query"} {
+		routes.Handle("POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection}/"+verb, api)
+	}
 	authorized := func(response http.ResponseWriter, request *http.Request) {
 		// The kubelet can create the file while the server runs.
 		password, err := os.ReadFile(w.Password)

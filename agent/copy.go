@@ -8,7 +8,9 @@ import (
 	"io"
 
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/chromaapi"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/sizing"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 )
 
@@ -23,8 +25,8 @@ type Copy struct {
 func (c Copy) Run(ctx context.Context, out io.Writer) error {
 	transfer.LimitMemory()
 	report, err := c.run(ctx, out)
-	if err == nil && !report.Complete() {
-		err = exit.Errorf(exit.Unhealthy, "not all records are verified")
+	if exit.CodeOf(err) == exit.Usage { // Go ends a crashed program with the same code. The plugin changes it back.
+		err = exit.With(exit.Refused, err)
 	}
 	total := report.Total()
 	err = c.report(out, fmt.Sprintf("Records in the source: %d. Written: %d. Deleted: %d.", total.Records, total.Written, total.Deleted), err)
@@ -32,29 +34,24 @@ func (c Copy) Run(ctx context.Context, out io.Writer) error {
 }
 
 func (c Copy) run(ctx context.Context, out io.Writer) (transfer.Report, error) {
-	from, sourceErr := c.connect(c.Source, nil)
-	to, targetErr := c.connect(c.Target, nil)
-	if err := errors.Join(sourceErr, targetErr); err != nil {
+	from, sourceErr := c.connect(c.Source, chromaapi.Config{Loading: func(collections int) error {
+		if warning := sizing.LoadingWarning(int64(collections), 0, 0); warning != "" {
+			fmt.Fprintln(out, "warning: "+warning)
+		}
+		return nil
+	}})
+	to, targetErr := c.connect(c.Target, chromaapi.Config{})
+	options, err := transfer.OptionsOf(c.Choice)
+	if err := errors.Join(sourceErr, targetErr, err); err != nil {
 		return transfer.Report{}, err
 	}
-	plan, err := transfer.Compare(ctx, from, to, transfer.Options{
-		Selection:   transfer.Selection{Tenants: c.Tenants, Databases: c.Databases, Collections: c.Collections},
-		Rename:      transfer.Path{Tenant: c.ToTenant, Database: c.ToDatabase, Name: c.ToCollection},
-		OnlyMissing: c.OnlyMissing, Delete: c.Delete, Progress: logProgress(out),
+	options.OnlyMissing, options.Delete, options.DryRun = c.OnlyMissing, c.Delete, c.DryRun
+	options.Progress = logProgress(out)
+	return transfer.Run(ctx, from, to, options, func(_ transfer.Report, losses transfer.Losses) error {
+		if c.Yes {
+			return nil
+		}
+		return exit.Errorf(exit.Usage, "nothing was written. The copy needs --yes to overwrite %d records and the "+
+			"metadata of %d collections, and to delete %d records", losses.Overwritten, losses.Metadata, losses.Deleted)
 	})
-	switch {
-	case errors.Is(err, transfer.ErrSelection):
-		return transfer.Report{}, exit.With(exit.Refused, err)
-	case err != nil:
-		return transfer.Report{}, err
-	case plan.Report().Refused():
-		return plan.Report(), exit.With(exit.Refused, transfer.ErrRefused)
-	case c.DryRun:
-		return plan.Report(), nil
-	case !c.Yes && !plan.Losses().None():
-		losses := plan.Losses()
-		return plan.Report(), exit.Errorf(exit.Refused, "nothing was written. The copy needs --yes to overwrite %d records and the metadata of %d collections, and to delete %d records",
-			losses.Overwritten, losses.Metadata, losses.Deleted)
-	}
-	return plan.Apply(ctx)
 }

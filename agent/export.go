@@ -40,7 +40,7 @@ func (e Export) run(ctx context.Context, out io.Writer) (*v1alpha1.BackupStatus,
 		defer vald.Close()
 		return snapshot.saveRecords(ctx, vald, time.Now(), out)
 	}
-	server, err := e.connect(e.Chroma, e.tenants)
+	server, err := e.connect(e.Chroma, chromaapi.Config{Tenants: e.tenants})
 	if err != nil {
 		return nil, err
 	}

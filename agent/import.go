@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/function-chroma/function-chroma/agent/backup"
 	"github.com/function-chroma/function-chroma/internal/archive"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/chromaapi"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/transfer"
@@ -28,7 +28,8 @@ type Import struct {
 func (i Import) Run(ctx context.Context, out io.Writer) error {
 	transfer.LimitMemory()
 	message, err := i.run(ctx, out)
-	if errors.Is(err, archive.ErrOtherData) || errors.Is(err, backup.ErrNoChoice) {
+	if errors.Is(err, archive.ErrOtherData) || errors.Is(err, backup.ErrNoChoice) ||
+		errors.Is(err, transfer.ErrSelection) {
 		err = exit.With(exit.Refused, err)
 	}
 	return i.report(out, message, err)
@@ -36,7 +37,7 @@ func (i Import) Run(ctx context.Context, out io.Writer) error {
 
 func (i Import) run(ctx context.Context, out io.Writer) (string, error) {
 	if i.Vald.Gateway == "" {
-		server, err := i.connect(i.Chroma, nil)
+		server, err := i.connect(i.Chroma, chromaapi.Config{})
 		if err != nil {
 			return "", err
 		}
@@ -51,6 +52,11 @@ func (i Import) run(ctx context.Context, out io.Writer) (string, error) {
 }
 
 func (i Import) restore(ctx context.Context, to transfer.Target, out io.Writer) (string, error) {
+	options, err := transfer.OptionsOf(i.Choice)
+	if err != nil {
+		return "", err
+	}
+	options.Progress = logProgress(out)
 	restic, folder, err := i.workIn(i.Folder)
 	if err != nil {
 		return "", err
@@ -74,7 +80,7 @@ func (i Import) restore(ctx context.Context, to transfer.Target, out io.Writer) 
 	if err != nil {
 		return "", fmt.Errorf("nothing was restored: %w", err)
 	}
-	result, err := from.Restore(ctx, to, logProgress(out))
+	result, err := from.Restore(ctx, to, options)
 	logFailures(out, result)
 	total, problems := result.Total(), strings.Join(result.Problems(), " ")
 	switch {
@@ -83,21 +89,23 @@ func (i Import) restore(ctx context.Context, to transfer.Target, out io.Writer) 
 	case err != nil:
 		return "", err
 	case !result.Complete():
-		return "", fmt.Errorf("the target has only a part of the backup. Correct the cause, and restore %.8s again. %.1500s", chosen.ID, problems)
+		err := fmt.Errorf("the target has only a part of the backup: %d of %d records. "+
+			"Correct the cause, and restore %.8s again. %.1500s", total.Equal+total.Written, total.Records, chosen.ID, problems)
+		if result.OnlyUnfit() { // Another attempt of the Job would end alike.
+			err = exit.With(exit.Unhealthy, err)
+		}
+		return "", err
 	}
 	sentences := []string{restored(chosen), fmt.Sprintf("Verified records: %d.", total.Records)}
-	if present := total.Records - total.Written; present > 0 {
-		sentences = append(sentences, fmt.Sprintf("The target had %d of them already.", present))
+	if total.Equal > 0 {
+		sentences = append(sentences, fmt.Sprintf("The target had %d of them already.", total.Equal))
 	}
 	if lacks := from.Incomplete(); len(lacks) > 0 {
 		sentences = append(sentences, fmt.Sprintf("The backup is incomplete. It lacks all or a part of: %.800s.", strings.Join(lacks, ", ")))
 	}
-	for _, collection := range result.Collections {
-		for _, change := range collection.Changes {
-			if !slices.Contains(sentences, change) {
-				sentences = append(sentences, change)
-			}
-		}
+	notes := append(result.Warnings(), result.Changes()...)
+	if text := strings.Join(notes, " "); len(text) > 1500 {
+		notes = []string{fmt.Sprintf("%.1500s… The log of the Job has all warnings.", text)}
 	}
-	return strings.Join(sentences, " "), nil
+	return strings.Join(append(sentences, notes...), " "), nil
 }

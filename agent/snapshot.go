@@ -68,7 +68,7 @@ func (s snapshot) saveRecords(ctx context.Context, from transfer.Source, began t
 	var problems []string
 	status, err := s.save(ctx, began, func(ctx context.Context, folder string) (backup.Contents, int64, error) {
 		saved, err := archive.Save(ctx, from, folder, logProgress(out))
-		problems = saved.Report.Problems()
+		problems = append(saved.Report.Problems(), saved.Report.Warnings()...)
 		logFailures(out, saved.Report)
 		return backup.Contents{
 			Format: backup.FormatOfRecords(), Collections: len(saved.Report.Collections), Records: saved.Report.Total().Written,
@@ -76,7 +76,11 @@ func (s snapshot) saveRecords(ctx context.Context, from transfer.Source, began t
 		}, saved.Size, err
 	})
 	if err == nil && len(problems) > 0 {
-		status.Message = strings.TrimSpace(fmt.Sprintf("%.500s %s", problems[0], status.Message))
+		first := fmt.Sprintf("%.400s", problems[0])
+		if len(problems) > 1 {
+			first += fmt.Sprintf(" The log of the Job has %d more.", len(problems)-1)
+		}
+		status.Message = strings.TrimSpace(first + " " + status.Message)
 	}
 	return status, err
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -24,11 +23,11 @@ type Connecting struct {
 }
 
 // connect to a Chroma with the token and the certificate in its folders.
-func (c Connecting) connect(to arguments.Chroma, tenants func(context.Context) ([]string, error)) (*chromaapi.Server, error) {
+func (c Connecting) connect(to arguments.Chroma, config chromaapi.Config) (*chromaapi.Server, error) {
 	if to.Server == "" {
 		return nil, errors.New("the URL of a server is missing")
 	}
-	config := chromaapi.Config{URL: to.Server, Tenants: tenants, Patience: c.Patience, FirstContact: c.Patience}
+	config.URL, config.Patience, config.FirstContact = to.Server, c.Patience, c.Patience
 	config.Waiting = func(cause error) { fmt.Fprintf(os.Stderr, "waiting for %s: %v\n", to.Server, cause) }
 	if to.Tokens != "" {
 		files, err := access.ReadSecret(to.Tokens)
@@ -58,8 +57,11 @@ func logProgress(out io.Writer) func(transfer.Progress) {
 	return transfer.ProgressLines(func(line string) { fmt.Fprintln(out, line) })
 }
 
-// logFailures names more of them than a termination message has room for.
+// logFailures names more failures and warnings than a termination message has room for.
 func logFailures(out io.Writer, report transfer.Report) {
+	for _, warning := range report.Warnings() {
+		fmt.Fprintln(out, "warning: "+warning)
+	}
 	for _, problem := range report.Problems() {
 		fmt.Fprintln(out, problem)
 	}

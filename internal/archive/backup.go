@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,12 +20,18 @@ type Saved struct {
 	Incomplete []string
 }
 
+// A Surveyor is a source that can have data which a restore would refuse.
+type Surveyor interface {
+	SurveyBackup(collection transfer.Collection) transfer.Survey
+}
+
 // Save all that a source has as an archive in an empty folder.
 func Save(ctx context.Context, from transfer.Source, folder string, progress func(transfer.Progress)) (saved Saved, err error) {
 	draft, err := Create(folder)
 	if err != nil {
 		return saved, err
 	}
+	draft.surveyor, _ = from.(Surveyor)
 	plan, err := transfer.Compare(ctx, from, draft, transfer.Options{Progress: progress})
 	if err != nil {
 		return saved, err
@@ -33,7 +40,8 @@ func Save(ctx context.Context, from transfer.Source, folder string, progress fun
 		return saved, err
 	}
 	saved.Incomplete = slices.Clone(saved.Report.Gaps)
-	for _, collection := range saved.Report.Collections {
+	for i, collection := range saved.Report.Collections {
+		saved.Report.Collections[i].Warnings = slices.Concat(collection.Warnings, draft.warnings[collection.Source])
 		if collection.Incomplete() {
 			saved.Incomplete = append(saved.Incomplete, collection.Source.Short())
 		}
@@ -45,18 +53,25 @@ func Save(ctx context.Context, from transfer.Source, folder string, progress fun
 // ErrOtherData says that a target has data which a restore would mix with, or overwrite.
 var ErrOtherData = errors.New("the target has other data, and a backup is never restored over existing data")
 
-// Restore an archive. The target may have a part of it, like that of an interrupted restore, but nothing else.
-func (a *Archive) Restore(ctx context.Context, to transfer.Target, progress func(transfer.Progress)) (transfer.Report, error) {
-	if err := a.refuseOtherCollections(ctx, to); err != nil {
-		return transfer.Report{}, err
+// Restore writes all that the target can hold. The target may have a part of the archive, like that of an interrupted
+// restore, but nothing else. If the options choose a part, only its collections must be free of other data.
+func (a *Archive) Restore(ctx context.Context, to transfer.Target, options transfer.Options) (transfer.Report, error) {
+	if options.Selection.All() {
+		if err := a.refuseOtherCollections(ctx, to, options.Rename); err != nil {
+			return transfer.Report{}, err
+		}
 	}
-	plan, err := transfer.Compare(ctx, a, to, transfer.Options{Progress: progress})
+	options.Partial = true
+	plan, err := transfer.Compare(ctx, a, to, options)
 	if err != nil {
 		return transfer.Report{}, err
 	}
 	for _, found := range plan.Report().Collections {
 		switch {
-		case found.Incomplete() && found.Refusal == "": // Then it is unknown what the target has.
+		case found.New:
+		case found.Refusal != "": // Then the collection in the target is not from this backup.
+			return plan.Report(), transfer.ErrRefused
+		case found.Error != "": // Then it is unknown what the target has.
 			return plan.Report(), fmt.Errorf("cannot compare the backup with the target: %s", strings.Join(plan.Report().Problems(), " "))
 		case found.Different+found.Surplus > 0:
 			return plan.Report(), fmt.Errorf("%w: %d records of %s are not those of the backup", ErrOtherData, found.Different+found.Surplus, found.Target.Short())
@@ -68,17 +83,21 @@ func (a *Archive) Restore(ctx context.Context, to transfer.Target, progress func
 	return plan.Apply(ctx)
 }
 
-func (a *Archive) refuseOtherCollections(ctx context.Context, to transfer.Target) error {
+func (a *Archive) refuseOtherCollections(ctx context.Context, to transfer.Target, rename transfer.Path) error {
 	var selection transfer.Selection
 	for _, database := range a.manifest.Databases {
-		selection.Tenants = append(selection.Tenants, database.Tenant)
+		selection.Tenants = append(selection.Tenants, cmp.Or(rename.Tenant, database.Tenant))
+	}
+	saved := map[transfer.Path]bool{}
+	for path := range a.entries {
+		saved[rename.ApplyTo(path)] = true
 	}
 	there, err := to.Catalog(ctx, selection)
 	if err != nil {
 		return fmt.Errorf("cannot list the target: %w", err)
 	}
 	for _, collection := range there.Collections {
-		if _, saved := a.entries[collection.Path]; !saved {
+		if !saved[collection.Path] {
 			return fmt.Errorf("%w: the backup does not have its collection %s", ErrOtherData, collection.Short())
 		}
 	}

@@ -1,4 +1,4 @@
-// Package archive reads and writes the folder of a backup that was made through the API. docs/development/formats.md
+// Package archive reads and writes the folder of a backup that was made through the API. docs/development/records.md
 // describes it for other programs.
 package archive
 

@@ -20,12 +20,16 @@ type Draft struct {
 	folder   string
 	manifest manifest
 	size     int64
+	// surveyor can be nil. warnings has what it has found.
+	surveyor Surveyor
+	warnings map[transfer.Path][]string
 }
 
 // Create a draft in an empty folder.
 func Create(folder string) (*Draft, error) {
 	empty := manifest{Format: format, Version: Version, Databases: []transfer.Database{}, Collections: []entry{}}
-	return &Draft{folder: folder, manifest: empty}, os.Mkdir(filepath.Join(folder, recordsDir), 0o700)
+	draft := &Draft{folder: folder, manifest: empty, warnings: map[transfer.Path][]string{}}
+	return draft, os.Mkdir(filepath.Join(folder, recordsDir), 0o700)
 }
 
 // Finish the archive with the names of what it lacks, and return the size of its records in bytes.
@@ -56,14 +60,18 @@ func (d *Draft) CreateDatabase(_ context.Context, database transfer.Database) er
 }
 
 // Write creates the file of a collection.
-func (d *Draft) Write(_ context.Context, wanted transfer.Collection, _ *transfer.Collection) (transfer.Writer, error) {
-	listed := entry{Collection: wanted, File: fileOf(wanted.Path)}
+func (d *Draft) Write(_ context.Context, desired transfer.Collection, _ *transfer.Collection) (transfer.Writer, error) {
+	listed := entry{Collection: desired, File: fileOf(desired.Path)}
 	listed.Sparse = false // A restore searches for sparse vectors only where there are some.
 	file, err := os.OpenFile(filepath.Join(d.folder, listed.File), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return nil, err
 	}
-	return &writer{records: newRecords(file), draft: d, listed: listed, sum: sha256.New()}, nil
+	w := &writer{records: newRecords(file), draft: d, listed: listed, sum: sha256.New()}
+	if d.surveyor != nil {
+		w.survey = d.surveyor.SurveyBackup(desired)
+	}
+	return w, nil
 }
 
 type writer struct {
@@ -72,7 +80,11 @@ type writer struct {
 	draft  *Draft
 	listed entry
 	sum    hash.Hash
+	// survey can be nil.
+	survey transfer.Survey
 }
+
+func (w *writer) Record(searches []transfer.Search) { w.listed.Searches = searches }
 
 func (w *writer) Add(_ context.Context, all []transfer.Record) error {
 	w.mutex.Lock()
@@ -94,6 +106,9 @@ func (w *writer) Add(_ context.Context, all []transfer.Record) error {
 		w.sum.Write(text.Bytes())
 		w.index(record.ID, text.Len())
 		w.listed.Sparse = w.listed.Sparse || record.Metadata.HasSparse()
+		if w.survey != nil {
+			w.survey.Add(record)
+		}
 	}
 	return nil
 }
@@ -107,6 +122,9 @@ func (*writer) Delete(context.Context, []string) error           { return errApp
 func (w *writer) Close(context.Context) error {
 	w.listed.Records, w.listed.SHA256 = len(w.lines), hex.EncodeToString(w.sum.Sum(nil))
 	w.draft.manifest.Collections = append(w.draft.manifest.Collections, w.listed)
+	if w.survey != nil {
+		w.draft.warnings[w.listed.Path] = w.survey.Warnings()
+	}
 	w.draft.size += w.size()
 	return errors.Join(w.file.Truncate(w.size()), w.file.Close())
 }

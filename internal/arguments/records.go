@@ -1,6 +1,9 @@
 package arguments
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // The commands that move records through the API of a system.
 const (
@@ -76,6 +79,7 @@ func (e *Export) flags() (string, []flag) {
 type Import struct {
 	Chroma   Chroma     `embed:""`
 	Vald     Vald       `embed:""`
+	Choice   Choice     `embed:""`
 	Folder   string     `help:"Folder for a temporary copy of the records." required:""`
 	Of       string     `help:"Name of the backups, as NAME or NAMESPACE/NAME." required:""`
 	Snapshot string     `default:"latest" help:"ID of the snapshot, or latest."`
@@ -83,7 +87,7 @@ type Import struct {
 }
 
 func (i *Import) flags() (string, []flag) {
-	return CommandImport, append(append(i.Chroma.flags(""), i.Vald.flags()...),
+	return CommandImport, append(slices.Concat(i.Chroma.flags(""), i.Vald.flags(), i.Choice.flags()),
 		text("folder", &i.Folder),
 		text("of", &i.Of),
 		optional(text("snapshot", &i.Snapshot)),
@@ -93,28 +97,17 @@ func (i *Import) flags() (string, []flag) {
 
 // Copy records from one Chroma to another.
 type Copy struct {
-	Source       Chroma   `embed:"" prefix:"source-"`
-	Target       Chroma   `embed:"" prefix:"target-"`
-	Tenants      []string `help:"Tenant to copy." name:"tenant" sep:"none"`
-	Databases    []string `help:"Database to copy." name:"database" sep:"none"`
-	Collections  []string `help:"Collection to copy." name:"collection" sep:"none"`
-	ToTenant     string   `help:"Name of the tenant in the target."`
-	ToDatabase   string   `help:"Name of the database in the target."`
-	ToCollection string   `help:"Name of the collection in the target."`
-	OnlyMissing  bool     `help:"Overwrite no record."`
-	Delete       bool     `help:"Delete the records that only the target has."`
-	DryRun       bool     `help:"Only compare."`
-	Yes          bool     `help:"Overwrite and delete. Without it, the command writes nothing if it would have to."`
+	Source      Chroma `embed:"" prefix:"source-"`
+	Target      Chroma `embed:"" prefix:"target-"`
+	Choice      Choice `embed:""`
+	OnlyMissing bool   `help:"Overwrite no record."`
+	Delete      bool   `help:"Delete the records that only the target has."`
+	DryRun      bool   `help:"Only compare."`
+	Yes         bool   `help:"Overwrite and delete. Without it, the command writes nothing if it would have to."`
 }
 
 func (c *Copy) flags() (string, []flag) {
-	return CommandCopy, append(append(c.Source.flags("source-"), c.Target.flags("target-")...),
-		texts("tenant", &c.Tenants),
-		texts("database", &c.Databases),
-		texts("collection", &c.Collections),
-		optional(text("to-tenant", &c.ToTenant)),
-		optional(text("to-database", &c.ToDatabase)),
-		optional(text("to-collection", &c.ToCollection)),
+	return CommandCopy, append(slices.Concat(c.Source.flags("source-"), c.Target.flags("target-"), c.Choice.flags()),
 		boolean("only-missing", &c.OnlyMissing, false),
 		boolean("delete", &c.Delete, false),
 		boolean("dry-run", &c.DryRun, false),

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/internal/transfer/paging"
 )
 
 // GapTenants is the gap of a catalog whose Config.Tenants has failed. The cause follows it.
@@ -42,6 +43,10 @@ type identity struct {
 func (s *Server) Catalog(ctx context.Context, of transfer.Selection) (transfer.Catalog, error) {
 	catalog, err := s.catalog(ctx, of)
 	catalog.Collections = slices.DeleteFunc(catalog.Collections, isFork)
+	if err == nil && s.config.Loading != nil && len(catalog.Collections) > 0 &&
+		!s.open(catalog.Collections[0]).can.distributed() {
+		err = s.config.Loading(len(catalog.Collections))
+	}
 	return catalog, err
 }
 
@@ -69,6 +74,9 @@ func (s *Server) catalog(ctx context.Context, of transfer.Selection) (catalog tr
 		if err != nil {
 			return catalog, fmt.Errorf("cannot list the databases of the tenant %q: %w", tenant, err)
 		}
+		if len(names) > 0 {
+			catalog.Tenants = append(catalog.Tenants, tenant)
+		}
 		for _, name := range names {
 			database := transfer.Database{Tenant: tenant, Name: name}
 			if !of.HasDatabase(database) {
@@ -90,17 +98,22 @@ func (s *Server) catalog(ctx context.Context, of transfer.Selection) (catalog tr
 			}
 		}
 	}
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.witnesses = slices.Clone(catalog.Collections[:min(len(catalog.Collections), 5)])
 	return catalog, nil
 }
 
 // databases of a tenant, sorted. A tenant without any has one without a name.
 func (s *Server) databases(ctx context.Context, tenant string, own identity, chosen []string) (names []string, err error) {
-	all, err := listing[described]{size: 100, id: func(d described) string { return d.Name }, fetch: s.pagesOf(ctx, databasesPath(tenant))}.all()
+	all, err := s.list(ctx, databasesPath(tenant))
 	switch status := statusOf(err); {
 	case status == http.StatusForbidden && tenant == own.Tenant && len(chosen) > 0:
 		return chosen, nil
 	case status == http.StatusForbidden && tenant == own.Tenant: // The token opens only these.
 		return own.Databases, nil
+	case status == http.StatusMethodNotAllowed:
+		return nil, cmp.Or(s.tooOld(ctx), err)
 	case isAbsent(err):
 		return nil, nil
 	case err != nil:
@@ -116,7 +129,6 @@ func (s *Server) databases(ctx context.Context, tenant string, own identity, cho
 	for _, database := range all {
 		names = append(names, database.Name)
 	}
-	slices.Sort(names)
 	return names, nil
 }
 
@@ -126,20 +138,29 @@ func (s *Server) collections(ctx context.Context, database transfer.Database) ([
 		return nil, nil
 	}
 	path := collectionsPath(transfer.Path{Tenant: database.Tenant, Database: database.Name})
-	all, err := listing[described]{size: 100, id: func(d described) string { return d.ID }, fetch: s.pagesOf(ctx, path)}.all()
-	slices.SortStableFunc(all, func(a, b described) int { return strings.Compare(a.Name, b.Name) })
-	// A collection that was created again during the listing is there twice. The later one exists.
-	slices.Reverse(all)
-	all = slices.CompactFunc(all, func(a, b described) bool { return a.Name == b.Name })
-	slices.Reverse(all)
-	return all, err
+	return s.list(ctx, path)
 }
 
-func (s *Server) pagesOf(ctx context.Context, path string) func(offset, limit int) ([]described, error) {
-	return func(offset, limit int) (page []described, err error) {
-		err = s.call(ctx, get(fmt.Sprintf("%s?limit=%d&offset=%d", path, limit, offset)), &page)
-		return page, err
+// list returns databases or collections, sorted by their names.
+func (s *Server) list(ctx context.Context, path string) ([]described, error) {
+	// One that is created again during the listing appears with two IDs. The later answer has the one that exists.
+	latest := map[string]described{}
+	pages, err := paging.List[described]{
+		Size: 100, ID: func(d described) string { return d.ID },
+		Fetch: func(offset, limit int) (page []described, err error) {
+			err = s.call(ctx, get(fmt.Sprintf("%s?limit=%d&offset=%d", path, limit, offset)), &page)
+			for _, one := range page {
+				latest[one.Name] = one
+			}
+			return page, err
+		},
+	}.Pages()
+	all := slices.Concat(pages...)
+	for i, one := range all {
+		all[i] = latest[one.Name]
 	}
+	slices.SortFunc(all, func(a, b described) int { return strings.Compare(a.Name, b.Name) })
+	return slices.CompactFunc(all, func(a, b described) bool { return a.Name == b.Name }), err
 }
 
 // CreateDatabase and its tenant, unless they exist.

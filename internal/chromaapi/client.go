@@ -2,6 +2,7 @@ package chromaapi
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -28,6 +29,8 @@ const longestPause = 5 * time.Second
 // A request to the server. All requests of this package can be repeated.
 type request struct {
 	method, path string
+	// api comes before the path. Empty: /api/v2.
+	api string
 	// body is nil or is sent as JSON.
 	body any
 	// most bytes of the answer. 0: no limit.
@@ -140,6 +143,10 @@ func (s *Server) callWithin(ctx context.Context, patience time.Duration, r reque
 	if err != nil || into == nil {
 		return err
 	}
+	return decode(r, answer, into)
+}
+
+func decode(r request, answer []byte, into any) error {
 	if err := json.Unmarshal(answer, into); err != nil {
 		return fmt.Errorf("the answer to %s is not one of Chroma: %w", r.path, err)
 	}
@@ -158,7 +165,7 @@ func (s *Server) send(ctx context.Context, r request) ([]byte, error) {
 			return nil, &statusError{status: http.StatusBadRequest, message: err.Error()}
 		}
 	}
-	out, err := http.NewRequestWithContext(ctx, r.method, s.config.URL+"/api/v2"+r.path, body)
+	out, err := http.NewRequestWithContext(ctx, r.method, s.config.URL+cmp.Or(r.api, "/api/v2")+r.path, body)
 	if err != nil {
 		return nil, fmt.Errorf("cannot create a request: %w", err)
 	}

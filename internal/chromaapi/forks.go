@@ -117,31 +117,6 @@ type forkReader struct {
 	beats sync.WaitGroup
 }
 
-// IDs must be as many as the fork counts, because it does not change.
-func (r *forkReader) IDs(ctx context.Context, page func([]string) error) error {
-	listed, counted := 0, 0
-	err := r.records.IDs(ctx, func(ids []string) error {
-		listed += len(ids)
-		return page(ids)
-	})
-	if err == nil {
-		err = r.server.call(ctx, get(r.path+"/count"), &counted)
-	}
-	if err == nil && listed != counted {
-		return fmt.Errorf("the fork counts %d records, but lists %d", counted, listed)
-	}
-	return err
-}
-
-// Get needs IDs that the fork has listed.
-func (r *forkReader) Get(ctx context.Context, ids []string) ([]transfer.Record, error) {
-	found, err := r.records.Get(ctx, ids)
-	if err == nil && len(found) < len(ids) {
-		return nil, transfer.RecordError{Cause: errors.New("the fork lists it, but does not return it")}
-	}
-	return found, err
-}
-
 func (r *forkReader) Close(ctx context.Context) error {
 	r.stop()
 	r.beats.Wait()

@@ -2,12 +2,12 @@ package chromaapi
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
+	"slices"
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/internal/transfer/paging"
 )
 
 const (
@@ -15,8 +15,6 @@ const (
 	largestAnswer = 8 << 20
 	// largestList of IDs.
 	largestList = 24 << 20
-	// largestDistributed record. Distributed Chroma acknowledges a much larger one, and then never indexes the collection again.
-	largestDistributed = 4 << 20
 )
 
 // records of one collection.
@@ -26,9 +24,19 @@ type records struct {
 	can    abilities
 }
 
+// open needs a collection of the catalog, which has asked for the abilities.
+func (s *Server) open(collection transfer.Collection) records {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return records{server: s, path: pathByID(collection), can: *s.known}
+}
+
 // Count the records of a collection.
 func (s *Server) Count(ctx context.Context, collection transfer.Collection) (count int, err error) {
-	err = s.call(ctx, get(pathByID(collection)+"/count"), &count)
+	if _, err := s.abilities(ctx); err != nil {
+		return 0, err
+	}
+	count, err = s.open(collection).count(ctx)
 	if !isAbsent(err) {
 		return count, err
 	}
@@ -43,11 +51,10 @@ func (s *Server) Count(ctx context.Context, collection transfer.Collection) (cou
 
 // Read opens a collection that clients may change meanwhile.
 func (s *Server) Read(ctx context.Context, collection transfer.Collection) (transfer.Reader, error) {
-	can, err := s.abilities(ctx)
-	if err == nil {
-		_, err = s.Count(ctx, collection)
+	if _, err := s.Count(ctx, collection); err != nil {
+		return nil, err
 	}
-	return records{server: s, path: pathByID(collection), can: can}, err
+	return s.open(collection), nil
 }
 
 func (records) Close(context.Context) error { return nil }
@@ -55,24 +62,30 @@ func (records) Close(context.Context) error { return nil }
 func (r records) IDs(ctx context.Context, page func([]string) error) error {
 	// A single node sorts all earlier records for each page, so the pages are as large as the memory of both sides allows.
 	// Distributed Chroma seeks, but reads whole records.
-	ids := listing[string]{size: 1 << 19, id: func(id string) string { return id }}
-	if r.can.distributed() {
-		ids.size = 10_000
+	ids := paging.List[string]{
+		Size: 1 << 19, ID: func(id string) string { return id }, Count: func() (int, error) { return r.count(ctx) },
 	}
-	ids.fetch = func(offset, limit int) ([]string, error) {
+	if r.can.distributed() {
+		ids.Size = 10_000
+	}
+	ids.Fetch = func(offset, limit int) ([]string, error) {
 		ask := post(r.path+"/get", map[string]any{"include": []string{}, "offset": offset, "limit": limit})
 		ask.most = largestList
 		var answer columns
-		err := r.server.call(ctx, ask, &answer)
+		err := r.ask(ctx, ask, &answer)
 		if err == nil && answer.IDs == nil { // It must not pass for an empty collection.
 			err = errors.New("the answer has no list of IDs")
 		}
 		return answer.IDs, err
 	}
-	if err := r.server.call(ctx, get(r.path+"/count"), &ids.expected); err != nil {
-		return err
+	pages, incomplete := ids.Pages()
+	for i := range pages {
+		if err := page(pages[i]); err != nil {
+			return err
+		}
+		pages[i] = nil // The caller needs the memory.
 	}
-	return ids.each(page)
+	return incomplete
 }
 
 func (r records) Get(ctx context.Context, ids []string) ([]transfer.Record, error) {
@@ -95,6 +108,15 @@ func (r records) Get(ctx context.Context, ids []string) ([]transfer.Record, erro
 }
 
 func (r records) Add(ctx context.Context, all []transfer.Record) error {
+	for i := slices.IndexFunc(all, r.isLarge); i >= 0; i = slices.IndexFunc(all, r.isLarge) {
+		if err := r.write(ctx, "/add", all[:i]); err != nil {
+			return err
+		}
+		if err := r.addLarge(ctx, all[i]); err != nil {
+			return err
+		}
+		all = all[i+1:]
+	}
 	return r.write(ctx, "/add", all)
 }
 
@@ -129,48 +151,20 @@ func (r records) Delete(ctx context.Context, ids []string) error {
 }
 
 func (r records) write(ctx context.Context, verb string, all []transfer.Record) error {
-	if len(all) > r.can.MaxBatchSize {
+	var parts []transfer.Record
+	for _, record := range all {
+		if r.isLarge(record) {
+			parts = append(parts, inParts(record)...)
+		} else {
+			parts = append(parts, record)
+		}
+	}
+	switch {
+	case len(parts) == 0:
+		return nil
+	case len(parts) > r.can.MaxBatchSize:
 		return fmt.Errorf("the batch is %w", transfer.ErrTooLarge)
 	}
-	for _, record := range all {
-		if r.can.distributed() && textSize(record) > largestDistributed { // It has grown since the comparison.
-			return transfer.RecordError{Cause: errors.New("distributed Chroma cannot index a record with more than 4 MiB")}
-		}
-	}
-	_, err := r.call(ctx, post(r.path+verb, encodeRecords(all, r.can.Base64)))
+	_, err := r.call(ctx, post(r.path+verb, encodeRecords(parts, r.can.Base64)))
 	return err
-}
-
-func textSize(record transfer.Record) (size int) {
-	for key, value := range record.Metadata {
-		size += len(key) + len(value)
-	}
-	for _, text := range []*string{&record.ID, record.Document, record.URI} {
-		if text != nil {
-			size += len(*text)
-		}
-	}
-	return size
-}
-
-// call the server about some records. Chroma answers 500 both for a record that it cannot read, and while a component
-// restarts. The record is at fault if the request fails again between two successful counts of the collection.
-func (r records) call(ctx context.Context, ask request) (answer json.RawMessage, err error) {
-	counted := false
-	err = r.server.persist(ctx, r.server.config.Patience, func() (again bool, err error) {
-		answer, err = r.server.send(ctx, ask)
-		if statusOf(err) == http.StatusInternalServerError && isTransient(err) {
-			if _, failed := r.server.send(ctx, get(r.path+"/count")); failed == nil {
-				answer, err = r.server.send(ctx, ask)
-				_, failed = r.server.send(ctx, get(r.path+"/count"))
-				counted = failed == nil && statusOf(err) == http.StatusInternalServerError
-			}
-		}
-		return isTransient(err) && !counted, err
-	})
-	if status := statusOf(err); counted || status == http.StatusBadRequest || status == http.StatusUnprocessableEntity ||
-		status == http.StatusNotImplemented {
-		return nil, transfer.RecordError{Cause: err}
-	}
-	return answer, err
 }

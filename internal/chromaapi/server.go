@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -27,6 +28,9 @@ type Config struct {
 	Patience time.Duration
 	// Waiting can be nil. It gets the cause every few seconds while a request is repeated, from several goroutines.
 	Waiting func(cause error)
+	// Loading can be nil. It gets the number of chosen collections of a single node, before the first is read. Such a
+	// server keeps the index of each in memory from then on. An error ends the work.
+	Loading func(collections int) error
 	// FirstContact is the patience before the first answer, when the address can be wrong. 0: five seconds.
 	FirstContact time.Duration
 }
@@ -40,6 +44,8 @@ type Server struct {
 	known *abilities
 	// probed is nil until the first collection is admitted.
 	probed *abilities
+	// witnesses are some collections, which show whether the server works while another one fails.
+	witnesses []transfer.Collection
 }
 
 // New returns a server. It connects at the first call.
@@ -61,8 +67,8 @@ type abilities struct {
 		Features []string `json:"features"`
 	} `json:"server"`
 
-	// lists in metadata and schemas are known only after probe.
-	lists, schemas bool
+	// Only probe knows whether the server has lists in metadata and schemas, and accepts any key in metadata.
+	lists, schemas, anyKey bool
 }
 
 // distributed Chroma advises at most 1,000 records for a write. A single node names the limit of SQLite, which is higher.
@@ -81,12 +87,25 @@ func (s *Server) abilities(ctx context.Context) (abilities, error) {
 	var answer abilities
 	err := s.callWithin(ctx, s.config.FirstContact, get("/pre-flight-checks"), &answer)
 	if statusOf(err) == http.StatusNotFound || err == nil && answer.MaxBatchSize == 0 {
-		return answer, fmt.Errorf("%s does not have the API v2 of Chroma", s.config.URL)
+		return answer, cmp.Or(s.tooOld(ctx), fmt.Errorf("%s does not have the API v2 of Chroma", s.config.URL))
 	}
 	if err == nil {
 		s.known = &answer
 	}
 	return answer, err
+}
+
+var firstVersions = regexp.MustCompile(`^"(0\.\d+\.\d+)"$`)
+
+// tooOld returns advice if the server is a Chroma 0.x, for a caller that has missed a part of the API.
+func (s *Server) tooOld(ctx context.Context) error {
+	answer, _ := s.send(ctx, request{method: http.MethodGet, api: "/api/v1", path: "/version", most: 100})
+	version := firstVersions.FindSubmatch(answer)
+	if version == nil {
+		return nil
+	}
+	return fmt.Errorf("the server is Chroma %s, whose API is too old for a copy. "+
+		"Stop it, and move its files instead, as docs/backup.md says in \"Move the files of another server\"", version[1])
 }
 
 // probe finds out what the server does not say about itself. Neither request can change anything: one names no record and
@@ -106,7 +125,9 @@ func (s *Server) probe(ctx context.Context, database transfer.Path) (abilities, 
 	err = s.call(ctx, post(collectionsPath(database)+pathOf(none, "update"), withList), nil)
 	can.lists, can.schemas = statusOf(err) != http.StatusUnprocessableEntity, true
 	if !can.lists { // Schemas are older than lists. A server without them ignores even an invalid one.
-		err = s.call(ctx, post(collectionsPath(database), map[string]any{"name": "", "schema": map[string]any{}}), nil)
+		invalid := map[string]any{"name": "", "schema": map[string]any{}, "metadata": map[string]int{"": 0}}
+		err = s.call(ctx, post(collectionsPath(database), invalid), nil)
+		can.anyKey = statusOf(err) == http.StatusBadRequest && !strings.Contains(err.Error(), "metadata")
 		can.schemas = statusOf(err) == http.StatusUnprocessableEntity
 	}
 	if isTransient(err) {

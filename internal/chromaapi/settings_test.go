@@ -29,7 +29,7 @@ func TestAdmit(t *testing.T) {
 		"OldKey":               {can: single, wanted: `{"metadata": {"$a": 1}}`, refusal: `"$a"`},
 		"Vald":                 {can: single, wanted: `{"tenant": ""}`, refusal: "only a Vald"},
 		"OtherFunction":        {can: single, wanted: `{"configuration": {"embedding_function": {"type": "known", "name": "a"}}}`, existing: `{}`, refusal: "embedding function"},
-		"ShortName":            {can: single, wanted: `{"name": "x"}`, refusal: "three characters"},
+		"ShortName":            {can: single, wanted: `{"name": "x"}`, refusal: "3 to 512"},
 		"OtherTuning":          {can: single, wanted: large, existing: `{"configuration": {"hnsw": {"ef_search": 1}}}`, change: "own settings"},
 		"OtherSchema":          {can: vectura, wanted: sparse, existing: `{}`, change: "keeps its own schema"},
 	} {
@@ -50,7 +50,7 @@ func TestAdmit(t *testing.T) {
 
 func TestOnlyCosineVectorsMayDiffer(t *testing.T) {
 	for _, tc := range []struct {
-		space  string
+		space  space
 		stored float32
 		want   bool
 	}{{"l2", 1.0000001, false}, {"ip", 1.0000001, false}, {"cosine", 1.0000002, true}, {"cosine", 1.000001, false}} {

@@ -2,21 +2,9 @@ package transfer
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
-
-	"golang.org/x/sync/errgroup"
-)
-
-// An intent says what a write may do with a record that the target has.
-type intent int
-
-const (
-	// add leaves it unchanged. A client can have written it since the comparison.
-	add intent = iota
-	overwrite
 )
 
 // A writing is a task with both collections open.
@@ -29,222 +17,114 @@ type writing struct {
 	writeLock sync.Mutex
 }
 
-// apply what the comparison has found.
+// apply writes what the comparison has found, and proves the result. It deletes only after that proof.
 func (t *task) apply(ctx context.Context, from Source, to Target) (err error) {
 	w := &writing{task: t}
 	if w.from, err = from.Read(ctx, t.source); err != nil {
 		return fmt.Errorf("cannot read the source: %w", err)
 	}
-	defer closeAfter(ctx, w.from, &err)
-	if w.to, err = to.Write(ctx, t.wanted(), t.existing); err != nil {
-		return fmt.Errorf("cannot prepare the collection in the target: %w", err)
+	if w.to, err = to.Write(ctx, t.desired(), t.existing); err != nil {
+		closeAfter(ctx, w.from, &err)
+		return fmt.Errorf("cannot prepare the collection in the target: %s", err.Error()) // See ofTarget.
 	}
 	defer closeAfter(ctx, w.to, &err)
-	t.begin(StepWrite, t.report.Missing+len(t.different))
-	missing := listOf(t.missing)
+	total := len(t.pending)
 	if t.targetEmpty {
-		missing = w.allMissing
+		total, t.ledger = t.report().Records, newLedger()
 	}
-	if err := w.copy(ctx, missing, add); err != nil {
-		return err
-	}
-	if err := w.copy(ctx, listOf(t.different), overwrite); err != nil || len(t.surplus) == 0 {
-		return err
-	}
-	t.begin(StepDelete, len(t.surplus))
-	return inBatches(&t.sourceReads, t.surplus, func(ids []string) error { return w.remove(ctx, ids) }, t.failure(sourceFails))
-}
-
-// allMissing lists the source. Its records can have changed since they were counted.
-func (w *writing) allMissing(ctx context.Context, page func([]string) error) error {
-	listed := 0
-	err := w.from.IDs(ctx, func(ids []string) error {
-		listed += len(ids)
-		return page(ids)
-	})
-	if err == nil {
-		w.advance(0, func() { w.report.Records, w.report.Missing = listed, listed })
-	}
-	return err
-}
-
-// copy reads one batch while it writes a second and verifies a third.
-func (w *writing) copy(ctx context.Context, list lister, may intent) error {
-	group, ctx := errgroup.WithContext(ctx)
-	read, written := make(chan []Record), make(chan []Record)
-	// What was read before a failure of the source is still written.
-	var unread error
-	group.Go(func() error {
-		defer close(read)
-		unread = list(ctx, func(ids []string) error {
-			return inBatches(&w.sourceReads, ids, func(ids []string) error {
-				records, err := w.from.Get(ctx, ids)
-				if err != nil || len(records) == 0 {
-					return err
-				}
-				return send(ctx, read, inOrder(records, ids))
-			}, w.failure(sourceFails))
-		})
-		return nil
-	})
-	group.Go(func() error {
-		defer close(written)
-		for records := range read {
-			accepted, err := w.write(ctx, records, may)
-			if err == nil {
-				err = send(ctx, written, accepted)
-			}
-			if err != nil {
-				return fmt.Errorf("cannot write to the target: %w", err)
-			}
-		}
-		return nil
-	})
-	group.Go(func() error {
-		for records := range written {
-			if err := w.verify(ctx, records, may); err != nil {
-				return fmt.Errorf("cannot read the target back: %w", err)
-			}
-		}
-		return nil
-	})
-	if err := group.Wait(); err != nil || unread == nil {
-		return err //nolint:wrapcheck // Each goroutine adds the context.
-	}
-	return fmt.Errorf("cannot read the source: %w", unread)
-}
-
-// write returns the records that the target has accepted.
-func (w *writing) write(ctx context.Context, records []Record, may intent) (accepted []Record, err error) {
-	if may == add {
-		return w.add(ctx, records)
-	}
-	err = w.readBack(ctx, w.to, records, func(wanted []Record, stored map[string]Record) error {
-		done, err := w.correct(ctx, wanted, stored)
-		accepted = append(accepted, done...)
-		return err
-	})
-	return accepted, err
-}
-
-func (w *writing) add(ctx context.Context, records []Record) (accepted []Record, err error) {
-	w.writeLock.Lock()
-	defer w.writeLock.Unlock()
-	err = inBatches(&w.writes, records, func(batch []Record) error {
-		err := w.to.Add(ctx, batch)
+	defer t.ledger.release()
+	t.progress.begin(StepWrite, total)
+	for _, step := range []func(context.Context) error{w.copyAll, w.audit, w.compareSearches, w.confirmSurplus} {
 		if err == nil {
-			accepted = append(accepted, batch...)
+			err = step(ctx)
+		}
+	}
+	// A source can report a failure as late as here. The surplus can then be the only copy of what has failed.
+	if closeAfter(ctx, w.from, &err); err != nil || t.ledger.now[failed] > 0 || len(t.surplus) == 0 {
+		return err
+	}
+	return w.deleteSurplus(ctx)
+}
+
+func (w *writing) copyAll(ctx context.Context) (err error) {
+	if w.targetEmpty {
+		err = w.copy(ctx, add, func(ctx context.Context, page func([]string) error) error {
+			return w.from.IDs(ctx, func(ids []string) error { return page(w.ledger.enter(ids)) })
+		})
+	} else {
+		err = w.copyIDs(ctx, w.pending)
+	}
+	if w.pending = nil; err != nil {
+		return err
+	}
+	return w.catchUp(ctx, w.from, func(ids []string) error { return w.copyIDs(ctx, ids) })
+}
+
+func (w *writing) copyIDs(ctx context.Context, ids []string) error {
+	late := w.ledger.in(ids, uncompared)
+	if err := w.compareShared(ctx, w.from, w.to, late); err != nil {
+		return fmt.Errorf("cannot compare the records: %w", err)
+	}
+	for _, id := range w.ledger.in(late, different) { // The user was not asked about these.
+		w.ledger.fail(id, "the source has got it after the comparison, and the target has another record with this ID")
+	}
+	if err := w.copy(ctx, add, listOf(w.ledger.in(ids, missing))); err != nil {
+		return err
+	}
+	return w.copy(ctx, overwrite, listOf(w.ledger.in(ids, different)))
+}
+
+// audit checks the sum, and that the target still lists what was written. A crash can undo verified writes.
+func (w *writing) audit(ctx context.Context) error {
+	lost := w.ledger.now[written]
+	if err := w.ledger.checkSum(); err != nil || lost == 0 {
+		return err
+	}
+	if err := w.to.IDs(ctx, func(ids []string) error { lost -= len(w.ledger.in(ids, written)); return nil }); err != nil {
+		return fmt.Errorf("cannot list the records of the target: %w", err)
+	}
+	if lost != 0 {
+		return fmt.Errorf("%d of the written records are gone from the target. Run the command again", lost)
+	}
+	return nil
+}
+
+// confirmSurplus narrows the surplus to the records that the source neither lists nor returns.
+func (w *writing) confirmSurplus(ctx context.Context) error {
+	var absent []string
+	if err := inBatches(&w.sourceReads, w.ledger.in(w.surplus, surplus), func(ids []string) error {
+		found, err := getAll(ctx, w.from, ids)
+		if err == nil {
+			inSource := func(id string) bool { _, has := found[id]; return has }
+			absent = append(absent, slices.DeleteFunc(slices.Clone(ids), inSource)...)
 		}
 		return err
-	}, func(record Record, err error) error { return w.failure(targetRefuse)(record.ID, err) })
-	return accepted, err
+	}, w.failInSource); err != nil {
+		return fmt.Errorf("cannot read the source: %w", err)
+	}
+	w.surplus = absent
+	return nil
 }
 
-// correct adds or replaces records, and returns those that the target has accepted.
-func (w *writing) correct(ctx context.Context, wanted []Record, stored map[string]Record) ([]Record, error) {
-	var absent []Record
-	var changes []Change
-	for _, record := range wanted {
-		if old, found := stored[record.ID]; found {
-			changes = append(changes, Change{Old: old, New: record})
-		} else {
-			absent = append(absent, record)
+// deleteSurplus proves its work with a listing, because a short answer to Get would look like success.
+func (w *writing) deleteSurplus(ctx context.Context) error {
+	w.progress.begin(StepDelete, len(w.surplus))
+	if err := inBatches(&w.writes, w.surplus, func(ids []string) error {
+		err := w.to.Delete(ctx, ids)
+		if err == nil {
+			w.ledger.set(deleted, ids...)
+			w.progress.advance(len(ids))
 		}
+		return err
+	}, func(id string, err error) error {
+		return w.failInTarget(id, "the target does not delete it: "+err.Error())
+	}); err != nil {
+		return fmt.Errorf("cannot delete in the target: %w", err)
 	}
-	accepted, err := w.add(ctx, absent)
-	if err != nil {
-		return nil, err
-	}
-	w.writeLock.Lock()
-	defer w.writeLock.Unlock()
-	err = inBatches(&w.writes, changes, func(batch []Change) error {
-		if err := w.to.Replace(ctx, batch); err != nil {
-			return err
-		}
-		for _, change := range batch {
-			accepted = append(accepted, change.New)
+	return w.to.IDs(ctx, func(ids []string) error {
+		for _, id := range w.ledger.in(ids, deleted) {
+			w.ledger.fail(id, "it is not verified: the target lists it after its deletion")
 		}
 		return nil
-	}, func(change Change, err error) error { return w.failure(targetRefuse)(change.New.ID, err) })
-	return accepted, err
-}
-
-// verify written records. A wrong one is written once more, unless it can be the work of a client.
-func (w *writing) verify(ctx context.Context, records []Record, may intent) error {
-	return w.readBack(ctx, w.to, records, func(wanted []Record, stored map[string]Record) error {
-		again, err := w.judge(wanted, stored, func(record, has Record, found bool) bool {
-			return !found || may == overwrite || w.onlyInheritedLists(record, has)
-		})
-		if err != nil || len(again) == 0 {
-			return err
-		}
-		if again, err = w.correct(ctx, again, stored); err != nil {
-			return err
-		}
-		return w.readBack(ctx, w.to, again, func(wanted []Record, stored map[string]Record) error {
-			_, err := w.judge(wanted, stored, func(Record, Record, bool) bool { return false })
-			return err
-		})
 	})
-}
-
-// judge counts the verified records, and returns the wrong ones that deserve another write. The others have failed.
-func (w *writing) judge(wanted []Record, stored map[string]Record, deserves func(record, has Record, found bool) bool) (
-	again []Record, err error,
-) {
-	verified := 0
-	defer func() { w.advance(verified, func() { w.report.Written += verified }) }()
-	for _, record := range wanted {
-		switch has, found := stored[record.ID]; {
-		case found && w.same(record, has):
-			verified++
-		case deserves(record, has, found):
-			again = append(again, record)
-		case found:
-			err = w.failure(notVerified)(record.ID, fmt.Errorf("the target returns %s", w.difference(record, has)))
-		default:
-			err = w.failure(notVerified)(record.ID, errors.New("the target has accepted it, but does not return it"))
-		}
-		if err != nil {
-			return nil, err
-		}
-	}
-	return again, nil
-}
-
-// difference names the part that differs, without the data.
-func (w *writing) difference(wanted, stored Record) string {
-	switch {
-	case !SameTexts(wanted, stored):
-		return "another document or URI"
-	case !w.same(Record{Vector: wanted.Vector}, Record{Vector: stored.Vector}):
-		return "another vector"
-	}
-	return "other metadata"
-}
-
-// remove records from the target that the source still does not have.
-func (w *writing) remove(ctx context.Context, ids []string) error {
-	records, err := w.from.Get(ctx, ids)
-	if err != nil {
-		return err
-	}
-	has := byID(records)
-	ids = slices.DeleteFunc(slices.Clone(ids), func(id string) bool { _, found := has[id]; return found })
-	return inBatches(&w.writes, ids, func(ids []string) error {
-		if err := w.to.Delete(ctx, ids); err != nil {
-			return err
-		}
-		left, err := w.to.Get(ctx, ids)
-		if err != nil {
-			return err
-		}
-		w.advance(len(ids)-len(left), func() { w.report.Deleted += len(ids) - len(left) })
-		for _, record := range left {
-			if err := w.failure(notVerified)(record.ID, errors.New("the target returns it after its deletion")); err != nil {
-				return err
-			}
-		}
-		return nil
-	}, w.failure("the target does not delete it"))
 }

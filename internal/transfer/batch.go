@@ -76,14 +76,13 @@ func listOf(ids []string) lister {
 	return func(_ context.Context, page func([]string) error) error { return page(ids) }
 }
 
-// inOrder sorts records as their IDs were asked for, so that the target gets the order of the source.
-func inOrder(records []Record, ids []string) []Record {
-	position := make(map[string]int, len(ids))
-	for i, id := range ids {
-		position[id] = i
-	}
-	slices.SortFunc(records, func(a, b Record) int { return position[a.ID] - position[b.ID] })
-	return records
+func withoutRepeats(ids []string) []string {
+	seen := map[string]bool{}
+	return slices.DeleteFunc(ids, func(id string) bool {
+		repeated := seen[id]
+		seen[id] = true
+		return repeated
+	})
 }
 
 func byID(records []Record) map[string]Record {

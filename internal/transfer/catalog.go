@@ -47,15 +47,25 @@ type Collection struct {
 	// Dimension is 0 before the first record.
 	Dimension int      `json:"dimension,omitempty"`
 	Metadata  Metadata `json:"metadata,omitempty"`
-	// Configuration and Schema are as the system describes them.
+	// Configuration and Schema are as the system describes them, unless an Examiner has corrected them.
 	Configuration json.RawMessage `json:"configuration,omitempty"`
 	Schema        json.RawMessage `json:"schema,omitempty"`
 	// Sparse says that records can have sparse vectors in their metadata.
 	Sparse bool `json:"sparse,omitempty"`
+	// Distance is what an Examiner has found. Empty: it is unknown.
+	Distance string `json:"distance,omitempty"`
+	// Warnings are sentences about what an Examiner could not find out.
+	Warnings []string `json:"warnings,omitempty"`
+	// Probes are queries that tell the distances of the system apart, which the vector of a record may not.
+	Probes [][]float32 `json:"-"`
+	// Searches have the answers that the source gave during a backup.
+	Searches []Search `json:"searches,omitempty"`
 }
 
 // A Catalog is what a source has.
 type Catalog struct {
+	// Tenants include those without a chosen database. It can be empty if Databases names all.
+	Tenants []string
 	// Databases include the empty ones.
 	Databases   []Database
 	Collections []Collection
@@ -67,6 +77,9 @@ type Catalog struct {
 
 // A Selection chooses by names. An empty list chooses all that can be listed.
 type Selection struct{ Tenants, Databases, Collections []string }
+
+// All says that no name is chosen.
+func (s Selection) All() bool { return len(s.Tenants)+len(s.Databases)+len(s.Collections) == 0 }
 
 // HasDatabase says whether a database is chosen.
 func (s Selection) HasDatabase(database Database) bool {

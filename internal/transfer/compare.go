@@ -2,6 +2,7 @@ package transfer
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -11,178 +12,177 @@ import (
 // comparers work at the same time, so that both systems are busy. Distributed Chroma allows ten reads of a collection.
 const comparers = 3
 
-// compare the collection in both systems.
+// compare finds what differs between the collection in both systems.
 func (t *task) compare(ctx context.Context, from Source, to Target) (err error) {
-	if t.admission, err = to.Admit(ctx, t.wanted(), t.existing); err != nil {
-		return fmt.Errorf("cannot ask the target: %w", err)
-	}
-	t.report.Refusal, t.report.Changes = t.admission.Refusal, t.admission.Changes
-	t.report.OtherMetadata = t.existing != nil && !SameMetadata(t.existing.Metadata, t.source.Metadata)
 	counter, counts := from.(Counter)
 	if counts {
-		if t.report.Records, err = counter.Count(ctx, t.source); err != nil {
+		if t.found.Records, err = counter.Count(ctx, t.source); err != nil {
 			return fmt.Errorf("cannot count the source: %w", err)
 		}
 	}
-	if t.report.Refusal != "" {
-		if t.existing == nil {
-			t.report.Missing = t.report.Records
-		}
+	if t.existing == nil {
+		t.found.Missing = t.found.Records
+	}
+	if t.stopped() {
 		return nil
 	}
-	t.begin(StepCompare, t.report.Records)
-	var target Reader
-	// unmatched has the IDs of the target that the source has not listed.
-	unmatched := map[Key]struct{}{}
+	if err := t.admit(ctx, from, to); err != nil || t.stopped() {
+		return err
+	}
+	t.progress.begin(StepCompare, t.found.Records)
+	target, book := Reader(nil), newLedger()
 	if t.existing != nil {
 		if target, err = to.Read(ctx, *t.existing); err != nil {
-			return fmt.Errorf("cannot read the target: %s", err.Error()) // ErrGone would drop the collection of the source.
+			return ofTarget(err)
 		}
 		defer closeAfter(ctx, target, &err)
-		if err := eachID(ctx, target, func(id string) { unmatched[KeyOf(id)] = struct{}{} }); err != nil {
+		if err := target.IDs(ctx, func(ids []string) error { book.set(surplus, ids...); return nil }); err != nil {
 			return fmt.Errorf("cannot list the records of the target: %w", err)
 		}
 	}
-	if t.targetEmpty = len(unmatched) == 0; t.targetEmpty && counts && t.admission.CannotHold == nil {
-		t.report.Missing = t.report.Records
-		return nil
+	if t.targetEmpty = book.now[surplus] == 0; t.targetEmpty {
+		defer book.release()
+		if t.found.Missing = t.found.Records; counts && !t.admission.inspects() {
+			return nil
+		}
 	}
-	if err := t.compareRecords(ctx, from, target, unmatched); err != nil || len(unmatched) == 0 {
+	t.ledger = book
+	if err := t.compareRecords(ctx, from, target); err != nil {
 		return err
 	}
-	return eachID(ctx, target, func(id string) {
-		if _, surplus := unmatched[KeyOf(id)]; surplus {
-			t.foundSurplus(id)
-		}
-	})
+	if t.found.Unfit > 0 && (!t.options.Partial || t.found.Unfit == book.listed) {
+		t.found.Refusal = t.firstUnfit
+	}
+	return t.findSurplus(ctx, target)
 }
 
-func eachID(ctx context.Context, reader Reader, visit func(id string)) error {
-	return reader.IDs(ctx, func(ids []string) error {
-		for _, id := range ids {
-			visit(id)
+// ofTarget does not wrap an error, because ErrGone would drop the collection of the source.
+func ofTarget(err error) error { return errors.New("cannot read the target: " + err.Error()) }
+
+// admit finds the real settings of both collections, and asks the target what becomes of them.
+func (t *task) admit(ctx context.Context, from Source, to Target) (err error) {
+	if examiner, can := from.(Examiner); can {
+		if t.source, err = examiner.Examine(ctx, t.source); err != nil {
+			return fmt.Errorf("cannot read the source: %w", err)
 		}
-		return nil
-	})
+	}
+	if examiner, can := to.(Examiner); can && t.existing != nil {
+		if *t.existing, err = examiner.Examine(ctx, *t.existing); err != nil {
+			return ofTarget(err)
+		}
+	}
+	if t.source.Metadata, err = t.source.Metadata.renamed(t.options.RenameKeys); err != nil {
+		return err
+	}
+	if t.admission, err = to.Admit(ctx, t.desired(), t.existing); err != nil {
+		return fmt.Errorf("cannot ask the target: %w", err)
+	}
+	t.found.Refusal, t.found.Changes = t.admission.Refusal, t.admission.Changes
+	t.found.OtherMetadata = t.existing != nil && !SameMetadata(t.existing.Metadata, t.source.Metadata)
+	return nil
 }
 
-// compareRecords goes through the source, and removes its IDs from unmatched.
-func (t *task) compareRecords(ctx context.Context, from Source, target Reader, unmatched map[Key]struct{}) (err error) {
+// compareRecords gives each ID of the source a state.
+func (t *task) compareRecords(ctx context.Context, from Source, target Reader) (err error) {
 	source, err := from.Read(ctx, t.source)
 	if err != nil {
 		return fmt.Errorf("cannot read the source: %w", err)
 	}
 	defer closeAfter(ctx, source, &err)
-	t.report.Records = 0
-	group, working := errgroup.WithContext(ctx)
-	group.SetLimit(comparers)
-	unlisted := source.IDs(working, func(ids []string) error {
-		for batch := range slices.Chunk(ids, largestBatch) {
-			var missing, shared []string
-			for _, id := range batch {
-				if _, both := unmatched[KeyOf(id)]; both {
-					delete(unmatched, KeyOf(id))
-					shared = append(shared, id)
-				} else {
-					missing = append(missing, id)
-				}
-			}
-			t.advance(len(missing), func() { t.foundMissing(missing); t.report.Records += len(batch) })
-			group.Go(func() error { return t.inspect(working, source, missing) })
-			group.Go(func() error { return t.compareShared(working, source, target, shared) })
+	work := func(ids []string) error {
+		err := t.compareIDs(ctx, source, target, ids)
+		if !t.targetEmpty {
+			t.pending = append(t.pending, t.ledger.in(ids, missing, different)...)
 		}
-		return working.Err()
-	})
-	if err := group.Wait(); err != nil || unlisted == nil {
-		return err //nolint:wrapcheck // Each goroutine adds the context.
-	}
-	return fmt.Errorf("cannot list the records of the source: %w", unlisted)
-}
-
-// inspect missing records for what the target cannot hold. One that the source cannot deliver is named when it is copied.
-func (t *task) inspect(ctx context.Context, source Reader, ids []string) error {
-	if t.admission.CannotHold == nil {
-		return nil
-	}
-	return inBatches(&t.sourceReads, ids, func(ids []string) error {
-		records, err := source.Get(ctx, ids)
-		t.advance(0, func() {
-			for _, record := range records {
-				t.admit(record)
-			}
-		})
 		return err
-	}, func(string, error) error { return nil })
-}
-
-func (t *task) admit(record Record) {
-	if t.admission.CannotHold == nil || t.report.Refusal != "" {
-		return
 	}
-	if what := t.admission.CannotHold(record); what != "" {
-		t.report.Refusal = fmt.Sprintf("The record %q has %s, which the target cannot hold.", record.ID, what)
+	if err := source.IDs(ctx, func(ids []string) error { return work(t.ledger.enter(ids)) }); err != nil {
+		return fmt.Errorf("cannot compare the records: %w", err)
 	}
-}
-
-// compareShared compares the records that both systems have listed.
-func (t *task) compareShared(ctx context.Context, source, target Reader, ids []string) error {
-	return inBatches(&t.sourceReads, ids, func(ids []string) error {
-		records, err := source.Get(ctx, ids)
-		if err != nil {
+	if len(t.undelivered) > 0 {
+		if err := t.catchUp(ctx, source, work); err != nil {
 			return err
 		}
-		return t.readBack(ctx, target, records, func(wanted []Record, stored map[string]Record) error {
-			var missing []string
-			var different []Record
-			for _, record := range wanted {
-				if has, found := stored[record.ID]; !found {
-					missing = append(missing, record.ID)
-				} else if !t.same(record, has) {
-					different = append(different, record)
+		t.pending = withoutRepeats(t.pending)
+	}
+	return t.ledger.checkSum(missing, different)
+}
+
+// compareIDs compares the records that both systems may have, and inspects those that only the source has.
+func (t *task) compareIDs(ctx context.Context, source, target Reader, ids []string) error {
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(comparers)
+	for batch := range slices.Chunk(ids, largestBatch) {
+		group.Go(func() error {
+			if ctx.Err() != nil {
+				return ctx.Err()
+			}
+			if t.targetEmpty {
+				t.ledger.set(missing, t.ledger.in(batch, uncompared)...)
+			}
+			if t.admission.inspects() {
+				inspect := func(records []Record) error { t.inspect(records...); return nil }
+				if err := t.read(ctx, source, t.ledger.in(batch, missing), inspect); err != nil {
+					return err
 				}
 			}
-			t.advance(len(wanted), func() { t.foundMissing(missing); t.foundDifferent(different) })
+			defer t.progress.advance(len(batch))
+			return t.compareShared(ctx, source, target, t.ledger.in(batch, uncompared))
+		})
+	}
+	return group.Wait() //nolint:wrapcheck // The caller adds the context.
+}
+
+func (t *task) compareShared(ctx context.Context, source, target Reader, ids []string) error {
+	return t.read(ctx, source, ids, func(records []Record) error {
+		return t.readBack(ctx, target, records, func(desired []Record, stored map[string]Record) error {
+			for _, record := range desired {
+				switch has, found := stored[record.ID]; {
+				case !found:
+					t.settle(record.ID, missing)
+					t.inspect(record)
+				case t.same(record, has):
+					t.settle(record.ID, equal)
+				case t.options.OnlyMissing:
+					t.settle(record.ID, different) // The report counts it as both.
+					t.settle(record.ID, kept)
+				default:
+					t.settle(record.ID, different)
+					t.inspect(record)
+				}
+			}
 			return nil
 		})
-	}, t.failure(sourceFails))
+	})
 }
 
-// readBack passes records to a judge, beside what the target has under their IDs.
-func (t *task) readBack(ctx context.Context, target Reader, records []Record, judge func([]Record, map[string]Record) error) error {
-	return inBatches(&t.targetReads, records, func(wanted []Record) error {
-		stored, err := target.Get(ctx, idsOf(wanted))
-		if err != nil {
-			return err
-		}
-		return judge(wanted, byID(stored))
-	}, func(record Record, err error) error { return t.failure(targetFails)(record.ID, err) })
-}
-
-func (t *task) foundMissing(ids []string) {
-	t.report.Missing += len(ids)
-	for _, id := range ids {
-		t.report.Examples.Missing = withExample(t.report.Examples.Missing, id)
-	}
-	if !t.targetEmpty {
-		t.missing = append(t.missing, ids...)
-	}
-}
-
-func (t *task) foundDifferent(records []Record) {
-	t.report.Different += len(records)
+// inspect counts the records that the target cannot hold.
+func (t *task) inspect(records ...Record) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
 	for _, record := range records {
-		t.report.Examples.Different = withExample(t.report.Examples.Different, record.ID)
-		if !t.options.OnlyMissing {
-			t.admit(record)
-			t.different = append(t.different, record.ID)
+		if what := t.cannotHold(record); what != "" {
+			if t.found.Unfit++; t.found.Unfit == 1 {
+				t.firstUnfit = fmt.Sprintf("The record %q has %s, which the target cannot hold.", record.ID, what)
+			}
 		}
 	}
 }
 
-func (t *task) foundSurplus(id string) {
-	t.report.Surplus++
-	t.report.Examples.Surplus = withExample(t.report.Examples.Surplus, id)
-	if t.options.Delete {
-		t.surplus = append(t.surplus, id)
+// findSurplus lists the target again, because the ledger has only the keys of its IDs.
+func (t *task) findSurplus(ctx context.Context, target Reader) error {
+	if t.ledger.now[surplus] == 0 {
+		return nil
 	}
+	return target.IDs(ctx, func(ids []string) error {
+		for _, id := range t.ledger.in(ids, surplus) {
+			if t.found.Surplus++; t.found.Surplus <= mostExamples {
+				t.found.Examples.Surplus = append(t.found.Examples.Surplus, id)
+			}
+			if t.options.Delete {
+				t.surplus = append(t.surplus, id)
+			}
+		}
+		return nil
+	})
 }

@@ -192,3 +192,65 @@ func TestLastPassAfterWritersIsExact(t *testing.T) {
 	}
 	to.wantData(data)
 }
+
+func hundredRecords() (dataset.Place, dataset.Data) {
+	docs := dataset.Default("docs")
+	return docs, dataset.Data{docs: {Space: "l2", Records: dataset.Generator{Rand: rand.New(rand.NewPCG(11, 0))}.Records(100, 2)}}
+}
+
+func TestMovedRecordsHideNoOthers(t *testing.T) {
+	docs, data := hundredRecords()
+	from, to := start(t, chroma, data), start(t, chroma, nil)
+	order, pages := slices.Sorted(maps.Keys(data[docs].Records)), 0
+	report := run(t, from.behind(func(c call) (int, string) {
+		if c.Limit > 64 {
+			return http.StatusRequestEntityTooLarge, ""
+		}
+		if c.Limit > 0 {
+			if pages++; pages%2 == 0 {
+				moved := maps.Clone(data[docs].Records)
+				maps.DeleteFunc(moved, func(id string, _ dataset.Record) bool { return id >= order[64] })
+				must(t, errors.Join(dataset.Delete(t.Context(), from.client, docs, order[:64]...), dataset.Write(t.Context(), from.client, docs, "add", moved)))
+			}
+		}
+		return 0, ""
+	}), to.api(), transfer.Options{})
+	wantCounts(t, report, allNew(data))
+	to.wantData(data)
+}
+
+func TestListedRecordsMustArrive(t *testing.T) {
+	_, data := hundredRecords()
+	from := start(t, chroma, data)
+	for name, tc := range map[string]struct{ emptyAnswers, written int }{"Once": {1, 100}, "OneRound": {2, 100}, "Always": {1000, 0}} {
+		t.Run(name, func(t *testing.T) {
+			short := func() transfer.Source {
+				left := tc.emptyAnswers
+				return from.behind(func(c call) (int, string) {
+					if c.verb != "POST get" || len(c.IDs) == 0 || left == 0 {
+						return 0, ""
+					}
+					left--
+					return http.StatusOK, `{"ids":[],"embeddings":[],"documents":[],"uris":[],"metadatas":[]}`
+				})
+			}
+			saved, _ := save(t, short())
+			wantCounts(t, saved.Report, transfer.Counts{Records: 100, Missing: 100, Written: tc.written, Failed: 100 - tc.written})
+			if dry := compare(t, short(), from.api(), transfer.Options{}).Report(); dry.Total().Failed != 100-tc.written {
+				t.Errorf("want %d failures in a dry run, got %+v", 100-tc.written, dry.Total())
+			}
+		})
+	}
+}
+
+func TestFailureKeepsSurplus(t *testing.T) {
+	docs, old := hundredRecords()
+	data := dataset.Data{docs: {Space: "l2", Records: map[string]dataset.Record{"new": {Vector: []float32{1, 2}}}}}
+	to := start(t, chroma, old)
+	refusing := to.behind(func(c call) (int, string) {
+		return map[string]int{"POST add": http.StatusUnprocessableEntity}[c.verb], "no"
+	})
+	report := run(t, start(t, chroma, data).api(), refusing, transfer.Options{Delete: true})
+	wantCounts(t, report, transfer.Counts{Records: 1, Missing: 1, Surplus: 100, Failed: 1})
+	to.wantData(old)
+}

@@ -9,11 +9,13 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"path"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/internal/archive"
 	"github.com/function-chroma/function-chroma/internal/chromaapi"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/test/dataset"
@@ -42,11 +44,19 @@ type system struct {
 
 func start(t testing.TB, version string, data dataset.Data) *system {
 	t.Helper()
-	s := &system{TB: t, version: version, volume: t.TempDir()}
-	s.running = server.Start(t, server.Require(t, version), server.Options{Volume: s.volume})
-	s.client = client.New(s.running.URL)
+	s := &system{TB: t, volume: t.TempDir()}
+	s.serve(version)
 	must(t, data.Load(t.Context(), s.client))
 	return s
+}
+
+// serve the volume with a version, after a clean stop of the running server.
+func (s *system) serve(version string) {
+	if s.running != nil {
+		server.StopClean(s.TB, s.running)
+	}
+	s.version, s.running = version, server.Start(s.TB, server.Require(s.TB, version), server.Options{Volume: s.volume})
+	s.client = client.New(s.running.URL)
 }
 
 func must(t testing.TB, err error) {
@@ -128,4 +138,31 @@ func allOf(data dataset.Data) transfer.Options {
 
 func allNew(data dataset.Data) transfer.Counts {
 	return transfer.Counts{Records: data.Records(), Missing: data.Records(), Written: data.Records()}
+}
+
+func save(t testing.TB, from transfer.Source) (saved archive.Saved, folder string) {
+	t.Helper()
+	folder = t.TempDir()
+	saved, err := archive.Save(t.Context(), from, folder, nil)
+	must(t, err)
+	return saved, folder
+}
+
+func restore(t testing.TB, folder string, to transfer.Target, options transfer.Options) transfer.Report {
+	t.Helper()
+	backup, err := archive.Open(folder)
+	must(t, err)
+	report, err := backup.Restore(t.Context(), to, options)
+	if err != nil {
+		t.Fatalf("%v: %q", err, report.Problems())
+	}
+	return report
+}
+
+// wantSentence wants one that has a text. For an empty text, it wants none.
+func wantSentence(t testing.TB, sentences []string, text string) {
+	t.Helper()
+	if all := strings.Join(sentences, "\n"); !strings.Contains(all, text) || text == "" && all != "" {
+		t.Errorf("want %q, got:\n%s", text, all)
+	}
 }

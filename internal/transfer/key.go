@@ -2,8 +2,8 @@ package transfer
 
 import "crypto/sha256"
 
-// A Key stands for an ID in a set. A million of them take 16 MB, however long the IDs are.
-type Key [16]byte
+// A Key stands for an ID in a set. A million of them take 12 MB, however long the IDs are.
+type Key [12]byte
 
 // KeyOf an ID.
 func KeyOf(id string) Key {

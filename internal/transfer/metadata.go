@@ -3,6 +3,7 @@ package transfer
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -35,6 +36,24 @@ func (m Metadata) within(other Metadata) bool {
 		}
 	}
 	return true
+}
+
+// renamed returns the metadata with new names for some keys. It refuses to lose a value.
+func (m Metadata) renamed(names map[string]string) (Metadata, error) {
+	if len(names) == 0 || len(m) == 0 {
+		return m, nil
+	}
+	out := make(Metadata, len(m))
+	for key, value := range m {
+		if name, chosen := names[key]; chosen {
+			key = name
+		}
+		if out[key] != nil {
+			return m, fmt.Errorf("its metadata would have the key %q twice. Choose another name with --rename-key", key)
+		}
+		out[key] = value
+	}
+	return out, nil
 }
 
 // FloatTolerance is the share by which a float in metadata may differ. Chroma's parser of JSON rounds, and a single node

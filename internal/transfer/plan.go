@@ -16,8 +16,10 @@ type Plan struct {
 	catalog Catalog
 	// databases that the target lacks.
 	databases []Database
-	tasks     []*task
-	applied   bool
+	// refusals are about the databases without a collection.
+	refusals []string
+	tasks    []*task
+	applied  bool
 }
 
 // ErrSelection says that the selection or the new names do not fit the source.
@@ -35,7 +37,7 @@ func Compare(ctx context.Context, from Source, to Target, options Options) (*Pla
 	if err := cmp.Or(unknownName(options.Selection, catalog), collision(catalog.Collections, options.Rename)); err != nil {
 		return nil, err
 	}
-	p := &Plan{from: from, to: to, options: options, catalog: catalog, databases: wantedDatabases(catalog, options)}
+	p := &Plan{from: from, to: to, options: options, catalog: catalog, databases: desiredDatabases(catalog, options)}
 	var selection Selection
 	for _, database := range p.databases {
 		selection.Tenants = append(selection.Tenants, database.Tenant)
@@ -54,69 +56,110 @@ func Compare(ctx context.Context, from Source, to Target, options Options) (*Pla
 		existing[collection.Path] = &there.Collections[i]
 	}
 	for _, collection := range catalog.Collections {
-		t := newTask(collection, existing[options.Rename.applyTo(collection.Path)], options)
+		p.tasks = append(p.tasks, newTask(collection, existing[options.Rename.ApplyTo(collection.Path)], options))
+	}
+	if err := p.refuseDatabases(ctx); err != nil {
+		return nil, fmt.Errorf("cannot ask the target: %w", err)
+	}
+	var compared []*task
+	for _, t := range p.tasks {
 		err := t.compare(ctx, from, to)
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		if !errors.Is(err, ErrGone) || len(options.Selection.Collections) > 0 {
+		if !p.mayBeGone(err) {
 			t.end(err)
-			p.tasks = append(p.tasks, t)
+			compared = append(compared, t)
 		}
 	}
+	p.tasks = compared
 	return p, nil
+}
+
+// mayBeGone says whether a client has deleted a collection that the user has not named.
+func (p *Plan) mayBeGone(err error) bool {
+	return errors.Is(err, ErrGone) && len(p.options.Selection.Collections) == 0
+}
+
+// refuseDatabases takes the databases out of the plan that the target cannot create, and refuses their collections.
+func (p *Plan) refuseDatabases(ctx context.Context) error {
+	checker, checks := p.to.(NameChecker)
+	if !checks {
+		return nil
+	}
+	var accepted []Database
+	for _, database := range p.databases {
+		refusal, err := checker.RefuseDatabase(ctx, database)
+		if err != nil {
+			return err
+		}
+		if refusal == "" {
+			accepted = append(accepted, database)
+			continue
+		}
+		empty := true
+		for _, t := range p.tasks {
+			if t.found.Target.Tenant == database.Tenant && t.found.Target.Database == database.Name {
+				t.found.Refusal, empty = refusal, false
+			}
+		}
+		if empty {
+			p.refusals = append(p.refusals, refusal)
+		}
+	}
+	p.databases = accepted
+	return nil
 }
 
 // Apply the plan once. The report is also valid with an error. A failed collection is no error, and stops no other.
 func (p *Plan) Apply(ctx context.Context) (Report, error) {
-	if p.Report().Refused() {
+	fits := slices.ContainsFunc(p.tasks, func(t *task) bool { return t.found.Refusal == "" })
+	if p.Report().Refused() && !(p.options.Partial && fits) {
 		return p.Report(), ErrRefused
 	}
 	p.applied = true
-	err := p.apply(ctx)
+	failure := p.createDatabases(ctx)
 	for _, t := range p.tasks {
-		if !t.finished && t.report.Error == "" {
-			t.end(errors.New("the copy ended before this collection"))
-		}
-	}
-	return p.Report(), err
-}
-
-func (p *Plan) apply(ctx context.Context) error {
-	for _, database := range p.databases {
-		if err := p.to.CreateDatabase(ctx, database); err != nil {
-			return fmt.Errorf("cannot create the database %s/%s in the target: %w", database.Tenant, database.Name, err)
-		}
-	}
-	for _, t := range p.tasks {
-		if t.report.Error != "" {
+		if t.stopped() {
 			continue
 		}
-		err := t.apply(ctx, p.from, p.to)
-		if t.finished = true; errors.Is(err, ErrGone) && len(p.options.Selection.Collections) == 0 {
-			t.report.Changes = append(t.report.Changes, "It was deleted in the source during the copy.")
+		if ctx.Err() != nil || failure != nil && !p.options.Partial {
+			t.end(errors.New("the copy ended before this collection"))
+		} else if err := t.apply(ctx, p.from, p.to); p.mayBeGone(err) {
+			t.found.Counts = Counts{Records: t.found.Records, Gone: t.found.Records}
+			t.ledger, t.found.Searches, t.found.SourceChanged = nil, SearchesSkipped, true
+			t.found.Changes = append(t.found.Changes, "It was deleted in the source during the copy.")
 		} else {
 			t.end(err)
 		}
-		if ctx.Err() != nil {
-			return ctx.Err()
+	}
+	return p.Report(), cmp.Or(ctx.Err(), failure)
+}
+
+func (p *Plan) createDatabases(ctx context.Context) (failure error) {
+	for _, database := range p.databases {
+		if err := p.to.CreateDatabase(ctx, database); err != nil && failure == nil {
+			failure = fmt.Errorf("cannot create the database %s/%s in the target: %w", database.Tenant, database.Name, err)
+		}
+		if failure != nil && !p.options.Partial {
+			break
 		}
 	}
-	return nil
+	return failure
 }
 
 // Report returns what is known so far.
 func (p *Plan) Report() Report {
 	report := Report{
 		Tenants: []string{}, AllTenants: p.catalog.AllTenants, Gaps: p.catalog.Gaps, Collections: []CollectionReport{},
-		Applied: p.applied,
+		Refusals: p.refusals, Applied: p.applied,
 	}
 	for _, database := range p.catalog.Databases {
 		report.Tenants = append(report.Tenants, database.Tenant)
 	}
 	report.Tenants = slices.Compact(report.Tenants)
 	for _, t := range p.tasks {
-		report.Collections = append(report.Collections, t.report)
+		report.Collections = append(report.Collections, t.report())
 	}
 	return report
 }
@@ -124,10 +167,12 @@ func (p *Plan) Report() Report {
 // Losses of the target if the plan is applied.
 func (p *Plan) Losses() (sum Losses) {
 	for _, t := range p.tasks {
-		if t.report.Error != "" {
+		if t.stopped() {
 			continue
 		}
-		sum.Overwritten += len(t.different)
+		if t.ledger != nil {
+			sum.Overwritten += t.ledger.now[different]
+		}
 		sum.Deleted += len(t.surplus)
 		if t.overwritesMetadata() {
 			sum.Metadata++
@@ -135,60 +180,3 @@ func (p *Plan) Losses() (sum Losses) {
 	}
 	return sum
 }
-
-// applyTo returns the path in the target.
-func (p Path) applyTo(source Path) Path {
-	return Path{
-		Tenant: cmp.Or(p.Tenant, source.Tenant), Database: cmp.Or(p.Database, source.Database), Name: cmp.Or(p.Name, source.Name),
-	}
-}
-
-// wantedDatabases in the target. Empty ones are left out if the user has chosen collections.
-func wantedDatabases(catalog Catalog, options Options) (all []Database) {
-	for _, database := range catalog.Databases {
-		used := func(c Collection) bool { return c.Tenant == database.Tenant && c.Database == database.Name }
-		path := options.Rename.applyTo(Path{Tenant: database.Tenant, Database: database.Name})
-		wanted := Database{Tenant: path.Tenant, Name: path.Database}
-		if !slices.Contains(all, wanted) && (len(options.Selection.Collections) == 0 || slices.ContainsFunc(catalog.Collections, used)) {
-			all = append(all, wanted)
-		}
-	}
-	return all
-}
-
-// unknownName returns an error for a chosen name that the source does not have. A typing error must not look like success.
-func unknownName(selection Selection, catalog Catalog) error {
-	var found Selection
-	for _, database := range catalog.Databases {
-		found.Tenants, found.Databases = append(found.Tenants, database.Tenant), append(found.Databases, database.Name)
-	}
-	for _, collection := range catalog.Collections {
-		found.Collections = append(found.Collections, collection.Name)
-	}
-	where := map[string]string{"database": " in the chosen tenants", "collection": " in the chosen tenants and databases"}
-	first := func(kind string, wanted, found []string) error {
-		for _, name := range wanted {
-			if !slices.Contains(found, name) {
-				return fmt.Errorf("%w the %s %q: the source has none with this name%s", ErrSelection, kind, name, where[kind])
-			}
-		}
-		return nil
-	}
-	return cmp.Or(first("database", selection.Databases, found.Databases), first("tenant", selection.Tenants, found.Tenants),
-		first("collection", selection.Collections, found.Collections))
-}
-
-// collision returns an error if two collections would become one.
-func collision(collections []Collection, rename Path) error {
-	sources := map[Path]Path{}
-	for _, collection := range collections {
-		target := rename.applyTo(collection.Path)
-		if other, taken := sources[target]; taken {
-			return fmt.Errorf("%w both %s and %s: each would become %s. Choose one of them", ErrSelection, other, collection.Path, target)
-		}
-		sources[target] = collection.Path
-	}
-	return nil
-}
-
-func distinct(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }

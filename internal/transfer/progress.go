@@ -2,10 +2,28 @@ package transfer
 
 import (
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/dustin/go-humanize"
 )
+
+// A Step of the work on a collection.
+type Step string
+
+// The steps.
+const (
+	StepCompare Step = "comparing"
+	StepWrite   Step = "writing"
+	StepDelete  Step = "deleting"
+)
+
+// Progress in one collection of the source.
+type Progress struct {
+	Step        Step
+	Collection  Path
+	Done, Total int
+}
 
 // ProgressLines returns a function for Options.Progress that prints at most one line in five seconds.
 func ProgressLines(line func(string)) func(Progress) {
@@ -20,5 +38,26 @@ func ProgressLines(line func(string)) func(Progress) {
 		} else {
 			line(fmt.Sprintf("%s %s: %s of %s", p.Step, p.Collection, humanize.Comma(int64(p.Done)), humanize.Comma(int64(p.Total))))
 		}
+	}
+}
+
+// A meter reports the progress of one collection for several goroutines.
+type meter struct {
+	mutex sync.Mutex
+	now   Progress
+	// tell can be nil.
+	tell func(Progress)
+}
+
+func (m *meter) begin(step Step, total int) {
+	m.now.Step, m.now.Done, m.now.Total = step, 0, total
+	m.advance(0)
+}
+
+func (m *meter) advance(records int) {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	if m.now.Done += records; m.tell != nil {
+		m.tell(m.now)
 	}
 }

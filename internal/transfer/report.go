@@ -3,37 +3,11 @@ package transfer
 import (
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/dustin/go-humanize"
 )
-
-// Options of a copy.
-type Options struct {
-	Selection Selection
-	// Rename has the names in the target. An empty part keeps the name of the source.
-	Rename Path
-	// OnlyMissing overwrites nothing.
-	OnlyMissing bool
-	// Delete the records that only the target has. Collections are never deleted.
-	Delete bool
-	// Progress can be nil. It is called by one goroutine at a time.
-	Progress func(Progress)
-}
-
-// A Step of the work on a collection.
-type Step string
-
-// The steps.
-const (
-	StepCompare Step = "comparing"
-	StepWrite   Step = "writing"
-	StepDelete  Step = "deleting"
-)
-
-// Progress in one collection of the source.
-type Progress struct {
-	Step        Step
-	Collection  Path
-	Done, Total int
-}
 
 // A Report says what a comparison has found, and what was done about it.
 type Report struct {
@@ -43,6 +17,8 @@ type Report struct {
 	// Gaps name what the source could not list.
 	Gaps        []string           `json:"gaps,omitempty"`
 	Collections []CollectionReport `json:"collections"`
+	// Refusals say why the target cannot hold a database that has no collection.
+	Refusals []string `json:"refusals,omitempty"`
 	// Applied is false if nothing was written on purpose.
 	Applied bool `json:"applied"`
 }
@@ -57,9 +33,16 @@ type CollectionReport struct {
 	OtherMetadata bool `json:"otherMetadata,omitempty"`
 	// Changes are sentences about settings that the target does not keep.
 	Changes []string `json:"changes,omitempty"`
-	// Refusal says why the target cannot hold the collection. Then nothing at all is written.
+	// Warnings are sentences about answers that may differ in the target.
+	Warnings []string     `json:"warnings,omitempty"`
+	Searches SearchResult `json:"searches,omitempty"`
+	// SourceChanged says that clients have added or deleted records meanwhile. An update is not noticed.
+	SourceChanged bool `json:"sourceChanged,omitempty"`
+	// Refusal says why the target cannot hold the collection.
 	Refusal string `json:"refusal,omitempty"`
 	Counts
+	// Unfit counts the records that the comparison has found the target unable to hold.
+	Unfit    int      `json:"unfit,omitempty"`
 	Examples Examples `json:"examples,omitzero"`
 	// Failures name the first records that are not verified in the target. Counts.Failed has their number.
 	Failures []Failure `json:"failures,omitempty"`
@@ -69,7 +52,7 @@ type CollectionReport struct {
 
 // Counts of records.
 type Counts struct {
-	// Records are those of the source. Missing, Different and Surplus are what the comparison found in the target.
+	// Records are those that the source has listed. Missing, Different and Surplus are what the comparison has found.
 	Records   int `json:"records"`
 	Missing   int `json:"missing"`
 	Different int `json:"different"`
@@ -78,6 +61,11 @@ type Counts struct {
 	Written int `json:"written"`
 	Deleted int `json:"deleted"`
 	Failed  int `json:"failed"`
+	// Equal records needed no write, Kept ones differ on purpose, and Gone ones were deleted in the source meanwhile.
+	// With Written and Failed, they add up to Records.
+	Equal int `json:"equal"`
+	Kept  int `json:"kept"`
+	Gone  int `json:"gone"`
 }
 
 // Examples are the first IDs of each kind of difference.
@@ -99,20 +87,21 @@ func (r Report) Total() (sum Counts) {
 		sum = Counts{
 			Records: sum.Records + c.Records, Missing: sum.Missing + c.Missing, Different: sum.Different + c.Different,
 			Surplus: sum.Surplus + c.Surplus, Written: sum.Written + c.Written, Deleted: sum.Deleted + c.Deleted,
-			Failed: sum.Failed + c.Failed,
+			Failed: sum.Failed + c.Failed, Equal: sum.Equal + c.Equal, Kept: sum.Kept + c.Kept, Gone: sum.Gone + c.Gone,
 		}
 	}
 	return sum
 }
 
-// Refused says whether the target cannot hold a collection.
+// Refused says whether the target cannot hold a database or a collection.
 func (r Report) Refused() bool {
-	return slices.ContainsFunc(r.Collections, func(c CollectionReport) bool { return c.Refusal != "" })
+	return len(r.Refusals) > 0 ||
+		slices.ContainsFunc(r.Collections, func(c CollectionReport) bool { return c.Refusal != "" })
 }
 
 // Complete says that nothing has failed, was refused, or could not be listed.
 func (r Report) Complete() bool {
-	return len(r.Gaps) == 0 && !slices.ContainsFunc(r.Collections, CollectionReport.Incomplete)
+	return len(r.Gaps)+len(r.Refusals) == 0 && !slices.ContainsFunc(r.Collections, CollectionReport.Incomplete)
 }
 
 // Incomplete says that the collection or one of its records has failed.
@@ -131,7 +120,52 @@ func (r Report) Problems() (all []string) {
 			all = append(all, fmt.Sprintf("%s: failed records: %d, like %.100q: %s.", c.Source.Short(), c.Failed, c.Failures[0].ID, c.Failures[0].Cause))
 		}
 	}
+	return append(all, r.Refusals...)
+}
+
+// sentences returns each distinct sentence of the collections once, after the names of its first collections.
+func (r Report) sentences(of func(CollectionReport) []string) (all []string) {
+	names := map[string][]string{}
+	for _, c := range r.Collections {
+		for _, sentence := range of(c) {
+			if names[sentence] == nil {
+				all = append(all, sentence)
+			}
+			names[sentence] = append(names[sentence], c.Source.Short())
+		}
+	}
+	for i, sentence := range all {
+		all[i] = Quoted(names[sentence], len(names[sentence])) + ": " + sentence
+	}
 	return all
+}
+
+// Warnings returns the warnings of all collections.
+func (r Report) Warnings() []string {
+	return r.sentences(func(c CollectionReport) []string { return c.Warnings })
+}
+
+// Changes returns the changes of all collections.
+func (r Report) Changes() []string {
+	return r.sentences(func(c CollectionReport) []string { return c.Changes })
+}
+
+// OnlyUnfit says that the target lacks only what it cannot hold.
+func (r Report) OnlyUnfit() bool {
+	return !slices.ContainsFunc(r.Collections, func(c CollectionReport) bool { return c.Error != "" || c.Failed > c.Unfit })
+}
+
+// Quoted returns the first names of a list, and says how many more the whole list has.
+func Quoted(names []string, total int) string {
+	const most = 5
+	var quoted []string
+	for _, name := range names[:min(most, len(names))] {
+		quoted = append(quoted, strconv.Quote(name))
+	}
+	if more := total - len(quoted); more > 0 && len(quoted) > 0 {
+		return strings.Join(quoted, ", ") + " and " + humanize.Comma(int64(more)) + " more"
+	}
+	return strings.Join(quoted, ", ")
 }
 
 // FoundDifference says whether the comparison found that the target differs from the source.

@@ -1,5 +1,5 @@
-// Package transfer copies records from one system to another: it compares both, writes what differs, and reads the
-// result back. A system is a Chroma, a Vald or a backup.
+// Package transfer copies records from one system to another: it compares both, writes what differs, reads the
+// result back, and compares searches. A system is a Chroma, a Vald or a backup.
 package transfer
 
 import "context"
@@ -17,6 +17,18 @@ type Counter interface {
 	Count(ctx context.Context, collection Collection) (int, error)
 }
 
+// An Examiner is a Source whose catalog can describe a collection wrongly.
+type Examiner interface {
+	// Examine returns the collection with the settings that it really has.
+	Examine(ctx context.Context, collection Collection) (Collection, error)
+}
+
+// A NameChecker is a Target that cannot create every database.
+type NameChecker interface {
+	// RefuseDatabase says, without a write, why a database cannot be created. Empty: it can.
+	RefuseDatabase(ctx context.Context, database Database) (string, error)
+}
+
 // A Reader reads one collection. Several goroutines may call Get.
 type Reader interface {
 	// IDs passes each ID once, in the order of the collection. It skips no record that exists all the time.
@@ -31,11 +43,11 @@ type Reader interface {
 type Target interface {
 	Source
 	// Admit says, without a write, what becomes of a collection here. Existing is nil if it has to be created.
-	Admit(ctx context.Context, wanted Collection, existing *Collection) (Admission, error)
+	Admit(ctx context.Context, desired Collection, existing *Collection) (Admission, error)
 	// CreateDatabase also creates its tenant. Both may exist.
 	CreateDatabase(ctx context.Context, database Database) error
-	// Write opens a collection. It creates it if existing is nil, and otherwise gives it the wanted metadata.
-	Write(ctx context.Context, wanted Collection, existing *Collection) (Writer, error)
+	// Write opens a collection. It creates it if existing is nil, and otherwise gives it the desired metadata.
+	Write(ctx context.Context, desired Collection, existing *Collection) (Writer, error)
 }
 
 // An Admission is the answer of a target to a collection.
@@ -44,14 +56,26 @@ type Admission struct {
 	Refusal string
 	// Changes are sentences about settings that the target does not keep.
 	Changes []string
+	// Warnings are sentences about answers that may differ in the target.
+	Warnings []string
+	// Survey finds more warnings in the records. If it is not nil, all records are read before the first write.
+	Survey Survey
 	// CannotHold says what the target cannot hold of a record, like "a sparse vector". If it is not nil, all records are
 	// read before the first write.
 	CannotHold func(Record) string
 	// Same says whether the target has stored a record as it should. Nil: only an identical record is the same.
-	Same func(wanted, stored Record) bool
+	Same func(desired, stored Record) bool
 	// SameDistance says whether the target's distance between a query and a vector of the source is that of the source,
 	// within the tolerance of both indexes. Nil: the user has chosen another distance.
 	SameDistance func(query, vector []float32, inSource, inTarget float64) bool
+}
+
+func (a Admission) inspects() bool { return a.CannotHold != nil || a.Survey != nil }
+
+// A Survey sees each record of one collection at least once, from one goroutine at a time.
+type Survey interface {
+	Add(record Record)
+	Warnings() []string
 }
 
 // A Writer changes one collection. A call may be repeated. After ErrTooLarge or a RecordError, the caller writes fewer.

@@ -3,16 +3,14 @@ package transfer
 import (
 	"context"
 	"fmt"
-	"maps"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
-const (
-	// mostNamed failures of a collection. After mostFailures of the target in a row, the cause is not in single records.
-	mostNamed, mostFailures = 1000, 1000
-	mostExamples            = 10
-)
+// mostFailures of the target in a row show that the cause is not in single records.
+const mostFailures = 1000
 
 // A task is the work on one collection.
 type task struct {
@@ -21,118 +19,111 @@ type task struct {
 	existing  *Collection
 	options   Options
 	admission Admission
-	// targetEmpty saves the list of missing IDs: all are missing.
+	// ledger is nil as long as the records of the source are only counted.
+	ledger *ledger
+	// targetEmpty saves the memory of the IDs between the comparison and the copy: all are missing.
 	targetEmpty bool
-	// different and surplus are empty unless the options allow to change them.
-	missing, different, surplus []string
-	finished                    bool
+	// pending has the IDs to write, in the order of the source. surplus has those to delete.
+	pending, surplus []string
 
 	sourceReads, targetReads, writes batchSize
+	progress                         meter
+	failuresInRow                    atomic.Int64
 
-	// mutex guards the fields below, and the lists above while they are built.
-	mutex         sync.Mutex
-	report        CollectionReport
-	progress      Progress
-	failuresInRow int
+	// mutex guards the fields below, and the Survey of the admission.
+	mutex sync.Mutex
+	// found has the parts of the report that the ledger lacks.
+	found CollectionReport
+	// undelivered has the listed IDs that the source has not returned since its last listing.
+	undelivered []string
+	// firstUnfit is the refusal for one record that the target cannot hold.
+	firstUnfit string
 }
 
 func newTask(source Collection, existing *Collection, options Options) *task {
 	return &task{
 		source: source, existing: existing, options: options, targetEmpty: true,
-		report: CollectionReport{Source: source.Path, Target: options.Rename.applyTo(source.Path), New: existing == nil},
+		progress: meter{tell: options.Progress, now: Progress{Collection: source.Path}},
+		found:    CollectionReport{Source: source.Path, Target: options.Rename.ApplyTo(source.Path), New: existing == nil},
 	}
 }
 
-// wanted returns the collection as the target should have it.
-func (t *task) wanted() Collection {
-	wanted := t.source
-	wanted.Path = t.report.Target
-	if t.existing != nil && t.options.OnlyMissing && !t.existing.Metadata.within(wanted.Metadata) {
-		wanted.Metadata = t.existing.Metadata
+// desired returns the collection as the target should have it.
+func (t *task) desired() Collection {
+	desired := t.source
+	desired.Path = t.found.Target
+	if t.existing != nil && t.options.OnlyMissing && !t.existing.Metadata.within(desired.Metadata) {
+		desired.Metadata = t.existing.Metadata
 	}
-	return wanted
+	return desired
 }
 
 // overwritesMetadata says whether the collection loses a value of its own metadata.
 func (t *task) overwritesMetadata() bool {
-	return t.existing != nil && !t.existing.Metadata.within(t.wanted().Metadata)
+	return t.existing != nil && !t.existing.Metadata.within(t.desired().Metadata)
 }
 
-func (t *task) same(wanted, stored Record) bool {
+// stopped says whether the work on the collection cannot go on.
+func (t *task) stopped() bool { return t.found.Error != "" || t.found.Refusal != "" }
+
+func (t *task) report() CollectionReport {
+	report := t.found
+	if l := t.ledger; l != nil {
+		report.Counts, report.Failures = l.counts(), l.failures
+		report.Surplus, report.SourceChanged = t.found.Surplus, report.SourceChanged || l.ever[gone] > 0
+		report.Examples.Missing, report.Examples.Different = l.examples[missing], l.examples[different]
+	}
+	report.Warnings = slices.Concat(t.source.Warnings, t.admission.Warnings, report.Warnings)
+	if t.admission.Survey != nil {
+		report.Warnings = append(report.Warnings, t.admission.Survey.Warnings()...)
+	}
+	return report
+}
+
+func (t *task) same(desired, stored Record) bool {
 	if t.admission.Same == nil {
-		return Identical(wanted, stored)
+		return Identical(desired, stored)
 	}
-	return t.admission.Same(wanted, stored)
+	return t.admission.Same(desired, stored)
 }
 
-// onlyInheritedLists says whether a stored record is right except for additional lists in its metadata. Without our agent,
-// Chroma 1.5 leaves the lists of a deleted collection in its tables, and a new record inherits them.
-func (t *task) onlyInheritedLists(wanted, stored Record) bool {
-	stored.Metadata = maps.Clone(stored.Metadata)
-	for key, value := range stored.Metadata {
-		if wanted.Metadata[key] == nil && (Metadata{key: value}).HasList() {
-			delete(stored.Metadata, key)
-		}
+func (t *task) sameVector(desired, stored Record) bool {
+	return t.same(Record{Vector: desired.Vector}, Record{Vector: stored.Vector})
+}
+
+func (t *task) cannotHold(record Record) string {
+	if t.admission.CannotHold == nil {
+		return ""
 	}
-	return t.same(wanted, stored)
+	return t.admission.CannotHold(record)
 }
 
-func (t *task) begin(step Step, total int) {
-	t.progress = Progress{Step: step, Collection: t.source.Path, Total: total}
-	t.advance(0, func() {})
+// settle gives an ID the state that the target has shown.
+func (t *task) settle(id string, to state) {
+	t.ledger.set(to, id)
+	t.failuresInRow.Store(0)
 }
 
-// advance by some records, and count them.
-func (t *task) advance(records int, count func()) {
-	t.mutex.Lock()
-	defer t.mutex.Unlock()
-	count()
-	t.progress.Done += records
-	if records > 0 {
-		t.failuresInRow = 0
+// failInSource never ends the work: healthy records can follow, and exist nowhere else.
+func (t *task) failInSource(id string, cause error) error {
+	t.ledger.fail(id, "the source cannot deliver it: "+cause.Error())
+	t.progress.advance(1)
+	return nil
+}
+
+// failInTarget names a failed record. Its error ends the work on the collection.
+func (t *task) failInTarget(id, cause string) error {
+	t.ledger.fail(id, cause)
+	if t.failuresInRow.Add(1) >= mostFailures && !t.options.Partial {
+		return fmt.Errorf("gave up after %d failed records in a row: %s", mostFailures, cause)
 	}
-	t.tell()
+	return nil
 }
 
-func (t *task) tell() {
-	if t.options.Progress != nil {
-		t.options.Progress(t.progress)
-	}
-}
-
-// failure returns a function that names a failed record. Its error ends the work on the collection.
-func (t *task) failure(what string) func(id string, cause error) error {
-	return func(id string, cause error) error {
-		t.mutex.Lock()
-		defer t.mutex.Unlock()
-		if t.report.Failed++; len(t.report.Failures) < mostNamed {
-			t.report.Failures = append(t.report.Failures, Failure{ID: id, Cause: what + ": " + cause.Error()})
-		}
-		if what == sourceFails { // Healthy records can follow, and exist nowhere else.
-			t.progress.Done++
-			t.tell()
-			return nil
-		}
-		if t.failuresInRow++; t.failuresInRow >= mostFailures {
-			// It must not wrap the cause, for which a caller would try a smaller batch.
-			return fmt.Errorf("gave up after %d failed records in a row: %s: %s", mostFailures, what, cause.Error())
-		}
-		return nil
-	}
-}
-
-// What has failed.
-const (
-	sourceFails  = "the source cannot deliver it"
-	targetFails  = "the target cannot deliver it"
-	targetRefuse = "the target does not accept it"
-	notVerified  = "it is not verified"
-)
-
-// end the work with a result.
+// end records why the work has ended early. The error can be nil.
 func (t *task) end(err error) {
 	if err != nil {
-		t.report.Error = err.Error()
+		t.found.Error = err.Error()
 	}
 }
 
@@ -143,14 +134,7 @@ func closeAfter(ctx context.Context, reader Reader, err *error) {
 		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), 15*time.Second)
 		defer cancel()
 	}
-	if failed := reader.Close(ctx); *err == nil {
-		*err = failed
+	if closing := reader.Close(ctx); *err == nil {
+		*err = closing
 	}
-}
-
-func withExample(examples []string, id string) []string {
-	if len(examples) < mostExamples {
-		return append(examples, id)
-	}
-	return examples
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/internal/archive"
 	"github.com/function-chroma/function-chroma/internal/chromaapi"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/test/dataset"
@@ -42,22 +41,19 @@ func TestDataGoesAround(t *testing.T) {
 				wantCounts(t, run(t, from.api(), to.api(), allOf(data)), allNew(data))
 				to.wantData(data)
 				again := run(t, from.api(), to.behind(refuseWrites), allOf(data))
-				wantCounts(t, again, transfer.Counts{Records: data.Records()})
+				wantCounts(t, again, transfer.Counts{Records: data.Records(), Equal: data.Records()})
 				if again.FoundDifference() {
 					t.Errorf("a second run finds a difference: %+v", again)
 				}
 				from = to
 			}
 			tenants := func(context.Context) ([]string, error) { return data.Tenants(), nil }
-			folder, last := t.TempDir(), start(t, tc.versions[0], nil)
-			saved, err := archive.Save(t.Context(), chromaapi.New(chromaapi.Config{URL: from.running.URL, Tenants: tenants}), folder, nil)
-			must(t, err)
+			last := start(t, tc.versions[0], nil)
+			saved, folder := save(t, chromaapi.New(chromaapi.Config{URL: from.running.URL, Tenants: tenants}))
 			wantCounts(t, saved.Report, allNew(data))
-			backup, err := archive.Open(folder)
-			must(t, err)
-			restored, err := backup.Restore(t.Context(), last.api(), nil)
-			must(t, err)
+			restored := restore(t, folder, last.api(), transfer.Options{})
 			wantCounts(t, restored, allNew(data))
+			wantSentence(t, restored.Warnings(), "")
 			last.wantData(data)
 		})
 	}
@@ -65,7 +61,7 @@ func TestDataGoesAround(t *testing.T) {
 
 // refuseWrites lets through the question about lists, which has no record.
 func refuseWrites(c call) (int, string) {
-	if strings.HasPrefix(c.verb, "GET ") || c.verb == "POST get" || c.verb == "POST update" && len(c.IDs) == 0 {
+	if strings.HasPrefix(c.verb, "GET ") || c.verb == "POST get" || c.verb == "POST query" || c.verb == "POST update" && len(c.IDs) == 0 {
 		return 0, ""
 	}
 	return http.StatusForbidden, "no write is expected"
@@ -112,7 +108,7 @@ func TestOptionsDecideWhatIsLost(t *testing.T) {
 			to.wantData(collection(theirs, old))
 			report, err := plan.Apply(t.Context())
 			must(t, err)
-			wantCounts(t, report, transfer.Counts{Records: 400, Missing: 50, Different: 300, Surplus: 7, Written: tc.written, Deleted: tc.deleted})
+			wantCounts(t, report, transfer.Counts{Records: 400, Missing: 50, Different: 300, Surplus: 7, Written: tc.written, Deleted: tc.deleted, Equal: 50, Kept: 350 - tc.written})
 			to.wantData(tc.want)
 		})
 	}
@@ -132,8 +128,8 @@ func TestWritesAfterComparisonStay(t *testing.T) {
 	must(t, dataset.Write(t.Context(), to.client, docs, "add", map[string]dataset.Record{"missing": record(4)}))
 	report, err := plan.Apply(t.Context())
 	must(t, err)
-	wantCounts(t, report, transfer.Counts{Records: 1, Missing: 1, Surplus: 2, Deleted: 1, Failed: 1})
-	to.wantData(with(map[string]dataset.Record{"returns": record(2), "missing": record(4)}))
+	wantCounts(t, report, transfer.Counts{Records: 2, Missing: 1, Surplus: 2, Equal: 1, Failed: 1})
+	to.wantData(with(map[string]dataset.Record{"returns": record(2), "missing": record(4), "surplus": record(3)}))
 }
 
 func TestSelectionAndNames(t *testing.T) {

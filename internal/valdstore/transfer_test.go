@@ -30,7 +30,7 @@ func TestTransferFromFourAgentsToTwo(t *testing.T) {
 	if count, err := from.store().Count(t.Context(), transfer.Collection{}); count != len(all) {
 		t.Errorf("got the count %d and the error %v", count, err)
 	}
-	for _, want := range []transfer.Counts{{Records: 200, Missing: 200, Written: 200}, {Records: 200}} {
+	for _, want := range []transfer.Counts{{Records: 200, Missing: 200, Written: 200}, {Records: 200, Equal: 200}} {
 		report := from.copyTo(to)
 		if diff := cmp.Diff(want, report.Total()); diff != "" || !report.Complete() {
 			t.Errorf("%+v: -want, +got:\n%s", report, diff)

@@ -44,6 +44,9 @@ func (o *restoreOptions) restoreInto(ctx context.Context, snapshot string) error
 	if !snapshotPattern.MatchString(snapshot) {
 		return exit.Errorf(exit.Usage, "%q is neither latest nor the ID of a backup, which has at least 4 hexadecimal characters", snapshot)
 	}
+	if err := o.choice.Validate(); err != nil {
+		return err
+	}
 	client, v, err := live.Either(ctx, o.Factory, o.into)
 	if err != nil {
 		return err
@@ -161,7 +164,9 @@ func (l load) job(ctx context.Context, v *live.View, vald agents) (*unstructured
 	secret := cmp.Or(l.secret, t.Settings.RepositorySecret.Name, l.from.cronJob())
 	backup.WithRepository(t.Container, secret)
 	t.Pod.WithVolumes(backup.RepositoryVolume(secret))
-	command := &arguments.Import{Folder: job.Folder, Of: l.from.host(), Snapshot: l.snapshot, Before: l.before()}
+	command := &arguments.Import{
+		Choice: l.choice.Choice, Folder: job.Folder, Of: l.from.host(), Snapshot: l.snapshot, Before: l.before(),
+	}
 	if v.Chroma != nil {
 		t.Labels, t.Nodes = workload.ComponentLabels(v.Name(), chroma.ComponentTransfer), v.Chroma.Spec
 		command.Chroma = t.Reach("", v.Chroma, l.Streams.ErrOut)

@@ -25,6 +25,7 @@ import (
 type restoreOptions struct {
 	change.Options
 	name, into, of, secret, account, size, at, image, agentImage string
+	choice                                                       job.Choice
 	// rewind is nil without --at.
 	rewind *rewind
 }
@@ -56,7 +57,8 @@ single node with an unknown data format. A Job writes them to a running server, 
 end. Such a backup cannot restore to a second.
 
 --into takes an empty Chroma of any mode, or a ValdOperatorRelease as vor/NAME. Vald has indexed and saved the
-vectors when the command ends. Run the command again to continue a restore that has failed.
+vectors when the command ends. Run the command again to continue a restore that has failed. It restores all that
+the target can hold, and names the rest. It can choose and rename collections, with the flags of copy.
 
 --name creates a single-node Chroma for such a backup. Of a distributed Chroma, it gets only spec.access. If the
 Chroma of the backup is gone, create an empty one, and use --into.`,
@@ -108,6 +110,9 @@ Chroma of the backup is gone, create an empty one, and use --into.`,
 	command.MarkFlagsMutuallyExclusive("name", "into")
 	command.MarkFlagsMutuallyExclusive("size", "into")
 	command.MarkFlagsMutuallyExclusive("image", "into")
+	for _, name := range o.choice.AddFlags(flags, "restore") {
+		command.MarkFlagsMutuallyExclusive("name", name)
+	}
 	o.AddFollowFlags(flags)
 	o.AddFlags(flags)
 	return command

@@ -2,7 +2,9 @@
 package copying
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -18,11 +20,12 @@ import (
 type options struct {
 	change.Options
 
-	source, target     *side
-	engine             transfer.Options
-	compareOnly        bool
-	asJob              bool
-	agentImage, output string
+	source, target                                             *side
+	choice                                                     job.Choice
+	onlyMissing, deleteSurplus, compareOnly, allTenants, asJob bool
+	agentImage, output                                         string
+
+	tenants knownTenants
 }
 
 // New command.
@@ -34,11 +37,12 @@ func New(f factory.Factory) *cobra.Command {
 		Long: `Copy records from one Chroma to another, and verify them. Each side is the NAME or NAMESPACE/NAME of a Chroma
 in any mode, or the URL of any Chroma server. Two URLs need no cluster.
 
-The command compares both sides, writes what differs, and reads the result back. So a second run continues an
-interrupted one. It asks before it overwrites or deletes anything, and never deletes a collection.
+The command compares both sides, writes what differs, reads the result back, and compares some searches. So a
+second run continues an interrupted one. It asks before it overwrites or deletes anything. It never deletes a
+collection, nor a record of a collection with a failure.
 
-Chroma cannot list its tenants. Without --tenant, the command copies default_tenant, or the tenant of a limited
-token.
+Without --all-tenants or --tenant, the command copies default_tenant, or the tenant of a limited token. Only a
+named Chroma can list its tenants. For a distributed one, a short Job does that.
 
 A named Chroma is reached through a forwarded port, with a token from its own Secret. Other tokens come from
 --source-token-file, --source-token-secret or the variable CHROMA_SOURCE_TOKEN, and likewise for the target.
@@ -48,7 +52,7 @@ and no Secret is copied. So a side in another namespace must be a URL, with a Se
 no question: to overwrite or delete, it needs --yes.
 
 The exit code is 3 if the target cannot hold a collection, and 4 if something is not verified.`,
-		Example: `  kubectl chroma copy demo big/demo
+		Example: `  kubectl chroma copy demo big/demo --all-tenants
   kubectl chroma copy http://localhost:8000 demo --dry-run
   kubectl chroma copy restored demo --collection orders --only-missing`,
 		Args: factory.Arguments(2, 2, "a source and a target"),
@@ -60,6 +64,7 @@ The exit code is 3 if the target cannot hold a collection, and 4 if something is
 		},
 	}
 	o.addFlags(command.Flags())
+	command.MarkFlagsMutuallyExclusive("tenant", "all-tenants")
 	for _, s := range o.sides() {
 		command.MarkFlagsMutuallyExclusive(s.flag(flagTokenFile), s.flag(flagTokenSecret))
 		command.MarkFlagsMutuallyExclusive(s.flag(flagCAFile), s.flag(flagCASecret))
@@ -70,16 +75,11 @@ The exit code is 3 if the target cannot hold a collection, and 4 if something is
 func (o *options) sides() []*side { return []*side{o.source, o.target} }
 
 func (o *options) addFlags(flags *pflag.FlagSet) {
-	chosen, rename := &o.engine.Selection, &o.engine.Rename
-	flags.StringArrayVar(&chosen.Tenants, "tenant", nil, "copy the tenant with this `name`; repeatable")
-	flags.StringArrayVar(&chosen.Databases, "database", nil, "copy only databases with this `name`; repeatable")
-	flags.StringArrayVar(&chosen.Collections, "collection", nil, "copy only collections with this `name`; repeatable")
-	flags.StringVar(&rename.Tenant, "to-tenant", "", "`name` of the tenant in the target")
-	flags.StringVar(&rename.Database, "to-database", "", "`name` of the database in the target")
-	flags.StringVar(&rename.Name, "to-collection", "", "`name` of the collection in the target")
+	o.choice.AddFlags(flags, "copy")
+	flags.BoolVar(&o.allTenants, "all-tenants", false, "copy each tenant of a named Chroma")
 	flags.BoolVar(&o.compareOnly, "dry-run", false, "only show the differences")
-	flags.BoolVar(&o.engine.OnlyMissing, "only-missing", false, "overwrite no record")
-	flags.BoolVar(&o.engine.Delete, "delete", false, "delete the records that only the target has")
+	flags.BoolVar(&o.onlyMissing, "only-missing", false, "overwrite no record")
+	flags.BoolVar(&o.deleteSurplus, "delete", false, "delete the records that only the target has")
 	flags.BoolVarP(&o.Yes, "yes", "y", false, "overwrite and delete without a question")
 	flags.BoolVar(&o.asJob, "job", false, "run in the cluster")
 	flags.StringVar(&o.agentImage, "agent-image", "", job.ImageUsage)
@@ -90,21 +90,11 @@ func (o *options) addFlags(flags *pflag.FlagSet) {
 }
 
 func (o *options) validate(flags *pflag.FlagSet, args []string) (err error) {
-	// An empty variable of a script must not choose another collection, or another cluster.
-	flags.Visit(func(flag *pflag.Flag) {
-		list, isList := flag.Value.(pflag.SliceValue)
-		empty := flag.Value.Type() == "string" && flag.Value.String() == "" || isList && slices.Contains(list.GetSlice(), "")
-		if empty && flag.Name != "kubeconfig" {
-			err = exit.Errorf(exit.Usage, "--%s is empty: give it a value, or omit it", flag.Name)
-		}
-	})
-	switch {
-	case err != nil:
+	if err := cmp.Or(job.RefuseEmpty(flags), o.choice.Validate()); err != nil {
 		return err
-	case o.engine.Rename.Name != "" && len(o.engine.Selection.Collections) != 1:
-		return exit.Errorf(exit.Usage, "--to-collection needs exactly one --collection")
-	case o.agentImage != "" && !o.asJob:
-		return exit.Errorf(exit.Usage, "--agent-image is only for --job")
+	}
+	if o.agentImage != "" && !o.asJob && !o.allTenants {
+		return exit.Errorf(exit.Usage, "--agent-image is only for --job and --all-tenants")
 	}
 	for i, s := range o.sides() {
 		if err = s.parse(args[i]); err == nil && o.asJob {
@@ -114,7 +104,18 @@ func (o *options) validate(flags *pflag.FlagSet, args []string) (err error) {
 			return err
 		}
 	}
+	if o.allTenants && o.source.url != nil {
+		return exit.Errorf(exit.Usage, "--all-tenants needs the NAME of a Chroma as the source, "+
+			"because the API cannot list tenants. Name each with --tenant")
+	}
 	return nil
+}
+
+// engine returns the options of the engine.
+func (o *options) engine() transfer.Options {
+	engine, _ := transfer.OptionsOf(o.choice.Choice) // It is validated.
+	engine.OnlyMissing, engine.Delete, engine.DryRun = o.onlyMissing, o.deleteSurplus, o.compareOnly
+	return engine
 }
 
 func (o *options) run(ctx context.Context) error {
@@ -123,9 +124,15 @@ func (o *options) run(ctx context.Context) error {
 			return err
 		}
 	}
-	if sameServer(o.source, o.target) && overlaps(o.engine) {
+	if sameServer(o.source, o.target) && overlaps(o.engine()) {
 		return exit.Errorf(exit.Refused, "the source and the target are the same server, and a collection could be its own target. "+
 			"Choose one name and give it another, like --collection books --to-collection books-copy")
+	}
+	if o.tenants = o.listTenants(ctx); o.allTenants {
+		if o.tenants.err != nil {
+			return cmp.Or(o.unready(ctx), fmt.Errorf("%w\nYou can also name each tenant with --tenant", o.tenants.err))
+		}
+		o.choice.Tenants = o.tenants.all
 	}
 	if o.asJob {
 		return o.inCluster(ctx)

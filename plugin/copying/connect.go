@@ -23,15 +23,24 @@ import (
 // idleConnections to one server are more than the engine uses at a time.
 const idleConnections = 16
 
-// connect to the server of a side. The user's token comes before that of a named Chroma.
-func (s *side) connect(ctx context.Context, getenv func(string) string, say func(string)) (_ *chromaapi.Server, disconnect func(), err error) {
+// ownToken returns the token that the user has given for a side, if any.
+func (s *side) ownToken(ctx context.Context, getenv func(string) string) (string, error) {
 	token, err := s.token.read(ctx, s.cluster, s.namespace)
 	if err != nil {
-		return nil, nil, fmt.Errorf("cannot read the token of the %s: %w", s.role, err)
+		return "", fmt.Errorf("cannot read the token of the %s: %w", s.role, err)
 	}
-	config := chromaapi.Config{Token: cmp.Or(token, strings.TrimSpace(getenv(s.variable())))}
-	if strings.ContainsFunc(config.Token, unicode.IsControl) {
-		return nil, nil, fmt.Errorf("the token of the %s has several lines or a control character. Give only the token", s.role)
+	if token = cmp.Or(token, strings.TrimSpace(getenv(s.variable()))); strings.ContainsFunc(token, unicode.IsControl) {
+		return "", fmt.Errorf("the token of the %s has several lines or a control character. Give only the token", s.role)
+	}
+	return token, nil
+}
+
+// connect to the server of a side. The user's token comes before that of a named Chroma.
+func (s *side) connect(ctx context.Context, config chromaapi.Config, getenv func(string) string, say func(string)) (
+	_ *chromaapi.Server, disconnect func(), err error,
+) {
+	if config.Token, err = s.ownToken(ctx, getenv); err != nil {
+		return nil, nil, err
 	}
 	config.Waiting = func(cause error) { say(fmt.Sprintf("waiting for the %s: %s", s.role, printable(cause.Error()))) }
 	transport := &http.Transport{MaxIdleConnsPerHost: idleConnections}
@@ -88,13 +97,31 @@ func (s *side) toPod(ctx context.Context, config *chromaapi.Config, transport *h
 
 // dial the Pod that serves now. After a restart, that is another one.
 func (s *side) dial(ctx context.Context) (*unstructured.Unstructured, net.Conn, error) {
-	pod, err := live.ServerPod(ctx, s.cluster, s.view.Object)
-	if exit.CodeOf(err) == exit.Unhealthy || err == nil && (!live.IsServing(pod) || pod.GetDeletionTimestamp() != nil) {
-		err = exit.With(exit.Unhealthy, errors.New("no Pod is ready. To see why: "+s.command("status")))
-	}
+	pod, err := s.readyPod(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 	connection, err := s.cluster.Dial(ctx, pod, workload.Port)
 	return pod, connection, err
+}
+
+func (s *side) readyPod(ctx context.Context) (*unstructured.Unstructured, error) {
+	pod, err := live.ServerPod(ctx, s.cluster, s.view.Object)
+	if exit.CodeOf(err) == exit.Unhealthy || err == nil && (!live.IsServing(pod) || pod.GetDeletionTimestamp() != nil) {
+		err = exit.With(exit.Unhealthy, errors.New("no Pod is ready. To see why: "+s.command("status")))
+	}
+	return pod, err
+}
+
+// unready returns the error of connect for a named side without a ready Pod. It explains other failures.
+func (o *options) unready(ctx context.Context) error {
+	for _, s := range o.sides() {
+		if s.view == nil {
+			continue
+		}
+		if _, err := s.readyPod(ctx); exit.CodeOf(err) == exit.Unhealthy {
+			return fmt.Errorf("cannot reach the %s %s: %w", s.role, s, err)
+		}
+	}
+	return nil
 }

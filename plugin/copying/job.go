@@ -52,6 +52,9 @@ func (o *options) inCluster(ctx context.Context) error {
 	}
 	o.Cluster = client
 	object, err := o.job(ctx, namespace)
+	if err == nil {
+		err = o.warnOfMemory(ctx, 0)
+	}
 	if err != nil {
 		return err
 	}
@@ -61,14 +64,25 @@ func (o *options) inCluster(ctx context.Context) error {
 	}
 	var report transfer.Report
 	if json.Unmarshal([]byte(document), &report) != nil || report.Collections == nil {
-		if end.Succeeded {
+		switch {
+		case end.Succeeded:
 			return errors.New("the Job has succeeded, but its log has no report")
+		case end.Code == exit.Refused && document != "": // Before a comparison, the agent refuses only its flags.
+			end.Code = exit.Usage
+		case end.Code == exit.Error:
+			return errors.Join(o.unready(ctx), fmt.Errorf("the Job failed: %s", end.Message))
 		}
 		return exit.Errorf(end.Code, "the Job failed: %s", end.Message)
 	}
-	switch {
+	for i, c := range report.Collections {
+		if report.Applied && !c.Incomplete() && c.Searches == "" {
+			report.Collections[i].Error = "the agent of the Job is too old to compare searches. " +
+				"Upgrade function-chroma, or omit --job"
+		}
+	}
+	switch err = report.Err(); {
 	case end.Code == exit.Refused && !report.Refused():
-		fmt.Fprint(o.Streams.ErrOut, endangered(report, o.engine))
+		fmt.Fprint(o.Streams.ErrOut, endangered(report, o.engine()))
 		err = exit.Errorf(exit.Usage, "the Job would overwrite or delete data, and cannot ask you. To confirm it, use --yes")
 	case end.Code == exit.Error:
 		err = fmt.Errorf("the Job failed: %s", end.Message)
@@ -95,12 +109,9 @@ func (o *options) job(ctx context.Context, namespace string) (*unstructured.Unst
 	if t.Agent, err = job.FindAgent(ctx, o.Cluster, o.agentImage, views...); err != nil {
 		return nil, err
 	}
-	chosen, rename := o.engine.Selection, o.engine.Rename
 	return t.Object(&arguments.Copy{
 		Source: o.source.mount(t, o.Streams.ErrOut), Target: o.target.mount(t, o.Streams.ErrOut),
-		Tenants: chosen.Tenants, Databases: chosen.Databases, Collections: chosen.Collections,
-		ToTenant: rename.Tenant, ToDatabase: rename.Database, ToCollection: rename.Name,
-		OnlyMissing: o.engine.OnlyMissing, Delete: o.engine.Delete, DryRun: o.compareOnly, Yes: o.Yes,
+		Choice: o.choice.Choice, OnlyMissing: o.onlyMissing, Delete: o.deleteSurplus, DryRun: o.compareOnly, Yes: o.Yes,
 	}, o.Now())
 }
 

@@ -4,31 +4,21 @@ import (
 	"errors"
 	"io"
 
-	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
-// conclude prints a report, and returns the error of the command. A failure has ended the copy early, and can be nil.
+// conclude prints a report, and returns the error of the command. The failure can be nil.
 func (o *options) conclude(report transfer.Report, failure error) (err error) {
 	result := resultOf(report, failure)
+	report.AllTenants = report.AllTenants || o.tenants.all != nil && len(o.tenants.leftOut(o.choice.Tenants, report)) == 0
 	if o.output != "" {
 		err = terminal.Document(o.Streams.Out, o.output, o.document(report, result))
 	} else {
-		_, err = io.WriteString(o.Streams.Out, text(report, result, o.engine))
+		_, err = io.WriteString(o.Streams.Out, text(report, result, o.engine(), o.tenants))
 	}
-	switch {
-	case failure != nil || err != nil:
-		return errors.Join(failure, err)
-	case result == v1.CopyRefused:
-		return exit.Errorf(exit.Refused, "the target cannot hold all collections, so nothing was written. Choose the others with --collection")
-	case result == v1.CopyNotVerified && report.Applied:
-		return exit.Errorf(exit.Unhealthy, "the copy is not verified. Correct the causes above, and run the same command again")
-	case result == v1.CopyNotVerified:
-		return exit.Errorf(exit.Unhealthy, "the comparison is incomplete")
-	}
-	return nil
+	return errors.Join(failure, err)
 }
 
 func resultOf(report transfer.Report, failure error) v1.CopyResult {
@@ -47,12 +37,14 @@ func (o *options) document(report transfer.Report, result v1.CopyResult) v1.Copy
 	out := v1.Copy{
 		Header: v1.HeaderOf(v1.KindCopy), Source: o.source.String(), Target: o.target.String(), Result: result, FoundDifference: report.FoundDifference(),
 		Tenants: append([]string{}, report.Tenants...), AllTenants: report.AllTenants, Gaps: report.Gaps, Total: v1.CopyCounts(report.Total()),
-		Collections: []v1.CopiedCollection{},
+		Collections: []v1.CopiedCollection{}, Refusals: report.Refusals,
+		TenantsLeftOut: o.tenants.leftOut(o.choice.Tenants, report),
 	}
 	for _, c := range report.Collections {
 		one := v1.CopiedCollection{
 			Source: v1.CollectionPath(c.Source), Target: v1.CollectionPath(c.Target), New: c.New, OtherMetadata: c.OtherMetadata, Changes: c.Changes,
 			Refusal: c.Refusal, Counts: v1.CopyCounts(c.Counts), Examples: v1.CopyExamples(c.Examples), Error: c.Error,
+			Warnings: c.Warnings, Searches: string(c.Searches), SourceChanged: c.SourceChanged,
 		}
 		for _, failure := range c.Failures {
 			one.Failures = append(one.Failures, v1.CopyFailure(failure))

@@ -16,7 +16,7 @@ import (
 )
 
 // text of a report: a table, the details of each collection, what was covered, and the result.
-func text(report transfer.Report, result v1.CopyResult, asked transfer.Options) string {
+func text(report transfer.Report, result v1.CopyResult, asked transfer.Options, known knownTenants) string {
 	var out strings.Builder
 	if len(report.Collections) > 0 {
 		_ = terminal.Table(&out, rows(report)) // A strings.Builder takes everything.
@@ -27,8 +27,9 @@ func text(report transfer.Report, result v1.CopyResult, asked transfer.Options) 
 			fmt.Fprintf(&out, "%s:\n  %s\n\n", name(c.Source), strings.Join(lines, "\n  "))
 		}
 	}
-	for _, line := range slices.Concat(changes(report), coverage(report, asked.Selection), outcome(report, result, asked)) {
-		out.WriteString(line + "\n")
+	for _, line := range slices.Concat(report.Refusals, report.Changes(), coverage(report, asked.Selection, known),
+		outcome(report, result, asked), warnings(report, known.leftOut(asked.Selection.Tenants, report))) {
+		out.WriteString(printable(line) + "\n")
 	}
 	return out.String()
 }
@@ -68,9 +69,9 @@ func details(c transfer.CollectionReport, applied bool) (lines []string) {
 		add("differs", "the metadata of the collection")
 	}
 	if !applied {
-		add("missing", examples(c.Examples.Missing, c.Missing))
-		add("different", examples(c.Examples.Different, c.Different))
-		add("surplus", examples(c.Examples.Surplus, c.Surplus))
+		add("missing", transfer.Quoted(c.Examples.Missing, c.Missing))
+		add("different", transfer.Quoted(c.Examples.Different, c.Different))
+		add("surplus", transfer.Quoted(c.Examples.Surplus, c.Surplus))
 	}
 	for _, failure := range c.Failures {
 		add("failed", strconv.Quote(failure.ID)+": "+failure.Cause)
@@ -82,48 +83,45 @@ func details(c transfer.CollectionReport, applied bool) (lines []string) {
 	return lines
 }
 
-// changes has one line for each, with its first collections.
-func changes(report transfer.Report) (lines []string) {
-	var order []string
-	collections := map[string][]string{}
+// warnings come last, because they limit what a verified copy means.
+func warnings(report transfer.Report, leftOut []string) []string {
+	lines := report.Warnings()
+	var changed []string
 	for _, c := range report.Collections {
-		for _, change := range c.Changes {
-			if collections[change] == nil {
-				order = append(order, change)
-			}
-			collections[change] = append(collections[change], c.Source.Short())
+		if c.SourceChanged {
+			changed = append(changed, c.Source.Short())
 		}
 	}
-	for _, change := range order {
-		lines = append(lines, examples(collections[change], len(collections[change]))+": "+printable(change))
+	if len(changed) > 0 {
+		lines = append(lines, fmt.Sprintf("Clients have changed %s meanwhile. Pause them, and copy again before you switch.",
+			transfer.Quoted(changed, len(changed))))
+	}
+	if len(leftOut) > 0 {
+		lines = append(lines, fmt.Sprintf("The copy leaves out the %s %s. To copy each tenant, use --all-tenants.",
+			english.PluralWord(len(leftOut), "tenant", ""), transfer.Quoted(leftOut, len(leftOut))))
+	}
+	for i := range lines {
+		lines[i] = "warning: " + lines[i]
 	}
 	return lines
 }
 
-func examples(ids []string, all int) string {
-	const most = 5
-	var quoted []string
-	for _, id := range ids[:min(most, len(ids))] {
-		quoted = append(quoted, strconv.Quote(id))
-	}
-	if more := all - len(quoted); more > 0 && len(quoted) > 0 {
-		return strings.Join(quoted, ", ") + " and " + humanize.Comma(int64(more)) + " more"
-	}
-	return strings.Join(quoted, ", ")
-}
-
 // coverage says what was read.
-func coverage(report transfer.Report, chosen transfer.Selection) []string {
+func coverage(report transfer.Report, chosen transfer.Selection, known knownTenants) []string {
 	tenants := "no tenant"
 	if len(report.Tenants) > 0 {
 		tenants = "the " + english.PluralWord(len(report.Tenants), "tenant", "") + " " + printable(strings.Join(report.Tenants, ", "))
 	}
 	line := fmt.Sprintf("Covered %s in %s of %s.", number(report.Total().Records, "record"), number(len(report.Collections), "collection"), tenants)
-	if report.AllTenants {
+	if report.AllTenants && len(report.Tenants) >= len(known.all) {
 		line += " The source has no other tenants."
 	}
 	lines := []string{line}
-	if !report.AllTenants && len(chosen.Tenants) == 0 {
+	switch {
+	case report.AllTenants || known.all != nil || len(chosen.Tenants) > 0:
+	case known.err != nil:
+		lines = append(lines, "If the source has other tenants, name them with --tenant. The plugin "+known.err.Error())
+	default:
 		lines = append(lines, "Chroma cannot list its tenants. If the source has others, name them with --tenant.")
 	}
 	for _, gap := range report.Gaps {
@@ -149,6 +147,12 @@ func outcome(report transfer.Report, result v1.CopyResult, asked transfer.Option
 	if !asked.Delete && sum.Surplus > 0 {
 		lines = append(lines, fmt.Sprintf("The target keeps %s that the source lacks. To delete such records, use --delete.", number(sum.Surplus, "record")))
 	}
+	if asked.Delete && report.Applied && sum.Deleted < sum.Surplus && !report.Complete() {
+		lines = append(lines, "--delete deletes nothing in a collection with a failure.")
+	}
+	if sum.Gone > 0 {
+		lines = append(lines, fmt.Sprintf("Clients have deleted %s in the source meanwhile.", number(sum.Gone, "record")))
+	}
 	done := fmt.Sprintf("Wrote %s and deleted %s.", number(sum.Written, "record"), humanize.Comma(int64(sum.Deleted)))
 	switch {
 	case !report.Applied:
@@ -167,10 +171,10 @@ func endangered(report transfer.Report, asked transfer.Options) string {
 			continue
 		}
 		if c.Different > 0 && !asked.OnlyMissing {
-			fmt.Fprintf(&out, "to overwrite in %s: %s\n", name(c.Target), examples(c.Examples.Different, c.Different))
+			fmt.Fprintf(&out, "to overwrite in %s: %s\n", name(c.Target), transfer.Quoted(c.Examples.Different, c.Different))
 		}
 		if c.Surplus > 0 && asked.Delete {
-			fmt.Fprintf(&out, "to delete in %s: %s\n", name(c.Target), examples(c.Examples.Surplus, c.Surplus))
+			fmt.Fprintf(&out, "to delete in %s: %s\n", name(c.Target), transfer.Quoted(c.Examples.Surplus, c.Surplus))
 		}
 	}
 	return out.String()

@@ -3,6 +3,7 @@ package job
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -53,6 +54,10 @@ func NewTransfer(container string) *Transfer {
 
 // Object is the Job that runs a command. It can be called once.
 func (t *Transfer) Object(command arguments.Command, now time.Time) (*unstructured.Unstructured, error) {
+	args := arguments.Write(command)
+	for i := range args { // The kubelet would replace $(NAME) and $$ in the names of a user.
+		args[i] = strings.ReplaceAll(args[i], "$", "$$")
+	}
 	t.Pod.WithRestartPolicy(corev1.RestartPolicyNever).
 		WithEnableServiceLinks(false).
 		WithAutomountServiceAccountToken(false).
@@ -61,7 +66,7 @@ func (t *Transfer) Object(command arguments.Command, now time.Time) (*unstructur
 		WithContainers(t.Container.
 			WithImage(t.Agent.Image).
 			WithCommand(workload.AgentProgram).
-			WithArgs(arguments.Write(command)...).
+			WithArgs(args...).
 			WithSecurityContext(workload.ContainerSecurity()).
 			WithResources(workload.WithOwnResources(backup.TransferResources(), t.Settings.Resources)).
 			WithVolumeMounts(applycorev1.VolumeMount().WithName(workload.VolumeTmp).WithMountPath(Folder)))

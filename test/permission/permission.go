@@ -174,7 +174,7 @@ func Commands() []Command {
 			like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("list", "", "persistentvolumeclaims"), like("list", "", "namespaces"),
 			like("get", groupChroma, "chromas"), like("get", "", "secrets"),
 		}},
-		{"copy", both(append(reading(), forward, like("get", "", "secrets")), transferring())},
+		{"copy", both(append(reading(), forward, like("get", "", "secrets"), like("get", "", "pods/proxy")), transferring())},
 		{"create", []Rule{need("get", groupChroma, "chromas"), need("create", groupChroma, "chromas"), like("get", "", "persistentvolumeclaims"), like("get", "", "secrets")}},
 		{"delete", firm(append(reading(), patch, need("delete", groupChroma, "chromas"), like("list", groupProvider, "objects")), getPVCs, getXChromas)},
 		{"explain", both(view(), parts())},

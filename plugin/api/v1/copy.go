@@ -18,6 +18,10 @@ type Copy struct {
 	Tenants []string `json:"tenants"`
 	// Whether the source certainly has no other tenants. Chroma's API cannot list them.
 	AllTenants bool `json:"allTenants"`
+	// The tenants of a named Chroma that were not chosen.
+	TenantsLeftOut []string `json:"tenantsLeftOut,omitempty"`
+	// Why the target cannot hold a database that has no collection.
+	Refusals []string `json:"refusals,omitempty"`
 	// What the source could not list.
 	Gaps []string `json:"gaps,omitempty"`
 	// The sum of all collections.
@@ -49,6 +53,12 @@ type CopiedCollection struct {
 	OtherMetadata bool `json:"otherMetadata,omitempty"`
 	// The settings that the target does not keep, in sentences.
 	Changes []string `json:"changes,omitempty"`
+	// The answers that may differ in the target, like those of filters, in sentences.
+	Warnings []string `json:"warnings,omitempty"`
+	// What the searches after the copy have shown: Same, Different, or Skipped (no record to compare).
+	Searches string `json:"searches,omitempty"`
+	// Whether clients have added or deleted records in the source meanwhile.
+	SourceChanged bool `json:"sourceChanged,omitempty"`
 	// Why the target cannot hold the collection.
 	Refusal string `json:"refusal,omitempty"`
 	// The numbers of records.
@@ -87,6 +97,12 @@ type CopyCounts struct {
 	Deleted int `json:"deleted"`
 	// The records that are not verified.
 	Failed int `json:"failed"`
+	// The records that needed no write.
+	Equal int `json:"equal"`
+	// The different records that --only-missing has kept.
+	Kept int `json:"kept"`
+	// The records that were deleted in the source before they were read.
+	Gone int `json:"gone"`
 }
 
 // CopyExamples are IDs of records.

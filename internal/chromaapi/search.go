@@ -1,0 +1,98 @@
+package chromaapi
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/function-chroma/function-chroma/internal/transfer"
+)
+
+// Examine finds the distance of a collection with a search. Its description and its metadata can both be wrong.
+func (s *Server) Examine(ctx context.Context, collection transfer.Collection) (transfer.Collection, error) {
+	count, err := s.Count(ctx, collection)
+	if err != nil {
+		return collection, err
+	}
+	described, likely := settingsOf(collection), likelySpace(collection)
+	if count == 0 || collection.Dimension == 0 {
+		if collection.Distance = string(likely); likely != described.space() {
+			collection.Warnings = []string{fmt.Sprintf("The collection is empty, so no search can show its distance. "+
+				"It gets %s, as its metadata says.", likely)}
+		}
+		return collection, nil
+	}
+	collection.Probes = probes(collection.Dimension)
+	measured, err := s.open(collection).measure(ctx, collection.Probes)
+	if collection.Distance = string(spaceOf(measured, likely, described.tolerance)); collection.Distance == "" {
+		collection.Warnings = []string{fmt.Sprintf("A search of the source does not show its distance: %v.",
+			cmp.Or(err, errors.New("the answer fits none of l2, cosine and ip")))}
+		return collection, ctx.Err()
+	}
+	return corrected(collection), nil
+}
+
+// results has one list for each query. Chroma writes null for a number that is not finite.
+type results struct {
+	IDs        [][]string     `json:"ids"`
+	Distances  [][]*float64   `json:"distances"`
+	Embeddings [][][]*float32 `json:"embeddings"`
+}
+
+func (r records) query(ctx context.Context, query transfer.Query, include ...string) (found results, err error) {
+	body := map[string]any{"query_embeddings": [][]float32{query.Vector}, "n_results": query.Limit, "include": include}
+	if len(query.Among) > 0 {
+		body["ids"] = query.Among
+	}
+	answer, err := r.call(ctx, post(r.path+"/query", body))
+	if err != nil {
+		return found, err
+	}
+	if json.Unmarshal(answer, &found) != nil || len(found.IDs) != 1 || len(found.Distances) != 1 ||
+		len(found.Distances[0]) != len(found.IDs[0]) {
+		return found, errors.New("the answer has no distances")
+	}
+	return found, nil
+}
+
+func (r records) measure(ctx context.Context, queries [][]float32) (all []measurement, err error) {
+	for _, query := range queries {
+		found, err := r.query(ctx, transfer.Query{Vector: query, Limit: 5}, "distances", "embeddings")
+		if err != nil {
+			return nil, err
+		}
+		vectors := slices.Concat(found.Embeddings...)
+		for i, distance := range found.Distances[0] {
+			if distance == nil || i >= len(vectors) || len(vectors[i]) != len(query) || slices.Contains(vectors[i], nil) {
+				continue
+			}
+			one := measurement{query: query, distance: *distance}
+			for _, component := range vectors[i] {
+				one.vector = append(one.vector, *component)
+			}
+			all = append(all, one)
+		}
+	}
+	return all, nil
+}
+
+// Search filters by IDs only if it finds none of them otherwise. With that filter, Chroma walks through its whole index.
+func (r records) Search(ctx context.Context, query transfer.Query) (all []transfer.Neighbour, err error) {
+	found, err := r.query(ctx, transfer.Query{Vector: query.Vector, Limit: query.Limit}, "distances")
+	matters := func(id string) bool { return slices.Contains(query.Among, id) }
+	if err == nil && len(query.Among) > 0 && !slices.ContainsFunc(found.IDs[0], matters) {
+		found, err = r.query(ctx, query, "distances")
+	}
+	if err != nil {
+		return nil, err
+	}
+	for i, distance := range found.Distances[0] {
+		if distance != nil {
+			all = append(all, transfer.Neighbour{ID: found.IDs[0][i], Distance: *distance})
+		}
+	}
+	return all, nil
+}

@@ -1,0 +1,30 @@
+package sizing
+
+import (
+	"fmt"
+
+	"github.com/dustin/go-humanize"
+)
+
+// smallestLimit is the least memory that create gives a server. It stands for a limit that is unknown.
+const smallestLimit = 256 << 20
+
+// LoadingWarning says that a copy can exhaust the memory of its source. Empty: there is no sign of that. indexMemory
+// and limit are 0 if they are unknown.
+func LoadingWarning(collections, indexMemory, limit int64) string {
+	size := func(bytes int64) string { return humanize.IBytes(uint64(max(0, bytes))) }
+	needed := ServerMemory + max(indexMemory, IndexMemory(collections, 0, 0))
+	text := "the source keeps the index of each collection in memory from the first read on, also in a dry run. " +
+		"That needs about " + size(needed)
+	if indexMemory == 0 {
+		text += fmt.Sprintf(" for %d collections, without their vectors", collections)
+	}
+	const parts = ", or copy in parts with --collection and restart the source in between."
+	switch {
+	case NearLimit(needed, limit):
+		return text + ". Its limit is " + size(limit) + ". Raise spec.resources.limits.memory" + parts
+	case limit == 0 && needed > smallestLimit:
+		return text + ". Check that it has this memory" + parts
+	}
+	return ""
+}

@@ -1,0 +1,83 @@
+package transfer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/exit"
+)
+
+// Options of a copy.
+type Options struct {
+	Selection Selection
+	// Rename has the names in the target. An empty part keeps the name of the source.
+	Rename Path
+	// RenameKeys has the new names of some keys of metadata.
+	RenameKeys map[string]string
+	// Partial writes all that the target can hold. Without it, one refusal stops the whole copy.
+	Partial bool
+	// OnlyMissing overwrites nothing.
+	OnlyMissing bool
+	// Delete the records that only the target has. Collections are never deleted.
+	Delete bool
+	// DryRun lets Run end after the comparison.
+	DryRun bool
+	// Progress can be nil. It is called by one goroutine at a time.
+	Progress func(Progress)
+}
+
+// OptionsOf returns the options for the flags of a command.
+func OptionsOf(choice arguments.Choice) (Options, error) {
+	keys, err := choice.Keys()
+	return Options{
+		Selection:  Selection{Tenants: choice.Tenants, Databases: choice.Databases, Collections: choice.Collections},
+		Rename:     Path{Tenant: choice.ToTenant, Database: choice.ToDatabase, Name: choice.ToCollection},
+		RenameKeys: keys,
+	}, exit.With(exit.Usage, err)
+}
+
+// A Confirmation is asked before a copy overwrites or deletes anything. Its error ends the copy.
+type Confirmation func(found Report, losses Losses) error
+
+// Run compares two systems, and applies the plan unless the options ask for a dry run. Its error has the exit code of
+// the copy. The report has no list of collections if the comparison has failed.
+func Run(ctx context.Context, from Source, to Target, options Options, confirm Confirmation) (Report, error) {
+	plan, err := Compare(ctx, from, to, options)
+	switch {
+	case ctx.Err() != nil:
+		return Report{}, errors.New("interrupted during the comparison: nothing was written")
+	case errors.Is(err, ErrSelection):
+		return Report{}, exit.With(exit.Usage, err)
+	case err != nil:
+		return Report{}, exit.With(exit.Error, err)
+	}
+	report := plan.Report()
+	if options.DryRun || report.Refused() {
+		return report, report.Err()
+	}
+	if losses := plan.Losses(); !losses.None() {
+		if err := confirm(report, losses); err != nil {
+			return report, err
+		}
+	}
+	if report, err = plan.Apply(ctx); ctx.Err() != nil {
+		err = errors.New("interrupted. Run the same command again to continue: it writes only what still differs")
+	}
+	return report, cmp.Or(exit.With(exit.Error, err), report.Err())
+}
+
+// Err returns nil for a complete copy or comparison, and otherwise an error with an exit code.
+func (r Report) Err() error {
+	switch {
+	case r.Refused():
+		return exit.Errorf(exit.Refused, "%w. Choose the others with --collection", ErrRefused)
+	case r.Complete():
+		return nil
+	case r.Applied:
+		return exit.Errorf(exit.Unhealthy,
+			"the copy is not verified. Correct the causes above, and run the same command again")
+	}
+	return exit.Errorf(exit.Unhealthy, "the comparison is incomplete")
+}

@@ -1,0 +1,86 @@
+"""Writes a folder with any version of Chroma, and compares two servers with Chroma's client.
+
+    folders.py write FOLDER RECORDS
+    folders.py compare PORT PORT
+"""
+
+import random
+import sys
+from typing import Any
+
+import chromadb
+import numpy
+from chromadb.config import Settings
+
+SETTINGS = Settings(anonymized_telemetry=False)
+FILTERS: list[dict[str, Any]] = [
+    {"where": {"v": {"$lt": 0}}},
+    {"where": {"v": {"$in": [-3, 4]}}},
+    {"where": {"price": {"$gte": 3}}},
+    {"where": {"time": {"$gt": 1_700_000_000_005}}},
+    {"where": {"$or": [{"even": True}, {"tag": {"$ne": "tag 1"}}]}},
+    {"where_document": {"$contains": "größe 1"}},
+]
+
+
+def vector(unit: bool = False) -> list[float]:
+    values = numpy.array([random.gauss(0, 2) for _ in range(4)])
+    return (values / (numpy.linalg.norm(values) if unit else 1)).tolist()
+
+
+def write(folder: str, records: int) -> None:
+    client = chromadb.PersistentClient(folder, SETTINGS)
+
+    def create(name: str, metadata: Any, count: int, unit: bool = False) -> Any:
+        collection = client.create_collection(name, metadata=metadata)
+        if count:
+            collection.add(
+                ids=[str(i) for i in range(count)],
+                embeddings=[vector(unit) for _ in range(count)],
+                documents=[f"größe {i}" for i in range(count)],
+                metadatas=[
+                    {"v": i - 3, "price": i / 2, "time": 1_700_000_000_000 + i, "even": i % 2 == 0, "tag": f"tag {i % 3}"}
+                    for i in range(count)
+                ],
+            )
+        return collection
+
+    for space in ["l2", "cosine", "ip"]:
+        create("marked-" + space, {"hnsw:space": space, "hnsw:M": 32}, records).delete(ids=["5"])
+    create("unit-ip", {"hnsw:space": "ip"}, 20, unit=True)
+    create("unmarked-cosine", {"hnsw:space": "cosine"}, 20).modify(metadata={"owner": "a"})
+    # The client refuses this change, but the server does not. In 0.4, get_or_create_collection does the same.
+    client._modify(create("mismarked-l2", None, 20).id, new_metadata={"hnsw:space": "cosine"})
+    create("empty-ip", {"hnsw:space": "ip"}, 0)
+    create("emptied-cosine", {"hnsw:space": "cosine"}, 2).delete(ids=["0", "1"])
+
+
+def compare(ports: list[str]) -> None:
+    source, target = (chromadb.HttpClient("127.0.0.1", int(port), settings=SETTINGS.copy()) for port in ports)
+    names = [sorted(c.name for c in client.list_collections()) for client in (source, target)]
+    assert names[0] == names[1] and names[0], names
+    for name in names[0]:
+        both = [source.get_collection(name), target.get_collection(name)]
+        assert both[0].metadata == both[1].metadata, name
+        assert both[0].get_model().dimension == both[1].get_model().dimension, name
+        old, new = (c.get(include=["embeddings", "documents", "metadatas"]) for c in both)
+        for part in ["ids", "documents", "metadatas"]:
+            assert old[part] == new[part], (name, part)
+        numpy.testing.assert_allclose(old["embeddings"], new["embeddings"], rtol=1e-6, err_msg=name)
+        if not old["ids"]:
+            continue
+        for one in FILTERS:
+            found = [c.get(include=[], **one)["ids"] for c in both]
+            assert found[0] == found[1] and found[0], (name, one)
+        queries = [vector() for _ in range(10)]
+        old, new = (c.query(query_embeddings=queries, n_results=3) for c in both)
+        assert old["ids"] == new["ids"], name
+        numpy.testing.assert_allclose(old["distances"], new["distances"], rtol=1e-4, atol=1e-5, err_msg=name)
+
+
+if __name__ == "__main__":
+    random.seed(1)
+    if sys.argv[1] == "write":
+        write(sys.argv[2], int(sys.argv[3]))
+    else:
+        compare(sys.argv[2:])
