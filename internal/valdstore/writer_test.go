@@ -202,7 +202,8 @@ func TestSameAcceptsWhatIndexingChanges(t *testing.T) {
 				for i, stored := range v.read(store).Records {
 					other := []float32{all[i].Vector[0]*1.02 + 1.5, all[i].Vector[1], all[i].Vector[2]}
 					index := settingsOf(store.surveyed.index)
-					if got := fmt.Sprint(index.same(all[i].Vector, stored.Vector), index.same(other, stored.Vector)); got != "true false" {
+					got := fmt.Sprint(index.same(all[i].Vector, stored.Vector), index.same(other, stored.Vector))
+					if got != "true false" {
 						t.Errorf("%v and %v are the same as %v: %s", all[i].Vector, other, stored.Vector, got)
 					}
 				}
