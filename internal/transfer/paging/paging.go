@@ -50,7 +50,8 @@ func (r *reading[T]) run() (unproven error) {
 	if err := r.count(); err != nil {
 		return err
 	}
-	offset, lowest, attempts := r.before(r.counted), r.counted, 0
+	initial := r.counted
+	offset, lowest, attempts := r.before(initial), initial, 0
 	for {
 		items, err := r.Fetch(offset, r.Size)
 		if errors.Is(err, transfer.ErrTooLarge) && r.Size > 2 {
@@ -66,7 +67,10 @@ func (r *reading[T]) run() (unproven error) {
 			return err
 		}
 		if !joins && (r.Count == nil || attempts < mostAttempts) {
-			offset, attempts = r.after(offset, len(items)), attempts+1
+			if len(items) < r.Size || offset >= initial { // Otherwise it is on its way to the end.
+				attempts++
+			}
+			offset = r.after(offset, len(items))
 			continue
 		}
 		if !joins && unproven == nil {
