@@ -63,7 +63,7 @@ func (r Restore) restore(ctx context.Context, folder string, out io.Writer) (str
 	if incomplete := chosen.Contents().Incomplete; len(incomplete) > 0 {
 		message += fmt.Sprintf(" It is incomplete: it lacks vectors of %s.", strings.Join(incomplete, ", "))
 	}
-	return message, restic.Restore(ctx, chosen.ID, folder, report.Log(out))
+	return message, restic.RestoreFiles(ctx, chosen, folder, report.Log(out))
 }
 
 // restoreAt restores to a second, which only the backups of a volume can.

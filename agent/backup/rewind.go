@@ -53,7 +53,7 @@ func (r Restic) rewind(ctx context.Context, all []Snapshot, chosen Snapshot, to 
 	defer cancel()
 	var saved []Saved
 	searching.Go(func() { saved, result.Unsearched = r.search(ctx, all, chosen) })
-	if err := r.Restore(ctx, chosen.ID, folder, to.Progress); err != nil {
+	if err := r.RestoreFiles(ctx, chosen, folder, to.Progress); err != nil {
 		return Result{}, err
 	}
 	if info, err := os.Stat(filepath.Join(folder, fileState)); err == nil {
