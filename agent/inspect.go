@@ -43,6 +43,9 @@ func (i Inspect) Run(ctx context.Context, out io.Writer) (err error) {
 
 func write(out io.Writer, found *volume.Inspection) error {
 	fmt.Fprintf(out, "Format of: %s\nOpened by: %s\nServer starts: %d\n\n", writers(found.Formats), record(found), found.Starts)
+	if found.Migrations != "" {
+		fmt.Fprintf(out, "Migrations: %s\n\n", found.Migrations)
+	}
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprintln(table, "COLLECTION\tRECORDS\tINDEX\tLOG\tPROBLEM")
 	for _, c := range found.Collections {

@@ -36,7 +36,8 @@ func (p Prepare) Run(ctx context.Context, out io.Writer) error {
 	defer unlock()
 	status, err := p.prepare(ctx, out)
 	if err != nil {
-		status = p.Request().Failed(err.Error())
+		last, _ := state.Read(p.Folder) // A later start warns if the file cannot be read now.
+		status = report.WithSuspectVectors(p.Request().Failed(err.Error()), last.SuspectVectors)
 	}
 	if err := p.begin(p.Folder); err != nil {
 		fmt.Fprintln(out, err)

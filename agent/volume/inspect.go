@@ -21,6 +21,8 @@ type Inspection struct {
 	Last compatibility.Version `json:"last,omitzero"`
 	// Starts of a server on the volume.
 	Starts int `json:"starts"`
+	// Migrations says what is wrong with the rows of this table. Empty: nothing is.
+	Migrations string `json:"migrations,omitempty"`
 	// Collections with their indexes and logs.
 	Collections []*repair.Check `json:"collections"`
 }
@@ -31,7 +33,7 @@ func Inspect(ctx context.Context, db sqlite.Reader) (*Inspection, error) {
 	if err != nil {
 		return nil, err
 	}
-	found := &Inspection{Formats: layout.Formats()}
+	found := &Inspection{Formats: layout.Formats(), Migrations: inspectMigrations(ctx, db)}
 	if migrations, err := chromadb.ReadMigrations(ctx, db); err != nil || migrations != layout {
 		found.Formats = []string{compatibility.FormatUnknown}
 	}

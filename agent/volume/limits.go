@@ -18,6 +18,9 @@ func judge(ctx context.Context, db sqlite.Reader, opened versions.Record, reques
 	if verdict := opened.Judge(request); !verdict.Allowed {
 		return opened.Refused(verdict), true
 	}
+	if refusal, refused := refuseMigrations(ctx, db, request.Wanted); refused {
+		return opened.Report(refusal), true
+	}
 	limits := opened.NewLimits(request, has.Sparse)
 	if len(limits) == 0 {
 		return v1alpha1.VolumeStatus{}, false

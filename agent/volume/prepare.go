@@ -101,6 +101,9 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 		return v1alpha1.VolumeStatus{}, err
 	}
 	migrations, _ := chromadb.ReadMigrations(ctx, v) // An unknown format is reported below.
+	if layout, err := chromadb.Layout(ctx, v); err == nil && options.Wanted.Known() && !layout.Sparse {
+		migrations = layout // Later migrations must not hide that the data is too new for this server.
+	}
 	request := options.Request
 	// Every release of Chroma 1.x can be the first one to open this data.
 	first := migrations.Python() && options.Wanted.Product == v1alpha1.ProductChroma && request.Unknown
@@ -167,11 +170,13 @@ func prepareEmpty(ctx context.Context, folder string, options Options, next stat
 // protect the data if its files are known, and note in the next state what the agent beside the server has to know.
 func protect(ctx context.Context, db *sqlite.Stopped, options Options, before state.State, starts int, next *state.State) v1alpha1.VolumeStatus {
 	if err := chromadb.CheckMigrations(ctx, db); err != nil {
-		next.OnlyInLog = before.StillOnlyInLog()
+		next.OnlyInLog, next.Suspicion = before.StillOnlyInLog(), state.UntilNextStart(before.Warns(starts), starts)
 		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: err.Error()}
 	}
 	found, err := prepare(ctx, db, options, before, starts)
 	if err != nil {
+		left, unread := state.Read(db.Folder())
+		next.SuspectVectors = unread != nil || left.Warns(starts)
 		// The next start checks the database again, until a user has replaced it.
 		next.OnlyInLog, next.CheckAll = true, before.CheckAll
 		if errors.Is(err, sqlite.ErrDatabaseDamaged) {
@@ -185,6 +190,7 @@ func protect(ctx context.Context, db *sqlite.Stopped, options Options, before st
 		_ = chromadb.RemoveLeftLists(ctx, db)
 	}
 	next.Log, next.OnlyInLog, next.CompactionFailure, next.Checked = found.Log, found.OnlyInLog, found.CompactionFailure, time.Now()
+	next.Suspicion = state.UntilNextStart(found.SuspectVectors, starts)
 	return found.Status()
 }
 
@@ -249,12 +255,14 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 	}
 	next := options.Wanted.Format()
 	found := &repair.Report{
-		Log: before.Log, MayCompact: options.KeepLog && options.Wanted.Known(), Server: options.server(), SuspectVectors: before.SuspectVectors,
+		Log: before.Log, MayCompact: options.KeepLog && options.Wanted.Known(), Server: options.server(),
+		SuspectVectors: before.Warns(starts),
 	}
 	if edits.Any() { // Nothing may merge, or add to, a log that has wrong entries or has lost its last number.
 		if err := repair.Edited(ctx, db, edits, found); err != nil {
 			return nil, err
 		}
+		before.Suspicion = state.Suspicion{SuspectVectors: found.SuspectVectors} // Announce writes the whole state.
 	}
 	if disk.Full() {
 		repair.MakeRoom(ctx, db, found)
@@ -267,6 +275,10 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 		if err := before.Announce(db.Folder(), state.EntriesLost); err != nil {
 			return nil, err
 		}
+	}
+	found.Converted, err = convertMigrations(ctx, db, before, options.Wanted)
+	if err != nil {
+		return nil, err
 	}
 	found.WithoutWAL, err = db.SetJournal(ctx, disk.Local)
 	if err != nil {

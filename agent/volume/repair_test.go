@@ -79,10 +79,8 @@ func TestWarningSurvivesInterruption(t *testing.T) {
 	must(t, err)
 	_, err = prepare(t.Context(), v, options(), state.State{}, 0)
 	must(t, errors.Join(err, v.Close()))
-	for _, want := range []bool{true, false} {
-		if status, err := Prepare(t.Context(), folder, options()); err != nil || strings.Contains(status.Message, "can be old") != want {
-			t.Errorf("want a warning about the old index only once, got %+v: %v", status, err)
-		}
+	if !warns(t, folder, options()) {
+		t.Error("want a warning about the old index")
 	}
 }
 

@@ -51,6 +51,16 @@ func Verify(ctx context.Context, folder string) (found Contents, err error) {
 	} else if err != nil {
 		return found, err
 	}
+	s, err := state.Read(folder)
+	if err != nil {
+		return found, err
+	}
+	// An unknown server can have other scripts.
+	if server := s.Record.Running(); server.IsZero() || server.Known() {
+		if _, err := chromadb.CheckApplied(ctx, v); err != nil {
+			return found, fmt.Errorf("%w: %w", ErrNotRestorable, err)
+		}
+	}
 	inspection, err := Inspect(ctx, v)
 	if err != nil {
 		return found, err
@@ -71,9 +81,8 @@ func Verify(ctx context.Context, folder string) (found Contents, err error) {
 	if len(found.Incomplete) > 0 {
 		return found, fmt.Errorf("%w: the log lacks records of %s", ErrNotRestorable, strings.Join(found.Incomplete, ", "))
 	}
-	s, err := state.Read(folder)
-	if err != nil || s.Copied.IsZero() || edits.Any() {
-		return found, err
+	if s.Copied.IsZero() || edits.Any() {
+		return found, nil
 	}
 	found.History.From, err = log.TrustedHistory(ctx, v, s)
 	if !found.History.From.IsZero() {

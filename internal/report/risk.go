@@ -45,13 +45,14 @@ func UnkeptLog(keepsLog bool) Risk {
 
 // UnlessAtRisk returns the status, unless it promises protection despite a risk. Then the first risk replaces the promise.
 func UnlessAtRisk(status chroma.VolumeStatus, risks ...Risk) chroma.VolumeStatus {
+	suspect := HasSuspectVectors(status)
 	for _, risk := range risks {
 		if risk != (Risk{}) && Protected(status.State) {
 			status.WasEmpty = status.HadNoData()
 			status.State, status.Message, status.Collections = risk.state, risk.message, nil
 		}
 	}
-	return status
+	return WithSuspectVectors(status, suspect)
 }
 
 // MessageFull says why the log is incomplete.

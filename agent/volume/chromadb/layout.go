@@ -34,7 +34,7 @@ func Layout(ctx context.Context, db sqlite.Reader) (Migrations, error) {
 
 // extends says whether the database has all of the known migrations, and only harmless other ones.
 func extends(ctx context.Context, db sqlite.Reader, known Migrations) (bool, error) {
-	last := map[string]int{"sysdb": known.System, "metadb": known.Metadata, "embeddings_queue": known.Queue}
+	last := known.byFolder()
 	missing, harmless := known.System+known.Metadata+known.Queue, true
 	err := db.Each(ctx, func(row sqlite.Scanner) error {
 		folder, version, script := "", 0, ""

@@ -25,6 +25,10 @@ func (m Migrations) String() string {
 	return fmt.Sprintf("sysdb %d, metadb %d, embeddings_queue %d", m.System, m.Metadata, m.Queue)
 }
 
+func (m Migrations) byFolder() map[string]int {
+	return map[string]int{"sysdb": m.System, "metadb": m.Metadata, "embeddings_queue": m.Queue}
+}
+
 // ReadImmutable the migrations of the volume in a folder. It writes nothing, so the volume can be mounted read-only. No server may write to the
 // volume meanwhile.
 func ReadImmutable(ctx context.Context, folder string) (Migrations, error) {

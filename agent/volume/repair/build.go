@@ -22,6 +22,11 @@ var ErrKilled = errors.New("the last attempt was killed")
 // With a complete log, the index gets all writes: the server links the last records worse than this package. Otherwise the index is as it was
 // when the server last wrote it, and the server applies the later writes. If vectors are lost, the old index is set aside.
 func BuildIndex(ctx context.Context, db sqlite.Writer, c *Check) error {
+	if c.takesSuspectVectors() {
+		if err := state.Suspect(db.Folder()); err != nil {
+			return err
+		}
+	}
 	folder, records := chromadb.IndexFolder(db, &c.Collection), available(ctx, db, c)
 	if c.Index == IndexIntact && !c.getsAllWrites() {
 		records = c.indexedVectors

@@ -85,6 +85,9 @@ func (c *Check) suspect() bool {
 		slices.ContainsFunc(c.aside, func(old asideIndex) bool { return old.broken })
 }
 
+// takesSuspectVectors says whether a new index gets such vectors.
+func (c *Check) takesSuspectVectors() bool { return c.suspect() && c.MissingInLog > c.WithoutVector }
+
 // Close the files of a check, and free its memory for the next collection.
 func (c *Check) Close() {
 	if c.index != nil {

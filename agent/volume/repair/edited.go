@@ -98,7 +98,7 @@ func correct(ctx context.Context, db *sqlite.Stopped, collection chromadb.Collec
 	}
 	found.SuspectVectors = found.SuspectVectors || suspect
 	if suspect {
-		if err := state.Update(db.Folder(), func(s *state.State) { s.SuspectVectors = true }); err != nil {
+		if err := state.Suspect(db.Folder()); err != nil {
 			return err
 		}
 	}

@@ -95,7 +95,9 @@ func settlePosition(ctx context.Context, db sqlite.Writer, c *Check, result outc
 // nor that the new entries lack their documents.
 func rescue(ctx context.Context, db *sqlite.Stopped, c *Check, found *Report) error {
 	found.SuspectVectors, found.Log = found.SuspectVectors || c.suspect(), found.Log.After(state.EntriesLost)
-	if err := state.Update(db.Folder(), func(s *state.State) { s.SuspectVectors, s.Log = found.SuspectVectors, found.Log }); err != nil {
+	if err := state.Update(db.Folder(), func(s *state.State) {
+		s.Suspicion, s.Log = state.Suspicion{SuspectVectors: found.SuspectVectors}, found.Log
+	}); err != nil {
 		return err
 	}
 	_, err := CompleteLog(ctx, db, c)

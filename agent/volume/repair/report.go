@@ -76,6 +76,8 @@ type Report struct {
 	Failure string
 	// Unblocked says, in sentences, what the agent has changed in entries that the server could not apply.
 	Unblocked string
+	// Converted says, as a sentence, what the agent has changed in the table migrations.
+	Converted string
 	// Kept says that the server keeps the log.
 	Kept bool
 	// Log is its state after the steps so far.
@@ -99,7 +101,7 @@ type Report struct {
 // add a collection after its remedy.
 func (r *Report) add(c *Check, result outcome) {
 	r.OnlyInLog = r.OnlyInLog || result != outcomeBuilt && c.onlyInLog()
-	r.SuspectVectors = r.SuspectVectors || result == outcomeBuilt && c.suspect() && c.MissingInLog > c.WithoutVector
+	r.SuspectVectors = r.SuspectVectors || result == outcomeBuilt && c.takesSuspectVectors()
 	switch {
 	case c.Index == IndexUnknown:
 		r.Unknown, r.WhyUnknown = append(r.Unknown, c.Name), c.Damage
@@ -125,13 +127,10 @@ func (r *Report) Status() v1alpha1.VolumeStatus {
 	if len(r.Rebuilt) > 0 && status.State != v1alpha1.VolumeIndexRebuilt {
 		status.Message += fmt.Sprintf(" Damaged indexes that were built again: %d, such as that of %q.", len(r.Rebuilt), r.Rebuilt[0])
 	}
-	if r.SuspectVectors {
-		status.Message += " The agent took vectors from a damaged index, because the log lacked them. Some of them can be old or torn."
-	}
 	if r.Failure != "" {
 		status.Message += " The agent " + r.Failure + ". The server builds it if the log has all vectors."
 	}
-	status.Message, status.WithoutWAL = strings.TrimSpace(status.Message+r.Unblocked), r.WithoutWAL
+	status.Message, status.WithoutWAL = strings.TrimSpace(status.Message+r.Unblocked+r.Converted), r.WithoutWAL
 	return status
 }
 

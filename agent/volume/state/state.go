@@ -21,6 +21,8 @@ type Host struct {
 
 // State that the volume remembers.
 type State struct {
+	Suspicion
+
 	Host Host `json:"host"`
 	// KeepLog says that the server should keep the log, if the format of the data is known.
 	KeepLog bool `json:"keepLog"`
@@ -44,8 +46,6 @@ type State struct {
 	Prepared *v1alpha1.VolumeStatus `json:"prepared,omitempty"`
 	// Unprotected says why the data may not be protected, although it was intact before the server started.
 	Unprotected string `json:"doubt,omitempty"`
-	// SuspectVectors says that the log has got vectors of a damaged index, and that no status has said so yet.
-	SuspectVectors bool `json:"suspectVectors,omitempty"`
 	// Stall of the running server. Nil: there is none.
 	Stall *Stall `json:"stall,omitempty"`
 	// RestartedFor is the entry of the log for which the agent has last asked for a restart.
@@ -65,7 +65,7 @@ func (s State) Status() *v1alpha1.VolumeStatus {
 	}
 	status := s.Stall.report(report.UnlessAtRisk(*s.Prepared, report.Unprotected(s.Unprotected)))
 	status.HistoryShortened, status.Compact = s.Log == LogShortened, s.Erased
-	return &status
+	return new(report.WithSuspectVectors(status, s.SuspectVectors))
 }
 
 // Message with the status. Nil: there is none.

@@ -1,0 +1,52 @@
+package volume
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/compatibility"
+)
+
+// refuseMigrations with which a known server would panic. An unknown one can have other scripts.
+func refuseMigrations(ctx context.Context, db sqlite.Reader, next compatibility.Version) (v1alpha1.VolumeStatus, bool) {
+	_, err := chromadb.CheckApplied(ctx, db)
+	if !next.Known() || !errors.Is(err, chromadb.ErrMigration) { // The check reports other errors.
+		return v1alpha1.VolumeStatus{}, false
+	}
+	return v1alpha1.VolumeStatus{State: v1alpha1.VolumeRefused, Message: fmt.Sprintf("The data is unchanged, but %v. "+
+		"Restore a backup, or copy the records from the server that wrote them with kubectl chroma copy.", err)}, true
+}
+
+// convertMigrations into the form that the server expects, and return a sentence about it. The rows that an unknown
+// release has written on this volume stay for the next unknown one, which can have another default than MD5.
+func convertMigrations(
+	ctx context.Context, db sqlite.Writer, before state.State, next compatibility.Version,
+) (string, error) {
+	if last := before.Record.Running(); !next.Known() && !last.IsZero() && !last.Known() {
+		return "", nil
+	}
+	conversion, err := chromadb.CheckApplied(ctx, db)
+	if errors.Is(err, chromadb.ErrMigration) && !next.Known() {
+		return "", nil
+	}
+	if err != nil || len(conversion) == 0 {
+		return "", err
+	}
+	return " The agent converted the table migrations to the MD5 hashes that the server expects.", conversion.Apply(ctx, db)
+}
+
+// inspectMigrations says what keeps a known server from starting. Empty: nothing does.
+func inspectMigrations(ctx context.Context, db sqlite.Reader) string {
+	switch conversion, err := chromadb.CheckApplied(ctx, db); {
+	case err != nil:
+		return err.Error()
+	case len(conversion) > 0:
+		return "the rows have SHA-256 hashes or another form that the server refuses; the agent converts them before a start"
+	}
+	return ""
+}

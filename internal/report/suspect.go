@@ -1,0 +1,24 @@
+package report
+
+import (
+	"strings"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+)
+
+// MessageSuspectVectors is a warning that a status of any state can have.
+const MessageSuspectVectors = "The agent took vectors from a damaged index, because the log lacked them. " +
+	"Some of them can be old or torn."
+
+// HasSuspectVectors says whether a status has that warning.
+func HasSuspectVectors(status chroma.VolumeStatus) bool {
+	return strings.Contains(status.Message, MessageSuspectVectors)
+}
+
+// WithSuspectVectors adds the warning if it applies. It comes first, because a long message loses its end.
+func WithSuspectVectors(status chroma.VolumeStatus, suspect bool) chroma.VolumeStatus {
+	if suspect && !HasSuspectVectors(status) {
+		status.Message = strings.TrimSpace(MessageSuspectVectors + " " + status.Message)
+	}
+	return status
+}
