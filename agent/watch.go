@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/openfiles"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -60,7 +61,15 @@ func (w Watch) Run(ctx context.Context, out io.Writer) error {
 		}
 	}()
 	w.state, w.requests = &sync.Mutex{}, newRequests()
-	w.volume = &described{read: func() (report.Volume, error) { return volume.Describe(ctx, w.Folder) }}
+	files := &openfiles.Raiser{Folder: w.Folder}
+	if w.inPod() {
+		go files.Run(ctx, log)
+	}
+	w.volume = &described{read: func() (report.Volume, error) {
+		found, err := volume.Describe(ctx, w.Folder)
+		found.OpenFilesLimit = files.Limit()
+		return found, err
+	}}
 	// The garbage collector then runs more often, which costs little here.
 	debug.SetGCPercent(20)
 	clients := sync.WaitGroup{}

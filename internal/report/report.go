@@ -59,6 +59,8 @@ type Volume struct {
 	// IndexMemory is an estimate of the memory that the server needs for all indexes, deleted vectors included. The server also needs
 	// memory for itself.
 	IndexMemory int64 `json:"indexMemory,omitempty"`
+	// OpenFilesLimit is how many files the server may open. 0: the agent has not seen its process, or is too old.
+	OpenFilesLimit int64 `json:"openFilesLimit,omitempty"`
 	// HistorySince is the first second that a backup could restore now. Zero: the log has no history.
 	HistorySince time.Time `json:"historySince,omitzero"`
 	// NotCompacted says, as a sentence, why the agent does not compact the log. Empty: it does, or the agent is older than this field.

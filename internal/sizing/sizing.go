@@ -28,6 +28,12 @@ func IndexMemory(collections, vectors, vectorBytes int64) int64 {
 	return collections*collectionMemory + vectors*(LinkMemory+idMemory) + vectorBytes
 }
 
+// OpenFiles returns how many files a server keeps open with these indexes. Each connection of a client adds one.
+func OpenFiles(collections int64) int64 {
+	const ofServer, ofIndex = 50, 4
+	return ofServer + ofIndex*collections
+}
+
 // NearLimit says whether a need leaves too little reserve. A limit of 0 is no limit.
 func NearLimit(needed, limit int64) bool {
 	return limit > 0 && float64(needed) > SafeShare*float64(limit)

@@ -89,7 +89,7 @@ func TestImage(t *testing.T) {
 	}
 
 	wantFiles := map[string]string{
-		"-rwxr-xr-x function": "function", "-rwxr-xr-x agent": "agent", "-rwxr-xr-x restic": "restic",
+		"-rwxr-xr-x function": "function", "-rwx--x--x agent": "agent", "-rwxr-xr-x restic": "restic",
 		"-rw-r--r-- LICENSE": readRoot(t, "LICENSE"), "-rw-r--r-- NOTICE": readRoot(t, "NOTICE"),
 	}
 	if diff := cmp.Diff(wantFiles, files); diff != "" {

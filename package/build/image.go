@@ -73,8 +73,14 @@ func (r Release) image(folder, architecture string) (v1.Image, error) {
 	archive := tar.NewWriter(files)
 
 	for _, program := range programs() {
-		// Any user can run the programs.
-		if err := addFile(archive, filepath.Join(folder, program), 0o755); err != nil {
+		// Any user can run the programs. Linux hides the memory and the mounts of a process whose user cannot read its
+		// program. That keeps the agent's Secrets from the server, which has the same user and sees the process.
+		mode := int64(0o755)
+		if program == "agent" {
+			mode = 0o711
+		}
+
+		if err := addFile(archive, filepath.Join(folder, program), mode); err != nil {
 			return nil, err
 		}
 	}

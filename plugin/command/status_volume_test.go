@@ -96,6 +96,22 @@ func TestStatusShowsHistorySpaceAndMemory(t *testing.T) {
 			change: func(v *report.Volume) { v.Free, v.FreePages, v.LogKept = 1<<30, 5<<30, false }, json: `"free": 1073741824, "freePages": 5368709120`,
 			text: "4.0 GiB used, 6.0 GiB free, of which 5.0 GiB inside the database\n  Content      3 collections, 120,000 records\n  Indexes      intact, log not kept\n",
 		},
+		"EnoughFiles": {
+			change: func(v *report.Volume) { v.Collections, v.OpenFilesLimit = 270, 524288 },
+			text:   indexes + "\n", json: `"openFilesLimit": 524288 }`,
+		},
+		"FewFiles": {
+			change: func(v *report.Volume) { v.Collections, v.OpenFilesLimit = 900, 4096 },
+			text:   "about 3,650 for all indexes, limit 4,096\n               At the limit", json: `"nearOpenFilesLimit": true`,
+		},
+		"FilesOfOlderPod": {
+			change: func(v *report.Volume) { v.Collections = 200 },
+			text:   "about 850 for all indexes, limit unknown, and can be 1,024\n", json: `"nearOpenFilesLimit": true`,
+		},
+		"SuspectVectors": {
+			change: func(v *report.Volume) { v.Prepared.Message = report.MessageSuspectVectors },
+			text:   "The agent took vectors from a damaged index", json: `"suspectVectors": true`,
+		},
 		"NoLimit":    {change: func(v *report.Volume) { v.IndexMemory = 9 << 30 }, text: "  Memory       about 9.0 GiB for all indexes\n\n", json: `"indexMemory": 9663676416 }`},
 		"BelowLimit": {change: func(v *report.Volume) { v.IndexMemory = 700e6 }, limit: "1G", text: "for all indexes, limit 954 MiB\n\n", json: `"memoryLimit": 1000000000 }`},
 		"NearLimit":  {change: func(v *report.Volume) { v.IndexMemory = 701e6 }, limit: "1G", text: "limit 954 MiB\n" + killed, json: `"nearMemoryLimit": true`},

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,6 +20,9 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
+// usualOpenFiles is the soft limit that a container can have if no agent has raised it.
+const usualOpenFiles = 1024
+
 // volumeOf an answer of the agent. The function's status of the volume can withdraw a promise: the agent does not know the image of the server.
 func volumeOf(volume *report.Volume, status *chroma.VolumeStatus, memoryLimit int64) *v1.Volume {
 	if volume == nil {
@@ -30,6 +34,12 @@ func volumeOf(volume *report.Volume, status *chroma.VolumeStatus, memoryLimit in
 		HistorySince: live.Timestamp(volume.HistorySince), NotCompacted: volume.NotCompacted, OnlyTotals: volume.OnlyTotals,
 		IndexMemory: volume.IndexMemory, MemoryLimit: memoryLimit, ContentUnknown: volume.LacksFigures(),
 		NearMemoryLimit: volume.IndexMemory > 0 && sizing.NearLimit(sizing.ServerMemory+volume.IndexMemory, memoryLimit),
+		OpenFilesLimit:  volume.OpenFilesLimit,
+		NearOpenFilesLimit: sizing.NearLimit(
+			sizing.OpenFiles(volume.Collections), cmp.Or(volume.OpenFilesLimit, usualOpenFiles)),
+		// The agent hides its messages from a caller without a token.
+		SuspectVectors: status != nil && report.HasSuspectVectors(*status) ||
+			volume.Prepared != nil && report.HasSuspectVectors(*volume.Prepared),
 	}
 	if estimate := volume.Compact; estimate != nil {
 		out.Compact = &v1.CompactEstimate{Frees: estimate.Frees, Needs: estimate.Needs, Folders: estimate.Folders}
@@ -78,6 +88,9 @@ func (p printer) volume(volume *v1.Volume) {
 	if volume.Collections > 0 || !volume.WasEmpty || volume.ContentUnknown {
 		p.line("Indexes", p.indexes(*volume))
 	}
+	if volume.SuspectVectors {
+		p.line("", p.palette.Warn(report.MessageSuspectVectors))
+	}
 	switch {
 	case volume.State == string(chroma.VolumeDatabaseDamaged):
 		p.line("Database", p.palette.Bad("damaged"))
@@ -87,6 +100,7 @@ func (p printer) volume(volume *v1.Volume) {
 	p.history(*volume)
 	p.line("Compact", p.compact(*volume))
 	p.memory(*volume)
+	p.openFiles(*volume)
 }
 
 // free space for new writes. They use the free pages of the database first.
@@ -133,6 +147,20 @@ func (p printer) memory(volume v1.Volume) {
 	if volume.NearMemoryLimit {
 		p.line("", p.palette.Warn("The server can be killed when queries load the indexes. Raise spec.resources.limits.memory."))
 	}
+}
+
+// openFiles are shown only near their limit, which few servers reach.
+func (p printer) openFiles(volume v1.Volume) {
+	if !volume.NearOpenFilesLimit {
+		return
+	}
+	limit, fix := humanize.Comma(volume.OpenFilesLimit), "Raise LimitNOFILE of the node's container runtime."
+	if volume.OpenFilesLimit == 0 {
+		limit = "unknown, and can be " + humanize.Comma(usualOpenFiles)
+		fix = "The agent raises it in a new Pod: see kubectl chroma restart."
+	}
+	p.line("Open files", "about "+humanize.Comma(sizing.OpenFiles(volume.Collections))+" for all indexes, limit "+limit)
+	p.line("", p.palette.Warn("At the limit, the server stops answering. "+fix))
 }
 
 // indexes as the agent found them before the server started, and the log that can restore them.

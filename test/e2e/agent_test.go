@@ -61,6 +61,7 @@ func TestDamagedIndexIsRebuilt(t *testing.T) {
 	s.waitReady("demo", "1.5.9")
 	s.waitCondition("demo", "DataIntact", "True", "IndexRebuilt")
 	s.finds("demo", 1500)
+	s.raisesOpenFiles("demo")
 
 	s.apply(manifest("copy", "1.5.9", nil))
 	s.waitReady("copy", "1.5.9")

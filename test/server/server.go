@@ -192,6 +192,9 @@ func (s *Server) Stop(ctx context.Context) (int, error) {
 	return s.Wait(ctx)
 }
 
+// PID of a native server.
+func (s *Server) PID() int { return s.command.Process.Pid }
+
 // Signal sends a signal to the server. One that has ended already is no error.
 func (s *Server) Signal(signal os.Signal) error {
 	if err := s.command.Process.Signal(signal); err != nil && !errors.Is(err, os.ErrProcessDone) {

@@ -53,7 +53,8 @@ func WithAgent(
 				WithContainerPort(workload.AgentPort),
 		).
 		WithResources(workload.Resources(agent.Resources.Requests, agent.Resources.Limits))
-	pod.Spec.WithInitContainers(prepare).WithContainers(watch)
+	// Watch must see the process of the server to raise its limit of open files.
+	pod.Spec.WithInitContainers(prepare).WithContainers(watch).WithShareProcessNamespace(true)
 	for _, name := range agent.PullSecrets {
 		workload.AddPullSecret(pod.Spec, name)
 	}

@@ -106,6 +106,8 @@ func TestPodHasWhatChromaNeeds(t *testing.T) {
 		"Command":      {reason: "The image's own entrypoint (dumb-init, chroma) passes SIGTERM on.", got: container.Command, want: []string(nil)},
 		"Arguments":    {reason: "The image's own arguments, kept.", got: container.Args, want: []string{"run", "/config.yaml"}},
 		"Environment":  {reason: "CHROMA_* variables override the configuration file.", got: container.Env, want: []corev1.EnvVar(nil)},
+		"Processes": {reason: "The agent raises the server's limit of open files.",
+			got: pod.Spec.ShareProcessNamespace, want: new(true)},
 		"Probes": {reason: "The image has no curl: the probes are HTTP.",
 			got:  []string{container.StartupProbe.HTTPGet.Path, container.ReadinessProbe.HTTPGet.Path, container.LivenessProbe.HTTPGet.Path},
 			want: []string{"/api/v2/heartbeat", "/api/v2/heartbeat", "/api/v2/heartbeat"}},

@@ -221,6 +221,12 @@ type Volume struct {
 	MemoryLimit int64 `json:"memoryLimit,omitempty"`
 	// Whether the server with all indexes needs more than 80 % of its memory limit.
 	NearMemoryLimit bool `json:"nearMemoryLimit,omitempty"`
+	// How many files the server may open. Missing if the agent does not see the process of the server.
+	OpenFilesLimit int64 `json:"openFilesLimit,omitempty"`
+	// Whether the server with all indexes needs more than 80 % of that limit, or of 1,024 if the limit is unknown.
+	NearOpenFilesLimit bool `json:"nearOpenFilesLimit,omitempty"`
+	// Whether the agent took vectors from a damaged index before this server started. They can be old or torn.
+	SuspectVectors bool `json:"suspectVectors,omitempty"`
 }
 
 // CompactEstimate says what kubectl chroma compact would do.

@@ -1,0 +1,83 @@
+// Package openfiles raises the server's limit of open files. Chroma keeps four files open for each loaded index, and
+// stops answering at its soft limit, which can be 1,024.
+//
+// Kubernetes has no setting for the limit, and only the image knows the command of the server. So the containers of the
+// Pod share their processes, and the agent changes the limit from outside. That needs the same user, and no capability.
+package openfiles
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/procfs"
+
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+)
+
+// interval between two searches. A new server needs longer to load 250 indexes.
+const interval = 250 * time.Millisecond
+
+// A Raiser finds the processes that use a volume, and gives them their hard limit.
+type Raiser struct {
+	// Folder of the volume. The server has mounted it at the same path.
+	Folder string
+
+	limit atomic.Int64
+}
+
+// Limit returns how many files the server may open. 0: the agent has not seen the process of a server.
+func (r *Raiser) Limit() int64 { return r.limit.Load() }
+
+// Run until the context ends, because the kubelet can restart the server alone.
+func (r *Raiser) Run(ctx context.Context, log func(error)) {
+	self, err := procfs.Self()
+	if err != nil {
+		log(fmt.Errorf("cannot search for the process of the server: %w", err))
+		return
+	}
+	for done := []int{self.PID}; ; {
+		done = r.raiseNew(done, log)
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(interval):
+		}
+	}
+}
+
+// raiseNew skips the processes that are done, and returns those that are done now. It forgets the ones that have ended.
+func (r *Raiser) raiseNew(before []int, log func(error)) (done []int) {
+	all, err := procfs.AllProcs()
+	if err != nil {
+		return before
+	}
+	for _, process := range all {
+		if !slices.Contains(before, process.PID) {
+			if !r.usesVolume(process) {
+				continue
+			}
+			if err := raise(process.PID); err != nil {
+				log(fmt.Errorf("cannot raise the server's limit of open files: %w", err))
+			}
+			if limits, err := process.Limits(); err == nil {
+				r.limit.Store(int64(limits.OpenFiles)) //nolint:gosec // Linux keeps this limit below 2^31.
+			}
+		}
+		done = append(done, process.PID)
+	}
+	return done
+}
+
+// usesVolume says whether a process has the database or an index open. An idle server closes only the database.
+func (r *Raiser) usesVolume(process procfs.Proc) bool {
+	files, _ := process.FileDescriptorTargets() // The process can have ended, or belong to another user.
+	return slices.ContainsFunc(files, func(file string) bool {
+		name, inside := strings.CutPrefix(file, filepath.Clean(r.Folder)+"/")
+		return inside && (name == sqlite.Database || filepath.Ext(name) == ".bin")
+	})
+}

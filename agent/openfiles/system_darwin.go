@@ -1,0 +1,5 @@
+package openfiles
+
+import "errors"
+
+func raise(int) error { return errors.ErrUnsupported }
