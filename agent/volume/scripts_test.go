@@ -105,7 +105,7 @@ func TestMigrationsThatStopTheServerAreRefused(t *testing.T) {
 	}
 }
 
-// TestLaterMigrationHidesNoDowngrade on a volume without a version record. Chroma 1.1 panics at more rows than it knows.
+// TestLaterMigrationHidesNoDowngrade without a version record. Chroma 1.1 panics at more rows than it knows.
 func TestLaterMigrationHidesNoDowngrade(t *testing.T) {
 	t.Parallel()
 	for version, want := range map[string]v1alpha1.VolumeState{
