@@ -241,6 +241,7 @@ spec:
     runAsUser: 1000
     seccompProfile:
       type: RuntimeDefault
+  shareProcessNamespace: true
   terminationGracePeriodSeconds: 30
   volumes:
   - name: data

@@ -348,6 +348,7 @@ spec:
     runAsUser: 1000
     seccompProfile:
       type: RuntimeDefault
+  shareProcessNamespace: true
   terminationGracePeriodSeconds: 30
   tolerations:
   - effect: NoExecute
