@@ -8,6 +8,7 @@ package openfiles
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -35,13 +36,9 @@ func (r *Raiser) Limit() int64 { return r.limit.Load() }
 
 // Run until the context ends, because the kubelet can restart the server alone.
 func (r *Raiser) Run(ctx context.Context, log func(error)) {
-	self, err := procfs.Self()
-	if err != nil {
-		log(fmt.Errorf("cannot search for the process of the server: %w", err))
-		return
-	}
-	for done := []int{self.PID}; ; {
-		done = r.raiseNew(done, log)
+	var servers []int
+	for {
+		servers = r.raiseAll(servers, log)
 		select {
 		case <-ctx.Done():
 			return
@@ -50,27 +47,26 @@ func (r *Raiser) Run(ctx context.Context, log func(error)) {
 	}
 }
 
-// raiseNew skips the processes that are done, and returns those that are done now. It forgets the ones that have ended.
-func (r *Raiser) raiseNew(before []int, log func(error)) (done []int) {
+// raiseAll returns the processes that it has found. It does not list the files of known ones, which can have thousands.
+func (r *Raiser) raiseAll(known []int, log func(error)) (found []int) {
 	all, err := procfs.AllProcs()
 	if err != nil {
-		return before
+		return known // The status then says that the limit is unknown.
 	}
 	for _, process := range all {
-		if !slices.Contains(before, process.PID) {
-			if !r.usesVolume(process) {
-				continue
-			}
-			if err := raise(process.PID); err != nil {
-				log(fmt.Errorf("cannot raise the server's limit of open files: %w", err))
-			}
-			if limits, err := process.Limits(); err == nil {
-				r.limit.Store(int64(limits.OpenFiles)) //nolint:gosec // Linux keeps this limit below 2^31.
-			}
+		isNew := !slices.Contains(known, process.PID)
+		if process.PID == os.Getpid() || isNew && !r.usesVolume(process) {
+			continue
 		}
-		done = append(done, process.PID)
+		if err := raise(process.PID); err != nil && isNew {
+			log(fmt.Errorf("cannot raise the server's limit of open files: %w", err))
+		}
+		if limits, err := process.Limits(); err == nil {
+			r.limit.Store(int64(limits.OpenFiles)) //nolint:gosec // Linux keeps this limit below 2^31.
+		}
+		found = append(found, process.PID)
 	}
-	return done
+	return found
 }
 
 // usesVolume says whether a process has the database or an index open. An idle server closes only the database.

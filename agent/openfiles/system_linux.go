@@ -8,7 +8,7 @@ import (
 
 func raise(process int) error {
 	limit := unix.Rlimit{}
-	if err := unix.Prlimit(process, unix.RLIMIT_NOFILE, nil, &limit); err != nil {
+	if err := unix.Prlimit(process, unix.RLIMIT_NOFILE, nil, &limit); err != nil || limit.Cur == limit.Max {
 		return os.NewSyscallError("prlimit", err)
 	}
 	limit.Cur = limit.Max

@@ -15,7 +15,7 @@ import (
 )
 
 // raisesOpenFiles checks that the agent raises the server's limit, and that Linux hides the agent from the server.
-// The server of the tests runs in Node, which raises its own limit. So the test lowers it, and restarts the agent.
+// The server of the tests runs in Node, which raises its own limit. So the test lowers it.
 func (s *scene) raisesOpenFiles(name string) {
 	s.Helper()
 	const lowered = 512
@@ -26,8 +26,8 @@ func (s *scene) raisesOpenFiles(name string) {
 	server := s.processWith(pod, "/usr/local/bin/chroma")
 	lower := exec.CommandContext(s.Context(), "prlimit", "-p", strconv.Itoa(server.PID), fmt.Sprintf("-n%d:", lowered))
 	lower.SysProcAttr = &syscall.SysProcAttr{Credential: s.ownerOfProcess(server)}
-	if output, err := lower.CombinedOutput(); err != nil || !killAgent(pod) {
-		s.Fatalf("cannot lower the limit and restart the agent: %v: %s", err, output)
+	if output, err := lower.CombinedOutput(); err != nil {
+		s.Fatalf("cannot lower the limit: %v: %s", err, output)
 	}
 	s.wait("limit of open files raised", patience, func() (string, bool) {
 		limits, err := server.Limits()
