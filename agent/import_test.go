@@ -60,7 +60,7 @@ func TestUnknownFormatIsBackedUpThroughAPI(t *testing.T) {
 	defer f.stop()
 	secret := f.store.secret("demo", password)
 	first := f.mustBackup(t, secret)
-	if first.Method != v1alpha1.BackupThroughAPI || first.Records != int64(data.Records()) || first.Collections != int64(len(data)) || first.CoversTo != nil {
+	if first.Method != v1alpha1.BackupThroughAPI || first.Records != int64(data.Records()) || first.Collections != int64(len(data)) || first.CoversTo != nil || first.Message != "" {
 		t.Fatalf("want a backup through the API with %d records and without a history, got %+v", data.Records(), first)
 	}
 	before := f.store.size()
@@ -102,6 +102,8 @@ func TestUnknownFormatIsBackedUpThroughAPI(t *testing.T) {
 		{"OtherCollection", func() {
 			must(t, dataset.Data{dataset.Default("other"): {Space: "l2"}}.Load(t.Context(), client.New(target.URL)))
 		}, into, false, "does not have its collection other"},
+		{"Renamed", func() {}, append(into, "--database=wiki", "--to-database=old"), true, "Verified records: 300."},
+		{"UnfitName", func() {}, append(into, "--database=wiki", "--to-database=a b"), false, `cannot create the database "a b"`},
 	} {
 		step.before()
 		if message, succeeded := run(t, secret, step.arguments...); succeeded != step.succeeds || !strings.Contains(message, step.want) {

@@ -22,11 +22,12 @@ func logOfCopy(applied bool, one transfer.CollectionReport) string {
 	return "comparing books: 0 of 2000 records\n" + string(line) + "\n"
 }
 
-var copied = logOfCopy(true, transfer.CollectionReport{New: true, Changes: []string{"The index changes from HNSW to SPANN."}, Counts: transfer.Counts{Records: 2000, Missing: 2000, Written: 2000}})
+var copied = logOfCopy(true, transfer.CollectionReport{New: true, Searches: transfer.SearchesSame, Changes: []string{"The index changes from HNSW to SPANN."}, Counts: transfer.Counts{Records: 2000, Missing: 2000, Written: 2000}})
 
 func TestCopyJob(t *testing.T) {
 	const far = "https://demo-rw.old.svc:8000"
 	secret := func(s *fixture.Server) {
+		s.AgentAddress = tenantsAgent(t)
 		s.Add(fixture.Secret("old", map[string]string{"CHROMA_TOKEN": "s3cret-old", "ca.crt": "PEM", "CHROMA_HOST": "demo-rw"}))
 	}
 	of := func(reason, args, want string, code exit.Code, end *ending) jobCase {
@@ -39,7 +40,7 @@ func TestCopyJob(t *testing.T) {
 	cases := map[string]jobCase{
 		"FromURL": of("The Job gets single keys of the user's Secret.", far+" demo --source-token-secret old --source-ca-secret old", "The copy is verified.", exit.Fine, &ending{log: copied}),
 		"AllFlags": of("The agent gets each choice.", "demo default/demo --tenant a --tenant b --database d --collection c --to-tenant t --to-database e --to-collection x "+
-			"--only-missing --delete --yes --dry-run --target-token-secret old:CHROMA_HOST -o yaml", "result: Compared", exit.Fine, &ending{log: logOfCopy(false, transfer.CollectionReport{})}),
+			"--rename-key $ref=ref --only-missing --delete --yes --dry-run --target-token-secret old:CHROMA_HOST -o yaml", "result: Compared", exit.Fine, &ending{log: logOfCopy(false, transfer.CollectionReport{})}),
 		"TwoURLs": of("No Chroma tells the image.", far+" http://chroma.example.org --agent-image example.org/agent", "verified", exit.Fine, &ending{log: copied}),
 		"NeedsYes": of("The Job cannot ask.", far+" demo", "use --yes", exit.Usage, &ending{code: 3, message: "it needs --yes", log: logOfCopy(false, transfer.CollectionReport{
 			Counts: transfer.Counts{Records: 9, Different: 7}, Examples: transfer.Examples{Different: []string{"a", "b\x1b[2J"}},
@@ -49,6 +50,10 @@ func TestCopyJob(t *testing.T) {
 		"NotVerified": of("The record is named.", far+" demo", `failed: "a": the source cannot deliver it`, exit.Unhealthy, &ending{code: 4, message: "not verified", log: logOfCopy(true, transfer.CollectionReport{
 			Counts: transfer.Counts{Records: 9, Missing: 9, Written: 6, Failed: 3}, Failures: []transfer.Failure{{ID: "a", Cause: "the source cannot deliver it"}},
 		})}),
+		"Typo": of("The exit code is that without --job.", far+" demo --collection typo", "cannot select", exit.Usage,
+			&ending{code: 3, message: `cannot select the collection "typo"`, log: `{"tenants":null,"collections":null}` + "\n"}),
+		"OlderAgent": of("It compares no searches.", far+" demo", "too old to compare searches", exit.Unhealthy,
+			&ending{log: logOfCopy(true, transfer.CollectionReport{Counts: transfer.Counts{Records: 9, Missing: 9, Written: 9}})}),
 		"Fails":       of("An empty report is no result.", far+" demo", "the Job failed: the token is wrong", exit.Error, &ending{code: 1, message: "the token is wrong", log: `{"tenants":null,"collections":null}` + "\n"}),
 		"FailsLater":  of("A report without a failed record is no success.", far+" demo", "The copy is not verified.", exit.Error, &ending{code: 1, message: "cannot create the database", log: copied}),
 		"NoReport":    of("Success needs a report.", far+" demo", "no report", exit.Error, &ending{log: "comparing\n"}),

@@ -79,6 +79,8 @@ func TestRestoreRecords(t *testing.T) {
 	cases := map[string]jobCase{
 		"IntoDistributed": of("The Job has the identity of the backups, and no private key.", "distributed-ready", protected, "latest --into demo", "downloading the backup: 1.0 KiB of 4.0 KiB", exit.Fine, 1, done),
 		"IntoSingleNode":  of("The original is gone.", "tokens", nil, "aaaa --of apps/big --into demo --service-account saver", "Restored", exit.Fine, 1, done),
+		"Renamed":         of("The agent gets the choice.", "tokens", nil, "aaaa --into demo --database a --to-database shop --rename-key #=n", "Restored", exit.Fine, 1, done),
+		"ChoiceOfFiles":   of("A volume is restored whole.", "tokens", nil, "latest --name other --collection a", "collection", exit.Usage, 0, nil),
 		"IntoVald":        of("Each agent of the StatefulSet must save its index.", "vald-completed", inTurn(vald, scaled), "latest --into vor/demo", "Restored", exit.Fine, 1, done),
 		"OtherVald":       of("A name in --of is that of a Vald.", "vald-completed", installed, "latest --of apps/old --into vor/demo --secret store", "Restored", exit.Fine, 1, done),
 		"ClockBehind": of("latest includes a backup from after the user's time.", "distributed-ready", inTurn(distributed, set("Chroma", "demo", `{status: {backup: {time: "2026-01-01T01:02:00Z"}}}`)),

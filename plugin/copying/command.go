@@ -128,6 +128,11 @@ func (o *options) run(ctx context.Context) error {
 		return exit.Errorf(exit.Refused, "the source and the target are the same server, and a collection could be its own target. "+
 			"Choose one name and give it another, like --collection books --to-collection books-copy")
 	}
+	if !o.asJob { // A Job waits for a server that starts.
+		if err := o.unready(ctx); err != nil {
+			return err
+		}
+	}
 	if o.tenants = o.listTenants(ctx); o.allTenants {
 		if o.tenants.err != nil {
 			return cmp.Or(o.unready(ctx), fmt.Errorf("%w\nYou can also name each tenant with --tenant", o.tenants.err))

@@ -8,12 +8,8 @@ import (
 
 	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/sizing"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
@@ -54,20 +50,6 @@ func volumeOf(volume *report.Volume, status *chroma.VolumeStatus, memoryLimit in
 		out.State, out.Affected = string(chroma.VolumeNotChecked), nil
 	}
 	return out
-}
-
-// memoryLimit of the server in a Pod, which a LimitRange may have set. 0: there is none.
-func memoryLimit(object *unstructured.Unstructured) int64 {
-	pod := &corev1.Pod{}
-	if object == nil || reconcile.Decode(object, pod) != nil {
-		return 0
-	}
-	for _, container := range pod.Spec.Containers {
-		if container.Name == objects.Container {
-			return container.Resources.Limits.Memory().Value()
-		}
-	}
-	return 0
 }
 
 func (p printer) volume(volume *v1.Volume) {

@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/test/dataset"
 	"github.com/function-chroma/function-chroma/test/server/client"
 )
 
@@ -90,6 +91,19 @@ func TestCopy(t *testing.T) {
 	if strings.Contains(public, wholeToken) || strings.Contains(public, newToken) {
 		t.Error("a token is in a log or an object other than its Secret")
 	}
+
+	t.Log("With another tenant")
+	shop := dataset.Data{{Tenant: "acme", Database: "shop", Name: "toys"}: {Space: "ip", Records: map[string]dataset.Record{
+		"ball": {Vector: []float32{1, 2}, Metadata: map[string]any{"a$$b": true}},
+	}}}
+	if err := shop.Load(t.Context(), source); err != nil {
+		t.Fatal(err)
+	}
+	s.says(s.chromaCommand(fine, "copy", old.namespace+"/demo", "demo", "--dry-run"), `leaves out the tenant "acme"`)
+	s.says(s.chromaCommand(misused, append(inJob, "--collection=typo")...), `cannot select the collection "typo"`)
+	s.says(s.chromaCommand(fine, append(inJob, "--tenant=acme", "--rename-key=a$$b=c")...), "Wrote 1 record")
+	s.says(s.chromaCommand(fine, "copy", old.namespace+"/demo", "demo", "--all-tenants", "--rename-key=a$$b=c"),
+		"The source has no other tenants.", "This run found no difference.")
 }
 
 // copyDuring an event, which happens at the first line of the progress. It returns the progress of a verified copy.

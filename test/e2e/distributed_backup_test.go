@@ -38,7 +38,7 @@ func TestDistributedBackup(t *testing.T) {
 	in.waitReady("single", "1.5.9")
 	in.must(data.Load(t.Context(), in.client("single-rw", "")))
 	copyAll := func(code int, arguments ...string) string {
-		return in.chromaCommand(code, append([]string{"copy", "--tenant=default_tenant", "--tenant=acme"}, arguments...)...)
+		return in.chromaCommand(code, append([]string{"copy", "--all-tenants"}, arguments...)...)
 	}
 	copyAll(fine, "single", "fork")
 	in.whileKilling([]string{"rust-log-service", "query-service", "rust-frontend-service"}, func() {

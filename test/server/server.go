@@ -137,6 +137,9 @@ func run(ctx context.Context, program Program, options Options) (*Server, error)
 // writeConfig writes the configuration into a new folder.
 func writeConfig(program Program, options Options, port int) (string, error) {
 	port, persistPath := program.inside(port, options.Volume)
+	if _, local := program.(native); local && options.Config == nil { // By default, Chroma listens on all interfaces.
+		options.Config = []byte("listen_address: 127.0.0.1")
+	}
 	config, err := configure(options.Config, options.Overlay, port, persistPath)
 	if err != nil {
 		return "", err
