@@ -56,7 +56,11 @@ func TestPluginCommandsRun(t *testing.T) {
 				continue
 			}
 			ran[line] = true
-			if got := fixture.Run(t, server, "", strings.Fields(line)...); got.Code == exit.Usage && !expected.MatchString(got.Err) {
+			words := regexp.MustCompile(`'[^']*'|\S+`).FindAllString(line, -1)
+			for i := range words {
+				words[i] = strings.Trim(words[i], "'")
+			}
+			if got := fixture.Run(t, server, "", words...); got.Code == exit.Usage && !expected.MatchString(got.Err) {
 				t.Errorf("%s: kubectl chroma %s\n%s", path, line, got)
 			}
 		}
