@@ -46,11 +46,8 @@ func (c Copy) run(ctx context.Context, out io.Writer) (transfer.Report, error) {
 		return transfer.Report{}, err
 	}
 	options.OnlyMissing, options.Delete, options.DryRun = c.OnlyMissing, c.Delete, c.DryRun
-	options.Progress = logProgress(out)
+	options.Confirmed, options.Progress = c.Yes, logProgress(out)
 	return transfer.Run(ctx, from, to, options, func(_ transfer.Report, losses transfer.Losses) error {
-		if c.Yes {
-			return nil
-		}
 		return exit.Errorf(exit.Usage, "nothing was written. The copy needs --yes to overwrite %d records and the "+
 			"metadata of %d collections, and to delete %d records", losses.Overwritten, losses.Metadata, losses.Deleted)
 	})

@@ -89,7 +89,7 @@ func (i Import) restore(ctx context.Context, to transfer.Target, out io.Writer) 
 	case err != nil:
 		return "", err
 	case !result.Complete():
-		err := fmt.Errorf("the target has only a part of the backup: %d of %d records. "+
+		err := fmt.Errorf("the target has only a part of the backup. Verified records: %d of %d. "+
 			"Correct the cause, and restore %.8s again. %.1500s", total.Equal+total.Written, total.Records, chosen.ID, problems)
 		if result.OnlyUnfit() { // Another attempt of the Job would end alike.
 			err = exit.With(exit.Unhealthy, err)

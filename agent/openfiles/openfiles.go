@@ -36,6 +36,10 @@ func (r *Raiser) Limit() int64 { return r.limit.Load() }
 
 // Run until the context ends, because the kubelet can restart the server alone.
 func (r *Raiser) Run(ctx context.Context, log func(error)) {
+	// The mode of the program does the same from the start, but a repacked image can lose it.
+	if err := hide(); err != nil {
+		log(fmt.Errorf("cannot hide the agent's Secrets from the server: %w", err))
+	}
 	var servers []int
 	for {
 		servers = r.raiseAll(servers, log)

@@ -14,3 +14,5 @@ func raise(process int) error {
 	limit.Cur = limit.Max
 	return os.NewSyscallError("prlimit", unix.Prlimit(process, unix.RLIMIT_NOFILE, &limit, nil))
 }
+
+func hide() error { return os.NewSyscallError("prctl", unix.Prctl(unix.PR_SET_DUMPABLE, 0, 0, 0, 0)) }

@@ -22,6 +22,7 @@ type Saved struct {
 
 // A Surveyor is a source that can have data which a restore would refuse.
 type Surveyor interface {
+	// SurveyBackup also takes a collection without a name, which stands for an empty database.
 	SurveyBackup(collection transfer.Collection) transfer.Survey
 }
 
@@ -46,8 +47,23 @@ func Save(ctx context.Context, from transfer.Source, folder string, progress fun
 			saved.Incomplete = append(saved.Incomplete, collection.Source.Short())
 		}
 	}
+	saved.Report.Notes = draft.surveyEmptyDatabases()
 	saved.Size, err = draft.Finish(saved.Incomplete)
 	return saved, err
+}
+
+func (d *Draft) surveyEmptyDatabases() (warnings []string) {
+	for _, database := range d.manifest.Databases {
+		inside := func(e entry) bool { return e.Tenant == database.Tenant && e.Database == database.Name }
+		if d.surveyor == nil || slices.ContainsFunc(d.manifest.Collections, inside) {
+			continue
+		}
+		path := transfer.Path{Tenant: database.Tenant, Database: database.Name}
+		for _, warning := range d.surveyor.SurveyBackup(transfer.Collection{Path: path}).Warnings() {
+			warnings = append(warnings, fmt.Sprintf("%q: %s", database.Tenant+"/"+database.Name, warning))
+		}
+	}
+	return warnings
 }
 
 // ErrOtherData says that a target has data which a restore would mix with, or overwrite.

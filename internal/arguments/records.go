@@ -102,6 +102,7 @@ type Copy struct {
 	Choice      Choice `embed:""`
 	OnlyMissing bool   `help:"Overwrite no record."`
 	Delete      bool   `help:"Delete the records that only the target has."`
+	DeleteLast  bool   `help:"No effect. An agent that would delete after a failure refuses this flag." hidden:""`
 	DryRun      bool   `help:"Only compare."`
 	Yes         bool   `help:"Overwrite and delete. Without it, the command writes nothing if it would have to."`
 }
@@ -110,6 +111,7 @@ func (c *Copy) flags() (string, []flag) {
 	return CommandCopy, append(slices.Concat(c.Source.flags("source-"), c.Target.flags("target-"), c.Choice.flags()),
 		boolean("only-missing", &c.OnlyMissing, false),
 		boolean("delete", &c.Delete, false),
+		boolean("delete-last", &c.DeleteLast, false),
 		boolean("dry-run", &c.DryRun, false),
 		boolean("yes", &c.Yes, false),
 	)

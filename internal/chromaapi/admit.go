@@ -30,9 +30,12 @@ func admit(can abilities, desired transfer.Collection, existing *transfer.Collec
 	desired.Distance = string(chosen)
 	desired = corrected(desired)
 	want := settingsOf(desired)
-	// The description of an empty collection and its metadata can differ. The searches then show which is right.
-	if existing != nil && settingsOf(*existing).space() != chosen {
-		existing = new(corrected(*existing))
+	// An empty collection of 0.x looks like a later one with l2 and wrong metadata. Only records can show which it is.
+	if existing != nil && settingsOf(*existing).space() != chosen && likelySpace(*existing) == chosen {
+		if existing = new(corrected(*existing)); len(desired.Probes)+len(desired.Searches) == 0 {
+			out.Warnings = append(out.Warnings, fmt.Sprintf("The empty collection in the target may search with l2 "+
+				"instead of %s. To be sure, delete it there, and run the command again.", chosen))
+		}
 	}
 	out.Refusal, out.Changes, out.Same = refusal(can, desired, existing), changes(can, want, existing), sameIn(chosen)
 	out.CannotHold = func(record transfer.Record) string {
@@ -101,7 +104,8 @@ func refusal(can abilities, desired transfer.Collection, existing *transfer.Coll
 		return fmt.Sprintf("The collection in the target has the dimension %d instead of %d. %s",
 			existing.Dimension, desired.Dimension, rename)
 	case existing != nil && settingsOf(*existing).conflict(want) != "":
-		return fmt.Sprintf("The collection in the target has %s. %s", settingsOf(*existing).conflict(want), rename)
+		return fmt.Sprintf("The collection in the target has %s. %s If an earlier copy has created it, you can delete it.",
+			settingsOf(*existing).conflict(want), rename)
 	case existing != nil:
 		return ""
 	case len(want.indexes) > 0 && !can.schemas:

@@ -41,12 +41,18 @@ type identity struct {
 
 // Catalog lists the collections, without the forks of backups.
 func (s *Server) Catalog(ctx context.Context, of transfer.Selection) (transfer.Catalog, error) {
-	catalog, err := s.catalog(ctx, of)
-	catalog.Collections = slices.DeleteFunc(catalog.Collections, isFork)
+	catalog, err := s.Relist(ctx, of)
 	if err == nil && s.config.Loading != nil && len(catalog.Collections) > 0 &&
 		!s.open(catalog.Collections[0]).can.distributed() {
 		err = s.config.Loading(len(catalog.Collections))
 	}
+	return catalog, err
+}
+
+// Relist is Catalog without the call of Config.Loading.
+func (s *Server) Relist(ctx context.Context, of transfer.Selection) (transfer.Catalog, error) {
+	catalog, err := s.catalog(ctx, of)
+	catalog.Collections = slices.DeleteFunc(catalog.Collections, isFork)
 	return catalog, err
 }
 

@@ -6,7 +6,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
+	"time"
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
 )
@@ -19,14 +21,21 @@ func (s *Server) Examine(ctx context.Context, collection transfer.Collection) (t
 	}
 	described, likely := settingsOf(collection), likelySpace(collection)
 	if count == 0 || collection.Dimension == 0 {
-		if collection.Distance = string(likely); likely != described.space() {
+		// Clients of Chroma 1.x name an embedding function.
+		unmarked := collection.Dimension > 0 && described.mayBeLegacy() && described.EmbeddingFunction == nil
+		if collection.Distance = string(likely); likely != described.space() || unmarked {
 			collection.Warnings = []string{fmt.Sprintf("The collection is empty, so no search can show its distance. "+
-				"It gets %s, as its metadata says.", likely)}
+				"Its metadata suggests %s.", likely)}
 		}
 		return collection, nil
 	}
 	collection.Probes = probes(collection.Dimension)
-	measured, err := s.open(collection).measure(ctx, collection.Probes)
+	var measured []measurement
+	// A wrong guess would stay in the target, so a failure is worth some more attempts.
+	err = s.persist(ctx, time.Second, func() (again bool, err error) {
+		measured, err = s.open(collection).measure(ctx, collection.Probes)
+		return statusOf(err) == http.StatusInternalServerError, err
+	})
 	if collection.Distance = string(spaceOf(measured, likely, described.tolerance)); collection.Distance == "" {
 		collection.Warnings = []string{fmt.Sprintf("A search of the source does not show its distance: %v.",
 			cmp.Or(err, errors.New("the answer fits none of l2, cosine and ip")))}
@@ -79,11 +88,13 @@ func (r records) measure(ctx context.Context, queries [][]float32) (all []measur
 	return all, nil
 }
 
-// Search filters by IDs only if it finds none of them otherwise. With that filter, Chroma walks through its whole index.
+// Search filters by IDs only if it misses half of them otherwise. With that filter, Chroma walks its whole index.
 func (r records) Search(ctx context.Context, query transfer.Query) (all []transfer.Neighbour, err error) {
 	found, err := r.query(ctx, transfer.Query{Vector: query.Vector, Limit: query.Limit}, "distances")
-	matters := func(id string) bool { return slices.Contains(query.Among, id) }
-	if err == nil && len(query.Among) > 0 && !slices.ContainsFunc(found.IDs[0], matters) {
+	missed := slices.DeleteFunc(slices.Clone(query.Among), func(id string) bool {
+		return err != nil || slices.Contains(found.IDs[0], id)
+	})
+	if 2*len(missed) >= max(1, len(query.Among)) {
 		found, err = r.query(ctx, query, "distances")
 	}
 	if err != nil {

@@ -65,8 +65,10 @@ func (w *writing) copyIDs(ctx context.Context, ids []string) error {
 	if err := w.compareShared(ctx, w.from, w.to, late); err != nil {
 		return fmt.Errorf("cannot compare the records: %w", err)
 	}
-	for _, id := range w.ledger.in(late, different) { // The user was not asked about these.
-		w.ledger.fail(id, "the source has got it after the comparison, and the target has another record with this ID")
+	for _, id := range w.ledger.in(late, different) {
+		if !w.options.Confirmed { // The user was not asked about it.
+			w.ledger.fail(id, "the source has got it after the comparison, and the target has another record with this ID")
+		}
 	}
 	if err := w.copy(ctx, add, listOf(w.ledger.in(ids, missing))); err != nil {
 		return err
@@ -74,17 +76,22 @@ func (w *writing) copyIDs(ctx context.Context, ids []string) error {
 	return w.copy(ctx, overwrite, listOf(w.ledger.in(ids, different)))
 }
 
-// audit checks the sum, and that the target still lists what was written. A crash can undo verified writes.
+// audit checks the sum, and that the target still lists what was verified. A crash can undo that.
 func (w *writing) audit(ctx context.Context) error {
-	lost := w.ledger.now[written]
+	verified := []state{written, equal}
+	if w.options.OnlyMissing { // Such a target has clients, who may delete their records.
+		verified = []state{written}
+	}
+	lost := w.ledger.sum(verified...)
 	if err := w.ledger.checkSum(); err != nil || lost == 0 {
 		return err
 	}
-	if err := w.to.IDs(ctx, func(ids []string) error { lost -= len(w.ledger.in(ids, written)); return nil }); err != nil {
+	subtract := func(ids []string) error { lost -= len(w.ledger.in(ids, verified...)); return nil }
+	if err := w.to.IDs(ctx, subtract); err != nil {
 		return fmt.Errorf("cannot list the records of the target: %w", err)
 	}
 	if lost != 0 {
-		return fmt.Errorf("%d of the written records are gone from the target. Run the command again", lost)
+		return fmt.Errorf("%d of the verified records are gone from the target. Run the command again", lost)
 	}
 	return nil
 }

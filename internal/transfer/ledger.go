@@ -140,13 +140,16 @@ func (l *ledger) counts() Counts {
 	}
 }
 
-// checkSum returns an error unless each listed ID has reached its end, or one of the pending states.
-func (l *ledger) checkSum(pending ...state) error {
-	sum := 0
-	for _, one := range append(pending, equal, written, kept, failed, gone) {
+func (l *ledger) sum(of ...state) (sum int) {
+	for _, one := range of {
 		sum += l.now[one]
 	}
-	if sum != l.listed {
+	return sum
+}
+
+// checkSum returns an error unless each listed ID has reached its end, or one of the pending states.
+func (l *ledger) checkSum(pending ...state) error {
+	if sum := l.sum(pending...) + l.sum(equal, written, kept, failed, gone); sum != l.listed {
 		return fmt.Errorf("the source has listed %d records, but only %d have a result", l.listed, sum)
 	}
 	return nil

@@ -68,7 +68,7 @@ func TestRealDistanceIsKept(t *testing.T) {
 					report = run(t, from.api(), to.api(), transfer.Options{})
 				}
 				wantSentence(t, report.Problems(), "")
-				wantSentence(t, report.Warnings(), `"empty-ip": The collection is empty, so no search can show its distance. It gets ip`)
+				wantSentence(t, report.Warnings(), `"empty-ip": The collection is empty, so no search can show its distance. Its metadata suggests ip`)
 			}
 			to.serve(version)
 			var emptied, tuned struct {
@@ -100,6 +100,10 @@ func TestTargetIsAskedForItsDistance(t *testing.T) {
 	data := dataset.Data{dataset.Default("unmarked-cosine"): {Space: "l2", Records: map[string]dataset.Record{"a": {Vector: make([]float32, 4)}}}}
 	report := compare(t, start(t, chroma, data).api(), legacy(t).api(), transfer.Options{}).Report()
 	wantSentence(t, report.Problems(), "the distance cosine instead of l2")
+
+	// An empty target cannot be asked.
+	old := legacy(t).api()
+	wantSentence(t, compare(t, old, old, transfer.Options{}).Report().Warnings(), `"empty-ip": The empty collection in the target may search with l2`)
 }
 
 // A backup without searches is like one of e7d5cfa4, whose agent relays no search either.
@@ -159,6 +163,7 @@ func TestOldNames(t *testing.T) {
 	wantSentence(t, saved.Incomplete, "")
 	wantSentence(t, saved.Report.Warnings(), `my docs/docs": Chroma no longer accepts this name`)
 	wantSentence(t, saved.Report.Warnings(), `records like "0", which has the metadata key "$ref"`)
+	wantSentence(t, saved.Report.Warnings(), `no docs": Chroma no longer accepts this name`)
 	named(restore(t, folder, to.api(), transfer.Options{}))
 	to.wantData(dataset.Data{dataset.Default("good"): with("a"), dataset.Default("hash"): with("a"), dataset.Default("nameless"): with("a")})
 

@@ -19,7 +19,10 @@ type Plan struct {
 	// refusals are about the databases without a collection.
 	refusals []string
 	tasks    []*task
-	applied  bool
+	// dropped has the collections that clients have deleted since the listing, and late those that they have created.
+	dropped []Path
+	late    []string
+	applied bool
 }
 
 // ErrSelection says that the selection or the new names do not fit the source.
@@ -67,7 +70,7 @@ func Compare(ctx context.Context, from Source, to Target, options Options) (*Pla
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		if !p.mayBeGone(err) {
+		if !p.drop(t, err) {
 			t.end(err)
 			compared = append(compared, t)
 		}
@@ -76,9 +79,32 @@ func Compare(ctx context.Context, from Source, to Target, options Options) (*Pla
 	return p, nil
 }
 
-// mayBeGone says whether a client has deleted a collection that the user has not named.
-func (p *Plan) mayBeGone(err error) bool {
-	return errors.Is(err, ErrGone) && len(p.options.Selection.Collections) == 0
+// drop notes and says whether a client has deleted a collection that the user has not named.
+func (p *Plan) drop(t *task, err error) bool {
+	if !errors.Is(err, ErrGone) || len(p.options.Selection.Collections) > 0 {
+		return false
+	}
+	p.dropped = append(p.dropped, t.source.Path)
+	return true
+}
+
+// findLate lists the source again. A collection that exists before and after the copy must not be missing silently.
+func (p *Plan) findLate(ctx context.Context, source Relister) {
+	now, err := source.Relist(ctx, p.options.Selection)
+	if err != nil && len(p.dropped) > 0 {
+		p.catalog.Gaps = append(p.catalog.Gaps, fmt.Sprintf("%s, which may exist again (%v)", p.dropped[0].Short(), err))
+	}
+	listed := map[Path]bool{}
+	for _, collection := range p.catalog.Collections {
+		listed[collection.Path] = true
+	}
+	for _, collection := range now.Collections {
+		if slices.Contains(p.dropped, collection.Path) {
+			p.catalog.Gaps = append(p.catalog.Gaps, collection.Short()+", which a client has deleted and created again")
+		} else if !listed[collection.Path] {
+			p.late = append(p.late, collection.Short())
+		}
+	}
 }
 
 // refuseDatabases takes the databases out of the plan that the target cannot create, and refuses their collections.
@@ -125,13 +151,16 @@ func (p *Plan) Apply(ctx context.Context) (Report, error) {
 		}
 		if ctx.Err() != nil || failure != nil && !p.options.Partial {
 			t.end(errors.New("the copy ended before this collection"))
-		} else if err := t.apply(ctx, p.from, p.to); p.mayBeGone(err) {
+		} else if err := t.apply(ctx, p.from, p.to); p.drop(t, err) {
 			t.found.Counts = Counts{Records: t.found.Records, Gone: t.found.Records}
 			t.ledger, t.found.Searches, t.found.SourceChanged = nil, SearchesSkipped, true
 			t.found.Changes = append(t.found.Changes, "It was deleted in the source during the copy.")
 		} else {
 			t.end(err)
 		}
+	}
+	if source, live := p.from.(Relister); live && p.Report().Complete() {
+		p.findLate(ctx, source)
 	}
 	return p.Report(), cmp.Or(ctx.Err(), failure)
 }
@@ -152,7 +181,7 @@ func (p *Plan) createDatabases(ctx context.Context) (failure error) {
 func (p *Plan) Report() Report {
 	report := Report{
 		Tenants: []string{}, AllTenants: p.catalog.AllTenants, Gaps: p.catalog.Gaps, Collections: []CollectionReport{},
-		Refusals: p.refusals, Applied: p.applied,
+		Refusals: p.refusals, Late: p.late, Revision: Revision, Applied: p.applied,
 	}
 	for _, database := range p.catalog.Databases {
 		report.Tenants = append(report.Tenants, database.Tenant)

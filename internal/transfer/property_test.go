@@ -1,6 +1,7 @@
 package transfer_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -9,7 +10,6 @@ import (
 	"os"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -82,6 +82,13 @@ func (s *side) write() {
 	}
 }
 
+// A counting source is not compared with an empty target.
+type counting struct{ *side }
+
+func (c counting) Count(context.Context, transfer.Collection) (int, error) {
+	return len(c.Order()), nil
+}
+
 func TestVerifiedMeansEqual(t *testing.T) {
 	runs := map[bool]uint64{true: 1000, false: 10_000}[testing.Short()]
 	first, _ := strconv.ParseUint(os.Getenv("RAPID_SEED"), 10, 64)
@@ -90,6 +97,10 @@ func TestVerifiedMeansEqual(t *testing.T) {
 		results[randomCopy(t, seed)]++
 	}
 	t.Log(results)
+	// A client can delete a record before each attempt to read it, and add it before each listing.
+	if results["failed by writers"] > runs/200 {
+		t.Error("writers alone fail too many copies")
+	}
 	for _, result := range []string{"verified", "verified with writers", "verified with faults", "not verified"} {
 		if results[result] < runs/20 {
 			t.Errorf("too few runs end as %s", result)
@@ -100,6 +111,7 @@ func TestVerifiedMeansEqual(t *testing.T) {
 func randomCopy(t *testing.T, seed uint64) (result string) {
 	from, to := newSide(seed, 1), newSide(seed, 2)
 	from.writes = []float64{0, 0.05, 0.3}[from.IntN(3)]
+	from.Put()
 	filled := to.IntN(3) > 0
 	for i := range from.IntN(150) {
 		record := from.record(strconv.Itoa(i))
@@ -107,14 +119,22 @@ func randomCopy(t *testing.T, seed uint64) (result string) {
 			to.Put([]transfer.Record{record, record, to.record(record.ID), to.record(fmt.Sprint("surplus-", i))}[to.IntN(4)])
 		}
 	}
-	options := transfer.Options{Delete: to.IntN(2) == 0, OnlyMissing: to.IntN(4) == 0}
+	options := transfer.Options{Delete: to.IntN(2) == 0, OnlyMissing: to.IntN(4) == 0, Confirmed: to.IntN(2) == 0}
 	source, before := from.Records(), to.Records()
-	deleting := false
+	var deleting []string
 	to.Before = func(call stores.Call, ids []string) (int, error) {
-		deleting = deleting || call == stores.Delete
+		if call == stores.Delete {
+			deleting = append(deleting, ids...)
+		}
 		return to.before(call, ids)
 	}
-	report := run(t, from, to, options)
+	plan := compare(t, []transfer.Source{from, counting{from}}[from.IntN(2)], to, options)
+	if order := to.Order(); len(order) > 0 && !options.OnlyMissing && to.Float64() < to.faults {
+		to.Remove(order[to.IntN(len(order)):]...) // The target crashes while the user thinks.
+		before = to.Records()
+	}
+	report, err := plan.Apply(t.Context())
+	must(t, err)
 	after, sum := to.Records(), report.Total()
 	fail := func(format string, args ...any) {
 		t.Errorf("seed %d: %s\n%+v: %q", seed, fmt.Sprintf(format, args...), sum, report.Problems())
@@ -129,13 +149,16 @@ func randomCopy(t *testing.T, seed uint64) (result string) {
 		}
 	}
 	for _, failure := range report.Collections[0].Failures {
-		if deleting && !strings.Contains(failure.Cause, "delet") {
+		if len(deleting) > 0 && !slices.Contains(deleting, failure.ID) {
 			fail("records were deleted despite a failure")
 		}
 	}
 	if !report.Complete() {
 		if from.faults+to.faults+from.writes == 0 {
 			fail("a copy without faults and writers fails")
+		}
+		if from.faults+to.faults == 0 && options.Confirmed {
+			return "failed by writers"
 		}
 		return "not verified"
 	}
@@ -188,6 +211,10 @@ func TestEachIDHasAnEnd(t *testing.T) {
 			func(from, _ *side) { from.Before = at(stores.Get, 1, func() { from.Remove("0", "1") }) },
 			transfer.Counts{Records: 20, Missing: 20, Written: 18, Gone: 2, Surplus: 1, Deleted: 1}, true, "",
 		},
+		"DeletedAfterItsCopy": {
+			func(from, _ *side) { from.Before = at(stores.Count, 3, func() { from.Remove("0") }) },
+			transfer.Counts{Records: 20, Missing: 20, Written: 20, Surplus: 1, Deleted: 1}, true, "",
+		},
 		"Added": {
 			func(from, _ *side) { from.Before = at(stores.Get, 1, func() { from.Put(from.record("late")) }) },
 			transfer.Counts{Records: 21, Missing: 21, Written: 21, Surplus: 1, Deleted: 1}, true, "",
@@ -198,16 +225,16 @@ func TestEachIDHasAnEnd(t *testing.T) {
 		},
 		"TargetCrashes": {
 			func(_, to *side) { to.Before = at(stores.List, 3, func() { to.Remove("19") }) },
-			transfer.Counts{Records: 20, Missing: 20, Written: 20, Surplus: 1}, false, "1 of the written records are gone",
+			transfer.Counts{Records: 20, Missing: 20, Written: 20, Surplus: 1}, false, "1 of the verified records are gone",
 		},
 		"OtherDistance": {
 			func(_, to *side) { to.Manhattan = true },
 			transfer.Counts{Records: 20, Missing: 20, Written: 20, Surplus: 1}, false, "a search gives the record",
 		},
-		"EmptyIndex": {
+		"FindsOnlyQuery": {
 			func(_, to *side) {
 				to.Before = func(call stores.Call, _ []string) (int, error) {
-					return map[bool]int{false: math.MaxInt}[call == stores.Search], nil
+					return map[bool]int{true: 1, false: math.MaxInt}[call == stores.Search], nil
 				}
 			},
 			transfer.Counts{Records: 20, Missing: 20, Written: 20, Surplus: 1}, false, "find none of the records",

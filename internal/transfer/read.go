@@ -90,7 +90,6 @@ func (t *task) catchUp(ctx context.Context, source Reader, work func(ids []strin
 		if err != nil || len(again)+len(added) == 0 {
 			return err
 		}
-		t.found.SourceChanged = t.found.SourceChanged || len(added) > 0
 		if round == mostRounds {
 			for _, id := range again {
 				_ = t.failInSource(id, errors.New("it lists the ID, but does not return the record"))
@@ -110,7 +109,9 @@ func (t *task) relist(ctx context.Context, source Reader) (again, added []string
 		unlisted[id] = true
 	}
 	t.undelivered = nil
+	listed := 0
 	if err := source.IDs(ctx, func(ids []string) error {
+		listed += len(ids)
 		for _, id := range ids {
 			if unlisted[id] {
 				delete(unlisted, id)
@@ -125,5 +126,6 @@ func (t *task) relist(ctx context.Context, source Reader) (again, added []string
 	for id := range unlisted {
 		t.ledger.set(gone, id)
 	}
+	t.found.SourceChanged = t.found.SourceChanged || len(added) > 0 || listed != t.ledger.listed
 	return again, added, nil
 }

@@ -9,6 +9,9 @@ import (
 	"github.com/dustin/go-humanize"
 )
 
+// Revision tells the plugin what the engine of a Job proves. Before 1, it checked neither the sum nor searches.
+const Revision = 1
+
 // A Report says what a comparison has found, and what was done about it.
 type Report struct {
 	// Tenants are those of the source that were read. AllTenants says that it has no others.
@@ -19,6 +22,12 @@ type Report struct {
 	Collections []CollectionReport `json:"collections"`
 	// Refusals say why the target cannot hold a database that has no collection.
 	Refusals []string `json:"refusals,omitempty"`
+	// Late names the collections that clients have created during the copy. They were not copied.
+	Late []string `json:"late,omitempty"`
+	// Notes are the warnings that belong to no collection.
+	Notes []string `json:"notes,omitempty"`
+	// Revision is that of the engine.
+	Revision int `json:"revision"`
 	// Applied is false if nothing was written on purpose.
 	Applied bool `json:"applied"`
 }
@@ -140,9 +149,9 @@ func (r Report) sentences(of func(CollectionReport) []string) (all []string) {
 	return all
 }
 
-// Warnings returns the warnings of all collections.
+// Warnings returns all warnings.
 func (r Report) Warnings() []string {
-	return r.sentences(func(c CollectionReport) []string { return c.Warnings })
+	return append(r.sentences(func(c CollectionReport) []string { return c.Warnings }), r.Notes...)
 }
 
 // Changes returns the changes of all collections.

@@ -22,6 +22,8 @@ type Options struct {
 	OnlyMissing bool
 	// Delete the records that only the target has. Collections are never deleted.
 	Delete bool
+	// Confirmed allows all losses without a question, also those that appear after the comparison.
+	Confirmed bool
 	// DryRun lets Run end after the comparison.
 	DryRun bool
 	// Progress can be nil. It is called by one goroutine at a time.
@@ -57,7 +59,7 @@ func Run(ctx context.Context, from Source, to Target, options Options, confirm C
 	if options.DryRun || report.Refused() {
 		return report, report.Err()
 	}
-	if losses := plan.Losses(); !losses.None() {
+	if losses := plan.Losses(); !losses.None() && !options.Confirmed {
 		if err := confirm(report, losses); err != nil {
 			return report, err
 		}

@@ -63,6 +63,13 @@ type trial struct {
 	records map[string]Record
 }
 
+func (t trial) isOther(n Neighbour) bool {
+	return !slices.Equal(VectorOf(t.Vector), t.records[n.ID].Vector)
+}
+
+// needsSearches says that only searches show the distance of a collection. Vald says its own, and may index later.
+func (c Collection) needsSearches() bool { return len(c.Probes) > 0 }
+
 // compareSearches checks that the target answers like the source. Equal records do not prove that.
 func (w *writing) compareSearches(ctx context.Context) error {
 	recorder, records := w.to.(Recorder)
@@ -79,7 +86,7 @@ func (w *writing) compareSearches(ctx context.Context) error {
 		w.skipSearches(fmt.Sprintf("A restore cannot compare searches: %v.", err))
 	case errors.Is(err, errNoSearches):
 		w.skipSearches("Searches were not compared, because the backup has none.")
-	case errors.Is(err, errNoNeighbours) && len(w.source.Probes) == 0: // Vald indexes later, and knows its distance.
+	case errors.Is(err, errNoNeighbours) && !w.source.needsSearches():
 		w.skipSearches(fmt.Sprintf("Searches were not compared: %v.", err))
 	case err != nil:
 		return fmt.Errorf("cannot compare searches: %w", err)
@@ -105,8 +112,8 @@ func (w *writing) skipSearches(warning string) {
 }
 
 var (
-errNoSearches = errors.New("the source has no searches")
-errNoNeighbours = errors.New("the source has records, but its searches find none")
+	errNoSearches   = errors.New("the source has no searches")
+	errNoNeighbours = errors.New("the source has records, but its searches find none")
 )
 
 // searchSource returns what the source answers now, or what it answered during its backup.
@@ -169,7 +176,10 @@ func (w *writing) trials(ctx context.Context) (all []trial, err error) {
 
 // repeat runs the searches of the source in the target.
 func (w *writing) repeat(ctx context.Context, target Searcher, trials []trial) error {
-	agreed := false
+	// The vector of the query itself has the distance 0 in most spaces, so it counts only if there is no other.
+	agreed, hasOthers := false, slices.ContainsFunc(trials, func(one trial) bool {
+		return slices.ContainsFunc(one.Neighbours, one.isOther)
+	})
 	for _, one := range trials {
 		query := Query{Vector: VectorOf(one.Vector), Limit: targetNeighbours, Among: neighbourIDs(one.Neighbours)}
 		found, err := target.Search(ctx, query)
@@ -186,7 +196,7 @@ func (w *writing) repeat(ctx context.Context, target Searcher, trials []trial) e
 				return fmt.Errorf("a search gives the record %.100q the distance %.6g in the source, but %.6g in the target. "+
 					"Check the distance and the index on both sides", expected.ID, expected.Distance, found[i].Distance)
 			}
-			agreed = agreed || i >= 0
+			agreed = agreed || i >= 0 && (one.isOther(expected) || !hasOthers)
 		}
 		// Among many equal vectors, each index finds other IDs.
 		tie := len(found) >= query.Limit && same(one.Neighbours[0], found[0]) && same(one.Neighbours[0], found[query.Limit-1])

@@ -23,6 +23,12 @@ type Examiner interface {
 	Examine(ctx context.Context, collection Collection) (Collection, error)
 }
 
+// A Relister is a Source in which clients create collections.
+type Relister interface {
+	// Relist is like Catalog, but prepares no reading.
+	Relist(ctx context.Context, of Selection) (Catalog, error)
+}
+
 // A NameChecker is a Target that cannot create every database.
 type NameChecker interface {
 	// RefuseDatabase says, without a write, why a database cannot be created. Empty: it can.

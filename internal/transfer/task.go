@@ -70,7 +70,7 @@ func (t *task) report() CollectionReport {
 	report := t.found
 	if l := t.ledger; l != nil {
 		report.Counts, report.Failures = l.counts(), l.failures
-		report.Surplus, report.SourceChanged = t.found.Surplus, report.SourceChanged || l.ever[gone] > 0
+		report.Surplus = t.found.Surplus
 		report.Examples.Missing, report.Examples.Different = l.examples[missing], l.examples[different]
 	}
 	report.Warnings = slices.Concat(t.source.Warnings, t.admission.Warnings, report.Warnings)

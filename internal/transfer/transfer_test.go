@@ -227,6 +227,21 @@ func TestCollectionChangesAfterComparison(t *testing.T) {
 	}
 }
 
+func TestLateCollectionsAreNamed(t *testing.T) {
+	skip.Slow(t)
+	rebuilt := dataset.Data{dataset.Default("rebuilt"): {Space: "l2"}}
+	from := start(t, chroma, rebuilt)
+	source := chromaapi.New(chromaapi.Config{URL: from.running.URL, Loading: func(int) error { return from.client.DeleteCollection(t.Context(), "rebuilt") }})
+	plan := compare(t, source, start(t, chroma, nil).api(), transfer.Options{})
+	rebuilt[dataset.Default("late")] = dataset.Collection{Space: "l2"}
+	must(t, rebuilt.Load(t.Context(), from.client))
+	report, err := plan.Apply(t.Context())
+	must(t, err)
+	if diff := cmp.Diff([][]string{{"late"}, {"rebuilt, which a client has deleted and created again"}}, [][]string{report.Late, report.Gaps}); diff != "" {
+		t.Errorf("the late collections and the gaps: -want, +got:\n%s", diff)
+	}
+}
+
 func TestInheritedListsAreRemoved(t *testing.T) {
 	with := func(metadata map[string]any) dataset.Data {
 		return dataset.Data{dataset.Default("docs"): {Space: "l2", Records: map[string]dataset.Record{"a": {Vector: []float32{1}, Metadata: metadata}}}}

@@ -3,6 +3,7 @@ package backup
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"regexp"
 	"strings"
@@ -139,6 +140,8 @@ func (l load) run(ctx context.Context, into *unstructured.Unstructured) error {
 		return err
 	case end.Code == exit.Refused:
 		return exit.Errorf(exit.Refused, "the restore was refused: %s", end.Message)
+	case end.UnknownFlag:
+		return errors.New("nothing was restored, because the agent of the Job is too old. Upgrade function-chroma")
 	case !end.Succeeded:
 		return exit.Errorf(exit.Unhealthy, "the restore failed: %s", end.Message)
 	}

@@ -18,7 +18,7 @@ import (
 func logOfCopy(applied bool, one transfer.CollectionReport) string {
 	one.Source = transfer.Path{Tenant: transfer.DefaultTenant, Database: transfer.DefaultDatabase, Name: "books"}
 	one.Target = one.Source
-	line, _ := json.Marshal(transfer.Report{Tenants: []string{transfer.DefaultTenant}, Collections: []transfer.CollectionReport{one}, Applied: applied})
+	line, _ := json.Marshal(transfer.Report{Tenants: []string{transfer.DefaultTenant}, Collections: []transfer.CollectionReport{one}, Applied: applied, Revision: transfer.Revision})
 	return "comparing books: 0 of 2000 records\n" + string(line) + "\n"
 }
 
@@ -52,19 +52,19 @@ func TestCopyJob(t *testing.T) {
 		})}),
 		"Typo": of("The exit code is that without --job.", far+" demo --collection typo", "cannot select", exit.Usage,
 			&ending{code: 3, message: `cannot select the collection "typo"`, log: `{"tenants":null,"collections":null}` + "\n"}),
-		"OlderAgent": of("It compares no searches.", far+" demo", "too old to compare searches", exit.Unhealthy,
-			&ending{log: logOfCopy(true, transfer.CollectionReport{Counts: transfer.Counts{Records: 9, Missing: 9, Written: 9}})}),
-		"Fails":       of("An empty report is no result.", far+" demo", "the Job failed: the token is wrong", exit.Error, &ending{code: 1, message: "the token is wrong", log: `{"tenants":null,"collections":null}` + "\n"}),
-		"FailsLater":  of("A report without a failed record is no success.", far+" demo", "The copy is not verified.", exit.Error, &ending{code: 1, message: "cannot create the database", log: copied}),
-		"NoReport":    of("Success needs a report.", far+" demo", "no report", exit.Error, &ending{log: "comparing\n"}),
-		"Namespace":   of("No Secret is copied.", "old/demo demo", "--source-token-secret", exit.Usage, nil),
-		"Context":     of("The Job has no kubeconfig.", "old demo --target-context other", "as a URL", exit.Usage, nil),
-		"File":        of("The Job has no files of the user.", far+" demo --source-token-file token", "cannot read your files", exit.Usage, nil),
-		"Localhost":   of("Docker is not in the Pod.", "http://localhost:8000 demo", "the Job itself", exit.Usage, nil),
-		"NoSecret":    of("The Pod would wait for it.", far+" demo --source-token-secret none", "none does not exist", exit.Error, nil),
-		"NoKey":       of("The Pod would wait for it too.", far+" demo --source-token-secret old:admin", "no key admin", exit.Error, nil),
-		"SameName":    of("Both names are one Chroma.", "demo default/demo", "its own target", exit.Refused, nil),
-		"SameService": of("The URL is that of the Chroma.", "http://demo-rw.default.svc.cluster.local:8000/ demo", "its own target", exit.Refused, nil),
+		"OlderAgent":        of("It compares no searches.", far+" demo", "is too old", exit.Unhealthy, &ending{log: strings.Replace(copied, `"revision":1,`, "", 1)}),
+		"OlderAgentDeletes": of("It could empty the target.", far+" demo --delete --yes", "nothing was written", exit.Error, &ending{code: 80}),
+		"Fails":             of("An empty report is no result.", far+" demo", "the Job failed: the token is wrong", exit.Error, &ending{code: 1, message: "the token is wrong", log: `{"tenants":null,"collections":null}` + "\n"}),
+		"FailsLater":        of("A report without a failed record is no success.", far+" demo", "The copy is not verified.", exit.Error, &ending{code: 1, message: "cannot create the database", log: copied}),
+		"NoReport":          of("Success needs a report.", far+" demo", "no report", exit.Error, &ending{log: "comparing\n"}),
+		"Namespace":         of("No Secret is copied.", "old/demo demo", "--source-token-secret", exit.Usage, nil),
+		"Context":           of("The Job has no kubeconfig.", "old demo --target-context other", "as a URL", exit.Usage, nil),
+		"File":              of("The Job has no files of the user.", far+" demo --source-token-file token", "cannot read your files", exit.Usage, nil),
+		"Localhost":         of("Docker is not in the Pod.", "http://localhost:8000 demo", "the Job itself", exit.Usage, nil),
+		"NoSecret":          of("The Pod would wait for it.", far+" demo --source-token-secret none", "none does not exist", exit.Error, nil),
+		"NoKey":             of("The Pod would wait for it too.", far+" demo --source-token-secret old:admin", "no key admin", exit.Error, nil),
+		"SameName":          of("Both names are one Chroma.", "demo default/demo", "its own target", exit.Refused, nil),
+		"SameService":       of("The URL is that of the Chroma.", "http://demo-rw.default.svc.cluster.local:8000/ demo", "its own target", exit.Refused, nil),
 	}
 	for name, tc := range cases {
 		t.Run(name, tc.Test)

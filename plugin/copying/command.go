@@ -114,7 +114,7 @@ func (o *options) validate(flags *pflag.FlagSet, args []string) (err error) {
 // engine returns the options of the engine.
 func (o *options) engine() transfer.Options {
 	engine, _ := transfer.OptionsOf(o.choice.Choice) // It is validated.
-	engine.OnlyMissing, engine.Delete, engine.DryRun = o.onlyMissing, o.deleteSurplus, o.compareOnly
+	engine.OnlyMissing, engine.Delete, engine.DryRun, engine.Confirmed = o.onlyMissing, o.deleteSurplus, o.compareOnly, o.Yes
 	return engine
 }
 

@@ -32,9 +32,7 @@ func (o *options) here(ctx context.Context) error {
 	engine := o.engine()
 	engine.Progress = transfer.ProgressLines(say)
 	report, err := transfer.Run(ctx, source, target, engine, func(found transfer.Report, losses transfer.Losses) error {
-		if !o.Yes {
-			fmt.Fprint(o.Streams.ErrOut, endangered(found, engine))
-		}
+		fmt.Fprint(o.Streams.ErrOut, endangered(found, engine))
 		return o.Confirm(ctx, question(losses, o.target))
 	})
 	if report.Collections == nil {

@@ -23,6 +23,8 @@ import (
 
 const container = "copy"
 
+const oldAgent = "the agent of the Job is too old. Upgrade function-chroma, or omit --job"
+
 // fitsJob returns an error if a Job in the current namespace cannot reach the side.
 func (s *side) fitsJob(f factory.Factory) error {
 	namespace, err := f.Namespace()
@@ -67,6 +69,8 @@ func (o *options) inCluster(ctx context.Context) error {
 		switch {
 		case end.Succeeded:
 			return errors.New("the Job has succeeded, but its log has no report")
+		case end.UnknownFlag:
+			return errors.New("nothing was written, because " + oldAgent)
 		case end.Code == exit.Refused && document != "": // Before a comparison, the agent refuses only its flags.
 			end.Code = exit.Usage
 		case end.Code == exit.Error:
@@ -74,11 +78,8 @@ func (o *options) inCluster(ctx context.Context) error {
 		}
 		return exit.Errorf(end.Code, "the Job failed: %s", end.Message)
 	}
-	for i, c := range report.Collections {
-		if report.Applied && !c.Incomplete() && c.Searches == "" {
-			report.Collections[i].Error = "the agent of the Job is too old to compare searches. " +
-				"Upgrade function-chroma, or omit --job"
-		}
+	if report.Revision < transfer.Revision {
+		report.Gaps = append(report.Gaps, "distances and skipped records, because "+oldAgent)
 	}
 	switch err = report.Err(); {
 	case end.Code == exit.Refused && !report.Refused():
@@ -112,6 +113,7 @@ func (o *options) job(ctx context.Context, namespace string) (*unstructured.Unst
 	return t.Object(&arguments.Copy{
 		Source: o.source.mount(t, o.Streams.ErrOut), Target: o.target.mount(t, o.Streams.ErrOut),
 		Choice: o.choice.Choice, OnlyMissing: o.onlyMissing, Delete: o.deleteSurplus, DryRun: o.compareOnly, Yes: o.Yes,
+		DeleteLast: o.deleteSurplus && o.Yes && !o.compareOnly,
 	}, o.Now())
 }
 

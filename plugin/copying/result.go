@@ -37,7 +37,7 @@ func (o *options) document(report transfer.Report, result v1.CopyResult) v1.Copy
 	out := v1.Copy{
 		Header: v1.HeaderOf(v1.KindCopy), Source: o.source.String(), Target: o.target.String(), Result: result, FoundDifference: report.FoundDifference(),
 		Tenants: append([]string{}, report.Tenants...), AllTenants: report.AllTenants, Gaps: report.Gaps, Total: v1.CopyCounts(report.Total()),
-		Collections: []v1.CopiedCollection{}, Refusals: report.Refusals,
+		Collections: []v1.CopiedCollection{}, Refusals: report.Refusals, LateCollections: report.Late,
 		TenantsLeftOut: o.tenants.leftOut(o.choice.Tenants, report),
 	}
 	for _, c := range report.Collections {

@@ -29,7 +29,7 @@ func (k knownTenants) leftOut(chosen []string, report transfer.Report) []string 
 // listTenants asks the cluster, because the API of Chroma cannot list them. Only --all-tenants needs an answer.
 func (o *options) listTenants(ctx context.Context) (known knownTenants) {
 	s := o.source
-	if s.view == nil {
+	if s.view == nil || s.view.Distributed() && len(o.choice.Tenants) > 0 { // The user has chosen, so a Job is too much.
 		return known
 	}
 	with := tenants.Options{AgentImage: o.agentImage}

@@ -86,7 +86,7 @@ func details(c transfer.CollectionReport, applied bool) (lines []string) {
 // warnings come last, because they limit what a verified copy means.
 func warnings(report transfer.Report, leftOut []string) []string {
 	lines := report.Warnings()
-	var changed []string
+	changed := slices.Clone(report.Late)
 	for _, c := range report.Collections {
 		if c.SourceChanged {
 			changed = append(changed, c.Source.Short())

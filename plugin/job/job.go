@@ -97,6 +97,6 @@ func failurePolicy(container string) *applybatchv1.PodFailurePolicyApplyConfigur
 			applybatchv1.PodFailurePolicyOnPodConditionsPattern().WithType(corev1.DisruptionTarget).WithStatus(corev1.ConditionTrue)),
 		applybatchv1.PodFailurePolicyRule().WithAction(batchv1.PodFailurePolicyActionFailJob).WithOnExitCodes(
 			applybatchv1.PodFailurePolicyOnExitCodesRequirement().WithContainerName(container).WithOperator(batchv1.PodFailurePolicyOnExitCodesOpIn).
-				WithValues(int32(exit.Usage), int32(exit.Refused), int32(exit.Unhealthy))),
+				WithValues(int32(exit.Usage), int32(exit.Refused), int32(exit.Unhealthy), codeOfParser)),
 	)
 }

@@ -27,7 +27,12 @@ type End struct {
 	Message string
 	// Code is the exit code of the last Pod. A failure without a code of the agent is exit.Error.
 	Code exit.Code
+	// UnknownFlag says that the agent could not parse its arguments, so it is older than the plugin.
+	UnknownFlag bool
 }
+
+// codeOfParser is the exit code of kong for wrong arguments.
+const codeOfParser = 80
 
 // The state of a Job at one moment.
 type state struct {
@@ -77,7 +82,7 @@ func (s state) end() (End, bool) {
 		if protocol.Lingers(one.pod, one.container) {
 			end.Succeeded, done = protocol.PhaseWithoutSidecars(one.pod, one.container) == corev1.PodSucceeded, true
 		}
-		end.Code = exit.Error
+		end.Code, end.UnknownFlag = exit.Error, one.ended() != nil && one.ended().ExitCode == codeOfParser
 		if ended := one.ended(); ended != nil && slices.Contains([]exit.Code{exit.Refused, exit.Unhealthy}, exit.Code(ended.ExitCode)) {
 			end.Code = exit.Code(ended.ExitCode)
 		}

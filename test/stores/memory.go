@@ -85,8 +85,11 @@ func (m *Memory) answer(call Call, ids []string, run func(most int)) (err error)
 
 func first[T any](most int, all []T) []T { return all[:min(most, len(all))] }
 
-// Catalog has the collection "records".
-func (*Memory) Catalog(context.Context, transfer.Selection) (transfer.Catalog, error) {
+// Catalog has the collection "records" from the first Put on.
+func (m *Memory) Catalog(context.Context, transfer.Selection) (transfer.Catalog, error) {
+	if m.records == nil {
+		return transfer.Catalog{}, nil
+	}
 	return transfer.Catalog{Collections: []transfer.Collection{{Path: transfer.Path{Name: "records"}}}}, nil
 }
 

@@ -22,6 +22,8 @@ type Copy struct {
 	TenantsLeftOut []string `json:"tenantsLeftOut,omitempty"`
 	// Why the target cannot hold a database that has no collection.
 	Refusals []string `json:"refusals,omitempty"`
+	// The collections that clients have created in the source meanwhile. They were not copied.
+	LateCollections []string `json:"lateCollections,omitempty"`
 	// What the source could not list.
 	Gaps []string `json:"gaps,omitempty"`
 	// The sum of all collections.
