@@ -6,6 +6,7 @@ func excuses() map[string]string {
 		chart    = "the recordings are Chroma's work, so a clone lacks them. The scheduled workflow compares with the chart itself"
 		operator = "the recordings are Vald's work, so a clone lacks them. The golden files of test/render keep our results"
 		checkout = "only the scheduled workflow can check out Vald"
+		servers  = "it needs the servers of distributed Chroma. Other tests use the answers that it has recorded"
 	)
 	return map[string]string{
 		"TestRecorded":                         chart, // In function/distributed/chart and in test/chartparity.
@@ -13,6 +14,7 @@ func excuses() map[string]string {
 		"TestBuildEqualsRecordings":            operator,
 		"TestRecordedFailures":                 operator,
 		"TestRecordedStories":                  operator,
+		"TestServersAnswerAsObserved":          servers,
 		"TestSchemaEqualsCheckout":             checkout,
 		"TestTemplateEqualsCheckout":           checkout,
 	}
