@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/function-chroma/function-chroma/internal/chromaapi/filters"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 )
@@ -38,9 +39,13 @@ func admit(can abilities, desired transfer.Collection, existing *transfer.Collec
 		}
 	}
 	out.Refusal, out.Changes, out.Same = refusal(can, desired, existing), changes(can, want, existing), sameIn(chosen)
+	wasDistributed := desired.Distributed || want.SPANN != nil // An older backup has only the second sign.
+	if wasDistributed != can.distributed() {
+		out.Survey = &filters.Survey{}
+	}
 	out.CannotHold = func(record transfer.Record) string {
 		switch {
-		case can.distributed() && want.SPANN == nil && textSize(record) > largestWrite:
+		case can.distributed() && !wasDistributed && textSize(record) > largestWrite:
 			return "more than 4 MiB"
 		case can.distributed() && storedSize(record) > largestIndexed:
 			return tooLargeToIndex

@@ -42,8 +42,7 @@ type identity struct {
 // Catalog lists the collections, without the forks of backups.
 func (s *Server) Catalog(ctx context.Context, of transfer.Selection) (transfer.Catalog, error) {
 	catalog, err := s.Relist(ctx, of)
-	if err == nil && s.config.Loading != nil && len(catalog.Collections) > 0 &&
-		!s.open(catalog.Collections[0]).can.distributed() {
+	if err == nil && s.config.Loading != nil && len(catalog.Collections) > 0 && !catalog.Collections[0].Distributed {
 		err = s.config.Loading(len(catalog.Collections))
 	}
 	return catalog, err
@@ -98,7 +97,7 @@ func (s *Server) catalog(ctx context.Context, of transfer.Selection) (catalog tr
 			catalog.Databases = append(catalog.Databases, database)
 			for _, one := range collections {
 				if collection := one.in(tenant, name); of.Has(collection.Path) {
-					collection.Sparse = can.sparse()
+					collection.Sparse, collection.Distributed = can.sparse(), can.distributed()
 					catalog.Collections = append(catalog.Collections, collection)
 				}
 			}

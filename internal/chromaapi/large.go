@@ -14,7 +14,7 @@ const (
 	largestWrite = 4 << 20
 	// largestIndexed is a little less than a block of distributed Chroma. It acknowledges a larger record, and then
 	// never indexes the collection again. Several writes can grow a record to this size.
-	largestIndexed = 8<<20 - 64<<10
+	largestIndexed = 8<<20 - 2<<10
 )
 
 func textSize(record transfer.Record) (size int) {

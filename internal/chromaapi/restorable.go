@@ -9,8 +9,8 @@ import (
 )
 
 // SurveyBackup finds what a collection has that today's servers of its kind would refuse in a restore.
-func (s *Server) SurveyBackup(collection transfer.Collection) transfer.Survey {
-	survey := &backupSurvey{distributed: s.open(collection).can.distributed()}
+func (*Server) SurveyBackup(collection transfer.Collection) transfer.Survey {
+	survey := &backupSurvey{distributed: collection.Distributed}
 	invalid := func(name string) bool { return name != "" && !validName(name) }
 	if utf8.RuneCountInString(collection.Tenant) < 3 || invalid(collection.Database) || invalid(collection.Name) {
 		survey.warnings = append(survey.warnings, "Chroma no longer accepts this name, so a restore needs another one.")

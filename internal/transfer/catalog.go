@@ -52,6 +52,8 @@ type Collection struct {
 	Schema        json.RawMessage `json:"schema,omitempty"`
 	// Sparse says that records can have sparse vectors in their metadata.
 	Sparse bool `json:"sparse,omitempty"`
+	// Distributed says that the collection is one of a distributed Chroma.
+	Distributed bool `json:"distributed,omitempty"`
 	// Distance is what an Examiner has found. Empty: it is unknown.
 	Distance string `json:"distance,omitempty"`
 	// Warnings are sentences about what an Examiner could not find out.

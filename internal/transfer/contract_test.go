@@ -13,7 +13,7 @@ func contracted(tenant string) transfer.Collection {
 	return transfer.Collection{Path: transfer.Path{Tenant: tenant, Database: "shop", Name: "docs"}, Dimension: 3, Distance: "l2"}
 }
 
-// Vald and distributed Chroma run the contract beside their other tests.
+// Vald runs the contract in its own package, and distributed Chroma in that of the agent.
 func TestContract(t *testing.T) {
 	t.Run("Memory", func(t *testing.T) {
 		stores.Contract(t, stores.Backend{Target: &stores.Memory{}, Collection: transfer.Collection{Path: transfer.Path{Name: "records"}}})

@@ -14,6 +14,7 @@ func excuses() map[string]string {
 		"TestBuildEqualsRecordings":            operator,
 		"TestRecordedFailures":                 operator,
 		"TestRecordedStories":                  operator,
+		"TestTransferWithDistributedServers":   "it needs the servers of distributed Chroma. Its cases also run with a single node",
 		"TestServersAnswerAsObserved":          servers,
 		"TestSchemaEqualsCheckout":             checkout,
 		"TestTemplateEqualsCheckout":           checkout,
