@@ -94,7 +94,13 @@ func (a *Archive) Restore(ctx context.Context, to transfer.Target, options trans
 		}
 	}
 	if !plan.Losses().None() {
-		return plan.Report(), fmt.Errorf("%w: a collection has other metadata", ErrOtherData)
+		var names []string
+		for _, found := range plan.Report().Collections {
+			if found.OtherMetadata {
+				names = append(names, found.Target.Short())
+			}
+		}
+		return plan.Report(), fmt.Errorf("%w: the metadata of %s differs", ErrOtherData, transfer.Quoted(names, len(names)))
 	}
 	return plan.Apply(ctx)
 }

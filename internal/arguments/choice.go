@@ -36,6 +36,9 @@ func (c Choice) Keys() (map[string]string, error) {
 		if at < 0 || at == len(pair)-1 || names[pair[:at]] != "" {
 			return nil, fmt.Errorf("--rename-key needs OLD=NEW, once for each old key, not %q", pair)
 		}
+		if strings.HasPrefix(pair[at+1:], "chroma:") {
+			return nil, fmt.Errorf("--rename-key %q would lose the value: Chroma hides keys that begin with chroma", pair)
+		}
 		names[pair[:at]] = pair[at+1:]
 	}
 	return names, nil

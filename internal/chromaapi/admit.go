@@ -26,7 +26,8 @@ func admit(can abilities, desired transfer.Collection, existing *transfer.Collec
 			chosen = likelySpace(*existing)
 		}
 		out.Warnings = []string{fmt.Sprintf("If Chroma 0.x has created the collection, its distance is unknown. "+
-			"It gets %s. For another distance, create the empty collection in the target first.", chosen)}
+			"It gets %s. For another one, delete the collection in the target, and run the command again after "+
+			`create_collection(NAME, configuration={"hnsw": {"space": SPACE}}, embedding_function=None).`, chosen)}
 	}
 	desired.Distance = string(chosen)
 	desired = corrected(desired)
@@ -113,6 +114,8 @@ func refusal(can abilities, desired transfer.Collection, existing *transfer.Coll
 			settingsOf(*existing).conflict(want), rename)
 	case existing != nil:
 		return ""
+	case can.legacy:
+		return "The target is a Chroma 0.x, in which a copy cannot create collections. Upgrade it."
 	case len(want.indexes) > 0 && !can.schemas:
 		return "The collection has a schema with its own indexes, which needs Chroma 1.3 or newer."
 	case !validName(desired.Name):
@@ -131,6 +134,9 @@ func refusal(can abilities, desired transfer.Collection, existing *transfer.Coll
 // normalised, and multiplies it again for an answer.
 const cosineTolerance = 0x1p-21
 
+// smallestExact is the size below which a normalised component can lose digits.
+const smallestExact = 1e-30
+
 // sameIn returns the comparison for a collection with a distance.
 func sameIn(distance space) func(desired, stored transfer.Record) bool {
 	tolerance := 0.0
@@ -138,7 +144,7 @@ func sameIn(distance space) func(desired, stored transfer.Record) bool {
 		tolerance = cosineTolerance
 	}
 	same := func(x, y float32) bool {
-		return x == y || math.Abs(float64(x)-float64(y)) <= tolerance*math.Abs(float64(x))
+		return x == y || math.Abs(float64(x)-float64(y)) <= tolerance*max(math.Abs(float64(x)), smallestExact)
 	}
 	return func(desired, stored transfer.Record) bool {
 		return transfer.SameTexts(desired, stored) && slices.EqualFunc(desired.Vector, stored.Vector, same) &&

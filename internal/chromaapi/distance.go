@@ -59,18 +59,14 @@ type measurement struct {
 	distance      float64
 }
 
-// spaceOf returns the space that explains all measurements. Of several, it prefers the likely one. Empty: none does.
-func spaceOf(all []measurement, likely space, tolerance float64) space {
-	for _, candidate := range append([]space{likely}, spaces()...) {
-		contradicts := func(m measurement) bool {
+// spacesOf returns the spaces that explain all measurements. For vectors of zeros, those are cosine and ip.
+func spacesOf(all []measurement, tolerance float64) []space {
+	return slices.DeleteFunc(spaces(), func(candidate space) bool {
+		return len(all) == 0 || slices.ContainsFunc(all, func(m measurement) bool {
 			distance, scale := candidate.measure(m.query, m.vector)
 			return math.Abs(distance-m.distance) > tolerance*scale
-		}
-		if len(all) > 0 && !slices.ContainsFunc(all, contradicts) {
-			return candidate
-		}
-	}
-	return ""
+		})
+	})
 }
 
 // likelySpace is the distance of a collection, as far as it is known. Chroma describes each collection of 0.x as l2.

@@ -36,11 +36,18 @@ func (s *Server) Examine(ctx context.Context, collection transfer.Collection) (t
 		measured, err = s.open(collection).measure(ctx, collection.Probes)
 		return statusOf(err) == http.StatusInternalServerError, err
 	})
-	if collection.Distance = string(spaceOf(measured, likely, described.tolerance)); collection.Distance == "" {
+	fitting := spacesOf(measured, described.tolerance)
+	if len(fitting) == 0 {
 		collection.Warnings = []string{fmt.Sprintf("A search of the source does not show its distance: %v.",
-			cmp.Or(err, errors.New("the answer fits none of l2, cosine and ip")))}
+			cmp.Or(err, errors.New("its vectors do not explain the answer, so its index is probably damaged")))}
 		return collection, ctx.Err()
 	}
+	if !slices.Contains(fitting, likely) {
+		if likely = fitting[0]; len(fitting) > 1 {
+			collection.Warnings = []string{fmt.Sprintf("Its vectors fit the distances %v alike. It gets %s.", fitting, likely)}
+		}
+	}
+	collection.Distance = string(likely)
 	return corrected(collection), nil
 }
 

@@ -69,6 +69,8 @@ type abilities struct {
 
 	// Only probe knows whether the server has lists in metadata and schemas, and accepts any key in metadata.
 	lists, schemas, anyKey bool
+	// legacy says that probe has found a Chroma 0.x.
+	legacy bool
 }
 
 // distributed Chroma advises at most 1,000 records for a write. A single node names the limit of SQLite, which is higher.
@@ -124,7 +126,7 @@ func (s *Server) probe(ctx context.Context, database transfer.Path) (abilities, 
 	withList := map[string]any{"ids": []string{}, "metadatas": []any{map[string]any{"list": []int{1}}}}
 	err = s.call(ctx, post(collectionsPath(database)+pathOf(none, "update"), withList), nil)
 	can.lists, can.schemas = statusOf(err) != http.StatusUnprocessableEntity, true
-	if !can.lists { // Schemas are older than lists. A server without them ignores even an invalid one.
+	if can.legacy = !can.Base64 && s.tooOld(ctx) != nil; !can.lists { // Schemas are older than lists. A server without them ignores even an invalid one.
 		invalid := map[string]any{"name": "", "schema": map[string]any{}, "metadata": map[string]int{"": 0}}
 		err = s.call(ctx, post(collectionsPath(database), invalid), nil)
 		can.anyKey = statusOf(err) == http.StatusBadRequest && !strings.Contains(err.Error(), "metadata")

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 
@@ -27,6 +28,7 @@ func TestAdmit(t *testing.T) {
 		"LimitOfVecturaDB":     {can: vectura, wanted: large, refusal: "ef_search=5000"},
 		"ListInDistributed":    {can: distributed, wanted: `{"metadata": {"a": [1]}}`, refusal: "a list"},
 		"OldKey":               {can: single, wanted: `{"metadata": {"$a": 1}}`, refusal: `"$a"`},
+		"IntoChroma0":          {can: abilities{MaxBatchSize: 41666, legacy: true}, wanted: `{}`, refusal: "Chroma 0.x"},
 		"Vald":                 {can: single, wanted: `{"tenant": ""}`, refusal: "only a Vald"},
 		"OtherFunction":        {can: single, wanted: `{"configuration": {"embedding_function": {"type": "known", "name": "a"}}}`, existing: `{}`, refusal: "embedding function"},
 		"ShortName":            {can: single, wanted: `{"name": "x"}`, refusal: "3 to 512"},
@@ -56,6 +58,33 @@ func TestOnlyCosineVectorsMayDiffer(t *testing.T) {
 	}{{"l2", 1.0000001, false}, {"ip", 1.0000001, false}, {"cosine", 1.0000002, true}, {"cosine", 1.000001, false}} {
 		if got := sameIn(tc.space)(transfer.Record{Vector: []float32{1}}, transfer.Record{Vector: []float32{tc.stored}}); got != tc.want {
 			t.Errorf("1 and %v in %s: want %t, got %t", tc.stored, tc.space, tc.want, got)
+		}
+	}
+}
+
+func TestTinyCosineComponentsLoseDigits(t *testing.T) {
+	if !sameIn(cosine)(transfer.Record{Vector: []float32{1, 5.49072e-40}}, transfer.Record{Vector: []float32{1, 5.49074e-40}}) {
+		t.Error("want the same vector")
+	}
+}
+
+func TestProbesTellSpacesApart(t *testing.T) {
+	for _, dimension := range []int{1, 2, 384, 3072} {
+		for _, length := range []float32{0, 1e-3, 1. / 3, 1, 1e6} {
+			for _, real := range spaces() {
+				vector, want := make([]float32, dimension), []space{real}
+				if vector[0] = length; length == 0 && real != l2 {
+					want = []space{cosine, ip}
+				}
+				var all []measurement
+				for _, query := range probes(dimension) {
+					distance, _ := real.measure(query, vector)
+					all = append(all, measurement{query: query, vector: vector, distance: distance})
+				}
+				if got := spacesOf(all, exactTolerance); !slices.Equal(want, got) {
+					t.Errorf("the dimension %d and the length %v: want %v, got %v", dimension, length, want, got)
+				}
+			}
 		}
 	}
 }

@@ -72,7 +72,8 @@ func (t *task) admit(ctx context.Context, from Source, to Target) (err error) {
 		}
 	}
 	if t.source.Metadata, err = t.source.Metadata.renamed(t.options.RenameKeys); err != nil {
-		return err
+		t.found.Refusal = fmt.Sprintf("The collection does not fit: %v.", err)
+		return nil
 	}
 	if t.admission, err = to.Admit(ctx, t.desired(), t.existing); err != nil {
 		return fmt.Errorf("cannot ask the target: %w", err)
@@ -162,10 +163,14 @@ func (t *task) inspect(records ...Record) {
 	defer t.mutex.Unlock()
 	for _, record := range records {
 		if what := t.cannotHold(record); what != "" {
-			if t.found.Unfit++; t.found.Unfit == 1 {
-				t.firstUnfit = fmt.Sprintf("The record %q has %s, which the target cannot hold.", record.ID, what)
-			}
+			t.foundUnfit(fmt.Sprintf("The record %q has %s, which the target cannot hold.", record.ID, what))
 		}
+	}
+}
+
+func (t *task) foundUnfit(refusal string) {
+	if t.found.Unfit++; t.found.Unfit == 1 {
+		t.firstUnfit = refusal
 	}
 }
 

@@ -222,3 +222,12 @@ func TestFirstVersionsGetAdvice(t *testing.T) {
 		wantSentence(t, []string{fmt.Sprint(err)}, "Chroma "+version+", whose API is too old for a copy. Stop it, and move its files")
 	}
 }
+
+func TestRenamedKeyLosesNoValue(t *testing.T) {
+	skip.Slow(t)
+	record := dataset.Record{Vector: []float32{1}, Metadata: map[string]any{"a": "x", "b": "y"}}
+	from, to := start(t, chroma, dataset.Data{dataset.Default("docs"): {Space: "l2", Records: map[string]dataset.Record{"one": record}}}), start(t, chroma, nil)
+	report, _ := transfer.Run(t.Context(), from.api(), to.api(), transfer.Options{RenameKeys: map[string]string{"a": "b"}}, nil)
+	wantSentence(t, report.Problems(), `The record "one" does not fit: its metadata would have the key "b" twice`)
+	to.wantData(nil)
+}

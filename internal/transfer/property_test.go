@@ -267,3 +267,16 @@ func TestRestoreComparesSearches(t *testing.T) {
 		}
 	}
 }
+
+func TestPoorIndexIsNamed(t *testing.T) {
+	from := &side{Rand: rand.New(rand.NewPCG(1, 1))}
+	for i := range 20 {
+		from.Put(from.record(strconv.Itoa(i)))
+	}
+	for found, want := range map[int]string{3: "miss 21 of 30 records", 9: ""} {
+		to := &stores.Memory{Before: func(call stores.Call, _ []string) (int, error) {
+			return map[bool]int{true: found, false: math.MaxInt}[call == stores.Search], nil
+		}}
+		wantSentence(t, run(t, from, to, transfer.Options{}).Warnings(), want)
+	}
+}

@@ -58,6 +58,7 @@ func (t *task) receive(ids []string, found map[string]Record) (records []Record)
 		var err error
 		if record.Metadata, err = record.Metadata.renamed(t.options.RenameKeys); err != nil {
 			t.ledger.fail(id, err.Error())
+			t.foundUnfit(fmt.Sprintf("The record %q does not fit: %v.", id, err))
 			continue
 		}
 		if t.admission.Survey != nil {

@@ -180,6 +180,7 @@ func (w *writing) repeat(ctx context.Context, target Searcher, trials []trial) e
 	agreed, hasOthers := false, slices.ContainsFunc(trials, func(one trial) bool {
 		return slices.ContainsFunc(one.Neighbours, one.isOther)
 	})
+	var expectedIDs, missedIDs int
 	for _, one := range trials {
 		query := Query{Vector: VectorOf(one.Vector), Limit: targetNeighbours, Among: neighbourIDs(one.Neighbours)}
 		found, err := target.Search(ctx, query)
@@ -189,6 +190,8 @@ func (w *writing) repeat(ctx context.Context, target Searcher, trials []trial) e
 		same := func(expected, got Neighbour) bool {
 			return w.admission.SameDistance(query.Vector, one.records[expected.ID].Vector, expected.Distance, got.Distance)
 		}
+		// Among many equal vectors, each index finds other IDs.
+		tie := len(found) >= query.Limit && same(one.Neighbours[0], found[0]) && same(one.Neighbours[0], found[query.Limit-1])
 		for _, expected := range one.Neighbours {
 			i := slices.IndexFunc(found, func(got Neighbour) bool { return got.ID == expected.ID })
 			if i >= 0 && !same(expected, found[i]) {
@@ -196,15 +199,19 @@ func (w *writing) repeat(ctx context.Context, target Searcher, trials []trial) e
 				return fmt.Errorf("a search gives the record %.100q the distance %.6g in the source, but %.6g in the target. "+
 					"Check the distance and the index on both sides", expected.ID, expected.Distance, found[i].Distance)
 			}
-			agreed = agreed || i >= 0 && (one.isOther(expected) || !hasOthers)
+			agreed = agreed || tie || i >= 0 && (one.isOther(expected) || !hasOthers)
+			if expectedIDs++; i < 0 && !tie {
+				missedIDs++
+			}
 		}
-		// Among many equal vectors, each index finds other IDs.
-		tie := len(found) >= query.Limit && same(one.Neighbours[0], found[0]) && same(one.Neighbours[0], found[query.Limit-1])
-		agreed = agreed || tie
 	}
 	if !agreed {
 		w.found.Searches = SearchesDifferent
 		return errors.New("searches of the target find none of the records that the source finds. Check its index")
+	}
+	if 4*missedIDs > expectedIDs {
+		w.found.Warnings = append(w.found.Warnings, fmt.Sprintf(
+			"Searches of the target miss %d of %d records that the source finds. Check its index.", missedIDs, expectedIDs))
 	}
 	w.found.Searches = SearchesSame
 	return nil
