@@ -48,9 +48,8 @@ func (w Watch) forBackups() (http.Handler, *tls.Config, error) {
 		request.Out.Header.Del("Authorization")
 	}}
 	routes.Handle("GET /api/v2/", api)
-	for _, verb := range []string{"get", "query"} {
-		routes.Handle("POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection}/"+verb, api)
-	}
+	routes.Handle("POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection}/get", api)
+	routes.Handle("POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection}/query", api)
 	authorized := func(response http.ResponseWriter, request *http.Request) {
 		// The kubelet can create the file while the server runs.
 		password, err := os.ReadFile(w.Password)

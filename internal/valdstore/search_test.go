@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/test/skip"
 )
 
 func (v *vald) reader() transfer.Reader {
@@ -169,6 +170,7 @@ func (v *vald) agreesWith(source *vald) (out agreement) {
 }
 
 func TestDistancesAgreeAcrossObjectTypes(t *testing.T) {
+	skip.Slow(t)
 	t.Parallel()
 	all := []string{"float", "float16", "uint8"}
 	for distance, objects := range map[string][]string{

@@ -174,7 +174,8 @@ func (n *node) follow() {
 // start the server and the container watch. Only their ports and folders differ from those in the Pod.
 func (n *node) start(pod *corev1.Pod) {
 	_, tag, _ := strings.Cut(pod.Spec.Containers[0].Image, ":")
-	options := server.Options{Volume: n.volume(n.pvc())}
+	// The Pod's variables must decide where the server listens, so the configuration has Chroma's defaults.
+	options := server.Options{Volume: n.volume(n.pvc()), Config: []byte("{}")}
 	for _, variable := range pod.Spec.Containers[0].Env {
 		if variable.Name != "CHROMA_PORT" {
 			options.Environment = append(options.Environment, variable.Name+"="+variable.Value)
