@@ -45,7 +45,8 @@ func Ask(
 		case err == nil:
 			last = state
 		case factory.IsTransient(err):
-			last, err = err.Error(), nil
+			last = err.Error()
+			return f.document != "", nil
 		}
 		return done || f.document != "", err
 	})
