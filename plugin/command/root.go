@@ -13,23 +13,23 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/allow"
 	"github.com/function-chroma/function-chroma/plugin/backup"
 	"github.com/function-chroma/function-chroma/plugin/check"
+	"github.com/function-chroma/function-chroma/plugin/cmd/render"
+	"github.com/function-chroma/function-chroma/plugin/cmd/status"
 	"github.com/function-chroma/function-chroma/plugin/completion"
 	"github.com/function-chroma/function-chroma/plugin/copying"
 	"github.com/function-chroma/function-chroma/plugin/create"
 	"github.com/function-chroma/function-chroma/plugin/deletion"
 	"github.com/function-chroma/function-chroma/plugin/deprecated"
 	"github.com/function-chroma/function-chroma/plugin/explain"
+	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/history"
 	"github.com/function-chroma/function-chroma/plugin/incident"
 	"github.com/function-chroma/function-chroma/plugin/install"
 	"github.com/function-chroma/function-chroma/plugin/lint"
 	"github.com/function-chroma/function-chroma/plugin/logs"
 	"github.com/function-chroma/function-chroma/plugin/portforward"
-	"github.com/function-chroma/function-chroma/plugin/render"
 	"github.com/function-chroma/function-chroma/plugin/report"
 	"github.com/function-chroma/function-chroma/plugin/restart"
-	"github.com/function-chroma/function-chroma/plugin/root"
-	"github.com/function-chroma/function-chroma/plugin/status"
 	"github.com/function-chroma/function-chroma/plugin/token"
 	"github.com/function-chroma/function-chroma/plugin/upgrade"
 	"github.com/function-chroma/function-chroma/plugin/version"
@@ -43,12 +43,12 @@ func Execute(ctx context.Context, streams genericiooptions.IOStreams, getenv fun
 
 // ExecuteAt is Execute with a clock.
 func ExecuteAt(ctx context.Context, streams genericiooptions.IOStreams, getenv func(string) string, now func() time.Time, args []string) exit.Code {
-	return root.Execute(ctx, New(streams, getenv, now), args)
+	return factory.Execute(ctx, New(streams, getenv, now), args)
 }
 
 // New plugin with all commands.
 func New(streams genericiooptions.IOStreams, getenv func(string) string, now func() time.Time) *cobra.Command {
-	plugin, f := root.New(streams, getenv, now)
+	plugin, f := factory.NewRoot(streams, getenv, now)
 	group := func(title string, commands ...*cobra.Command) {
 		plugin.AddGroup(&cobra.Group{ID: title, Title: title})
 		for _, command := range commands {

@@ -55,6 +55,13 @@ func (f *Files) AddFlags(command *cobra.Command) {
 	command.Flags().BoolVar(&f.claims, "claims", false, "treat a Chroma as the claim of an XChroma")
 }
 
+// AddExistingFlags adds the flags for objects that exist already.
+func (f *Files) AddExistingFlags(flags *pflag.FlagSet) {
+	flags.StringSliceVar(&f.required, "required", nil, "files with other objects that exist already, like PVCs, Nodes and StorageClasses")
+	flags.StringSliceVar(&f.observed, "observed", nil, "files with composed objects that exist already")
+	_ = flags.MarkHidden("observed")
+}
+
 // TakeArguments checks the arguments of a command, and adds them to the files of -f.
 func (f *Files) TakeArguments(command *cobra.Command, args []string) error {
 	f.composites = append(f.composites, args...)

@@ -99,7 +99,7 @@ func ValdChanges(f factory.Factory, files Files) (changes []ValdChange, err erro
 		return nil, err
 	}
 	s.hasCluster = s.previous == nil
-	if err := s.validate(f); err != nil {
+	if err := s.validate(f.Streams.ErrOut); err != nil {
 		return nil, err
 	}
 	if !s.hasCluster {

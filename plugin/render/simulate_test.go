@@ -96,7 +96,7 @@ func TestQuickSimulationGivesSameObjects(t *testing.T) {
 				t.Fatal(err)
 			}
 			var text strings.Builder
-			if err := printYAML(&text, objectsOf(outcomes)); err != nil {
+			if err := PrintYAML(&text, objectsOf(outcomes)); err != nil {
 				t.Fatal(err)
 			}
 			printed[i] = counters.ReplaceAllString(text.String(), "") + fmt.Sprint(verdictOf(outcomes))

@@ -13,11 +13,8 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
-// Of a view, for commands that decide by what status would print.
-func Of(v *live.View) v1.Status { return modelOf(v) }
-
-// modelOf a view: what every output format prints.
-func modelOf(v *live.View) v1.Status {
+// Of returns what every output format prints about a view.
+func Of(v *live.View) v1.Status {
 	out := v1.Status{
 		Header: v1.HeaderOf(v1.KindStatus), Of: v.Object.GetKind(), Namespace: v.Namespace(), Name: v.Name(),
 		Created: live.Timestamp(v.Object.GetCreationTimestamp().Time), Crossplane: crossplaneOf(v), Events: v.Events, Notes: slices.Clone(v.Notes),

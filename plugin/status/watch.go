@@ -31,28 +31,25 @@ func (p Pending) Error() string { return string(p) }
 
 // Follow an object until it is ready and has the latest spec, for commands that have changed it. The failure can be nil.
 func Follow(ctx context.Context, f factory.Factory, client *cluster.Client, object *unstructured.Unstructured, timeout time.Duration, failure Failure) error {
-	o := &Options{
-		factory: f, client: client, palette: f.Palette(), argument: object.GetName(), namespace: object.GetNamespace(), timeout: timeout,
-		target: target.Target{Kind: object.GroupVersionKind(), Name: object.GetName()},
-	}
-	return o.follow(ctx, failure)
+	of := target.Target{Kind: object.GroupVersionKind(), Name: object.GetName()}
+	return Query{Factory: f, Cluster: client, Namespace: object.GetNamespace(), Target: of}.Follow(ctx, timeout, failure)
 }
 
-// follow the object until its server is ready. Each change is a line, and the whole status is printed at the end.
-func (o *Options) follow(ctx context.Context, failure Failure) error {
+// Follow waits until the target is ready. It prints a line for each change, and the whole status at the end.
+func (q Query) Follow(ctx context.Context, timeout time.Duration, failure Failure) error {
 	var last v1.Status
 	var failed error
 	var start startLines
-	err := o.factory.Watch(ctx, o.timeout, "a ready server that has the latest spec", func(ctx context.Context) (string, bool, error) {
-		view, err := live.Glance(ctx, o.client, o.target.Kind, o.namespace, o.target.Name, o.factory.Now())
+	err := q.Watch(ctx, timeout, "a ready server that has the latest spec", func(ctx context.Context) (string, bool, error) {
+		view, err := live.Glance(ctx, q.Cluster, q.Target.Kind, q.Namespace, q.Target.Name, q.Now())
 		if err == nil {
 			err = view.CompositeError()
 		}
 		if err != nil {
-			return "", false, o.absent(ctx, err)
+			return "", false, q.absent(ctx, err)
 		}
-		view.ReadProgress(ctx, o.client)
-		last = modelOf(view)
+		view.ReadProgress(ctx, q.Cluster)
+		last = Of(view)
 		if failure != nil {
 			failed = failure(view)
 		}
@@ -63,9 +60,9 @@ func (o *Options) follow(ctx context.Context, failure Failure) error {
 		ready := settled(view, last)
 		done := failed != nil || ready && !isPending
 		if done {
-			view.ReadVolume(ctx, o.client)
-			view.ReadClients(ctx, o.client)
-			last = withVald(ctx, o.client, view, modelOf(view))
+			view.ReadVolume(ctx, q.Cluster)
+			view.ReadClients(ctx, q.Cluster)
+			last = withVald(ctx, q.Cluster, view, Of(view))
 		}
 		line := start.line(last, view.Prepared() != nil)
 		if ready && isPending {
@@ -77,8 +74,7 @@ func (o *Options) follow(ctx context.Context, failure Failure) error {
 		return fmt.Sprintf("%s %s/%s  %s", last.Of, last.Namespace, last.Name, line), done, nil
 	})
 	if last.Name != "" {
-		printer := o.printer()
-		_, _ = io.WriteString(o.factory.Streams.Out, printer.body(last)+printer.foot(last))
+		_, _ = io.WriteString(q.Streams.Out, q.Text(last))
 	}
 	if failed != nil {
 		return failed

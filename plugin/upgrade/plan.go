@@ -24,7 +24,6 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/render"
 	"github.com/function-chroma/function-chroma/plugin/target"
 	"github.com/function-chroma/function-chroma/plugin/trace"
-	"github.com/function-chroma/function-chroma/plugin/valdplan"
 )
 
 type planOptions struct {
@@ -65,7 +64,7 @@ with earlier files, and needs no cluster. It exits with 3 if a change is held.`,
 			case has("composition") && !has("previous"):
 				return exit.Errorf(exit.Usage, "--composition is for --previous. To compare a new Composition with the cluster, give it to -f")
 			case has("filename"):
-				return valdplan.Run(command.Context(), f, valdplan.Options{Files: o.files, Offline: has("previous"), Output: o.output})
+				return planVald(command.Context(), f, valdOptions{Files: o.files, Offline: has("previous"), Output: o.output})
 			case has("previous"), has("recursive"), len(args) == 1 && target.IsVald(args[0]):
 				return exit.Errorf(exit.Usage, "name the new manifest of the ValdOperatorRelease: kubectl chroma upgrade plan -f FILE")
 			case !has("image"):

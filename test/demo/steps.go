@@ -15,10 +15,10 @@ import (
 
 	"github.com/function-chroma/function-chroma/plugin/backup"
 	"github.com/function-chroma/function-chroma/plugin/check"
+	"github.com/function-chroma/function-chroma/plugin/cmd/status"
 	"github.com/function-chroma/function-chroma/plugin/explain"
+	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/history"
-	"github.com/function-chroma/function-chroma/plugin/root"
-	"github.com/function-chroma/function-chroma/plugin/status"
 	"github.com/function-chroma/function-chroma/plugin/upgrade"
 	"github.com/function-chroma/function-chroma/test/server"
 )
@@ -204,10 +204,10 @@ func (d *demo) kubectl(ctx context.Context, line string) string {
 	if strings.Contains(line, "upgrade apply") {
 		args = append(args, "--check-registry=false") // The simulated cluster has every image.
 	}
-	plugin, f := root.New(genericiooptions.IOStreams{In: strings.NewReader(""), Out: &printed, ErrOut: &printed}, os.Getenv, time.Now)
+	plugin, f := factory.NewRoot(genericiooptions.IOStreams{In: strings.NewReader(""), Out: &printed, ErrOut: &printed}, os.Getenv, time.Now)
 	// The other commands would take half a minute to compile.
 	plugin.AddCommand(status.New(f), upgrade.New(f), explain.New(f), check.New(f), history.New(f), backup.NewRestore(f))
-	root.Execute(ctx, plugin, args)
+	factory.Execute(ctx, plugin, args)
 	d.command("kubectl "+line, printed.String())
 	return printed.String()
 }

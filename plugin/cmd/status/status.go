@@ -2,7 +2,7 @@
 package status
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,39 +10,30 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/factory"
-	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/status"
 	"github.com/function-chroma/function-chroma/plugin/target"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
-// Options of status.
-type Options struct {
-	factory factory.Factory
-	client  *cluster.Client
-	palette terminal.Palette
-
-	argument  string
-	target    target.Target
-	namespace string
-	all       bool
-	selector  string
-	watch     bool
-	timeout   time.Duration
-	verbose   bool
-	output    string
+type options struct {
+	status.Query
+	argument string
+	all      bool
+	selector string
+	watch    bool
+	timeout  time.Duration
+	output   string
 }
 
 // New command.
 func New(f factory.Factory) *cobra.Command {
-	o := &Options{factory: f}
+	o := &options{Query: status.Query{Factory: f}}
 	command := &cobra.Command{
 		Use:   "status [NAME | vor/NAME]",
 		Short: "Show what is running, what is wrong, and how to fix it",
@@ -65,13 +56,10 @@ ends when the server is ready and has the latest spec. It exits with 3 if the fu
   kubectl chroma status vor/search      # the Pods and vectors of a Vald`,
 		Args: factory.Arguments(0, 1, "at most one name"),
 		RunE: func(command *cobra.Command, args []string) error {
-			if err := o.Complete(args); err != nil {
+			if err := cmp.Or(o.complete(args), o.validate()); err != nil {
 				return err
 			}
-			if err := o.Validate(); err != nil {
-				return err
-			}
-			return o.Run(command.Context())
+			return o.run(command.Context())
 		},
 	}
 	flags := command.Flags()
@@ -79,28 +67,28 @@ ends when the server is ready and has the latest spec. It exits with 3 if the fu
 	flags.StringVarP(&o.selector, "selector", "l", "", "list only objects with these labels, like team=a,tier!=test")
 	flags.BoolVarP(&o.watch, "watch", "w", false, "with a name: print each change until the object is ready and has the latest spec")
 	flags.DurationVar(&o.timeout, "timeout", 0, "how long --watch waits, like 5m; 0 means no limit")
-	flags.BoolVarP(&o.verbose, "verbose", "v", false, "add composed resources, all conditions and all events")
+	flags.BoolVarP(&o.Verbose, "verbose", "v", false, "add composed resources, all conditions and all events")
 	factory.OutputFlag(flags, &o.output)
 	return command
 }
 
-// Complete the options from arguments and flags.
-func (o *Options) Complete(args []string) error {
+func (o *options) complete(args []string) error {
 	var err error
-	o.palette = o.factory.Palette()
 	if len(args) == 1 {
 		o.argument = args[0]
-		o.target, err = target.Parse(o.argument)
+		o.Target, err = target.Parse(o.argument)
 		if err != nil {
 			return err
 		}
 	}
-	o.client, o.namespace, err = o.factory.ClientAndNamespace()
+	o.Cluster, o.Namespace, err = o.ClientAndNamespace()
+	if o.all {
+		o.Namespace = ""
+	}
 	return err
 }
 
-// Validate the options.
-func (o *Options) Validate() error {
+func (o *options) validate() error {
 	_, invalid := labels.Parse(o.selector)
 	switch {
 	case o.argument != "" && o.selector != "":
@@ -117,8 +105,7 @@ func (o *Options) Validate() error {
 	return nil
 }
 
-// Run the command.
-func (o *Options) Run(ctx context.Context) error {
+func (o *options) run(ctx context.Context) error {
 	if o.argument != "" && o.all {
 		if err := o.findNamespace(ctx); err != nil {
 			return err
@@ -128,100 +115,80 @@ func (o *Options) Run(ctx context.Context) error {
 	case o.argument == "":
 		return o.table(ctx)
 	case o.watch:
-		return o.follow(ctx, nil)
+		return o.Follow(ctx, o.timeout, nil)
 	}
-	status, err := o.one(ctx)
+	found, err := o.Read(ctx)
 	if err != nil {
 		return err
 	}
-	if err := o.print(o.factory.Streams.Out, status); err != nil {
+	if err := o.print(found); err != nil {
 		return fmt.Errorf("cannot print the status: %w", err)
 	}
-	if !status.Healthy {
+	if !found.Healthy {
 		return exit.Silent(exit.Unhealthy)
 	}
 	return nil
 }
 
 // findNamespace of the only object that has the name.
-func (o *Options) findNamespace(ctx context.Context) error {
-	found, err := o.client.ListWhere(ctx, o.target.Kind, "", fields.OneTermEqualSelector("metadata.name", o.target.Name).String())
+func (o *options) findNamespace(ctx context.Context) error {
+	found, err := o.Cluster.ListWhere(ctx, o.Target.Kind, "", fields.OneTermEqualSelector("metadata.name", o.Target.Name).String())
 	if err != nil {
 		return err
 	}
 	switch len(found) {
 	case 0:
-		return fmt.Errorf("no namespace has a %s %s. To list all: kubectl chroma status -A", o.target.Kind.Kind, o.target.Name)
+		return fmt.Errorf("no namespace has a %s %s. To list all: kubectl chroma status -A", o.Target.Kind.Kind, o.Target.Name)
 	case 1:
-		o.namespace = found[0].GetNamespace()
+		o.Namespace = found[0].GetNamespace()
 		return nil
 	}
-	text := fmt.Sprintf("%d namespaces have a %s %s. To see one of them:", len(found), o.target.Kind.Kind, o.target.Name)
+	text := fmt.Sprintf("%d namespaces have a %s %s. To see one of them:", len(found), o.Target.Kind.Kind, o.Target.Name)
 	for _, object := range found {
 		text += fmt.Sprintf("\n  kubectl chroma status %s -n %s", o.argument, object.GetNamespace())
 	}
 	return errors.New(text)
 }
 
-// one status, read now.
-func (o *Options) one(ctx context.Context) (v1.Status, error) {
-	read := live.Glance
-	if o.verbose {
-		read = live.Gather
-	}
-	view, err := read(ctx, o.client, o.target.Kind, o.namespace, o.target.Name, o.factory.Now())
-	if err != nil {
-		return v1.Status{}, o.absent(ctx, err)
-	}
-	view.ReadVolume(ctx, o.client)
-	view.ReadProgress(ctx, o.client)
-	if needsFrontend(view) {
-		view.ReadFrontend(ctx, o.client)
-	}
-	view.ReadClients(ctx, o.client)
-	stalled := view.StalledCollections(ctx, o.client)
-	model := modelOf(view)
-	model.StalledCollections = stalled
-	return withVald(ctx, o.client, view, model), nil
-}
-
-// needsFrontend says whether the status of a distributed Chroma has parts that only a frontend shows.
-func needsFrontend(v *live.View) bool {
-	return v.Distributed() && (v.Chroma.Spec.Access != nil || v.Chroma.Spec.Gateway != nil || len(v.Chroma.Status.StalledCollections) > 0)
-}
-
-// absent adds to the error that a ValdOperatorRelease has the name, if one does.
-func (o *Options) absent(ctx context.Context, err error) error {
-	if !apierrors.IsNotFound(err) || o.target.Kind != cluster.Chroma() {
-		return err
-	}
-	release, failed := o.client.Find(ctx, cluster.ValdOperatorRelease(), o.namespace, o.target.Name)
-	if failed != nil || release == nil {
-		return err
-	}
-	return fmt.Errorf("%w\nTo see the ValdOperatorRelease of that name: kubectl chroma status vor/%s -n %s", err, o.target.Name, o.namespace)
-}
-
-func (o *Options) print(to io.Writer, status v1.Status) error {
+func (o *options) print(of v1.Status) error {
 	if o.output != "" {
-		return terminal.Document(to, o.output, status)
+		return terminal.Document(o.Streams.Out, o.output, of)
 	}
-	printer := o.printer()
-	_, err := io.WriteString(to, printer.body(status)+printer.foot(status))
+	_, err := io.WriteString(o.Streams.Out, o.Text(of))
 	return err
 }
 
-func (o *Options) printer() printer {
-	return newPrinter(terminal.Width(o.factory.Streams.Out), o.palette, o.factory.Now(), o.verbose)
+// ReadTable returns the objects that match a selector: the document, and the rows with their header.
+func ReadTable(
+	ctx context.Context, f factory.Factory, selector string, all, verbose bool,
+) (v1.StatusList, [][]terminal.Cell, error) {
+	o := &options{Query: status.Query{Factory: f, Verbose: verbose}, selector: selector, all: all}
+	if err := cmp.Or(o.complete(nil), o.validate()); err != nil {
+		return v1.StatusList{}, nil, err
+	}
+	list, err := o.List(ctx, selector)
+	return list, o.Rows(list), err
 }
 
-// Report prints a view for a bug report, as text with every detail and as YAML.
-func Report(view *live.View) (text, document []byte, err error) {
-	model := modelOf(view)
-	var programs bytes.Buffer
-	if err := terminal.Document(&programs, terminal.YAML, model); err != nil {
-		return nil, nil, err
+func (o *options) table(ctx context.Context) error {
+	list, err := o.List(ctx, o.selector)
+	if err != nil {
+		return err
 	}
-	printer := newPrinter(terminal.DefaultWidth, terminal.Palette{}, view.Now, true)
-	return []byte(printer.body(model) + printer.foot(model)), programs.Bytes(), nil
+	streams := o.Streams
+	if o.output != "" {
+		return terminal.Document(streams.Out, o.output, list)
+	}
+	for _, note := range list.Notes {
+		_, _ = fmt.Fprintln(streams.ErrOut, "Note: "+note)
+	}
+	switch {
+	case len(list.Items) > 0:
+		return terminal.Table(streams.Out, o.Rows(list))
+	case o.all:
+		_, _ = fmt.Fprintln(streams.ErrOut, "No Chromas found.")
+	default:
+		_, _ = fmt.Fprintf(streams.ErrOut, "No Chromas found in namespace %s.\n", o.Namespace)
+	}
+	return nil
 }

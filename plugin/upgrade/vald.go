@@ -1,5 +1,4 @@
-// Package valdplan is kubectl chroma upgrade plan -f: whether the function would hold a new manifest of a ValdOperatorRelease.
-package valdplan
+package upgrade
 
 import (
 	"cmp"
@@ -17,16 +16,16 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
-// Options say what to compare.
-type Options struct {
+// valdOptions say what to compare.
+type valdOptions struct {
 	Files render.Files
 	// Offline compares with the earlier files instead of the cluster.
 	Offline bool
 	Output  string
 }
 
-// Run prints a plan for each ValdOperatorRelease of the files.
-func Run(ctx context.Context, f factory.Factory, o Options) (err error) {
+// planVald prints a plan for each ValdOperatorRelease of the files.
+func planVald(ctx context.Context, f factory.Factory, o valdOptions) (err error) {
 	o.Files.Stdin, o.Files.Namespace = f.Streams.In, f.NamespaceFlag()
 	compare := withPrevious
 	if !o.Offline {
@@ -55,7 +54,7 @@ func Run(ctx context.Context, f factory.Factory, o Options) (err error) {
 		plan.Namespace, plan.Name = change.GetNamespace(), change.GetName()
 		list.Items = append(list.Items, plan)
 	}
-	if err := print(f, o.Output, list); err != nil || !slices.ContainsFunc(list.Items, isBlocked) {
+	if err := printValdPlans(f, o.Output, list); err != nil || !slices.ContainsFunc(list.Items, isBlocked) {
 		return err
 	}
 	return exit.Silent(exit.Refused)
@@ -65,7 +64,7 @@ func isBlocked(plan v1.ChangePlan) bool {
 	return plan.Verdict == v1.VerdictHeld || plan.Verdict == v1.VerdictRefused
 }
 
-func print(f factory.Factory, output string, list v1.ChangePlanList) error {
+func printValdPlans(f factory.Factory, output string, list v1.ChangePlanList) error {
 	if output != "" {
 		return terminal.Document(f.Streams.Out, output, list)
 	}

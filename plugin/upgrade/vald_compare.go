@@ -1,4 +1,4 @@
-package valdplan
+package upgrade
 
 import (
 	"cmp"
@@ -20,11 +20,11 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
-// A decider returns the function's conditions for the new manifest, with or without the permissions in it.
-type decider func(withPermissions bool) ([]v1.Condition, error)
+// A valdDecider returns the function's conditions for the new manifest, with or without the permissions in it.
+type valdDecider func(withPermissions bool) ([]v1.Condition, error)
 
-// planOf reads the function's decision. It first asks without the permissions, so that the plan says what they give up.
-func planOf(decide decider) (v1.ChangePlan, error) {
+// valdPlanOf reads the function's decision. It first asks without the permissions, so that the plan says what they give up.
+func valdPlanOf(decide valdDecider) (v1.ChangePlan, error) {
 	conditions, err := decide(false)
 	if err != nil {
 		return v1.ChangePlan{}, err
@@ -56,7 +56,7 @@ func planOf(decide decider) (v1.ChangePlan, error) {
 }
 
 func withPrevious(change render.ValdChange) (v1.ChangePlan, error) {
-	plan, err := planOf(func(withPermissions bool) (out []v1.Condition, err error) {
+	plan, err := valdPlanOf(func(withPermissions bool) (out []v1.Condition, err error) {
 		conditions, err := change.Simulate(withPermissions)
 		for _, c := range conditions {
 			out = append(out, v1.Condition{Type: string(c.Type), Status: string(c.Status), Reason: string(c.Reason), Message: c.Message})
@@ -92,7 +92,7 @@ func withCluster(ctx context.Context, client *cluster.Client, change render.Vald
 	} else if existing != nil && wanted != "" && wanted != used {
 		v.Notes = append(v.Notes, "the plan uses the settings of the current Composition. To use those of "+wanted+", add it to -f")
 	}
-	plan, err := planOf(func(withPermissions bool) ([]v1.Condition, error) {
+	plan, err := valdPlanOf(func(withPermissions bool) ([]v1.Condition, error) {
 		answer, err := v.Ask(ctx, client, func(xr *unstructured.Unstructured) error {
 			change.ApplyTo(xr, withPermissions)
 			if !store.Same(xr.Object["spec"], v.XR.Object["spec"]) {

@@ -1,5 +1,4 @@
-// Package root has the flags and the errors that all commands of the plugin share.
-package root
+package factory
 
 import (
 	"context"
@@ -14,7 +13,6 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/function-chroma/function-chroma/internal/exit"
-	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
@@ -35,8 +33,8 @@ func Execute(ctx context.Context, root *cobra.Command, args []string) exit.Code 
 	return code
 }
 
-// New command without subcommands, and the Factory for them.
-func New(streams genericiooptions.IOStreams, getenv func(string) string, now func() time.Time) (*cobra.Command, factory.Factory) {
+// NewRoot returns a command with the common flags and no subcommands, and the Factory for them.
+func NewRoot(streams genericiooptions.IOStreams, getenv func(string) string, now func() time.Time) (*cobra.Command, Factory) {
 	color := terminal.Auto
 	root := &cobra.Command{
 		Use:   "kubectl-chroma",
@@ -76,12 +74,12 @@ The plugin uses the code of the composition function, so both decide the same if
 	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return exit.With(exit.Usage, err) })
 
 	flags := root.PersistentFlags()
-	connection := factory.NewConnection(flags)
+	connection := NewConnection(flags)
 	// These would fill the page of each command.
 	flags.VisitAll(func(flag *pflag.Flag) {
 		flag.Hidden = !slices.Contains([]string{"namespace", "context", "kubeconfig", "request-timeout"}, flag.Name)
 	})
-	factory.OneOf(flags, &color, "color", "", "color the output: `auto|always|never`; auto means on a terminal, unless NO_COLOR is set", terminal.Auto, terminal.Always, terminal.Never)
+	OneOf(flags, &color, "color", "", "color the output: `auto|always|never`; auto means on a terminal, unless NO_COLOR is set", terminal.Auto, terminal.Always, terminal.Never)
 
-	return root, factory.Factory{Streams: streams, Connection: connection, Color: &color, Getenv: getenv, Now: now}
+	return root, Factory{Streams: streams, Connection: connection, Color: &color, Getenv: getenv, Now: now}
 }
