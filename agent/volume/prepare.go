@@ -300,17 +300,22 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 			return nil, err
 		}
 	}
+	return found, finishLog(ctx, db, collections, before.IsCopy(options.Host) || edits.Any(), found)
+}
+
+// finishLog lets the server purge a log that is not kept, and prepares the history of a complete one.
+func finishLog(ctx context.Context, db *sqlite.Stopped, all []chromadb.Collection, foreign bool, found *repair.Report) error {
 	if !found.LogComplete() {
 		found.Log = found.Log.After(state.EntriesLost)
 	}
 	switch {
 	case !found.Kept:
-		err = chromadb.SetPurge(ctx, db, !found.OnlyInLog)
+		return chromadb.SetPurge(ctx, db, !found.OnlyInLog)
 	case found.LogComplete():
-		repair.PrepareHistory(ctx, db, collections, before.IsCopy(options.Host) || edits.Any(), found)
-		err = ctx.Err()
+		repair.PrepareHistory(ctx, db, all, foreign, found)
+		return ctx.Err()
 	}
-	return found, err
+	return nil
 }
 
 // noticeLosses of entries since the last start, through the server or through other programs.

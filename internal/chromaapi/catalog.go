@@ -67,9 +67,10 @@ func (s *Server) catalog(ctx context.Context, of transfer.Selection) (catalog tr
 	tenants := of.Tenants
 	if len(tenants) == 0 && s.config.Tenants != nil {
 		tenants, err = s.config.Tenants(ctx)
-		if catalog.AllTenants = err == nil; err != nil {
-			catalog.Gaps = append(catalog.Gaps, fmt.Sprintf("%s (%v)", GapTenants, err))
-		}
+		catalog.AllTenants = err == nil
+	}
+	if err != nil {
+		catalog.Gaps = append(catalog.Gaps, fmt.Sprintf("%s (%v)", GapTenants, err))
 	}
 	if len(tenants) == 0 {
 		tenants = []string{cmp.Or(own.Tenant, transfer.DefaultTenant)}

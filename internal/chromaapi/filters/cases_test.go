@@ -39,7 +39,7 @@ func columns() []column {
 		{"years", `1999 "unknown"`},
 		{"scores", `0.5 "unknown"`},
 		{"flags", `1 true`},
-		{"strings", `"" "a" "A" "-3" "東京" "a\u0000b" "%"`},
+		{"strings", `"" "a" "A" "-3" "東京" "a\u0000b" "%"`}, //nolint:gosmopolitan // Characters of three bytes.
 		{"booleans", `true false`},
 		{"answers", `true "true"`},
 		{"tags", `["a","b"] ["b","1,4294967297,2"]`},
@@ -109,11 +109,11 @@ func (c column) examples() (all []example) {
 }
 
 func documents() column {
-	return column{values: `"AI" "OpenAI" "openai" "東京都" "100%_a" "" "one\u0000two"`}
+	return column{values: `"AI" "OpenAI" "openai" "東京都" "100%_a" "" "one\u0000two"`} //nolint:gosmopolitan // Characters of three bytes.
 }
 
 func documentFilters() (all []string) {
-	for _, text := range []string{"AI", "東京", "東京都", "Open", "0%_", "one", "two"} {
+	for _, text := range []string{"AI", "東京", "東京都", "Open", "0%_", "one", "two"} { //nolint:gosmopolitan // Characters of three bytes.
 		for _, operator := range []string{"$contains", "$not_contains", "$regex", "$not_regex"} {
 			all = append(all, fmt.Sprintf("where_document={%q: %q}", operator, text))
 		}

@@ -99,7 +99,7 @@ func (r *reading[T]) before(offset int) int { return max(0, offset-r.Size+max(1,
 
 // after returns the next offset to try, when a page has reached neither the end nor a known item.
 func (r *reading[T]) after(offset, length int) int {
-	if length == r.unjoined && length == r.longest && length > 1 {
+	if again := length == r.unjoined; again && length == r.longest && length > 1 {
 		r.Size = length // The server seems to give no more than this.
 	}
 	r.unjoined = length
