@@ -45,28 +45,23 @@ func (s Server) WithAgent(agent settings.Agent, answers map[string]reconcile.Fou
 }
 
 // export gives a container the command that reads through an API, and what the command needs.
-func (b Backups) export(
-	pod *applycorev1.PodSpecApplyConfiguration,
-	container *applycorev1.ContainerApplyConfiguration,
-	server Server,
-) {
+func (b Backups) export(job workload.AgentJob, server Server) {
 	api := server.API
 	command := arguments.Export{
-		Chroma: ReachChroma(pod, container, "", api.Chroma, api.Access), Postgres: api.Postgres, Vald: api.Vald,
-		Folder: tmpPath, UID: string(b.UID), Namespace: b.Namespace, Name: b.Name,
+		Chroma: ReachChroma(job.Pod, job.Container, "", api.Chroma, api.Access), Postgres: api.Postgres, Vald: api.Vald,
+		Folder: workload.JobFolder, UID: string(b.UID), Namespace: b.Namespace, Name: b.Name,
 		Product: string(server.Product), Image: server.Image, Keep: b.keep(),
 	}
 	if b.Kind == Vald {
 		command.Name = arguments.ValdBackupName(b.Name)
 	}
 	if secret := api.PostgresSecret; secret != "" {
-		container.WithEnv(
+		job.Container.WithEnv(
 			optionalKey(arguments.VariablePostgresUser, secret, "username"),
 			optionalKey(arguments.VariablePostgresPassword, secret, "password"),
 		)
 	}
-	container.WithArgs(arguments.Write(&command)...).
-		WithResources(workload.WithOwnResources(TransferResources(), b.Spec.Resources))
+	job.Container.WithArgs(arguments.Write(&command)...)
 }
 
 // optionalKey lets the Pod start without the Secret. Its backup is then incomplete, which is better than none.

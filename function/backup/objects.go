@@ -2,6 +2,7 @@ package backup
 
 import (
 	"fmt"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -20,13 +21,13 @@ const (
 	// volumeRepository has the repository's Secret as files: Google's credentials and certificates are files.
 	volumeRepository = "repository"
 	repositoryPath   = "/repository"
-	tmpPath          = "/tmp"
 
 	// missedBackup still begins if the cluster was down at its time. With a shorter time, a cluster that is stopped each
 	// night would never have a backup, and no backup would be overdue.
 	missedBackup = 24 * 3600
-	// longestBackup after which Kubernetes stops a backup that hangs.
-	longestBackup = 24 * 3600
+	// Kubernetes stops a backup that hangs after the timeout.
+	timeout = 24 * time.Hour
+	retries = 2
 )
 
 // Labels returns the labels of the Pods that create backups.
@@ -56,28 +57,6 @@ func Service(name, namespace string) *applycorev1.ServiceApplyConfiguration {
 // from moving.
 func (b Backups) CronJob(server Server) *applybatchv1.CronJobApplyConfiguration {
 	spec := b.Spec
-	pod := applycorev1.PodSpec().
-		WithRestartPolicy(corev1.RestartPolicyNever).
-		WithEnableServiceLinks(false).
-		WithAutomountServiceAccountToken(false).
-		WithSecurityContext(workload.PodSecurity(b.Security)).
-		WithVolumes(
-			applycorev1.Volume().WithName(workload.VolumeTmp).WithEmptyDir(applycorev1.EmptyDirVolumeSource()),
-			RepositoryVolume(spec.RepositorySecret.Name),
-		)
-	pod.WithContainers(b.container(pod, server))
-	workload.OnNodesOf(pod, server.Spec)
-	for _, secret := range server.PullSecrets {
-		workload.AddPullSecret(pod, secret.Name)
-	}
-	if spec.ServiceAccountName != "" {
-		pod.WithServiceAccountName(string(spec.ServiceAccountName))
-	}
-	template := applycorev1.PodTemplateSpec().
-		WithLabels(spec.PodMetadata.OrEmpty().LabelSet()).
-		WithAnnotations(spec.PodMetadata.OrEmpty().Annotations).
-		WithLabels(b.podLabels()).
-		WithSpec(pod)
 	concurrency := batchv1.ForbidConcurrent
 	if b.lingers() { // Its Job would hold back the next backups for a day.
 		concurrency = batchv1.ReplaceConcurrent
@@ -86,12 +65,7 @@ func (b Backups) CronJob(server Server) *applybatchv1.CronJobApplyConfiguration 
 		WithSchedule(spec.Schedule).
 		WithConcurrencyPolicy(concurrency).
 		WithStartingDeadlineSeconds(missedBackup).
-		WithJobTemplate(applybatchv1.JobTemplateSpec().WithLabels(b.podLabels()).WithSpec(applybatchv1.JobSpec().
-			// A drained node uses up one of three attempts. A failure policy could ignore it, but would wait forever for a lost
-			// node.
-			WithBackoffLimit(2).
-			WithActiveDeadlineSeconds(longestBackup).
-			WithTemplate(template)))
+		WithJobTemplate(applybatchv1.JobTemplateSpec().WithLabels(b.podLabels()).WithSpec(b.job(server)))
 	if spec.TimeZone != "" {
 		out.WithTimeZone(spec.TimeZone)
 	}
@@ -101,29 +75,26 @@ func (b Backups) CronJob(server Server) *applybatchv1.CronJobApplyConfiguration 
 	return applybatchv1.CronJob(b.name(), b.Namespace).WithLabels(b.objectLabels()).WithSpec(out)
 }
 
-// container returns the container of a backup, and adds the volumes of its command to the Pod.
-func (b Backups) container(
-	pod *applycorev1.PodSpecApplyConfiguration,
-	server Server,
-) *applycorev1.ContainerApplyConfiguration {
-	container := WithRepository(applycorev1.Container().
-		WithName(chroma.ComponentBackup).
-		WithImage(server.AgentImage).
-		WithCommand(workload.AgentProgram).
-		WithSecurityContext(workload.ContainerSecurity()).
-		WithVolumeMounts(applycorev1.VolumeMount().WithName(workload.VolumeTmp).WithMountPath(tmpPath)),
-		b.Spec.RepositorySecret.Name)
+func (b Backups) job(server Server) *applybatchv1.JobSpecApplyConfiguration {
+	job := workload.NewAgentJob(chroma.ComponentBackup)
+	job.Labels, job.Nodes, job.Settings = b.podLabels(), server.Spec, *b.Spec
+	job.Agent = workload.Agent{Image: server.AgentImage, Security: b.Security}
+	for _, secret := range server.PullSecrets {
+		job.Agent.PullSecrets = append(job.Agent.PullSecrets, secret.Name)
+	}
+	job.Pod.WithVolumes(RepositoryVolume(b.Spec.RepositorySecret.Name))
+	WithRepository(job.Container, b.Spec.RepositorySecret.Name)
 	if server.API != nil {
-		b.export(pod, container, server)
-		return container
+		b.export(job, server)
+		return job.Spec(TransferResources(), retries, timeout)
 	}
 	command := arguments.Backup{
 		Agent:  fmt.Sprintf("https://%s.%s.svc:%d", b.name(), b.Namespace, report.PortBackups),
-		Folder: tmpPath, UID: string(b.UID), Namespace: b.Namespace, Name: b.Name,
+		Folder: workload.JobFolder, UID: string(b.UID), Namespace: b.Namespace, Name: b.Name,
 		Product: string(server.Product), Image: server.Image, Keep: b.keep(),
 	}
-	return container.WithArgs(arguments.Write(&command)...).
-		WithResources(resources(server.Spec.Resources, b.Spec.Resources))
+	job.Container.WithArgs(arguments.Write(&command)...)
+	return job.Spec(defaultResources(ptr.Deref(server.Spec.Resources, chroma.Resources{})), retries, timeout)
 }
 
 func (b Backups) keep() map[string]int {
@@ -136,15 +107,10 @@ func (b Backups) keep() map[string]int {
 	}
 }
 
-func resources(server, own *chroma.Resources) *applycorev1.ResourceRequirementsApplyConfiguration {
-	requests, limits := defaultResources(ptr.Deref(server, chroma.Resources{}))
-	return workload.WithOwnResources(chroma.Resources{Requests: requests, Limits: limits}, own)
-}
-
 // defaultResources request little, so that a backup fits beside the server. It may use as much as the server, which
 // reads the same data. A quota asks for the same kinds of both.
-func defaultResources(of chroma.Resources) (requests, limits corev1.ResourceList) {
-	requests, limits = corev1.ResourceList{}, corev1.ResourceList{}
+func defaultResources(of chroma.Resources) chroma.Resources {
+	requests, limits := corev1.ResourceList{}, corev1.ResourceList{}
 	for name, most := range map[corev1.ResourceName]resource.Quantity{
 		corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("128Mi"),
 	} {
@@ -164,7 +130,7 @@ func defaultResources(of chroma.Resources) (requests, limits corev1.ResourceList
 			limits[name] = limit
 		}
 	}
-	return requests, limits
+	return chroma.Resources{Requests: requests, Limits: limits}
 }
 
 // WithRepository gives a container the Secret of a repository, as environment variables and as files. It is optional:

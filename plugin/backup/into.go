@@ -168,7 +168,7 @@ func (l load) job(ctx context.Context, v *live.View, vald agents) (*unstructured
 	backup.WithRepository(t.Container, secret)
 	t.Pod.WithVolumes(backup.RepositoryVolume(secret))
 	command := &arguments.Import{
-		Choice: l.choice.Choice, Folder: job.Folder, Of: l.from.host(), Snapshot: l.snapshot, Before: l.before(),
+		Choice: l.choice.Choice, Folder: workload.JobFolder, Of: l.from.host(), Snapshot: l.snapshot, Before: l.before(),
 	}
 	if v.Chroma != nil {
 		t.Labels, t.Nodes = workload.ComponentLabels(v.Name(), chroma.ComponentTransfer), v.Chroma.Spec
@@ -179,7 +179,7 @@ func (l load) job(ctx context.Context, v *live.View, vald agents) (*unstructured
 			return nil, err
 		}
 	}
-	return t.Object(command, l.Now())
+	return t.Object(command, l.Now()), nil
 }
 
 // before keeps a retry of the Job on the same snapshot, also if a backup is saved meanwhile. The user's clock can be behind that of

@@ -10,9 +10,9 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -43,7 +43,7 @@ func jobOf(ctx context.Context, o *change.Options, v *live.View, edits ...func(*
 		for _, edit := range edits {
 			edit(job)
 		}
-	})
+	}), nil
 }
 
 // cronJobOf the backups of a Chroma or a ValdOperatorRelease.
@@ -60,15 +60,11 @@ func cronJobOf(ctx context.Context, o *change.Options, v *live.View) (*batchv1.C
 	if err != nil {
 		return nil, err
 	}
-	from := &batchv1.CronJob{}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, from); err != nil {
-		return nil, fmt.Errorf("cannot read CronJob %s: %w", object.GetName(), err)
-	}
-	return from, nil
+	return reconcile.Convert[batchv1.CronJob](object.Object), nil
 }
 
-// newJob from a CronJob, with changes.
-func newJob(o *change.Options, from *batchv1.CronJob, edit func(*batchv1.Job)) (*unstructured.Unstructured, error) {
+// newJob copies the CronJob, because its function can be of another release than the plugin.
+func newJob(o *change.Options, from *batchv1.CronJob, edit func(*batchv1.Job)) *unstructured.Unstructured {
 	job := &batchv1.Job{
 		TypeMeta: metav1.TypeMeta{APIVersion: batchv1.SchemeGroupVersion.String(), Kind: "Job"},
 		// The name of a CronJob leaves room for this number.
@@ -76,12 +72,9 @@ func newJob(o *change.Options, from *batchv1.CronJob, edit func(*batchv1.Job)) (
 		Spec:       from.Spec.JobTemplate.Spec,
 	}
 	edit(job)
-	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(job)
-	if err != nil {
-		return nil, fmt.Errorf("cannot create a Job: %w", err)
-	}
-	delete(content, "status")
-	return &unstructured.Unstructured{Object: content}, nil
+	object := reconcile.Convert[unstructured.Unstructured](job)
+	delete(object.Object, "status")
+	return object
 }
 
 // run a backup to its end, and print its contents. The Job of an incomplete backup fails, but has a result. A dry run returns nil.

@@ -16,14 +16,9 @@ import (
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
-)
-
-// The Job that lists the backups ends after the deadline at the latest, and Kubernetes deletes it after its lifetime. Both are in seconds.
-const (
-	deadline = 600
-	lifetime = 60
 )
 
 // printSnapshots of an object in its repository.
@@ -61,20 +56,15 @@ func snapshotsOf(ctx context.Context, o *change.Options, v *live.View, timeout t
 		return nil, err
 	}
 	// The Job is no backup. So the CronJob does not own it, and its Pod has only the user's labels, which its identity can need.
-	job, err := newJob(o, from, func(job *batchv1.Job) {
+	object := newJob(o, from, func(job *batchv1.Job) {
 		job.Name = from.Name + "-ls-" + strconv.FormatInt(o.Now().Unix(), 36) // A backup can start in the same second.
-		job.Spec.ActiveDeadlineSeconds, job.Spec.TTLSecondsAfterFinished = new(int64(deadline)), new(int32(lifetime))
-		job.Spec.BackoffLimit = new(int32(0))
 		maps.DeleteFunc(job.Spec.Template.Labels, func(key, _ string) bool { return chroma.ReservedLabel(key) || key == valdv1.LabelOperatorRelease })
 		job.Spec.Template.Spec.Containers[0].Args = arguments.Write(&arguments.Snapshots{Of: ownerOf(v.Object).host()})
 	})
-	if err != nil {
+	if err := job.CreateBrief(ctx, o.Cluster, object); err != nil {
 		return nil, err
 	}
-	if err := o.Cluster.Create(ctx, job, false); err != nil {
-		return nil, err
-	}
-	pod, _, err := await(ctx, o, job, timeout, "the Job that lists the backups")
+	pod, _, err := await(ctx, o, object, timeout, "the Job that lists the backups")
 	if err != nil {
 		return nil, err
 	}

@@ -114,7 +114,7 @@ func (o *options) job(ctx context.Context, namespace string) (*unstructured.Unst
 		Source: o.source.mount(t, o.Streams.ErrOut), Target: o.target.mount(t, o.Streams.ErrOut),
 		Choice: o.choice.Choice, OnlyMissing: o.onlyMissing, Delete: o.deleteSurplus, DryRun: o.compareOnly, Yes: o.Yes,
 		DeleteLast: o.deleteSurplus && o.Yes && !o.compareOnly,
-	}, o.Now())
+	}, o.Now()), nil
 }
 
 // checkSecrets that the user has named, because the Pod would wait for a missing one. The Job also works if the user cannot read them.

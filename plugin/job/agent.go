@@ -22,23 +22,16 @@ import (
 // ImageUsage is the help of the flag with the user's image.
 const ImageUsage = "`image` of the agent for a Job (default: that of the function)"
 
-// An Agent is what a Pod needs to run the agent in this cluster.
-type Agent struct {
-	Image       string
-	PullSecrets []string
-	Security    settings.Security
-}
-
 // FindAgent for a Job beside some objects. The user's image can be empty.
 //
 // The function's image comes before that of a Pod: an upgrade restarts no server, so a Pod can have an agent without the command.
-func FindAgent(ctx context.Context, client *cluster.Client, image string, beside ...*live.View) (Agent, error) {
+func FindAgent(ctx context.Context, client *cluster.Client, image string, beside ...*live.View) (workload.Agent, error) {
 	function, input, unread := functionOf(ctx, client, beside)
 	with, err := settings.Parse(input, settings.Environment{})
 	if err != nil {
-		return Agent{}, fmt.Errorf("cannot read the settings of the function: %w", err)
+		return workload.Agent{}, fmt.Errorf("cannot read the settings of the function: %w", err)
 	}
-	agent := Agent{Image: cmp.Or(image, with.Agent.Image), PullSecrets: with.Agent.PullSecrets, Security: with.Security}
+	agent := workload.Agent{Image: cmp.Or(image, with.Agent.Image), PullSecrets: with.Agent.PullSecrets, Security: with.Security}
 	if name := live.Text(function, "status", "currentRevision"); name != "" && agent.Image == "" {
 		var revision *unstructured.Unstructured
 		revision, unread = client.Find(ctx, cluster.FunctionRevision(), "", name)
@@ -46,11 +39,11 @@ func FindAgent(ctx context.Context, client *cluster.Client, image string, beside
 	}
 	for _, v := range beside {
 		for _, pod := range podsOf(v) {
-			agent = agent.like(pod, function == nil)
+			agent = like(agent, pod, function == nil)
 		}
 	}
 	if agent.Image == "" {
-		return Agent{}, errors.Join(unread, errors.New("cannot find the image of the agent for the Job. It is the image of the function: name it with --agent-image"))
+		return workload.Agent{}, errors.Join(unread, errors.New("cannot find the image of the agent for the Job. It is the image of the function: name it with --agent-image"))
 	}
 	return agent, nil
 }
@@ -87,7 +80,7 @@ func podsOf(v *live.View) []corev1.PodSpec {
 }
 
 // like completes an agent from a Pod, if that has one.
-func (a Agent) like(pod corev1.PodSpec, takeSecurity bool) Agent {
+func like(a workload.Agent, pod corev1.PodSpec, takeSecurity bool) workload.Agent {
 	containers := slices.Concat(pod.InitContainers, pod.Containers)
 	at := slices.IndexFunc(containers, func(c corev1.Container) bool { return slices.Contains(c.Command, workload.AgentProgram) })
 	if at < 0 {

@@ -18,20 +18,30 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/factory"
 )
 
-// answerLifetime is how long the Job of Ask remains after its end.
-const answerLifetime = time.Minute
+// A Job that only answers a question ends after the timeout, and Kubernetes deletes it after the lifetime.
+const (
+	answerTimeout  = 10 * time.Minute
+	answerLifetime = time.Minute
+)
+
+// CreateBrief creates a Job that only answers a question. It gets no retry.
+func CreateBrief(ctx context.Context, client *cluster.Client, job *unstructured.Unstructured) error {
+	spec, _ := job.Object["spec"].(map[string]any)
+	spec["backoffLimit"], spec["ttlSecondsAfterFinished"] = int64(0), int64(answerLifetime.Seconds())
+	left := answerTimeout
+	if deadline, found := ctx.Deadline(); found {
+		left = min(left, time.Until(deadline))
+	}
+	spec["activeDeadlineSeconds"] = max(1, int64(math.Ceil(left.Seconds())))
+	return client.Create(ctx, job, false)
+}
 
 // Ask runs a short Job once, prints nothing, and returns the last line of JSON in its log. Kubernetes stops the Job
 // at the deadline of the context and deletes it, so the user needs no permission for that.
 func Ask(
 	ctx context.Context, client *cluster.Client, job *unstructured.Unstructured, container string,
 ) (string, error) {
-	spec, _ := job.Object["spec"].(map[string]any)
-	spec["backoffLimit"], spec["ttlSecondsAfterFinished"] = int64(0), int64(answerLifetime.Seconds())
-	if deadline, found := ctx.Deadline(); found {
-		spec["activeDeadlineSeconds"] = max(1, int64(math.Ceil(time.Until(deadline).Seconds())))
-	}
-	if err := client.Create(ctx, job, false); err != nil {
+	if err := CreateBrief(ctx, client, job); err != nil {
 		return "", err
 	}
 	var log strings.Builder

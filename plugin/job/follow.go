@@ -56,7 +56,7 @@ type follower struct {
 	unread int
 }
 
-// look at the Job once. While a Pod runs, this lasts as long as its log.
+// look at the Job once. While a Pod runs, this follows its log for a while.
 func (f *follower) look(ctx context.Context) (state string, done bool, err error) {
 	now, err := read(ctx, f.Cluster, f.job, f.container)
 	if err != nil {
@@ -73,7 +73,7 @@ func (f *follower) look(ctx context.Context) (state string, done bool, err error
 	if !last.started() {
 		return "waiting for Pod " + f.pod + f.warning(ctx, last.object), done, nil
 	}
-	if err := f.print(ctx, last); err != nil {
+	if err := f.print(ctx, last, done); err != nil {
 		return "", false, err
 	}
 	if last.ended() != nil && last.ended().ExitCode != 0 {
@@ -83,11 +83,13 @@ func (f *follower) look(ctx context.Context) (state string, done bool, err error
 }
 
 // print the new lines of a log. The error says to try again.
-func (f *follower) print(ctx context.Context, of attempt) error {
+func (f *follower) print(ctx context.Context, of attempt, done bool) error {
 	if f.finished {
 		return nil
 	}
-	const patience = 5
+	const logRetries = 5
+	ctx, cancel := context.WithTimeout(ctx, time.Minute) // The log on a lost node is silent, and does not end.
+	defer cancel()
 	err := f.copyLog(ctx, of)
 	if of.ended() != nil && err != nil {
 		f.unread++
@@ -95,7 +97,8 @@ func (f *follower) print(ctx context.Context, of attempt) error {
 	switch {
 	case err == nil:
 		f.finished = of.ended() != nil
-	case apierrors.IsForbidden(err), f.unread >= patience: // The node of the Pod can be gone.
+	case of.ended() == nil && (ctx.Err() != nil || done): // The Pod still runs, or its node is lost.
+	case apierrors.IsForbidden(err), f.unread >= logRetries: // The node of the Pod can be gone.
 		f.finished = true
 		fmt.Fprintf(f.Streams.ErrOut, "note: cannot read the log of Pod %s: %v\n", f.pod, err)
 	default:

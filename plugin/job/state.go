@@ -66,13 +66,22 @@ func read(ctx context.Context, client *cluster.Client, job *unstructured.Unstruc
 		out.attempts = append(out.attempts, one)
 	}
 	slices.SortStableFunc(out.attempts, func(a, b attempt) int { return a.pod.CreationTimestamp.Compare(b.pod.CreationTimestamp.Time) })
+	// A retry can refuse to overwrite what an earlier attempt could not verify. That must not hide the writes.
+	if slices.ContainsFunc(out.attempts, func(a attempt) bool { return a.endedWith(exit.Unhealthy) }) {
+		out.attempts = slices.DeleteFunc(out.attempts, func(a attempt) bool { return a.endedWith(exit.Refused) })
+	}
 	return out, nil
 }
 
 // end of the Job, and whether it has come. The sidecar of a service mesh keeps a Pod running: its container then decides.
 func (s state) end() (End, bool) {
-	end := End{Succeeded: live.ConditionOf(s.job, string(batchv1.JobComplete)).Status == "True", Message: "its Pods have reported nothing", Code: exit.Error}
-	done := end.Succeeded || live.ConditionOf(s.job, string(batchv1.JobFailed)).Status == "True"
+	has := func(kind batchv1.JobConditionType) bool {
+		return live.ConditionOf(s.job, string(kind)).Status == "True"
+	}
+	end := End{Message: "its Pods have reported nothing", Code: exit.Error}
+	// Complete and Failed wait for the end of all Pods, which never comes on a lost node.
+	end.Succeeded = has(batchv1.JobComplete) || has(batchv1.JobSuccessCriteriaMet)
+	done := end.Succeeded || has(batchv1.JobFailed) || has(batchv1.JobFailureTarget)
 	for _, one := range s.attempts {
 		if message := protocol.TerminationMessage(one.pod, one.container); message != "" {
 			end.Pod, end.Message = one.object, message
@@ -82,9 +91,9 @@ func (s state) end() (End, bool) {
 		if protocol.Lingers(one.pod, one.container) {
 			end.Succeeded, done = protocol.PhaseWithoutSidecars(one.pod, one.container) == corev1.PodSucceeded, true
 		}
-		end.Code, end.UnknownFlag = exit.Error, one.ended() != nil && one.ended().ExitCode == codeOfParser
-		if ended := one.ended(); ended != nil && slices.Contains([]exit.Code{exit.Refused, exit.Unhealthy}, exit.Code(ended.ExitCode)) {
-			end.Code = exit.Code(ended.ExitCode)
+		end.Code, end.UnknownFlag = exit.Error, one.endedWith(codeOfParser)
+		if one.endedWith(exit.Refused) || one.endedWith(exit.Unhealthy) {
+			end.Code = exit.Code(one.ended().ExitCode)
 		}
 	}
 	if end.Succeeded {
@@ -106,6 +115,10 @@ func (a attempt) started() bool { return a.state().Running != nil || a.ended() !
 
 // ended is nil while the container has not ended.
 func (a attempt) ended() *corev1.ContainerStateTerminated { return a.state().Terminated }
+
+func (a attempt) endedWith(code exit.Code) bool {
+	return a.ended() != nil && exit.Code(a.ended().ExitCode) == code
+}
 
 // cause of a failure. An agent that was evicted or killed has reported none. Empty: it has not failed.
 func (a attempt) cause() string {

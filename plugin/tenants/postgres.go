@@ -38,10 +38,7 @@ func fromPostgres(ctx context.Context, client *cluster.Client, of *live.View, im
 	if err != nil {
 		return nil, err
 	}
-	object, err := newJob(of, sysdb, agent)
-	if err != nil {
-		return nil, err
-	}
+	object := newJob(of, sysdb, agent)
 	document, err := job.Ask(ctx, client, object, container)
 	if err != nil && strings.Contains(err.Error(), "unexpected argument "+arguments.CommandTenants) {
 		err = fmt.Errorf("the agent in image %s is too old. Upgrade function-chroma, or use --agent-image", agent.Image)
@@ -77,7 +74,7 @@ func findSysDB(ctx context.Context, client *cluster.Client, of *live.View) (sysD
 }
 
 // newJob on the nodes of the sysdb, which can reach Postgres.
-func newJob(of *live.View, sysdb sysDB, agent job.Agent) (*unstructured.Unstructured, error) {
+func newJob(of *live.View, sysdb sysDB, agent workload.Agent) *unstructured.Unstructured {
 	t := job.NewTransfer(container)
 	// Several copies can start in the same second.
 	t.Namespace, t.Name = of.Namespace(), chroma.CronJobName(of.Name(), "-tenants-"+rand.String(5))
