@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -37,7 +38,8 @@ type Client struct {
 	http     *http.Client
 	config   *rest.Config
 	patience time.Duration
-	// header of the requests to a server behind the API server's proxy.
+	// base is the URL before the path of each Call, which also sends the header.
+	base   string
 	header http.Header
 }
 
@@ -57,7 +59,9 @@ func New(config *rest.Config) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot create a client: %w", err)
 	}
-	return &Client{dynamic: client, http: direct, config: config, patience: wait}, nil
+	address, _, _ := rest.DefaultServerUrlFor(config) // The dynamic client has accepted it.
+	base := strings.TrimSuffix(address.String(), "/")
+	return &Client{dynamic: client, http: direct, config: config, patience: wait, base: base}, nil
 }
 
 // Patience is the time limit of one request.

@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/httpstream"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/portforward"
 	"k8s.io/client-go/transport/spdy"
@@ -28,7 +29,7 @@ func (c *Client) Dial(ctx context.Context, pod *unstructured.Unstructured, port 
 	// The upgrade of the connection does not notice the end of the context.
 	done := make(chan result)
 	go func() {
-		connection, err := c.dial(ctx, pod, port)
+		connection, err := c.dial(pod, port)
 		select {
 		case done <- result{connection, err}:
 		case <-ctx.Done():
@@ -40,29 +41,27 @@ func (c *Client) Dial(ctx context.Context, pod *unstructured.Unstructured, port 
 	select {
 	case got := <-done:
 		if got.err != nil {
-			return nil, fmt.Errorf("cannot forward to Pod %s: %w", pod.GetName(), got.err)
+			return nil, fmt.Errorf("cannot forward a port: %w", got.err)
 		}
 		return got.connection, nil
 	case <-ctx.Done():
-		return nil, exit.Errorf(exit.TimedOut, "cannot forward to Pod %s: no answer within %s", pod.GetName(), c.patience)
+		return nil, exit.Errorf(exit.TimedOut, "cannot forward a port: no answer within %s", c.patience)
 	}
 }
 
-func (c *Client) dial(ctx context.Context, pod *unstructured.Unstructured, port int) (net.Conn, error) {
-	address, _, err := rest.DefaultServerUrlFor(c.config)
-	if err != nil {
-		return nil, err
-	}
+func (c *Client) dialer(pod *unstructured.Unstructured) (httpstream.Dialer, error) {
+	address, _, _ := rest.DefaultServerUrlFor(c.config) // New has accepted it.
 	address = address.JoinPath("api", "v1", "namespaces", pod.GetNamespace(), "pods", pod.GetName(), "portforward")
 	transport, upgrader, err := spdy.RoundTripperFor(c.Config())
+	return spdy.NewDialer(upgrader, &http.Client{Transport: transport}, http.MethodPost, address), err
+}
+
+func (c *Client) dial(pod *unstructured.Unstructured, port int) (net.Conn, error) {
+	dialer, err := c.dialer(pod)
 	if err != nil {
 		return nil, err
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, address.String(), nil)
-	if err != nil {
-		return nil, fmt.Errorf("cannot create the request: %w", err)
-	}
-	upgraded, _, err := spdy.Negotiate(upgrader, &http.Client{Transport: transport}, request, portforward.PortForwardProtocolV1Name)
+	upgraded, _, err := dialer.Dial(portforward.PortForwardProtocolV1Name)
 	if err != nil {
 		return nil, err
 	}

@@ -13,13 +13,11 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/rest"
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 )
 
-// Call a path with a JSON body, and decode the JSON answer into out unless it is nil. The path can lead to a Service through
-// the API server's proxy.
+// Call a path with a JSON body, and decode the JSON answer into out unless it is nil.
 func (c *Client) Call(ctx context.Context, method, path string, in, out any) error {
 	ctx, cancel := context.WithTimeout(ctx, c.patience)
 	defer cancel()
@@ -37,17 +35,14 @@ func (c *Client) Call(ctx context.Context, method, path string, in, out any) err
 }
 
 func (c *Client) send(ctx context.Context, method, path string, in any) (*http.Response, error) {
-	base, _, err := rest.DefaultServerUrlFor(c.config)
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the address of the API server: %w", err)
-	}
 	var content []byte
 	if in != nil {
+		var err error
 		if content, err = json.Marshal(in); err != nil {
 			return nil, fmt.Errorf("cannot encode the request: %w", err)
 		}
 	}
-	request, err := http.NewRequestWithContext(ctx, method, strings.TrimSuffix(base.String(), "/")+path, bytes.NewReader(content))
+	request, err := http.NewRequestWithContext(ctx, method, c.base+path, bytes.NewReader(content))
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the request: %w", err)
 	}
@@ -67,7 +62,7 @@ func (c *Client) send(ctx context.Context, method, path string, in any) (*http.R
 	return nil, ServerError{Code: response.StatusCode, text: fmt.Sprintf("%s: %s", response.Status, strings.TrimSpace(string(text)))}
 }
 
-// A ServerError comes from a server behind the API server's proxy.
+// A ServerError comes from a server in a Pod.
 type ServerError struct {
 	Code int
 	text string

@@ -159,8 +159,11 @@ func (c *checker) running(ctx context.Context, argument string) error {
 	c.needs(ctx, v.Object)
 	c.addMore(ctx, v.XR, v.Input())
 	c.tokens(ctx, v)
-	c.server, err = live.Authorize(ctx, client, v.Pod)
-	c.gateway(ctx, v)
+	authorized, err := live.Authorize(ctx, client, v.Pod)
+	c.gateway(ctx, v, authorized)
+	if err == nil && live.IsServing(v.Pod) {
+		c.server, err = v.Connect(ctx, authorized, v.Pod, v.ServerService())
+	}
 	if err != nil {
 		c.addf("Access", skipped, "the server was not checked: %v", err)
 		return nil

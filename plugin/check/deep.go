@@ -19,7 +19,7 @@ func (c *checker) collections(ctx context.Context, v *live.View) {
 		c.addf(name, skipped, "there is no ready server")
 		return
 	}
-	all, err := v.Collections(ctx, c.server)
+	all, err := live.Collections(ctx, c.server)
 	if err != nil {
 		c.addf(name, skipped, "cannot list them: %v", err)
 		return

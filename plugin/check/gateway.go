@@ -14,18 +14,17 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
-// gatewayPatience ends a request that a gateway holds, because it cannot reach the server.
-const gatewayPatience = 5 * time.Second
+// gatewayTimeout ends a request that a gateway holds, because it cannot reach the server.
+const gatewayTimeout = 5 * time.Second
 
 // gateway of a Chroma: what the function says about it, where the Service leads, and each Pod.
-func (c *checker) gateway(ctx context.Context, v *live.View) {
+func (c *checker) gateway(ctx context.Context, v *live.View, authorized *cluster.Client) {
 	const name = "Gateway"
 	if v.Chroma.Spec.Gateway == nil && !v.LeadsToGateway() {
 		return
@@ -50,7 +49,7 @@ func (c *checker) gateway(ctx context.Context, v *live.View) {
 	}
 	for _, pod := range pods {
 		if pod.GetDeletionTimestamp() == nil {
-			c.gatewayPod(ctx, v, pod)
+			c.gatewayPod(ctx, v, authorized, pod)
 		}
 	}
 }
@@ -99,8 +98,8 @@ func readyEndpoints(list []*unstructured.Unstructured) []string {
 	return slices.Compact(out)
 }
 
-// gatewayPod must pass a request on to the server.
-func (c *checker) gatewayPod(ctx context.Context, v *live.View, pod *unstructured.Unstructured) {
+// gatewayPod must pass a request on to the server. The client is nil if the user cannot read a token.
+func (c *checker) gatewayPod(ctx context.Context, v *live.View, via *cluster.Client, pod *unstructured.Unstructured) {
 	const name = "Gateway Pod"
 	log := fmt.Sprintf("To read its log: kubectl logs -n %s %s", v.Namespace(), pod.GetName())
 	switch {
@@ -110,21 +109,22 @@ func (c *checker) gatewayPod(ctx context.Context, v *live.View, pod *unstructure
 	case !live.IsServing(v.Pod) || v.Pod.GetDeletionTimestamp() != nil:
 		c.addf(name, skipped, "%s is ready, but there is no ready server to answer a request", pod.GetName())
 		return
-	case c.server == nil:
+	case via == nil:
 		c.addf(name, skipped, "%s is ready, but a request needs a token", pod.GetName())
 		return
 	}
-	limited, cancel := context.WithTimeout(ctx, gatewayPatience)
+	gateway, err := v.Connect(ctx, via, pod, "")
+	if err != nil {
+		c.addf(name, skipped, "%s: %v", pod.GetName(), err)
+		return
+	}
+	limited, cancel := context.WithTimeout(ctx, gatewayTimeout)
 	defer cancel()
-	path := fmt.Sprintf("/api/v1/namespaces/%s/pods/%s:%s:%d/proxy%s", v.Namespace(), live.AccessOf(pod).Scheme(), pod.GetName(), workload.Port,
-		"/api/v2/tenants/"+live.DefaultTenant)
-	switch err := c.server.Call(limited, http.MethodGet, path, nil, nil); {
+	switch err := gateway.Call(limited, http.MethodGet, "/tenants/"+live.DefaultTenant, nil, nil); {
 	case err == nil:
 		c.addf(name, passed, "%s passes requests on to the server", pod.GetName())
 	case ctx.Err() != nil, apierrors.IsForbidden(err):
 		c.addf(name, skipped, "%s: %v", pod.GetName(), err)
-	case exit.CodeOf(err) == exit.TimedOut && v.Chroma.Spec.Access != nil && len(v.Chroma.Spec.Access.AllowFrom) > 0:
-		c.addf(name, skipped, "%s is ready, but spec.access.allowFrom probably blocks the request from the API server", pod.GetName())
 	case exit.CodeOf(err) == exit.TimedOut:
 		c.addf(name, failed, "%s does not answer, although the server is ready. A NetworkPolicy can block the way from the API server, or to the server. %s", pod.GetName(), log)
 	default:

@@ -24,7 +24,7 @@ func (c *checker) version(ctx context.Context, v *live.View) {
 		} `json:"server"`
 	}
 	// The other checks report a server that does not answer.
-	if !live.IsServing(v.Pod) || c.server.Call(ctx, http.MethodGet, v.ServerPath("/pre-flight-checks"), nil, &answer) != nil || answer.Server.Name == "" {
+	if !live.IsServing(v.Pod) || c.server.Call(ctx, http.MethodGet, "/pre-flight-checks", nil, &answer) != nil || answer.Server.Name == "" {
 		return
 	}
 	says := terminal.Escape(answer.Server.Name + " " + answer.Server.Version)

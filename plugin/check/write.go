@@ -13,26 +13,15 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
-// writes to the server through the API server's proxy, and deletes what it has written.
+// writes to the server, and deletes what it has written.
 func (c *checker) writes(ctx context.Context, v *live.View) {
 	const name = "Write"
 	if !live.IsServing(v.Pod) {
 		c.addf(name, skipped, "there is no ready server")
 		return
 	}
-	// The tunnel to a frontend must outlast an interrupt, so that the collection is deleted.
-	connected, disconnect := context.WithCancel(context.WithoutCancel(ctx))
-	defer disconnect()
-	path := v.ServerPath("")
-	if v.Distributed() && v.RestrictsClients() {
-		var err error
-		if c.server, path, err = v.Frontend(connected, c.client); err != nil {
-			c.addf(name, skipped, "%v", err)
-			return
-		}
-	}
 	collection := fmt.Sprintf("kubectl-chroma-check-%d", v.Now.UnixNano())
-	path += "/tenants/" + live.DefaultTenant + "/databases/default_database/collections"
+	path := "/tenants/" + live.DefaultTenant + "/databases/default_database/collections"
 	records, err := c.record(ctx, path, collection)
 	if err == nil && v.Distributed() {
 		err = c.readAndRemove(ctx, records)

@@ -27,7 +27,7 @@ var copied = logOfCopy(true, transfer.CollectionReport{New: true, Searches: tran
 func TestCopyJob(t *testing.T) {
 	const far = "https://demo-rw.old.svc:8000"
 	secret := func(s *fixture.Server) {
-		s.AgentAddress = tenantsAgent(t)
+		s.AgentAddress = tenantsAgent(t, s)
 		s.Add(fixture.Secret("old", map[string]string{"CHROMA_TOKEN": "s3cret-old", "ca.crt": "PEM", "CHROMA_HOST": "demo-rw"}))
 	}
 	of := func(reason, args, want string, code exit.Code, end *ending) jobCase {

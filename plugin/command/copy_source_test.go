@@ -1,6 +1,7 @@
 package command_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -15,8 +16,14 @@ import (
 )
 
 // tenantsAgent returns the address of an agent that knows two tenants.
-func tenantsAgent(t *testing.T) string {
-	agent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `["default_tenant","acme"]`) }))
+func tenantsAgent(t *testing.T, of *fixture.Server) string {
+	agent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/volume" {
+			_ = json.NewEncoder(w).Encode(of.Agent)
+			return
+		}
+		fmt.Fprint(w, `["default_tenant","acme"]`)
+	}))
 	t.Cleanup(agent.Close)
 	return agent.Listener.Addr().String()
 }
@@ -24,7 +31,7 @@ func tenantsAgent(t *testing.T) string {
 // clusterWith has the Chroma demo, whose server is a shelf.
 func clusterWith(t *testing.T, source shelf) *fixture.Server {
 	server := fixture.Serve(t, fixture.Load(t, "tokens")...)
-	server.AgentAddress, server.Chroma = tenantsAgent(t), func(string) string { return strings.TrimPrefix(source.url, "http://") }
+	server.AgentAddress, server.Chroma = tenantsAgent(t, server), func(string) string { return strings.TrimPrefix(source.url, "http://") }
 	return server
 }
 

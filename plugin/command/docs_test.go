@@ -126,25 +126,27 @@ same permissions as the real change.
 - ` + "`upgrade apply`" + ` creates a Pod only in a dry run.
 - ` + "`check`" + ` patches ` + "`customresourcedefinitions`" + ` only in a dry run, to show why Crossplane has not applied a definition.
   For a missing CRD, the dry run also needs ` + "`create`" + `.
-- ` + "`check`" + ` writes to the server through its Service, and deletes what it has written. It reaches the Pods of a gateway through ` + "`pods/proxy`" + `.
-- ` + "`status`, `report`, `history`, `repair` and `compact`" + ` ask the agent in the Pod of a server, through ` + "`pods/proxy`" + `.
+- ` + "A command reaches a Pod through `pods/portforward`, which no NetworkPolicy blocks." + `
+  ` + "If that fails, it uses `pods/proxy` or `services/proxy`, which `spec.access.allowFrom` can block." + `
+- ` + "`check` writes to the server, and deletes what it has written. It also asks each Pod of a gateway." + `
+- ` + "`status`, `report`, `history`, `repair` and `compact`" + ` ask the agent in the Pod of a server.
 - With ` + "`spec.access`, `check` and `history`" + ` read a token from its Secret. Without this permission, ` + "`history`" + ` fails.
 - ` + "`status`, `check` and `report`" + ` read the Secrets with the tokens to find invalid entries. Where limited tokens exist, the agent shows only totals without a token.
 - For a ValdOperatorRelease, a command needs its verbs on ` + "`valdoperatorreleases` instead of `chromas`" + `.
   ` + "`status` and `check` reach Vald through `pods/portforward`. `upgrade plan -f`" + ` fails unless it can read what the function reads.
-- ` + "`token create` and `token revoke`" + ` ask the Pods through ` + "`pods/proxy`. With `spec.access.allowFrom`, they need `pods/portforward`" + ` instead.
+- ` + "`token create` and `token revoke`" + ` ask each Pod whether it accepts the token.
   They patch an annotation of the Pods, so that the kubelet updates the tokens at once.
   They list the Chromas to name those with the same Secret.
 - ` + "`status`" + ` reads the progress of a check or a restore from the log of the agent, through ` + "`pods/log`" + `.
 - ` + "`compact` needs `cronjobs` only with `spec.backup`." + `
 - With ` + "`spec.gateway`" + `, ` + "`restart`, `repair`, `compact` and `upgrade`" + ` need to get ` + "`deployments`" + `.
-- ` + "For a distributed Chroma, `restart` must patch the Chroma. With `spec.access.allowFrom`, `check` and `status` reach a frontend through `pods/portforward`." + `
+- ` + "For a distributed Chroma, `restart` must patch the Chroma." + `
 - ` + "`delete --wait`" + ` of a distributed Chroma also lists its Objects.
 - ` + "`restore` needs `jobs` and must list `pods` for `--at`, and for a backup through the API. With `--into`, it creates no Chroma." + `
   ` + "For a Vald, it must also get `valdreleases` and `statefulsets`." + `
 - ` + "`copy` needs no permission for two URLs. For a named Chroma, it must list `pods`, create `pods/portforward`, and get the Secret with the tokens." + `
   ` + "`copy --job` needs `jobs` and `pods/log` instead of the last two. The Job itself has no permissions." + `
-  ` + "To list the tenants of a single node, `copy` needs `pods/portforward` and a token, also with `--job`." + `
+  ` + "To list the tenants of a single node, `copy` asks the agent with a token, also with `--job`." + `
   ` + "For a distributed Chroma, it needs `jobs` and `pods/log`. Without them, only `--all-tenants` fails." + `
 - ` + "`restart --wait`, `repair`, `compact`, `restore --wait` and `upgrade apply --wait`" + ` also need the permissions of ` + "`status`" + `.
 - ` + "`install` and `create`" + ` need permissions only with ` + "`--apply`" + `.

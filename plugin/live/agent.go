@@ -69,6 +69,7 @@ func IsServing(pod *unstructured.Unstructured) bool {
 
 // AskAgent of a Pod about the volume. If the agent wants a token for the names, and the user cannot read one, the answer has only totals.
 func AskAgent(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) (*report.Volume, error) {
+	client = ConnectAgent(ctx, client, pod)
 	volume, err := askAgent(ctx, client, pod)
 	_, failed := errors.AsType[cluster.ServerError](err) // The agent hides the text of its errors too.
 	if !failed && (err != nil || !volume.OnlyTotals) || AccessOf(pod).LimitedTokens == "" {
@@ -83,7 +84,7 @@ func AskAgent(ctx context.Context, client *cluster.Client, pod *unstructured.Uns
 
 func askAgent(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) (*report.Volume, error) {
 	volume := &report.Volume{}
-	if err := client.Call(ctx, http.MethodGet, agentPath(pod, report.PathVolume), nil, volume); err != nil {
+	if err := client.Call(ctx, http.MethodGet, report.PathVolume, nil, volume); err != nil {
 		return nil, fmt.Errorf("cannot ask the agent of Pod %s about the volume: %w", pod.GetName(), err)
 	}
 	return volume, nil
@@ -91,7 +92,7 @@ func askAgent(ctx context.Context, client *cluster.Client, pod *unstructured.Uns
 
 // RequestCheck makes the agent compare every vector before the next server starts.
 func RequestCheck(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) error {
-	if err := client.Call(ctx, http.MethodPost, agentPath(pod, report.PathCheck), nil, nil); err != nil {
+	if err := ConnectAgent(ctx, client, pod).Call(ctx, http.MethodPost, report.PathCheck, nil, nil); err != nil {
 		return fmt.Errorf("cannot request a check from the agent of Pod %s: %w", pod.GetName(), err)
 	}
 	return nil
@@ -99,7 +100,7 @@ func RequestCheck(ctx context.Context, client *cluster.Client, pod *unstructured
 
 // CountWrites in the log of a Pod. With access control, the client needs the header of AuthorizeHistory.
 func CountWrites(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured, query history.Query, progress func(history.Progress)) ([]report.Activity, error) {
-	answer, err := client.Stream(ctx, agentPath(pod, report.PathHistory+"?"+query.Encode()))
+	answer, err := ConnectAgent(ctx, client, pod).Stream(ctx, report.PathHistory+"?"+query.Encode())
 	if err != nil {
 		return nil, err
 	}
@@ -107,7 +108,8 @@ func CountWrites(ctx context.Context, client *cluster.Client, pod *unstructured.
 	return history.Read(answer, progress)
 }
 
-// agentPath through the API server's proxy.
-func agentPath(pod *unstructured.Unstructured, path string) string {
-	return fmt.Sprintf("/api/v1/namespaces/%s/pods/%s:%d/proxy%s", pod.GetNamespace(), pod.GetName(), report.Port, path)
+// ConnectAgent returns a client for the agent in a Pod.
+func ConnectAgent(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) *cluster.Client {
+	agent, _ := client.Connect(ctx, cluster.Endpoint{Pod: pod, Port: report.Port}) // allowFrom leaves this port open.
+	return agent
 }

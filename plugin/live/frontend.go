@@ -14,7 +14,6 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
-	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 )
@@ -52,46 +51,23 @@ func (v *View) Service() (name, role string) {
 	return chroma.ServiceName(v.Name()), chroma.RoleService
 }
 
-// RestrictsClients says whether a NetworkPolicy may block the API server's proxy.
-func (v *View) RestrictsClients() bool {
-	return v.Chroma.Spec.Access != nil && len(v.Chroma.Spec.Access.AllowFrom) > 0
-}
-
-// Frontend returns a client with a token for the Pod of ReadFrontend, and the path of its API. Both work until the
-// context ends.
-func (v *View) Frontend(ctx context.Context, client *cluster.Client) (frontend *cluster.Client, path string, err error) {
-	if v.Pod == nil {
-		return nil, "", errors.Join(errors.New("no frontend is ready"), v.PodError)
-	}
-	access := AccessOf(v.Pod)
-	frontend = client
-	path = fmt.Sprintf("/api/v1/namespaces/%s/pods/%s:%s:%d/proxy/api/v2", v.Namespace(), access.Scheme(), v.Pod.GetName(), workload.Port)
-	if v.RestrictsClients() {
-		path = "/api/v2"
-		if frontend, err = client.Tunnel(ctx, v.Pod, access.Scheme(), workload.Port); err != nil {
-			return nil, "", err
-		}
-	}
-	if access.Tokens == "" {
-		return frontend, path, nil
-	}
-	_, token, err := Token(ctx, client, v.Pod)
-	return frontend.WithHeader(chroma.TokenHeader, token), path, err
-}
-
 // StalledCollections returns those in the status, with the names and backlogs that a frontend tells.
 func (v *View) StalledCollections(ctx context.Context, client *cluster.Client) (out []v1.StalledCollection) {
 	if !v.Distributed() || len(v.Chroma.Status.StalledCollections) == 0 {
 		return nil
 	}
-	ctx, closeTunnel := context.WithCancel(ctx)
-	defer closeTunnel()
-	frontend, path, err := v.Frontend(ctx, client)
+	frontend, err := Authorize(ctx, client, v.Pod)
+	if v.Pod == nil {
+		err = errors.Join(errors.New("no frontend is ready"), v.PodError)
+	}
+	if err == nil {
+		frontend, err = v.Connect(ctx, frontend, v.Pod, "")
+	}
 	for _, reference := range v.Chroma.Status.StalledCollections {
 		collection := v1.StalledCollection{ID: reference.ID, Tenant: reference.Tenant, Database: reference.Database}
 		if err == nil && reference.Tenant != "" {
 			var failed error
-			if collection, failed = withNameAndBacklog(ctx, frontend, path, collection); failed != nil {
+			if collection, failed = withNameAndBacklog(ctx, frontend, collection); failed != nil {
 				v.note(fmt.Errorf("cannot read the name or the backlog of collection %s: %w", reference.ID, failed))
 			}
 		}
@@ -103,8 +79,8 @@ func (v *View) StalledCollections(ctx context.Context, client *cluster.Client) (
 	return out
 }
 
-func withNameAndBacklog(ctx context.Context, frontend *cluster.Client, path string, of v1.StalledCollection) (v1.StalledCollection, error) {
-	path += "/tenants/" + url.PathEscape(of.Tenant) + "/databases/" + url.PathEscape(of.Database) + "/collections/"
+func withNameAndBacklog(ctx context.Context, frontend *cluster.Client, of v1.StalledCollection) (v1.StalledCollection, error) {
+	path := "/tenants/" + url.PathEscape(of.Tenant) + "/databases/" + url.PathEscape(of.Database) + "/collections/"
 	var collection Collection
 	if err := frontend.Call(ctx, http.MethodGet, path+"by-id/"+url.PathEscape(of.ID), nil, &collection); err != nil {
 		return of, err

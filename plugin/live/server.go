@@ -2,6 +2,7 @@ package live
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -20,13 +21,32 @@ import (
 // DefaultTenant is the tenant that clients use by default. The API cannot list the others.
 const DefaultTenant = "default_tenant"
 
-// ServerPath of the server's API, through the API server's proxy. It avoids a gateway, which would hold the requests to a server that has stopped.
-func (v *View) ServerPath(path string) string {
-	service, _ := v.Service()
-	if v.LeadsToGateway() {
-		service = chroma.ServerServiceName(v.Name())
+// Connect returns a client for Chroma's API in a Pod. The Service is that of cluster.Endpoint, and can be empty.
+func (v *View) Connect(
+	ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured, service string,
+) (*cluster.Client, error) {
+	server, unforwarded := client.Connect(ctx, cluster.Endpoint{
+		Pod: pod, Port: workload.Port, Scheme: AccessOf(pod).Scheme(), Path: "/api/v2", Service: service,
+	})
+	if access := v.Chroma.Spec.Access; unforwarded == nil || access == nil || len(access.AllowFrom) == 0 {
+		return server, nil
 	}
-	return fmt.Sprintf("/api/v1/namespaces/%s/services/%s:%s:8000/proxy/api/v2%s", v.Namespace(), AccessOf(v.Pod).Scheme(), service, path)
+	// Callers would take a blocked proxy for a broken server.
+	err := server.Call(ctx, http.MethodGet, "/heartbeat", nil, nil)
+	if _, answered := errors.AsType[cluster.ServerError](err); err != nil && !answered {
+		return nil, fmt.Errorf("with spec.access.allowFrom, you need pods/portforward: %w. "+
+			"The API server's proxy failed too: %s", unforwarded, err.Error())
+	}
+	return server, nil
+}
+
+// ServerService names a Service without a gateway, which would hold the requests to a server that has stopped.
+func (v *View) ServerService() string {
+	if v.LeadsToGateway() {
+		return chroma.ServerServiceName(v.Name())
+	}
+	service, _ := v.Service()
+	return service
 }
 
 // A Collection of a server.
@@ -36,13 +56,13 @@ type Collection struct {
 	Configuration struct {
 		HNSW map[string]any `json:"hnsw"`
 	} `json:"configuration_json"`
-	// Database of the collection, and its Path through the API server's proxy.
+	// Database of the collection, and its Path for the client of Connect.
 	Database, Path string `json:"-"`
 }
 
-// Collections of all databases of the default tenant. With access control, the client needs the header of Authorize.
-func (v *View) Collections(ctx context.Context, server *cluster.Client) ([]Collection, error) {
-	path := v.ServerPath("/tenants/" + DefaultTenant + "/databases")
+// Collections of all databases of the default tenant. The client comes from Authorize and Connect.
+func Collections(ctx context.Context, server *cluster.Client) ([]Collection, error) {
+	path := "/tenants/" + DefaultTenant + "/databases"
 	databases, err := listPages[struct {
 		Name string `json:"name"`
 	}](ctx, server, path)

@@ -58,7 +58,9 @@ func (o *options) run(ctx context.Context, argument string) error {
 	if access := live.AccessOf(pod); access.Tokens != "" {
 		o.explain(ctx, client, pod, access)
 	}
-	if err := o.forward(ctx, client, pod); err != nil {
+	ports := fmt.Sprintf("%d:%d", o.port, serverPort)
+	err = client.Forward(ctx, pod, o.address, ports, o.factory.Streams.Out, o.factory.Streams.ErrOut)
+	if err != nil && ctx.Err() == nil {
 		return fmt.Errorf("cannot forward to Pod %s: %w", pod.GetName(), err)
 	}
 	return nil
@@ -81,18 +83,4 @@ func (o *options) explain(ctx context.Context, client *cluster.Client, pod *unst
 		host := service + "." + pod.GetNamespace() + ".svc"
 		fmt.Fprintf(out, "The certificate is for %s: add the line \"127.0.0.1 %s\" to /etc/hosts, and connect to that name.\n", host, host)
 	}
-}
-
-func (o *options) forward(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) error {
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
-	streams := o.factory.Streams
-	_, ended, err := client.Forward(ctx, cluster.Forwarding{Pod: pod, Address: o.address, Local: o.port, Remote: serverPort, Out: streams.Out, ErrOut: streams.ErrOut})
-	if err == nil {
-		err = <-ended
-	}
-	if ctx.Err() != nil {
-		return nil
-	}
-	return err
 }

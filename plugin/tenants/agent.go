@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"net/http"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/history"
@@ -13,7 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
-// fromAgent of a single node, through a forwarded port. No NetworkPolicy blocks that.
+// fromAgent lists the tenants of a single node.
 func fromAgent(ctx context.Context, client *cluster.Client, of *live.View, token string) (names []string, err error) {
 	pod, err := live.ServerPod(ctx, client, of.Object)
 	if err != nil {
@@ -27,17 +29,13 @@ func fromAgent(ctx context.Context, client *cluster.Client, of *live.View, token
 			return nil, err
 		}
 	}
-	agent, err := client.Tunnel(ctx, pod, "http", report.Port)
-	if err != nil {
-		return nil, err
-	}
-	agent = agent.WithHeader(chroma.TokenHeader, history.Token(token))
+	agent := live.ConnectAgent(ctx, client, pod).WithHeader(chroma.TokenHeader, history.Token(token))
 	err = agent.Call(ctx, http.MethodGet, report.PathTenants, nil, &names)
 	switch refusal, answered := errors.AsType[cluster.ServerError](err); {
 	case refusal.Code == http.StatusNotFound:
 		return nil, fmt.Errorf("the agent in Pod %s is too old. Upgrade function-chroma, and then restart the server: %s",
 			pod.GetName(), command("restart", of))
-	case err != nil && !answered && ctx.Err() == nil: // The error would only name the local end of the tunnel.
+	case err != nil && !answered && !apierrors.IsForbidden(err) && ctx.Err() == nil:
 		return nil, fmt.Errorf("the agent in Pod %s does not answer. To see why: %s", pod.GetName(), command("status", of))
 	}
 	return names, err

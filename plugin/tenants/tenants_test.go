@@ -63,7 +63,8 @@ func TestAgentListsTenants(t *testing.T) {
 		"TokenOfUser":   {state: "tokens", token: "own", fault: fixture.Forbid("secrets")},
 		"LimitedToken":  {state: "tokens", token: "limited", failure: "whole server"},
 		"NoSecret":      {state: "tokens", fault: fixture.Forbid("secrets"), failure: "cannot read a token"},
-		"NoForwarding":  {state: "tokens", fault: fixture.Forbid("portforward"), failure: "cannot forward a port"},
+		"NoForwarding":  {state: "tokens", fault: fixture.Forbid("portforward")},
+		"NoPermission":  {state: "tokens", fault: fixture.Forbid("/pods/demo-1"), failure: "is forbidden"},
 		"NoAgent":       {state: "gateway-without-agent", failure: "has no agent"},
 		"OldAgent":      {state: "tokens", agent: http.NotFound, failure: "kubectl chroma restart demo -n default"},
 		"AgentEnds": {
@@ -90,7 +91,17 @@ func TestAgentListsTenants(t *testing.T) {
 			})
 			agent := httptest.NewServer(routes)
 			defer agent.Close()
-			server.AgentAddress, server.Fault = agent.Listener.Addr().String(), tc.fault
+			server.AgentAddress = agent.Listener.Addr().String()
+			server.Fault = func(w http.ResponseWriter, r *http.Request) bool {
+				if tc.fault != nil && tc.fault(w, r) {
+					return true
+				}
+				pod, _, isProxied := strings.Cut(r.URL.Path, "/proxy")
+				if isProxied {
+					http.StripPrefix(pod+"/proxy", routes).ServeHTTP(w, r)
+				}
+				return isProxied
+			}
 			wantList(t, server, tenants.Options{Token: tc.token}, tc.failure)
 		})
 	}

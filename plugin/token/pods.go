@@ -23,18 +23,11 @@ const labelComponent = "app.kubernetes.io/component"
 
 // call Chroma's API in a Pod with a token.
 func (k keyring) call(ctx context.Context, pod *unstructured.Unstructured, token, method, path string, body any) error {
-	ctx, closeTunnel := context.WithCancel(ctx)
-	defer closeTunnel()
-	scheme := live.AccessOf(pod).Scheme()
-	client, base := k.cluster, fmt.Sprintf("/api/v1/namespaces/%s/pods/%s:%s:%d/proxy", pod.GetNamespace(), scheme, pod.GetName(), workload.Port)
-	if len(k.view.Chroma.Spec.Access.AllowFrom) > 0 {
-		tunnel, err := k.cluster.Tunnel(ctx, pod, scheme, workload.Port)
-		if err != nil {
-			return err
-		}
-		client, base = tunnel, ""
+	server, err := k.view.Connect(ctx, k.cluster.WithHeader(chroma.TokenHeader, token), pod, "")
+	if err != nil {
+		return err
 	}
-	return client.WithHeader(chroma.TokenHeader, token).Call(ctx, method, base+"/api/v2"+path, body, nil)
+	return server.Call(ctx, method, path, body, nil)
 }
 
 // statusOf the answer that a Pod gave. 0: the error is not from the Pod.

@@ -58,10 +58,13 @@ func readSettings(ctx context.Context, client *cluster.Client, v *live.View) (_ 
 	ctx, cancel := context.WithTimeout(ctx, settingsPatience)
 	defer cancel()
 	server, err := live.Authorize(ctx, client, v.Pod)
+	if err == nil {
+		server, err = v.Connect(ctx, server, v.Pod, v.ServerService())
+	}
 	if err != nil {
 		return nil, false, err
 	}
-	collections, err := v.Collections(ctx, server)
+	collections, err := live.Collections(ctx, server)
 	var all []compatibility.Setting
 	for _, c := range collections {
 		all = append(all, compatibility.SettingsOf(compatibility.CollectionName(live.DefaultTenant, c.Database, c.Name), c.Configuration.HNSW)...)

@@ -4,17 +4,14 @@ package valdprobe
 import (
 	"context"
 	"errors"
-	"fmt"
-	"io"
 	"net"
 	"slices"
-	"strconv"
-	"strings"
-	"sync"
+	"sync/atomic"
 
+	"google.golang.org/grpc"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/vald/values"
@@ -48,16 +45,11 @@ var (
 // IsSkipped says whether an error says nothing about the health of Vald.
 func IsSkipped(err error) bool { return errors.Is(err, ErrForbidden) || errors.Is(err, ErrTLS) }
 
-// silenceForwarder keeps client-go from logging the end of each connection as an error. A call returns its own errors.
-//
-//nolint:gochecknoglobals,reassign // The forwarder has only these handlers of the whole process.
-var silenceForwarder = sync.OnceFunc(func() { utilruntime.ErrorHandlers = nil })
-
-// connect forwards a port until the context ends. The API server's proxy cannot carry gRPC. The component is the path of its values.
+// connect forwards a port. The API server's proxy cannot carry gRPC. The component is the path of its values.
 func (v Vald) connect(ctx context.Context, client *cluster.Client, component string, pod *unstructured.Unstructured) (
 	*valdclient.Client, error,
 ) {
-	const loopback, tls = "127.0.0.1", ".server_config.tls.enabled"
+	const tls = ".server_config.tls.enabled"
 	switch {
 	case !isReady(pod):
 		return nil, ErrNotReady
@@ -66,15 +58,20 @@ func (v Vald) connect(ctx context.Context, client *cluster.Client, component str
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	}
-	silenceForwarder()
 	const port = ".server_config.servers.grpc.port"
 	remote := int(v.Values.Number(component+port, v.Values.Number("defaults"+port, valdclient.Port)))
-	local, _, err := client.Forward(ctx, cluster.Forwarding{Pod: pod, Address: loopback, Remote: remote, Out: io.Discard, ErrOut: io.Discard})
+	connection, err := client.Dial(ctx, pod, remote) // gRPC would keep only the text of an error.
 	switch {
-	case err != nil && strings.Contains(err.Error(), "is forbidden"): // client-go keeps only the text of the refusal.
+	case apierrors.IsForbidden(err):
 		return nil, ErrForbidden
 	case err != nil:
-		return nil, fmt.Errorf("cannot forward a port: %w", err)
+		return nil, err
 	}
-	return valdclient.New(net.JoinHostPort(loopback, strconv.Itoa(local)))
+	var used atomic.Bool
+	return valdclient.New(pod.GetName(), grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
+		if used.Swap(true) {
+			return client.Dial(ctx, pod, remote)
+		}
+		return connection, nil
+	}))
 }

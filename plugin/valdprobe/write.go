@@ -21,10 +21,7 @@ func (v Vald) Write(ctx context.Context, client *cluster.Client, id string) (fai
 	case dimension < 1 || dimension > valdclient.MaxDimension:
 		return fmt.Errorf("a request cannot carry a vector of dimension %d", dimension), nil
 	}
-	// The removal needs the forwarded port after an interrupt too.
-	lasting, disconnect := context.WithCancel(context.WithoutCancel(ctx))
-	defer disconnect()
-	gateway, err := v.connect(lasting, client, "gateway.lb", gateways[at])
+	gateway, err := v.connect(ctx, client, "gateway.lb", gateways[at])
 	if err != nil {
 		return err, nil
 	}
@@ -37,7 +34,7 @@ func (v Vald) Write(ctx context.Context, client *cluster.Client, id string) (fai
 	failure = insertAndRead(writing, gateway, vector)
 
 	// One agent can keep the vector although the insert has failed.
-	removing, cancel := context.WithTimeout(lasting, min(client.Patience(), time.Minute))
+	removing, cancel := context.WithTimeout(context.WithoutCancel(ctx), min(client.Patience(), time.Minute))
 	defer cancel()
 	if left = gateway.Remove(removing, id); failure != nil && valdclient.IsNotFound(left) {
 		left = nil

@@ -18,9 +18,9 @@ import (
 func (s *Server) forward(w http.ResponseWriter, r *http.Request) bool {
 	pod := path.Base(path.Dir(r.URL.Path))
 	switch isVald := strings.Contains(pod, "vald-"); {
-	case path.Base(r.URL.Path) != "portforward", !isVald && s.Chroma == nil && s.AgentAddress == "":
+	case path.Base(r.URL.Path) != "portforward":
 		return false
-	case !isVald:
+	case !isVald && (s.Chroma != nil || s.AgentAddress != ""):
 		open := ports{}
 		dial := func(address string) (net.Conn, error) {
 			return (&net.Dialer{}).DialContext(r.Context(), "tcp", address)
@@ -32,7 +32,7 @@ func (s *Server) forward(w http.ResponseWriter, r *http.Request) bool {
 			open["8001"] = func() (net.Conn, error) { return dial(s.AgentAddress) }
 		}
 		forwardTo(w, r, open)
-	case s.Vald == nil:
+	case !isVald, s.Vald == nil:
 		Fail(w, apierrors.NewServiceUnavailable("error dialing backend"))
 	default:
 		listener, server := bufconn.Listen(1<<16), s.Vald.server(pod)

@@ -89,6 +89,11 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(cmp.Or(s.MetricsStatus, http.StatusOK))
 		return
 	}
+	// A port-forward always uses the network, so a Fault would run outside the simulated time of its test.
+	if !s.RealTime && s.Chroma == nil && s.AgentAddress == "" && !strings.Contains(r.URL.Path, "/pods/vald-") &&
+		s.forward(w, r) { //nolint:contextcheck // It only refuses.
+		return
+	}
 	s.lock.Lock()
 	s.requests = append(s.requests, r.Method+" "+r.URL.Path)
 	s.lock.Unlock()

@@ -53,14 +53,17 @@ func deciding() []Rule {
 		like("get", "", "serviceaccounts"))
 }
 
+// forward is the first choice of each command that reaches a Pod.
+func forward() Rule { return like("create", "", "pods/portforward") }
+
 // upgrading adds the settings of the collections, from the agent or the server.
 func upgrading(rules []Rule) []Rule {
-	return both(rules, []Rule{like("get", "", "pods/proxy"), like("get", "", "services/proxy"), like("get", "", "secrets")})
+	return both(rules, []Rule{forward(), like("get", "", "pods/proxy"), like("get", "", "services/proxy"), like("get", "", "secrets")})
 }
 
 // withAgent adds the agent of the server, and what a Chroma with spec.access or spec.backup has.
 func withAgent(rules []Rule) []Rule {
-	return append(rules, need("get", "", "pods/proxy"), like("get", "", "secrets"), like("get", "networking.k8s.io", "networkpolicies"), like("get", "batch", "cronjobs"))
+	return append(rules, forward(), need("get", "", "pods/proxy"), like("get", "", "secrets"), like("get", "networking.k8s.io", "networkpolicies"), like("get", "batch", "cronjobs"))
 }
 
 // readingTokens of a Chroma with spec.access.
@@ -71,7 +74,7 @@ func readingTokens() []Rule {
 // changingTokens adds the Pods that must confirm the change.
 func changingTokens() []Rule {
 	return firm(append(readingTokens(), need("patch", "", "secrets"), need("list", "", "pods"), need("get", "", "pods/proxy"),
-		like("list", groupChroma, "chromas"), like("patch", "", "pods"), like("create", "", "pods/portforward")), getXChromas)
+		like("list", groupChroma, "chromas"), like("patch", "", "pods"), forward()), getXChromas)
 }
 
 // view adds the events.
@@ -155,13 +158,12 @@ func compositeEvents() Rule {
 // Commands by name. Without a cluster they need no rules.
 func Commands() []Command {
 	patch := need("patch", groupChroma, "chromas")
-	forward := like("create", "", "pods/portforward")
 	return []Command{
 		{"allow", both(firm(append(reading(), patch, like("patch", groupVald, "valdoperatorreleases")), getXChromas), vald())},
 		{"backup create", both(append(reading(), need("get", "batch", "cronjobs"), need("create", "batch", "jobs"), like("get", "batch", "jobs"), like("list", "", "pods")), release())},
 		{"backup list", both(append(reading(), like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("get", "batch", "cronjobs"),
 			like("create", "batch", "jobs"), like("get", "batch", "jobs"), like("list", "", "pods"), like("get", "", "pods/log")), release())},
-		{"check", both(append(deciding(), forward,
+		{"check", both(append(deciding(), forward(),
 			like("create", "authorization.k8s.io", "subjectaccessreviews"), like("list", "storage.k8s.io", "storageclasses"), like("list", "", "nodes"),
 			like("get", "", "services/proxy"), like("create", "", "services/proxy"), like("delete", "", "services/proxy"), like("get", "", "secrets"),
 			like("get", "", "pods/proxy"), like("list", "discovery.k8s.io", "endpointslices"),
@@ -174,7 +176,7 @@ func Commands() []Command {
 			like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("list", "", "persistentvolumeclaims"), like("list", "", "namespaces"),
 			like("get", groupChroma, "chromas"), like("get", "", "secrets"),
 		}},
-		{"copy", both(append(reading(), forward, like("get", "", "secrets"), like("get", "", "pods/proxy")), transferring())},
+		{"copy", both(append(reading(), forward(), like("get", "", "secrets"), like("get", "", "pods/proxy")), transferring())},
 		{"create", []Rule{need("get", groupChroma, "chromas"), need("create", groupChroma, "chromas"), like("get", "", "persistentvolumeclaims"), like("get", "", "secrets")}},
 		{"delete", firm(append(reading(), patch, need("delete", groupChroma, "chromas"), like("list", groupProvider, "objects")), getPVCs, getXChromas)},
 		{"explain", both(view(), parts())},
@@ -189,11 +191,11 @@ func Commands() []Command {
 		{"options", nil},
 		{"port-forward", []Rule{need("get", groupChroma, "chromas"), need("list", "", "pods"), need("create", "", "pods/portforward")}},
 		{"render", nil},
-		{"report", both(append(view(), like("get", "", "pods/log"), like("get", groupPackages, "deploymentruntimeconfigs"), like("get", "", "secrets"), like("get", "", "pods/proxy")), parts())},
-		{"repair", append(restarting(), like("get", "", "secrets"), need("get", "", "pods/proxy"), need("create", "", "pods/proxy"))},
+		{"report", both(append(view(), forward(), like("get", "", "pods/log"), like("get", groupPackages, "deploymentruntimeconfigs"), like("get", "", "secrets"), like("get", "", "pods/proxy")), parts())},
+		{"repair", append(restarting(), forward(), like("get", "", "secrets"), need("get", "", "pods/proxy"), need("create", "", "pods/proxy"))},
 		{"restart", append(restarting(), like("patch", groupChroma, "chromas"))},
 		{"restore", firm(both(both(append(reading(), need("create", groupChroma, "chromas"), like("get", "apps", "statefulsets")), transferring()), release()), getPVCs)},
-		{"status", both(append(view(), forward, like("get", "", "secrets"), like("get", "", "pods/proxy"), like("get", "", "pods/log"),
+		{"status", both(append(view(), forward(), like("get", "", "secrets"), like("get", "", "pods/proxy"), like("get", "", "pods/log"),
 			like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases")), parts())},
 		{"token create", firm(append(changingTokens(), need("create", "", "secrets"), need("create", "", "pods/proxy")), "get pods")},
 		{"token list", readingTokens()},
