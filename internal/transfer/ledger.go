@@ -122,6 +122,7 @@ func (l *ledger) move(id string, to state) {
 	l.of[key] = to
 	if len(l.examples[to]) < mostExamples {
 		l.examples[to] = append(l.examples[to], id)
+		slices.Sort(l.examples[to]) // Batches end in any order.
 	}
 	if to == equal || to == written {
 		l.sample = append(l.sample, sampled{key: key, id: id})

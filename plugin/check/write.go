@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	discoveryv1 "k8s.io/api/discovery/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
@@ -18,6 +19,14 @@ func (c *checker) writes(ctx context.Context, v *live.View) {
 	const name = "Write"
 	if !live.IsServing(v.Pod) {
 		c.addf(name, skipped, "there is no ready server")
+		return
+	}
+	// A forwarded port bypasses the Service. A user who may not list its endpoints gets the other checks.
+	service := v.ServerService()
+	list, _ := c.client.List(ctx, cluster.EndpointSlice(), v.Namespace(), discoveryv1.LabelServiceName+"="+service)
+	if len(list) > 0 && len(readyEndpoints(list)) == 0 {
+		c.addf(name, failed, "Service %s has no ready endpoint. To see why: kubectl describe -n %s service/%[1]s",
+			service, v.Namespace())
 		return
 	}
 	collection := fmt.Sprintf("kubectl-chroma-check-%d", v.Now.UnixNano())

@@ -153,6 +153,16 @@ func TestCheckOfAFile(t *testing.T) {
 	}
 }
 
+func TestServiceWithoutEndpointsFailsCheck(t *testing.T) {
+	server := fixture.Serve(t, append(fixture.Load(t, "ready"), parsed(`{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice,
+  metadata: {name: a, namespace: default, labels: {kubernetes.io/service-name: demo-rw}}}`))...)
+	server.Fault = (&world{}).fault
+	got := fixture.Run(t, server, "", "check", "demo", "-n", "default")
+	if got.Code != exit.Unhealthy || !strings.Contains(got.Out, "demo-rw has no ready endpoint") {
+		t.Errorf("want a failure that names the Service, got %s", got)
+	}
+}
+
 func TestHangingProbeIsReported(t *testing.T) {
 	server := fixture.Serve(t, fixture.Load(t, "ready")...)
 	server.Fault = func(w http.ResponseWriter, r *http.Request) bool {

@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -75,6 +76,10 @@ func (f *follower) look(ctx context.Context) (state string, done bool, err error
 	}
 	if err := f.print(ctx, last, done); err != nil {
 		return "", false, err
+	}
+	if !done && (last.endedWith(exit.Refused) || last.endedWith(exit.Unhealthy) || last.endedWith(codeOfParser)) {
+		// No retry changes this answer. Without the permission, the Job uses up its retries.
+		_ = f.Cluster.Merge(ctx, f.job, map[string]any{"spec": map[string]any{"backoffLimit": 0}}, false)
 	}
 	if last.ended() != nil && last.ended().ExitCode != 0 {
 		return fmt.Sprintf("Pod %s has failed: %s", f.pod, last.cause()), done, nil

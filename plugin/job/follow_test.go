@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"path"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -75,8 +76,9 @@ func TestPodOfLostNodeIsReplaced(t *testing.T) {
 
 func TestRunReportsDecidingAttempt(t *testing.T) {
 	type result struct {
-		Code     exit.Code
-		Document string
+		Code      exit.Code
+		Document  string
+		Cancelled bool
 	}
 	fixture.Connect("jobs.invalid", nil)() // The first call may not belong to the clock of one test.
 	for name, tc := range map[string]struct {
@@ -84,16 +86,20 @@ func TestRunReportsDecidingAttempt(t *testing.T) {
 		codes     []exit.Code
 		want      result
 	}{
-		"SucceedsElsewhere":  {"SuccessCriteriaMet", []exit.Code{lost, exit.Fine}, result{exit.Fine, "{1}"}},
-		"FailsElsewhere":     {"FailureTarget", []exit.Code{lost, exit.Error}, result{exit.Error, "{1}"}},
-		"LastPodIsLost":      {"FailureTarget", []exit.Code{exit.Error, lost}, result{exit.Error, ""}},
-		"Refused":            {"Failed", []exit.Code{exit.Refused, exit.Refused}, result{exit.Refused, "{1}"}},
-		"RefusedAfterWrites": {"Failed", []exit.Code{exit.Unhealthy, exit.Refused}, result{exit.Unhealthy, "{0}"}},
-		"VerifiedLater":      {"Complete", []exit.Code{exit.Unhealthy, exit.Fine}, result{exit.Fine, "{1}"}},
+		"SucceedsElsewhere":  {"SuccessCriteriaMet", []exit.Code{lost, exit.Fine}, result{exit.Fine, "{1}", false}},
+		"FailsElsewhere":     {"FailureTarget", []exit.Code{lost, exit.Error}, result{exit.Error, "{1}", false}},
+		"LastPodIsLost":      {"FailureTarget", []exit.Code{exit.Error, lost}, result{exit.Error, "", false}},
+		"Refused":            {"Failed", []exit.Code{exit.Refused, exit.Refused}, result{exit.Refused, "{1}", true}},
+		"RefusedAfterWrites": {"Failed", []exit.Code{exit.Unhealthy, exit.Refused}, result{exit.Unhealthy, "{0}", true}},
+		"VerifiedLater":      {"Complete", []exit.Code{exit.Unhealthy, exit.Fine}, result{exit.Fine, "{1}", true}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				defer fixture.Connect("jobs.invalid", attempts(tc.condition, tc.codes))()
+				serve, cancelled := attempts(tc.condition, tc.codes), atomic.Bool{}
+				defer fixture.Connect("jobs.invalid", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+					cancelled.CompareAndSwap(false, r.Method == http.MethodPatch)
+					serve(w, r)
+				}))()
 				client, err := cluster.New(&rest.Config{Host: "http://jobs.invalid"})
 				if err != nil {
 					t.Fatal(err)
@@ -101,7 +107,7 @@ func TestRunReportsDecidingAttempt(t *testing.T) {
 				o := &change.Options{Cluster: client, Timeout: 15 * time.Minute}
 				o.Streams.ErrOut = io.Discard
 				end, document, err := job.Run(t.Context(), o, io.Discard, transfer(), "copy")
-				if diff := cmp.Diff(tc.want, result{end.Code, document}); diff != "" || err != nil {
+				if diff := cmp.Diff(tc.want, result{end.Code, document, cancelled.Load()}); diff != "" || err != nil {
 					t.Errorf("%v: -want, +got:\n%s", err, diff)
 				}
 			})

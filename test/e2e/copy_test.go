@@ -84,8 +84,8 @@ func TestCopy(t *testing.T) {
 	equal()
 	s.says(s.chromaCommand(fine, "copy", old.namespace+"/demo", "demo"), "This run found no difference.")
 	const ofJobs = "--selector=app.kubernetes.io/component=transfer"
-	if pods := strings.Fields(s.kubectl("get", "pods", ofJobs, "-o", "name")); len(pods) != 5 {
-		t.Errorf("want four attempts of the Job that lacked --yes, and one of the other, got %v", pods)
+	if pods := strings.Fields(s.kubectl("get", "pods", ofJobs, "-o", "name")); len(pods) != 2 {
+		t.Errorf("want no retry of the Job that lacked --yes, got %v", pods)
 	}
 	public := progress + s.kubectl("logs", ofJobs, "--tail=-1") + s.kubectl("get", "jobs,pods", "-o", "yaml")
 	if strings.Contains(public, wholeToken) || strings.Contains(public, newToken) {
