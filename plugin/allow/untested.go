@@ -8,9 +8,9 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/exit"
-	"github.com/function-chroma/function-chroma/plugin/backup"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
@@ -83,7 +83,7 @@ func (o *untestedOptions) decide(ctx context.Context, v *live.View) (change.Acti
 		annotate := action.Write
 		action.Question = fmt.Sprintf("Back up %s, and allow %s on its data?", name, verdict.Version.Title())
 		action.Write = func(ctx context.Context) error {
-			if err := backup.Create(ctx, &o.Options, v); err != nil {
+			if err := backups.Create(ctx, &o.Options, v); err != nil {
 				return fmt.Errorf("the upgrade was not allowed: %w", err)
 			}
 			return annotate(ctx)

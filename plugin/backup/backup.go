@@ -10,6 +10,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
@@ -27,14 +28,14 @@ func New(f factory.Factory) *cobra.Command {
 func newCreate(f factory.Factory) *cobra.Command {
 	o, wait, timeout := &change.Options{Factory: f}, false, time.Duration(0)
 	decide := func(ctx context.Context, v *live.View) (change.Action, error) {
-		job, err := jobOf(ctx, o, v)
+		job, err := backups.JobOf(ctx, o, v)
 		if err != nil {
 			return change.Action{}, err
 		}
 		action := change.Action{Write: func(ctx context.Context) error { return o.Create(ctx, job) }}
 		if wait {
 			action.Write = func(ctx context.Context) error {
-				_, err := run(ctx, o, v, job, timeout)
+				_, err := backups.Run(ctx, o, v, job, timeout)
 				return err
 			}
 		} else {
@@ -58,14 +59,4 @@ func newCreate(f factory.Factory) *cobra.Command {
 	command.Flags().BoolVar(&wait, "wait", false, "wait until the backup has ended")
 	command.Flags().DurationVar(&timeout, "timeout", 0, "how long --wait waits, like 10m; 0 means no limit")
 	return command
-}
-
-// Create a backup of a Chroma, and wait for it. The caller changes the Chroma only if the backup is complete.
-func Create(ctx context.Context, o *change.Options, v *live.View) error {
-	job, err := jobOf(ctx, o, v)
-	if err != nil {
-		return err
-	}
-	_, err = run(ctx, o, v, job, o.Timeout)
-	return err
 }

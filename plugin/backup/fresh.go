@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/job"
+	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
@@ -32,13 +33,13 @@ func (o *restoreOptions) hasRecords(ctx context.Context, original *unstructured.
 	case isDistributed(original):
 		return true, nil
 	case snapshot == latest:
-		return throughAPI(last.Complete), nil
-	case !throughAPI(last.Complete) && !throughAPI(last.Incomplete):
+		return backups.ThroughAPI(last.Complete), nil
+	case !backups.ThroughAPI(last.Complete) && !backups.ThroughAPI(last.Incomplete):
 		return false, nil
 	}
 	for _, known := range []*chroma.BackupStatus{last.Complete, last.Incomplete} {
 		if known != nil && strings.HasPrefix(known.Snapshot, snapshot) {
-			return throughAPI(known), nil
+			return backups.ThroughAPI(known), nil
 		}
 	}
 	if o.Dry() || last.Spec == nil {
@@ -54,7 +55,7 @@ func (o *restoreOptions) hasRecords(ctx context.Context, original *unstructured.
 	}
 	for _, one := range all {
 		if strings.HasPrefix(one.Snapshot, snapshot) {
-			return throughAPI(&one), nil
+			return backups.ThroughAPI(&one), nil
 		}
 	}
 	return false, nil
@@ -84,7 +85,7 @@ func (o *restoreOptions) fresh(object, original *unstructured.Unstructured, snap
 		_ = unstructured.SetNestedSlice(spec, append(peers, peer), "access", "allowFrom")
 		notes = append(notes, "spec.access.allowFrom of the new Chroma also admits the Job. You can remove this last peer after the restore")
 	}
-	l := load{restoreOptions: o, snapshot: snapshot, from: ownerOf(original), original: original, began: o.Now()}
+	l := load{restoreOptions: o, snapshot: snapshot, from: backups.OwnerOf(original), original: original, began: o.Now()}
 	o.Follow = false // The load waits.
 	return change.Action{
 		Notes:       notes,
@@ -103,7 +104,7 @@ func (o *restoreOptions) fresh(object, original *unstructured.Unstructured, snap
 
 // again is the command that continues a load.
 func (l load) again(into *unstructured.Unstructured) string {
-	command := fmt.Sprintf("kubectl chroma restore %s --of %s --into %s -n %s", l.snapshot, l.from.name, into.GetName(), into.GetNamespace())
+	command := fmt.Sprintf("kubectl chroma restore %s --of %s --into %s -n %s", l.snapshot, l.from.Name, into.GetName(), into.GetNamespace())
 	for _, flag := range [][2]string{{"--secret", l.secret}, {"--service-account", l.account}, {"--agent-image", l.agentImage}} {
 		if flag[1] != "" {
 			command += " " + flag[0] + " " + flag[1]

@@ -21,6 +21,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/job"
+	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/status"
 	"github.com/function-chroma/function-chroma/plugin/target"
@@ -33,7 +34,7 @@ type load struct {
 	*restoreOptions
 
 	snapshot string
-	from     owner
+	from     backups.Owner
 	// original has the backups. Nil: it is gone, or in another namespace.
 	original *unstructured.Unstructured
 	// began is when the user asked, which gives latest its meaning.
@@ -54,11 +55,11 @@ func (o *restoreOptions) restoreInto(ctx context.Context, snapshot string) error
 	}
 	o.Cluster = client
 	l := load{restoreOptions: o, snapshot: snapshot, began: o.Now()}
-	if l.from, err = o.ownerFor(ctx, ownerOf(v.Object)); err != nil {
+	if l.from, err = o.ownerFor(ctx, backups.OwnerOf(v.Object)); err != nil {
 		return err
 	}
-	if l.from.namespace == v.Namespace() {
-		if l.original, err = client.Find(ctx, l.from.kind, l.from.namespace, l.from.name); err != nil {
+	if l.from.Namespace == v.Namespace() {
+		if l.original, err = client.Find(ctx, l.from.Kind, l.from.Namespace, l.from.Name); err != nil {
 			return err
 		}
 	}
@@ -73,27 +74,27 @@ func (o *restoreOptions) restoreInto(ctx context.Context, snapshot string) error
 
 // ownerFor a target is the object in --of, which has the kind of the target. Without a namespace, it has that of the target if it
 // exists there. Otherwise the agent looks for the name in all namespaces.
-func (o *restoreOptions) ownerFor(ctx context.Context, into owner) (owner, error) {
-	from := owner{kind: into.kind, name: cmp.Or(o.of, into.name)}
-	if name, err := target.Vald(from.name); err == nil {
-		if !into.isVald() {
+func (o *restoreOptions) ownerFor(ctx context.Context, into backups.Owner) (backups.Owner, error) {
+	from := backups.Owner{Kind: into.Kind, Name: cmp.Or(o.of, into.Name)}
+	if name, err := target.Vald(from.Name); err == nil {
+		if !into.IsVald() {
 			return from, exit.Errorf(exit.Usage, "--of %s has only vectors, which restore into a ValdOperatorRelease: use --into vor/NAME", o.of)
 		}
-		from.name = name
+		from.Name = name
 	}
-	if namespace, name, qualified := strings.Cut(from.name, "/"); qualified {
-		from.namespace, from.name = namespace, name
+	if namespace, name, qualified := strings.Cut(from.Name, "/"); qualified {
+		from.Namespace, from.Name = namespace, name
 	}
-	if len(validation.IsDNS1123Subdomain(from.name)) > 0 || strings.HasPrefix(o.of, "/") {
+	if len(validation.IsDNS1123Subdomain(from.Name)) > 0 || strings.HasPrefix(o.of, "/") {
 		return from, exit.Errorf(exit.Usage, "--of must be NAME or NAMESPACE/NAME, not %q", o.of)
 	}
-	if from.namespace != "" {
+	if from.Namespace != "" {
 		return from, nil
 	}
-	found, err := o.Cluster.Find(ctx, from.kind, into.namespace, from.name)
+	found, err := o.Cluster.Find(ctx, from.Kind, into.Namespace, from.Name)
 	// An object that was created again in another namespace has no backups under its own name yet.
-	if backups := live.BackupsOf(found); found != nil && (from.name != into.name || backups.Complete != nil || backups.Incomplete != nil) {
-		from.namespace = into.namespace
+	if last := live.BackupsOf(found); found != nil && (from.Name != into.Name || last.Complete != nil || last.Incomplete != nil) {
+		from.Namespace = into.Namespace
 	}
 	return from, err
 }
@@ -164,11 +165,11 @@ func (l load) job(ctx context.Context, v *live.View, vald agents) (*unstructured
 	// The identity belongs to the repository, so both come from the same spec.
 	t.Settings = ptr.Deref(cmp.Or(live.BackupsOf(l.original).Spec, live.BackupsOf(v.Object).Spec), chroma.Backup{})
 	t.Settings.ServiceAccountName = cmp.Or(chroma.ServiceAccountName(l.account), t.Settings.ServiceAccountName)
-	secret := cmp.Or(l.secret, t.Settings.RepositorySecret.Name, l.from.cronJob())
+	secret := cmp.Or(l.secret, t.Settings.RepositorySecret.Name, l.from.CronJob())
 	backup.WithRepository(t.Container, secret)
 	t.Pod.WithVolumes(backup.RepositoryVolume(secret))
 	command := &arguments.Import{
-		Choice: l.choice.Choice, Folder: workload.JobFolder, Of: l.from.host(), Snapshot: l.snapshot, Before: l.before(),
+		Choice: l.choice.Choice, Folder: workload.JobFolder, Of: l.from.Host(), Snapshot: l.snapshot, Before: l.before(),
 	}
 	if v.Chroma != nil {
 		t.Labels, t.Nodes = workload.ComponentLabels(v.Name(), chroma.ComponentTransfer), v.Chroma.Spec

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/dustin/go-humanize"
-	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
@@ -15,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
@@ -67,7 +66,7 @@ func printLast(ctx context.Context, f factory.Factory, client *cluster.Client, n
 	list := newDocument()
 	rows := [][]terminal.Cell{terminal.Plain(append([]string{"NAMESPACE", "NAME", "SCHEDULE"}, header()...)...)}
 	for _, object := range append(found, releases...) {
-		of, last := ownerOf(object), live.BackupsOf(object)
+		of, last := backups.OwnerOf(object), live.BackupsOf(object)
 		if last == (live.Backups{}) {
 			continue
 		}
@@ -75,12 +74,12 @@ func printLast(ctx context.Context, f factory.Factory, client *cluster.Client, n
 		if last.Spec != nil {
 			schedule = last.Spec.Schedule
 		}
-		backups := []*chroma.BackupStatus{last.Complete}
+		shown := []*chroma.BackupStatus{last.Complete}
 		if last.Incomplete != nil {
-			backups = append(backups, last.Incomplete)
+			shown = append(shown, last.Incomplete)
 		}
-		for _, backup := range backups {
-			rows = append(rows, terminal.Plain(append([]string{of.namespace, of.argument(), schedule}, columns(of, backup)...)...))
+		for _, backup := range shown {
+			rows = append(rows, terminal.Plain(append([]string{of.Namespace, of.Argument(), schedule}, columns(of, backup)...)...))
 			if backup != nil {
 				list.Items = append(list.Items, *live.DescribeBackup(object, backup))
 			}
@@ -103,33 +102,18 @@ func newDocument() v1.BackupList {
 func header() []string { return []string{"BACKUP", "TIME", "IMAGE", "METHOD", "CONTENTS", "COVERS"} }
 
 // columns about a backup. Nil: there is none.
-func columns(whose owner, of *chroma.BackupStatus) []string {
+func columns(whose backups.Owner, of *chroma.BackupStatus) []string {
 	if of == nil {
 		return []string{"-", "-", "-", "-", "-", "-"}
 	}
 	image := of.Image[strings.LastIndex(of.Image, "/")+1:]
-	has := contents(whose, *of)
+	has := backups.Contents(whose, *of)
 	if len(of.IncompleteCollections()) > 0 {
-		has = "incomplete, " + lacks(of) + "; " + has
+		has = "incomplete, " + backups.Lacks(of) + "; " + has
 	}
 	times := "-"
 	if hasTimes(of) {
 		times = live.Timestamp(of.CoversFrom.Time) + " to " + live.Timestamp(of.CoversTo.Time)
 	}
 	return []string{fmt.Sprintf("%.8s", of.Snapshot), live.Timestamp(of.Time.Time), terminal.Dash(image), cmp.Or(string(of.Method), v1.BackupOfFiles), has, times}
-}
-
-// contents of a backup, as users read them. A user who made it with restic did not say what it has.
-func contents(whose owner, of chroma.BackupStatus) string {
-	size := humanize.IBytes(uint64(max(0, of.Size)))
-	if of.Image == "" && !throughAPI(&of) {
-		return size
-	}
-	number := func(of int64, noun string) string {
-		return humanize.Comma(of) + " " + english.PluralWord(int(of), noun, "")
-	}
-	if whose.isVald() {
-		return number(of.Records, "vector") + ", " + size
-	}
-	return fmt.Sprintf("%s in %s, %s", number(of.Records, "record"), number(of.Collections, "collection"), size)
 }

@@ -9,6 +9,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/plugin/job/backups"
 )
 
 const latest = "latest"
@@ -67,7 +68,7 @@ func refusal(all []chroma.BackupStatus, of, snapshot string, at time.Time) error
 		return exit.Errorf(exit.Refused, "the repository has no complete backup of %s that matches %s.", of, snapshot)
 	}
 	matches, note := len(all), ""
-	if all = slices.DeleteFunc(all, func(b chroma.BackupStatus) bool { return throughAPI(&b) }); len(all) == 0 {
+	if all = slices.DeleteFunc(all, func(b chroma.BackupStatus) bool { return backups.ThroughAPI(&b) }); len(all) == 0 {
 		return exit.Errorf(exit.Refused, "%s. Name a backup of %s without --at.", noHistory, of)
 	}
 	if len(all) < matches {

@@ -22,6 +22,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
@@ -90,7 +91,7 @@ func (r *rewind) cover(ctx context.Context) error {
 		return nil
 	}
 	last, advice := v.Chroma.Status.Backup, ""
-	if r.snapshot == latest && !reaches(last, r.at) && !throughAPI(last) {
+	if r.snapshot == latest && !reaches(last, r.at) && !backups.ThroughAPI(last) {
 		if runs(v) {
 			if last, err = r.backUp(ctx, v); err != nil {
 				return fmt.Errorf("%s was not created: %w", change.Name(r.object), err)
@@ -144,7 +145,7 @@ func runs(v *live.View) bool {
 
 // backUp the source after the time has passed. The backup deletes no earlier one, which can be the only one with a deleted collection.
 func (r *rewind) backUp(ctx context.Context, v *live.View) (*chroma.BackupStatus, error) {
-	job, err := jobOf(ctx, r.Options, v, func(job *batchv1.Job) {
+	job, err := backups.JobOf(ctx, r.Options, v, func(job *batchv1.Job) {
 		agent := &job.Spec.Template.Spec.Containers[0]
 		agent.Args = slices.DeleteFunc(agent.Args, func(argument string) bool { return strings.HasPrefix(argument, "--keep=") })
 	})
@@ -161,7 +162,7 @@ func (r *rewind) backUp(ctx context.Context, v *live.View) (*chroma.BackupStatus
 			return nil, err
 		}
 	}
-	return run(ctx, r.Options, v, job, r.Timeout)
+	return backups.Run(ctx, r.Options, v, job, r.Timeout)
 }
 
 // failure of the restore in the new Chroma. It also notes the result.

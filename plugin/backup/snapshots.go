@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/job"
+	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
@@ -44,27 +45,27 @@ func printSnapshots(ctx context.Context, f factory.Factory, argument, output str
 	}
 	rows := [][]terminal.Cell{terminal.Plain(header()...)}
 	for _, one := range found {
-		rows = append(rows, terminal.Plain(columns(ownerOf(v.Object), &one)...))
+		rows = append(rows, terminal.Plain(columns(backups.OwnerOf(v.Object), &one)...))
 	}
 	return terminal.Table(f.Streams.Out, rows)
 }
 
 // snapshotsOf an object, the oldest first. A Job reads them from the repository.
 func snapshotsOf(ctx context.Context, o *change.Options, v *live.View, timeout time.Duration) ([]chroma.BackupStatus, error) {
-	from, err := cronJobOf(ctx, o, v)
+	from, err := backups.CronJobOf(ctx, o, v)
 	if err != nil {
 		return nil, err
 	}
 	// The Job is no backup. So the CronJob does not own it, and its Pod has only the user's labels, which its identity can need.
-	object := newJob(o, from, func(job *batchv1.Job) {
+	object := backups.NewJob(o, from, func(job *batchv1.Job) {
 		job.Name = from.Name + "-ls-" + strconv.FormatInt(o.Now().Unix(), 36) // A backup can start in the same second.
 		maps.DeleteFunc(job.Spec.Template.Labels, func(key, _ string) bool { return chroma.ReservedLabel(key) || key == valdv1.LabelOperatorRelease })
-		job.Spec.Template.Spec.Containers[0].Args = arguments.Write(&arguments.Snapshots{Of: ownerOf(v.Object).host()})
+		job.Spec.Template.Spec.Containers[0].Args = arguments.Write(&arguments.Snapshots{Of: backups.OwnerOf(v.Object).Host()})
 	})
 	if err := job.CreateBrief(ctx, o.Cluster, object); err != nil {
 		return nil, err
 	}
-	pod, _, err := await(ctx, o, object, timeout, "the Job that lists the backups")
+	pod, _, err := backups.Await(ctx, o, object, timeout, "the Job that lists the backups")
 	if err != nil {
 		return nil, err
 	}

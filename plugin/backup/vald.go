@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
@@ -34,7 +35,7 @@ func agentsOf(ctx context.Context, client *cluster.Client, v *live.View) (agents
 		return agents{}, err
 	}
 	if local == nil {
-		return agents{}, exit.Errorf(exit.Refused, "cannot find a %s of %s. To see why: kubectl chroma status %s", valdv1.KindValdRelease, change.Name(v.Object), ownerOf(v.Object).arguments())
+		return agents{}, exit.Errorf(exit.Refused, "cannot find a %s of %s. To see why: kubectl chroma status %s", valdv1.KindValdRelease, change.Name(v.Object), backups.OwnerOf(v.Object).Arguments())
 	}
 	out := agents{values: local.Values, count: local.Values.Agents().Replicas}
 	object, err := client.Find(ctx, appsv1.SchemeGroupVersion.WithKind(values.KindStatefulSet), v.Namespace(), local.Values.Agents().Name)

@@ -13,9 +13,9 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
-	"github.com/function-chroma/function-chroma/plugin/backup"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
@@ -142,7 +142,7 @@ func (o *applyOptions) action(ctx context.Context, v *live.View, check v1.Upgrad
 		Question: fmt.Sprintf("Replace the server of %s?", change.Name(v.Object)),
 		Write: func(ctx context.Context) error {
 			if o.backup {
-				if err := backup.Create(ctx, &o.Options, v); err != nil {
+				if err := backups.Create(ctx, &o.Options, v); err != nil {
 					return fmt.Errorf("the image was not changed: %w", err)
 				}
 			}

@@ -15,8 +15,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
-	"github.com/function-chroma/function-chroma/plugin/backup"
 	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
@@ -201,7 +201,7 @@ func (f *fleet) upgrade(ctx context.Context, m *member) {
 		case m.State != v1.UpgradePending, failed, hadTrouble:
 		case needsBackup:
 			needsBackup = false
-			if err := backup.Create(ctx, &f.single(m, f.outputOf(m)).Options, v); err != nil && ctx.Err() == nil {
+			if err := backups.Create(ctx, &f.single(m, f.outputOf(m)).Options, v); err != nil && ctx.Err() == nil {
 				m.fail(string(finding.BackupFailed), fmt.Errorf("the image was not changed: %w", err))
 			}
 		default:

@@ -15,7 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/image"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
-	"github.com/function-chroma/function-chroma/plugin/backup"
+	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
@@ -194,7 +194,7 @@ func (f *fleet) try(ctx context.Context, m *member, v *live.View) {
 		return
 	}
 	if f.backup {
-		if err := backup.Create(ctx, &one.Options, v); err != nil {
+		if err := backups.Create(ctx, &one.Options, v); err != nil {
 			m.reject(reasonNoBackup, err)
 			return
 		}

@@ -1,4 +1,5 @@
-package backup
+// Package backups runs Jobs from the CronJob of an object's backups, and describes their results.
+package backups
 
 import (
 	"cmp"
@@ -21,20 +22,30 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
-// jobOf a backup, as kubectl create job --from creates it, with changes.
-func jobOf(ctx context.Context, o *change.Options, v *live.View, edits ...func(*batchv1.Job)) (*unstructured.Unstructured, error) {
+// Create a backup of a Chroma, and wait for it. The caller changes the Chroma only if the backup is complete.
+func Create(ctx context.Context, o *change.Options, v *live.View) error {
+	job, err := JobOf(ctx, o, v)
+	if err != nil {
+		return err
+	}
+	_, err = Run(ctx, o, v, job, o.Timeout)
+	return err
+}
+
+// JobOf a backup, as kubectl create job --from creates it, with changes.
+func JobOf(ctx context.Context, o *change.Options, v *live.View, edits ...func(*batchv1.Job)) (*unstructured.Unstructured, error) {
 	ready := live.ConditionOf(v.Object, string(finding.BackupReady))
 	switch {
 	case v.SingleNode() && v.Chroma.Spec.Hibernate:
 		return nil, exit.Errorf(exit.Refused, "the server of %s is stopped, and a backup reads the data from it. To start the server: kubectl chroma wake %s", change.Name(v.Object), change.Arguments(v.Object))
 	case ready.Reason == string(finding.BackupNeedsAgent), ready.Reason == string(finding.BackupNeedsDisk):
-		return nil, exit.Errorf(exit.Refused, "%s To see how to fix this: kubectl chroma explain %s", ready.Message, ownerOf(v.Object).arguments())
+		return nil, exit.Errorf(exit.Refused, "%s To see how to fix this: kubectl chroma explain %s", ready.Message, OwnerOf(v.Object).Arguments())
 	}
-	from, err := cronJobOf(ctx, o, v)
+	from, err := CronJobOf(ctx, o, v)
 	if err != nil {
 		return nil, err
 	}
-	return newJob(o, from, func(job *batchv1.Job) {
+	return NewJob(o, from, func(job *batchv1.Job) {
 		job.Labels = from.Spec.JobTemplate.Labels
 		job.Annotations = map[string]string{"cronjob.kubernetes.io/instantiate": "manual"}
 		job.OwnerReferences = []metav1.OwnerReference{{
@@ -46,16 +57,16 @@ func jobOf(ctx context.Context, o *change.Options, v *live.View, edits ...func(*
 	}), nil
 }
 
-// cronJobOf the backups of a Chroma or a ValdOperatorRelease.
-func cronJobOf(ctx context.Context, o *change.Options, v *live.View) (*batchv1.CronJob, error) {
+// CronJobOf the backups of a Chroma or a ValdOperatorRelease.
+func CronJobOf(ctx context.Context, o *change.Options, v *live.View) (*batchv1.CronJob, error) {
 	if live.BackupsOf(v.Object).Spec == nil {
 		return nil, exit.Errorf(exit.Refused, "%s has no spec.backup, which names the repository for backups", change.Name(v.Object))
 	}
-	of := ownerOf(v.Object)
-	object, err := o.Cluster.Find(ctx, cluster.CronJob(), v.Namespace(), of.cronJob())
+	of := OwnerOf(v.Object)
+	object, err := o.Cluster.Find(ctx, cluster.CronJob(), v.Namespace(), of.CronJob())
 	if err == nil && object == nil {
 		why := cmp.Or(live.ConditionOf(v.Object, string(finding.BackupReady)).Message, "The function has not created it yet.")
-		err = exit.Errorf(exit.Refused, "%s has no CronJob %s. %s To see how to fix this: kubectl chroma explain %s", change.Name(v.Object), of.cronJob(), why, of.arguments())
+		err = exit.Errorf(exit.Refused, "%s has no CronJob %s. %s To see how to fix this: kubectl chroma explain %s", change.Name(v.Object), of.CronJob(), why, of.Arguments())
 	}
 	if err != nil {
 		return nil, err
@@ -63,8 +74,8 @@ func cronJobOf(ctx context.Context, o *change.Options, v *live.View) (*batchv1.C
 	return reconcile.Convert[batchv1.CronJob](object.Object), nil
 }
 
-// newJob copies the CronJob, because its function can be of another release than the plugin.
-func newJob(o *change.Options, from *batchv1.CronJob, edit func(*batchv1.Job)) *unstructured.Unstructured {
+// NewJob copies the CronJob, because its function can be of another release than the plugin.
+func NewJob(o *change.Options, from *batchv1.CronJob, edit func(*batchv1.Job)) *unstructured.Unstructured {
 	job := &batchv1.Job{
 		TypeMeta: metav1.TypeMeta{APIVersion: batchv1.SchemeGroupVersion.String(), Kind: "Job"},
 		// The name of a CronJob leaves room for this number.
@@ -77,12 +88,12 @@ func newJob(o *change.Options, from *batchv1.CronJob, edit func(*batchv1.Job)) *
 	return object
 }
 
-// run a backup to its end, and print its contents. The Job of an incomplete backup fails, but has a result. A dry run returns nil.
-func run(ctx context.Context, o *change.Options, of *live.View, job *unstructured.Unstructured, timeout time.Duration) (*chroma.BackupStatus, error) {
+// Run a backup to its end, and print its contents. The Job of an incomplete backup fails, but has a result. A dry run returns nil.
+func Run(ctx context.Context, o *change.Options, of *live.View, job *unstructured.Unstructured, timeout time.Duration) (*chroma.BackupStatus, error) {
 	if err := o.Create(ctx, job); err != nil || o.Dry() {
 		return nil, err
 	}
-	_, result, failure := await(ctx, o, job, timeout, "the backup")
+	_, result, failure := Await(ctx, o, job, timeout, "the backup")
 	backup := chroma.BackupStatus{}
 	err := json.Unmarshal([]byte(result), &backup)
 	if failure != nil && len(backup.IncompleteCollections()) == 0 {
@@ -96,14 +107,14 @@ func run(ctx context.Context, o *change.Options, of *live.View, job *unstructure
 	}
 	if len(backup.IncompleteCollections()) > 0 {
 		return nil, exit.Errorf(exit.Unhealthy, "the backup %.8s was saved, but it is incomplete: it %s. To see how to fix this: kubectl chroma explain %s",
-			backup.Snapshot, lacks(&backup), ownerOf(of.Object).arguments())
+			backup.Snapshot, Lacks(&backup), OwnerOf(of.Object).Arguments())
 	}
-	_, err = fmt.Fprintf(o.Streams.Out, "The backup %.8s has %s.\n", backup.Snapshot, contents(ownerOf(of.Object), backup))
+	_, err = fmt.Fprintf(o.Streams.Out, "The backup %.8s has %s.\n", backup.Snapshot, Contents(OwnerOf(of.Object), backup))
 	return &backup, err
 }
 
-// await the end of a Job, and return its last Pod with what the Pod reported.
-func await(ctx context.Context, o *change.Options, object *unstructured.Unstructured, timeout time.Duration, what string) (pod *unstructured.Unstructured, result string, err error) {
+// Await the end of a Job, and return its last Pod with what the Pod reported.
+func Await(ctx context.Context, o *change.Options, object *unstructured.Unstructured, timeout time.Duration, what string) (pod *unstructured.Unstructured, result string, err error) {
 	end, err := job.Await(ctx, o, object, chroma.ComponentBackup, timeout, what)
 	if err != nil {
 		return nil, "", err
