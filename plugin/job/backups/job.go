@@ -33,13 +33,17 @@ func Create(ctx context.Context, o *change.Options, v *live.View) error {
 }
 
 // JobOf a backup, as kubectl create job --from creates it, with changes.
-func JobOf(ctx context.Context, o *change.Options, v *live.View, edits ...func(*batchv1.Job)) (*unstructured.Unstructured, error) {
+func JobOf(
+	ctx context.Context, o *change.Options, v *live.View, edits ...func(*batchv1.Job),
+) (*unstructured.Unstructured, error) {
 	ready := live.ConditionOf(v.Object, string(finding.BackupReady))
 	switch {
 	case v.SingleNode() && v.Chroma.Spec.Hibernate:
-		return nil, exit.Errorf(exit.Refused, "the server of %s is stopped, and a backup reads the data from it. To start the server: kubectl chroma wake %s", change.Name(v.Object), change.Arguments(v.Object))
+		return nil, exit.Errorf(exit.Refused, "the server of %s is stopped, and a backup reads the data from it. "+
+			"To start the server: kubectl chroma wake %s", change.Name(v.Object), change.Arguments(v.Object))
 	case ready.Reason == string(finding.BackupNeedsAgent), ready.Reason == string(finding.BackupNeedsDisk):
-		return nil, exit.Errorf(exit.Refused, "%s To see how to fix this: kubectl chroma explain %s", ready.Message, OwnerOf(v.Object).Arguments())
+		return nil, exit.Errorf(exit.Refused, "%s To see how to fix this: kubectl chroma explain %s",
+			ready.Message, OwnerOf(v.Object).Arguments())
 	}
 	from, err := CronJobOf(ctx, o, v)
 	if err != nil {
@@ -49,7 +53,8 @@ func JobOf(ctx context.Context, o *change.Options, v *live.View, edits ...func(*
 		job.Labels = from.Spec.JobTemplate.Labels
 		job.Annotations = map[string]string{"cronjob.kubernetes.io/instantiate": "manual"}
 		job.OwnerReferences = []metav1.OwnerReference{{
-			APIVersion: batchv1.SchemeGroupVersion.String(), Kind: "CronJob", Name: from.Name, UID: from.UID, Controller: new(true),
+			APIVersion: batchv1.SchemeGroupVersion.String(), Kind: "CronJob",
+			Name: from.Name, UID: from.UID, Controller: new(true),
 		}}
 		for _, edit := range edits {
 			edit(job)
@@ -60,13 +65,15 @@ func JobOf(ctx context.Context, o *change.Options, v *live.View, edits ...func(*
 // CronJobOf the backups of a Chroma or a ValdOperatorRelease.
 func CronJobOf(ctx context.Context, o *change.Options, v *live.View) (*batchv1.CronJob, error) {
 	if live.BackupsOf(v.Object).Spec == nil {
-		return nil, exit.Errorf(exit.Refused, "%s has no spec.backup, which names the repository for backups", change.Name(v.Object))
+		return nil, exit.Errorf(exit.Refused, "%s has no spec.backup, which names the repository for backups",
+			change.Name(v.Object))
 	}
 	of := OwnerOf(v.Object)
 	object, err := o.Cluster.Find(ctx, cluster.CronJob(), v.Namespace(), of.CronJob())
 	if err == nil && object == nil {
 		why := cmp.Or(live.ConditionOf(v.Object, string(finding.BackupReady)).Message, "The function has not created it yet.")
-		err = exit.Errorf(exit.Refused, "%s has no CronJob %s. %s To see how to fix this: kubectl chroma explain %s", change.Name(v.Object), of.CronJob(), why, of.Arguments())
+		err = exit.Errorf(exit.Refused, "%s has no CronJob %s. %s To see how to fix this: kubectl chroma explain %s",
+			change.Name(v.Object), of.CronJob(), why, of.Arguments())
 	}
 	if err != nil {
 		return nil, err
@@ -88,8 +95,11 @@ func NewJob(o *change.Options, from *batchv1.CronJob, edit func(*batchv1.Job)) *
 	return object
 }
 
-// Run a backup to its end, and print its contents. The Job of an incomplete backup fails, but has a result. A dry run returns nil.
-func Run(ctx context.Context, o *change.Options, of *live.View, job *unstructured.Unstructured, timeout time.Duration) (*chroma.BackupStatus, error) {
+// Run a backup to its end, and print its contents. The Job of an incomplete backup fails, but has a result.
+// A dry run returns nil.
+func Run(
+	ctx context.Context, o *change.Options, of *live.View, job *unstructured.Unstructured, timeout time.Duration,
+) (*chroma.BackupStatus, error) {
 	if err := o.Create(ctx, job); err != nil || o.Dry() {
 		return nil, err
 	}
@@ -106,7 +116,8 @@ func Run(ctx context.Context, o *change.Options, of *live.View, job *unstructure
 		fmt.Fprintln(o.Streams.ErrOut, "Warning:", warnings)
 	}
 	if len(backup.IncompleteCollections()) > 0 {
-		return nil, exit.Errorf(exit.Unhealthy, "the backup %.8s was saved, but it is incomplete: it %s. To see how to fix this: kubectl chroma explain %s",
+		return nil, exit.Errorf(exit.Unhealthy, "the backup %.8s was saved, but it is incomplete: it %s. "+
+			"To see how to fix this: kubectl chroma explain %s",
 			backup.Snapshot, Lacks(&backup), OwnerOf(of.Object).Arguments())
 	}
 	_, err = fmt.Fprintf(o.Streams.Out, "The backup %.8s has %s.\n", backup.Snapshot, Contents(OwnerOf(of.Object), backup))
@@ -114,7 +125,9 @@ func Run(ctx context.Context, o *change.Options, of *live.View, job *unstructure
 }
 
 // Await the end of a Job, and return its last Pod with what the Pod reported.
-func Await(ctx context.Context, o *change.Options, object *unstructured.Unstructured, timeout time.Duration, what string) (pod *unstructured.Unstructured, result string, err error) {
+func Await(
+	ctx context.Context, o *change.Options, object *unstructured.Unstructured, timeout time.Duration, what string,
+) (pod *unstructured.Unstructured, result string, err error) {
 	end, err := job.Await(ctx, o, object, chroma.ComponentBackup, timeout, what)
 	if err != nil {
 		return nil, "", err
