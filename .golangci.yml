@@ -130,6 +130,7 @@ linters:
       - bytes
       - encoding/json
       - k8s.io/**
+      - github.com/vdaas/vald-client-go/** # An interceptor adds the method.
       # There is no way to report that the terminal cannot be written to.
       extra-ignore-sigs: [fmt.Fprint, .Encode(, .Write(, .WriteString(, .Err(]
   exclusions:

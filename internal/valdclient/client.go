@@ -1,11 +1,17 @@
-// Package valdclient calls an agent or a gateway of Vald. It encodes its few messages itself, so it needs no module of Vald.
+// Package valdclient calls an agent or a gateway of Vald.
 package valdclient
 
 import (
 	"context"
 	"fmt"
+	"maps"
 	"path"
+	"slices"
 
+	vtcodec "github.com/planetscale/vtprotobuf/codec/grpc"
+	"github.com/vdaas/vald-client-go/v1/agent/core"
+	"github.com/vdaas/vald-client-go/v1/payload"
+	"github.com/vdaas/vald-client-go/v1/vald"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
@@ -21,16 +27,20 @@ const MaxDimension = 1_000_000
 // A Client calls one server, without TLS. The context of a call limits its time.
 type Client struct {
 	connection *grpc.ClientConn
+	api        vald.Client
+	agent      core.AgentClient
 }
 
 // New returns a client for host:port. It connects at the first call.
 func New(address string, options ...grpc.DialOption) (*Client, error) {
 	connection, err := grpc.NewClient("passthrough:///"+address, append(options,
-		grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy(), grpc.WithDefaultCallOptions(grpc.ForceCodec(codec{})))...)
+		grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy(), grpc.WithUnaryInterceptor(nameMethod),
+		// Vald stores IDs that are not UTF-8. With the default codec, one of them would end a whole listing.
+		grpc.WithDefaultCallOptions(grpc.ForceCodec(vtcodec.Codec{})))...)
 	if err != nil {
 		return nil, fmt.Errorf("cannot create a client of Vald: %w", err)
 	}
-	return &Client{connection: connection}, nil
+	return &Client{connection: connection, api: vald.NewValdClient(connection), agent: core.NewAgentClient(connection)}, nil
 }
 
 // Close ends the connection.
@@ -51,41 +61,43 @@ func IsUnavailable(err error) bool { return status.Code(err) == codes.Unavailabl
 // IsTooLarge says whether a message exceeds the limit of gRPC.
 func IsTooLarge(err error) bool { return status.Code(err) == codes.ResourceExhausted }
 
-func call[T any](ctx context.Context, c *Client, method string, request message, decode func(message) (T, error)) (out T, err error) {
-	var answer message
-	if err = c.connection.Invoke(ctx, method, request, &answer); err == nil {
-		out, err = decode(answer)
+// nameMethod adds the name of the method to each error.
+func nameMethod(ctx context.Context, method string, request, answer any,
+	connection *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption,
+) error {
+	if err := invoke(ctx, method, request, answer, connection, options...); err != nil {
+		return fmt.Errorf("%s: %w", path.Base(method), err)
 	}
-	if err != nil {
-		return out, fmt.Errorf("%s: %w", path.Base(method), err)
-	}
-	return out, nil
+	return nil
 }
 
 // Insert adds a vector. It returns the number of agents that took it, which can be below indexReplica.
 func (c *Client) Insert(ctx context.Context, vector Vector) (copies int, err error) {
-	return call(ctx, c, "/vald.v1.Insert/Insert", writeRequest(vector), decodeCopies)
+	location, err := c.api.Insert(ctx, &payload.Insert_Request{
+		Vector: &payload.Object_Vector{Id: vector.ID, Vector: vector.Values, Timestamp: vector.Timestamp},
+		Config: &payload.Insert_Config{Timestamp: vector.Timestamp},
+	})
+	return len(location.GetIps()), err
 }
 
 // Upsert is Insert for an id that may exist.
 func (c *Client) Upsert(ctx context.Context, vector Vector) (copies int, err error) {
-	return call(ctx, c, "/vald.v1.Upsert/Upsert", writeRequest(vector), decodeCopies)
+	location, err := c.api.Upsert(ctx, &payload.Upsert_Request{
+		Vector: &payload.Object_Vector{Id: vector.ID, Vector: vector.Values, Timestamp: vector.Timestamp},
+		Config: &payload.Upsert_Config{Timestamp: vector.Timestamp},
+	})
+	return len(location.GetIps()), err
 }
-
-func writeRequest(vector Vector) message {
-	return message{}.bytes(1, vector.encode()).bytes(2, message{}.integer(3, vector.Timestamp))
-}
-
-func idRequest(id string) message { return message{}.bytes(1, message{}.bytes(1, []byte(id))) }
 
 // GetObject reads a vector, even if it is not yet indexed.
 func (c *Client) GetObject(ctx context.Context, id string) (Vector, error) {
-	return call(ctx, c, "/vald.v1.Object/GetObject", idRequest(id), decodeVector)
+	found, err := c.api.GetObject(ctx, &payload.Object_VectorRequest{Id: &payload.Object_ID{Id: id}})
+	return vectorOf(found), err
 }
 
 // Exists says whether an agent knows an id. It does not read the vector.
 func (c *Client) Exists(ctx context.Context, id string) (bool, error) {
-	_, err := call(ctx, c, "/vald.v1.Object/Exists", message{}.bytes(1, []byte(id)), message.fields)
+	_, err := c.api.Exists(ctx, &payload.Object_ID{Id: id})
 	if IsNotFound(err) {
 		return false, nil
 	}
@@ -94,41 +106,55 @@ func (c *Client) Exists(ctx context.Context, id string) (bool, error) {
 
 // Remove deletes a vector.
 func (c *Client) Remove(ctx context.Context, id string) error {
-	_, err := call(ctx, c, "/vald.v1.Remove/Remove", idRequest(id).bytes(2, nil), message.fields)
+	_, err := c.api.Remove(ctx, &payload.Remove_Request{Id: &payload.Object_ID{Id: id}, Config: &payload.Remove_Config{}})
 	return err
 }
 
 // Search returns the nearest indexed vectors.
 func (c *Client) Search(ctx context.Context, values []float32, limit int) ([]Neighbor, error) {
 	const anyRadius, epsilon = -1, 0.1
-	config := message{}.integer(2, int64(limit)).float(3, anyRadius).float(4, epsilon)
-	return call(ctx, c, "/vald.v1.Search/Search", message{}.floats(1, values).bytes(2, config), decodeNeighbors)
+	config := &payload.Search_Config{Num: uint32(limit), Radius: anyRadius, Epsilon: epsilon} //nolint:gosec // It is small.
+	found, err := c.api.Search(ctx, &payload.Search_Request{Vector: values, Config: config})
+	return neighborsOf(found), err
 }
 
 // LinearSearch is an exact Search, which reads all indexed vectors.
 func (c *Client) LinearSearch(ctx context.Context, values []float32, limit int) ([]Neighbor, error) {
-	request := message{}.floats(1, values).bytes(2, message{}.integer(2, int64(limit)))
-	return call(ctx, c, "/vald.v1.Search/LinearSearch", request, decodeNeighbors)
+	config := &payload.Search_Config{Num: uint32(limit)} //nolint:gosec // It is small.
+	found, err := c.api.LinearSearch(ctx, &payload.Search_Request{Vector: values, Config: config})
+	return neighborsOf(found), err
 }
 
 // IndexInfo counts the vectors of an agent. A gateway adds up all replicas.
 func (c *Client) IndexInfo(ctx context.Context) (Count, error) {
-	return call(ctx, c, "/vald.v1.Index/IndexInfo", nil, decodeCount)
-}
-
-// IndexDetail counts the vectors of each agent. A gateway leaves out the agents that fail.
-func (c *Client) IndexDetail(ctx context.Context) (map[string]Count, error) {
-	return call(ctx, c, "/vald.v1.Index/IndexDetail", nil, byAgent(decodeCount))
+	count, err := c.api.IndexInfo(ctx, &payload.Empty{})
+	return Count{
+		Stored: int64(count.GetStored()), Uncommitted: int64(count.GetUncommitted()),
+		Indexing: count.GetIndexing(), Saving: count.GetSaving(),
+	}, err
 }
 
 // Layout asks a gateway for its agents.
 func (c *Client) Layout(ctx context.Context) (Layout, error) {
-	return call(ctx, c, "/vald.v1.Index/IndexDetail", nil, decodeLayout)
+	detail, err := c.api.IndexDetail(ctx, &payload.Empty{})
+	layout := Layout{
+		Answering: slices.Sorted(maps.Keys(detail.GetCounts())),
+		Replicas:  int64(detail.GetReplica()), Known: int64(detail.GetLiveAgents()),
+	}
+	for _, count := range detail.GetCounts() {
+		layout.Copies += int64(count.GetStored()) + int64(count.GetUncommitted())
+	}
+	return layout, err
 }
 
 // IndexProperty describes the loaded index of each agent.
 func (c *Client) IndexProperty(ctx context.Context) (map[string]Property, error) {
-	return call(ctx, c, "/vald.v1.Index/IndexProperty", nil, byAgent(decodeProperty))
+	found, err := c.api.IndexProperty(ctx, &payload.Empty{})
+	properties := map[string]Property{}
+	for agent, property := range found.GetDetails() {
+		properties[agent] = propertyOf(property)
+	}
+	return properties, err
 }
 
 // poolSize is the number of threads that build an index.
@@ -136,13 +162,13 @@ const poolSize = 16
 
 // CreateAndSaveIndex lets an agent index its new vectors, and write the index to its volume. Vald hides most errors of both steps.
 func (c *Client) CreateAndSaveIndex(ctx context.Context) error {
-	_, err := call(ctx, c, "/core.v1.Agent/CreateAndSaveIndex", message{}.integer(1, poolSize), message.fields)
+	_, err := c.agent.CreateAndSaveIndex(ctx, &payload.Control_CreateIndexRequest{PoolSize: poolSize})
 	return err
 }
 
 // CreateIndex lets an agent index its new vectors. It can return before that, if another call does the same.
 func (c *Client) CreateIndex(ctx context.Context) error {
-	_, err := call(ctx, c, "/core.v1.Agent/CreateIndex", message{}.integer(1, poolSize), message.fields)
+	_, err := c.agent.CreateIndex(ctx, &payload.Control_CreateIndexRequest{PoolSize: poolSize})
 	if status.Code(err) == codes.FailedPrecondition { // There is nothing to index.
 		return nil
 	}
@@ -151,6 +177,6 @@ func (c *Client) CreateIndex(ctx context.Context) error {
 
 // SaveIndex lets an agent write its index to the volume. The agent tries that only once after each indexing.
 func (c *Client) SaveIndex(ctx context.Context) error {
-	_, err := call(ctx, c, "/core.v1.Agent/SaveIndex", nil, message.fields)
+	_, err := c.agent.SaveIndex(ctx, &payload.Empty{})
 	return err
 }

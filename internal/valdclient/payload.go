@@ -2,12 +2,11 @@ package valdclient
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
-)
 
-// The numbers of the fields are those of payload.v1 in Vald v1.8.0.
+	"github.com/vdaas/vald-client-go/v1/payload"
+)
 
 // A Vector is one object of Vald.
 type Vector struct {
@@ -17,37 +16,8 @@ type Vector struct {
 	Timestamp int64 `json:"timestamp"`
 }
 
-func (v Vector) encode() message {
-	return message{}.bytes(1, []byte(v.ID)).floats(2, v.Values).integer(3, v.Timestamp)
-}
-
-func decodeVector(m message) (Vector, error) {
-	f, err := m.fields()
-	if err != nil {
-		return Vector{}, err
-	}
-	values, err := f.floats(2)
-	return Vector{ID: string(f.last(1)), Values: values, Timestamp: f.integer(3)}, err
-}
-
-// decodeListed reads an element of a list, which is a vector or an error.
-func decodeListed(m message) (Vector, error) {
-	f, err := m.fields()
-	if err != nil {
-		return Vector{}, err
-	}
-	if len(f[1]) > 0 {
-		return decodeVector(f.last(1))
-	}
-	failure, err := f.last(2).fields()
-	if err != nil {
-		return Vector{}, err
-	}
-	unreadable := UnreadableError{Message: string(failure.last(2))}
-	if id, named := strings.CutPrefix(unreadable.Message, "failed to get object with uuid: "); named {
-		unreadable.ID = id
-	}
-	return Vector{}, unreadable
+func vectorOf(v *payload.Object_Vector) Vector {
+	return Vector{ID: v.GetId(), Values: v.GetVector(), Timestamp: v.GetTimestamp()}
 }
 
 // An UnreadableError is an element of a stream. An agent also sends it for a vector that was just removed.
@@ -58,10 +28,11 @@ type UnreadableError struct {
 
 func (e UnreadableError) Error() string { return "the agent cannot read a vector: " + e.Message }
 
-// decodeCopies counts the agents in a location.
-func decodeCopies(m message) (int, error) {
-	f, err := m.fields()
-	return len(f[3]), err
+func unreadableOf(message string) UnreadableError {
+	if id, named := strings.CutPrefix(message, "failed to get object with uuid: "); named {
+		return UnreadableError{ID: id, Message: message}
+	}
+	return UnreadableError{Message: message}
 }
 
 // A Neighbor is one result of a search.
@@ -70,16 +41,11 @@ type Neighbor struct {
 	Distance float32
 }
 
-func decodeNeighbors(m message) (out []Neighbor, err error) {
-	f, err := m.fields()
-	for _, encoded := range f[2] {
-		result, err := message(encoded).fields()
-		if err != nil {
-			return nil, err
-		}
-		out = append(out, Neighbor{ID: string(result.last(1)), Distance: result.float(2)})
+func neighborsOf(found *payload.Search_Response) (all []Neighbor) {
+	for _, result := range found.GetResults() {
+		all = append(all, Neighbor{ID: result.GetId(), Distance: result.GetDistance()})
 	}
-	return out, err
+	return all
 }
 
 // A Count says how many vectors an agent has.
@@ -87,11 +53,6 @@ type Count struct {
 	// Stored vectors are indexed. Uncommitted inserts and removals wait for the next indexing.
 	Stored, Uncommitted int64
 	Indexing, Saving    bool
-}
-
-func decodeCount(m message) (Count, error) {
-	f, err := m.fields()
-	return Count{Stored: f.integer(1), Uncommitted: f.integer(2), Indexing: f.integer(3) != 0, Saving: f.integer(4) != 0}, err
 }
 
 // A Layout is what a gateway knows about its agents.
@@ -103,19 +64,6 @@ type Layout struct {
 	Replicas int64
 	// Copies adds up the stored and the uncommitted vectors of all agents.
 	Copies int64
-}
-
-func decodeLayout(m message) (Layout, error) {
-	counts, err := byAgent(decodeCount)(m)
-	if err != nil {
-		return Layout{}, err
-	}
-	f, err := m.fields()
-	layout := Layout{Answering: slices.Sorted(maps.Keys(counts)), Replicas: f.integer(2), Known: f.integer(3)}
-	for _, count := range counts {
-		layout.Copies += count.Stored + count.Uncommitted
-	}
-	return layout, err
 }
 
 // A Property describes a loaded index. The types have the longest names that a ValdRelease accepts.
@@ -152,30 +100,14 @@ func wrongDistances() map[string]string {
 	}
 }
 
-func decodeProperty(m message) (Property, error) {
-	f, err := m.fields()
-	out := Property{Dimension: f.integer(1), ObjectType: strings.ToLower(string(f.last(3))), DistanceType: strings.ToLower(string(f.last(4)))}
+func propertyOf(p *payload.Info_Index_Property) Property {
+	out := Property{
+		Dimension:    int64(p.GetDimension()),
+		ObjectType:   strings.ToLower(p.GetObjectType()),
+		DistanceType: strings.ToLower(p.GetDistanceType()),
+	}
 	if out.ObjectType == "halffloat" {
 		out.ObjectType = "float16"
 	}
-	return out, err
-}
-
-// byAgent returns the decoder of a message whose first field maps agents to values.
-func byAgent[T any](decode func(message) (T, error)) func(message) (map[string]T, error) {
-	return func(m message) (map[string]T, error) {
-		f, err := m.fields()
-		out := map[string]T{}
-		for _, encoded := range f[1] {
-			entry, err := message(encoded).fields()
-			if err != nil {
-				return nil, err
-			}
-			out[string(entry.last(1))], err = decode(entry.last(2))
-			if err != nil {
-				return nil, err
-			}
-		}
-		return out, err
-	}
+	return out
 }

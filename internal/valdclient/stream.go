@@ -5,15 +5,30 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path"
+	"slices"
 
-	"google.golang.org/grpc"
+	"github.com/vdaas/vald-client-go/v1/payload"
 )
 
 // EachObject passes on all vectors of an agent, indexed or not, in no order. Do not ask a gateway: it reports success
 // although an agent has failed.
 func (c *Client) EachObject(ctx context.Context, found func(Vector), unreadable func(UnreadableError)) error {
-	return c.stream(ctx, "/vald.v1.Object/StreamListObject", []message{nil}, found, unreadable)
+	stream, err := c.api.StreamListObject(ctx, &payload.Object_List_Request{})
+	if err != nil {
+		return fmt.Errorf("StreamListObject: %w", err)
+	}
+	for {
+		switch answer, err := stream.Recv(); {
+		case errors.Is(err, io.EOF):
+			return nil
+		case err != nil:
+			return fmt.Errorf("StreamListObject: %w", err)
+		case answer.GetVector() != nil:
+			found(vectorOf(answer.GetVector()))
+		default:
+			unreadable(unreadableOf(answer.GetStatus().GetMessage()))
+		}
+	}
 }
 
 // ListObjects returns what EachObject finds. It fails if the agent cannot read a vector.
@@ -28,57 +43,29 @@ func (c *Client) ListObjects(ctx context.Context) (all []Vector, err error) {
 
 // GetObjects returns the vectors that an agent can read, in no order. The agent says "not found" also for a damaged vector.
 func (c *Client) GetObjects(ctx context.Context, ids []string) (all []Vector, err error) {
-	requests := make([]message, len(ids))
-	for i, id := range ids {
-		requests[i] = idRequest(id)
-	}
-	absent := 0
-	err = c.stream(ctx, "/vald.v1.Object/StreamGetObject", requests,
-		func(vector Vector) { all = append(all, vector) }, func(UnreadableError) { absent++ })
-	if answers := len(all) + absent; err == nil && answers != len(ids) {
-		err = fmt.Errorf("StreamGetObject: the agent has answered %d of %d requests", answers, len(ids))
-	}
+	stream, err := c.api.StreamGetObject(ctx)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("StreamGetObject: %w", err)
 	}
-	return all, nil
-}
-
-func (c *Client) stream(ctx context.Context, method string, requests []message, found func(Vector), unreadable func(UnreadableError)) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	stream, err := c.connection.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true, ClientStreams: true}, method)
-	if err == nil {
-		// The server stops reading while its answers wait. RecvMsg reports the errors of both directions.
-		go func() {
-			for _, request := range requests {
-				if stream.SendMsg(request) != nil {
-					return
-				}
+	// The server stops reading while its answers wait. Recv reports the errors of both directions.
+	go func(ids []string) {
+		for _, id := range ids {
+			if stream.Send(&payload.Object_VectorRequest{Id: &payload.Object_ID{Id: id}}) != nil {
+				return
 			}
-			_ = stream.CloseSend()
-		}()
-	}
-	for err == nil {
-		var answer message
-		if err = stream.RecvMsg(&answer); errors.Is(err, io.EOF) {
-			return nil
 		}
-		if err == nil {
-			err = passOn(answer, found, unreadable)
+		_ = stream.CloseSend()
+	}(slices.Clone(ids)) // After a failure, the goroutine can outlive the call.
+	for answers := 0; ; answers++ {
+		switch answer, err := stream.Recv(); {
+		case errors.Is(err, io.EOF) && answers == len(ids):
+			return all, nil
+		case errors.Is(err, io.EOF):
+			return nil, fmt.Errorf("StreamGetObject: the agent has answered %d of %d requests", answers, len(ids))
+		case err != nil:
+			return nil, fmt.Errorf("StreamGetObject: %w", err)
+		case answer.GetVector() != nil:
+			all = append(all, vectorOf(answer.GetVector()))
 		}
 	}
-	return fmt.Errorf("%s: %w", path.Base(method), err)
-}
-
-func passOn(answer message, found func(Vector), unreadable func(UnreadableError)) error {
-	vector, err := decodeListed(answer)
-	if cause, is := errors.AsType[UnreadableError](err); is {
-		unreadable(cause)
-		return nil
-	}
-	if err == nil {
-		found(vector)
-	}
-	return err
 }
