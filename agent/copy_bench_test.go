@@ -11,11 +11,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/prometheus/procfs"
 
+	"github.com/function-chroma/function-chroma/internal/archive"
+	"github.com/function-chroma/function-chroma/internal/chromaapi"
 	"github.com/function-chroma/function-chroma/test/bulk"
 	"github.com/function-chroma/function-chroma/test/dataset"
 	"github.com/function-chroma/function-chroma/test/server"
@@ -155,4 +158,18 @@ func BenchmarkCopyGrowth(b *testing.B) {
 		b.ReportMetric(first[1]/first[0], "first-growth")
 		b.ReportMetric(second[1]/second[0], "second-growth")
 	}
+}
+
+// BenchmarkReadRecords measures our own CPU time for a backup through the API, without restic.
+func BenchmarkReadRecords(b *testing.B) {
+	from := chromaapi.New(chromaapi.Config{URL: filledServer(b, 5000).URL})
+	var before, after syscall.Rusage
+	must(b, syscall.Getrusage(syscall.RUSAGE_SELF, &before))
+	for b.Loop() {
+		saved, err := archive.Save(b.Context(), from, b.TempDir(), nil)
+		must(b, err, saved.Report.Err())
+	}
+	must(b, syscall.Getrusage(syscall.RUSAGE_SELF, &after))
+	used := after.Utime.Nano() + after.Stime.Nano() - before.Utime.Nano() - before.Stime.Nano()
+	b.ReportMetric(time.Duration(used).Seconds()/float64(b.N), "CPU-s/op")
 }

@@ -62,7 +62,7 @@ func decodeRecords(answer []byte) ([]transfer.Record, error) {
 }
 
 // cutVectors returns the embeddings of an answer, and the answer without them. They are most of its bytes, and
-// encoding/json would take longer for them than the server.
+// with encoding/json a backup needs almost twice the CPU time (BenchmarkReadRecords). It would also read null as 0.
 func cutVectors(answer []byte) (vectors [][]float32, rest []byte, err error) {
 	decoder := json.NewDecoder(bytes.NewReader(answer))
 	if _, err = decoder.Token(); err == nil {
