@@ -1,8 +1,8 @@
 // Package arguments has the agent's commands and their flags. The function and the plugin write them, and the agent and the simulator read
-// them. The tags are for kong, which parses the agent's own command line.
+// them. The tags are those of kong, which parses the agent's own command line.
 //
 // The function compares the arguments with those of running Pods, and older agents read them. So never change how a flag is written, or the
-// order of the flags.
+// order of the fields.
 package arguments
 
 import (
@@ -26,33 +26,20 @@ const (
 // Prepare a volume for the next server.
 type Prepare struct {
 	Folder  string                  `help:"Folder of the volume." required:""`
-	PVC     string                  `help:"UID of the PVC." name:"pvc"`
+	PVC     string                  `always:"" help:"UID of the PVC." name:"pvc"`
 	Version compatibility.Version   `help:"Version of the server, like chroma=1.5.9." required:""`
 	KeepLog bool                    `default:"true" help:"Keep the log, so that a damaged index can be built again."`
 	Known   []compatibility.Version `help:"Versions that opened the data, from the version record of the function." sep:"none"`
 	Last    compatibility.Version   `help:"Version that opened the data last, from the version record of the function."`
 	Unknown bool                    `help:"The function does not know which versions opened the data. Only the volume can decide."`
 	// Annotation can have all annotations of the Chroma. Only those that allow a version are written.
-	Annotation map[string]string `help:"Annotation of the Chroma that allows a version." mapsep:"none"`
+	Annotation compatibility.Overrides `help:"Annotation of the Chroma that allows a version." mapsep:"none"`
 	// Compact is the value of the annotation. The volume remembers it, because this command runs again after a reboot.
 	Compact       string `help:"Give space back and erase deleted data, once for each value."`
 	RemoveFolders bool   `help:"With --compact, also remove the folders *.damaged and lost-*."`
 }
 
-func (p *Prepare) flags() (string, []flag) {
-	return CommandPrepare, []flag{
-		text("folder", &p.Folder),
-		text("pvc", &p.PVC),
-		version("version", &p.Version),
-		boolean("keep-log", &p.KeepLog, true),
-		versionList("known", &p.Known),
-		optional(version("last", &p.Last)),
-		boolean("unknown", &p.Unknown, false),
-		allowances("annotation", &p.Annotation),
-		optional(text("compact", &p.Compact)),
-		boolean("remove-folders", &p.RemoveFolders, false),
-	}
-}
+func (*Prepare) name() string { return CommandPrepare }
 
 // Request to open the data that the arguments make.
 func (p *Prepare) Request() versions.Request {
@@ -76,19 +63,7 @@ type Watch struct {
 	LimitedTokens string `help:"Folder with the tokens for one tenant or database."`
 }
 
-func (w *Watch) flags() (string, []flag) {
-	return CommandWatch, []flag{
-		optional(text("report", &w.Report)),
-		text("folder", &w.Folder),
-		optional(text("address", &w.Address)),
-		optional(text("backups", &w.Backups)),
-		optional(text("server", &w.Server)),
-		optional(text("tokens", &w.Tokens)),
-		optional(text("certificate", &w.Certificate)),
-		duration("history", &w.History),
-		optional(text("limited-tokens", &w.LimitedTokens)),
-	}
-}
+func (*Watch) name() string { return CommandWatch }
 
 // Gateway holds the requests of clients while the server restarts.
 type Gateway struct {
@@ -101,16 +76,7 @@ type Gateway struct {
 	Distributed   bool   `help:"The server is distributed Chroma: also hold requests while its log restarts, and refuse records that it cannot index."`
 }
 
-func (g *Gateway) flags() (string, []flag) {
-	return CommandGateway, []flag{
-		text("server", &g.Server),
-		duration("hold-timeout", &g.HoldTimeout),
-		optional(text("tokens", &g.Tokens)),
-		optional(text("limited-tokens", &g.LimitedTokens)),
-		optional(text("certificate", &g.Certificate)),
-		boolean("distributed", &g.Distributed, false),
-	}
-}
+func (*Gateway) name() string { return CommandGateway }
 
 // Proxy checks the tokens in front of a frontend of distributed Chroma.
 type Proxy struct {
@@ -120,14 +86,7 @@ type Proxy struct {
 	Certificate   string `help:"Folder with the certificate. Without it, the proxy does not use TLS."`
 }
 
-func (p *Proxy) flags() (string, []flag) {
-	return CommandProxy, []flag{
-		text("server", &p.Server),
-		text("tokens", &p.Tokens),
-		optional(text("limited-tokens", &p.LimitedTokens)),
-		optional(text("certificate", &p.Certificate)),
-	}
-}
+func (*Proxy) name() string { return CommandProxy }
 
 // Backup the database of a running server.
 type Backup struct {
@@ -136,23 +95,12 @@ type Backup struct {
 	UID       string         `help:"UID of the Chroma." name:"uid" required:""`
 	Namespace string         `help:"Namespace of the Chroma." required:""`
 	Name      string         `help:"Name of the Chroma." required:""`
-	Product   string         `help:"Product of the image."`
+	Product   string         `always:"" help:"Product of the image."`
 	Image     string         `help:"Image of the server."`
 	Keep      map[string]int `help:"Complete snapshots of this Chroma to keep, like daily=7. Without it, all stay." mapsep:"none"`
 }
 
-func (b *Backup) flags() (string, []flag) {
-	return CommandBackup, []flag{
-		text("agent", &b.Agent),
-		text("folder", &b.Folder),
-		text("uid", &b.UID),
-		text("namespace", &b.Namespace),
-		text("name", &b.Name),
-		text("product", &b.Product),
-		optional(text("image", &b.Image)),
-		counts("keep", &b.Keep),
-	}
-}
+func (*Backup) name() string { return CommandBackup }
 
 // Restore a backup into an empty volume.
 type Restore struct {
@@ -164,21 +112,11 @@ type Restore struct {
 	At     *time.Time `help:"Restore the records as they were at the end of this second."`
 }
 
-func (r *Restore) flags() (string, []flag) {
-	return CommandRestore, []flag{
-		text("folder", &r.Folder),
-		text("of", &r.Of),
-		optional(text("snapshot", &r.Snapshot)),
-		timestamp("before", &r.Before),
-		timestamp("at", &r.At),
-	}
-}
+func (*Restore) name() string { return CommandRestore }
 
 // Snapshots of a Chroma in the repository.
 type Snapshots struct {
 	Of string `help:"Chroma whose backups to list, as NAMESPACE/NAME." required:""`
 }
 
-func (s *Snapshots) flags() (string, []flag) {
-	return CommandSnapshots, []flag{text("of", &s.Of)}
-}
+func (*Snapshots) name() string { return CommandSnapshots }

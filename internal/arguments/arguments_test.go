@@ -54,6 +54,19 @@ func TestWrittenAsReleased(t *testing.T) {
 			&Gateway{Server: "https://demo-server.apps.svc:8000", HoldTimeout: new(time.Minute), Tokens: "/tokens", LimitedTokens: "/limited", Certificate: "/tls"},
 			"gateway --server=https://demo-server.apps.svc:8000 --hold-timeout=1m0s --tokens=/tokens --limited-tokens=/limited --certificate=/tls",
 		},
+		"Export": {
+			&Export{Chroma: Chroma{Server: "s", Tokens: "t"}, Postgres: "p", Vald: Vald{Gateway: "g", Agents: []string{"b", "a"}}},
+			"export --server=s --tokens=t --vald-gateway=g --vald-agent=b --vald-agent=a --postgres=p --folder= --uid= --namespace= --name=",
+		},
+		"Import": {
+			&Import{Chroma: Chroma{Server: "s"}, Choice: Choice{Tenants: []string{""}, ToTenant: "t"}, Folder: "f", Of: "o"},
+			"import --server=s --tenant= --to-tenant=t --folder=f --of=o",
+		},
+		"Copy": {
+			&Copy{Source: Chroma{Server: "a"}, Target: Chroma{Certificate: "c"}, OnlyMissing: true, DryRun: true},
+			"copy --source-server=a --target-certificate=c --only-missing --dry-run",
+		},
+		"NoHistory": {&Watch{Folder: "/data", History: new(time.Duration(0))}, "watch --folder=/data --history=0s"},
 		"Snapshots": {&Snapshots{Of: "apps/demo"}, "snapshots --of=apps/demo"},
 	}
 	for name, tc := range cases {
@@ -136,5 +149,12 @@ func TestRoundTrip(t *testing.T) {
 		roundTrip(t, Watch{Report: maybe(), Folder: word(), Address: word(), Backups: word(), Server: word(), Tokens: maybe(), Certificate: maybe()})
 		roundTrip(t, Snapshots{Of: word()})
 		roundTrip(t, Tenants{Postgres: word()})
+		chroma, vald := Chroma{maybe(), maybe(), maybe()}, Vald{maybe(), []string{word(), word()}}
+		choice := Choice{Tenants: []string{word()}, ToCollection: maybe(), RenameKeys: []string{word()}}
+		roundTrip(t, Export{Chroma: chroma, Vald: vald, Postgres: maybe(), Keep: backup.Keep})
+		roundTrip(t, Import{Chroma: chroma, Vald: vald, Choice: choice, Snapshot: word(), Before: restore.Before})
+		roundTrip(t, Copy{Source: chroma, Target: Chroma{Server: word()}, Choice: choice, DeleteLast: true})
+		roundTrip(t, Gateway{Server: word(), HoldTimeout: new(time.Duration(random.Int64())), Distributed: true})
+		roundTrip(t, Proxy{Server: word(), LimitedTokens: maybe()})
 	}
 }

@@ -16,18 +16,6 @@ type Choice struct {
 	RenameKeys   []string `help:"New name of a metadata key, as OLD=NEW." name:"rename-key" sep:"none"`
 }
 
-func (c *Choice) flags() []flag {
-	return []flag{
-		texts("tenant", &c.Tenants),
-		texts("database", &c.Databases),
-		texts("collection", &c.Collections),
-		optional(text("to-tenant", &c.ToTenant)),
-		optional(text("to-database", &c.ToDatabase)),
-		optional(text("to-collection", &c.ToCollection)),
-		texts("rename-key", &c.RenameKeys),
-	}
-}
-
 // Keys returns the new name of each key in RenameKeys. The old name can be empty, or have an equals sign.
 func (c Choice) Keys() (map[string]string, error) {
 	names := map[string]string{}

@@ -5,233 +5,165 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
 // A Command is a pointer to the arguments of one command, like Prepare.
-type Command interface {
-	// flags returns the name of the command, and its flags in the order in which they are written.
-	flags() (string, []flag)
-}
+type Command interface{ name() string }
 
-// Write a command as the arguments of a container.
+// Write returns a command as the arguments of a container, in the order of its fields. It leaves out a switch that has
+// its default, and an empty field without the tag "required" or "always".
 func Write(command Command) []string {
-	name, flags := command.flags()
-	written := []string{name}
-	for _, f := range flags {
-		for _, value := range f.values() {
-			if f.isSwitch && value == "true" {
-				written = append(written, "--"+f.name)
-			} else {
-				written = append(written, "--"+f.name+"="+value)
+	written := []string{command.name()}
+	eachFlag(reflect.ValueOf(command).Elem(), "--", func(name string, tag reflect.StructTag, field reflect.Value) {
+		switch {
+		case field.Kind() == reflect.Bool:
+			if field.Bool() != isOnByDefault(tag) {
+				written = append(written, strings.TrimSuffix(name+"="+strconv.FormatBool(field.Bool()), "=true"))
+			}
+		case !field.IsZero() || has(tag, "required") || has(tag, "always"):
+			for _, value := range format(field.Interface()) {
+				written = append(written, name+"="+value)
 			}
 		}
-	}
+	})
 	return written
 }
 
-// Parse what Write of any release has written. It skips unknown flags, and reads the other flags even after a wrong value. It does not use
-// kong, with which the linker would keep every exported method in the plugin.
+// Parse reads what Write of any release has written. It skips unknown flags, and reads the other flags even after a
+// wrong value. It does not use kong, with which the linker would keep every exported method in the plugin.
 func Parse[T any, C interface {
 	*T
 	Command
 }](written []string) (command T, err error) {
-	_, flags := C(&command).flags()
-	for _, f := range flags {
-		if f.isSwitch {
-			err = errors.Join(err, f.set("")) // The default.
+	eachFlag(reflect.ValueOf(&command).Elem(), "--", func(name string, tag reflect.StructTag, field reflect.Value) {
+		if field.Kind() == reflect.Bool {
+			field.SetBool(isOnByDefault(tag))
 		}
 		for _, argument := range written {
-			name, value, hasValue := strings.Cut(argument, "=")
-			if name != "--"+f.name {
-				continue
-			}
-			if f.isSwitch && !hasValue {
-				value = "true"
-			}
-			if wrong := f.set(value); wrong != nil {
-				err = errors.Join(err, fmt.Errorf("%s: %w", name, wrong))
+			if found, value, _ := strings.Cut(argument, "="); found == name {
+				if wrong := set(field.Addr().Interface(), value); wrong != nil {
+					err = errors.Join(err, fmt.Errorf("%s: %w", name, wrong))
+				}
 			}
 		}
-	}
+	})
 	return command, err
 }
 
-// A flag connects a name with a field.
-type flag struct {
-	name string
-	// isSwitch says that the name alone means true.
-	isSwitch bool
-	// values to write, each as an argument of its own.
-	values func() []string
-	// set the field from one value.
-	set func(value string) error
-}
-
-// optional leaves out an empty value.
-func optional(f flag) flag {
-	values := f.values
-	f.values = func() []string { return slices.DeleteFunc(values(), func(value string) bool { return value == "" }) }
-	return f
-}
-
-func text(name string, field *string) flag {
-	return flag{
-		name:   name,
-		values: func() []string { return []string{*field} },
-		set:    func(value string) error { *field = value; return nil },
+// eachFlag visits the fields of a struct under the names that kong gives them.
+func eachFlag(of reflect.Value, prefix string, visit func(name string, tag reflect.StructTag, field reflect.Value)) {
+	for field, value := range of.Fields() {
+		if value.Kind() == reflect.Struct && has(field.Tag, "embed") {
+			eachFlag(value, prefix+field.Tag.Get("prefix"), visit)
+		} else {
+			visit(prefix+cmp.Or(field.Tag.Get("name"), dashed(field.Name)), field.Tag, value)
+		}
 	}
 }
 
-// texts are written in their order, each as a flag of its own.
-func texts(name string, field *[]string) flag {
-	return flag{
-		name:   name,
-		values: func() []string { return *field },
-		set:    func(value string) error { *field = append(*field, value); return nil },
+// dashed turns KeepLog into keep-log. A field with an acronym needs the tag "name".
+func dashed(name string) string {
+	var out []rune
+	for i, letter := range name {
+		if i > 0 && unicode.IsUpper(letter) {
+			out = append(out, '-')
+		}
+		out = append(out, unicode.ToLower(letter))
 	}
+	return string(out)
 }
 
-// boolean is written only if it differs from its default.
-func boolean(name string, field *bool, byDefault bool) flag {
-	return flag{
-		name: name, isSwitch: true,
-		values: func() []string {
-			if *field == byDefault {
-				return nil
+func has(tag reflect.StructTag, key string) bool {
+	_, found := tag.Lookup(key)
+	return found
+}
+
+func isOnByDefault(tag reflect.StructTag) bool { return tag.Get("default") == "true" }
+
+// format returns one value for each time that the flag is written.
+func format(field any) (values []string) {
+	switch field := field.(type) {
+	case []string:
+		return field
+	case *time.Time:
+		return []string{field.UTC().Format(time.RFC3339)}
+	case compatibility.Version:
+		text, _ := field.MarshalText() // It never fails.
+		return []string{string(text)}
+	case []compatibility.Version:
+		for _, version := range field {
+			values = append(values, format(version)...)
+		}
+	case compatibility.Overrides:
+		for _, key := range compatibility.Allowances() {
+			if field[key] != "" {
+				values = append(values, key+"="+field[key])
 			}
-			return []string{strconv.FormatBool(*field)}
-		},
-		set: func(value string) (err error) {
-			*field, err = strconv.ParseBool(cmp.Or(value, strconv.FormatBool(byDefault)))
-			return err //nolint:wrapcheck // Parse adds the name of the flag.
-		},
-	}
-}
-
-func version(name string, field *compatibility.Version) flag {
-	return flag{
-		name:   name,
-		values: func() []string { return []string{versionText(*field)} },
-		set:    func(value string) error { return field.UnmarshalText([]byte(value)) },
-	}
-}
-
-func versionList(name string, field *[]compatibility.Version) flag {
-	return flag{
-		name: name,
-		values: func() (values []string) {
-			for _, one := range *field {
-				values = append(values, versionText(one))
+		}
+	case map[string]int:
+		for _, key := range slices.Sorted(maps.Keys(field)) {
+			if field[key] > 0 {
+				values = append(values, key+"="+strconv.Itoa(field[key]))
 			}
-			return values
-		},
-		set: func(value string) error {
-			one := compatibility.Version{}
-			err := one.UnmarshalText([]byte(value))
-			if err == nil {
-				*field = append(*field, one)
-			}
-			return err
-		},
+		}
+	default:
+		return []string{fmt.Sprint(field)}
 	}
+	return values
 }
 
-func versionText(version compatibility.Version) string {
-	written, _ := version.MarshalText() // It never fails.
-	return string(written)
-}
-
-// allowances are the annotations that allow a version, as KEY=VALUE.
-func allowances(name string, field *map[string]string) flag {
-	return flag{
-		name: name,
-		values: func() (values []string) {
-			for _, key := range compatibility.Allowances() {
-				if value := (*field)[key]; value != "" {
-					values = append(values, key+"="+value)
-				}
-			}
-			return values
-		},
-		set: func(pair string) error {
-			key, value, _ := strings.Cut(pair, "=")
-			put(field, key, value)
-			return nil
-		},
+// set reads one value into the field that a pointer names.
+func set(field any, value string) (err error) {
+	key, ofKey, _ := strings.Cut(value, "=")
+	switch field := field.(type) {
+	case *string:
+		*field = value
+	case *[]string:
+		*field = append(*field, value)
+	case *bool:
+		*field, err = strconv.ParseBool(cmp.Or(value, "true"))
+	case **time.Time:
+		*field, err = pointer(time.Parse(time.RFC3339, value))
+	case **time.Duration:
+		*field, err = pointer(time.ParseDuration(value))
+	case *compatibility.Version:
+		err = field.UnmarshalText([]byte(value))
+	case *[]compatibility.Version:
+		var version compatibility.Version
+		if err = set(&version, value); err == nil {
+			*field = append(*field, version)
+		}
+	case *compatibility.Overrides:
+		put(field, key, ofKey)
+	case *map[string]int:
+		var count int
+		if count, err = strconv.Atoi(ofKey); err == nil {
+			put(field, key, count)
+		}
+	default:
+		err = fmt.Errorf("cannot read a flag of the type %T", field)
 	}
+	return err
 }
 
-// counts are written as KEY=NUMBER, sorted, if they are positive.
-func counts(name string, field *map[string]int) flag {
-	return flag{
-		name: name,
-		values: func() (values []string) {
-			for _, key := range slices.Sorted(maps.Keys(*field)) {
-				if count := (*field)[key]; count > 0 {
-					values = append(values, key+"="+strconv.Itoa(count))
-				}
-			}
-			return values
-		},
-		set: func(pair string) error {
-			key, value, _ := strings.Cut(pair, "=")
-			count, err := strconv.Atoi(value)
-			if err == nil {
-				put(field, key, count)
-			}
-			return err //nolint:wrapcheck // Parse adds the name of the flag.
-		},
+func pointer[T any](value T, err error) (*T, error) {
+	if err != nil {
+		return nil, err
 	}
+	return &value, nil
 }
 
-func put[V any](field *map[string]V, key string, value V) {
+func put[M ~map[string]V, V any](field *M, key string, value V) {
 	if *field == nil {
-		*field = map[string]V{}
+		*field = M{}
 	}
 	(*field)[key] = value
-}
-
-// timestamp is written in UTC, in whole seconds.
-func timestamp(name string, field **time.Time) flag {
-	return flag{
-		name: name,
-		values: func() []string {
-			if *field == nil {
-				return nil
-			}
-			return []string{(*field).UTC().Format(time.RFC3339)}
-		},
-		set: func(value string) error {
-			parsed, err := time.Parse(time.RFC3339, value)
-			if err == nil {
-				*field = &parsed
-			}
-			return err //nolint:wrapcheck // Parse adds the name of the flag.
-		},
-	}
-}
-
-func duration(name string, field **time.Duration) flag {
-	return flag{
-		name: name,
-		values: func() []string {
-			if *field == nil {
-				return nil
-			}
-			return []string{(*field).String()}
-		},
-		set: func(value string) error {
-			parsed, err := time.ParseDuration(value)
-			if err == nil {
-				*field = &parsed
-			}
-			return err //nolint:wrapcheck // Parse adds the name of the flag.
-		},
-	}
 }

@@ -1,7 +1,6 @@
 package arguments
 
 import (
-	"slices"
 	"time"
 )
 
@@ -25,29 +24,17 @@ type Chroma struct {
 	Certificate string `help:"Folder with tls.crt, which the server shows, or with ca.crt, which has signed its certificate."`
 }
 
-func (c *Chroma) flags(prefix string) []flag {
-	return []flag{
-		optional(text(prefix+"server", &c.Server)),
-		optional(text(prefix+"tokens", &c.Tokens)),
-		optional(text(prefix+"certificate", &c.Certificate)),
-	}
-}
-
 // A Vald is how a Job reaches one ValdRelease.
 type Vald struct {
 	Gateway string   `help:"Gateway of Vald, as HOST:PORT." name:"vald-gateway"`
 	Agents  []string `help:"Each agent that Vald must have, as HOST:PORT." name:"vald-agent" sep:"none"`
 }
 
-func (v *Vald) flags() []flag {
-	return []flag{optional(text("vald-gateway", &v.Gateway)), texts("vald-agent", &v.Agents)}
-}
-
 // Export backs up a distributed Chroma or a Vald through its API. It has either a Chroma or a Vald.
 type Export struct {
 	Chroma   Chroma `embed:""`
-	Postgres string `help:"URL of the database that lists the tenants, without credentials."`
 	Vald     Vald   `embed:""`
+	Postgres string `help:"URL of the database that lists the tenants, without credentials."`
 	Folder   string `help:"Folder for a temporary copy of the records." required:""`
 	UID      string `help:"UID of the object." name:"uid" required:""`
 	// Namespace and Name are restic's host. For a Vald, the name is that of ValdBackupName.
@@ -61,18 +48,7 @@ type Export struct {
 // ValdBackupName tells the backups of a ValdOperatorRelease from those of a Chroma with the same name, which has no colon.
 func ValdBackupName(name string) string { return "vald:" + name }
 
-func (e *Export) flags() (string, []flag) {
-	return CommandExport, append(append(e.Chroma.flags(""), e.Vald.flags()...),
-		optional(text("postgres", &e.Postgres)),
-		text("folder", &e.Folder),
-		text("uid", &e.UID),
-		text("namespace", &e.Namespace),
-		text("name", &e.Name),
-		optional(text("product", &e.Product)),
-		optional(text("image", &e.Image)),
-		counts("keep", &e.Keep),
-	)
-}
+func (*Export) name() string { return CommandExport }
 
 // Import restores a backup that was made through the API. It has either a Chroma or a Vald, which may only have
 // records of this backup.
@@ -86,14 +62,7 @@ type Import struct {
 	Before   *time.Time `help:"Restore the latest snapshot from before this time."`
 }
 
-func (i *Import) flags() (string, []flag) {
-	return CommandImport, append(slices.Concat(i.Chroma.flags(""), i.Vald.flags(), i.Choice.flags()),
-		text("folder", &i.Folder),
-		text("of", &i.Of),
-		optional(text("snapshot", &i.Snapshot)),
-		timestamp("before", &i.Before),
-	)
-}
+func (*Import) name() string { return CommandImport }
 
 // Copy records from one Chroma to another.
 type Copy struct {
@@ -107,12 +76,4 @@ type Copy struct {
 	Yes         bool   `help:"Overwrite and delete. Without it, the command writes nothing if it would have to."`
 }
 
-func (c *Copy) flags() (string, []flag) {
-	return CommandCopy, append(slices.Concat(c.Source.flags("source-"), c.Target.flags("target-"), c.Choice.flags()),
-		boolean("only-missing", &c.OnlyMissing, false),
-		boolean("delete", &c.Delete, false),
-		boolean("delete-last", &c.DeleteLast, false),
-		boolean("dry-run", &c.DryRun, false),
-		boolean("yes", &c.Yes, false),
-	)
-}
+func (*Copy) name() string { return CommandCopy }

@@ -8,6 +8,4 @@ type Tenants struct {
 	Postgres string `help:"URL of the database, without credentials." required:""`
 }
 
-func (t *Tenants) flags() (string, []flag) {
-	return CommandTenants, []flag{text("postgres", &t.Postgres)}
-}
+func (*Tenants) name() string { return CommandTenants }
