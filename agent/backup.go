@@ -21,6 +21,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/chromaapi"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/internal/retry"
 )
 
 // Backup the database of a running server.
@@ -28,8 +29,8 @@ type Backup struct {
 	Repository
 	arguments.Backup
 
-	// Patience is how long the server can be down, for example during an upgrade.
-	Patience time.Duration `default:"5m" help:"How long to wait for the agent."`
+	// RetryTimeout is how long the server can be down, for example during an upgrade.
+	RetryTimeout time.Duration `default:"5m" help:"How long to wait for the agent." name:"patience"`
 }
 
 // Run writes what the snapshot has, or why there is none.
@@ -79,7 +80,7 @@ func verifyCopy(ctx context.Context, folder string) (contents backup.Contents, s
 // throughAgent returns the API of the server, which the agent beside it relays.
 func (b Backup) throughAgent() *chromaapi.Server {
 	return chromaapi.New(chromaapi.Config{
-		URL: b.Agent, Transport: b, Patience: b.Patience, FirstContact: b.Patience,
+		URL: b.Agent, Transport: b, RetryTimeout: b.RetryTimeout, FirstContact: b.RetryTimeout,
 		Tenants: func(ctx context.Context) (tenants []string, err error) {
 			response, err := b.request(ctx, http.MethodGet, report.PathTenants)
 			if err != nil {
@@ -105,18 +106,13 @@ var errUnknownFormat = errors.New("the agent does not know the format of the dat
 
 // fetch a copy of the database, and return when it was begun. Until the kubelet has mounted a new password, the agent refuses the request.
 func (b Backup) fetch(ctx context.Context, folder string) (began time.Time, err error) {
-	for deadline := time.Now().Add(b.Patience); ; {
+	// After an interruption, the last failure tells the user more than the error of the context.
+	_ = retry.Policy{Timeout: b.RetryTimeout, Pause: 2 * time.Second}.Do(ctx, func() (transient bool, _ error) {
 		began = time.Now()
-		again, err := b.try(ctx, folder)
-		if err == nil || !again || time.Now().After(deadline) {
-			return began, err
-		}
-		select {
-		case <-ctx.Done():
-			return began, err
-		case <-time.After(2 * time.Second):
-		}
-	}
+		transient, err = b.try(ctx, folder)
+		return transient, err
+	})
+	return began, err
 }
 
 // try to fetch a copy, and say whether another try can help.

@@ -9,6 +9,8 @@ import (
 	"net/url"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
+
 	"github.com/function-chroma/function-chroma/agent/access"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
@@ -17,12 +19,9 @@ import (
 // rebuild the indexes that prepare deleted. The server builds an index at the first request to its collection. To save memory, the agent
 // requests one collection after the other.
 func (w Watch) rebuild(ctx context.Context, log func(error)) {
-	for w.get(ctx, access.Heartbeat) != nil {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(time.Second):
-		}
+	answers := func(ctx context.Context) (bool, error) { return w.get(ctx, access.Heartbeat) == nil, nil }
+	if wait.PollUntilContextCancel(ctx, time.Second, true, answers) != nil {
+		return
 	}
 	collections, err := volume.Unbuilt(ctx, w.Folder)
 	for _, c := range collections {

@@ -7,6 +7,8 @@ import (
 	"os"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
+
 	"github.com/function-chroma/function-chroma/agent/volume"
 )
 
@@ -67,13 +69,8 @@ func (r Relay) pass(folder string, log func(error)) (end bool) {
 
 // awaitChange returns when the container must end for a new status, or when the Pod ends.
 func (r Relay) awaitChange(ctx context.Context, folder string, log func(error)) {
-	for !r.pass(folder, log) {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(untilReported):
-		}
-	}
+	changed := func(context.Context) (bool, error) { return r.pass(folder, log), nil }
+	_ = wait.PollUntilContextCancel(ctx, untilReported, true, changed)
 }
 
 // inPod says whether a kubelet has created the file for the termination message.

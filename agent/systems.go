@@ -19,7 +19,7 @@ import (
 
 // Connecting is a command that uses the API of a Chroma.
 type Connecting struct {
-	Patience time.Duration `default:"5m" help:"How long to wait for a server that does not answer."`
+	RetryTimeout time.Duration `default:"5m" help:"How long to wait for a server that does not answer." name:"patience"`
 }
 
 // connect to a Chroma with the token and the certificate in its folders.
@@ -27,7 +27,7 @@ func (c Connecting) connect(to arguments.Chroma, config chromaapi.Config) (*chro
 	if to.Server == "" {
 		return nil, errors.New("the URL of a server is missing")
 	}
-	config.URL, config.Patience, config.FirstContact = to.Server, c.Patience, c.Patience
+	config.URL, config.RetryTimeout, config.FirstContact = to.Server, c.RetryTimeout, c.RetryTimeout
 	config.Waiting = func(cause error) { fmt.Fprintf(os.Stderr, "waiting for %s: %v\n", to.Server, cause) }
 	if to.Tokens != "" {
 		files, err := access.ReadSecret(to.Tokens)

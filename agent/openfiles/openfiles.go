@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/prometheus/procfs"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
@@ -41,14 +42,7 @@ func (r *Raiser) Run(ctx context.Context, log func(error)) {
 		log(fmt.Errorf("cannot hide the agent's Secrets from the server: %w", err))
 	}
 	var servers []int
-	for {
-		servers = r.raiseAll(servers, log)
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(interval):
-		}
-	}
+	wait.Until(func() { servers = r.raiseAll(servers, log) }, interval, ctx.Done())
 }
 
 // raiseAll returns the processes that it has found. It does not list the files of known ones, which can have thousands.

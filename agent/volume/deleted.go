@@ -49,9 +49,9 @@ func followDeleted(ctx context.Context, db *sqlite.Running, s state.State, cutof
 
 // removal is how the removal of entries waits for the server. No history is shortened before it, so it hurries when a merge would.
 func removal(disk filesystem.Space) sqlite.Write {
-	how := sqlite.Write{Patience: time.Second, Unsynced: true, WithoutReaders: true}
+	how := sqlite.Write{Timeout: time.Second, Unsynced: true, WithoutReaders: true}
 	if disk.Full() {
-		how.Patience, how.Insist = 20*time.Millisecond, time.Second
+		how.Timeout, how.Insist = 20*time.Millisecond, time.Second
 	}
 	return how
 }

@@ -18,7 +18,7 @@ const longLog = 20_000
 
 // briefly is how a change of a setting or of a trigger waits for the server. The data depends on it, so readers cannot delay it for ever.
 func briefly() sqlite.Write {
-	return sqlite.Write{Patience: 5 * time.Second, WithoutReaders: true, Insist: 5 * time.Second}
+	return sqlite.Write{Timeout: 5 * time.Second, WithoutReaders: true, Insist: 5 * time.Second}
 }
 
 // Keep the log of a running server, unless the volume is almost full. `chroma vacuum` and a reset of the server let it delete the log,

@@ -85,7 +85,7 @@ func (n *nightly) write(nights int) {
 func (n *nightly) number(statement string, arguments ...any) (found int64) {
 	v, err := chromadb.OpenAny(n.t.Context(), n.folder, sqlite.OpenRunning)
 	must(n.t, err)
-	must(n.t, v.Write(n.t.Context(), sqlite.Write{Patience: 5 * time.Second}, func(v sqlite.Writer) (err error) {
+	must(n.t, v.Write(n.t.Context(), sqlite.Write{Timeout: 5 * time.Second}, func(v sqlite.Writer) (err error) {
 		found, err = v.Number(n.t.Context(), statement, arguments...)
 		return err
 	}))

@@ -77,7 +77,7 @@ func TestKeepFailsNoRequest(t *testing.T) {
 			defer db.Close()
 			want, stop := additions(t, n.folder), n.keepRequesting()
 			for range 20 {
-				must(t, db.Write(t.Context(), sqlite.Write{Patience: time.Minute, WithoutReaders: true}, func(db sqlite.Writer) error {
+				must(t, db.Write(t.Context(), sqlite.Write{Timeout: time.Minute, WithoutReaders: true}, func(db sqlite.Writer) error {
 					return errors.Join(chromadb.SetPurge(t.Context(), db, true), db.Exec(t.Context(),
 						`DROP TRIGGER function_chroma_lists_left; DROP TRIGGER function_chroma_log_kept; DROP TRIGGER function_chroma_collection_created`))
 				}))
@@ -148,7 +148,7 @@ func TestLockedOutReadersLetTheWALRestart(t *testing.T) {
 	t.Parallel()
 	n, db := besideIdleServer(t)
 	for range 20 {
-		must(t, db.Write(t.Context(), sqlite.Write{Patience: 5 * time.Second, WithoutReaders: true}, func(db sqlite.Writer) error {
+		must(t, db.Write(t.Context(), sqlite.Write{Timeout: 5 * time.Second, WithoutReaders: true}, func(db sqlite.Writer) error {
 			return db.Exec(t.Context(), `INSERT INTO written VALUES (zeroblob(1 << 20))`)
 		}))
 		left, err := db.Checkpoint(t.Context(), sqlite.CheckpointPassive)
@@ -168,7 +168,7 @@ func TestLockedOutReadersLetTheWALRestart(t *testing.T) {
 func TestSlowWriteUnlocksReaders(t *testing.T) {
 	t.Parallel()
 	n, db := besideIdleServer(t)
-	must(t, db.Write(t.Context(), sqlite.Write{Patience: 5 * time.Second, WithoutReaders: true}, func(sqlite.Writer) error {
+	must(t, db.Write(t.Context(), sqlite.Write{Timeout: 5 * time.Second, WithoutReaders: true}, func(sqlite.Writer) error {
 		_, err := n.chroma.Collections(t.Context())
 		return err
 	}))
@@ -182,7 +182,7 @@ func TestWriteLeavesLockOfOwnReader(t *testing.T) {
 	must(t, err)
 	defer backup.Close()
 	write := func(withoutReaders bool) error {
-		return db.Write(t.Context(), sqlite.Write{Patience: 200 * time.Millisecond, WithoutReaders: withoutReaders}, func(db sqlite.Writer) error {
+		return db.Write(t.Context(), sqlite.Write{Timeout: 200 * time.Millisecond, WithoutReaders: withoutReaders}, func(db sqlite.Writer) error {
 			return db.Exec(t.Context(), `INSERT INTO written VALUES (1)`)
 		})
 	}

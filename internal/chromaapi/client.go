@@ -17,14 +17,12 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/retry"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 )
 
 // longestRequest after which a request is repeated. One can hang for good in a frontend of distributed Chroma.
 const longestRequest = 3 * time.Minute
-
-// longestPause between two attempts.
-const longestPause = 5 * time.Second
 
 // A request to the server. All requests of this package can be repeated.
 type request struct {
@@ -67,6 +65,9 @@ func (e *statusError) Is(target error) bool {
 		strings.Contains(message, "message length too large") || strings.Contains(message, "too many sql variables")
 }
 
+// RetryAfter lengthens the pause before the next attempt.
+func (e *statusError) RetryAfter() time.Duration { return min(e.retryAfter, time.Minute) }
+
 func statusOf(err error) int {
 	if answer, ok := errors.AsType[*statusError](err); ok {
 		return answer.status
@@ -100,43 +101,20 @@ func isTransient(err error) bool {
 	}
 }
 
-// persist repeats an attempt while its error is transient, and the patience lasts.
-func (s *Server) persist(ctx context.Context, patience time.Duration, attempt func() (again bool, err error)) error {
-	var deadline time.Time
-	for pause := 100 * time.Millisecond; ; pause = min(2*pause, longestPause) {
-		again, err := attempt()
-		if deadline.IsZero() {
-			deadline = time.Now().Add(patience)
-		}
-		if ctx.Err() != nil && err != nil {
-			return ctx.Err()
-		}
-		if !again || time.Now().After(deadline) {
-			return err
-		}
-		if pause == longestPause && s.config.Waiting != nil {
-			s.config.Waiting(err)
-		}
-		wait := pause
-		if answer, ok := errors.AsType[*statusError](err); ok {
-			wait = max(wait, min(answer.retryAfter, time.Minute))
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(wait):
-		}
-	}
+func (s *Server) retry(ctx context.Context, timeout time.Duration, attempt func() (transient bool, err error)) error {
+	return retry.Policy{
+		Timeout: timeout, Pause: 100 * time.Millisecond, MaxPause: 5 * time.Second, Waiting: s.config.Waiting,
+	}.Do(ctx, attempt)
 }
 
 // call the server until it answers, and decode the answer unless into is nil.
 func (s *Server) call(ctx context.Context, r request, into any) error {
-	return s.callWithin(ctx, s.config.Patience, r, into)
+	return s.callWithin(ctx, s.config.RetryTimeout, r, into)
 }
 
-func (s *Server) callWithin(ctx context.Context, patience time.Duration, r request, into any) error {
+func (s *Server) callWithin(ctx context.Context, timeout time.Duration, r request, into any) error {
 	var answer []byte
-	err := s.persist(ctx, patience, func() (again bool, err error) {
+	err := s.retry(ctx, timeout, func() (transient bool, err error) {
 		answer, err = s.send(ctx, r)
 		return isTransient(err), err
 	})

@@ -27,7 +27,7 @@ func (r records) ask(ctx context.Context, ask request, into any) error {
 	if r.can.distributed() {
 		timeout = distributedTimeout
 	}
-	if err := r.server.persist(ctx, r.server.config.Patience, func() (again bool, err error) {
+	if err := r.server.retry(ctx, r.server.config.RetryTimeout, func() (transient bool, err error) {
 		if answer, err = r.server.send(ctx, ask); !r.failsAlone(ctx, err) {
 			since = time.Time{}
 		} else if since.IsZero() {
@@ -66,7 +66,7 @@ func (r records) count(ctx context.Context) (count int, err error) {
 // call sends a request about some records. They are at fault if it fails again between two successful counts.
 func (r records) call(ctx context.Context, ask request) (answer json.RawMessage, err error) {
 	counted := false
-	err = r.server.persist(ctx, r.server.config.Patience, func() (again bool, err error) {
+	err = r.server.retry(ctx, r.server.config.RetryTimeout, func() (transient bool, err error) {
 		answer, err = r.server.send(ctx, ask)
 		if statusOf(err) == http.StatusInternalServerError && isTransient(err) {
 			if _, err := r.count(ctx); err != nil {

@@ -32,7 +32,7 @@ func (s *Server) Examine(ctx context.Context, collection transfer.Collection) (t
 	collection.Probes = probes(collection.Dimension)
 	var measured []measurement
 	// A wrong guess would stay in the target, so a failure is worth some more attempts.
-	err = s.persist(ctx, time.Second, func() (again bool, err error) {
+	err = s.retry(ctx, time.Second, func() (transient bool, err error) {
 		measured, err = s.open(collection).measure(ctx, collection.Probes)
 		return statusOf(err) == http.StatusInternalServerError, err
 	})

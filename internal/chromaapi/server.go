@@ -24,14 +24,14 @@ type Config struct {
 	Transport http.RoundTripper
 	// Tenants lists all tenants, which the API cannot. Nil: only that of the token is read, unless others are chosen.
 	Tenants func(ctx context.Context) ([]string, error)
-	// Patience is how long a request is repeated, for example while the server restarts. 0: five minutes.
-	Patience time.Duration
+	// RetryTimeout is how long a request is repeated, for example while the server restarts. 0: five minutes.
+	RetryTimeout time.Duration
 	// Waiting can be nil. It gets the cause every few seconds while a request is repeated, from several goroutines.
 	Waiting func(cause error)
 	// Loading can be nil. It gets the number of chosen collections of a single node, before the first is read. Such a
 	// server keeps the index of each in memory from then on. An error ends the work.
 	Loading func(collections int) error
-	// FirstContact is the patience before the first answer, when the address can be wrong. 0: five seconds.
+	// FirstContact is the timeout before the first answer, when the address can be wrong. 0: five seconds.
 	FirstContact time.Duration
 }
 
@@ -51,7 +51,8 @@ type Server struct {
 // New returns a server. It connects at the first call.
 func New(config Config) *Server {
 	config.URL = strings.TrimSuffix(strings.TrimRight(config.URL, "/"), "/api/v2")
-	config.Patience, config.FirstContact = cmp.Or(config.Patience, 5*time.Minute), cmp.Or(config.FirstContact, 5*time.Second)
+	config.RetryTimeout = cmp.Or(config.RetryTimeout, 5*time.Minute)
+	config.FirstContact = cmp.Or(config.FirstContact, 5*time.Second)
 	// A redirect would take the token to another server.
 	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	return &Server{config: config, client: &http.Client{Transport: config.Transport, CheckRedirect: stay}}

@@ -69,7 +69,7 @@ func must(t testing.TB, err error) {
 func (s *system) api() *chromaapi.Server { return apiAt(s.running.URL) }
 
 func apiAt(address string) *chromaapi.Server {
-	return chromaapi.New(chromaapi.Config{URL: address, Patience: time.Minute})
+	return chromaapi.New(chromaapi.Config{URL: address, RetryTimeout: time.Minute})
 }
 
 // A call is a request about records, as a proxy sees it.

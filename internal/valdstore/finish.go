@@ -106,6 +106,11 @@ func (w *writer) settle(ctx context.Context) error {
 	return errors.Join(ctx.Err(), w.agents.failures())
 }
 
+// A finalError is a failure of an agent that no retry fixes.
+type finalError struct{ error }
+
+func (e finalError) Unwrap() error { return e.error }
+
 // indexAndSave ends when the agent was idle twice in a row. Both calls return at once while Vald does the same work for another
 // caller, so only a save that begins on an idle agent is sure to have everything.
 func (a agent) indexAndSave(ctx context.Context) error {

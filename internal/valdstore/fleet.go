@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/function-chroma/function-chroma/internal/retry"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 )
 
@@ -25,15 +26,15 @@ type fleet struct {
 }
 
 // survey waits until all agents answer, and then does without the others.
-func (s *Store) survey(ctx context.Context, patience time.Duration) (found *fleet, err error) {
-	err = repeat(ctx, patience, s.timing.pause, func() error {
+func (s *Store) survey(ctx context.Context, timeout time.Duration) (found *fleet, err error) {
+	err = retry.Policy{Timeout: timeout, Pause: s.timing.pause}.Do(ctx, func() (transient bool, _ error) {
 		if found = s.findAgents(ctx); len(found.gaps) > 0 {
-			return errors.New(strings.Join(found.gaps, ", "))
+			return true, errors.New(strings.Join(found.gaps, ", "))
 		}
 		if len(found.agents) == 0 {
-			return errors.New("the gateway knows none")
+			return true, errors.New("the gateway knows none")
 		}
-		return nil
+		return false, nil
 	})
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
@@ -221,4 +222,13 @@ func (a agent) watch(ctx context.Context, call func(context.Context) error) erro
 		return fmt.Errorf("the call was stopped: %w", context.Cause(watched))
 	}
 	return err
+}
+
+func sleep(ctx context.Context, duration time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(duration):
+		return nil
+	}
 }

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/function-chroma/function-chroma/internal/retry"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 )
@@ -23,7 +24,7 @@ type reader struct {
 	dimension int
 	settings  settings
 	timing    timing
-	patience  time.Duration
+	timeout   time.Duration
 	// listed is nil before IDs.
 	listed atomic.Pointer[listing]
 }
@@ -41,8 +42,8 @@ type member struct {
 	unnamed atomic.Pointer[valdclient.UnreadableError]
 }
 
-func newReader(of *fleet, timing timing, patience time.Duration) *reader {
-	r := &reader{dimension: int(of.index.Dimension), settings: settingsOf(of.index), timing: timing, patience: patience}
+func newReader(of *fleet, timing timing, timeout time.Duration) *reader {
+	r := &reader{dimension: int(of.index.Dimension), settings: settingsOf(of.index), timing: timing, timeout: timeout}
 	for _, a := range of.agents {
 		r.members = append(r.members, &member{agent: a})
 	}
@@ -54,12 +55,13 @@ func (r *reader) call(ctx context.Context, m *member, call func(context.Context)
 	if m.failure.Load() != nil {
 		return
 	}
-	err := repeat(ctx, r.patience, r.timing.pause, func() error {
+	err := retry.Policy{Timeout: r.timeout, Pause: r.timing.pause}.Do(ctx, func() (transient bool, _ error) {
 		err := m.watch(ctx, call)
 		if err != nil && ctx.Err() == nil {
 			m.interrupted.Store(true)
 		}
-		return err
+		_, final := errors.AsType[finalError](err)
+		return !final, err
 	})
 	if err != nil && ctx.Err() == nil {
 		m.failure.CompareAndSwap(nil, new(fmt.Errorf("%s has failed: %w", m.agent, err)))

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/function-chroma/function-chroma/internal/retry"
 	"github.com/function-chroma/function-chroma/test/e2e/vald/standin"
 )
 
@@ -67,11 +68,11 @@ func (v *vald) run(program, name, host string, port int, config object) *server 
 		v.must(command.Start())
 		s.kill = sync.OnceFunc(func() { _, _ = command.Process.Kill(), command.Wait() })
 		v.Cleanup(s.kill)
-		if err := repeat(v.Context(), 30*time.Second, time.Second/10, func() error {
+		if err := (retry.Policy{Timeout: 30 * time.Second, Pause: time.Second / 10}).Do(v.Context(), func() (transient bool, _ error) {
 			ctx, cancel := context.WithTimeout(v.Context(), 5*time.Second)
 			defer cancel()
 			_, err := s.IndexInfo(ctx)
-			return err
+			return true, err
 		}); err != nil {
 			text, _ := os.ReadFile(log.Name())
 			v.Fatalf("%s does not answer: %v\n%.3000s", name, err, text)

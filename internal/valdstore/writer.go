@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/function-chroma/function-chroma/internal/retry"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 )
@@ -68,14 +69,14 @@ func (s *Store) newWriter(ctx context.Context, of *fleet) (*writer, error) {
 // call repeats a call of the gateway while it or an agent restarts.
 func (w *writer) call(ctx context.Context, call func(context.Context) error) error {
 	timing := w.store.timing
-	err := repeat(ctx, timing.write, timing.pause, func() error {
+	err := retry.Policy{Timeout: timing.write, Pause: timing.pause}.Do(ctx, func() (transient bool, _ error) {
 		ctx, cancel := context.WithTimeout(ctx, timing.answer)
 		defer cancel()
 		err := call(ctx)
 		if valdclient.IsInvalid(err) {
-			return finalError{transfer.RecordError{Cause: err}}
+			return false, transfer.RecordError{Cause: err}
 		}
-		return err
+		return true, err
 	})
 	if err != nil {
 		return fmt.Errorf("the gateway of Vald has failed: %w", err)

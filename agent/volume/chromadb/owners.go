@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/internal/retry"
 )
 
 // longestLock for which Owners waits. Without WAL mode, each write of the server locks out readers.
@@ -14,12 +15,10 @@ const longestLock = 30 * time.Second
 // Owners reads the tenant and the database of the collection with an ID, beside a running server. With an empty ID, it reads those of all.
 // It reads unknown formats too: after an upgrade of Chroma, limited tokens must keep working.
 func Owners(ctx context.Context, folder, id string, found func(id, tenant, database string)) error {
-	for began := time.Now(); ; {
-		if err := readOwners(ctx, folder, id, found); !sqlite.IsBusy(err) || ctx.Err() != nil || time.Since(began) > longestLock {
-			return err
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
+	return retry.Policy{Timeout: longestLock, Pause: 10 * time.Millisecond}.Do(ctx, func() (bool, error) {
+		err := readOwners(ctx, folder, id, found)
+		return sqlite.IsBusy(err), err
+	})
 }
 
 func readOwners(ctx context.Context, folder, id string, found func(id, tenant, database string)) (err error) {

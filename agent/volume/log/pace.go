@@ -129,7 +129,7 @@ func (b *RunningPace) transaction(ctx context.Context, write func(sqlite.Writer)
 }
 
 func (b *RunningPace) withoutReaders() sqlite.Write {
-	return sqlite.Write{Patience: waitForReaders, Stop: b.Stop, Unsynced: true, WithoutReaders: true}
+	return sqlite.Write{Timeout: waitForReaders, Stop: b.Stop, Unsynced: true, WithoutReaders: true}
 }
 
 // hurryIfFull stops waiting for readers for a while if the volume is almost full.

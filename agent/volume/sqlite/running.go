@@ -5,6 +5,8 @@ import (
 	"errors"
 	"os"
 	"time"
+
+	"github.com/function-chroma/function-chroma/internal/retry"
 )
 
 // Running is the database of a running server. SQLite itself refuses writes through it. Only Write has a connection that may write.
@@ -39,15 +41,15 @@ func (r *Running) Close() error {
 
 // A Write beside the server.
 type Write struct {
-	// Patience is how long the write waits for the server's locks. Closing Stop ends the wait too.
-	Patience time.Duration
-	Stop     <-chan struct{}
+	// Timeout is how long the write waits for the server's locks. Closing Stop ends the wait too.
+	Timeout time.Duration
+	Stop    <-chan struct{}
 	// Unsynced says that a power failure may undo the write. A sync keeps the server waiting.
 	Unsynced bool
 	// WithoutReaders waits until the server has no transaction, and lets none begin. Otherwise the write fails a request that reads and then
 	// writes. Such a write must be short, and cannot drop a table or an index.
 	WithoutReaders bool
-	// Insist is the patience of a second attempt that ignores readers. Nothing shows whether a reader will write, so it can fail a request.
+	// Insist is the timeout of a second attempt that ignores readers. Nothing shows whether a reader will write, so it can fail a request.
 	// Zero: there is no second attempt.
 	Insist time.Duration
 }
@@ -62,24 +64,23 @@ func (r *Running) Write(ctx context.Context, how Write, write func(Writer) error
 	if err != nil {
 		return err
 	}
-	for deadline := time.Now().Add(how.Patience); ; time.Sleep(5 * time.Millisecond) {
+	locked := false
+	attempt := func() (transient bool, _ error) {
 		began, err := r.tryWrite(ctx, how, wal, write)
-		if began || !IsBusy(err) {
-			return err
-		}
-		if time.Now().After(deadline) {
-			if how.Insist == 0 {
-				return err
-			}
-			deadline, how.WithoutReaders, how.Insist = time.Now().Add(how.Insist), false, 0
-			continue
-		}
 		select {
 		case <-how.Stop:
-			return err
+			locked = false
 		default:
+			locked = !began && IsBusy(err)
 		}
+		return locked, err
 	}
+	policy := retry.Policy{Timeout: how.Timeout, Pause: 5 * time.Millisecond}
+	if err := policy.Do(ctx, attempt); !locked || how.Insist == 0 || ctx.Err() != nil {
+		return err
+	}
+	policy.Timeout, how.WithoutReaders = how.Insist, false
+	return policy.Do(ctx, attempt)
 }
 
 func (r *Running) prepareWrite(ctx context.Context, how Write) (wal bool, err error) {
