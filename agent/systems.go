@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/chromaapi"
 	tokens "github.com/function-chroma/function-chroma/internal/token"
 	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/internal/trust"
 )
 
 // Connecting is a command that uses the API of a Chroma.
@@ -47,9 +48,9 @@ func (c Connecting) connect(to arguments.Chroma, config chromaapi.Config) (*chro
 			return nil, err
 		}
 	}
-	trust, err := chromaapi.Trust(pem[0], pem[1])
+	trusted, err := trust.Config(pem[0], pem[1])
 	// A proxy in the Secret of the repository is only for restic.
-	config.Transport = &http.Transport{TLSClientConfig: trust, MaxIdleConnsPerHost: 8, IdleConnTimeout: 30 * time.Second}
+	config.Transport = &http.Transport{TLSClientConfig: trusted, MaxIdleConnsPerHost: 8, IdleConnTimeout: 30 * time.Second}
 	return chromaapi.New(config), err
 }
 

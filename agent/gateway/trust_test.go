@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/function-chroma/function-chroma/internal/trust"
 	"github.com/function-chroma/function-chroma/test/mounted"
 )
 
@@ -54,6 +55,7 @@ func TestTrustedServers(t *testing.T) {
 	const name = "demo-rw.apps.svc"
 	authority := issue(t, nil)
 	own, selfSigned := issue(t, authority, "localhost", name), issue(t, nil, name)
+	wildcard := issue(t, authority, "*.apps.svc").files("", authority.text())
 	for label, test := range map[string]struct {
 		files  map[string]string
 		server *issued
@@ -67,13 +69,26 @@ func TestTrustedServers(t *testing.T) {
 		"AnotherAuthority":   {own.files("", authority.text()), issue(t, issue(t, nil), name), false},
 		"AnotherSelfSigned":  {selfSigned.files("", selfSigned.text()), issue(t, nil, name), false},
 		"OwnWithoutAnyName":  {issue(t, authority).files("", authority.text()), issue(t, authority, name), false},
+		"RenewedWildcard":    {wildcard, issue(t, authority, "*.apps.svc"), true},
+		"NameBelowWildcard":  {wildcard, issue(t, authority, "any.apps.svc"), false},
+		"DamagedAuthority":   {own.files(authority.text(), "text"), issue(t, authority, name), false},
 		"OwnCannotBeReadYet": {nil, own, false},
 	} {
 		folder := t.TempDir()
 		mounted.Secret(t, folder, test.files)
-		err := sameCertificate(folder).VerifyConnection(tls.ConnectionState{PeerCertificates: []*x509.Certificate{test.server.Certificate}})
-		if (err == nil) != test.want {
+		state := tls.ConnectionState{PeerCertificates: []*x509.Certificate{test.server.Certificate}}
+		if err := sameCertificate(folder).VerifyConnection(state); (err == nil) != test.want {
 			t.Errorf("%s: want trust %t, got %v", label, test.want, err)
+		}
+		if test.files == nil {
+			continue
+		}
+		ofJob, err := trust.Config([]byte(test.files["tls.crt"]), []byte(test.files["ca.crt"]))
+		if err == nil {
+			err = ofJob.VerifyConnection(state)
+		}
+		if (err == nil) != test.want {
+			t.Errorf("%s in a Job: want trust %t, got %v", label, test.want, err)
 		}
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/chromaapi"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/trust"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
@@ -63,7 +64,7 @@ func (s *side) toURL(ctx context.Context, config *chromaapi.Config, transport *h
 	}
 	authority, err := s.authority.read(ctx, s.cluster, s.namespace)
 	if err == nil {
-		transport.TLSClientConfig, err = chromaapi.Trust(nil, []byte(authority))
+		transport.TLSClientConfig, err = trust.Config(nil, []byte(authority))
 	}
 	return err
 }
