@@ -15,7 +15,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/transfer"
 )
 
-// A Draft is an archive while it is written. It is a target that starts empty.
+// A Draft is an archive while it is written. It is a target that starts empty, so a backup is verified like a copy.
+// With a smaller interface, the engine would need more lines for type assertions than the trivial methods have.
 type Draft struct {
 	folder   string
 	manifest manifest
