@@ -40,7 +40,9 @@ func New(address string, options ...grpc.DialOption) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot create a client of Vald: %w", err)
 	}
-	return &Client{connection: connection, api: vald.NewValdClient(connection), agent: core.NewAgentClient(connection)}, nil
+	return &Client{
+		connection: connection, api: vald.NewValdClient(connection), agent: core.NewAgentClient(connection),
+	}, nil
 }
 
 // Close ends the connection.
@@ -113,7 +115,8 @@ func (c *Client) Remove(ctx context.Context, id string) error {
 // Search returns the nearest indexed vectors.
 func (c *Client) Search(ctx context.Context, values []float32, limit int) ([]Neighbor, error) {
 	const anyRadius, epsilon = -1, 0.1
-	config := &payload.Search_Config{Num: uint32(limit), Radius: anyRadius, Epsilon: epsilon} //nolint:gosec // It is small.
+	//nolint:gosec // The limit is small.
+	config := &payload.Search_Config{Num: uint32(limit), Radius: anyRadius, Epsilon: epsilon}
 	found, err := c.api.Search(ctx, &payload.Search_Request{Vector: values, Config: config})
 	return neighborsOf(found), err
 }

@@ -49,8 +49,8 @@ type Write struct {
 	// WithoutReaders waits until the server has no transaction, and lets none begin. Otherwise the write fails a request that reads and then
 	// writes. Such a write must be short, and cannot drop a table or an index.
 	WithoutReaders bool
-	// Insist is the timeout of a second attempt that ignores readers. Nothing shows whether a reader will write, so it can fail a request.
-	// Zero: there is no second attempt.
+	// Insist is the timeout of a second attempt that ignores readers. Nothing shows whether a reader will write, so
+	// it can fail a request. Zero: there is no second attempt.
 	Insist time.Duration
 }
 
