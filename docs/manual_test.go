@@ -22,7 +22,8 @@ func manual(t *testing.T) map[string]string {
 
 func TestEarlierReleasesHaveOnePage(t *testing.T) {
 	link := regexp.MustCompile(`\[Earlier releases\]\([^)]+\)`)
-	mention := regexp.MustCompile(`(?i)(earlier|older)\s+(releases?|agents?)\b|\breleases?\s+(?-i:[ABC])\b|3e111a46|8ec12a0e|0951e6af`)
+	mention := regexp.MustCompile(`(?i)(earlier|older)\s+(releases?|agents?)\b|\breleases?\s+(?-i:[A-D])\b|` +
+		`3e111a46|8ec12a0e|0951e6af|e7d5cfa4`)
 	for file, text := range manual(t) {
 		if found := mention.FindString(link.ReplaceAllString(text, "")); found != "" && file != "docs/earlier-releases.md" {
 			t.Errorf("%s has %q: move the sentence to docs/earlier-releases.md", file, found)

@@ -123,8 +123,8 @@ func buildAgent(release string) (string, error) {
 func releasesWithAgent(t *testing.T) []string {
 	t.Helper()
 	all := slices.Sorted(maps.Keys(earlierAgents()))
-	if !slices.Contains(all, releases.B) || !slices.Contains(all, releases.C) {
-		t.Fatalf("want the recordings of the releases B and C, got %v", all)
+	if !slices.Contains(all, releases.B) || !slices.Contains(all, releases.C) || !slices.Contains(all, releases.D) {
+		t.Fatalf("want the recordings of the releases B, C and D, got %v", all)
 	}
 	return all
 }

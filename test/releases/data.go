@@ -78,10 +78,7 @@ func (d data) record(ctx context.Context, with agent) error {
 	if err := os.MkdirAll(d.volume(), 0o755); err != nil {
 		return err
 	}
-	// With a strong key, each command of restic takes half a second.
-	initialize := exec.CommandContext(ctx, with.restic, "init", "--insecure-kdf", "--no-cache")
-	initialize.Env = append(os.Environ(), secretOf(d.repository())...)
-	if _, err := output(initialize); err != nil {
+	if err := d.createRepository(ctx, with.restic); err != nil {
 		return err
 	}
 	recorded := answers{Version: chromaVersion, Listed: map[string][]v1alpha1.BackupStatus{}}
@@ -109,6 +106,14 @@ func (d data) record(ctx context.Context, with agent) error {
 		}
 	}
 	return writeJSON(d.answers(), recorded)
+}
+
+func (d data) createRepository(ctx context.Context, restic string) error {
+	// With a strong key, each command of restic takes half a second.
+	initialize := exec.CommandContext(ctx, restic, "init", "--insecure-kdf", "--no-cache")
+	initialize.Env = append(os.Environ(), secretOf(d.repository())...)
+	_, err := output(initialize)
+	return err
 }
 
 // addBackup of the volume as it is now.

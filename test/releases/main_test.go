@@ -31,7 +31,7 @@ var buildCurrent = sync.OnceValues(func() (tree, error) {
 		return tree{}, err
 	}
 	// go test repeats a cached result unless a file has changed that the test process itself has opened.
-	for _, folder := range []string{"agent", "apis", "function", "plugin", "go.mod"} {
+	for _, folder := range []string{"agent", "apis", "function", "internal", "plugin", "go.mod"} {
 		if err := filepath.Walk(filepath.Join(source, folder), func(_ string, _ fs.FileInfo, err error) error { return err }); err != nil {
 			return tree{}, err
 		}

@@ -15,32 +15,20 @@ const (
 	fileCommit     = "commit.txt"
 	fileSurface    = "surface.txt"
 	fileData       = "data.tar.gz"
+	fileExports    = "exports.tar.gz"
 	folderExamples = "examples"
 )
 
 // Record a commit in its subfolder of testdata, and return this folder. Other files in the folder stay unchanged.
 func Record(ctx context.Context, commit, testdata, restic string) (folder string, err error) {
-	name, err := Name(ctx, commit)
+	err = withTree(ctx, commit, func(name string, released tree) error {
+		folder = filepath.Join(testdata, name)
+		return released.record(ctx, folder, restic)
+	})
 	if err != nil {
 		return "", err
 	}
-	scratch, err := os.MkdirTemp("", "release-")
-	if err != nil {
-		return "", err
-	}
-	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
-	// The overlay of the build needs the real path.
-	if scratch, err = filepath.EvalSymlinks(scratch); err != nil {
-		return "", err
-	}
-	released := tree{source: filepath.Join(scratch, "source"), built: scratch}
-	if err := Unpack(ctx, name, released.source); err != nil {
-		return "", err
-	}
-	folder = filepath.Join(testdata, name)
-	if err := released.record(ctx, folder, restic); err != nil {
-		return "", err
-	}
+	name := filepath.Base(folder)
 	// In these releases the example is a copy from Vald's documentation. The surface has its fields.
 	if name == A || name == B {
 		if err := os.Remove(filepath.Join(folder, folderExamples, "vald-single.yaml")); err != nil {
@@ -54,6 +42,28 @@ func Record(ctx context.Context, commit, testdata, restic string) (folder string
 		return "", err
 	}
 	return folder, os.WriteFile(filepath.Join(folder, fileCommit), []byte(line), 0o644)
+}
+
+// withTree unpacks a commit, and removes it after its use.
+func withTree(ctx context.Context, commit string, use func(name string, released tree) error) (err error) {
+	name, err := Name(ctx, commit)
+	if err != nil {
+		return err
+	}
+	scratch, err := os.MkdirTemp("", "release-")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
+	// The overlay of the build needs the real path.
+	if scratch, err = filepath.EvalSymlinks(scratch); err != nil {
+		return err
+	}
+	released := tree{source: filepath.Join(scratch, "source"), built: scratch}
+	if err := Unpack(ctx, name, released.source); err != nil {
+		return err
+	}
+	return use(name, released)
 }
 
 func (t tree) record(ctx context.Context, folder, restic string) error {

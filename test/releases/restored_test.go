@@ -94,8 +94,13 @@ func (s stored) withOwners() stored {
 	return out
 }
 
-// withValds adds ready agents and a gateway for each ValdRelease. The recorded clusters had a chart without workloads.
+// withValds adds ready agents and a gateway for each ValdRelease. The recordings of A to C have no such workloads.
 func (s stored) withValds() stored {
+	if slices.ContainsFunc(s, func(o *unstructured.Unstructured) bool {
+		return o.GetKind() == "Pod" && o.GetLabels()[values.LabelName] == values.ChartName
+	}) {
+		return s
+	}
 	out := slices.Clone(s)
 	for _, release := range s.without(func(o *unstructured.Unstructured) bool { return o.GetKind() != "ValdRelease" }) {
 		add := func(apiVersion, kind, app string, spec, status map[string]any) {

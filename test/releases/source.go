@@ -16,6 +16,7 @@ const (
 	A = "3e111a46"
 	B = "8ec12a0e"
 	C = "0951e6af"
+	D = "e7d5cfa4"
 )
 
 // ErrNoHistory says that git does not have a commit, for example in a shallow clone or in a source archive.

@@ -1,0 +1,47 @@
+# A product search in one cluster. The agents have their own node pool and keep their indexes on volumes. Clients use an Ingress.
+# Before you apply it, install the Vald Helm Operator, which creates the namespace, and label the Nodes: see docs/vald.md.
+apiVersion: vald.vdaas.org/v1
+kind: ValdOperatorRelease
+metadata:
+  name: my-vor
+  namespace: vald
+spec:
+  backup: # Create the Secret as docs/backup.md says, or remove these lines.
+    schedule: "0 3 * * *"
+    repositorySecret: {name: products-backup}
+    keep: {daily: 7, weekly: 4}
+  vectorEngine:
+    name: products
+    vald:
+      agent:
+        ngt:
+          dimension: 384 # The length of your vectors.
+          distanceType: cos
+          searchEdgeSize: 50 # With the default of 10, searches miss many of the nearest vectors.
+        persistentVolume:
+          enabled: true # The function computes the size from the memory of an agent.
+          storageClass: standard # A StorageClass of your cluster.
+      gateway:
+        indexReplica: 2 # Two agents store each vector.
+        serviceType: ClusterIP
+        ingress: {enabled: true, host: products.example.org}
+      indexer: {indexDuration: 1m, saveDuration: 10m} # Searches find only indexed vectors. A crash loses unsaved ones.
+      discoverer: {kind: Deployment}
+      defaults: {logLevel: info}
+      overlay:
+        # Otherwise, an agent with fewer than 100 new vectors waits up to an hour.
+        spec: {manager: {index: {indexer: {auto_index_length: 1}}}}
+  infrastructure:
+    - clusters:
+        - {name: shop, id: shop-1} # The ValdRelease is called vald-shop: the namespace and this name.
+      active: true
+      role: production # The role and the type become labels of the ValdRelease.
+      type: on-premises
+      nodePools:
+        # For each pool: the number of Nodes, and the size of one Node.
+        agent:
+          replicas: 4
+          machineResource: {cpu: "16", memory: 64Gi}
+        general:
+          replicas: 2
+          machineResource: {cpu: "4", memory: 8Gi}
