@@ -72,17 +72,20 @@ func Current(object *unstructured.Unstructured) bool {
 	return conditionIn(object, "Synced")["observedGeneration"] == generation
 }
 
-// Manifest in an observed Object, empty when it has none.
+// Manifest returns the one in an observed Object. It is empty if the Object is nil or has none.
 func Manifest(object *unstructured.Unstructured) *unstructured.Unstructured {
-	manifest, ok, _ := unstructured.NestedMap(object.Object, "spec", "forProvider", "manifest")
-	if !ok {
-		manifest = map[string]any{}
+	manifest := &unstructured.Unstructured{}
+	if object != nil {
+		manifest.Object, _, _ = unstructured.NestedMap(object.Object, "spec", "forProvider", "manifest")
 	}
-	return &unstructured.Unstructured{Object: manifest}
+	return manifest
 }
 
-// Trouble that the provider reports about an Object, empty without any.
+// Trouble that the provider reports about an Object, empty without any. The Object can be nil.
 func Trouble(object *unstructured.Unstructured) string {
+	if object == nil {
+		return ""
+	}
 	if synced := ConditionOf(object, "Synced"); synced.Status == metav1.ConditionFalse {
 		return synced.Message
 	}

@@ -2,14 +2,13 @@ package singlenode
 
 import (
 	"fmt"
-	corev1 "k8s.io/api/core/v1"
 	"path"
-	"slices"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/access"
 	"github.com/function-chroma/function-chroma/function/gateway"
 	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -33,7 +32,7 @@ func (w world) withoutAccess() finding.Finding {
 	case w.agent().Image == "":
 		return finding.Finding{Reason: finding.AccessNeedsAgent, Detail: "The function does not know its own image."}
 	// Only a restart by a user tries the same image again.
-	case w.pod != nil && !hasAgent(w.pod) && failed.Refused != "" &&
+	case w.pod != nil && !w.pod.hasAgent() && failed.Refused != "" &&
 		path.Base(failed.Refused) == path.Base(w.agent().Image):
 		return finding.Finding{
 			Reason: finding.AccessNeedsAgent,
@@ -46,16 +45,15 @@ func (w world) withoutAccess() finding.Finding {
 // accessState says what keeps a Pod with access control from starting. None: nothing does.
 func (w world) accessState() finding.Finding {
 	access := w.chroma.Spec.Access
-	if access == nil || protocol.Ended(w.pod) || refusedByAgent(w.pod) {
+	if access == nil || protocol.Ended(w.pod.Pod) || w.pod.refusedByAgent() {
 		return finding.Finding{}
 	}
-	if failure := w.agentFailure(); failure != "" {
+	if failure := w.pod.agentFailure(w.restore, w.Now); failure != "" {
 		return finding.Finding{Reason: finding.AccessNeedsAgent, Detail: failure}
 	}
 	// Without the proxy, the probes do not reach the server.
-	if i := slices.IndexFunc(w.pod.Status.ContainerStatuses, isWatch); i >= 0 && !isReady(w.pod) {
-		watch := w.pod.Status.ContainerStatuses[i]
-		if found := findingOf(watch); watch.State.Running == nil && !found.None() {
+	if watch := statusOf(w.pod.Status.ContainerStatuses, objects.Watch); watch != nil && !w.pod.isReady() {
+		if found := findingOf(*watch); watch.State.Running == nil && !found.None() {
 			return finding.Finding{
 				Reason: finding.AccessNeedsAgent,
 				Detail: fmt.Sprintf("The agent does not run (%s).", found.Reason),
@@ -63,10 +61,8 @@ func (w world) accessState() finding.Finding {
 		}
 	}
 	// The kubelet waits for the Secrets before it starts a container.
-	mounted := slices.ContainsFunc(w.pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionTrue
-	})
-	if w.pod.Spec.NodeName != "" && !mounted && !isReady(w.pod) && w.Now.Sub(w.pod.CreationTimestamp.Time) > bindingTime {
+	_, mounted := w.pod.mounted()
+	if w.pod.Spec.NodeName != "" && !mounted && !w.pod.isReady() && w.Now.Sub(w.pod.CreationTimestamp.Time) > bindingTime {
 		return finding.New(finding.AccessNeedsSecrets, finding.Facts{"tokens-secret": access.TokensSecret.Name})
 	}
 	return finding.Finding{}
@@ -75,7 +71,7 @@ func (w world) accessState() finding.Finding {
 // servedAccess is that of the Pod if there is one, because the function can hold back a change of the spec.
 func (w world) servedAccess() *chroma.Access {
 	if w.pod != nil {
-		return access.Of(w.pod)
+		return access.Of(w.pod.Pod)
 	}
 	return w.chroma.Spec.Access
 }

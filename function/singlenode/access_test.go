@@ -36,10 +36,10 @@ func TestProxyThatDoesNotRun(t *testing.T) {
 			tc.agent.Name = objects.Watch
 			w := worldOf(nil, chroma.ChromaStatus{}, nil, nil)
 			w.Now, w.chroma.Spec.Access = time.Now(), &chroma.Access{}
-			w.pod = &corev1.Pod{Status: corev1.PodStatus{
+			w.pod = observedPod(&corev1.Pod{Status: corev1.PodStatus{
 				Conditions:        []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse, Reason: "ContainersNotReady"}},
 				ContainerStatuses: []corev1.ContainerStatus{{Name: objects.Container, Ready: tc.ready, State: running}, tc.agent},
-			}}
+			}})
 			if got := w.accessState().Reason; got != tc.want {
 				t.Errorf("\n%s\naccessState(): want %q, got %q", tc.reason, tc.want, got)
 			}

@@ -74,7 +74,7 @@ func (a assessment) planAgent(next candidate) (agentPlan, chroma.Retry) {
 		return agentPlan{}, chroma.Retry{}
 	case agent.Image == "":
 		without = "The function does not know its own image."
-	case a.restores(), a.chroma.Spec.Access != nil:
+	case a.restore.pending(), a.chroma.Spec.Access != nil:
 		// Without the agent, the server would start without its data, or open to everyone.
 	case path.Base(failed.Refused) == path.Base(agent.Image) &&
 		a.Now.Sub(failed.Last.Time) < retryAgent: // A webhook can name a mirror.
@@ -106,7 +106,7 @@ func (a assessment) refusesAgent(next candidate, agent agentPlan) string {
 // Pod that never started.
 func (a assessment) prepareArguments(next candidate) arguments.Prepare {
 	data, volume := a.record.opened(), a.volumeStatus()
-	restores := a.restores() && !data.OverrulesVolume() &&
+	restores := a.restore.pending() && !data.OverrulesVolume() &&
 		(volume == nil || len(volume.Versions) == 0 || volume.State == chroma.VolumeRefused)
 	prepare := arguments.Prepare{
 		Folder: objects.DataPath, PVC: string(a.volume.pinned), Version: next.release.Version,
@@ -130,7 +130,7 @@ func (a assessment) prepareArguments(next candidate) arguments.Prepare {
 // hasArgumentsFor says whether the agent in the Pod has the same arguments as the next one would have. A request to
 // compact changes no verdict.
 func (a assessment) hasArgumentsFor(next candidate) bool {
-	prepare, had := a.prepareArguments(next), compactArguments(a.pod)
+	prepare, had := a.prepareArguments(next), a.pod.agentArguments()
 	prepare.Compact, prepare.RemoveFolders = had.Compact, had.RemoveFolders
 	wanted := arguments.Write(&prepare)
 	return slices.ContainsFunc(
@@ -148,7 +148,7 @@ func (w world) asksVolume(r record) bool {
 	case w.pod == nil:
 		return failed.Attempts == 0 || w.Now.Sub(failed.Last.Time) >= retryAgent
 	}
-	return hasAgent(w.pod) && reportOf(w.pod) == nil && w.agentTrouble() == ""
+	return w.pod.hasAgent() && w.pod.firstReport() == nil && w.agentTrouble() == ""
 }
 
 func (w world) agentFailed(image, why string) chroma.Retry {
@@ -158,10 +158,10 @@ func (w world) agentFailed(image, why string) chroma.Retry {
 // withoutAgent says why the server has no agent, or is about to lose it.
 func (w world) withoutAgent() chroma.Retry {
 	failed := w.memory.refusals.agent
-	if w.pod != nil && !hasAgent(w.pod) && w.lacksPullSecret() {
+	if w.pod != nil && !w.pod.hasAgent() && w.pod.lacksPullSecret(w.chroma.Spec.ImagePullSecrets) {
 		return chroma.Retry{} // The next Pod may be able to pull the image.
 	}
-	if w.pod == nil || w.pod.GetDeletionTimestamp() != nil || !hasAgent(w.pod) {
+	if w.pod == nil || w.pod.GetDeletionTimestamp() != nil || !w.pod.hasAgent() {
 		return failed
 	}
 	trouble := w.agentTrouble()
@@ -171,39 +171,33 @@ func (w world) withoutAgent() chroma.Retry {
 	case failed.Attempts > 0 && !failed.Last.Before(&w.pod.CreationTimestamp):
 		return failed
 	}
-	return w.agentFailed(objects.AgentOf(w.pod).Image, trouble)
+	return w.agentFailed(objects.AgentOf(w.pod.Pod).Image, trouble)
 }
 
 // lacksPullSecret says whether the spec names a pull Secret that the Pod does not have.
-func (w world) lacksPullSecret() bool {
-	return slices.ContainsFunc(w.chroma.Spec.ImagePullSecrets, func(secret chroma.SecretReference) bool {
-		return !slices.Contains(w.pod.Spec.ImagePullSecrets, corev1.LocalObjectReference{Name: secret.Name})
+func (p *serverPod) lacksPullSecret(desired []chroma.SecretReference) bool {
+	return slices.ContainsFunc(desired, func(secret chroma.SecretReference) bool {
+		return !slices.Contains(p.Spec.ImagePullSecrets, corev1.LocalObjectReference{Name: secret.Name})
 	})
 }
 
-func hasAgent(pod *corev1.Pod) bool { return objects.AgentOf(pod) != nil }
+func (p *serverPod) hasAgent() bool { return objects.AgentOf(p.Pod) != nil }
 
 // agentTrouble says why the server should start without the agent. Empty: it should not.
 func (w world) agentTrouble() string {
 	if w.chroma.Spec.Access != nil {
 		return "" // The server would be open to everyone.
 	}
-	return w.agentFailure()
+	return w.pod.agentFailure(w.restore, w.Now)
 }
 
 // agentFailure says why the agent keeps the server from starting. Empty: it does not.
-func (w world) agentFailure() string {
-	if runs(w.pod) || w.restores() {
-		return "" // The server cannot start without its data.
+func (p *serverPod) agentFailure(restore restore, now time.Time) string {
+	since, mounted := p.mounted()
+	if !mounted || p.runs() || restore.pending() { // Without the restore, the server would lack its data.
+		return ""
 	}
-	i := slices.IndexFunc(w.pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionTrue
-	})
-	if i < 0 {
-		return "" // The volume is not mounted yet.
-	}
-	since := w.pod.Status.Conditions[i].LastTransitionTime.Time
-	for _, status := range w.pod.Status.InitContainerStatuses {
+	for _, status := range p.Status.InitContainerStatuses {
 		limit, running, ended := pullTime, status.State.Running, protocol.Terminated(status)
 		if ended != nil && ended.FinishedAt.After(since) {
 			since, limit = ended.FinishedAt.Time, crashTime
@@ -215,7 +209,7 @@ func (w world) agentFailure() string {
 		case injected && running != nil && ptr.Deref(status.Started, false): // The sidecar of a service mesh, for example.
 			since = running.StartedAt.Time
 			continue
-		case injected, running != nil, w.Now.Sub(since) <= limit, refusedByAgent(w.pod):
+		case injected, running != nil, now.Sub(since) <= limit, p.refusedByAgent():
 			return ""
 		}
 		return fmt.Sprintf("The agent did not start (%s).", cmp.Or(findingOf(status).Reason, finding.Timeout))

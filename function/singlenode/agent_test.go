@@ -67,7 +67,7 @@ func TestServerWaitsBrieflyForAgent(t *testing.T) {
 			}
 			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: objects.Container, State: tc.server}}
 			w := worldOf(nil, chroma.ChromaStatus{}, nil, nil)
-			w.pod, w.Now = pod, now
+			w.pod, w.Now = observedPod(pod), now
 			if got := w.agentTrouble(); got != tc.want {
 				t.Errorf("\n%s\nagentTrouble(): want %q, got %q", tc.reason, tc.want, got)
 			}
@@ -93,10 +93,10 @@ func TestLogOfRunningServer(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			a := assessment{world: worldOf(nil, chroma.ChromaStatus{}, nil, nil)}
 			a.settings.Agent.Image = "agent"
-			a.pod = &corev1.Pod{
+			a.pod = observedPod(&corev1.Pod{
 				Spec:   corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare}}},
 				Status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{tc.prepare}, ContainerStatuses: []corev1.ContainerStatus{tc.watch}},
-			}
+			})
 			if tc.hadData {
 				a.pod.Annotations = map[string]string{chroma.AnnotationHasData: "true"}
 			}

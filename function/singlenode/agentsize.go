@@ -45,12 +45,14 @@ func (a assessment) enlarged(next candidate, needed agentPlan) agentPlan {
 	smallest := templateOf(needed)
 	var awaited []corev1.PodTemplateSpec
 	if a.chroma.Spec.Backup != nil {
-		job := a.backups.CronJob(backupServerOf(&corev1.Pod{Spec: smallest.Spec}, *a.blueprint.spec))
+		job := a.backups.CronJob(backupServerOf(&serverPod{Pod: &corev1.Pod{Spec: smallest.Spec}}, *a.blueprint.spec))
 		awaited = append(awaited, *reconcile.Convert[corev1.PodTemplateSpec](job.Spec.JobTemplate.Spec.Template))
 	}
 	best := slices.IndexFunc(
 		options,
-		func(agent agentPlan) bool { return a.rules.Affords(templateOf(agent), smallest, a.pod, awaited...) },
+		func(agent agentPlan) bool {
+			return a.rules.Affords(templateOf(agent), smallest, a.pod.object(), awaited...)
+		},
 	)
 	if best < 0 {
 		return needed

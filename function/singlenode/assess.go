@@ -19,21 +19,18 @@ type assessment struct {
 	// invalidPod is what the API server would refuse of the blueprint's Pod.
 	invalidPod finding.Finding
 
-	volume volume
-	edit   edit
-	record record
-	// readiness has the versions that were ready on the data.
-	readiness ledger.Readiness
+	volume   volume
+	edit     edit
+	record   record
+	images   imageJudge
+	attempts attemptTracker
 	// asksAgent says that the agent must find out which versions have opened the volume, because the record was lost. The
 	// server then must not start without the agent, because nobody else can refuse a version.
 	asksAgent bool
-	// wanted is the image of the blueprint, and recovery the image that was ready last.
-	wanted, recovery candidate
-	// heldByAttempt says why a pending version forbids the wanted image. The opened versions may allow it.
+	// desired is the image of the blueprint, and recovery the image that was ready last.
+	desired, recovery candidate
+	// heldByAttempt says why a pending version forbids the desired image. The opened versions may allow it.
 	heldByAttempt finding.Finding
-
-	// refusedImage counts how often the agent has refused the image of the spec. It is zero if it has not.
-	refusedImage chroma.Retry
 
 	compaction compaction.Compaction
 
@@ -41,16 +38,8 @@ type assessment struct {
 	target target
 }
 
-// recordForVerdict leaves the verdict on lost versions to the agent.
-func (a assessment) recordForVerdict() record {
-	if a.asksAgent {
-		return a.record.withoutIncident()
-	}
-	return a.record
-}
-
-// userHash of the blueprint's Pod with the wanted image.
-func (a assessment) userHash() string { return objects.UserHash(a.blueprint.spec, a.wanted.image) }
+// userHash of the blueprint's Pod with the desired image.
+func (a assessment) userHash() string { return objects.UserHash(a.blueprint.spec, a.desired.image) }
 
 // assess a blueprint. Each step needs the ones before it.
 func (w world) assess(of blueprint) (assessment, error) {
@@ -63,35 +52,65 @@ func (w world) assess(of blueprint) (assessment, error) {
 		blueprint:  of,
 		config:     config,
 		invalidPod: invalidPod(*of.spec),
-		volume:     w.findVolume(),
-		edit:       w.findEdit(of.spec.Product),
+		volume:     findVolume(w.volumeInput(), acceptancesIn(w.chroma.GetAnnotations())...),
+		edit:       w.pod.findEdit(of.spec.Product, w.memory.record),
+		compaction: compaction.Observe(w.compactionInput()),
 	}
-	a.refusedImage = w.refusalOfImage()
-	a.record, a.readiness = w.readRecord(a.volume)
-	a.readiness = a.readiness.With(a.edit.seenReady())
-	a.record = a.withAttempt(a.record).seen(a.edit)
-	a.readiness = a.readiness.With(a.record.NotAhead(false)...)
-	a.compaction = compaction.Observe(w.compactionInput())
+	declaration := w.chroma.GetAnnotations()[chroma.AnnotationDeclaredDataVersion]
+	stored, readiness := a.volume.readRecord(w.memory.record, declaration, w.pod)
+	a.images = w.imageJudge(of, a.volume.state, readiness.With(a.edit.seenReady()))
+	a.attempts = w.attemptTracker(a.edit, a.images)
+	a.record = a.attempts.withAttempt(stored).seen(a.edit)
+	a.images.readiness = a.images.readiness.With(a.record.NotAhead(false)...)
 	a.asksAgent = w.asksVolume(a.record)
-	a.wanted = a.wantedImage(a.recordForVerdict())
-	if a.record.RecoveryImage != a.edit.readyImage && a.record.podImageIsRecoveryImage(a.edit, a.wanted.release.Version) {
-		a.record = a.record.with(a.record.WithRecoveryImage(a.edit.readyImage))
-		a.wanted = a.wantedImage(a.recordForVerdict()) // A version that has run needs no permission any more.
-	}
-	a.recovery = a.recoveryImage(a.record)
-	if a.record.attempt.Pending() && !a.wanted.allowed() {
-		opened := record{Record: a.record.opened()}
-		a.heldByAttempt, a.wanted, a.recovery = a.wanted.finding, a.wantedImage(opened), a.recoveryImage(opened)
-	} else if attempt := a.attemptWithoutPod(); attempt.Pending() && a.wanted.allowed() {
-		// A pending version allows nothing: the user can remove the permission with which it was recorded.
-		opened := record{Record: attempt.Opened}
-		if wanted := a.wantedImage(opened); !wanted.allowed() {
-			a.wanted, a.recovery = wanted, a.recoveryImage(opened)
-		}
-	}
+	a.judgeImages()
 	// A refusal counts only for the content that was refused, and the Pod's content is known only now.
 	in := w.Input
 	in.Content = a.contents()
 	a.State = protocol.Observe(in)
 	return a, nil
+}
+
+// judgeImages finds the desired image and the recovery image.
+func (a *assessment) judgeImages() {
+	desiredOn := func(r ledger.Record) candidate {
+		if a.asksAgent { // The agent gives the verdict on the lost versions.
+			r.Unknown, r.Incident = false, ""
+		}
+		return a.images.desiredImage(r)
+	}
+	a.desired = desiredOn(a.record.Record)
+	if a.record.RecoveryImage != a.edit.readyImage && a.record.podImageIsRecoveryImage(a.edit, a.desired.release.Version) {
+		a.record = a.record.with(a.record.WithRecoveryImage(a.edit.readyImage))
+		a.desired = desiredOn(a.record.Record) // A version that has run needs no permission any more.
+	}
+	data := a.record.Record
+	if a.record.attempt.Pending() && !a.desired.allowed() {
+		data = a.record.opened()
+		a.heldByAttempt, a.desired = a.desired.finding, a.images.desiredImage(data)
+	} else if attempt := a.attempts.attemptWithoutPod(a.record, a.desired); attempt.Pending() && a.desired.allowed() {
+		// A pending version allows nothing: the user can remove the permission with which it was recorded.
+		if desired := a.images.desiredImage(attempt.Opened); !desired.allowed() {
+			a.desired, data = desired, attempt.Opened
+		}
+	}
+	a.recovery = a.images.recoveryImage(data)
+}
+
+func (w world) imageJudge(of blueprint, volume volumeState, readiness ledger.Readiness) imageJudge {
+	return imageJudge{
+		name: w.chroma.GetName(), settings: w.settings.Images,
+		image: of.spec.Image, product: of.spec.Product, allowances: of.allowances,
+		keptDefault: w.memory.defaultImage, readyImage: w.memory.readyImage, readiness: readiness,
+		refused: w.refusalOfImage(), restores: w.restore.pending(), hasVolume: volume == volumeUsable,
+	}
+}
+
+func (w world) attemptTracker(e edit, images imageJudge) attemptTracker {
+	return attemptTracker{
+		stored: w.memory.attempt, storedRecord: w.memory.record, storedPod: w.memory.pod.uid,
+		pod: w.pod, edit: e, images: images, namesPod: w.namesPod, podRefused: w.LastRefused(chroma.RolePod),
+		agentFails:   w.pod != nil && w.pod.agentFailure(w.restore, w.Now) != "",
+		nodeResponds: w.pod != nil && w.lostNode(w.pod.Spec.NodeName).None(),
+	}
 }

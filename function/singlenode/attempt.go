@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/ledger"
@@ -17,21 +18,35 @@ import (
 
 // This file finds the events for transitions.go, and carries out the effects.
 
+// An attemptTracker has the evidence of whether a recorded version has started.
+type attemptTracker struct {
+	// stored, storedRecord and storedPod come from the status.
+	stored       ledger.Attempt
+	storedRecord *ledger.Record
+	storedPod    types.UID
+
+	pod    *serverPod
+	edit   edit
+	images imageJudge
+	// namesPod and podRefused explain a missing Pod. The others say whether the server of a Pod can still start.
+	namesPod, podRefused, agentFails, nodeResponds bool
+}
+
 // withAttempt returns the record after the observed state of the Pod. If it has an attempt, no server has started since
 // the attempt began.
-func (a assessment) withAttempt(r record) record {
-	r.attempt = a.memory.attempt
-	if a.pod != nil {
-		r.attempt = ledger.AttemptOfPod(a.pod.GetAnnotations())
+func (t attemptTracker) withAttempt(r record) record {
+	r.attempt = t.stored
+	if t.pod != nil {
+		r.attempt = ledger.AttemptOfPod(t.pod.GetAnnotations())
 	}
-	if report := reportOf(a.pod); report != nil {
-		r = a.withReport(r, *report)
+	if report := t.pod.firstReport(); report != nil {
+		r = t.withReport(r, *report)
 	}
 	if !r.attempt.Pending() {
 		return r
 	}
-	step := transitionOn(r.attempt.State, a.observedEvent(r))
-	r = a.withEffect(r, step.effect)
+	step := transitionOn(r.attempt.State, t.observedEvent(r))
+	r = t.withEffect(r, step.effect)
 	r.attempt = after(step, r.attempt.Opened)
 	return r
 }
@@ -45,87 +60,87 @@ func after(step transition, opened ledger.Record) ledger.Attempt {
 }
 
 // observedEvent for the attempt of a record.
-func (a assessment) observedEvent(r record) event {
+func (t attemptTracker) observedEvent(r record) event {
 	switch {
 	case r.attempt.Opened.PVCUID != r.PVCUID, r.Newer(), r.Unknown:
 		return recordUnreliable
-	case a.pod == nil:
-		return a.missingPodState(r)
-	case a.edit.manual, a.edit.seen != nil:
+	case t.pod == nil:
+		return t.missingPodState(r)
+	case t.edit.manual, t.edit.seen != nil:
 		return podEdited
 	}
-	return a.podState()
+	return t.podState()
 }
 
 // missingPodState says why there is no Pod.
-func (w world) missingPodState(r record) event {
-	switch inStatus := w.memory.record; {
+func (t attemptTracker) missingPodState(r record) event {
+	switch inStatus := t.storedRecord; {
 	case inStatus == nil, inStatus.Serial != r.Serial: // A user can have restored an older status.
 		return recordUnreliable
-	case w.LastRefused(chroma.RolePod):
+	case t.podRefused:
 		return podForbidden
-	case r.attempt.State != ledger.Recorded, w.namesPod:
+	case r.attempt.State != ledger.Recorded, t.namesPod:
 		return podVanished
 	}
 	return podNotSent
 }
 
 // podState of an existing Pod with the image that the function gave it.
-func (a assessment) podState() event {
-	server := cmp.Or(containerOf(a.pod), &corev1.ContainerStatus{})
+func (t attemptTracker) podState() event {
+	server := cmp.Or(t.pod.server(), &corev1.ContainerStatus{})
 	exited := server.RestartCount > 0 || server.LastTerminationState.Terminated != nil ||
 		server.State.Terminated != nil && server.ContainerID != ""
 	switch {
-	case exited && !hasAgent(a.pod):
+	case exited && !t.pod.hasAgent():
 		return podExitedWithoutAgent
 	case exited:
 		return podExited
 	case server.State.Running != nil:
 		return podRunning
 	}
-	node, deleting := a.pod.Spec.NodeName, a.pod.GetDeletionTimestamp() != nil
-	switch blocked := a.cannotStart(server); {
-	case deleting && (node == "" || blocked && a.lostNode(node).None()):
+	node, deleting := t.pod.Spec.NodeName, t.pod.GetDeletionTimestamp() != nil
+	switch blocked := t.cannotStart(server); {
+	case deleting && (node == "" || blocked && t.nodeResponds):
 		return podRemoved
 	case node == "":
 		return podUnscheduled
 	case blocked:
 		return podStuck
-	case !deleting && a.asksForPodImage():
+	case !deleting && t.asksForPodImage():
 		return podStarting
 	}
 	return podOvertaken
 }
 
 // cannotStart says whether something keeps the kubelet from starting the server's first container.
-func (w world) cannotStart(server *corev1.ContainerStatus) bool {
+func (t attemptTracker) cannotStart(server *corev1.ContainerStatus) bool {
 	// Before the kubelet removes a Pod, it reports a container that it never created as terminated.
 	neverCreated := server.State.Terminated != nil
 	// While a Pod with the agent ends, the kubelet forgets a failed pull. If the server has started after all, the next
 	// agent finds out.
-	endsAfterAgent := reportOf(w.pod) != nil && w.pod.GetDeletionTimestamp() != nil && server.ContainerID == ""
-	return neverCreated || endsAfterAgent || refusedForCollections(w.pod) || w.agentFailure() != "" ||
-		podFinding(w.pod).Reason == finding.ImagePullBackOff
+	endsAfterAgent := t.pod.firstReport() != nil && t.pod.GetDeletionTimestamp() != nil && server.ContainerID == ""
+	return neverCreated || endsAfterAgent || t.pod.refusedForCollections() || t.agentFails ||
+		t.pod.problem().Reason == finding.ImagePullBackOff
 }
 
-func (a assessment) asksForPodImage() bool {
-	return a.pod.GetAnnotations()[chroma.AnnotationWantedImage] == cmp.Or(a.blueprint.spec.Image, a.memory.defaultImage)
+func (t attemptTracker) asksForPodImage() bool {
+	return t.pod.sentImage() == cmp.Or(t.images.image, t.images.keptDefault)
 }
 
 // withEffect of a transition on the versions of the record.
-func (a assessment) withEffect(r record, of effect) record {
+func (t attemptTracker) withEffect(r record, of effect) record {
 	if of == allPending || of == allOpened {
 		return r
 	}
-	version := a.versionOf(imageOf(a.pod))
-	onlyPod, allowed := r.with(r.WithOnly(r.attempt.Opened, version)), a.wantedImage(r).allowed()
+	version := t.pod.version()
+	onlyPod, allowed := r.with(r.WithOnly(r.attempt.Opened, version)), t.images.desiredImage(r.Record).allowed()
 	if of == podOpenedLast && !version.IsZero() {
 		onlyPod = r.with(r.Raise(version))
 	}
 	switch {
-	case of == podPending && a.asksForPodImage(), of == onlyPodOpened && (a.asksForPodImage() || !allowed):
+	case of == podPending && t.asksForPodImage(), of == onlyPodOpened && (t.asksForPodImage() || !allowed):
 		return onlyPod
-	case of != podPending && allowed && !a.wantedImage(onlyPod.seen(a.edit)).allowed():
+	case of != podPending && allowed && !t.images.desiredImage(onlyPod.seen(t.edit).Record).allowed():
 		return onlyPod
 	}
 	return r
@@ -133,10 +148,10 @@ func (a assessment) withEffect(r record, of effect) record {
 
 // withReport adds the versions that the agent found on the volume. If the attempt began without them, it begins again
 // with the volume's versions.
-func (a assessment) withReport(r record, report chroma.VolumeStatus) record {
-	started, edited := compatibility.Version{}, a.edit.seen
+func (t attemptTracker) withReport(r record, report chroma.VolumeStatus) record {
+	started, edited := compatibility.Version{}, t.edit.seen
 	if report.State != chroma.VolumeRefused {
-		started = a.versionOf(imageOf(a.pod))
+		started = t.pod.version()
 	}
 	if r.Lost() && edited != nil && r.IsSettled(edited.Incident(r.PVCUID)) {
 		return r.afterReport(
@@ -147,7 +162,7 @@ func (a assessment) withReport(r record, report chroma.VolumeStatus) record {
 	r = r.with(r.Joined(report, started))
 	if edited == nil && !r.Unknown && !started.IsZero() &&
 		started.String() == report.LastVersion { // The volume names no repository.
-		r = r.recoverWith(a.pod.GetAnnotations()[chroma.AnnotationWantedImage], started)
+		r = r.recoverWith(t.pod.sentImage(), started)
 	}
 	opened, onVolume := r.attempt.Opened, r.OnVolume(report)
 	switch {
@@ -171,76 +186,64 @@ func (r record) afterReport(on event, onVolume *ledger.Record) record {
 
 // attemptAfter returns the state of the attempt once this reconciliation has written its record and carried out its
 // plan.
-func (a assessment) attemptAfter(raised record, plan podPlan) ledger.Attempt {
-	attempt := a.record.attempt
+func (t attemptTracker) attemptAfter(r, raised record, desired candidate, pod protocol.Policy) ledger.Attempt {
+	attempt := r.attempt
 	if !attempt.Pending() {
-		attempt = a.nextAttempt(raised)
+		attempt = t.attemptOfNextPod(r, desired.release.Version)
 	}
-	if attempt.Pending() && plan.policy == protocol.Apply {
+	if !attempt.Pending() && raised.Serial > r.Serial {
+		attempt = after(transitionOn(ledger.NoAttempt, versionRecorded), r.Record)
+	}
+	if attempt.Pending() && pod == protocol.Apply {
 		return after(transitionOn(attempt.State, podSent), attempt.Opened)
 	}
 	return attempt
 }
 
-// nextAttempt begins after the last one has ended. The Pod of the last one can still exist.
-func (a assessment) nextAttempt(raised record) ledger.Attempt {
-	attempt := a.attemptOfNextPod()
-	if !attempt.Pending() && raised.Serial > a.record.Serial {
-		return after(transitionOn(ledger.NoAttempt, versionRecorded), a.record.Record)
-	}
-	return attempt
-}
-
 // attemptOfNextPod is the attempt for the next Pod, while the Pod of an ended attempt still exists.
-func (a assessment) attemptOfNextPod() ledger.Attempt {
-	inStatus, stored := a.memory.record, a.memory.attempt
+func (t attemptTracker) attemptOfNextPod(r record, desired compatibility.Version) ledger.Attempt {
+	inStatus, stored := t.storedRecord, t.stored
 	switch {
-	case a.pod == nil, inStatus == nil:
+	case t.pod == nil, inStatus == nil:
 		return ledger.Attempt{}
-	case a.statusMissedVersion(*inStatus):
+	case t.statusMissedVersion(r, desired):
 		return after(transitionOn(ledger.NoAttempt, versionRecorded), *inStatus)
-	case inStatus.Serial == a.record.Serial && stored.Pending() && a.followsPod(stored):
+	case inStatus.Serial == r.Serial && stored.Pending() && t.followsPod(r, desired):
 		return after(transitionOn(stored.State, earlierPodStays), stored.Opened)
 	}
 	return ledger.Attempt{}
 }
 
-// attemptWithoutPod is the pending attempt, unless a Pod with the wanted image exists already.
-func (a assessment) attemptWithoutPod() ledger.Attempt {
+// attemptWithoutPod is the pending attempt, unless a Pod with the desired image exists already.
+func (t attemptTracker) attemptWithoutPod(r record, desired candidate) ledger.Attempt {
 	switch {
-	case !a.record.attempt.Pending():
-		return a.attemptOfNextPod()
-	case a.pod != nil && a.asksForPodImage():
+	case !r.attempt.Pending():
+		return t.attemptOfNextPod(r, desired.release.Version)
+	case t.pod != nil && t.asksForPodImage():
 		return ledger.Attempt{}
 	}
-	return a.record.attempt
+	return r.attempt
 }
 
-// followsPod says whether an attempt is for the next Pod, not for the observed one. It must have begun with a record
+// followsPod says whether the stored attempt is for the next Pod, not for the observed one. It must have begun with a record
 // that has the Pod's version. Both attempts can have begun with the same record.
-func (a assessment) followsPod(stored ledger.Attempt) bool {
-	opened, version := stored.Opened, a.versionOf(imageOf(a.pod))
+func (t attemptTracker) followsPod(r record, desired compatibility.Version) bool {
+	opened, version := t.stored.Opened, t.pod.version()
 	if version.IsZero() { // No attempt is for such an image: a user has declared its version.
-		return !stored.SameOpened(ledger.AttemptOfPod(a.pod.GetAnnotations()))
+		return !t.stored.SameOpened(ledger.AttemptOfPod(t.pod.GetAnnotations()))
 	}
-	return opened.Covers(version) && (!stored.SameOpened(ledger.AttemptOfPod(a.pod.GetAnnotations())) ||
-		opened.Serial < a.record.Serial && a.record.IsRaised(opened, a.wanted.release.Version))
+	return opened.Covers(version) && (!t.stored.SameOpened(ledger.AttemptOfPod(t.pod.GetAnnotations())) ||
+		opened.Serial < r.Serial && r.IsRaised(opened, desired))
 }
 
-// statusMissedVersion says whether the wanted version was recorded, but Crossplane could not write the status
+// statusMissedVersion says whether the desired version was recorded, but Crossplane could not write the status
 // afterwards. That version has not started if the status names this Pod, and the Pod has only ever run a version that
 // the status has.
-func (a assessment) statusMissedVersion(inStatus ledger.Record) bool {
-	server, wanted := containerOf(a.pod), a.wanted.release.Version
-	unchanged := a.memory.pod.uid == a.pod.GetUID() && server != nil && server.RestartCount == 0 && !a.edit.manual
-	onlyWantedIsNew := inStatus.Serial < a.record.Serial && !inStatus.Covers(wanted) && a.record.IsRaised(inStatus, wanted)
-	return unchanged && onlyWantedIsNew && inStatus.Covers(a.versionOf(imageOf(a.pod)))
-}
-
-// statusHasEndedAttempt says whether the status still has an attempt whose Pod has vanished. It must lose the attempt
-// before the next Pod is sent: if the API server refused that Pod, the attempt would count again.
-func (a assessment) statusHasEndedAttempt() bool {
-	return !a.record.attempt.Pending() && a.memory.attempt.State == ledger.Sent
+func (t attemptTracker) statusMissedVersion(r record, desired compatibility.Version) bool {
+	server, inStatus := t.pod.server(), *t.storedRecord
+	unchanged := t.storedPod == t.pod.GetUID() && server != nil && server.RestartCount == 0 && !t.edit.manual
+	onlyDesiredIsNew := inStatus.Serial < r.Serial && !inStatus.Covers(desired) && r.IsRaised(inStatus, desired)
+	return unchanged && onlyDesiredIsNew && inStatus.Covers(t.pod.version())
 }
 
 // namesPod says whether the composite names the Pod. Crossplane writes the name before it creates the Pod.

@@ -144,7 +144,7 @@ func TestBackupReady(t *testing.T) {
 			a := assessment{world: worldOf(nil, chroma.ChromaStatus{}, nil, nil)}
 			a.Now = now
 			a.chroma.Spec.Backup = &chroma.Backup{}
-			a.pod = &corev1.Pod{Spec: corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare, Image: "agent"}}}}
+			a.pod = observedPod(&corev1.Pod{Spec: corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare, Image: "agent"}}}})
 			if tc.change != nil {
 				tc.change(&a)
 			}

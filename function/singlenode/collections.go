@@ -3,9 +3,8 @@ package singlenode
 import (
 	"cmp"
 
-	corev1 "k8s.io/api/core/v1"
-
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/image"
 )
@@ -15,8 +14,8 @@ import (
 // the image again.
 
 // refusedForCollections says whether the agent in a Pod found collections that the server cannot serve.
-func refusedForCollections(pod *corev1.Pod) bool {
-	return refusedByAgent(pod) && len(reportOf(pod).Collections) > 0
+func (p *serverPod) refusedForCollections() bool {
+	return p.refusedByAgent() && len(p.firstReport().Collections) > 0
 }
 
 // refusalOfImage for the image of the spec. Without attempts there is none.
@@ -26,12 +25,12 @@ func (w world) refusalOfImage() chroma.Retry {
 	switch {
 	case w.pod == nil:
 		ended = refusal.Tried
-	case refusedForCollections(w.pod):
+	case w.pod.refusedForCollections():
 		refusal = chroma.Retry{
 			Attempts: 1, Last: w.pod.CreationTimestamp,
-			Refused: w.pod.GetAnnotations()[chroma.AnnotationWantedImage], Message: reportOf(w.pod).Message,
+			Refused: w.pod.sentImage(), Message: w.pod.firstReport().Message,
 		}
-	case w.pod.GetAnnotations()[chroma.AnnotationWantedImage] != refusal.Refused:
+	case w.pod.sentImage() != refusal.Refused:
 		refusal.Tried = true
 	default: // The next try has begun, unless the refused Pod is ending.
 		ended = refusal.Tried || w.pod.GetDeletionTimestamp() == nil
@@ -43,15 +42,15 @@ func (w world) refusalOfImage() chroma.Retry {
 }
 
 // unlessAgentRefused refuses an allowed image that the agent has refused.
-func (a assessment) unlessAgentRefused(c candidate) candidate {
-	if a.refusedImage.Attempts == 0 || a.refusedImage.Refused != c.image || !c.allowed() {
+func (j imageJudge) unlessAgentRefused(c candidate) candidate {
+	if j.refused.Attempts == 0 || j.refused.Refused != c.image || !c.allowed() {
 		return c
 	}
-	facts := finding.Facts{"version": c.release.Version.Title(), "retry": a.chroma.GetName()}
-	if !a.memory.wasReady() { // The data comes from a backup or a clone.
-		facts["retry"], facts["no-server"] = "", a.chroma.GetName()
+	facts := finding.Facts{"version": c.release.Version.Title(), "retry": j.name}
+	if j.readyImage == "" { // The data comes from a backup or a clone.
+		facts["retry"], facts["no-server"] = "", j.name
 	}
-	found := finding.Finding{Reason: finding.SettingsOutsideLimits, Detail: a.refusedImage.Message, Facts: facts}
+	found := finding.Finding{Reason: finding.SettingsOutsideLimits, Detail: j.refused.Message, Facts: facts}
 	if version := c.release.Version; version.Known() && len(version.Format().Limits) == 0 {
 		found.Reason = finding.SparseWritesUnfinished
 	}
@@ -60,11 +59,11 @@ func (a assessment) unlessAgentRefused(c candidate) candidate {
 
 // lastReadyImage takes the place of a recovery image that the record has lost with the attempt, because the refused Pod
 // vanished.
-func (a assessment) lastReadyImage(r record) candidate {
-	release, refused := image.Resolve(a.memory.readyImage, r.Last, a.settings.Images.Allowed)
+func (j imageJudge) lastReadyImage(r ledger.Record) candidate {
+	release, refused := image.Resolve(j.readyImage, r.Last, j.settings.Allowed)
 	if !refused.None() {
 		return candidate{finding: refused}
 	}
-	verdict := a.verdict(r, release.Version, nil)
-	return candidate{image: a.memory.readyImage, release: release, verdict: verdict, finding: verdict.Finding()}
+	j.allowances = nil
+	return j.judgeVersion(j.readyImage, release, r)
 }

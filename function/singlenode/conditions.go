@@ -78,21 +78,21 @@ func (w world) previousConditions() []reconcile.Condition {
 
 // upgradeFinding says which change of the spec is held back: of the image first, then of the Pod, then of the PVC.
 func (a assessment) upgradeFinding(pod podPlan, size sizePlan) finding.Finding {
-	found, metadata := a.wanted.finding, a.metadataFinding()
+	found, metadata := a.desired.finding, a.metadataFinding()
 	switch rewritten := !a.edit.rewritten.None(); {
 	case a.record.Newer():
 		return finding.New(finding.VersionRecordNewer, nil)
 	case a.volume.state == volumeLost, a.volume.state == volumeDeleting:
-		return a.volumeFinding()
+		return a.volume.obstacle()
 	case a.target.refusedSpec.Attempts > 0 && !a.record.Unknown:
 		return a.refusedFinding()
 	case rewritten && !a.record.Unknown && found.Reason == finding.Downgrade && !a.outdated():
 		return a.edit.rewritten // The webhook causes the downgrade: allowing it would change nothing.
-	case a.record.Unknown, !a.wanted.allowed():
-		switch volume := reportOf(a.pod); {
+	case a.record.Unknown, !a.desired.allowed():
+		switch volume := a.pod.firstReport(); {
 		case a.edit.seen != nil && a.record.IsOpen(a.edit.seen.Incident(a.record.PVCUID)):
 			found.Detail = a.edit.cause
-		case a.record.Unknown && refusedByAgent(a.pod) && volume.LastProduct != "" && volume.LastProduct != a.record.Last:
+		case a.record.Unknown && a.pod.refusedByAgent() && volume.LastProduct != "" && volume.LastProduct != a.record.Last:
 			found.Detail = fmt.Sprintf(
 				"The agent found that %s %s opened the volume last, not %s.",
 				compatibility.Title(volume.LastProduct),
@@ -113,7 +113,7 @@ func (a assessment) upgradeFinding(pod podPlan, size sizePlan) finding.Finding {
 	case found.Reason == finding.VersionAllowed:
 		found = finding.New(finding.NotBlocked, nil)
 	}
-	if unneeded := a.wanted.verdict.Unneeded; len(unneeded) > 0 {
+	if unneeded := a.desired.verdict.Unneeded; len(unneeded) > 0 {
 		found = found.With(finding.Facts{"unneeded": unneeded[0].Key})
 	}
 	return found

@@ -7,7 +7,6 @@
 package singlenode
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -40,9 +39,10 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	if waiting := w.predecessor(); !waiting.None() {
-		result, err := w.unchanged(w.inheritedRecord(), waiting, ttlChanging)
-		result.Image = ofSpec.imageVerdict()
+	verdict := ofSpec.images.forPlugin(ofSpec.desired, ofSpec.record.opened())
+	if waiting := w.predecessor(ofSpec.volume.knownUID()); !waiting.None() {
+		result, err := w.unchanged(ofSpec.volume.inheritedRecord(w.memory.record), waiting, ttlChanging)
+		result.Image = verdict
 		return result, err
 	}
 	chosen, err := choose(ofSpec)
@@ -50,7 +50,7 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 		return reconcile.Result{}, err
 	}
 	result, err := chosen.result(chosen.decide())
-	result.Image = ofSpec.imageVerdict()
+	result.Image = verdict
 	return result, err
 }
 
@@ -67,7 +67,8 @@ type decision struct {
 }
 
 func (a assessment) decide() decision {
-	d := decision{pod: a.podPlan(), size: a.planSize(), record: a.record, volume: a.volumeStatus()}
+	size := a.volume.planSize(a.storageClass, a.answers[askStorageClass].Answered, a.memory.refusals.size, a.Now)
+	d := decision{pod: a.podPlan(), size: size, record: a.record, volume: a.volumeStatus()}
 	if d.pod.next != nil {
 		d.record = d.record.raised(*d.pod.next)
 	}
@@ -100,8 +101,8 @@ func (a assessment) result(d decision) (reconcile.Result, error) {
 	}
 	return reconcile.Result{
 		Resources: plan.Resources, Requirements: merged.Questions, Status: next.encode(), Conditions: merged.Conditions,
-		Events: append(a.Events(merged.Conditions), a.restoreEvents(next.restored)...),
-		Ready:  ready, TTL: a.adjustedTTL(server.Reason, min(merged.TTL, cmp.Or(plan.Again, ttlSettled))),
+		Events: append(a.Events(merged.Conditions), a.memory.restoreEvents(next.restored)...),
+		Ready:  ready, TTL: a.adjustedTTL(server.Reason, feature.Sooner(merged.TTL, plan.Again)),
 	}, nil
 }
 
@@ -134,7 +135,7 @@ func (w world) unchanged(
 ) (reconcile.Result, error) {
 	var pod []protocol.Resource
 	if w.Observed[chroma.RolePod] != nil {
-		pod = append(pod, w.keepPod(""))
+		pod = append(pod, w.pod.kept(""))
 	}
 	plan, err := w.Plan(pod)
 	if err != nil {

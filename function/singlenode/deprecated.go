@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"k8s.io/utils/ptr"
 
@@ -13,7 +14,6 @@ import (
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
-	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/image"
@@ -29,32 +29,30 @@ import (
 
 func (w *world) convertEarlierReleases() {
 	w.writers = w.readWriters()
-	annotations := w.chroma.GetAnnotations()
-	w.acceptances = []string{
-		annotations[chroma.AnnotationAcceptPVC],
-		annotations[chroma.AnnotationAcceptClaim], //nolint:staticcheck // It keeps working.
-	}
 	if stored := w.memory.volume; stored != nil && stored.State == chroma.VolumeEmpty {
 		keepsLog := ptr.Deref(ptr.Deref(w.chroma.Spec.Storage, chroma.Storage{}).KeepLog, true)
 		w.memory.volume = unlessUnprotected(stored, w.lastReadyVersion(), keepsLog)
 	}
-	w.report = nil
-	if w.pod != nil {
-		w.report = lastReport(w.pod, func(prepared *chroma.VolumeStatus) *chroma.VolumeStatus {
-			args, _ := arguments.Parse[arguments.Prepare](objects.AgentOf(w.pod).Args) // The agent reports a wrong value itself.
-			return unlessUnprotected(prepared, w.preparedVersion(), args.KeepLog)
-		})
+}
+
+// acceptancesIn returns the values with which a user accepts another PVC.
+func acceptancesIn(annotations map[string]string) []string {
+	return []string{
+		annotations[chroma.AnnotationAcceptPVC],
+		annotations[chroma.AnnotationAcceptClaim], //nolint:staticcheck // It keeps working.
 	}
 }
 
 // readWriters reads today's Objects, or the former ones that they have not replaced yet.
 func (w world) readWriters() pvcWriters {
 	writers := pvcWriters{
-		pvc:    cmp.Or(w.Observed[chroma.RolePVC], w.Observed[chroma.FormerRolePVC]),
-		record: cmp.Or(w.Observed[chroma.RoleLedger], w.Observed[chroma.FormerRoleLedger]),
+		pvc:     cmp.Or(w.Observed[chroma.RolePVC], w.Observed[chroma.FormerRolePVC]),
+		record:  cmp.Or(w.Observed[chroma.RoleLedger], w.Observed[chroma.FormerRoleLedger]),
+		current: w.Observed[chroma.RolePVC],
 	}
+	writers.lastRecord = w.composedOrNamed(writers.record, chroma.RoleLedger)
 	for _, role := range []string{chroma.RolePVC, chroma.FormerRolePVC} {
-		writers.sendOwner = writers.sendOwner || w.Observed[role] != nil && w.owns(protocol.Manifest(w.Observed[role]))
+		writers.sendOwner = writers.sendOwner || owns(w.Owner, protocol.Manifest(w.Observed[role]))
 	}
 	pvc := w.answers[askPVC].Object()
 	if pvc == nil {
@@ -65,7 +63,10 @@ func (w world) readWriters() pvcWriters {
 	for _, owner := range previous.Owners(pvc, "spec", "resources", "requests", "storage") {
 		writers.sizedByOthers = writers.sizedByOthers || owner.Manager != manager && owner.Manager != formerManager
 	}
-	if w.owns(pvc) {
+	for _, owner := range previous.Owners(pvc, "spec", "accessModes") {
+		writers.createdByOthers = writers.createdByOthers || !strings.HasPrefix(owner.Manager, providerManager)
+	}
+	if owns(w.Owner, pvc) {
 		owners := previous.Owners(pvc, "metadata", "ownerReferences", `k:{"uid":`+strconv.Quote(string(w.Owner.UID))+`}`)
 		writers.hasStrayOwner = slices.ContainsFunc(
 			owners,
@@ -101,10 +102,10 @@ func (a assessment) retireFormerObjects() feature.Result {
 	case a.volume.state == volumeUsable && a.writers.hasStrayOwner:
 		// Today's Object has a manager of its own, which sets the owner if the policy is still Delete. The two apply in any
 		// order, so the PVC can lack its owner for a moment. That only keeps a PVC which was to be deleted.
-		pvc := a.knownPVC(*a.pvc.Spec.Resources.Requests.Storage())
+		pvc := a.volume.knownPVC(*a.pvc.Spec.Resources.Requests.Storage())
 		pvc.Owner, pvc.Metadata = nil, chroma.Metadata{} // Nobody could remove the user's keys from a manager that is gone.
 		request := protocol.ReconcileRequest(a.Observed[chroma.FormerRolePVC], a.pvc, true)
-		manifest := objects.FormerPVCObject(pvc, a.settings.PVCs.ProviderConfig, request)
+		manifest := objects.PVCObject(chroma.FormerPVCObjectName(pvc.Chroma), pvc, a.settings.PVCs.ProviderConfig, request)
 		result.Resources = append(result.Resources, protocol.Applied(chroma.FormerRolePVC, manifest))
 	case a.Observed[chroma.RolePVC] != nil, a.volume.renewed, a.volume.state == volumeTaken:
 		result.Resources = append(result.Resources, protocol.Resource{Role: chroma.FormerRolePVC, Policy: protocol.Delete})

@@ -53,75 +53,75 @@ func (e edit) seenReady() ledger.Ready {
 
 // findEdit of the image with managedFields. If the function no longer manages the image, a user changed it. If the
 // image differs from the one that the function applied, a webhook changed it.
-func (w world) findEdit(product chroma.Product) edit {
-	if w.pod == nil || w.intent == nil {
+func (p *serverPod) findEdit(product chroma.Product, inStatus *ledger.Record) edit {
+	if p == nil || p.intent == nil {
 		return edit{} // Offline there are no managedFields.
 	}
 	e := edit{}
-	wanted, observed := w.pod.GetAnnotations()[chroma.AnnotationWantedImage], imageOf(w.pod)
+	sent, observed := p.sentImage(), p.serverImage()
 	switch {
-	case ownImage(w.intent) == "":
-		e = w.manualEdit(observed, wanted)
+	case ownImage(p.intent) == "":
+		e = p.manualEdit(observed, sent, inStatus)
 		if e.seen != nil && !e.seen.Unstarted {
 			e.opened = e.seen.Version
-			e.editedImageReady = isReady(w.pod) && w.versionOf(containerOf(w.pod).Image).Equal(e.opened)
+			e.editedImageReady = p.isReady() && p.versionOf(p.server().Image).Equal(e.opened)
 		}
-	case wanted != "" && observed != wanted:
-		e = w.webhookEdit(observed, wanted)
+	case sent != "" && observed != sent:
+		e = p.webhookEdit(observed, sent)
 	default:
-		e.opened = w.versionOf(observed)
+		e.opened = p.versionOf(observed)
 	}
-	if !isReady(w.pod) {
+	if !p.isReady() {
 		e.opened = compatibility.Version{}
 	}
-	if asked := cmp.Or(wanted, observed); !e.manual && !e.opened.IsZero() && w.versionOf(asked).Equal(e.opened) {
+	if asked := cmp.Or(sent, observed); !e.manual && !e.opened.IsZero() && p.versionOf(asked).Equal(e.opened) {
 		e.readyImage = asked
 	}
 	if e.seen != nil {
-		_, refused := image.Resolve(e.seen.Image, product, w.settings.Images.Allowed)
+		_, refused := image.Resolve(e.seen.Image, product, p.repositories)
 		e.allowed = refused.None()
 	}
 	return e
 }
 
 // webhookEdit is a change of the image by a webhook. If only the digest is left, the version is unknown.
-func (w world) webhookEdit(observed, wanted string) edit {
-	ran := w.versionOf(observed)
-	e := edit{seen: w.foreignImage(observed, ran)}
+func (p *serverPod) webhookEdit(observed, sent string) edit {
+	ran := p.versionOf(observed)
+	e := edit{seen: p.foreignImage(observed, ran)}
 	e.cause = fmt.Sprintf(
 		"A webhook changed the image to %s at %s.",
 		observed,
-		w.pod.GetCreationTimestamp().UTC().Format(time.RFC3339),
+		p.GetCreationTimestamp().UTC().Format(time.RFC3339),
 	)
-	if w.pod.GetAnnotations()[chroma.AnnotationAdmittedImage] != observed {
+	if p.GetAnnotations()[chroma.AnnotationAdmittedImage] != observed {
 		e.admitted = observed
 	} else {
 		e.opened = ran // An earlier reconciliation saw this image, so the ready Pod runs it.
 	}
 	switch {
 	case ran.IsZero():
-	case ran.Equal(w.versionOf(wanted)):
+	case ran.Equal(p.versionOf(sent)):
 		e.seen = nil // A mirror or a digest: the function has recorded this version already.
 	default:
 		e.rewritten = finding.New(
 			finding.ImageRewritten,
-			finding.Facts{"image": wanted, "rewritten": observed, "version": ran.Title()},
+			finding.Facts{"image": sent, "rewritten": observed, "version": ran.Title()},
 		)
 	}
 	return e
 }
 
-func (w world) manualEdit(observed, wanted string) edit {
-	same := observed == wanted || observed == w.pod.GetAnnotations()[chroma.AnnotationAdmittedImage]
-	status := containerOf(w.pod)
+func (p *serverPod) manualEdit(observed, sent string, inStatus *ledger.Record) edit {
+	same := observed == sent || observed == p.GetAnnotations()[chroma.AnnotationAdmittedImage]
+	status := p.server()
 	restarted := status != nil &&
 		status.RestartCount > 0 // The kubelet restarts the container after each change of the image.
-	if same && !restarted && (w.memory.record == nil || len(w.memory.record.Settled) == 0) {
+	if same && !restarted && (inStatus == nil || len(inStatus.Settled) == 0) {
 		return edit{} // The image was changed and set back before the kubelet acted.
 	}
-	e := edit{manual: !same || restarted, seen: w.foreignImage(observed, w.versionOf(observed))}
-	e.seen.Unstarted = e.seen.Unstarted || !restarted && w.pod.GetDeletionTimestamp() != nil
-	for _, editor := range w.editors {
+	e := edit{manual: !same || restarted, seen: p.foreignImage(observed, p.versionOf(observed))}
+	e.seen.Unstarted = e.seen.Unstarted || !restarted && p.GetDeletionTimestamp() != nil
+	for _, editor := range p.editors {
 		e.cause = fmt.Sprintf("The field manager %s changed the image to %s at %s.", editor.Manager, observed, editor.Since)
 	}
 	if same {
@@ -130,35 +130,37 @@ func (w world) manualEdit(observed, wanted string) edit {
 	}
 	// The image can have run, so the record needs its version, even if its repository is not allowed.
 	if parsed, err := image.Parse(observed); err == nil {
-		e.seen.Product, _ = w.settings.Images.Allowed.Product(parsed, "")
+		e.seen.Product, _ = p.repositories.Product(parsed, "")
 		e.seen.Version, _ = image.ExactVersion(parsed, e.seen.Product)
 	}
 	return e
 }
 
-func (w world) foreignImage(observed string, version compatibility.Version) *ledger.ForeignImage {
-	status := containerOf(w.pod)
+func (p *serverPod) foreignImage(observed string, version compatibility.Version) *ledger.ForeignImage {
+	status := p.server()
 	unstarted := status == nil ||
 		status.ContainerID == "" && status.LastTerminationState.Terminated == nil && status.RestartCount == 0
-	return &ledger.ForeignImage{PodUID: string(w.pod.GetUID()), Image: observed, Version: version, Unstarted: unstarted}
+	return &ledger.ForeignImage{PodUID: string(p.GetUID()), Image: observed, Version: version, Unstarted: unstarted}
 }
+
+func (p *serverPod) version() compatibility.Version { return p.versionOf(p.serverImage()) }
 
 // versionOf an image on the Pod, zero when it is not known. A mirror changes neither product nor version, so the
 // product is the one that the Pod was created with, unless the repository is known to contain the other one.
-func (w world) versionOf(text string) compatibility.Version {
-	product := chroma.Product(w.pod.GetAnnotations()[chroma.AnnotationWantedProduct])
+func (p *serverPod) versionOf(text string) compatibility.Version {
+	product := chroma.Product(p.GetAnnotations()[chroma.AnnotationWantedProduct])
 	if product == "" {
-		asked, err := image.Parse(w.pod.GetAnnotations()[chroma.AnnotationWantedImage])
+		asked, err := image.Parse(p.sentImage())
 		if err != nil {
 			return compatibility.Version{}
 		}
-		product, _ = w.settings.Images.Allowed.Product(asked, w.chroma.Spec.Product)
+		product, _ = p.repositories.Product(asked, p.defaultProduct)
 	}
 	got, err := image.Parse(text)
 	if err != nil {
 		return compatibility.Version{}
 	}
-	if _, other := w.settings.Images.Allowed.Product(got, product); !other.None() {
+	if _, other := p.repositories.Product(got, product); !other.None() {
 		return compatibility.Version{}
 	}
 	version, _ := image.ExactVersion(got, product)
@@ -183,18 +185,18 @@ func containerIn(intent map[string]any) map[string]any {
 	return nil
 }
 
-// imageOf the server's container in a Pod.
-func imageOf(pod *corev1.Pod) string {
-	i := slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == objects.Container })
+// serverImage returns the image of the server's container.
+func (p *serverPod) serverImage() string {
+	i := slices.IndexFunc(p.Spec.Containers, func(c corev1.Container) bool { return c.Name == objects.Container })
 	if i < 0 {
 		return ""
 	}
-	return pod.Spec.Containers[i].Image
+	return p.Spec.Containers[i].Image
 }
 
 // corrected Pod with another image. The API server refuses the write if a container has started meanwhile.
-func (a assessment) corrected(intent map[string]any, next candidate) map[string]any {
-	pod, spec := &unstructured.Unstructured{Object: runtime.DeepCopyJSON(intent)}, a.blueprint.spec
+func corrected(intent map[string]any, spec *chroma.ChromaSpec, next candidate) map[string]any {
+	pod := &unstructured.Unstructured{Object: runtime.DeepCopyJSON(intent)}
 	container := containerIn(pod.Object)
 	if container == nil {
 		return intent // Another manager owns the whole container.

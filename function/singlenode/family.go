@@ -21,5 +21,5 @@ func (w world) family() corev1.IPFamily {
 // listens on both.
 func (w world) listensOnWrongFamily() bool {
 	return w.family() == corev1.IPv6Protocol && netutils.IsIPv6String(w.pod.Status.PodIP) && w.chroma.Spec.Access == nil &&
-		!isReady(w.pod) && !objects.ListensOnIPv6(w.pod.GetAnnotations()[chroma.AnnotationConfig])
+		!w.pod.isReady() && !objects.ListensOnIPv6(w.pod.GetAnnotations()[chroma.AnnotationConfig])
 }

@@ -3,7 +3,6 @@ package singlenode
 import (
 	"cmp"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -46,12 +45,12 @@ func (a assessment) serverForGateway(d decision) gateway.Server {
 		RestrictsClients: a.restrictsClients(), Rules: a.rules,
 	}
 	switch {
-	case a.pod != nil && isReady(a.pod):
+	case a.pod != nil && a.pod.isReady():
 		server.State, server.Created = gateway.ServerReady, a.pod.CreationTimestamp.Time
 	case a.pod != nil:
 		server.State, server.Created = gateway.ServerUnready, a.pod.CreationTimestamp.Time
 	case a.chroma.Spec.Gateway != nil && len(a.rules.Quotas) > 0:
-		server.AwaitedPods = append(server.AwaitedPods, a.podTemplate(podPlan{next: &a.wanted, agent: a.agent()}))
+		server.AwaitedPods = append(server.AwaitedPods, a.podTemplate(podPlan{next: &a.desired, agent: a.agent()}))
 	}
 	found, previous := d.pod.server, a.memory.server()
 	if found.Level() == finding.Good && previous.Reason == found.Reason {
@@ -70,7 +69,7 @@ func (a assessment) serverForBackups(d decision) backup.Server {
 	switch {
 	case a.settings.Agent.Disabled:
 		server.Obstacle = finding.New(finding.BackupNeedsAgent, finding.Facts{"agent-mode": "Enabled"})
-	case a.pod != nil && !hasAgent(a.pod):
+	case a.pod != nil && !a.pod.hasAgent():
 		server.Obstacle = finding.New(finding.BackupNeedsAgent, nil)
 	case d.volume != nil && d.volume.WithoutWAL:
 		server.Obstacle = finding.New(finding.BackupNeedsDisk, nil)
@@ -79,14 +78,14 @@ func (a assessment) serverForBackups(d decision) backup.Server {
 }
 
 // backupServerOf returns what the backups take from the server's Pod, which can be nil.
-func backupServerOf(pod *corev1.Pod, spec chroma.ChromaSpec) backup.Server {
-	if pod == nil || !hasAgent(pod) {
+func backupServerOf(pod *serverPod, spec chroma.ChromaSpec) backup.Server {
+	if pod == nil || !pod.hasAgent() {
 		return backup.Server{Spec: spec}
 	}
 	return backup.Server{
 		Spec:        spec,
-		Image:       imageOf(pod),
-		AgentImage:  objects.AgentOf(pod).Image,
+		Image:       pod.serverImage(),
+		AgentImage:  objects.AgentOf(pod.Pod).Image,
 		PullSecrets: pod.Spec.ImagePullSecrets,
 	}
 }
@@ -103,15 +102,15 @@ func (w world) compactionInput() compaction.Input {
 	in := compaction.Input{
 		Request: w.chroma.GetAnnotations()[chroma.AnnotationCompact], Hibernated: w.chroma.Spec.Hibernate,
 		Remembered: w.memory.compactions, Now: w.Now,
-		Agent: compaction.Agent{Request: compactArguments(w.pod).Compact, Report: reportOf(w.pod)},
+		Agent: compaction.Agent{Request: w.pod.agentArguments().Compact, Report: w.pod.firstReport()},
 	}
 	if in.Agent.Request == "" {
 		return in
 	}
-	in.Agent.Image = objects.AgentOf(w.pod).Image
-	in.Agent.Leaving = w.pod.GetDeletionTimestamp() != nil || protocol.Ended(w.pod)
-	in.Agent.Failure = cmp.Or(compactionCrash(w.pod), w.agentTrouble())
-	if prepare := prepareStatus(w.pod); prepare != nil && prepare.State.Running != nil && !protocol.Ended(w.pod) {
+	in.Agent.Image = objects.AgentOf(w.pod.Pod).Image
+	in.Agent.Leaving = w.pod.GetDeletionTimestamp() != nil || protocol.Ended(w.pod.Pod)
+	in.Agent.Failure = cmp.Or(w.pod.compactionCrash(), w.agentTrouble())
+	if prepare := statusOf(w.pod.Status.InitContainerStatuses, objects.Prepare); prepare != nil && prepare.State.Running != nil && !protocol.Ended(w.pod.Pod) {
 		in.Agent.State = compaction.AgentWorking
 	}
 	return in

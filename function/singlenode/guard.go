@@ -27,7 +27,7 @@ func (a assessment) guard(plan podPlan) podPlan {
 			Kind:       "Pod",
 			Namespace:  a.chroma.GetNamespace(),
 		}
-		plan.server = a.rival()
+		plan.server = rival(a.neighbours, chroma.PVCName(a.chroma.GetName()))
 	}
 	if plan.server.Reason != finding.NodeLost && !a.answered(plan.questions) {
 		plan.server = finding.New(finding.Observing, nil)
@@ -58,14 +58,13 @@ func (a assessment) mayHaveRival() bool {
 // isFirstServer says whether this Chroma has created its PVC, and has never had a Pod.
 func (a assessment) isFirstServer() bool {
 	own := strings.HasPrefix(a.pvc.GetAnnotations()[chroma.AnnotationCreatedFor], string(a.Owner.UID)+"/")
-	return own && a.createdEmpty() && a.memory.pod.name == "" && !a.record.opened().HasData()
+	return own && a.volume.createdEmpty() && a.memory.pod.name == "" && !a.record.opened().HasData()
 }
 
 // rival is another Pod that mounts the PVC and has not ended.
-func (a assessment) rival() finding.Finding {
-	pvc := chroma.PVCName(a.chroma.GetName())
+func rival(neighbours []corev1.Pod, pvc string) finding.Finding {
 	var rivals []string
-	for _, pod := range a.neighbours {
+	for _, pod := range neighbours {
 		mounts := slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
 			return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == pvc
 		})
@@ -81,13 +80,13 @@ func (a assessment) rival() finding.Finding {
 
 // lostNode does not respond, so the last server may still run there. The wait ends when the node is Ready or deleted,
 // or has the taint out-of-service. An administrator sets this taint when the node is shut down.
-func (a assessment) lostNode(name string) finding.Finding {
+func (w world) lostNode(name string) finding.Finding {
 	switch {
-	case !a.answers[askNode].Answered, a.node != nil && a.node.GetName() != name:
+	case !w.answers[askNode].Answered, w.node != nil && w.node.GetName() != name:
 		return finding.New(finding.Observing, nil)
-	case a.node == nil,
-		slices.ContainsFunc(a.node.Spec.Taints, func(t corev1.Taint) bool { return t.Key == corev1.TaintNodeOutOfService }),
-		slices.ContainsFunc(a.node.Status.Conditions, func(c corev1.NodeCondition) bool {
+	case w.node == nil,
+		slices.ContainsFunc(w.node.Spec.Taints, func(t corev1.Taint) bool { return t.Key == corev1.TaintNodeOutOfService }),
+		slices.ContainsFunc(w.node.Status.Conditions, func(c corev1.NodeCondition) bool {
 			return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
 		}):
 		return finding.Finding{}

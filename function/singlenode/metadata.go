@@ -27,19 +27,19 @@ func userMetadataOf(object metav1.Object) chroma.Metadata {
 	return out
 }
 
-// sentPodMetadata is the user's metadata that the Pod has from the function. Offline, all of the Pod is taken for our
+// sentMetadata is the user's metadata that the Pod has from the function. Offline, all of the Pod is taken for our
 // intent.
-func (w world) sentPodMetadata() chroma.Metadata {
-	if w.intent == nil {
-		return userMetadataOf(w.pod)
+func (p *serverPod) sentMetadata() chroma.Metadata {
+	if p.intent == nil {
+		return userMetadataOf(p)
 	}
-	return userMetadataOf(&unstructured.Unstructured{Object: w.intent})
+	return userMetadataOf(&unstructured.Unstructured{Object: p.intent})
 }
 
 // wantedPodMetadata of the existing Pod. It follows the user's spec, even while the Pod has the last spec that was
 // ready.
 func (w world) wantedPodMetadata() chroma.Metadata {
-	own, restore := w.chroma.Spec.PodMetadata.OrEmpty(), w.restoreIdentity().Metadata
+	own, restore := w.chroma.Spec.PodMetadata.OrEmpty(), w.restore.identity.Metadata
 	if w.pod.GetAnnotations()[chroma.AnnotationRestoresAs] == "" {
 		return own
 	}
@@ -56,7 +56,7 @@ func (a assessment) relabels() bool {
 		return false
 	}
 	attempts := a.record.attempt.Pending() || a.memory.attempt.Pending()
-	return !attempts && !a.sentPodMetadata().Equal(a.wantedPodMetadata())
+	return !attempts && !a.pod.sentMetadata().Equal(a.wantedPodMetadata())
 }
 
 // relabelled applies a kept Pod with the wanted labels and annotations. After a refusal, the Pod is kept until the next
@@ -95,7 +95,7 @@ func (a assessment) metadataFinding() finding.Finding {
 		return refusal.Finding(finding.MetadataRefused, a.Owner).On("Pod", a.pod.GetName())
 	}
 	object := a.Observed[chroma.RolePVC]
-	if a.volume.state != volumeUsable || object == nil || protocol.Trouble(object) == "" {
+	if a.volume.state != volumeUsable || protocol.Trouble(object) == "" {
 		return finding.Finding{}
 	}
 	if wanted := a.chroma.Spec.Storage.Metadata.OrEmpty(); contains(a.pvc.GetLabels(), wanted.LabelSet()) &&

@@ -39,22 +39,13 @@ type world struct {
 
 	// pod is the composed Pod, or one that only its name finds, because Crossplane deletes it or an earlier Chroma left it
 	// behind.
-	pod *corev1.Pod
-	// intent is what was sent of the Pod before. Nil: the Pod has no managedFields (offline).
-	intent map[string]any
-	// editors have changed the image of the Pod manually.
-	editors []previous.Owner
+	pod *serverPod
 	// namesPod says that the composite names the Pod among its resources.
 	namesPod bool
-	// report is the last one of the agent in the Pod.
-	report *chroma.VolumeStatus
+	restore  restore
 
-	pvc *corev1.PersistentVolumeClaim
-	// pvcOfOthers says that something other than provider-kubernetes created the PVC.
-	pvcOfOthers bool
-	writers     pvcWriters
-	// acceptances are the values with which a user accepts another PVC.
-	acceptances  []string
+	pvc          *corev1.PersistentVolumeClaim
+	writers      pvcWriters
 	storageClass *storagev1.StorageClass
 
 	service *corev1.Service
@@ -108,6 +99,7 @@ func observe(request reconcile.Request) (world, error) {
 		return world{}, err
 	}
 	w.convertEarlierReleases()
+	w.restore = findRestore(spec, w.pvc, w.pod, w.memory.restored, w.memory.wasReady())
 	return w, w.readFeatures()
 }
 
@@ -127,21 +119,13 @@ func (w world) ownResources(request reconcile.Request) map[string]*unstructured.
 
 // readServer decodes the Pod, its volume and what surrounds them.
 func (w *world) readServer() error {
-	pod := w.Observed[chroma.RolePod]
-	if found := w.answers[chroma.RolePod].Object(); pod == nil && found != nil &&
-		w.Owner.ObstacleOf(found) != protocol.HeldByAnother {
-		pod = found
-	}
-	pvc := w.answers[askPVC].Object()
-	w.pvcOfOthers = pvc != nil && createdByOthers(pvc)
 	var rulesErr, neighboursErr error
 	w.rules, rulesErr = admission.RulesIn(w.answers)
 	w.neighbours, neighboursErr = reconcile.DecodeAll[corev1.Pod](w.answers[askNeighbours].Objects)
 	return cmp.Or(
-		w.readIntent(pod),
-		reconcile.DecodeOptional(pod, &w.pod),
+		w.readPod(w.composedOrNamed(w.Observed[chroma.RolePod], chroma.RolePod)),
 		reconcile.DecodeOptional(w.Observed[chroma.RoleService], &w.service),
-		reconcile.DecodeOptional(pvc, &w.pvc),
+		reconcile.DecodeOptional(w.answers[askPVC].Object(), &w.pvc),
 		reconcile.DecodeOptional(w.answers[askNode].Object(), &w.node),
 		reconcile.DecodeOptional(w.answers[askStorageClass].Object(), &w.storageClass),
 		rulesErr, neighboursErr,
@@ -161,17 +145,31 @@ func (w *world) readFeatures() error {
 	return errors.Join(backupsErr, gatewayErr)
 }
 
-// readIntent finds what the function sent when it created the Pod, and who has changed the image since.
-func (w *world) readIntent(pod *unstructured.Unstructured) (err error) {
-	if pod == nil {
+// readPod also finds what the function sent when it created the Pod, and who has changed the image since.
+func (w *world) readPod(object *unstructured.Unstructured) (err error) {
+	if object == nil {
 		return nil
 	}
-	if _, managed := previous.Manager(pod); !managed {
+	w.pod = &serverPod{Pod: &corev1.Pod{}, repositories: w.settings.Images.Allowed, defaultProduct: w.chroma.Spec.Product}
+	if err := reconcile.Decode(object, w.pod.Pod); err != nil {
+		return err
+	}
+	w.pod.readReports()
+	if _, managed := previous.Manager(object); !managed {
 		return nil
 	}
-	w.intent, err = previous.Intent(pod)
-	if err == nil && ownImage(w.intent) == "" {
-		w.editors = previous.Owners(pod, objects.ImageField()...)
+	w.pod.intent, err = previous.Intent(object)
+	if err == nil && ownImage(w.pod.intent) == "" {
+		w.pod.editors = previous.Owners(object, objects.ImageField()...)
 	}
 	return err
+}
+
+// composedOrNamed returns the composed resource of a role, or else the object with its name, unless others own it.
+func (w world) composedOrNamed(composed *unstructured.Unstructured, role string) *unstructured.Unstructured {
+	found := w.answers[role].Object()
+	if composed == nil && found != nil && w.Owner.ObstacleOf(found) != protocol.HeldByAnother {
+		return found
+	}
+	return composed
 }

@@ -61,9 +61,9 @@ func (a assessment) podPlan() podPlan {
 		return a.keepWithoutVolume()
 	case a.hibernates():
 		return a.hibernate()
-	case protocol.Ended(a.pod), refusedByAgent(a.pod), a.agentTrouble() != "":
+	case protocol.Ended(a.pod.Pod), a.pod.refusedByAgent(), a.agentTrouble() != "":
 		return a.replaceEnded()
-	case compactionCrash(a.pod) != "" && a.compaction.IsRemembered(): // The next Pod has the agent, but not the request.
+	case a.pod.compactionCrash() != "" && a.compaction.IsRemembered(): // The next Pod has the agent, but not the request.
 		return a.replaceEnded()
 	case a.outdated() && a.target.refusedSpec.Attempts == 0:
 		return a.restartForAgent(a.replace())
@@ -88,7 +88,7 @@ func (a assessment) waitForDeletion() podPlan {
 // if its image is allowed.
 func (a assessment) deletedBefore() bool {
 	return a.Observed[chroma.RolePod] == nil && metav1.GetControllerOf(a.pod) != nil &&
-		(!a.hasLasted(finding.PodTerminating) || !a.judge(imageOf(a.pod), a.record).allowed())
+		(!a.hasLasted(finding.PodTerminating) || !a.images.judge(a.pod.serverImage(), a.record.Record).allowed())
 }
 
 // outdated says whether the user wants another Pod, or a manual edit changed the image. A new version of the function
@@ -96,12 +96,12 @@ func (a assessment) deletedBefore() bool {
 func (a assessment) outdated() bool {
 	annotations := a.pod.GetAnnotations()
 	return a.edit.manual || annotations[chroma.AnnotationUserHash] != a.userHash() ||
-		annotations[chroma.AnnotationRestoresAs] != string(a.restoreIdentity().ServiceAccount) || a.listensOnWrongFamily()
+		annotations[chroma.AnnotationRestoresAs] != string(a.restore.identity.ServiceAccount) || a.listensOnWrongFamily()
 }
 
 // keep the Pod.
 func (a assessment) keep() podPlan {
-	plan := podPlan{server: finding.First(a.restoreState(), a.accessState(), serverState(a.pod, a.Now)), ttl: ttlWaiting}
+	plan := podPlan{server: finding.First(a.restore.progress, a.accessState(), a.pod.serverState(a.Now)), ttl: ttlWaiting}
 	if compacting := a.compaction.Running(); !compacting.None() && plan.server.Reason == finding.PodStarting {
 		plan.server.Detail = compacting.Text()
 	}
@@ -134,27 +134,27 @@ func (a assessment) keep() podPlan {
 func (a assessment) keepWithoutVolume() podPlan {
 	plan := a.keep()
 	if a.record.Newer() {
-		if protocol.Ended(a.pod) {
+		if protocol.Ended(a.pod.Pod) {
 			plan.server = finding.New(finding.VersionRecordNewer, nil)
 		}
 		return plan
 	}
 	// A Pod that waits for its PVC would start on another one without a version record.
-	waiting := (a.pod.Status.Phase == corev1.PodPending || a.pod.Status.Phase == "") && !runs(a.pod)
+	waiting := (a.pod.Status.Phase == corev1.PodPending || a.pod.Status.Phase == "") && !a.pod.runs()
 	absent := a.volume.state == volumeAbsent
 	switch {
-	case waiting && a.volume.state != volumeDeleting, protocol.Ended(a.pod) && absent:
-		plan.server = a.volumeFinding()
+	case waiting && a.volume.state != volumeDeleting, protocol.Ended(a.pod.Pod) && absent:
+		plan.server = a.volume.obstacle()
 		return a.remove(plan)
-	case protocol.Ended(a.pod):
-		plan.server, plan.ttl = a.volumeFinding(), a.volumeTTL()
+	case protocol.Ended(a.pod.Pod):
+		plan.server, plan.ttl = a.volume.obstacle(), a.volumeTTL(a.volume.state)
 	}
 	return plan
 }
 
 // replace a running Pod, but only once the new one may run, is valid, and is recorded.
 func (a assessment) replace() podPlan {
-	plan, next := a.keep(), a.wanted
+	plan, next := a.keep(), a.desired
 	if a.record.attempt.Pending() {
 		next = a.target.candidate // No server runs in the Pod, so the recovery image can take its place.
 	}
@@ -173,9 +173,9 @@ func (a assessment) replace() podPlan {
 	}
 	// Another image in place: the API server checks quotas, LimitRanges and the priority only for new Pods. But the agent
 	// has to know which image opens the volume, and a webhook may name its mirror only in new Pods.
-	asked := a.pod.GetAnnotations()[chroma.AnnotationWantedImage]
+	asked := a.pod.sentImage()
 	other := a.record.attempt.Pending() && asked != next.image
-	inPlace := other && !hasAgent(a.pod) && a.chroma.Spec.Access == nil && asked == imageOf(a.pod)
+	inPlace := other && !a.pod.hasAgent() && a.chroma.Spec.Access == nil && asked == a.pod.serverImage()
 	if !inPlace {
 		plan.questions = admission.Questions(a.chroma.GetNamespace())
 		if a.chroma.Spec.Access != nil {
@@ -225,13 +225,13 @@ func (a assessment) replaceEnded() podPlan {
 	plan, next := a.keep(), a.target.candidate
 	switch {
 	case a.record.Unknown, !next.allowed():
-		plan.server = a.wanted.finding
+		plan.server = a.desired.finding
 	case !a.invalidPod.None():
 		plan.server, plan.blocked = a.invalidPod, a.invalidPod
-	case refusedByAgent(a.pod) && a.hasArgumentsFor(next):
-		plan.server.Detail = reportOf(a.pod).Message
-		onVolume := cmp.Or(a.record.OnVolume(*reportOf(a.pod)), &a.record.Record) // A user may have declared another version.
-		plan.blocked = a.judge(next.image, record{Record: *onVolume}).finding
+	case a.pod.refusedByAgent() && a.hasArgumentsFor(next):
+		plan.server.Detail = a.pod.firstReport().Message
+		onVolume := cmp.Or(a.record.OnVolume(*a.pod.firstReport()), &a.record.Record) // A user may have declared another version.
+		plan.blocked = a.images.judge(next.image, *onVolume).finding
 	default:
 		return a.remove(plan)
 	}
@@ -240,7 +240,7 @@ func (a assessment) replaceEnded() podPlan {
 
 // waitForEnd of a Pod that is being deleted. Keeping it would create it again as soon as it is gone.
 func (a assessment) waitForEnd() podPlan {
-	plan := podPlan{policy: protocol.Delete, server: finding.New(finding.PodTerminating, nil), ttl: ttlOfEnd(a.Now, a.pod)}
+	plan := podPlan{policy: protocol.Delete, server: finding.New(finding.PodTerminating, nil), ttl: ttlOfEnd(a.Now, a.pod.Pod)}
 	plan.updateConfig = a.volume.state != volumeDeleting && a.volume.state != volumeLost && !a.record.Newer()
 	// The timestamp of a deletion is its end, with the grace period.
 	overdue := a.Now.Sub(a.pod.GetDeletionTimestamp().Time)
@@ -270,16 +270,17 @@ func (a assessment) podResource(d decision) protocol.Resource {
 	case plan.policy == protocol.Delete, a.pod == nil:
 		return protocol.Resource{Policy: protocol.Delete}
 	}
-	kept := a.keepPod(a.edit.admitted)
+	kept := a.pod.kept(a.edit.admitted)
 	if plan.correct {
-		kept.Kept = a.corrected(kept.Kept, *plan.next)
+		kept.Kept = corrected(kept.Kept, a.blueprint.spec, *plan.next)
 	}
 	return a.relabelled(kept)
 }
 
 // newPod of a plan.
 func (a assessment) newPod(plan podPlan) *applycorev1.PodApplyConfiguration {
-	pod := objects.Pod(a.blueprintChroma(), plan.next.image, plan.next.release.Product, a.settings.Security)
+	of := &chroma.Chroma{ObjectMeta: a.chroma.ObjectMeta, Spec: *a.blueprint.spec}
+	pod := objects.Pod(of, plan.next.image, plan.next.release.Product, a.settings.Security)
 	if plan.agent.Image == "" {
 		return pod
 	}
@@ -294,10 +295,10 @@ func (a assessment) newPod(plan podPlan) *applycorev1.PodApplyConfiguration {
 	if plan.agent.report != nil {
 		pod = objects.WithReport(pod, *plan.agent.report)
 	}
-	if a.restores() {
-		pod = objects.WithRestore(pod, a.chroma.Spec.Storage.Source.Backup)
+	if a.restore.pending() {
+		pod = objects.WithRestore(pod, a.restore.source.Backup)
 	}
-	if identity := a.restoreIdentity(); identity.ServiceAccount != "" {
+	if identity := a.restore.identity; identity.ServiceAccount != "" {
 		pod = objects.WithIdentity(pod, identity)
 	}
 	return pod
@@ -308,27 +309,27 @@ func (a assessment) podTemplate(plan podPlan) corev1.PodTemplateSpec {
 	return *reconcile.Convert[corev1.PodTemplateSpec](a.newPod(plan))
 }
 
-// keepPod sends our previous intent again, with the observed resourceVersion. When a manual edit falls into this
+// kept sends our previous intent again, with the observed resourceVersion. When a manual edit falls into this
 // reconciliation, the API server refuses the write, so that the edit is not undone unseen. If admittedImage is not
 // empty, the Pod also records it as the image that admission has set.
-func (w world) keepPod(admittedImage string) protocol.Resource {
-	out := protocol.Resource{Role: chroma.RolePod, Ready: isReady(w.pod)}
-	if w.pod.GetDeletionTimestamp() != nil {
+func (p *serverPod) kept(admittedImage string) protocol.Resource {
+	out := protocol.Resource{Role: chroma.RolePod, Ready: p.isReady()}
+	if p.GetDeletionTimestamp() != nil {
 		out.Policy = protocol.Delete
 		return out
 	}
-	if w.intent == nil { // Offline rendering: all of the Pod is taken for our intent.
-		out.Kept = previous.Trimmed(&unstructured.Unstructured{Object: *reconcile.Convert[map[string]any](w.pod)})
+	if p.intent == nil { // Offline rendering: all of the Pod is taken for our intent.
+		out.Kept = previous.Trimmed(&unstructured.Unstructured{Object: *reconcile.Convert[map[string]any](p.Pod)})
 		return out
 	}
-	intent := &unstructured.Unstructured{Object: maps.Clone(w.intent)} // The intent is shared.
-	metadata, _ := w.intent["metadata"].(map[string]any)
+	intent := &unstructured.Unstructured{Object: maps.Clone(p.intent)} // The intent is shared.
+	metadata, _ := p.intent["metadata"].(map[string]any)
 	intent.Object["metadata"] = maps.Clone(metadata)
 	if admittedImage != "" {
 		admitted := labels.Set{chroma.AnnotationAdmittedImage: admittedImage}
 		intent.SetAnnotations(labels.Merge(intent.GetAnnotations(), admitted))
 	}
-	intent.SetResourceVersion(w.pod.GetResourceVersion())
+	intent.SetResourceVersion(p.GetResourceVersion())
 	out.Kept = intent.Object
 	return out
 }

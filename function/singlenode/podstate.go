@@ -8,11 +8,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/image"
 )
 
 const (
@@ -27,15 +30,40 @@ const (
 	bindingTime = 15 * time.Second
 )
 
-// serverState of a Pod.
-func serverState(pod *corev1.Pod, now time.Time) finding.Finding {
-	if protocol.Ended(pod) {
-		return endedState(pod)
+// A serverPod is the observed Pod of the server. It knows neither the spec nor the status of the Chroma.
+type serverPod struct {
+	*corev1.Pod
+
+	// repositories and defaultProduct say which product an image contains.
+	repositories   image.AllowList
+	defaultProduct chroma.Product
+	// intent is what the function sent. It is nil if the Pod has no managedFields, as in offline rendering.
+	intent map[string]any
+	// editors have changed the image manually.
+	editors []previous.Owner
+	// prepared is the agent's report from before the start of the server, and report is its last one. Both can be nil.
+	prepared, report *chroma.VolumeStatus
+}
+
+func (p *serverPod) object() *corev1.Pod {
+	if p == nil {
+		return nil
 	}
-	if isReady(pod) {
+	return p.Pod
+}
+
+// sentImage returns the image that the function asked for. A webhook or a user can have set another one.
+func (p *serverPod) sentImage() string { return p.Annotations[chroma.AnnotationWantedImage] }
+
+// serverState says whether the server is ready, and if not why.
+func (p *serverPod) serverState(now time.Time) finding.Finding {
+	if protocol.Ended(p.Pod) {
+		return p.endedState()
+	}
+	if p.isReady() {
 		return finding.New(finding.PodReady, nil)
 	}
-	if status := containerOf(pod); status != nil {
+	if status := p.server(); status != nil {
 		running, after := status.State.Running, probedAfter
 		if status.RestartCount > 0 {
 			after = stableAfter
@@ -44,16 +72,16 @@ func serverState(pod *corev1.Pod, now time.Time) finding.Finding {
 			return finding.New(finding.PodNotReady, nil)
 		}
 	}
-	found := finding.First(podFinding(pod), startingState(pod, now))
-	if found.Reason == finding.Unschedulable && now.Sub(pod.CreationTimestamp.Time) < workload.SchedulingTime {
+	found := finding.First(p.problem(), p.startingState(now))
+	if found.Reason == finding.Unschedulable && now.Sub(p.CreationTimestamp.Time) < workload.SchedulingTime {
 		found.Reason = finding.PodStarting
 	}
 	return found
 }
 
 // startingState of a Pod: whether the server waits for the agent.
-func startingState(pod *corev1.Pod, now time.Time) finding.Finding {
-	for _, status := range pod.Status.InitContainerStatuses {
+func (p *serverPod) startingState(now time.Time) finding.Finding {
+	for _, status := range p.Status.InitContainerStatuses {
 		if running := status.State.Running; status.Name == objects.Prepare && running != nil &&
 			now.Sub(running.StartedAt.Time) > quickCheck {
 			return finding.Finding{
@@ -66,11 +94,11 @@ func startingState(pod *corev1.Pod, now time.Time) finding.Finding {
 	return finding.New(finding.PodStarting, nil)
 }
 
-func endedState(pod *corev1.Pod) finding.Finding {
+func (p *serverPod) endedState() finding.Finding {
 	switch {
-	case pod.Status.Reason == "Evicted":
-		return finding.Finding{Reason: finding.Evicted, Detail: pod.Status.Message}
-	case pod.Status.Phase == corev1.PodSucceeded:
+	case p.Status.Reason == "Evicted":
+		return finding.Finding{Reason: finding.Evicted, Detail: p.Status.Message}
+	case p.Status.Phase == corev1.PodSucceeded:
 		return finding.New(finding.Completed, nil)
 	}
 	return finding.New(finding.PodFailed, nil)
@@ -78,27 +106,27 @@ func endedState(pod *corev1.Pod) finding.Finding {
 
 // isReady says whether the server is ready. A failing agent makes the Pod unready, but not the server. A lost node
 // makes the Pod unready without another reason.
-func isReady(pod *corev1.Pod) bool {
-	server := containerOf(pod)
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+func (p *serverPod) isReady() bool {
+	server := p.server()
+	return slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.PodReady &&
 			(c.Status == corev1.ConditionTrue || c.Reason == "ContainersNotReady" && server != nil && server.Ready)
 	})
 }
 
 // runs says whether the server runs.
-func runs(pod *corev1.Pod) bool {
-	server := containerOf(pod)
+func (p *serverPod) runs() bool {
+	server := p.server()
 	return server != nil && server.State.Running != nil
 }
 
-// podFinding says why a server is not ready. A failing agent is not the reason.
-func podFinding(pod *corev1.Pod) finding.Finding {
-	without := *pod
+// problem says why a server is not ready. A failing agent is not the reason.
+func (p *serverPod) problem() finding.Finding {
+	without := *p.Pod
 	without.Status.ContainerStatuses = slices.DeleteFunc(
-		slices.Clone(pod.Status.ContainerStatuses),
+		slices.Clone(p.Status.ContainerStatuses),
 		func(status corev1.ContainerStatus) bool {
-			return isWatch(status) || status.Name == objects.Report
+			return status.Name == objects.Watch || status.Name == objects.Report
 		},
 	)
 	return protocol.PodFinding(without)
@@ -109,48 +137,48 @@ func findingOf(status corev1.ContainerStatus) finding.Finding {
 	return protocol.PodFinding(corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{status}}})
 }
 
-func isWatch(status corev1.ContainerStatus) bool { return status.Name == objects.Watch }
-
-// containerOf the server, nil before the kubelet reports it.
-func containerOf(pod *corev1.Pod) *corev1.ContainerStatus {
-	for i := range pod.Status.ContainerStatuses {
-		if pod.Status.ContainerStatuses[i].Name == objects.Container {
-			return &pod.Status.ContainerStatuses[i]
+// statusOf returns the status of a container, or nil before the kubelet reports it.
+func statusOf(statuses []corev1.ContainerStatus, container string) *corev1.ContainerStatus {
+	for i := range statuses {
+		if statuses[i].Name == container {
+			return &statuses[i]
 		}
 	}
 	return nil
 }
 
-// prepareStatus returns the status of the agent's init container. Nil: the kubelet has not reported it.
-func prepareStatus(pod *corev1.Pod) *corev1.ContainerStatus {
-	i := slices.IndexFunc(
-		pod.Status.InitContainerStatuses,
-		func(s corev1.ContainerStatus) bool { return s.Name == objects.Prepare },
-	)
-	if i < 0 {
-		return nil
-	}
-	return &pod.Status.InitContainerStatuses[i]
+func (p *serverPod) server() *corev1.ContainerStatus {
+	return statusOf(p.Status.ContainerStatuses, objects.Container)
 }
 
-// compactArguments returns only the request to compact in the arguments of the agent. The Pod can be nil.
-func compactArguments(pod *corev1.Pod) arguments.Prepare {
-	if pod == nil || !hasAgent(pod) {
+// mounted says whether the kubelet has mounted the volumes, and since when.
+func (p *serverPod) mounted() (time.Time, bool) {
+	for _, c := range p.Status.Conditions {
+		if c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionTrue {
+			return c.LastTransitionTime.Time, true
+		}
+	}
+	return time.Time{}, false
+}
+
+// agentArguments returns what the function has told the agent. The Pod can be nil.
+func (p *serverPod) agentArguments() arguments.Prepare {
+	if p == nil || !p.hasAgent() {
 		return arguments.Prepare{}
 	}
-	told, _ := arguments.Parse[arguments.Prepare](objects.AgentOf(pod).Args) // The agent reports a wrong value itself.
-	return arguments.Prepare{Compact: told.Compact, RemoveFolders: told.RemoveFolders}
+	told, _ := arguments.Parse[arguments.Prepare](objects.AgentOf(p.Pod).Args) // The agent reports a wrong value itself.
+	return told
 }
 
 // compactionCrash says how the agent crashed in a Pod with a request to compact, for example at the memory limit.
 // Empty: it did not. After a reboot of the node, the container has another reason, and the agent continues.
-func compactionCrash(pod *corev1.Pod) string {
-	prepare := prepareStatus(pod)
-	if prepare == nil || compactArguments(pod).Compact == "" {
+func (p *serverPod) compactionCrash() string {
+	prepare := statusOf(p.Status.InitContainerStatuses, objects.Prepare)
+	if prepare == nil || p.agentArguments().Compact == "" {
 		return ""
 	}
 	switch end := protocol.Terminated(*prepare); {
-	case end == nil, refusedByAgent(pod):
+	case end == nil, p.refusedByAgent():
 		return ""
 	case end.Reason == "OOMKilled":
 		return "The agent needed more memory than spec.resources.limits allows."

@@ -62,7 +62,7 @@ func TestServerState(t *testing.T) {
 				tc.container.Name, tc.container.Image = objects.Container, "chromadb/chroma:1.5.9"
 				pod.Status.ContainerStatuses = []corev1.ContainerStatus{*tc.container, agent}
 			}
-			got := serverState(pod, time.Now()).With(finding.Facts{"name": "demo", "namespace": "default", "pod": "demo-1"})
+			got := observedPod(pod).serverState(time.Now()).With(finding.Facts{"name": "demo", "namespace": "default", "pod": "demo-1"})
 			said := got.Text()
 			for _, fix := range got.Fixes() {
 				said += " " + fix.String()
@@ -89,7 +89,7 @@ func TestStartingPodNamesWorkingAgent(t *testing.T) {
 			pod := &corev1.Pod{Status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{{
 				Name: tc.container, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(now.Add(-tc.running))}},
 			}}}}
-			got := serverState(pod, now)
+			got := observedPod(pod).serverState(now)
 			if got.Reason != finding.PodStarting || strings.Contains(got.Text(), "The agent is checking the data") != tc.named {
 				t.Errorf("want PodStarting, and the agent in its message: %t, got %s: %s", tc.named, got.Reason, got.Text())
 			}

@@ -12,77 +12,75 @@ import (
 )
 
 // pvcObject writes the PVC through provider-kubernetes.
-func (a assessment) pvcObject(d decision) protocol.Resource {
-	out := protocol.Resource{Ready: a.volume.state == volumeUsable}
+func (v volume) pvcObject(size resource.Quantity, hasPod bool, obstacle protocol.Obstacle) protocol.Resource {
+	out := protocol.Resource{Ready: v.state == volumeUsable}
 	var pvc objects.PVC
 	switch {
-	case a.volume.state == volumeAbsent && a.pod == nil: // A Pod would run on a PVC without a record.
-		pvc = a.newPVC()
-	case a.volume.state == volumeUsable:
-		pvc = a.knownPVC(d.size.send)
-	case a.volume.state == volumeTaken && a.Obstacle(chroma.RolePVC) == protocol.None:
+	case v.state == volumeAbsent && !hasPod: // A Pod would run on a PVC without a record.
+		pvc = v.desired
+	case v.state == volumeUsable:
+		pvc = v.knownPVC(size)
+	case v.state == volumeTaken && obstacle == protocol.None:
 		out.Policy = protocol.Delete // An Object that asks for a new PVC would take over the one of others.
 		return out
 	default:
 		return out
 	}
-	reconcileRequest := protocol.ReconcileRequest(a.Observed[chroma.RolePVC], a.pvc, a.pvcDiffers(d.size))
-	out.Policy, out.Manifest = protocol.Apply, objects.PVCObject(pvc, a.settings.PVCs.ProviderConfig, reconcileRequest)
+	request := protocol.ReconcileRequest(v.writers.current, v.pvc, v.differs(size))
+	out.Policy, out.Manifest = protocol.Apply, objects.PVCObject(chroma.PVCObjectName(pvc.Chroma), pvc, v.provider, request)
 	return out
 }
 
-// newPVC as the spec asks for. Its creation mark says that it is empty.
-func (a assessment) newPVC() objects.PVC {
-	out := objects.PVC{
-		Chroma: a.chroma.GetName(), Namespace: a.chroma.GetNamespace(), Owner: a.pvcOwner(),
-		Size:        *a.chroma.Spec.Storage.Size,
-		Mark:        string(a.Owner.UID) + "/" + a.chroma.GetCreationTimestamp().UTC().Format(time.RFC3339),
-		AccessModes: []corev1.PersistentVolumeAccessMode{a.settings.PVCs.AccessMode},
-		Metadata:    a.chroma.Spec.Storage.Metadata.OrEmpty(),
+// volumeInput selects what the volume needs. The spec must be valid.
+func (w world) volumeInput() volumeInput {
+	storage := w.chroma.Spec.Storage
+	desired := objects.PVC{
+		Chroma: w.chroma.GetName(), Namespace: w.chroma.GetNamespace(),
+		Size:        *storage.Size,
+		Mark:        string(w.Owner.UID) + "/" + w.chroma.GetCreationTimestamp().UTC().Format(time.RFC3339),
+		AccessModes: []corev1.PersistentVolumeAccessMode{w.settings.PVCs.AccessMode},
+		Metadata:    storage.Metadata.OrEmpty(),
 	}
-	if class := a.chroma.Spec.Storage.StorageClass; class != "" {
-		out.StorageClass = &class
+	if storage.StorageClass != "" {
+		desired.StorageClass = &storage.StorageClass
 	}
-	return out
+	// The owner follows one reconciliation after the status says Delete, because the admission policy that protects a PVC
+	// right after a change to Retain reads the status.
+	if w.chroma.Spec.PVCDeletionPolicy == chroma.PVCDelete && w.memory.pvc.deletionPolicy == chroma.PVCDelete &&
+		w.Owner.UID != "" {
+		desired.Owner = new(w.Owner)
+	}
+	return volumeInput{
+		owner: w.Owner, desired: desired, pvc: w.pvc, writers: w.writers, provider: w.settings.PVCs.ProviderConfig,
+		remembered: w.memory.pvc,
+	}
 }
 
-// knownPVC as it is, except for its labels and annotations, its owner and a larger size.
-func (a assessment) knownPVC(size resource.Quantity) objects.PVC {
-	return objects.PVC{
-		Chroma: a.chroma.GetName(), Namespace: a.chroma.GetNamespace(), Owner: a.pvcOwner(), Size: size,
-		UID: a.pvc.GetUID(), Mark: a.pvc.GetAnnotations()[chroma.AnnotationCreatedFor],
-		StorageClass: a.pvc.Spec.StorageClassName, AccessModes: a.pvc.Spec.AccessModes,
-		Metadata: a.chroma.Spec.Storage.Metadata.OrEmpty(), Annotated: a.pvc.GetAnnotations(),
-	}
+// knownPVC returns the observed PVC with the desired labels, annotations and owner, and with a size.
+func (v volume) knownPVC(size resource.Quantity) objects.PVC {
+	known := v.desired
+	known.UID, known.Size = v.pvc.GetUID(), size
+	known.Annotated, known.Mark = v.pvc.GetAnnotations(), v.pvc.GetAnnotations()[chroma.AnnotationCreatedFor]
+	known.StorageClass, known.AccessModes = v.pvc.Spec.StorageClassName, v.pvc.Spec.AccessModes
+	return known
 }
 
-// pvcOwner makes Kubernetes delete the PVC with the Chroma. It follows one reconciliation after the status says Delete:
-// the admission policy that protects a PVC right after a change to Retain reads the status.
-func (a assessment) pvcOwner() *protocol.Owner {
-	if a.chroma.Spec.PVCDeletionPolicy != chroma.PVCDelete || a.memory.pvc.deletionPolicy != chroma.PVCDelete ||
-		a.Owner.UID == "" {
-		return nil
-	}
-	return &a.Owner
-}
-
-// pvcDiffers says whether the PVC differs from what its manifest should change.
-func (a assessment) pvcDiffers(plan sizePlan) bool {
-	if a.volume.state != volumeUsable || a.record.Newer() {
+// differs says whether the PVC differs from what its manifest should change.
+func (v volume) differs(size resource.Quantity) bool {
+	if v.state != volumeUsable {
 		return false
 	}
-	want := a.knownPVC(plan.send)
-	if !contains(a.pvc.GetLabels(), want.Labels()) || !contains(a.pvc.GetAnnotations(), want.Annotations()) {
+	desired := v.knownPVC(size)
+	if !contains(v.pvc.GetLabels(), desired.Labels()) || !contains(v.pvc.GetAnnotations(), desired.Annotations()) {
 		return true
 	}
-	size := a.pvc.Spec.Resources.Requests[corev1.ResourceStorage]
-	return a.owns(a.pvc) != (want.Owner != nil) || size.Cmp(want.Size) != 0
+	return owns(v.owner, v.pvc) != (desired.Owner != nil) || size.Cmp(*v.pvc.Spec.Resources.Requests.Storage()) != 0
 }
 
 // deletionPolicy in effect: Delete as long as the PVC or its manifest has this Chroma as an owner, and already when the
 // next reconciliation sets it.
-func (a assessment) deletionPolicy() chroma.PVCDeletionPolicy {
-	if a.chroma.Spec.PVCDeletionPolicy == chroma.PVCDelete || a.pvc != nil && a.owns(a.pvc) || a.writers.sendOwner {
+func (v volume) deletionPolicy(desired chroma.PVCDeletionPolicy) chroma.PVCDeletionPolicy {
+	if desired == chroma.PVCDelete || v.pvc != nil && owns(v.owner, v.pvc) || v.writers.sendOwner {
 		return chroma.PVCDelete
 	}
 	return chroma.PVCRetain

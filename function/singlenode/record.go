@@ -1,9 +1,11 @@
 package singlenode
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -27,23 +29,19 @@ type record struct {
 
 // readRecord returns the version record of the data, and its readiness. A record in the status counts only for the PVC
 // that it names.
-func (w world) readRecord(v volume) (record, ledger.Readiness) {
-	status := w.memory.record
+func (v volume) readRecord(status *ledger.Record, declaration string, pod *serverPod) (record, ledger.Readiness) {
 	if v.renewed {
 		status = nil
 	}
-	sent := w.sentRecord(v.pinned)
-	if w.pvc == nil || v.pinned != w.pvc.GetUID() {
-		switch {
-		case status != nil:
-			return record{Record: *status}, w.readReadiness(v.pinned, *status)
-		case sent != nil:
-			return record{Record: *sent}, w.readReadiness(v.pinned, *sent)
+	sent := v.sentRecord(v.pinned)
+	if v.pvc == nil || v.pinned != v.pvc.GetUID() {
+		if known := cmp.Or(status, sent); known != nil {
+			return record{Record: *known}, v.readReadiness(*known)
 		}
 		return record{}, nil
 	}
-	annotations := maps.Clone(w.pvc.GetAnnotations())
-	if !w.createdEmpty() {
+	annotations := maps.Clone(v.pvc.GetAnnotations())
+	if !v.createdEmpty() {
 		delete(annotations, chroma.AnnotationCreatedFor)
 	}
 	merged := ledger.Merge(status, ledger.FromAnnotations(string(v.pinned), annotations))
@@ -51,16 +49,16 @@ func (w world) readRecord(v volume) (record, ledger.Readiness) {
 		merged = merged.With(*sent)
 	}
 	r := record{Record: merged.Record, agreed: merged.Agreed}
-	declared, err := r.Declare(w.chroma.GetAnnotations()[chroma.AnnotationDeclaredDataVersion])
+	declared, err := r.Declare(declaration)
 	if err != nil && r.Unknown {
 		r.ignored = "Annotation ignored: " + err.Error()
 	}
-	readiness := w.readReadiness(v.pinned, r.Record)
+	readiness := v.readReadiness(r.Record)
 	if r.Unknown && !declared.Unknown {
 		readiness = readiness.With(ledger.Ready{Version: declared.Versions[declared.Last], Seen: true})
 	}
-	if r.Lost() && !declared.Unknown && w.pod != nil && !refusedByAgent(w.pod) {
-		if version := w.versionOf(imageOf(w.pod)); !version.IsZero() {
+	if r.Lost() && !declared.Unknown && pod != nil && !pod.refusedByAgent() {
+		if version := pod.version(); !version.IsZero() {
 			declared = declared.Raise(version) // The agent may just have let it open the data.
 		}
 	}
@@ -68,12 +66,12 @@ func (w world) readRecord(v volume) (record, ledger.Readiness) {
 }
 
 // readReadiness merges the copy on the PVC with the one that the provider has not written yet.
-func (w world) readReadiness(pvc types.UID, recorded ledger.Record) ledger.Readiness {
+func (v volume) readReadiness(recorded ledger.Record) ledger.Readiness {
 	var onPVC ledger.Readiness
-	if w.pvc != nil && w.pvc.GetUID() == pvc {
-		onPVC = ledger.ReadinessIn(w.pvc.GetAnnotations())
+	if v.pvc != nil && v.pvc.GetUID() == v.pinned {
+		onPVC = ledger.ReadinessIn(v.pvc.GetAnnotations())
 	}
-	sent := ledger.ReadinessIn(w.sentAnnotations(pvc))
+	sent := ledger.ReadinessIn(v.sentAnnotations(v.pinned))
 	if onPVC == nil && sent == nil {
 		return readinessOfEarlierRecord(recorded)
 	}
@@ -82,8 +80,8 @@ func (w world) readReadiness(pvc types.UID, recorded ledger.Record) ledger.Readi
 
 // sentRecord is what provider-kubernetes has to write to a PVC, nil without one. It can be newer than the PVC while the
 // provider is down, and newer than the status when a reconciliation ended early.
-func (w world) sentRecord(pvc types.UID) *ledger.Record {
-	annotations := w.sentAnnotations(pvc)
+func (v volume) sentRecord(pvc types.UID) *ledger.Record {
+	annotations := v.sentAnnotations(pvc)
 	if annotations[chroma.AnnotationDataRecord] == "" {
 		return nil
 	}
@@ -91,16 +89,8 @@ func (w world) sentRecord(pvc types.UID) *ledger.Record {
 }
 
 // sentAnnotations returns those in the manifest that writes the record to a PVC.
-func (w world) sentAnnotations(pvc types.UID) map[string]string {
-	object := w.writers.record
-	if found := w.answers[chroma.RoleLedger].Object(); object == nil && found != nil &&
-		w.Owner.ObstacleOf(found) != protocol.HeldByAnother {
-		object = found
-	}
-	if object == nil {
-		return nil
-	}
-	manifest := protocol.Manifest(object)
+func (v volume) sentAnnotations(pvc types.UID) map[string]string {
+	manifest := protocol.Manifest(v.writers.lastRecord)
 	if manifest.GetUID() != pvc {
 		return nil
 	}
@@ -109,13 +99,13 @@ func (w world) sentAnnotations(pvc types.UID) map[string]string {
 
 // inheritedRecord returns what a deleted Chroma recorded and its PVC does not have yet, or nil. The Object with that
 // record is deleted without another write.
-func (w world) inheritedRecord() *ledger.Record {
-	if w.pvc == nil || w.pvc.GetDeletionTimestamp() != nil || w.Owner.Succeeds(w.pvc) {
+func (v volume) inheritedRecord(status *ledger.Record) *ledger.Record {
+	if v.pvc == nil || v.pvc.GetDeletionTimestamp() != nil || v.owner.Succeeds(v.pvc) {
 		return nil
 	}
-	uid := w.pvc.GetUID()
-	sent := w.sentRecord(uid)
-	known := ledger.Merge(w.memory.record, ledger.FromAnnotations(string(uid), w.pvc.GetAnnotations())).Record
+	uid := v.pvc.GetUID()
+	sent := v.sentRecord(uid)
+	known := ledger.Merge(status, ledger.FromAnnotations(string(uid), v.pvc.GetAnnotations())).Record
 	if sent == nil || known.Newer() || sent.Serial <= known.Serial {
 		return nil
 	}
@@ -148,12 +138,6 @@ func (r record) opened() ledger.Record {
 		return r.attempt.Opened
 	}
 	return r.Record
-}
-
-// withoutIncident returns the record as if its versions were complete.
-func (r record) withoutIncident() record {
-	r.Unknown, r.Incident = false, ""
-	return r
 }
 
 // raised before an image runs. An unknown version protects the data as well.
@@ -199,27 +183,20 @@ func (r record) covers(next candidate) bool {
 }
 
 // recordObject writes the version record to the PVC.
-func (a assessment) recordObject(d decision) protocol.Resource {
+func (v volume) recordObject(r ledger.Record, ready ledger.Readiness, object *unstructured.Unstructured) protocol.Resource {
 	out := protocol.Resource{Ready: true}
-	object := a.Observed[chroma.RoleLedger]
-	writable := a.volume.state == volumeUsable || a.volume.state == volumeDeleting && a.writers.record != nil
+	writable := v.state == volumeUsable || v.state == volumeDeleting && v.writers.record != nil
 	// The record of a restored PVC names the lost one. It stays until the status names the restored one.
-	if !writable || a.volume.renewed {
+	if !writable || v.renewed {
 		return out
 	}
-	annotations := d.record.Annotations()
-	annotations[chroma.AnnotationDataReady] = a.readiness.String()
+	annotations := r.Annotations()
+	annotations[chroma.AnnotationDataReady] = ready.String()
 	differs := false
 	for key, value := range annotations {
-		differs = differs || a.pvc.GetAnnotations()[key] != value
+		differs = differs || v.pvc.GetAnnotations()[key] != value
 	}
-	out.Policy, out.Manifest = protocol.Apply, objects.RecordObject(
-		a.chroma.GetName(),
-		a.chroma.GetNamespace(),
-		a.volume.pinned,
-		annotations,
-		a.settings.PVCs.ProviderConfig,
-		protocol.ReconcileRequest(object, a.pvc, differs),
-	)
+	request := protocol.ReconcileRequest(object, v.pvc, differs)
+	out.Policy, out.Manifest = protocol.Apply, objects.RecordObject(v.desired, v.pinned, annotations, v.provider, request)
 	return out
 }

@@ -15,14 +15,14 @@ import (
 
 // predictedRefusal of the Pod that replaces the running one.
 func (a assessment) predictedRefusal() finding.Finding {
-	if a.record.attempt.Pending() && podFinding(a.pod).Reason == finding.ImagePullBackOff &&
-		imageOf(a.pod) != a.memory.readyImage {
+	if a.record.attempt.Pending() && a.pod.problem().Reason == finding.ImagePullBackOff &&
+		a.pod.serverImage() != a.memory.readyImage {
 		return finding.Finding{} // No server runs. After a real refusal, the last spec that was ready starts.
 	}
 	if !a.answered(admission.Questions(a.chroma.GetNamespace())) {
 		return finding.New(finding.Observing, nil)
 	}
-	plan := podPlan{next: &a.wanted}
+	plan := podPlan{next: &a.desired}
 	if a.chroma.Spec.Access != nil { // Otherwise the rules may refuse the agent: the server can start without it.
 		plan.agent = a.agent()
 	}
@@ -39,7 +39,7 @@ func (a assessment) predictedRefusal() finding.Finding {
 
 // judgePod of a plan by the rules of the namespace.
 func (a assessment) judgePod(plan podPlan) admission.Refusal {
-	return a.rules.Judge(a.podTemplate(plan), a.pod)
+	return a.rules.Judge(a.podTemplate(plan), a.pod.object())
 }
 
 // refusedFinding says that the server runs with the last spec that was ready, and how to try the current spec again.

@@ -3,7 +3,6 @@ package singlenode
 import (
 	"cmp"
 	"encoding/json"
-	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -19,23 +18,22 @@ import (
 	agentreport "github.com/function-chroma/function-chroma/internal/report"
 )
 
-// reportOf the agent in a Pod about the volume, before the server started. Nil: there is none.
-func reportOf(pod *corev1.Pod) *chroma.VolumeStatus {
-	if pod == nil {
+// firstReport returns the agent's report from before the start of the server. It is nil without a Pod or a report.
+func (p *serverPod) firstReport() *chroma.VolumeStatus {
+	if p == nil {
 		return nil
 	}
-	report, _ := reportIn(pod.Status.InitContainerStatuses, objects.Prepare)
-	return report
+	return p.prepared
 }
 
 // reportIn the termination message of a container, and when the container ended. An unreadable message changes nothing:
 // with an unknown value the API server would refuse the whole status.
 func reportIn(statuses []corev1.ContainerStatus, container string) (*chroma.VolumeStatus, metav1.Time) {
-	i := slices.IndexFunc(statuses, func(s corev1.ContainerStatus) bool { return s.Name == container })
-	if i < 0 {
+	status := statusOf(statuses, container)
+	if status == nil {
 		return nil, metav1.Time{}
 	}
-	ended, report := protocol.Terminated(statuses[i]), &chroma.VolumeStatus{}
+	ended, report := protocol.Terminated(*status), &chroma.VolumeStatus{}
 	if ended == nil || json.Unmarshal([]byte(ended.Message), report) != nil || volumeReason(report.State) == "" {
 		return nil, metav1.Time{}
 	}
@@ -49,8 +47,8 @@ func reportIn(statuses []corev1.ContainerStatus, container string) (*chroma.Volu
 }
 
 // refusedByAgent says whether the agent refused to let the server in a Pod open the data.
-func refusedByAgent(pod *corev1.Pod) bool {
-	report := reportOf(pod)
+func (p *serverPod) refusedByAgent() bool {
+	report := p.firstReport()
 	return report != nil && report.State == chroma.VolumeRefused
 }
 
@@ -79,72 +77,59 @@ func volumeReason(state chroma.VolumeState) finding.Reason {
 
 // volumeStatus is the last report about the volume, nil while a server runs without the agent.
 func (a assessment) volumeStatus() *chroma.VolumeStatus {
-	if a.report != nil {
-		return a.afterEdit(a.report)
+	if a.pod != nil && a.pod.report != nil {
+		return a.pod.reportAfter(a.edit)
 	}
-	if a.pod != nil && !hasAgent(a.pod) || a.volume.renewed {
+	if a.pod != nil && !a.pod.hasAgent() || a.volume.renewed {
 		return nil
 	}
 	return a.memory.volume
 }
 
-// lastReport returns the last report in a Pod. While the server runs, a container of the agent ends to report a changed
-// status. correct changes only the report from before the start of the server.
-func lastReport(pod *corev1.Pod, correct func(*chroma.VolumeStatus) *chroma.VolumeStatus) *chroma.VolumeStatus {
-	last, since := reportIn(pod.Status.InitContainerStatuses, objects.Prepare)
-	if last != nil && hasAgent(pod) {
-		last = correct(last)
-		last.Restart = false // No server has run in this Pod yet, so the request would be that of an earlier Pod.
+// readReports decodes the agent's reports. While the server runs, a container of the agent ends to report a change.
+func (p *serverPod) readReports() {
+	prepared, since := reportIn(p.Status.InitContainerStatuses, objects.Prepare)
+	p.prepared, p.report = prepared, prepared
+	if prepared != nil && p.hasAgent() {
+		p.report = unlessUnprotected(new(*prepared), p.versionOf(p.sentImage()), p.agentArguments().KeepLog)
+		p.report.Restart = false // No server has run in this Pod yet, so the request would be that of an earlier Pod.
 	}
 	for _, container := range []string{objects.Watch, objects.Report} {
-		if changed, at := reportIn(pod.Status.ContainerStatuses, container); changed != nil && !at.Before(&since) {
-			last, since = changed, at
+		if changed, at := reportIn(p.Status.ContainerStatuses, container); changed != nil && !at.Before(&since) {
+			p.report, since = changed, at
 		}
 	}
-	return last
 }
 
-// preparedVersion is the version for which the agent in the Pod prepares the volume. A webhook or a user can change
-// only the image.
-func (w world) preparedVersion() compatibility.Version {
-	return w.versionOf(w.pod.GetAnnotations()[chroma.AnnotationWantedImage])
-}
-
-// afterEdit withdraws the promise of a report if the Pod runs another product or a version of an unknown data format,
+// reportAfter withdraws the promise of a report if the Pod runs another product or a version of an unknown data format,
 // and the agent expected another version.
-func (a assessment) afterEdit(status *chroma.VolumeStatus) *chroma.VolumeStatus {
-	if !a.edit.manual && a.edit.rewritten.None() {
-		return status
+func (p *serverPod) reportAfter(e edit) *chroma.VolumeStatus {
+	if !e.manual && e.rewritten.None() {
+		return p.report
 	}
-	runs, prepared := a.versionOf(imageOf(a.pod)), a.preparedVersion()
+	runs, prepared := p.version(), p.versionOf(p.sentImage())
 	if runs.Known() && runs.Product == prepared.Product || !runs.IsZero() && runs.Equal(prepared) {
-		return status
+		return p.report
 	}
 	return new(
-		agentreport.UnlessAtRisk(*status, agentreport.Unprotected("The Pod has another image than the agent expected.")),
+		agentreport.UnlessAtRisk(*p.report, agentreport.Unprotected("The Pod has another image than the agent expected.")),
 	)
 }
 
 // dataFinding says whether the data is intact. None: that is not known yet.
 func (a assessment) dataFinding(volume *chroma.VolumeStatus, without chroma.Retry) finding.Finding {
-	prepared := reportOf(a.pod)
-	switch bare := a.pod != nil && !hasAgent(a.pod); {
+	prepared := a.pod.firstReport()
+	switch bare := a.pod != nil && !a.pod.hasAgent(); {
 	case a.settings.Agent.Unavailable():
 		return finding.Finding{}
 	case a.settings.Agent.Disabled && (bare || volume == nil):
 		return finding.New(finding.AgentDisabled, nil)
-	case without.Attempts > 0 && without.Refused == "":
-		return finding.Finding{
-			Reason: finding.NotChecked,
-			Detail: without.Message,
-			Facts:  finding.Facts{"agent-setting": "agent.image"},
-		}
 	case without.Attempts > 0:
-		return finding.Finding{
-			Reason: finding.NotChecked,
-			Detail: without.Message,
-			Facts:  finding.Facts{"agent-image": without.Refused},
+		facts := finding.Facts{"agent-image": without.Refused}
+		if without.Refused == "" {
+			facts = finding.Facts{"agent-setting": "agent.image"}
 		}
+		return finding.Finding{Reason: finding.NotChecked, Detail: without.Message, Facts: facts}
 	case bare:
 		return finding.New(finding.NotChecked, nil)
 	case volume == nil:
@@ -169,10 +154,10 @@ func (a assessment) reportFinding(volume chroma.VolumeStatus) finding.Finding {
 			found.Detail = found.Text()
 		}
 		found.Reason = finding.WithoutWAL
-	case protected && a.pod != nil && objects.ReportsOnlyAtStart(a.pod):
+	case protected && a.pod != nil && objects.ReportsOnlyAtStart(a.pod.Pod):
 		found.Detail = strings.TrimSpace(found.Detail + " This Pod reports a later change only after its next start.")
 	case volume.State == chroma.VolumeNotChecked && a.pod != nil:
-		if version := a.preparedVersion(); compatibility.FormatOf(version) == compatibility.FormatUnknown {
+		if version := a.pod.versionOf(a.pod.sentImage()); compatibility.FormatOf(version) == compatibility.FormatUnknown {
 			found.Facts["new-version"] = version.Title()
 		}
 	}

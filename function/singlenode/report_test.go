@@ -130,11 +130,11 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 				t.Fatal(err)
 			}
 			a := assessment{world: worldOf(nil, chroma.ChromaStatus{}, nil, nil)}
-			a.settings, a.pod = parsed, &corev1.Pod{
+			a.settings, a.pod = parsed, observedPod(&corev1.Pod{
 				ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{}},
 				Spec:       corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare}}, Containers: []corev1.Container{{Name: objects.Container}}},
 				Status:     corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{endedWith(objects.Prepare, 1, tc.report)}},
-			}
+			})
 			prepared(repository+":1.5.9", chroma.ProductChroma)(&a)
 			if tc.change != nil {
 				tc.change(&a)

@@ -37,13 +37,19 @@ func serverResources() []serverResource {
 		build: assessment.podResource, content: assessment.podContent, // Its plan reports a refusal.
 	}, {
 		role: chroma.RolePVC, apiVersion: objectVersion, kind: object, name: chroma.PVCObjectName,
-		build: assessment.pvcObject, refusal: finding.PVCRefused,
+		refusal: finding.PVCRefused,
+		build: func(a assessment, d decision) protocol.Resource {
+			return a.volume.pvcObject(d.size.send, a.pod != nil, a.Obstacle(chroma.RolePVC))
+		},
 		content: func(a assessment) string {
 			return a.chroma.Spec.Storage.Size.String() + " " + a.chroma.Spec.Storage.StorageClass
 		},
 	}, {
 		role: chroma.RoleLedger, apiVersion: objectVersion, kind: object, name: chroma.LedgerObjectName,
-		build: assessment.recordObject, refusal: finding.PVCRefused,
+		refusal: finding.PVCRefused,
+		build: func(a assessment, d decision) protocol.Resource {
+			return a.volume.recordObject(d.record.Record, a.images.readiness, a.Observed[chroma.RoleLedger])
+		},
 		content: func(a assessment) string { return string(a.volume.pinned) },
 	}, {
 		role: chroma.RoleConfig, apiVersion: "v1", kind: "ConfigMap", name: chroma.ConfigName,

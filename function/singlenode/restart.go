@@ -14,48 +14,25 @@ import (
 // The agent changes the data only before a server starts. So the function replaces a Pod to compact the volume or to
 // repair the log.
 
-// A heldRestart says, as a sentence, why the function keeps the Pod. The zero value: the Pod is replaced, or answers
-// are missing.
-type heldRestart struct {
-	// waits for something that keeps the next server from starting.
-	waits string
-	// noAgent would do the work in the next Pod.
-	noAgent string
-}
+// A heldRestart says why the function keeps the Pod. It is zero if the Pod is replaced, or if answers are missing.
+type heldRestart = compaction.HeldRestart
 
 // restartForAgent changes a plan that keeps the Pod, if the next Pod's agent has work to do.
 func (a assessment) restartForAgent(plan podPlan) podPlan {
-	return a.restartToRepair(a.restartToCompact(plan))
-}
-
-// restartToCompact changes a plan that keeps the Pod, if a request waits and the next Pod can start.
-func (a assessment) restartToCompact(plan podPlan) podPlan {
-	if !a.compaction.NeedsRestart() {
-		return plan
+	var held heldRestart
+	if a.compaction.NeedsRestart() {
+		plan, held = a.restart(plan)
+		plan.compaction = held
 	}
-	plan, held := a.restart(plan)
-	plan.compaction = compaction.HeldRestart{Waits: held.waits, NoAgent: held.noAgent}
-	return plan
-}
-
-// restartToRepair changes a plan that keeps a stalled server. The condition DataIntact says what becomes of the agent's
-// request.
-func (a assessment) restartToRepair(plan podPlan) podPlan {
-	if !a.asksForRestart() {
-		return plan
-	}
-	plan, held := a.restart(plan)
-	plan.repair = "The function restarts the server, and the agent repairs the log."
-	if why := cmp.Or(held.waits, held.noAgent); why != "" {
-		plan.repair = "The function cannot restart the server yet. " + why
+	// Only the Pod's own report counts, because status.volume can have that of an earlier Pod.
+	if report := a.pod.report; report != nil && report.State == chroma.VolumeServerStalled && report.Restart {
+		plan, held = a.restart(plan)
+		plan.repair = "The function restarts the server, and the agent repairs the log."
+		if why := cmp.Or(held.Waits, held.NoAgent); why != "" {
+			plan.repair = "The function cannot restart the server yet. " + why
+		}
 	}
 	return plan
-}
-
-// asksForRestart says whether the agent beside the server does. Only the Pod counts: status.volume can have the report
-// of an earlier Pod.
-func (w world) asksForRestart() bool {
-	return w.report != nil && w.report.State == chroma.VolumeServerStalled && w.report.Restart
 }
 
 // restart changes a plan that keeps the Pod, if the next Pod can start with the agent. While the function refuses the
@@ -69,16 +46,16 @@ func (a assessment) restart(plan podPlan) (podPlan, heldRestart) {
 	case a.settings.Agent.Unavailable():
 		return plan, heldRestart{}
 	case a.settings.Agent.Disabled:
-		return plan, heldRestart{noAgent: "The agent is disabled: set agent.mode to Enabled " +
+		return plan, heldRestart{NoAgent: "The agent is disabled: set agent.mode to Enabled " +
 			"in the installation's settings (the chart's value input, or install --input)."}
-	case !hasAgent(a.pod):
-		return plan, heldRestart{noAgent: "The server runs without the agent. The condition DataIntact says why."}
-	case reportOf(a.pod) == nil, a.record.attempt.Pending():
-		return plan, heldRestart{waits: "The Pod is still starting."}
+	case !a.pod.hasAgent():
+		return plan, heldRestart{NoAgent: "The server runs without the agent. The condition DataIntact says why."}
+	case a.pod.firstReport() == nil, a.record.attempt.Pending():
+		return plan, heldRestart{Waits: "The Pod is still starting."}
 	case !plan.blocked.None(), !next.allowed(), a.record.Unknown, !a.invalidPod.None(), a.target.refusedSpec.Attempts > 0:
-		return plan, heldRestart{waits: "The server could not start again. The condition UpgradeBlocked says why."}
-	case !a.record.agreed, !a.record.covers(next):
-		return plan, heldRestart{waits: a.recording(next).Text()}
+		return plan, heldRestart{Waits: "The server could not start again. The condition UpgradeBlocked says why."}
+	case !a.record.covers(next):
+		return plan, heldRestart{Waits: a.recording(next).Text()}
 	}
 	return a.restartIfPossible(plan)
 }
@@ -94,14 +71,14 @@ func (a assessment) restartIfPossible(plan podPlan) (podPlan, heldRestart) {
 		return plan, heldRestart{}
 	}
 	if !obstacle.None() {
-		return plan, heldRestart{waits: obstacle.With(a.findingFacts()).Text()}
+		return plan, heldRestart{Waits: obstacle.With(a.findingFacts()).Text()}
 	}
 	agent, without := a.planAgent(next)
 	switch refusal := a.judgePod(podPlan{next: &next, agent: agent}); {
 	case agent.Image == "":
-		return plan, heldRestart{noAgent: "The next Pod would have no agent. " + without.Message}
+		return plan, heldRestart{NoAgent: "The next Pod would have no agent. " + without.Message}
 	case refusal.Message != "":
-		return plan, heldRestart{waits: "The API server would refuse the next Pod: " + refusal.Message}
+		return plan, heldRestart{Waits: "The API server would refuse the next Pod: " + refusal.Message}
 	}
 	plan.server = finding.New(finding.PodTerminating, nil)
 	return a.remove(plan), heldRestart{}
@@ -115,7 +92,7 @@ func (a assessment) stallFinding(found finding.Finding, plan podPlan) finding.Fi
 	next := plan.repair
 	switch {
 	case next != "":
-	case a.report != nil && !a.report.Restart && plan.policy == protocol.Keep:
+	case a.pod != nil && a.pod.report != nil && !a.pod.report.Restart && plan.policy == protocol.Keep:
 		next = "The agent asks for a restart only once, so the function keeps the server."
 		found = found.With(finding.Facts{"kept-server": a.chroma.GetName()})
 	default:

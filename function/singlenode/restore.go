@@ -2,10 +2,10 @@ package singlenode
 
 import (
 	"cmp"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
@@ -13,84 +13,69 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// restores says whether the next Pod fills the volume from a backup. Once a server was ready, the volume has its data.
-// If the Chroma is deleted and created again, only the retained PVC says so. A version that a user declared is no
-// proof: the agent then looks at the volume.
-func (w world) restores() bool {
-	retained := ledger.Record{}
-	if w.pvc != nil {
-		retained = ledger.FromAnnotations(string(w.pvc.GetUID()), w.pvc.GetAnnotations())
-	}
-	hasData := retained.HasData() && len(retained.Settled) == 0
-	return w.chroma.Spec.Storage.Source != nil && !w.memory.wasReady() && !hasData
+// A restore fills the volume from a backup. Only findRestore decides whether one is pending, and from which backup.
+type restore struct {
+	// source is nil unless the next Pod has to fill the volume.
+	source *chroma.StorageSource
+	// identity lets the Pod reach the repository. It ends with the restore, so that the server cannot reach the backups.
+	identity objects.Identity
+	// result is the agent's first message of success. When the container runs again, it only finds the data.
+	result string
+	// progress says that the Pod is still restoring, or has failed to.
+	progress finding.Finding
 }
 
-// restoreIdentity is what a Pod needs to reach the repository. Without a ServiceAccount: it needs nothing else than the
-// server. The identity ends with the restore, so that the server cannot reach the backups.
-func (w world) restoreIdentity() objects.Identity {
-	if !w.restores() || w.restoreResult() != "" {
-		return objects.Identity{}
+func (r restore) pending() bool { return r.source != nil }
+
+// findRestore continues from the result in the status. Once a server was ready, the volume has its data.
+func findRestore(
+	spec chroma.ChromaSpec, pvc *corev1.PersistentVolumeClaim, pod *serverPod, result string, wasReady bool,
+) restore {
+	progress, message := pod.restoreProgress()
+	r := restore{result: cmp.Or(result, message)}
+	if spec.Storage == nil || spec.Storage.Source == nil || wasReady || pvc != nil && retainsData(pvc) {
+		return r
 	}
-	spec, source := w.chroma.Spec, w.chroma.Spec.Storage.Source.Backup
-	account, metadata := source.ServiceAccountName, source.PodMetadata.OrEmpty()
+	r.source, r.progress = spec.Storage.Source, progress
+	account, metadata := r.source.Backup.ServiceAccountName, r.source.Backup.PodMetadata.OrEmpty()
 	if account == "" && metadata.IsEmpty() && spec.Backup != nil {
 		account, metadata = spec.Backup.ServiceAccountName, spec.Backup.PodMetadata.OrEmpty()
 	}
-	if account == "" && metadata.IsEmpty() {
-		return objects.Identity{}
+	if r.result == "" && (account != "" || !metadata.IsEmpty()) {
+		r.identity = objects.Identity{ServiceAccount: cmp.Or(account, spec.ServiceAccountName, "default"), Metadata: metadata}
 	}
-	return objects.Identity{ServiceAccount: cmp.Or(account, spec.ServiceAccountName, "default"), Metadata: metadata}
+	return r
 }
 
-// restoreState of the Pod. None: the Pod has no restore, or the restore has succeeded. After a reboot of the node, the
-// container runs again on the data.
-func (w world) restoreState() finding.Finding {
-	i := slices.IndexFunc(
-		w.pod.Status.InitContainerStatuses,
-		func(s corev1.ContainerStatus) bool { return s.Name == objects.Restore },
-	)
-	if i < 0 || !w.restores() || protocol.Ended(w.pod) {
-		return finding.Finding{}
+// retainsData says whether the PVC has data, perhaps of a deleted Chroma. A version that a user declared is no proof,
+// so the agent then looks at the volume.
+func retainsData(pvc *corev1.PersistentVolumeClaim) bool {
+	retained := ledger.FromAnnotations(string(pvc.GetUID()), pvc.GetAnnotations())
+	return retained.HasData() && len(retained.Settled) == 0
+}
+
+// restoreProgress returns a finding about an unfinished restore, or the message of a finished one. The Pod can be nil.
+func (p *serverPod) restoreProgress() (progress finding.Finding, message string) {
+	if p == nil {
+		return progress, ""
 	}
-	restore := w.pod.Status.InitContainerStatuses[i]
-	ended := protocol.Terminated(restore)
-	switch {
+	container := cmp.Or(statusOf(p.Status.InitContainerStatuses, objects.Restore), &corev1.ContainerStatus{})
+	switch ended := protocol.Terminated(*container); {
 	case ended != nil && ended.ExitCode == 0:
-		return finding.Finding{}
+		message = ended.Message
+	case protocol.Ended(p.Pod): // The end of the Pod explains more.
 	case ended != nil:
-		return finding.Finding{Reason: finding.RestoreFailed, Detail: ended.Message}
-	case restore.State.Running != nil:
-		return finding.New(finding.Restoring, nil)
+		progress = finding.Finding{Reason: finding.RestoreFailed, Detail: ended.Message}
+	case container.State.Running != nil:
+		progress = finding.New(finding.Restoring, nil)
 	}
-	return finding.Finding{}
-}
-
-// restoreMessage for the status. It is about the volume, so it ends with the volume.
-func (a assessment) restoreMessage() string {
-	if a.volume.renewed {
-		return ""
-	}
-	return a.restoreResult()
-}
-
-// restoreResult is what the agent has restored. The first message stays: when the container runs again, it only finds
-// the data.
-func (w world) restoreResult() string {
-	if w.memory.restored != "" || w.pod == nil {
-		return w.memory.restored
-	}
-	for _, status := range w.pod.Status.InitContainerStatuses {
-		if end := protocol.Terminated(status); status.Name == objects.Restore && end != nil && end.ExitCode == 0 {
-			return end.Message
-		}
-	}
-	return ""
+	return progress, message
 }
 
 // restoreEvents tell a new message. With an older definition, the status cannot keep it, so they end when the server is
 // ready.
-func (a assessment) restoreEvents(message string) []reconcile.Event {
-	if message == "" || a.memory.restored != "" || a.memory.wasReady() {
+func (m memory) restoreEvents(message string) []reconcile.Event {
+	if message == "" || m.restored != "" || m.wasReady() {
 		return nil
 	}
 	return []reconcile.Event{

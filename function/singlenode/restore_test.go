@@ -31,13 +31,14 @@ func TestFailedRestore(t *testing.T) {
 			w := worldOf(tc.pvc, chroma.ChromaStatus{Image: tc.image}, nil, nil)
 			w.chroma.Spec.Storage.Source = &chroma.StorageSource{}
 			ago := metav1.NewTime(w.Now.Add(-time.Minute))
-			w.pod = &corev1.Pod{Status: corev1.PodStatus{
+			w.pod = observedPod(&corev1.Pod{Status: corev1.PodStatus{
 				Conditions: []corev1.PodCondition{{Type: corev1.PodReadyToStartContainers, Status: corev1.ConditionTrue, LastTransitionTime: ago}},
 				InitContainerStatuses: []corev1.ContainerStatus{{
 					Name: objects.Restore, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, FinishedAt: ago}},
 				}},
-			}}
-			if got, trouble := w.restoreState().Reason, w.agentTrouble(); got != tc.want || trouble != "" != tc.trouble {
+			}})
+			w.reread()
+			if got, trouble := w.restore.progress.Reason, w.agentTrouble(); got != tc.want || trouble != "" != tc.trouble {
 				t.Errorf("\n%s\nwant %q, got %q and %q", tc.reason, tc.want, got, trouble)
 			}
 		})

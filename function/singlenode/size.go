@@ -4,6 +4,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -18,7 +19,7 @@ import (
 // A sizePlan says which size the manifest of the PVC gets.
 type sizePlan struct {
 	send resource.Quantity
-	// held back says why send is not the wanted size.
+	// held back says why send is not the desired size.
 	held finding.Finding
 	// retry of a size that the API server refused. Without attempts there is none.
 	retry     chroma.Retry
@@ -27,66 +28,65 @@ type sizePlan struct {
 
 // planSize of the PVC. It can grow when it has a volume and its class allows it. The API server would refuse any other
 // change, and with it the rest of the manifest.
-func (a assessment) planSize() sizePlan {
-	if a.pvc == nil {
+func (v volume) planSize(found *storagev1.StorageClass, answered bool, retry chroma.Retry, now time.Time) sizePlan {
+	if v.pvc == nil {
 		return sizePlan{}
 	}
-	have, want := a.pvc.Spec.Resources.Requests[corev1.ResourceStorage], *a.chroma.Spec.Storage.Size
+	have, desired := v.pvc.Spec.Resources.Requests[corev1.ResourceStorage], v.desired.Size
 	plan := sizePlan{send: have}
 	hold := func(why finding.Reason) sizePlan {
-		facts := finding.Facts{"size": have.String(), "wanted-size": want.String()}
-		if neverBound(a.pvc) {
-			facts["unbound-pvc"] = a.pvc.GetName()
+		facts := finding.Facts{"size": have.String(), "wanted-size": desired.String()}
+		if neverBound(v.pvc) {
+			facts["unbound-pvc"] = v.pvc.GetName()
 		}
 		plan.held = finding.New(why, facts)
 		return plan
 	}
-	compared := want.Cmp(have)
+	compared := desired.Cmp(have)
 	switch {
-	case compared == 0, a.volume.state != volumeUsable, compared < 0 && a.writers.sizedByOthers:
+	case compared == 0, v.state != volumeUsable, compared < 0 && v.writers.sizedByOthers:
 		return plan
-	case a.pvc.Status.Phase != corev1.ClaimBound:
+	case v.pvc.Status.Phase != corev1.ClaimBound:
 		return hold(finding.StorageFixed)
 	case compared < 0:
 		return hold(finding.StorageNotShrunk)
 	}
-	class := ptr.Deref(a.pvc.Spec.StorageClassName, "")
+	class := ptr.Deref(v.pvc.Spec.StorageClassName, "")
 	if class != "" {
 		plan.questions = askForStorageClass(class)
-		if !a.answers[askStorageClass].Answered {
+		if !answered {
 			return plan
 		}
 	}
-	if a.storageClass == nil || a.storageClass.GetName() != class ||
-		!ptr.Deref(a.storageClass.AllowVolumeExpansion, false) {
+	if found == nil || found.GetName() != class ||
+		!ptr.Deref(found.AllowVolumeExpansion, false) {
 		return hold(finding.StorageNotGrown)
 	}
-	retry, wait := a.retrySize(want.String())
+	retry, wait := v.retrySize(desired.String(), retry, now)
 	plan.retry = retry
 	if wait {
 		plan.held = finding.Finding{Reason: finding.PVCRefused, Detail: plan.retry.Message}
 		return plan
 	}
-	plan.send = want
+	plan.send = desired
 	return plan
 }
 
 // retrySize returns the retry of a refused size, and whether to wait before the next try. The provider reports the
 // refusal on its Object while the manifest has the size.
-func (a assessment) retrySize(want string) (chroma.Retry, bool) {
-	retry := a.memory.refusals.size
-	if retry.Refused != want {
+func (v volume) retrySize(desired string, retry chroma.Retry, now time.Time) (chroma.Retry, bool) {
+	if retry.Refused != desired {
 		retry = chroma.Retry{}
 	}
-	if a.Now.Sub(retry.Last.Time) < protocol.Backoff(retry.Attempts) {
+	if now.Sub(retry.Last.Time) < protocol.Backoff(retry.Attempts) {
 		return retry, true
 	}
-	if object := a.Observed[chroma.RolePVC]; object != nil && protocol.Trouble(object) != "" {
+	if object := v.writers.current; protocol.Trouble(object) != "" {
 		sent, _, _ := unstructured.NestedString(protocol.Manifest(object).Object, "spec", "resources", "requests", "storage")
-		if sent == want {
+		if sent == desired {
 			return chroma.Retry{
-				Refused: want, Message: protocol.Trouble(object), Attempts: retry.Attempts + 1,
-				Last: metav1.NewTime(a.Now.UTC().Truncate(time.Second)),
+				Refused: desired, Message: protocol.Trouble(object), Attempts: retry.Attempts + 1,
+				Last: metav1.NewTime(now.UTC().Truncate(time.Second)),
 			}, true
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/admission"
 	"github.com/function-chroma/function-chroma/function/gateway"
+	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
@@ -24,10 +25,10 @@ func (a assessment) start() podPlan {
 		return plan
 	case a.volume.state != volumeUsable:
 		plan.updateConfig = a.volume.state == volumeAbsent || a.volume.state == volumeTaken
-		plan.server, plan.ttl = a.volumeFinding(), a.volumeTTL()
+		plan.server, plan.ttl = a.volume.obstacle(), a.volumeTTL(a.volume.state)
 		return plan
 	case a.record.Unknown && !a.asksAgent, !next.allowed():
-		plan.server, plan.ttl = a.wanted.finding, ttlSettled
+		plan.server, plan.ttl = a.desired.finding, ttlSettled
 		return plan
 	case !a.invalidPod.None():
 		plan.server, plan.blocked, plan.ttl = a.invalidPod, a.invalidPod, ttlSettled
@@ -58,10 +59,12 @@ func (a assessment) start() podPlan {
 func (a assessment) pending(next candidate) finding.Finding {
 	object := a.Observed[chroma.RolePVC]
 	refusal, _ := a.Refusal(chroma.RolePod)
+	// The status must lose an attempt whose Pod has vanished. Otherwise it counts again if the next Pod is refused.
+	hasEndedAttempt := !a.record.attempt.Pending() && a.memory.attempt.State == ledger.Sent
 	switch {
 	case object == nil, protocol.Manifest(object).GetUID() != a.volume.pinned:
 		return finding.New(finding.PVCPending, nil)
-	case !a.record.covers(next), a.statusHasEndedAttempt():
+	case !a.record.covers(next), hasEndedAttempt:
 		return a.recording(next)
 	case !a.hasConfig():
 		return finding.New(finding.ConfigPending, nil)
@@ -89,14 +92,14 @@ func (a assessment) create(plan podPlan) podPlan {
 	}
 	plan.agent, plan.withoutAgent = a.planAgent(*plan.next)
 	switch without := plan.agent.Image == ""; {
-	case without && a.restores():
+	case without && a.restore.pending():
 		plan.server, plan.ttl = finding.Finding{
 			Reason: finding.RestoreNeedsAgent,
 			Detail: plan.withoutAgent.Message,
 		}, ttlWaiting
 		return plan
 	case without && a.asksAgent:
-		plan.blocked = a.judge(plan.next.image, a.record).finding
+		plan.blocked = a.images.judge(plan.next.image, a.record.Record).finding
 		plan.server, plan.ttl = plan.blocked, ttlSettled
 		return plan
 	case a.waitsForQuota(plan):
@@ -116,9 +119,7 @@ func (a assessment) create(plan podPlan) podPlan {
 // recording says which version is being recorded, and what the provider reports if it cannot write.
 func (a assessment) recording(next candidate) finding.Finding {
 	found := finding.New(finding.VersionRecordPending, finding.Facts{"version": next.release.Version.Title()})
-	if object := a.Observed[chroma.RoleLedger]; object != nil {
-		found.Detail = protocol.Trouble(object)
-	}
+	found.Detail = protocol.Trouble(a.Observed[chroma.RoleLedger])
 	return found
 }
 

@@ -35,7 +35,7 @@ func TestConfigMapStaysWhileItsPodStays(t *testing.T) {
 			if tc.missing {
 				in.Observed = nil
 			}
-			a := assessment{world: world{State: protocol.Observe(in), chroma: &chroma.Chroma{}, pod: tc.pod}, config: "spec"}
+			a := assessment{world: world{State: protocol.Observe(in), chroma: &chroma.Chroma{}, pod: observedPod(tc.pod)}, config: "spec"}
 			got := ""
 			if manifest, applied := a.configMap(decision{pod: podPlan{updateConfig: tc.update}}).Manifest.(*applycorev1.ConfigMapApplyConfiguration); applied {
 				got = manifest.Data[objects.ConfigKey]

@@ -12,21 +12,24 @@ import (
 func (a assessment) nextMemory(d decision) memory {
 	next := a.memory
 	next.record = &d.record.Record
-	next.attempt = a.attemptAfter(d.record, d.pod)
+	next.attempt = a.attempts.attemptAfter(a.record, d.record, a.desired, d.pod.policy)
 	next.pvc = rememberedPVC{
 		name:           chroma.PVCName(a.chroma.GetName()),
 		uid:            a.volume.pinned,
 		accepted:       a.volume.accepted,
-		deletionPolicy: a.deletionPolicy(),
+		deletionPolicy: a.volume.deletionPolicy(a.chroma.Spec.PVCDeletionPolicy),
 	}
-	next.defaultImage = a.wanted.kept
+	next.defaultImage = a.desired.kept
 	next.volume = d.volume
-	next.restored = a.restoreMessage()
+	next.restored = a.restore.result
+	if a.volume.renewed {
+		next.restored = "" // The message was about the old volume.
+	}
 	next.endpoint = a.endpoint()
 	next.generation = a.chroma.GetGeneration()
 	next.refusals = refusals{
 		spec:  a.target.refusedSpec,
-		image: a.refusedImage,
+		image: a.images.refused,
 		agent: a.withoutAgent(),
 		size:  d.size.retry,
 	}
@@ -41,17 +44,17 @@ func (a assessment) nextMemory(d decision) memory {
 		uid:  a.pod.GetUID(),
 		node: cmp.Or(a.pod.Spec.NodeName, a.memory.pod.node),
 	}
-	if !isReady(a.pod) || a.pod.GetDeletionTimestamp() != nil {
+	if !a.pod.isReady() || a.pod.GetDeletionTimestamp() != nil {
 		return next
 	}
-	next.readyImage = imageOf(a.pod)
+	next.readyImage = a.pod.serverImage()
 	if !a.outdated() {
 		ready := *a.blueprint.spec
 		ready.PodMetadata = nil // The API server may refuse those of the spec.
-		if sent := a.sentPodMetadata(); !sent.IsEmpty() {
+		if sent := a.pod.sentMetadata(); !sent.IsEmpty() {
 			ready.PodMetadata = &chroma.PodMetadata{Metadata: sent}
 		}
-		next.readySpec = readySpecOf(ready, a.wanted.image)
+		next.readySpec = readySpecOf(ready, a.desired.image)
 	}
 	return next
 }

@@ -50,10 +50,10 @@ const refusalsOfSpec = 2
 //
 // The function tries a new spec at once. It tries a refused spec again when the Pod of the last ready spec is lost.
 func choose(ofSpec assessment) (assessment, error) {
-	ofSpec.target = ofSpec.wantedOrRecovery()
+	ofSpec.target = ofSpec.desiredOrRecovery()
 	stored, fallsBack := ofSpec.storedRefusalOfSpec()
 	refusal, refusedOften := ofSpec.repeatedRefusalOfPod()
-	invalid := !ofSpec.invalidPod.None() && (ofSpec.pod == nil || protocol.Ended(ofSpec.pod)) // A running Pod stays.
+	invalid := !ofSpec.invalidPod.None() && (ofSpec.pod == nil || protocol.Ended(ofSpec.pod.Pod)) // A running Pod stays.
 	if !fallsBack && !refusedOften && !invalid {
 		return ofSpec, nil
 	}
@@ -65,7 +65,7 @@ func choose(ofSpec assessment) (assessment, error) {
 	if err != nil {
 		return assessment{}, err
 	}
-	last.target = target{candidate: last.wantedOrRecovery().candidate, source: fromLastReady}
+	last.target = target{candidate: last.desiredOrRecovery().candidate, source: fromLastReady}
 	switch {
 	case invalid && last.target.allowed():
 		return last, nil
@@ -84,11 +84,11 @@ func choose(ofSpec assessment) (assessment, error) {
 	return ofSpec, nil // The user first has to allow the image.
 }
 
-func (a assessment) wantedOrRecovery() target {
-	if !a.wanted.allowed() && a.recovery.allowed() {
+func (a assessment) desiredOrRecovery() target {
+	if !a.desired.allowed() && a.recovery.allowed() {
 		return target{candidate: a.recovery, source: fromRecoveryImage}
 	}
-	return target{candidate: a.wanted, source: fromSpec}
+	return target{candidate: a.desired, source: fromSpec}
 }
 
 func (a assessment) withRefusedSpec(refusal chroma.Retry) assessment {
@@ -132,7 +132,7 @@ func (a assessment) lastReadyBlueprint(fallsBack bool) (blueprint, bool) {
 	// After a rollback, the recovery image can be older than the image of that spec.
 	last.Image = cmp.Or(a.record.opened().RecoveryImage, last.Image)
 	if fallsBack && a.pod != nil { // The Pod has the last ready image. The record can still name the refused one.
-		last.Image = cmp.Or(a.pod.GetAnnotations()[chroma.AnnotationWantedImage], last.Image)
+		last.Image = cmp.Or(a.pod.sentImage(), last.Image)
 	}
 	spec := withPodFields(a.chroma.Spec, last)
 	return blueprint{
@@ -156,12 +156,4 @@ func withPodFields(spec, from chroma.ChromaSpec) chroma.ChromaSpec {
 		spec.Storage = &storage
 	}
 	return spec
-}
-
-// blueprintChroma is the Chroma that the Pod is built from.
-func (a assessment) blueprintChroma() *chroma.Chroma {
-	return &chroma.Chroma{
-		ObjectMeta: metav1.ObjectMeta{Name: a.chroma.GetName(), Namespace: a.chroma.GetNamespace()},
-		Spec:       *a.blueprint.spec,
-	}
 }

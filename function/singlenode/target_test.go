@@ -40,9 +40,9 @@ func askedFor(t *testing.T, image string, change func(*world)) assessment {
 
 func withPodOf(image string) func(*world) {
 	return func(w *world) {
-		w.pod = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{
+		w.pod = observedPod(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{
 			chroma.AnnotationWantedImage: image, chroma.AnnotationUserHash: objects.UserHash(&w.chroma.Spec, image),
-		}}}
+		}}})
 	}
 }
 

@@ -65,21 +65,25 @@ func (s situation) assess(t *testing.T) assessment {
 		t.Fatal(err)
 	}
 	if s.pod != nil {
-		a.pod = &corev1.Pod{
+		a.pod = observedPod(&corev1.Pod{
 			ObjectMeta: metav1.ObjectMeta{Annotations: ledger.Attempt{State: ledger.Recorded, Opened: opened}.PodAnnotations()},
 			Spec: corev1.PodSpec{
 				NodeName: "node", InitContainers: []corev1.Container{{Name: objects.Prepare}}, Containers: []corev1.Container{{Name: objects.Container, Image: podImage}},
 			},
 			Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: objects.Container}}},
-		}
+		})
 		a.pod.Annotations[chroma.AnnotationWantedImage] = podImage
-		s.pod(a.pod)
+		s.pod(a.pod.Pod)
 	}
 	if s.change != nil {
 		s.change(&a)
 	}
 	a.reread()
 	return a
+}
+
+func trackerOf(a assessment) attemptTracker {
+	return a.attemptTracker(a.edit, a.imageJudge(a.blueprint, a.volume.state, nil))
 }
 
 func TestTransitions(t *testing.T) {
@@ -112,8 +116,8 @@ func TestTransitions(t *testing.T) {
 	statusNotWritten := func(a *assessment) {
 		opened := ledger.Record{PVCUID: "pvc", Schema: ledger.Schema}.Raise(versionIn(t, old)).Opened(versionIn(t, old))
 		opened.WriteStatus(&a.memory.stored)
-		a.wanted.release.Version = versionIn(t, a.chroma.Spec.Image)
-		a.record.Record = opened.Raise(a.wanted.release.Version)
+		a.desired.release.Version = versionIn(t, a.chroma.Spec.Image)
+		a.record.Record = opened.Raise(a.desired.release.Version)
 	}
 	refusedByAPI := func(a *assessment) {
 		a.namesPod = true
@@ -180,11 +184,11 @@ func TestTransitions(t *testing.T) {
 			a := tc.assess(t)
 			if observed := a.record; !slices.Contains([]event{versionRecorded, earlierPodStays, podSent, reportAgrees, reportAdds, reportUnreliable}, tc.on) {
 				observed.attempt = ledger.Attempt{State: tc.from, Opened: ledger.Record{PVCUID: "pvc"}}
-				if got := a.observedEvent(observed); got != tc.on {
+				if got := trackerOf(a).observedEvent(observed); got != tc.on {
 					t.Errorf("want the event %s, got %s", tc.on, got)
 				}
 			}
-			a.record = a.withAttempt(a.record)
+			a.record = trackerOf(a).withAttempt(a.record)
 			raised, plan := a.record, podPlan{}
 			if tc.raises {
 				raised = raised.with(raised.Raise(versionIn(t, chromaImage+"1.6.0")))
@@ -192,7 +196,7 @@ func TestTransitions(t *testing.T) {
 			if tc.sends {
 				plan.policy = protocol.Apply
 			}
-			got := []any{a.attemptAfter(raised, plan).State, a.record.Versions[a.record.Last].Title()}
+			got := []any{trackerOf(a).attemptAfter(a.record, raised, a.desired, plan.policy).State, a.record.Versions[a.record.Last].Title()}
 			if diff := gocmp.Diff([]any{tc.to, tc.highest}, got); diff != "" {
 				t.Errorf("state of the attempt, and version in the record: -want, +got:\n%s", diff)
 			}
@@ -219,13 +223,13 @@ func TestAttemptEndsIfDeletedPodStarts(t *testing.T) {
 			a.answers = map[string]reconcile.Found{askNode: {Answered: true}}
 			var got []string
 			reconcileOnce := func() {
-				a.record = a.withAttempt(record{Record: *ledger.FromStatus(a.memory.stored)})
-				a.wanted = a.wantedImage(record{Record: a.record.opened()})
-				attempt := a.attemptAfter(a.record, podPlan{})
+				a.record = trackerOf(a).withAttempt(record{Record: *ledger.FromStatus(a.memory.stored)})
+				a.desired = trackerOf(a).images.desiredImage(a.record.opened())
+				attempt := trackerOf(a).attemptAfter(a.record, a.record, a.desired, protocol.Keep)
 				a.record.WriteStatus(&a.memory.stored)
 				attempt.WriteStatus(&a.memory.stored)
 				a.reread()
-				got = append(got, fmt.Sprintf("%s, way back: %t", cmp.Or(attempt.State, "none"), a.wanted.allowed()))
+				got = append(got, fmt.Sprintf("%s, way back: %t", cmp.Or(attempt.State, "none"), a.desired.allowed()))
 			}
 			reconcileOnce()
 			a.pod.Status.ContainerStatuses[0].ContainerID, a.pod.Status.ContainerStatuses[0].State.Running = "id", &corev1.ContainerStateRunning{}

@@ -38,7 +38,7 @@ const (
 
 // unwatchedTTL is short while the function waits for the PVC or the Service. Crossplane does not watch them.
 func (a assessment) unwatchedTTL(size sizePlan) time.Duration {
-	writesPVC := a.pvcDiffers(size) && a.Obstacle(chroma.RolePVC) == protocol.None
+	writesPVC := !a.record.Newer() && a.volume.differs(size.send) && a.Obstacle(chroma.RolePVC) == protocol.None
 	if writesPVC || a.Obstacle(chroma.RoleService) == protocol.Deleting {
 		return ttlChanging
 	}
@@ -70,6 +70,14 @@ func (w world) ttlOfProvider() time.Duration {
 		}
 	}
 	return ttlChanging
+}
+
+// volumeTTL is the time to the next check whether a server can start on the volume.
+func (w world) volumeTTL(state volumeState) time.Duration {
+	if state == volumeAbsent {
+		return w.ttlOfProvider()
+	}
+	return ttlWaiting
 }
 
 // ttlOfFirstScheduling is long, because the scheduler causes an event. Only a missing StorageClass shows after some

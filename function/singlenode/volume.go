@@ -11,9 +11,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
 // A volumeState says whether the PVC <name>-1 can be used. No other PVC is ever used.
@@ -39,6 +40,12 @@ const providerManager = "provider-kubernetes/"
 type pvcWriters struct {
 	// pvc and record are nil while they do not exist.
 	pvc, record *unstructured.Unstructured
+	// current is the PVC's Object unless an earlier release wrote it.
+	current *unstructured.Unstructured
+	// lastRecord can also be the Object that a deleted Chroma has left.
+	lastRecord *unstructured.Unstructured
+	// createdByOthers says that provider-kubernetes has not set the access modes. Only the creator of a PVC can.
+	createdByOthers bool
 	// sendOwner says that a manifest has this Chroma as an owner of the PVC.
 	sendOwner bool
 	// hasStrayOwner says that a manager other than today's Object keeps this Chroma as an owner.
@@ -48,8 +55,21 @@ type pvcWriters struct {
 	sizedByOthers bool
 }
 
-// A volume has the data.
+// A volumeInput has all that the decisions about the PVC read.
+type volumeInput struct {
+	owner protocol.Owner
+	// desired is the PVC that the spec asks for, and pvc is the observed one or nil.
+	desired    objects.PVC
+	pvc        *corev1.PersistentVolumeClaim
+	writers    pvcWriters
+	provider   settings.ProviderConfig
+	remembered rememberedPVC
+}
+
+// A volume says which PVC has the data, and whether a server can use it.
 type volume struct {
+	volumeInput
+
 	state volumeState
 	// pinned is the UID of the only PVC that may be used. Empty: none was seen yet.
 	pinned types.UID
@@ -59,45 +79,50 @@ type volume struct {
 	renewed bool
 }
 
-func (w world) findVolume() volume {
-	v := w.accept(volume{pinned: w.pinned(), accepted: w.memory.pvc.accepted})
-	if w.restored(v.pinned) {
-		v.pinned, v.renewed = w.pvc.GetUID(), true
+// findVolume applies the first acceptance that takes effect. An old one stays on the Chroma, and must not hide a new
+// one.
+func findVolume(in volumeInput, acceptances ...string) volume {
+	v := volume{volumeInput: in, pinned: in.knownUID(), accepted: in.remembered.accepted}
+	for _, value := range acceptances {
+		if uid, applies := v.accept(value); applies {
+			v.pinned, v.accepted, v.renewed = uid, value, true
+			break
+		}
+	}
+	if v.restored(v.pinned) {
+		v.pinned, v.renewed = v.pvc.GetUID(), true
 	}
 	switch {
-	case w.pvc == nil && v.pinned == "":
+	case v.pvc == nil && v.pinned == "":
 		v.state = volumeAbsent
-	case w.pvc == nil, v.pinned != "" && v.pinned != w.pvc.GetUID():
+	case v.pvc == nil, v.pinned != "" && v.pinned != v.pvc.GetUID():
 		v.state = volumeLost
-	case w.pvc.GetDeletionTimestamp() != nil:
+	case v.pvc.GetDeletionTimestamp() != nil:
 		v.state = volumeDeleting
-	case v.pinned == "" && !w.adoptable():
+	case v.pinned == "" && !v.adoptable():
 		v.state = volumeTaken
 	default:
-		v.state, v.pinned = volumeUsable, w.pvc.GetUID()
+		v.state, v.pinned = volumeUsable, v.pvc.GetUID()
 	}
 	return v
 }
 
-// pinned is the UID of the PVC in use: from the status, or, when the status was lost, from the Objects that write the
+// knownUID is the UID of the PVC in use: from the status, or, when the status was lost, from the Objects that write the
 // PVC.
-func (w world) pinned() types.UID {
-	if w.memory.pvc.uid != "" {
-		return w.memory.pvc.uid
+func (in volumeInput) knownUID() types.UID {
+	if in.remembered.uid != "" {
+		return in.remembered.uid
 	}
-	uid := w.writtenUID()
-	if w.memory.pvc.accepted == chroma.AcceptNewPVCPrefix+string(uid) {
+	uid := in.writers.writtenUID()
+	if in.remembered.accepted == chroma.AcceptNewPVCPrefix+string(uid) {
 		return "" // The PVC was given up already, and the Object is not up to date.
 	}
 	return uid
 }
 
 // writtenUID is the UID of the PVC in the manifests of our Objects, other than some.
-func (w world) writtenUID(others ...types.UID) types.UID {
-	for _, object := range []*unstructured.Unstructured{w.writers.pvc, w.writers.record} {
-		if object == nil {
-			continue
-		}
+func (w pvcWriters) writtenUID(others ...types.UID) types.UID {
+	for _, object := range []*unstructured.Unstructured{w.pvc, w.record} {
 		if uid := protocol.Manifest(object).GetUID(); uid != "" && !slices.Contains(others, uid) {
 			return uid
 		}
@@ -105,115 +130,86 @@ func (w world) writtenUID(others ...types.UID) types.UID {
 	return ""
 }
 
-// accept applies the annotation accept-pvc once. With this annotation, a user decides which PVC replaces a lost one. A
-// value stays on the Chroma after it took effect, so it must not hide a new value.
-func (w world) accept(v volume) volume {
-	for _, value := range w.acceptances {
-		if accepted := w.acceptValue(v, value); accepted.renewed {
-			return accepted
-		}
-	}
-	return v
-}
-
-// acceptValue returns the volume unchanged if the value does not apply.
-func (w world) acceptValue(v volume, value string) volume {
+// accept returns the PVC that replaces the lost one, if a value of the annotation accept-pvc applies. An empty UID asks
+// for a new PVC.
+func (v volume) accept(value string) (uid types.UID, applies bool) {
 	if value == "" || value == v.accepted || v.pinned == "" {
-		return v
+		return "", false
 	}
-	if w.pvc != nil && value == string(w.pvc.GetUID()) && v.pinned != w.pvc.GetUID() &&
-		w.pvc.GetDeletionTimestamp() == nil {
-		return volume{pinned: w.pvc.GetUID(), accepted: value, renewed: true}
+	if v.pvc != nil && value == string(v.pvc.GetUID()) && v.pinned != v.pvc.GetUID() &&
+		v.pvc.GetDeletionTimestamp() == nil {
+		return v.pvc.GetUID(), true
 	}
 	lost, empty := strings.CutPrefix(value, chroma.AcceptNewPVCPrefix)
 	if !empty || lost != string(v.pinned) {
-		return v
+		return "", false
 	}
 	// A restored older status names an earlier PVC. The one in the Objects is lost as well and needs an annotation of its
 	// own, unless it was given up already and its Object is not up to date.
-	if later := w.writtenUID(v.pinned, types.UID(strings.TrimPrefix(v.accepted, chroma.AcceptNewPVCPrefix))); later != "" {
-		return volume{pinned: later, accepted: value, renewed: true}
+	if later := v.writers.writtenUID(v.pinned, types.UID(strings.TrimPrefix(v.accepted, chroma.AcceptNewPVCPrefix))); later != "" {
+		return later, true
 	}
 	// A new PVC of ours exists when a reconciliation gave up the old one but ended before it wrote the status.
-	if w.pvc == nil || w.pvc.GetUID() != v.pinned && w.createdEmpty() {
-		return volume{accepted: value, renewed: true}
-	}
-	return v
+	return "", v.pvc == nil || v.pvc.GetUID() != v.pinned && v.createdEmpty()
 }
 
 // restored says whether the PVC is a copy of the lost one, from a backup for example: it has the version record of the
 // lost one.
-func (w world) restored(lost types.UID) bool {
-	return lost != "" && w.pvc != nil && w.pvc.GetUID() != lost && w.pvc.GetDeletionTimestamp() == nil && w.adoptable() &&
-		strings.HasPrefix(w.pvc.GetAnnotations()[chroma.AnnotationDataRecord], string(lost)+"/")
+func (v volume) restored(lost types.UID) bool {
+	return lost != "" && v.pvc != nil && v.pvc.GetUID() != lost && v.pvc.GetDeletionTimestamp() == nil && v.adoptable() &&
+		strings.HasPrefix(v.pvc.GetAnnotations()[chroma.AnnotationDataRecord], string(lost)+"/")
 }
 
 // adoptable says whether a PVC that is not pinned may be used: this Chroma owns it, or a Chroma of this name retained
 // it, or a user handed it over with labels. A PVC with another owner is deleted together with that owner.
-func (w world) adoptable() bool {
-	labels := w.pvc.GetLabels()
-	return w.owns(w.pvc) || len(w.pvc.GetOwnerReferences()) == 0 &&
-		labels[chroma.LabelChroma] == w.chroma.GetName() && labels[chroma.LabelManagedBy] == chroma.ManagedByOperator
+func (v volume) adoptable() bool {
+	labels := v.pvc.GetLabels()
+	return owns(v.owner, v.pvc) || len(v.pvc.GetOwnerReferences()) == 0 &&
+		labels[chroma.LabelChroma] == v.desired.Chroma && labels[chroma.LabelManagedBy] == chroma.ManagedByOperator
 }
 
 // createdEmpty says whether this function created the PVC, so that it was empty. A manifest with the creation mark can
 // also reach a PVC that existed before: that one is older than the mark, or others created it.
-func (w world) createdEmpty() bool {
-	_, at, _ := strings.Cut(w.pvc.GetAnnotations()[chroma.AnnotationCreatedFor], "/")
+func (v volume) createdEmpty() bool {
+	_, at, _ := strings.Cut(v.pvc.GetAnnotations()[chroma.AnnotationCreatedFor], "/")
 	since, err := time.Parse(time.RFC3339, at)
-	return err == nil && !w.pvc.GetCreationTimestamp().Time.Before(since) && !w.pvcOfOthers
+	return err == nil && !v.pvc.GetCreationTimestamp().Time.Before(since) && !v.writers.createdByOthers
 }
 
-// createdByOthers says whether another manager than provider-kubernetes has set the access modes of a PVC. Only its
-// creator can. Offline there are no managedFields to tell.
-func createdByOthers(pvc *unstructured.Unstructured) bool {
-	return slices.ContainsFunc(previous.Owners(pvc, "spec", "accessModes"), func(owner previous.Owner) bool {
-		return !strings.HasPrefix(owner.Manager, providerManager)
-	})
-}
-
-// owns says whether Kubernetes deletes an object together with this Chroma.
-func (w world) owns(object metav1.Object) bool {
+// owns says whether Kubernetes deletes an object together with a Chroma.
+func owns(composite protocol.Owner, object metav1.Object) bool {
 	return slices.ContainsFunc(
 		object.GetOwnerReferences(),
-		func(owner metav1.OwnerReference) bool { return owner.UID == w.Owner.UID },
+		func(owner metav1.OwnerReference) bool { return owner.UID == composite.UID },
 	)
 }
 
-// volumeFinding says why no server can start on the volume.
-func (a assessment) volumeFinding() finding.Finding {
-	switch a.volume.state {
+// obstacle says why no server can start on the volume.
+func (v volume) obstacle() finding.Finding {
+	switch v.state {
 	case volumeAbsent:
-		if object := a.Observed[chroma.RolePVC]; object != nil && protocol.Trouble(object) != "" {
-			return finding.Finding{Reason: finding.PVCRefused, Detail: protocol.Trouble(object)}
+		if trouble := protocol.Trouble(v.writers.current); trouble != "" {
+			return finding.Finding{Reason: finding.PVCRefused, Detail: trouble}
 		}
 		return finding.New(finding.PVCPending, nil)
 	case volumeDeleting:
 		return finding.New(finding.PVCTerminating, nil)
 	case volumeTaken:
 		fix := "free-pvc"
-		if len(a.pvc.GetOwnerReferences()) > 0 {
+		if len(v.pvc.GetOwnerReferences()) > 0 {
 			fix = "owned-pvc"
 		}
-		return finding.New(finding.NameConflict, finding.Facts{fix: a.pvc.GetName()}).On(kindPVC, a.pvc.GetName())
+		return finding.New(finding.NameConflict, finding.Facts{fix: v.pvc.GetName()}).On(kindPVC, v.pvc.GetName())
 	case volumeLost, volumeUsable:
 	}
 	fact := "missing-pvc"
-	if a.pvc != nil {
+	if v.pvc != nil {
 		fact = "found-pvc"
 	}
 	return finding.New(
 		finding.PVCLost,
-		finding.Facts{"uid": string(a.volume.pinned), fact: chroma.PVCName(a.chroma.GetName())},
+		finding.Facts{"uid": string(v.pinned), fact: chroma.PVCName(v.desired.Chroma)},
 	)
-}
-
-// volumeTTL is the time to the next check whether a server can start on the volume.
-func (a assessment) volumeTTL() time.Duration {
-	if a.volume.state == volumeAbsent {
-		return a.ttlOfProvider()
-	}
-	return ttlWaiting
 }
 
 // neverBound says whether a PVC never had a volume, so that it never held data. The phase Lost comes after Bound.

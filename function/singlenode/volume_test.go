@@ -14,7 +14,6 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/protocol"
-	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -43,6 +42,20 @@ func (w *world) reread() {
 	known.Status = w.memory.stored
 	w.facts = Facts(&known)
 	w.convertEarlierReleases()
+	if w.pod != nil {
+		w.pod.repositories = w.settings.Images.Allowed
+		w.pod.readReports()
+	}
+	w.restore = findRestore(w.chroma.Spec, w.pvc, w.pod, w.memory.restored, w.memory.wasReady())
+}
+
+func observedPod(pod *corev1.Pod) *serverPod {
+	if pod == nil {
+		return nil
+	}
+	observed := &serverPod{Pod: pod}
+	observed.readReports()
+	return observed
 }
 
 func pvcWith(uid types.UID, change func(*corev1.PersistentVolumeClaim)) *corev1.PersistentVolumeClaim {
@@ -130,9 +143,7 @@ func TestFindVolume(t *testing.T) {
 				object = naming(tc.named)
 			}
 			w := worldOf(tc.pvc, chroma.ChromaStatus{PVCUID: tc.pinned, AcceptedPVC: tc.followed}, object, object)
-			w.chroma.SetAnnotations(map[string]string{chroma.AnnotationAcceptPVC: tc.accept})
-			w.reread()
-			if got := w.findVolume(); got.state != tc.want || got.pinned != tc.wantUID {
+			if got := findVolume(w.volumeInput(), tc.accept); got.state != tc.want || got.pinned != tc.wantUID {
 				t.Errorf("\n%s\nfindVolume(): want state %d of %q, got %d of %q", tc.reason, tc.want, tc.wantUID, got.state, got.pinned)
 			}
 		})
@@ -159,8 +170,8 @@ func TestPinned(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			w := worldOf(nil, chroma.ChromaStatus{PVCUID: tc.status, AcceptedPVC: tc.followed}, tc.pvc, tc.ledger)
-			if got := w.pinned(); got != tc.want {
-				t.Errorf("\n%s\npinned(): want %q, got %q", tc.reason, tc.want, got)
+			if got := w.volumeInput().knownUID(); got != tc.want {
+				t.Errorf("\n%s\nknownUID(): want %q, got %q", tc.reason, tc.want, got)
 			}
 		})
 	}
@@ -183,7 +194,7 @@ func TestCreatedEmpty(t *testing.T) {
 			pvc := pvcWith("a", func(pvc *corev1.PersistentVolumeClaim) {
 				pvc.SetAnnotations(map[string]string{chroma.AnnotationCreatedFor: tc.mark})
 			})
-			if got := worldOf(pvc, chroma.ChromaStatus{}, nil, nil).createdEmpty(); got != tc.want {
+			if got := findVolume(volumeInput{pvc: pvc}).createdEmpty(); got != tc.want {
 				t.Errorf("\n%s\ncreatedEmpty(): want %v, got %v", tc.reason, tc.want, got)
 			}
 		})
@@ -221,8 +232,7 @@ func TestPlanSize(t *testing.T) {
 			}), chroma.ChromaStatus{}, nil, nil)
 			want := resource.MustParse(tc.want)
 			w.chroma.Spec.Storage.Size = &want
-			w.answers, w.storageClass = map[string]reconcile.Found{askStorageClass: {Answered: tc.given}}, tc.class
-			got := assessment{world: w, volume: w.findVolume()}.planSize()
+			got := findVolume(w.volumeInput()).planSize(tc.class, tc.given, chroma.Retry{}, w.Now)
 			if got.send.String() != tc.send || got.held.Reason != tc.because {
 				t.Errorf("\n%s\nplanSize(): want %s held by %q, got %s held by %q", tc.reason, tc.send, tc.because, got.send.String(), got.held.Reason)
 			}
@@ -238,11 +248,12 @@ func TestDeletePVCOnlyIfNeverBound(t *testing.T) {
 				ours(pvc)
 				pvc.Status.Phase = phase
 			}), chroma.ChromaStatus{}, nil, nil)
-			w.pod = &corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse}}}}
+			w.pod = observedPod(&corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse}}}})
 			size := resource.MustParse("20Gi")
 			w.chroma.Spec.Storage.Size = &size
-			a := assessment{world: w, volume: w.findVolume()}
-			for what, found := range map[string]finding.Finding{"Pod": a.keep().server, "size": a.planSize().held} {
+			a := assessment{world: w, volume: findVolume(w.volumeInput())}
+			held := a.volume.planSize(nil, false, chroma.Retry{}, w.Now).held
+			for what, found := range map[string]finding.Finding{"Pod": a.keep().server, "size": held} {
 				if what == "size" && phase == corev1.ClaimBound {
 					continue // The size can change.
 				}

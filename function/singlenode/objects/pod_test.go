@@ -204,7 +204,8 @@ func TestConfigFile(t *testing.T) {
 }
 
 func TestObjectsHaveNoZeroValues(t *testing.T) {
-	pvc := PVCObject(PVC{Chroma: "demo", Namespace: "vectors", Size: resource.MustParse("10Gi"), Mark: "u/t",
+	pvc := PVCObject(chroma.PVCObjectName("demo"), PVC{
+		Chroma: "demo", Namespace: "vectors", Size: resource.MustParse("10Gi"), Mark: "u/t",
 		AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}}, settings.ProviderConfig{Kind: "ClusterProviderConfig", Name: "default"}, "")
 	got, err := yaml.Marshal(pvc)
 	if err != nil {

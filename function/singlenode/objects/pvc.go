@@ -36,21 +36,9 @@ type PVC struct {
 }
 
 // PVCObject writes the PVC through provider-kubernetes. Crossplane would delete a PVC that it composes directly
-// together with the composite.
-func PVCObject(pvc PVC, config settings.ProviderConfig, reconcileRequest string) map[string]any {
-	return object(chroma.PVCObjectName(pvc.Chroma), pvc.Chroma, pvc.Namespace, pvc.manifest(), config, reconcileRequest)
-}
-
-// FormerPVCObject is PVCObject with the name, and so the field manager, that the first release used.
-func FormerPVCObject(pvc PVC, config settings.ProviderConfig, reconcileRequest string) map[string]any {
-	return object(
-		chroma.FormerPVCObjectName(pvc.Chroma),
-		pvc.Chroma,
-		pvc.Namespace,
-		pvc.manifest(),
-		config,
-		reconcileRequest,
-	)
+// together with the composite. The name of the Object is also its field manager.
+func PVCObject(name string, pvc PVC, config settings.ProviderConfig, reconcileRequest string) map[string]any {
+	return object(name, pvc, pvc.manifest(), config, reconcileRequest)
 }
 
 // Labels in the manifest.
@@ -89,26 +77,27 @@ func (pvc PVC) manifest() *applycorev1.PersistentVolumeClaimApplyConfiguration {
 // RecordObject writes the version record to the PVC. It is an Object of its own: when the API server refuses a
 // manifest, for a smaller size for instance, it refuses the annotations too.
 func RecordObject(
-	name, namespace string,
+	of PVC,
 	uid types.UID,
 	record map[string]string,
 	config settings.ProviderConfig,
 	reconcileRequest string,
 ) map[string]any {
-	manifest := applycorev1.PersistentVolumeClaim(chroma.PVCName(name), namespace).WithUID(uid).WithAnnotations(record)
-	return object(chroma.LedgerObjectName(name), name, namespace, manifest, config, reconcileRequest)
+	manifest := applycorev1.PersistentVolumeClaim(chroma.PVCName(of.Chroma), of.Namespace).WithUID(uid).
+		WithAnnotations(record)
+	return object(chroma.LedgerObjectName(of.Chroma), of, manifest, config, reconcileRequest)
 }
 
 // object never has the policy Delete: a deleted Object, a changed Composition or a removed step must not delete the
 // data.
 func object(
-	name, of, namespace string,
+	name string, of PVC,
 	manifest *applycorev1.PersistentVolumeClaimApplyConfiguration,
 	config settings.ProviderConfig,
 	reconcileRequest string,
 ) map[string]any {
 	return protocol.Object{
-		Name: name, Namespace: namespace, Labels: workload.Labels(of), Manifest: manifest,
+		Name: name, Namespace: of.Namespace, Labels: workload.Labels(of.Chroma), Manifest: manifest,
 		Policies: []string{"Observe", "Create", "Update"}, Config: config, ReconcileRequest: reconcileRequest,
 	}.Resource()
 }
