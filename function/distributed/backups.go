@@ -33,7 +33,7 @@ func (s system) serverForBackups() backup.Server {
 	switch {
 	case !exists:
 		server.Delay = "The function creates the CronJob after the frontend."
-	case !s.refused.None() || !s.sameDatabase():
+	case !s.refused.None() || !s.data.sameDatabase():
 		server.Delay = "The function creates the CronJob when it accepts the spec: see the condition UpgradeBlocked."
 	default:
 		server.Image = frontend.imageOf(chart.FrontendWorkload)

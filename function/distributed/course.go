@@ -28,7 +28,7 @@ func (c course) done() bool { return c.reached == chart.TierFrontend && c.waitin
 
 // course of this reconciliation. The first rule that has something to say decides.
 func (s system) course() course {
-	why := finding.First(s.refused, s.dataFinding(), s.historyFinding())
+	why := finding.First(s.refused, s.data.dataFinding(s.failedCheck()), s.data.historyFinding())
 	if !why.None() && why.Reason != finding.DowngradeAllowed {
 		return course{waiting: s.unlessStarted(why), blocked: why}
 	}
@@ -61,10 +61,10 @@ func (s system) unlessStarted(why finding.Finding) finding.Finding {
 // checkFinding says that Postgres or the bucket cannot be used yet. It matters before anything is created, and before
 // another database or bucket is used. A check that fails later only delays a new migration.
 func (s system) checkFinding() finding.Finding {
-	if s.chroma.Status.DatabaseIdentity != "" && !s.postgres.works() && s.job() == nil && !s.migrated() {
+	if s.chroma.Status.DatabaseIdentity != "" && !s.postgres.works() && s.data.job() == nil && !s.data.migrated() {
 		return s.failedCheck() // Another server may have the address, and a migration cannot be undone.
 	}
-	if s.started() && s.sameBucket() && (len(s.history()) > 0 || s.migrates(s.job())) {
+	if s.started() && s.data.sameBucket() && (len(s.data.history()) > 0 || s.data.migrates(s.data.job())) {
 		return finding.Finding{}
 	}
 	return s.failedCheck()

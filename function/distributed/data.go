@@ -6,10 +6,26 @@ import (
 	"strconv"
 	"strings"
 
+	batchv1 "k8s.io/api/batch/v1"
+
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
+
+// dataStores compares the desired database, bucket and version with those that have the data.
+type dataStores struct {
+	// address of the database, bucket and version are the desired ones.
+	address, bucket string
+	version         chart.Version
+	allowances      map[string]string
+
+	status *v1alpha1.ChromaStatus
+	jobs   map[string]*batchv1.Job
+	checks Checks
+	// checked says that the check of Postgres has passed.
+	checked bool
+}
 
 // database is the address of a database.
 func database(postgres chart.Postgres) string {
@@ -18,56 +34,53 @@ func database(postgres chart.Postgres) string {
 
 // wants says whether the spec points to this database. A database can have several addresses, so the function compares the
 // identities that Postgres reports. It compares the addresses only if an identity is unknown.
-func (s system) wants(identity, address string) bool {
-	if status := s.chroma.Status; identity == "" && address == status.MigratedDatabase {
-		identity = status.DatabaseIdentity
+func (d dataStores) wants(identity, address string) bool {
+	if identity == "" && address == d.status.MigratedDatabase {
+		identity = d.status.DatabaseIdentity
 	}
-	if identity != "" && s.checks.Database != "" {
-		return identity == s.checks.Database
+	if identity != "" && d.checks.Database != "" {
+		return identity == d.checks.Database
 	}
-	return address == database(s.values.Postgres)
+	return address == d.address
 }
 
 // sameDatabase says whether the spec points to the database in the status.
-func (s system) sameDatabase() bool {
-	status := s.chroma.Status
-	return status.MigratedDatabase == "" || s.wants(status.DatabaseIdentity, status.MigratedDatabase)
+func (d dataStores) sameDatabase() bool {
+	return d.status.MigratedDatabase == "" || d.wants(d.status.DatabaseIdentity, d.status.MigratedDatabase)
 }
 
 // sameBucket says whether the spec points to the bucket in the status. The endpoint can differ.
-func (s system) sameBucket() bool {
-	recorded := s.chroma.Status.Bucket
-	return recorded == "" || recorded == s.values.S3.URL() || s.checks.SameBucket
+func (d dataStores) sameBucket() bool {
+	recorded := d.status.Bucket
+	return recorded == "" || recorded == d.bucket || d.checks.SameBucket
 }
 
 // dataFinding refuses another database or bucket until the user allows the change, because the old ones have the collections.
-func (s system) dataFinding() finding.Finding {
-	status := s.chroma.Status
+func (d dataStores) dataFinding(failedCheck finding.Finding) finding.Finding {
 	var from, to []string
-	if !s.sameDatabase() {
-		before, after := status.MigratedDatabase, database(s.values.Postgres)
+	if !d.sameDatabase() {
+		before, after := d.status.MigratedDatabase, d.address
 		if before == after { // Another server has the address now.
-			before, after = status.DatabaseIdentity, s.checks.Database
+			before, after = d.status.DatabaseIdentity, d.checks.Database
 		}
 		from, to = append(from, before), append(to, after)
 	}
-	if !s.sameBucket() {
-		from, to = append(from, status.Bucket), append(to, s.values.S3.URL())
+	if !d.sameBucket() {
+		from, to = append(from, d.status.Bucket), append(to, d.bucket)
 	}
 	before, after := strings.Join(from, ","), strings.Join(to, ",")
-	if len(from) == 0 || s.chroma.GetAnnotations()[v1alpha1.AnnotationAllowDataChange] == v1alpha1.DataChange(before, after) {
+	if len(from) == 0 || d.allowances[v1alpha1.AnnotationAllowDataChange] == v1alpha1.DataChange(before, after) {
 		return finding.Finding{}
 	}
 	// The checks show whether only the address is new.
-	return finding.First(s.failedCheck(), finding.New(finding.DataChange, finding.Facts{"from": before, "to": after}))
+	return finding.First(failedCheck, finding.New(finding.DataChange, finding.Facts{"from": before, "to": after}))
 }
 
 // recordData writes the database and the bucket of the data into the status.
-func (s system) recordData(status *v1alpha1.ChromaStatus) {
-	address := database(s.values.Postgres)
-	if address != status.MigratedDatabase {
+func (d dataStores) recordData(status *v1alpha1.ChromaStatus) {
+	if d.address != status.MigratedDatabase {
 		status.DatabaseIdentity = ""
 	}
-	status.MigratedDatabase, status.Bucket = address, s.values.S3.URL()
-	status.DatabaseIdentity = cmp.Or(s.checks.Database, status.DatabaseIdentity)
+	status.MigratedDatabase, status.Bucket = d.address, d.bucket
+	status.DatabaseIdentity = cmp.Or(d.checks.Database, status.DatabaseIdentity)
 }

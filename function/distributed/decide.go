@@ -8,11 +8,10 @@
 package distributed
 
 import (
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -57,25 +56,26 @@ func Decide(request reconcile.Request, checks Checks) (reconcile.Result, error) 
 		}
 	}
 	backups, attempts := s.decideBackups()
-	writes, err := s.writes.Plan(slices.Concat(resources, door.Resources, backups.Resources))
+	server = finding.First(s.door.policyFinding(s.writes, door.Resources), server)
+	blocked := finding.First(course.blocked, refused, finding.New(finding.NotBlocked, nil))
+	merged := feature.Merge(feature.Result{
+		Resources: resources, Questions: s.requirements(), TTL: s.ttl(course, server, repairs),
+		Conditions: append(s.conditions(server, blocked, repairedFinding(repairs)), s.catalogConditions(repairs)...),
+	}, door, backups)
+	writes, err := s.writes.Plan(merged.Resources)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	server = finding.First(s.door.policyFinding(s.writes, door.Resources), server)
-	requirements := s.requirements()
-	maps.Copy(requirements, door.Questions)
-	blocked := finding.First(course.blocked, refused, finding.New(finding.NotBlocked, nil))
-	conditions := slices.Concat(s.conditions(server, blocked, repairedFinding(repairs)), s.catalogConditions(repairs), door.Conditions, backups.Conditions)
 	status := s.status(server, repairs, writes.Retries)
 	status.Backup, status.IncompleteBackup, status.BackupFailure = attempts.Complete, attempts.Incomplete, attempts.Failure
 	return reconcile.Result{
 		Resources:    writes.Resources,
-		Requirements: requirements,
-		Conditions:   conditions,
-		Events:       s.writes.Events(conditions),
+		Requirements: merged.Questions,
+		Conditions:   merged.Conditions,
+		Events:       s.writes.Events(merged.Conditions),
 		Status:       status,
-		Ready:        server.Reason == finding.ComponentsReady && door.Unready.None(),
-		TTL:          s.ttl(course, server, repairs, writes.Again, door.TTL, backups.TTL),
+		Ready:        server.Reason == finding.ComponentsReady && merged.Unready.None(),
+		TTL:          max(ttlLeast, s.writes.Responsive(feature.Sooner(merged.TTL, writes.Again))),
 	}, nil
 }
 
@@ -88,11 +88,11 @@ func (s system) serverFinding(c course, refused finding.Finding) finding.Finding
 	if waiting.None() && !c.done() {
 		waiting = s.componentsFinding()
 	}
-	return finding.First(waiting, s.readyFinding())
+	return finding.First(waiting, s.data.readyFinding())
 }
 
 // ttl is the time to the next reconciliation. Refused writes and the features may need it sooner.
-func (s system) ttl(c course, server finding.Finding, repairs map[string]repair, sooner ...time.Duration) time.Duration {
+func (s system) ttl(c course, server finding.Finding, repairs map[string]repair) time.Duration {
 	ttl := ttlWaiting
 	switch {
 	case server.Reason == finding.ComponentsReady:
@@ -110,14 +110,7 @@ func (s system) ttl(c course, server finding.Finding, repairs map[string]repair,
 		ttl = min(ttl, ttlWaiting)
 	}
 	for _, known := range repairs {
-		if known.wait > 0 {
-			ttl = min(ttl, known.wait)
-		}
+		ttl = feature.Sooner(ttl, known.wait)
 	}
-	for _, wait := range sooner {
-		if wait > 0 {
-			ttl = min(ttl, wait)
-		}
-	}
-	return max(ttlLeast, s.writes.Responsive(ttl))
+	return ttl
 }

@@ -112,8 +112,7 @@ func (f frontDoor) decide(in feature.Input, server gateway.Server) (feature.Resu
 	resources = in.Writable(resources...)
 	server.Placement, server.Rules, server.RestrictsClients = f.placement, f.rules, len(f.allowFrom) > 0
 	result, routing := f.gateway.Decide(in, server)
-	result.Resources = append(resources, result.Resources...)
-	return result, routing
+	return feature.Merge(feature.Result{Resources: resources}, result), routing
 }
 
 // policyFinding says that the NetworkPolicy of spec.access cannot be written, so that other clients are not kept out.

@@ -80,10 +80,10 @@ func (s system) currentChecks() v1alpha1.PassedChecks {
 // passedChecks returns what the status remembers of the checks. Nil: none has ever passed.
 func (s system) passedChecks() *v1alpha1.PassedChecks {
 	passed, now := ptr.Deref(s.chroma.Status.PassedChecks, v1alpha1.PassedChecks{}), s.currentChecks()
-	if s.postgres.check.Reason == finding.CheckPassed && s.sameDatabase() {
+	if s.postgres.check.Reason == finding.CheckPassed && s.data.sameDatabase() {
 		passed.Postgres = now.Postgres
 	}
-	if s.bucket.check.Reason == finding.CheckPassed && s.sameBucket() {
+	if s.bucket.check.Reason == finding.CheckPassed && s.data.sameBucket() {
 		passed.ObjectStorage = now.ObjectStorage
 	}
 	if passed == (v1alpha1.PassedChecks{}) {
@@ -94,7 +94,7 @@ func (s system) passedChecks() *v1alpha1.PassedChecks {
 
 // catalog returns that of the running system. Nil: it is unknown, or the spec points to other data.
 func (s system) catalog() *Catalog {
-	if !s.refused.None() || !s.sameDatabase() || !s.sameBucket() {
+	if !s.refused.None() || !s.data.sameDatabase() || !s.data.sameBucket() {
 		return nil
 	}
 	return s.checks.Catalog

@@ -16,34 +16,34 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// job that migrates the wanted version. Nil: there is none.
-func (s system) job() *batchv1.Job { return s.jobs[s.version.Commit] }
+// job that migrates the desired version. Nil: there is none.
+func (d dataStores) job() *batchv1.Job { return d.jobs[d.version.Commit] }
 
-// migrated says whether the wanted database has the wanted version: its Job is complete, or the history has it. A user or
+// migrated says whether the desired database has the desired version: its Job is complete, or the history has it. A user or
 // a controller may delete a Job that is complete. The history does not count for a database that is empty now.
-func (s system) migrated() bool {
-	job := s.job()
-	if job != nil && job.DeletionTimestamp == nil && s.done(job) {
+func (d dataStores) migrated() bool {
+	job := d.job()
+	if job != nil && job.DeletionTimestamp == nil && d.done(job) {
 		return true
 	}
-	emptied := s.postgres.check.Reason == finding.CheckPassed && s.checks.Revision == ""
-	return slices.Contains(s.history(), s.version.Commit) && !emptied
+	emptied := d.checked && d.checks.Revision == ""
+	return slices.Contains(d.history(), d.version.Commit) && !emptied
 }
 
-// done says whether a Job has migrated the wanted database.
-func (s system) done(job *batchv1.Job) bool {
-	return jobHas(job, batchv1.JobComplete) && s.migrates(job)
+// done says whether a Job has migrated the desired database.
+func (d dataStores) done(job *batchv1.Job) bool {
+	return jobHas(job, batchv1.JobComplete) && d.migrates(job)
 }
 
-// migrates says whether a Job migrates the wanted database. The Job's own arguments name it.
-func (s system) migrates(job *batchv1.Job) bool {
+// migrates says whether a Job migrates the desired database. The Job's own arguments name it.
+func (d dataStores) migrates(job *batchv1.Job) bool {
 	if job == nil {
 		return false
 	}
 	for _, container := range job.Spec.Template.Spec.Containers {
 		for _, argument := range container.Args {
 			if target, err := url.Parse(argument); err == nil && target.Scheme == "postgres" {
-				return s.wants(job.Annotations[chart.AnnotationDatabase], target.Host+target.Path)
+				return d.wants(job.Annotations[chart.AnnotationDatabase], target.Host+target.Path)
 			}
 		}
 	}
@@ -53,16 +53,16 @@ func (s system) migrates(job *batchv1.Job) bool {
 // outdated says whether a Job has to be replaced: Kubernetes does not let its template change.
 func (s system) outdated(job *batchv1.Job) bool {
 	wanted := s.wanted[chart.MigrationRole(s.version.Commit)].UserHash
-	return !s.done(job) && (job.Annotations[v1alpha1.AnnotationUserHash] != wanted || jobHas(job, batchv1.JobComplete))
+	return !s.data.done(job) && (job.Annotations[v1alpha1.AnnotationUserHash] != wanted || jobHas(job, batchv1.JobComplete))
 }
 
 // migrationPolicy for the Job of the wanted version.
 func (s system) migrationPolicy() protocol.Policy {
-	job := s.job()
+	job := s.data.job()
 	switch {
 	case job != nil && s.outdated(job):
 		return protocol.Delete
-	case job != nil, s.migrated():
+	case job != nil, s.data.migrated():
 		return protocol.Keep
 	}
 	// A Job with our controller that is not observed was deleted in the last reconciliation, and is about to disappear.
@@ -74,10 +74,10 @@ func (s system) migrationPolicy() protocol.Policy {
 
 // migrationFinding says how the migration goes. None: the wanted version is migrated.
 func (s system) migrationFinding() finding.Finding {
-	if s.migrated() {
+	if s.data.migrated() {
 		return finding.Finding{}
 	}
-	job := s.job()
+	job := s.data.job()
 	found := finding.New(finding.MigrationRunning, finding.Facts{"version": s.version.Commit}).On(chart.KindJob, chart.MigrationPrefix+s.version.Commit)
 	if job == nil {
 		return found
@@ -102,9 +102,9 @@ func (s system) migrationFinding() finding.Finding {
 func (s system) migratedFinding() finding.Finding {
 	facts := finding.Facts{"version": s.version.Commit}
 	switch {
-	case s.migrated():
+	case s.data.migrated():
 		return finding.New(finding.MigrationComplete, facts)
-	case s.job() == nil:
+	case s.data.job() == nil:
 		return finding.New(finding.MigrationPending, facts)
 	}
 	return s.migrationFinding()
@@ -112,10 +112,10 @@ func (s system) migratedFinding() finding.Finding {
 
 // readyFinding of a system whose components all run. The Job of another version may still run: the function does not stop
 // a migration halfway. A user can, if it cannot begin.
-func (s system) readyFinding() finding.Finding {
+func (d dataStores) readyFinding() finding.Finding {
 	ready := finding.New(finding.ComponentsReady, nil)
-	for _, commit := range slices.Sorted(maps.Keys(s.jobs)) {
-		if job := s.jobs[commit]; commit != s.version.Commit && !ended(job) && job.DeletionTimestamp == nil {
+	for _, commit := range slices.Sorted(maps.Keys(d.jobs)) {
+		if job := d.jobs[commit]; commit != d.version.Commit && !ended(job) && job.DeletionTimestamp == nil {
 			ready.Facts = finding.Facts{"job": job.Name}
 			ready.Detail = "Job " + job.Name + " still migrates Postgres to another version."
 			break

@@ -36,6 +36,7 @@ type system struct {
 	objects          []chart.Object
 	wanted           map[string]chart.Object
 	postgres, bucket service
+	data             dataStores
 	// writes say what is in the way of writing an object.
 	writes  protocol.State
 	door    frontDoor
@@ -47,6 +48,11 @@ type system struct {
 func newSystem(w world) (system, error) {
 	s := system{world: w, plan: planOf(w), layout: newest(), wanted: map[string]chart.Object{}}
 	s.postgres, s.bucket = w.services()
+	s.data = dataStores{
+		address: database(s.values.Postgres), bucket: s.values.S3.URL(), version: s.version,
+		allowances: w.chroma.GetAnnotations(), status: &w.chroma.Status, jobs: w.jobs,
+		checks: w.checks, checked: s.postgres.check.Reason == finding.CheckPassed,
+	}
 	if s.version.Commit != "" {
 		s.layout = s.version
 	}

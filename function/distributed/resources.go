@@ -73,7 +73,7 @@ func (s system) policy(role string, c course) protocol.Policy {
 func (s system) needed(role string, c course) bool {
 	for commit, job := range s.jobs {
 		if role == chart.MigrationRole(commit) {
-			return !ended(job) || !s.migrated()
+			return !ended(job) || !s.data.migrated()
 		}
 	}
 	return !c.done() || !knownRoles()[role]
@@ -182,7 +182,7 @@ func (s system) ready(role string) bool {
 		return false
 	}
 	if role == chart.MigrationRole(s.version.Commit) {
-		return s.migrated()
+		return s.data.migrated()
 	}
 	for _, component := range s.layout.Components {
 		if role == workloadRole(component) {

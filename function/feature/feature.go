@@ -69,11 +69,17 @@ func Merge(results ...Result) Result {
 		merged.Conditions = append(merged.Conditions, result.Conditions...)
 		merged.Unready = finding.First(merged.Unready, result.Unready)
 		maps.Copy(merged.Questions, result.Questions)
-		if merged.TTL == 0 || result.TTL > 0 && result.TTL < merged.TTL {
-			merged.TTL = result.TTL
-		}
+		merged.TTL = Sooner(merged.TTL, result.TTL)
 	}
 	return merged
+}
+
+// Sooner returns the shorter of two times to the next reconciliation. Zero waits for nothing, so the other one counts.
+func Sooner(ttl, other time.Duration) time.Duration {
+	if ttl == 0 || other > 0 && other < ttl {
+		return other
+	}
+	return ttl
 }
 
 // A Condition is what the function reported in the last reconciliation. It has no message, because no decision reads

@@ -2,11 +2,11 @@
 package lifecycle
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
 
+	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -31,58 +31,52 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 		return reconcile.Result{}, err
 	}
 	outcomes := []outcome{w.clustersProvisioned()}
-	var requirements map[string]reconcile.Requirement
-	var wishes []wish
+	var own feature.Result
+	var desired []wish
 	if outcomes[0].state == finding.Succeeded {
 		var creation outcome
-		requirements = w.requirements()
-		wishes, creation = w.build()
+		own.Questions = w.requirements()
+		desired, creation = w.build()
 		outcomes = append(outcomes, creation)
 	}
-	auxiliaries := w.auxiliaries(wishes)
-	maps.Copy(requirements, w.requirementsOfWishes(wishes, auxiliaries))
-	state := protocol.Observe(w.input(wishes, auxiliaries))
+	auxiliaries := w.auxiliaries(desired)
+	maps.Copy(own.Questions, w.requirementsOfWishes(desired, auxiliaries))
+	state := protocol.Observe(w.input(desired, auxiliaries))
 	old := switchover{switching: w.vor.Status.OldDeliveries}
-	var resources []protocol.Resource
-	var switching, ofVectors []reconcile.Condition
-	if len(wishes) > 0 { // Otherwise, all that exists is kept.
-		outcomes = append(outcomes[:1], w.progress(state, wishes)...)
-		if old, err = w.replace(wishes); err != nil {
+	var switching []reconcile.Condition
+	if len(desired) > 0 { // Otherwise, all that exists is kept.
+		outcomes = append(outcomes[:1], w.progress(state, desired)...)
+		if old, err = w.replace(desired); err != nil {
 			return reconcile.Result{}, err
 		}
-		resources = slices.Concat(old.resources, w.wishedResources(wishes), w.auxiliaryResources(auxiliaries))
+		own.Resources = slices.Concat(old.resources, w.wishedResources(desired), w.auxiliaryResources(auxiliaries))
 		switching = w.switchPending(old)
-		ofVectors = slices.Concat(w.serverReady(wishes), w.upgradeBlocked(wishes), w.vectorsSaved(wishes))
+		own.Conditions = slices.Concat(w.serverReady(desired), w.upgradeBlocked(desired), w.vectorsSaved(desired))
 	}
-	backups, attempts, err := w.decideBackups(state, wishes)
+	backups, attempts, err := w.decideBackups(state, desired)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	if len(backups.Questions) > 0 {
-		maps.Copy(backups.Questions, requirements)
-		requirements = backups.Questions
+	own.TTL = outcomes[len(outcomes)-1].ttl
+	if slices.ContainsFunc(desired, w.isChanging) {
+		own.TTL = min(own.TTL, ttlRequired)
 	}
-	ofVectors = append(ofVectors, backups.Conditions...)
-	plan, err := state.Plan(append(resources, backups.Resources...))
+	merged := feature.Merge(own, backups)
+	plan, err := state.Plan(merged.Resources)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	ttl := outcomes[len(outcomes)-1].ttl
-	if slices.ContainsFunc(wishes, w.isChanging) {
-		ttl = min(ttl, ttlRequired)
-	}
-	ttl = min(ttl, cmp.Or(plan.Again, ttl), cmp.Or(backups.TTL, ttl))
 	conditions := w.conditions(outcomes)
-	status := w.status(wishes, conditions, len(outcomes), old.switching, plan.Retries)
+	status := w.status(desired, conditions, len(outcomes), old.switching, plan.Retries)
 	status.Backup, status.IncompleteBackup, status.BackupFailure = attempts.Complete, attempts.Incomplete, attempts.Failure
 	return reconcile.Result{
 		Resources:    plan.Resources,
-		Requirements: requirements,
-		Conditions:   slices.Concat(conditions, w.fieldsIgnored(wishes), switching, ofVectors),
-		Events:       slices.Concat(w.events(conditions[:len(outcomes)]), warningsOf(state.Events(ofVectors))),
+		Requirements: merged.Questions,
+		Conditions:   slices.Concat(conditions, w.fieldsIgnored(desired), switching, merged.Conditions),
+		Events:       slices.Concat(w.events(conditions[:len(outcomes)]), warningsOf(state.Events(merged.Conditions))),
 		Status:       status,
-		Ready:        len(outcomes) == len(phases()) && outcomes[2].state == finding.Succeeded && w.serves(wishes),
-		TTL:          state.Responsive(ttl),
+		Ready:        len(outcomes) == len(phases()) && outcomes[2].state == finding.Succeeded && w.serves(desired),
+		TTL:          state.Responsive(feature.Sooner(merged.TTL, plan.Again)),
 	}, nil
 }
 
