@@ -17,7 +17,14 @@ func (v volume) pvcObject(size resource.Quantity, hasPod bool, obstacle protocol
 	var pvc objects.PVC
 	switch {
 	case v.state == volumeAbsent && !hasPod: // A Pod would run on a PVC without a record.
+		// The fields of an earlier composite's field manager stay in an adopted Object. The function can overwrite the UID,
+		// but not the owner, for which Kubernetes would delete each new PVC.
+		sent := protocol.Manifest(v.writers.current)
+		if sent.GetUID() == "" && v.owner.Succeeds(sent) {
+			return protocol.Resource{Policy: protocol.Delete}
+		}
 		pvc = v.desired
+		pvc.ClearUID = sent.GetUID() != ""
 	case v.state == volumeUsable:
 		pvc = v.knownPVC(size)
 	case v.state == volumeTaken && obstacle == protocol.None:

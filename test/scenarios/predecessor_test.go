@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -113,6 +114,34 @@ func TestDeletionDuringOutageKeepsRecord(t *testing.T) {
 			if w.Get(kindPod, namespace, "demo-1") != nil {
 				t.Error("a Pod was started on data whose version is not known")
 			}
+		})
+	}
+}
+
+// The composite behind a claim has a generated name, and so a field manager of its own. The fields of the earlier
+// manager stay in an adopted Object, even if the function no longer sends them.
+func TestAdoptedObjectCreatesAcceptedPVC(t *testing.T) {
+	for _, policy := range []chroma.PVCDeletionPolicy{chroma.PVCRetain, chroma.PVCDelete} {
+		t.Run(string(policy), func(t *testing.T) {
+			w := newClaimBacked(t)
+			w.apply(chromaOf("demo", image159, withPolicy(policy)))
+			w.settle()
+			lost := w.pvc("demo").GetUID()
+			w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
+			w.SetFunctionDown(true)
+			orphan := func(object *unstructured.Unstructured) { object.SetOwnerReferences(nil) }
+			w.must(w.Edit(simulatorKindObject(), namespace, chroma.PVCObjectName("demo"), "kubectl-edit", orphan))
+			w.SetProviderDown(true)
+			w.must(w.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground))
+			w.reach(func() bool { return w.Get(kindChroma, namespace, "demo") == nil })
+			w.SetFunctionDown(false)
+			w.SetProviderDown(false)
+			w.apply(chromaOf("demo", image159, nil))
+			w.Advance(time.Minute)
+			w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.PVCLost)
+			w.annotate("demo", chroma.AnnotationAcceptPVC, chroma.AcceptNewPVCPrefix+string(lost))
+			w.Advance(5 * time.Minute)
+			w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
 		})
 	}
 }

@@ -20,6 +20,8 @@ type PVC struct {
 	Chroma, Namespace string
 	// UID of an existing PVC. With it the provider cannot create a new, empty PVC in its place.
 	UID types.UID
+	// ClearUID sends an empty UID. Leaving the field out does not remove it if another manager has set it too.
+	ClearUID bool
 	// Mark says that this function created the PVC, so that it was empty. See chroma.AnnotationCreatedFor.
 	Mark string
 	// Owner under the policy Delete: Kubernetes deletes the PVC with it. Nil: the PVC stays.
@@ -64,7 +66,7 @@ func (pvc PVC) manifest() *applycorev1.PersistentVolumeClaimApplyConfiguration {
 			WithResources(applycorev1.VolumeResourceRequirements().
 				WithRequests(corev1.ResourceList{corev1.ResourceStorage: pvc.Size})))
 	manifest.Spec.StorageClassName = pvc.StorageClass
-	if pvc.UID != "" {
+	if pvc.UID != "" || pvc.ClearUID {
 		manifest.WithUID(pvc.UID)
 	}
 	if owner := pvc.Owner; owner != nil {
