@@ -9,8 +9,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// history of the versions that migrated the desired database, oldest first. The Job of a downgrade completes last, but changes nothing
-// in the database. Only if the age of a version is unknown, the order is that of the Jobs.
+// history lists the versions that migrated the desired database, oldest first. The Job of a downgrade completes last,
+// but changes nothing in the database. Only if the age of a version is unknown, the order is that of the Jobs.
 func (d dataStores) history() []string {
 	history := slices.Concat(d.recorded(), d.unrecorded())
 	if !slices.ContainsFunc(history, func(commit string) bool { return age(commit) < 0 }) {
@@ -27,8 +27,8 @@ func (d dataStores) recorded() []string {
 	return d.status.VersionHistory
 }
 
-// unrecorded versions whose Jobs have migrated the desired database, oldest first. There can be several: the spec can go back
-// to an earlier version while the Job of a later one runs.
+// unrecorded versions whose Jobs have migrated the desired database, oldest first. There can be several: the spec can
+// go back to an earlier version while the Job of a later one runs.
 func (d dataStores) unrecorded() []string {
 	recorded := d.recorded()
 	var commits []string
@@ -69,7 +69,8 @@ func (d dataStores) historyFinding() finding.Finding {
 	case age(last) >= 0 && age(desired) > age(last):
 		return finding.Finding{}
 	}
-	return d.unlessAllowed(finding.New(finding.Downgrade, finding.Facts{"version": "Chroma " + desired, "data": "Chroma " + last}))
+	facts := finding.Facts{"version": "Chroma " + desired, "data": "Chroma " + last}
+	return d.unlessAllowed(finding.New(finding.Downgrade, facts))
 }
 
 // revisionFinding asks the database itself, when no history says what has migrated it. A Job of ours has settled that. Revisions are

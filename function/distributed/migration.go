@@ -19,8 +19,8 @@ import (
 // job that migrates the desired version. Nil: there is none.
 func (d dataStores) job() *batchv1.Job { return d.jobs[d.version.Commit] }
 
-// migrated says whether the desired database has the desired version: its Job is complete, or the history has it. A user or
-// a controller may delete a Job that is complete. The history does not count for a database that is empty now.
+// migrated says whether the desired database has the desired version: its Job is complete, or the history has it.
+// Others may delete a complete Job. The history does not count for a database that is empty now.
 func (d dataStores) migrated() bool {
 	job := d.job()
 	if job != nil && job.DeletionTimestamp == nil && d.done(job) {
@@ -53,7 +53,8 @@ func (d dataStores) migrates(job *batchv1.Job) bool {
 // outdated says whether a Job has to be replaced: Kubernetes does not let its template change.
 func (s system) outdated(job *batchv1.Job) bool {
 	wanted := s.wanted[chart.MigrationRole(s.version.Commit)].UserHash
-	return !s.data.done(job) && (job.Annotations[v1alpha1.AnnotationUserHash] != wanted || jobHas(job, batchv1.JobComplete))
+	return !s.data.done(job) &&
+		(job.Annotations[v1alpha1.AnnotationUserHash] != wanted || jobHas(job, batchv1.JobComplete))
 }
 
 // migrationPolicy for the Job of the wanted version.

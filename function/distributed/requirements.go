@@ -69,7 +69,7 @@ func (s system) requirements() map[string]reconcile.Requirement {
 			ask(askPods(component.Name), "v1", "Pod", "", map[string]string{"app": component.Workload})
 		}
 	}
-	// Neither s.data.migrated nor s.data.done: they depend on the check of Postgres, which can answer between the two calls.
+	// Neither migrated nor done: they depend on the check of Postgres, which can answer between the two calls.
 	if job := s.data.job(); job != nil && !jobHas(job, batchv1.JobComplete) {
 		ask(askMigrationPods, "v1", "Pod", "", map[string]string{"batch.kubernetes.io/job-name": job.GetName()})
 	}

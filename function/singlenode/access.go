@@ -86,10 +86,13 @@ func (w world) restrictsClients() bool {
 }
 
 // networkPolicy for the peers that the spec allows.
-func (a assessment) networkPolicy(decision) protocol.Resource {
-	manifest := access.NetworkPolicy(a.chroma.GetName(), a.chroma.GetNamespace(), a.chroma.Spec.Access.AllowFrom)
-	if a.gateway.MayRun() {
+func (w world) networkPolicy() protocol.Resource {
+	if !w.restrictsClients() {
+		return protocol.Resource{Role: chroma.RoleNetworkPolicy, Policy: protocol.Delete}
+	}
+	manifest := access.NetworkPolicy(w.chroma.GetName(), w.chroma.GetNamespace(), w.chroma.Spec.Access.AllowFrom)
+	if w.gateway.MayRun() {
 		manifest = gateway.CoverGateway(manifest)
 	}
-	return protocol.Resource{Policy: protocol.Apply, Manifest: manifest, Ready: true}
+	return protocol.Applied(chroma.RoleNetworkPolicy, manifest)
 }

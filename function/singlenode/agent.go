@@ -29,8 +29,8 @@ import (
 const (
 	// retryAgent is when a new Pod tries the same image again.
 	retryAgent = time.Hour
-	// pullTime is how long the server waits for the image of the agent, and crashTime how long after the agent exited.
-	pullTime, crashTime = 30 * time.Second, 15 * time.Second
+	// pullTimeout limits the wait for the agent's image, and crashTimeout the wait after the agent exited.
+	pullTimeout, crashTimeout = 30 * time.Second, 15 * time.Second
 )
 
 // askForAgent asks Crossplane for the image of the agent, and for the rules that can refuse its containers.
@@ -198,9 +198,9 @@ func (p *serverPod) agentFailure(restore restore, now time.Time) string {
 		return ""
 	}
 	for _, status := range p.Status.InitContainerStatuses {
-		limit, running, ended := pullTime, status.State.Running, protocol.Terminated(status)
+		timeout, running, ended := pullTimeout, status.State.Running, protocol.Terminated(status)
 		if ended != nil && ended.FinishedAt.After(since) {
-			since, limit = ended.FinishedAt.Time, crashTime
+			since, timeout = ended.FinishedAt.Time, crashTimeout
 		}
 		injected := !slices.Contains([]string{objects.Restore, objects.Prepare}, status.Name)
 		switch {
@@ -209,7 +209,7 @@ func (p *serverPod) agentFailure(restore restore, now time.Time) string {
 		case injected && running != nil && ptr.Deref(status.Started, false): // The sidecar of a service mesh, for example.
 			since = running.StartedAt.Time
 			continue
-		case injected, running != nil, now.Sub(since) <= limit, p.refusedByAgent():
+		case injected, running != nil, now.Sub(since) <= timeout, p.refusedByAgent():
 			return ""
 		}
 		return fmt.Sprintf("The agent did not start (%s).", cmp.Or(findingOf(status).Reason, finding.Timeout))

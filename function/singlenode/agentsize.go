@@ -1,7 +1,6 @@
 package singlenode
 
 import (
-	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -48,16 +47,12 @@ func (a assessment) enlarged(next candidate, needed agentPlan) agentPlan {
 		job := a.backups.CronJob(backupServerOf(&serverPod{Pod: &corev1.Pod{Spec: smallest.Spec}}, *a.blueprint.spec))
 		awaited = append(awaited, *reconcile.Convert[corev1.PodTemplateSpec](job.Spec.JobTemplate.Spec.Template))
 	}
-	best := slices.IndexFunc(
-		options,
-		func(agent agentPlan) bool {
-			return a.rules.Affords(templateOf(agent), smallest, a.pod.object(), awaited...)
-		},
-	)
-	if best < 0 {
-		return needed
+	for _, agent := range options {
+		if a.rules.Affords(templateOf(agent), smallest, a.pod.object(), awaited...) {
+			return agent
+		}
 	}
-	return options[best]
+	return needed
 }
 
 // refusalsOfLargerAgent is the number of tries that a larger agent adds before a Pod goes without the agent. With

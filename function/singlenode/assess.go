@@ -63,7 +63,7 @@ func (w world) assess(of blueprint) (assessment, error) {
 	a.record = a.attempts.withAttempt(stored).seen(a.edit)
 	a.images.readiness = a.images.readiness.With(a.record.NotAhead(false)...)
 	a.asksAgent = w.asksVolume(a.record)
-	a.judgeImages()
+	a = a.judgeImages()
 	// A refusal counts only for the content that was refused, and the Pod's content is known only now.
 	in := w.Input
 	in.Content = a.contents()
@@ -72,7 +72,7 @@ func (w world) assess(of blueprint) (assessment, error) {
 }
 
 // judgeImages finds the desired image and the recovery image.
-func (a *assessment) judgeImages() {
+func (a assessment) judgeImages() assessment {
 	desiredOn := func(r ledger.Record) candidate {
 		if a.asksAgent { // The agent gives the verdict on the lost versions.
 			r.Unknown, r.Incident = false, ""
@@ -95,6 +95,7 @@ func (a *assessment) judgeImages() {
 		}
 	}
 	a.recovery = a.images.recoveryImage(data)
+	return a
 }
 
 func (w world) imageJudge(of blueprint, volume volumeState, readiness ledger.Readiness) imageJudge {

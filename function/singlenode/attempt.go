@@ -225,8 +225,8 @@ func (t attemptTracker) attemptWithoutPod(r record, desired candidate) ledger.At
 	return r.attempt
 }
 
-// followsPod says whether the stored attempt is for the next Pod, not for the observed one. It must have begun with a record
-// that has the Pod's version. Both attempts can have begun with the same record.
+// followsPod says whether the stored attempt is for the next Pod, not for the observed one. It must have begun with a
+// record that has the Pod's version. Both attempts can have begun with the same record.
 func (t attemptTracker) followsPod(r record, desired compatibility.Version) bool {
 	opened, version := t.stored.Opened, t.pod.version()
 	if version.IsZero() { // No attempt is for such an image: a user has declared its version.

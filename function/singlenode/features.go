@@ -110,7 +110,8 @@ func (w world) compactionInput() compaction.Input {
 	in.Agent.Image = objects.AgentOf(w.pod.Pod).Image
 	in.Agent.Leaving = w.pod.GetDeletionTimestamp() != nil || protocol.Ended(w.pod.Pod)
 	in.Agent.Failure = cmp.Or(w.pod.compactionCrash(), w.agentTrouble())
-	if prepare := statusOf(w.pod.Status.InitContainerStatuses, objects.Prepare); prepare != nil && prepare.State.Running != nil && !protocol.Ended(w.pod.Pod) {
+	prepare := statusOf(w.pod.Status.InitContainerStatuses, objects.Prepare)
+	if prepare != nil && prepare.State.Running != nil && !protocol.Ended(w.pod.Pod) {
 		in.Agent.State = compaction.AgentWorking
 	}
 	return in

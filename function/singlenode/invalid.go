@@ -97,20 +97,16 @@ func (w world) missing(spec *chroma.ChromaSpec, questions map[string]reconcile.R
 			reconcile.Requirement{APIVersion: "scheduling.k8s.io/v1", Kind: "PriorityClass", Name: class},
 		)
 	}
+	local := func(kind, name string) reconcile.Requirement {
+		return reconcile.Requirement{APIVersion: "v1", Kind: kind, Namespace: w.chroma.GetNamespace(), Name: name}
+	}
 	if account := spec.ServiceAccountName; account != "" {
-		ask(askAccount, "spec.serviceAccountName", w.askForAccount(account))
+		ask(askAccount, "spec.serviceAccountName", local("ServiceAccount", string(account)))
 	}
 	if access := spec.Access; access != nil {
-		secret := reconcile.Requirement{
-			APIVersion: "v1",
-			Kind:       "Secret",
-			Namespace:  w.chroma.GetNamespace(),
-			Name:       access.TokensSecret.Name,
-		}
-		ask(askTokens, "spec.access.tokensSecret", secret)
+		ask(askTokens, "spec.access.tokensSecret", local("Secret", access.TokensSecret.Name))
 		if access.TLSSecret != nil {
-			secret.Name = access.TLSSecret.Name
-			ask(askCertificate, "spec.access.tlsSecret", secret)
+			ask(askCertificate, "spec.access.tlsSecret", local("Secret", access.TLSSecret.Name))
 		}
 	}
 	return missing

@@ -71,7 +71,7 @@ func (a assessment) relabelled(kept protocol.Resource) protocol.Resource {
 	maps.DeleteFunc(ownAnnotations, func(key, _ string) bool { return !chroma.ReservedAnnotation(key) })
 	pod.SetLabels(labels.Merge(wanted.LabelSet(), labels.Merge(ownLabels, a.Labels)))
 	pod.SetAnnotations(labels.Merge(wanted.Annotations, ownAnnotations))
-	return protocol.Resource{Policy: protocol.Apply, Manifest: pod.Object, Ready: kept.Ready}
+	return protocol.Resource{Role: chroma.RolePod, Policy: protocol.Apply, Manifest: pod.Object, Ready: kept.Ready}
 }
 
 // metadataSeparator follows the hash of the Pod in its content.

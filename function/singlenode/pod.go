@@ -229,8 +229,8 @@ func (a assessment) replaceEnded() podPlan {
 	case !a.invalidPod.None():
 		plan.server, plan.blocked = a.invalidPod, a.invalidPod
 	case a.pod.refusedByAgent() && a.hasArgumentsFor(next):
-		plan.server.Detail = a.pod.firstReport().Message
-		onVolume := cmp.Or(a.record.OnVolume(*a.pod.firstReport()), &a.record.Record) // A user may have declared another version.
+		plan.server.Detail = a.pod.prepared.Message
+		onVolume := cmp.Or(a.record.OnVolume(*a.pod.prepared), &a.record.Record) // A user may have declared another version.
 		plan.blocked = a.images.judge(next.image, *onVolume).finding
 	default:
 		return a.remove(plan)
@@ -240,7 +240,7 @@ func (a assessment) replaceEnded() podPlan {
 
 // waitForEnd of a Pod that is being deleted. Keeping it would create it again as soon as it is gone.
 func (a assessment) waitForEnd() podPlan {
-	plan := podPlan{policy: protocol.Delete, server: finding.New(finding.PodTerminating, nil), ttl: ttlOfEnd(a.Now, a.pod.Pod)}
+	plan := podPlan{policy: protocol.Delete, server: finding.New(finding.PodTerminating, nil), ttl: ttlOfEnd(a.Now, a.pod)}
 	plan.updateConfig = a.volume.state != volumeDeleting && a.volume.state != volumeLost && !a.record.Newer()
 	// The timestamp of a deletion is its end, with the grace period.
 	overdue := a.Now.Sub(a.pod.GetDeletionTimestamp().Time)
@@ -257,8 +257,7 @@ func (a assessment) waitForEnd() podPlan {
 }
 
 // podResource of a plan.
-func (a assessment) podResource(d decision) protocol.Resource {
-	plan := d.pod
+func (a assessment) podResource(plan podPlan) protocol.Resource {
 	switch {
 	case plan.policy == protocol.Apply:
 		manifest := a.newPod(plan).WithAnnotations(map[string]string{chroma.AnnotationConfig: a.config})
@@ -266,9 +265,9 @@ func (a assessment) podResource(d decision) protocol.Resource {
 		if a.record.opened().HasData() {
 			manifest.WithAnnotations(map[string]string{chroma.AnnotationHasData: chroma.AnnotationTrue})
 		}
-		return protocol.Resource{Policy: protocol.Apply, Manifest: manifest}
+		return protocol.Resource{Role: chroma.RolePod, Policy: protocol.Apply, Manifest: manifest}
 	case plan.policy == protocol.Delete, a.pod == nil:
-		return protocol.Resource{Policy: protocol.Delete}
+		return protocol.Resource{Role: chroma.RolePod, Policy: protocol.Delete}
 	}
 	kept := a.pod.kept(a.edit.admitted)
 	if plan.correct {

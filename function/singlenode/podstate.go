@@ -30,7 +30,7 @@ const (
 	bindingTime = 15 * time.Second
 )
 
-// A serverPod is the observed Pod of the server. It knows neither the spec nor the status of the Chroma.
+// A serverPod is the observed Pod of the server. Its methods read nothing but these fields.
 type serverPod struct {
 	*corev1.Pod
 

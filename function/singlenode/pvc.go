@@ -13,7 +13,7 @@ import (
 
 // pvcObject writes the PVC through provider-kubernetes.
 func (v volume) pvcObject(size resource.Quantity, hasPod bool, obstacle protocol.Obstacle) protocol.Resource {
-	out := protocol.Resource{Ready: v.state == volumeUsable}
+	out := protocol.Resource{Role: chroma.RolePVC, Ready: v.state == volumeUsable}
 	var pvc objects.PVC
 	switch {
 	case v.state == volumeAbsent && !hasPod: // A Pod would run on a PVC without a record.
@@ -21,7 +21,7 @@ func (v volume) pvcObject(size resource.Quantity, hasPod bool, obstacle protocol
 		// but not the owner, for which Kubernetes would delete each new PVC.
 		sent := protocol.Manifest(v.writers.current)
 		if sent.GetUID() == "" && v.owner.Succeeds(sent) {
-			return protocol.Resource{Policy: protocol.Delete}
+			return protocol.Resource{Role: chroma.RolePVC, Policy: protocol.Delete}
 		}
 		pvc = v.desired
 		pvc.ClearUID = sent.GetUID() != ""
@@ -34,7 +34,8 @@ func (v volume) pvcObject(size resource.Quantity, hasPod bool, obstacle protocol
 		return out
 	}
 	request := protocol.ReconcileRequest(v.writers.current, v.pvc, v.differs(size))
-	out.Policy, out.Manifest = protocol.Apply, objects.PVCObject(chroma.PVCObjectName(pvc.Chroma), pvc, v.provider, request)
+	out.Policy = protocol.Apply
+	out.Manifest = objects.PVCObject(chroma.PVCObjectName(pvc.Chroma), pvc, v.provider, request)
 	return out
 }
 

@@ -60,15 +60,6 @@ func ReadOfAnswers() map[string][]string {
 	}
 }
 
-func (w world) askForAccount(name chroma.ServiceAccountName) reconcile.Requirement {
-	return reconcile.Requirement{
-		APIVersion: "v1",
-		Kind:       "ServiceAccount",
-		Namespace:  w.chroma.GetNamespace(),
-		Name:       string(name),
-	}
-}
-
 func askForNode(name string) reconcile.Requirement {
 	return reconcile.Requirement{APIVersion: "v1", Kind: "Node", Name: name}
 }

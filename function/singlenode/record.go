@@ -183,8 +183,8 @@ func (r record) covers(next candidate) bool {
 }
 
 // recordObject writes the version record to the PVC.
-func (v volume) recordObject(r ledger.Record, ready ledger.Readiness, object *unstructured.Unstructured) protocol.Resource {
-	out := protocol.Resource{Ready: true}
+func (v volume) recordObject(r record, ready ledger.Readiness, object *unstructured.Unstructured) protocol.Resource {
+	out := protocol.Resource{Role: chroma.RoleLedger, Ready: true}
 	writable := v.state == volumeUsable || v.state == volumeDeleting && v.writers.record != nil
 	// The record of a restored PVC names the lost one. It stays until the status names the restored one.
 	if !writable || v.renewed {

@@ -117,12 +117,12 @@ func (p *serverPod) reportAfter(e edit) *chroma.VolumeStatus {
 }
 
 // dataFinding says whether the data is intact. None: that is not known yet.
-func (a assessment) dataFinding(volume *chroma.VolumeStatus, without chroma.Retry) finding.Finding {
-	prepared := a.pod.firstReport()
-	switch bare := a.pod != nil && !a.pod.hasAgent(); {
-	case a.settings.Agent.Unavailable():
+func (w world) dataFinding(volume *chroma.VolumeStatus, without chroma.Retry) finding.Finding {
+	prepared := w.pod.firstReport()
+	switch bare := w.pod != nil && !w.pod.hasAgent(); {
+	case w.settings.Agent.Unavailable():
 		return finding.Finding{}
-	case a.settings.Agent.Disabled && (bare || volume == nil):
+	case w.settings.Agent.Disabled && (bare || volume == nil):
 		return finding.New(finding.AgentDisabled, nil)
 	case without.Attempts > 0:
 		facts := finding.Facts{"agent-image": without.Refused}
@@ -134,14 +134,14 @@ func (a assessment) dataFinding(volume *chroma.VolumeStatus, without chroma.Retr
 		return finding.New(finding.NotChecked, nil)
 	case volume == nil:
 		return finding.Finding{}
-	case prepared != nil && prepared.HadNoData() && a.pod.GetAnnotations()[chroma.AnnotationHasData] != "":
+	case prepared != nil && prepared.HadNoData() && w.pod.GetAnnotations()[chroma.AnnotationHasData] != "":
 		return finding.New(finding.DataMissing, nil)
 	}
-	return a.reportFinding(*volume)
+	return w.reportFinding(*volume)
 }
 
 // reportFinding is what a report of the agent means for the user.
-func (a assessment) reportFinding(volume chroma.VolumeStatus) finding.Finding {
+func (w world) reportFinding(volume chroma.VolumeStatus) finding.Finding {
 	collections := cmp.Or(strings.Join(volume.Collections, ", "), "some collections")
 	found := finding.Finding{
 		Reason: volumeReason(volume.State),
@@ -154,15 +154,15 @@ func (a assessment) reportFinding(volume chroma.VolumeStatus) finding.Finding {
 			found.Detail = found.Text()
 		}
 		found.Reason = finding.WithoutWAL
-	case protected && a.pod != nil && objects.ReportsOnlyAtStart(a.pod.Pod):
+	case protected && w.pod != nil && objects.ReportsOnlyAtStart(w.pod.Pod):
 		found.Detail = strings.TrimSpace(found.Detail + " This Pod reports a later change only after its next start.")
-	case volume.State == chroma.VolumeNotChecked && a.pod != nil:
-		if version := a.pod.versionOf(a.pod.sentImage()); compatibility.FormatOf(version) == compatibility.FormatUnknown {
+	case volume.State == chroma.VolumeNotChecked && w.pod != nil:
+		if version := w.pod.versionOf(w.pod.sentImage()); compatibility.FormatOf(version) == compatibility.FormatUnknown {
 			found.Facts["new-version"] = version.Title()
 		}
 	}
-	if !ptr.Deref(a.chroma.Spec.Storage.KeepLog, true) {
-		found.Facts["unkept-log"] = a.chroma.GetName()
+	if !ptr.Deref(w.chroma.Spec.Storage.KeepLog, true) {
+		found.Facts["unkept-log"] = w.chroma.GetName()
 	}
 	return found
 }

@@ -117,15 +117,15 @@ func (a assessment) create(plan podPlan) podPlan {
 }
 
 // recording says which version is being recorded, and what the provider reports if it cannot write.
-func (a assessment) recording(next candidate) finding.Finding {
+func (w world) recording(next candidate) finding.Finding {
 	found := finding.New(finding.VersionRecordPending, finding.Facts{"version": next.release.Version.Title()})
-	found.Detail = protocol.Trouble(a.Observed[chroma.RoleLedger])
+	found.Detail = protocol.Trouble(w.Observed[chroma.RoleLedger])
 	return found
 }
 
-func (a assessment) podRefused() finding.Finding {
-	refusal, _ := a.Refusal(chroma.RolePod)
-	return refusal.Finding(finding.PodRefused, a.Owner)
+func (w world) podRefused() finding.Finding {
+	refusal, _ := w.Refusal(chroma.RolePod)
+	return refusal.Finding(finding.PodRefused, w.Owner)
 }
 
 // hasConfig says whether the ConfigMap has the wanted content.
@@ -141,7 +141,7 @@ func (a assessment) hasConfig() bool {
 // configMap of the server. A container that restarts reads it: while a Pod stays, it has the content that the server
 // was started with, even if a user changes the spec or the ConfigMap.
 func (a assessment) configMap(d decision) protocol.Resource {
-	out, content := protocol.Resource{Ready: true}, a.config
+	out, content := protocol.Resource{Role: chroma.RoleConfig, Ready: true}, a.config
 	if a.pod == nil && !d.pod.updateConfig {
 		return out
 	}
@@ -156,10 +156,10 @@ func (a assessment) configMap(d decision) protocol.Resource {
 	return out
 }
 
-func (a assessment) serviceForClients(d decision) protocol.Resource {
-	manifest := objects.Service(a.chroma.GetName(), a.chroma.GetNamespace(), a.chroma.Spec.Service, a.service)
-	if d.routing.ToGateway {
+func (w world) serviceForClients(routing gateway.Routing) protocol.Resource {
+	manifest := objects.Service(w.chroma.GetName(), w.chroma.GetNamespace(), w.chroma.Spec.Service, w.service)
+	if routing.ToGateway {
 		manifest = gateway.ToGateway(manifest)
 	}
-	return protocol.Resource{Policy: protocol.Apply, Manifest: manifest, Ready: true}
+	return protocol.Applied(chroma.RoleService, manifest)
 }

@@ -3,7 +3,7 @@ package singlenode
 import (
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -46,7 +46,7 @@ func (a assessment) unwatchedTTL(size sizePlan) time.Duration {
 }
 
 // ttlOfEnd of a Pod that is being deleted.
-func ttlOfEnd(now time.Time, pod *corev1.Pod) time.Duration {
+func ttlOfEnd(now time.Time, pod metav1.Object) time.Duration {
 	grace := time.Duration(ptr.Deref(pod.GetDeletionGracePeriodSeconds(), 0)) * time.Second
 	if now.Sub(pod.GetDeletionTimestamp().Add(-grace)) < quickStop {
 		return ttlQuickStop

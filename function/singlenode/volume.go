@@ -146,7 +146,8 @@ func (v volume) accept(value string) (uid types.UID, applies bool) {
 	}
 	// A restored older status names an earlier PVC. The one in the Objects is lost as well and needs an annotation of its
 	// own, unless it was given up already and its Object is not up to date.
-	if later := v.writers.writtenUID(v.pinned, types.UID(strings.TrimPrefix(v.accepted, chroma.AcceptNewPVCPrefix))); later != "" {
+	givenUp := types.UID(strings.TrimPrefix(v.accepted, chroma.AcceptNewPVCPrefix))
+	if later := v.writers.writtenUID(v.pinned, givenUp); later != "" {
 		return later, true
 	}
 	// A new PVC of ours exists when a reconciliation gave up the old one but ended before it wrote the status.
