@@ -58,7 +58,7 @@ func TestAccess(t *testing.T) {
 			t.Fatal("without the Secret, the running server was stopped")
 		}
 		createSecret()
-		s.wait("a new Pod", patience, func() (string, bool) {
+		s.waitState("a new Pod", patience, func() (string, bool) {
 			pod := s.pod("demo")
 			return "the old Pod", pod != nil && pod.UID != before
 		})

@@ -51,7 +51,7 @@ func TestBackup(t *testing.T) {
 		})
 	}
 	s.kubectl("create", "job", "--from=cronjob/demo-backup", "drained") // As users without the plugin do.
-	s.wait("Pod of the backup", patience, func() (string, bool) {
+	s.waitState("Pod of the backup", patience, func() (string, bool) {
 		phase := s.kubectl("get", "pods", "-l", "job-name=drained", "-o", "jsonpath={.items[*].status.phase}")
 		return phase, phase == "Running"
 	})

@@ -44,12 +44,12 @@ func (s *scene) uninstallChart() string {
 // removeChart from a cluster without Chromas.
 func (s *scene) removeChart() {
 	s.Helper()
-	s.wait("the objects of earlier tests gone", 3*time.Minute, func() (string, bool) {
+	s.waitState("the objects of earlier tests gone", 3*time.Minute, func() (string, bool) {
 		seen := s.kubectl("get", "chromas,valdoperatorreleases", "-A", "-o", "name")
 		return seen, seen == ""
 	})
 	s.says(s.uninstallChart(), "function-chroma was removed")
-	s.wait("everything removed", patience, func() (string, bool) {
+	s.waitState("everything removed", patience, func() (string, bool) {
 		seen := s.installedObjects() + s.kubectl("get", "functions.pkg.crossplane.io,xrd", "-o", "name")
 		return seen, seen == ""
 	})
@@ -77,7 +77,7 @@ func (s *scene) checkNeighbour() {
 	}
 	s.kubectl("patch", "objects.kubernetes.m.crossplane.io/neighbour", "-n", "default", "--type=merge",
 		"-p", `{"spec":{"forProvider":{"manifest":{"data":{"written":"`+s.unique+`"}}}}}`)
-	s.wait("the other team's ConfigMap", patience, func() (string, bool) {
+	s.waitState("the other team's ConfigMap", patience, func() (string, bool) {
 		seen, _ := s.tryKubectl("get", "configmap/neighbour", "-n", "default", "-o", "jsonpath={.data.written}")
 		return seen, seen == s.unique
 	})

@@ -68,7 +68,7 @@ const patience = 90 * time.Second
 // waitReady until the Chroma is Ready with a version.
 func (s *scene) waitReady(name, version string) time.Duration {
 	s.Helper()
-	return s.wait(name+" Ready with "+version, 2*time.Minute, func() (string, bool) { return s.settled(name, image(version)) })
+	return s.waitState(name+" Ready with "+version, 2*time.Minute, func() (string, bool) { return s.settled(name, image(version)) })
 }
 
 // waitCondition until a condition of the Chroma has a status and a reason.
@@ -81,7 +81,7 @@ func (s *scene) waitCondition(name, condition, status, reason string) string {
 func (s *scene) waitConditionOf(of kind, name, condition, status, reason string) string {
 	s.Helper()
 	message := ""
-	s.wait(fmt.Sprintf("%s %s=%s %s", name, condition, status, reason), patience, func() (string, bool) {
+	s.waitState(fmt.Sprintf("%s %s=%s %s", name, condition, status, reason), patience, func() (string, bool) {
 		object, err := s.get(s.Context(), of, s.namespace, name)
 		if err != nil || object == nil {
 			return fmt.Sprintf("no %s (%v)", of.name, err), false

@@ -20,7 +20,7 @@ func policy(of chroma.PVCDeletionPolicy) func(map[string]any) {
 // waitEffective until the policy in effect is the given one.
 func (s *scene) waitEffective(name string, want chroma.PVCDeletionPolicy) {
 	s.Helper()
-	s.wait("policy in effect "+string(want), patience, func() (string, bool) {
+	s.waitState("policy in effect "+string(want), patience, func() (string, bool) {
 		got := s.chroma(name).Status.PVCDeletionPolicy
 		return string(got), got == want
 	})
@@ -29,7 +29,7 @@ func (s *scene) waitEffective(name string, want chroma.PVCDeletionPolicy) {
 // waitGone until the Chroma, its Pod and its Objects are gone. The garbage collector learns of new kinds every 30 s.
 func (s *scene) waitGone(name string) {
 	s.Helper()
-	s.wait(name+" gone", 90*time.Second, func() (string, bool) {
+	s.waitState(name+" gone", 90*time.Second, func() (string, bool) {
 		seen, err := s.tryKubectl("get", "chromas,objects.kubernetes.m.crossplane.io,pods,configmaps,services", "-l", chroma.LabelChroma+"="+name, "--ignore-not-found", "-o", "name")
 		return seen, err == nil && strings.TrimSpace(seen) == "" && s.chroma(name) == nil
 	})
@@ -81,7 +81,7 @@ func TestDeletion(t *testing.T) { //nolint:tparallel // The cases share one turn
 			s.kubectl(tc.delete...)
 			s.waitGone("demo")
 			if !tc.stays {
-				s.wait("PVC deleted", time.Minute, func() (string, bool) { return "it exists", s.pvc("demo") == nil })
+				s.waitState("PVC deleted", time.Minute, func() (string, bool) { return "it exists", s.pvc("demo") == nil })
 				return
 			}
 			// A late deletion of the PVC would have happened by then.
@@ -149,12 +149,12 @@ func TestNamespaceDeletion(t *testing.T) {
 	if _, err := s.run(t.Context(), nil, "kubectl", "delete", "namespace", s.namespace, "--wait=false"); err != nil {
 		t.Fatal(err)
 	}
-	s.wait("deletion of the Chroma", time.Minute, func() (string, bool) {
+	s.waitState("deletion of the Chroma", time.Minute, func() (string, bool) {
 		of := s.chroma("demo")
 		return "it exists", of == nil || of.DeletionTimestamp != nil
 	})
 	up() // Crossplane waits up to two minutes for a function that does not answer before it goes on with the deletion.
-	s.wait("namespace gone", 2*time.Minute, func() (string, bool) {
+	s.waitState("namespace gone", 2*time.Minute, func() (string, bool) {
 		object, err := s.get(t.Context(), kindNamespace, "", s.namespace)
 		if object == nil || err != nil {
 			return "", err == nil

@@ -174,7 +174,7 @@ func (s *scene) waitTiers(commit string, limit time.Duration) {
 func (s *scene) waitRuns(commit string, limit time.Duration, look func()) {
 	s.Helper()
 	version, _ := distributed.Version(commit)
-	s.wait("Ready with "+commit, limit, func() (string, bool) {
+	s.waitState("Ready with "+commit, limit, func() (string, bool) {
 		look()
 		object, err := s.get(s.Context(), kindChroma, s.namespace, "demo")
 		if err != nil || object == nil {

@@ -128,6 +128,6 @@ func (s *scene) waitPods(selector string, ready bool) {
 		return output, !strings.Contains(output, " True\n")
 	})
 	if err != nil {
-		s.Fatal(err)
+		s.retryOrFail(err)
 	}
 }

@@ -21,6 +21,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
+	"github.com/function-chroma/function-chroma/test/e2e/retry"
 )
 
 // An environment is a cluster with the packages of this project installed.
@@ -117,6 +118,9 @@ func (e *environment) startNode(ctx context.Context) error {
 	defer cancel()
 	var err error
 	if e.node, err = cluster.Start(ctx, options); err != nil {
+		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+			return fmt.Errorf("%w: %w", retry.ErrTimeout, err)
+		}
 		return err
 	}
 	e.logf("the API server is ready")
@@ -178,7 +182,10 @@ func (e *environment) until(ctx context.Context, what string, limit time.Duratio
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("cannot wait longer than %s for %s: %s", limit, what, seen)
+			if errors.Is(ctx.Err(), context.Canceled) {
+				return fmt.Errorf("interrupted while waiting for %s: %s", what, seen)
+			}
+			return fmt.Errorf("%w after %s waiting for %s: %s", retry.ErrTimeout, limit, what, seen)
 		case <-time.After(50 * time.Millisecond):
 		}
 	}

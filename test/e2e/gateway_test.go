@@ -300,7 +300,7 @@ func (s *scene) evict(pod string) {
 // waitNewServer until the Chroma is Ready with another Pod than the old one.
 func (s *scene) waitNewServer(name string, old types.UID, version string) {
 	s.Helper()
-	s.wait("a new server with "+version, 2*time.Minute, func() (string, bool) {
+	s.waitState("a new server with "+version, 2*time.Minute, func() (string, bool) {
 		if pod := s.pod(name); pod == nil || pod.UID == old {
 			return "no new Pod", false
 		}
@@ -322,7 +322,7 @@ func (s *scene) gatewayPods(name string) []string {
 
 func (s *scene) waitPodsGone(pods []string) {
 	s.Helper()
-	s.wait(fmt.Sprint("the end of ", pods), patience, func() (string, bool) {
+	s.waitState(fmt.Sprint("the end of ", pods), patience, func() (string, bool) {
 		return "a Pod", !slices.ContainsFunc(pods, func(pod string) bool {
 			found, err := s.get(s.Context(), kindPod, s.namespace, pod)
 			return found != nil || err != nil

@@ -152,7 +152,7 @@ func (s *scene) refuseBadTimes() {
 func (s *scene) shrinkLog() {
 	whole, old := s.volumeOf("demo").LogSize, s.pod("demo").UID
 	s.apply(withHistory("0s"))
-	s.wait("a new Pod", patience, func() (string, bool) {
+	s.waitState("a new Pod", patience, func() (string, bool) {
 		pod := s.pod("demo")
 		return "the old Pod", pod != nil && pod.UID != old
 	})

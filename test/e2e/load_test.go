@@ -181,23 +181,27 @@ func (a *application) underLoad(what string, change func()) {
 	var group sync.WaitGroup
 	clients, stop := a.clients(), make(chan struct{})
 	tallies := make([]tally, len(clients))
-	ctx, abort := context.WithCancel(a.Context())
-	defer group.Wait()
-	defer abort()
 	for i, one := range clients {
 		via := a.connect(a.token, one.keepAlive)
 		group.Go(func() {
-			tallies[i] = one.send(ctx, client.NewVia(a.address, via), stop)
+			tallies[i] = one.send(a.Context(), client.NewVia(a.address, via), stop)
 			via.CloseIdleConnections() // A stopping gateway would wait for them.
 		})
 	}
-	func() {
-		defer close(stop)
-		time.Sleep(time.Second / 2) // The clients connect before the change.
-		change()
-		time.Sleep(2 * time.Second) // kube-proxy follows the last change within a second.
+	// A change that times out ends the test, and must not hide the failed requests.
+	defer func() {
+		close(stop)
+		group.Wait()
+		a.reportLoad(what, tallies)
 	}()
-	group.Wait()
+	time.Sleep(time.Second / 2) // The clients connect before the change.
+	change()
+	time.Sleep(2 * time.Second) // kube-proxy follows the last change within a second.
+}
+
+// reportLoad fails the test if a request has failed.
+func (a *application) reportLoad(what string, tallies []tally) {
+	a.Helper()
 	all := tally{}
 	for _, one := range tallies {
 		all = tally{all.requests + one.requests, max(all.longest, one.longest), append(all.failures, one.failures...)}

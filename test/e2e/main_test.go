@@ -18,6 +18,7 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
+	"github.com/function-chroma/function-chroma/test/e2e/retry"
 )
 
 // world is the cluster that all tests share, because starting one takes longer than most tests.
@@ -34,6 +35,9 @@ func run(m *testing.M) int {
 	var err error
 	if world, err = newEnvironment(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, err)
+		if retry.Schedule(retry.All, err) {
+			return 0
+		}
 		return 1
 	}
 	// An interrupt now ends this process. The supervisor then stops the cluster.

@@ -69,7 +69,7 @@ func TestMonitoring(t *testing.T) {
 	app.underLoad("a restart", func() {
 		old := s.pod("demo").UID
 		s.evict(s.pod("demo").Name)
-		s.wait("a new server", patience, func() (string, bool) {
+		s.waitState("a new server", patience, func() (string, bool) {
 			pod := s.pod("demo")
 			return "none", pod != nil && pod.UID != old && podReady(pod)
 		})

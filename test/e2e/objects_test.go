@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/e2e/retry"
 )
 
 // A kind of objects.
@@ -81,7 +82,8 @@ type scene struct {
 	*testing.T
 	namespace string
 	// unique is the prefix of the names of cluster-scoped objects.
-	unique string
+	unique   string
+	timedOut bool
 }
 
 // newScene creates a namespace and volumes for PVCs. The end of the test deletes both.
@@ -97,7 +99,7 @@ func newSceneIn(t *testing.T, name string, volumes int) *scene {
 	metadata := map[string]any{"generateName": "e2e-"}
 	if name != "" {
 		metadata = map[string]any{"name": name}
-		s.wait("namespace "+name+" of an earlier run gone", 2*time.Minute, func() (string, bool) {
+		s.waitState("namespace "+name+" of an earlier run gone", 2*time.Minute, func() (string, bool) {
 			err := s.client.Resource(kindNamespace.resource).Delete(t.Context(), name, metav1.DeleteOptions{})
 			return fmt.Sprint(err), apierrors.IsNotFound(err)
 		})
@@ -110,7 +112,7 @@ func newSceneIn(t *testing.T, name string, volumes int) *scene {
 	s.namespace = made.GetName()
 	s.unique = s.namespace + "-" + string(made.GetUID()[:8])
 	t.Cleanup(func() {
-		if t.Failed() {
+		if s.needsLogs() {
 			s.dump()
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
@@ -179,12 +181,33 @@ func (s *scene) tryKubectl(arguments ...string) (string, error) {
 	return s.run(s.Context(), nil, "kubectl", append([]string{"-n", s.namespace}, arguments...)...)
 }
 
-// wait until a condition holds.
+// wait waits until a condition holds. Use it for data and for answers: CI does not repeat the test after its timeout.
 func (s *scene) wait(what string, limit time.Duration, check func() (seen string, done bool)) time.Duration {
+	s.Helper()
+	return s.waitOr(func(err error) { s.Helper(); s.Fatal(err) }, what, limit, check)
+}
+
+// waitState waits for a state of objects, like a ready Pod. CI repeats the test after its timeout.
+func (s *scene) waitState(what string, limit time.Duration, check func() (seen string, done bool)) time.Duration {
+	s.Helper()
+	return s.waitOr(s.retryOrFail, what, limit, check)
+}
+
+// retryOrFail ends the test with the error of a wait for a state.
+func (s *scene) retryOrFail(err error) {
+	s.Helper()
+	s.timedOut = true
+	retry.Fatal(s, err)
+}
+
+// needsLogs says whether the test has failed, or waits for its second attempt.
+func (s *scene) needsLogs() bool { return s.Failed() || s.timedOut }
+
+func (s *scene) waitOr(end func(error), what string, limit time.Duration, check func() (string, bool)) time.Duration {
 	s.Helper()
 	start := time.Now()
 	if err := s.until(s.Context(), what, limit, func(context.Context) (string, bool) { return check() }); err != nil {
-		s.Fatal(err)
+		end(err)
 	}
 	took := time.Since(start)
 	s.logf("%s: %s after %.2f s", s.Name(), what, took.Seconds())

@@ -43,7 +43,7 @@ func TestPlan(t *testing.T) {
 func (s *scene) waitQuiet() {
 	s.Helper()
 	last, since := s.versions(), time.Now()
-	s.wait("quiet", 2*time.Minute, func() (string, bool) {
+	s.waitState("quiet", 2*time.Minute, func() (string, bool) {
 		time.Sleep(time.Second)
 		now := s.versions()
 		seen := changedNames(last, now)

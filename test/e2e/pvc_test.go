@@ -85,7 +85,7 @@ func TestObjectDeleted(t *testing.T) {
 			t.Fatalf("cannot find Object %s: %v", name, err)
 		}
 		s.kubectl("delete", "objects.kubernetes.m.crossplane.io", name, "--wait=false")
-		s.wait(name+" created again", patience, func() (string, bool) {
+		s.waitState(name+" created again", patience, func() (string, bool) {
 			now, err := s.get(t.Context(), kindObject, s.namespace, name)
 			return "", err == nil && now != nil && now.GetUID() != object.GetUID()
 		})

@@ -55,7 +55,7 @@ func TestRefusals(t *testing.T) {
 		t.Fatal("priority class: the running server was replaced")
 	}
 	s.apply(classed("system-cluster-critical"))
-	s.wait("a Pod of the class", patience, func() (string, bool) {
+	s.waitState("a Pod of the class", patience, func() (string, bool) {
 		pod := s.pod("demo")
 		return "", pod != nil && pod.Spec.PriorityClassName == "system-cluster-critical"
 	})
@@ -79,7 +79,7 @@ func TestQuota(t *testing.T) {
 		"spec": map[string]any{"hard": map[string]any{"pods": "0"}},
 	}
 	s.apply(quota)
-	s.wait("quota counted", 30*time.Second, func() (string, bool) {
+	s.waitState("quota counted", 30*time.Second, func() (string, bool) {
 		seen := s.kubectl("get", "resourcequota", "none", "-o", "jsonpath={.status.hard.pods}")
 		return seen, seen == "0"
 	})

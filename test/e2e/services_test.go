@@ -69,7 +69,7 @@ func (s *scene) start(arguments ...string) (stop func()) {
 		ended = true
 		cancel()
 		_ = cmd.Wait() // It was killed.
-		if s.Failed() {
+		if s.needsLogs() {
 			s.Logf("the output of %s:\n%s", filepath.Base(arguments[0]), output)
 		}
 	}
@@ -117,7 +117,7 @@ func (s *scene) runPostgres() (stop func()) {
 	s.inside("", "sh", "-c", `while kill -0 "$(head -n1 "$0")"; do sleep 0.1; done 2>/dev/null`, folder+"/data/postmaster.pid")
 	stop = s.start(append(as, filepath.Join(binaries, "postgres"), "-D", folder+"/data", "-c", "listen_addresses="+cluster.Address,
 		"-c", "port="+strconv.Itoa(postgresPort), "-c", "unix_socket_directories=", "-c", "fsync=off")...)
-	s.wait("PostgreSQL", time.Minute, func() (string, bool) {
+	s.waitState("PostgreSQL", time.Minute, func() (string, bool) {
 		_, err := s.query("postgres", "SELECT 1")
 		if err != nil {
 			return err.Error(), false
@@ -161,7 +161,7 @@ func (s *scene) startStore() (stop func()) {
 	s.inside("", "mkdir", "-p", folder+"/buckets", folder+"/sidecar", folder+"/iam")
 	stop = s.start(binary, "--port", cluster.Address+":"+strconv.Itoa(storePort), "--access", storeKey, "--secret", storeSecret,
 		"--iam-dir", folder+"/iam", "--health", "/health", "--quiet", "posix", "--sidecar", folder+"/sidecar", folder+"/buckets")
-	s.wait("S3 server", time.Minute, func() (string, bool) {
+	s.waitState("S3 server", time.Minute, func() (string, bool) {
 		connection, err := s.node.DialContext(s.Context(), "tcp", strings.TrimPrefix(storeEndpoint, "http://"))
 		if err != nil {
 			return err.Error(), false

@@ -31,7 +31,7 @@ func TestExample(t *testing.T) {
 	began := time.Now()
 	s.apply(object)
 	s.logf("TestExample: kubectl apply took %.2f s", time.Since(began).Seconds())
-	s.wait("Pod created", time.Minute, func() (string, bool) { seen, _ := s.settled("demo", ""); return seen, s.pod("demo") != nil })
+	s.waitState("Pod created", time.Minute, func() (string, bool) { seen, _ := s.settled("demo", ""); return seen, s.pod("demo") != nil })
 	created := time.Since(began)
 	s.waitReady("demo", "1.5.9")
 	s.logf("TestExample: from apply to Pod created %.2f s, to Ready %.2f s", created.Seconds(), time.Since(began).Seconds())
@@ -88,7 +88,7 @@ func TestDataStays(t *testing.T) {
 		began := time.Now()
 		step.do()
 		if step.replaced {
-			s.wait(step.name+": old Pod gone", 2*time.Minute, func() (string, bool) {
+			s.waitState(step.name+": old Pod gone", 2*time.Minute, func() (string, bool) {
 				seen, _ := s.settled("demo", "")
 				pod := s.pod("demo")
 				return seen, pod == nil || pod.UID != before

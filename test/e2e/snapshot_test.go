@@ -119,7 +119,7 @@ func (s *scene) startCSI() {
 	s.start(program("csi-snapshotter"), kubeconfig, "--csi-address="+socket)
 	s.start(program("snapshot-controller"), kubeconfig)
 	s.Cleanup(func() {
-		if s.Failed() {
+		if s.needsLogs() {
 			s.dump()
 		}
 		// The driver has to run until its volumes are deleted.

@@ -40,7 +40,7 @@ func TestValdKeepsVectors(t *testing.T) {
 // waitRecords waits until both PVCs have a dimension, and the Objects that wrote it are deleted.
 func (s *valdScene) waitRecords(dimension string) {
 	s.Helper()
-	s.poll("records on the PVCs", func() (string, bool) {
+	s.pollState("records on the PVCs", func() (string, bool) {
 		seen := fmt.Sprint(len(listed[struct{}](s.scene, kindObject, "")), " Objects")
 		for _, pvc := range listed[corev1.PersistentVolumeClaim](s.scene, kindPVC, "") {
 			seen += ", " + pvc.Annotations[valdv1.AnnotationDimension]
@@ -53,7 +53,7 @@ func (s *valdScene) waitRecords(dimension string) {
 func (s *valdScene) deleteVald() {
 	s.Helper()
 	s.kubectl("delete", "vor", "small")
-	s.poll("Vald deleted", func() (string, bool) {
+	s.pollState("Vald deleted", func() (string, bool) {
 		left := len(s.releases()) + len(listed[corev1.Pod](s.scene, kindPod, ""))
 		return fmt.Sprint(left, " ValdReleases and Pods"), left == 0
 	})

@@ -35,7 +35,7 @@ func (s *scene) prepareForVald(address string) {
 		s.Fatal(err)
 	}
 	// This reads the kinds from the API server, while kubectl get uses its cache. The operator ends if it does not find the kind.
-	s.wait("kind ValdRelease served", time.Minute, func() (string, bool) {
+	s.waitState("kind ValdRelease served", time.Minute, func() (string, bool) {
 		output, err := s.tryKubectl("--server="+address, "api-resources", "--api-group="+valdv1.Group, "-o", "name")
 		return output, err == nil && strings.Contains(output, kindValdRelease.resource.Resource)
 	})
@@ -82,7 +82,7 @@ func (s *scene) deleteValds() {
 func (s *scene) startOtherCluster() {
 	s.Helper()
 	s.do("start", cluster.OtherAPIServer)
-	s.wait("the other cluster", 2*time.Minute, func() (string, bool) {
+	s.waitState("the other cluster", 2*time.Minute, func() (string, bool) {
 		output, err := s.tryKubectl("--server="+cluster.OtherAddress, "get", "--raw", "/readyz")
 		return output, err == nil
 	})

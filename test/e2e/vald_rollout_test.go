@@ -13,7 +13,7 @@ import (
 // waitServing waits until the Pods have the ValdRelease, and Ready says so.
 func (s *valdScene) waitServing() {
 	s.Helper()
-	s.poll("all Pods current and ready", s.rolledOut)
+	s.pollState("all Pods current and ready", s.rolledOut)
 	s.reconcile()
 	s.waitFor("ServerReady", "True", "ValdServing")
 	s.waitFor("Ready", "True", "Available")

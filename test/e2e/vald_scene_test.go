@@ -89,7 +89,7 @@ func (s *scene) readValues(file string) (out values.Values) {
 
 // removeVald must run while the operator does, which has a finalizer.
 func (s *valdScene) removeVald() {
-	if s.Failed() {
+	if s.needsLogs() {
 		for _, command := range []string{"get vor -o jsonpath={..status}", "get pods,pvc -o wide", "logs -l app --prefix --ignore-errors"} {
 			s.Log(s.run(contextOf(s.T), nil, "kubectl", strings.Fields(command+" -n "+s.namespace)...))
 		}
@@ -116,7 +116,7 @@ func (s *valdScene) propose(spec valdSpec) {
 	s.Helper()
 	s.apply(s.manifestOf(spec))
 	applied := s.vor().Generation
-	s.wait("a status for the spec", patience, func() (string, bool) {
+	s.waitState("a status for the spec", patience, func() (string, bool) {
 		vor := s.vor()
 		synced := meta.FindStatusCondition(vor.Status.Conditions, "Synced") // Crossplane writes the conditions after the other fields.
 		// Synced has the generation after Crossplane's own write, which can include a spec that the function has not seen.
@@ -192,19 +192,29 @@ func (s *valdScene) condition(name string) metav1.Condition {
 // poll is wait with fewer requests, which leaves the cores to Vald.
 func (s *valdScene) poll(what string, check func() (seen string, done bool)) {
 	s.Helper()
-	s.wait(what, valdPatience, func() (string, bool) {
+	s.wait(what, valdPatience, eachSecond(check))
+}
+
+// pollState is waitState with fewer requests.
+func (s *valdScene) pollState(what string, check func() (seen string, done bool)) {
+	s.Helper()
+	s.waitState(what, valdPatience, eachSecond(check))
+}
+
+func eachSecond(check func() (string, bool)) func() (string, bool) {
+	return func() (string, bool) {
 		seen, done := check()
 		if !done {
 			time.Sleep(time.Second)
 		}
 		return seen, done
-	})
+	}
 }
 
 // waitFor returns the message of a condition, once it has this state and these texts.
 func (s *valdScene) waitFor(name string, status metav1.ConditionStatus, reason string, texts ...string) (message string) {
 	s.Helper()
-	s.poll(fmt.Sprint(name, "=", status, " ", reason), func() (string, bool) {
+	s.pollState(fmt.Sprint(name, "=", status, " ", reason), func() (string, bool) {
 		found := s.condition(name)
 		message = found.Message
 		done := found.Status == status && found.Reason == reason

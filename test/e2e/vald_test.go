@@ -43,7 +43,7 @@ func TestVald(t *testing.T) {
 	}
 
 	s.kubectl("delete", "valdrelease", release("tokyo"), "--wait=false")
-	took := s.wait("deleted ValdRelease created again", patience, func() (string, bool) {
+	took := s.waitState("deleted ValdRelease created again", patience, func() (string, bool) {
 		now, err := s.get(t.Context(), kindValdRelease, s.namespace, release("tokyo"))
 		return fmt.Sprint(err), err == nil && now != nil && now.GetUID() != first.GetUID()
 	})
@@ -51,7 +51,7 @@ func TestVald(t *testing.T) {
 	s.waitVald("search", valdv1.PhaseCompleted, release("tokyo"), release("osaka"), release("taiwan"))
 
 	s.kubectl("patch", "valdrelease", release("osaka"), "--type=merge", "-p", `{"spec":{"agent":{"ngt":{"dimension":3}}}}`)
-	s.wait("edited ValdRelease restored", patience, func() (string, bool) {
+	s.waitState("edited ValdRelease restored", patience, func() (string, bool) {
 		now, err := s.get(t.Context(), kindValdRelease, s.namespace, release("osaka"))
 		if err != nil || now == nil {
 			return fmt.Sprint(err), false
@@ -99,7 +99,7 @@ func TestVald(t *testing.T) {
 	s.waitNoValdReleases()
 	s.apply(foreignRelease(release("taiwan")))
 	s.apply(search)
-	s.wait("name conflict", patience, func() (string, bool) {
+	s.waitState("name conflict", patience, func() (string, bool) {
 		seen := s.kubectl("get", "valdoperatorrelease", "search", "-o", "jsonpath={.status.conditions[?(@.status=='False')].message}")
 		return seen, strings.Contains(seen, release("taiwan"))
 	})
@@ -143,7 +143,7 @@ func foreignRelease(name string) map[string]any {
 
 func (s *scene) waitNoValdReleases() {
 	s.Helper()
-	s.wait("ValdReleases gone", patience, func() (string, bool) {
+	s.waitState("ValdReleases gone", patience, func() (string, bool) {
 		seen := s.kubectl("get", "valdreleases", "-o", "name")
 		return seen, strings.TrimSpace(seen) == ""
 	})
@@ -153,7 +153,7 @@ func (s *scene) waitNoValdReleases() {
 func (s *scene) waitVald(name string, phase valdv1.Phase, releases ...string) {
 	s.Helper()
 	slices.Sort(releases)
-	s.wait(fmt.Sprintf("%s %s with %d ValdReleases", name, phase, len(releases)), 2*patience, func() (string, bool) { // The function and the provider each reconcile once a minute.
+	s.waitState(fmt.Sprintf("%s %s with %d ValdReleases", name, phase, len(releases)), 2*patience, func() (string, bool) { // The function and the provider each reconcile once a minute.
 		vor := read[valdv1.ValdOperatorRelease](s, kindValdOperatorRelease, name)
 		list, err := s.client.Resource(kindValdRelease.resource).Namespace(s.namespace).List(s.Context(), listAll)
 		if err != nil || vor == nil {

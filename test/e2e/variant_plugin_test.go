@@ -70,11 +70,11 @@ func TestPluginClaimVariant(t *testing.T) {
 	}
 	s.says(s.chromaCommand(fine, "delete", "gone", "--delete-data", "--wait", "--yes"), chroma.PVCName("gone"))
 	// The Chroma exists until its Pod has stopped.
-	s.wait("PVC deleted", time.Minute, func() (string, bool) { return "it exists", s.pvc("gone") == nil })
+	s.waitState("PVC deleted", time.Minute, func() (string, bool) { return "it exists", s.pvc("gone") == nil })
 	s.chromaCommand(fine, "delete", "old", "--keep-data", "--wait", "--yes")
 	// The stopping Pod uses the PVC until its container has ended.
 	unused := ""
-	s.wait("PVC unused", time.Minute, func() (string, bool) {
+	s.waitState("PVC unused", time.Minute, func() (string, bool) {
 		unused = s.chromaCommand(fine, "volume", "list", "--unused")
 		return unused, strings.Contains(unused, chroma.PVCName("old"))
 	})
@@ -93,7 +93,7 @@ func (s *scene) annotated(name, annotation string, want bool) {
 	if _, got := s.chroma(name).Annotations[annotation]; got != want {
 		s.Errorf("the annotation %s of the claim: want it there %t, got %t", annotation, want, got)
 	}
-	s.wait("annotation of the composite", patience, func() (string, bool) {
+	s.waitState("annotation of the composite", patience, func() (string, bool) {
 		value, got := s.composite(name).GetAnnotations()[annotation]
 		return value, got == want
 	})

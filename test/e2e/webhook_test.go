@@ -26,7 +26,7 @@ func TestWebhook(t *testing.T) {
 	}
 	s.mutatePods(http.HandlerFunc(useMirror))
 	s.apply(manifest("demo", "1.5.9", nil))
-	s.wait("Ready with the mirrored image", 2*time.Minute, func() (string, bool) { return s.settled("demo", mirrored(image("1.5.9"))) })
+	s.waitState("Ready with the mirrored image", 2*time.Minute, func() (string, bool) { return s.settled("demo", mirrored(image("1.5.9"))) })
 	uid, version := s.pod("demo").UID, s.pod("demo").ResourceVersion
 	time.Sleep(5 * time.Second)
 	if pod := s.pod("demo"); pod == nil || pod.UID != uid {
