@@ -35,6 +35,8 @@ FUZZTIME ?= 10s
 BENCHTIME ?= 1s
 # RAPID_SEED makes the property tests draw the same inputs in each run. With 0, they draw new ones.
 export RAPID_SEED ?= 1
+# rapid reads its seed before Go watches the environment, so a cached result could be that of another seed.
+TEST += $(if $(filter-out 1,$(RAPID_SEED)),-count=1)
 # SIM_ACTIONS is the smallest number of events in the simulation.
 SIM_ACTIONS ?= 300000
 # SIM_LEAST is how often each kind of event and result must appear.
@@ -208,6 +210,7 @@ e2e-ci: ## Run the cluster tests that CI runs.
 
 .PHONY: e2e-distributed
 e2e-distributed: $(CACHE)/applications/requirements.txt ## Run the real servers of distributed Chroma. E2E_DISTRIBUTED_IMAGES names their images.
+	$(if $(E2E_DISTRIBUTED_IMAGES),,$(error Set E2E_DISTRIBUTED_IMAGES to a registry or a folder with the images))
 	PYTHON=$(CACHE)/applications/bin/python $(MAKE) e2e RUN='^TestDistributed(Servers|Example|Backup)'
 
 .PHONY: e2e-tutorial
@@ -237,7 +240,8 @@ new-format: ## Test a release, and print its rows for the tables: VERSION=1.5.10
 
 .PHONY: trial-power
 trial-power: ## Cut the power of Chroma or VecturaDB on Linux as root: FAILURES=20 CHROMA=1.5.9 FILESYSTEM=xfs.
-	go run ./test/power $(if $(FAILURES),-failures $(FAILURES)) $(if $(CHROMA),-version $(CHROMA)) $(if $(FILESYSTEM),-filesystem $(FILESYSTEM))
+	go run ./test/power $(if $(FAILURES),-failures $(FAILURES)) $(if $(CHROMA),-version $(CHROMA)) $(if $(FILESYSTEM),-filesystem $(FILESYSTEM)) \
+	  $(if $(POWER_SEED),-seed $(POWER_SEED))
 
 .PHONY: histories
 histories: ## Test repairs, compactions, erasures and restores on random data: HISTORIES=500 VECTURADB_HISTORIES=100 HISTORY_SEED=1.

@@ -1,4 +1,5 @@
 # The checks that are too slow for each change, or that need more than a package registry.
+# The number of the run gives the seeds, so a repeated job has the same ones.
 name: scheduled
 on:
   schedule:
@@ -33,7 +34,7 @@ jobs:
       with: {fetch-depth: 0, persist-credentials: false}
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with: {go-version: '1.26', check-latest: true}
-    - run: sudo env "PATH=$PATH" .ci/run make ${{ matrix.target }}
+    - run: sudo env "PATH=$PATH" "NIGHT=$GITHUB_RUN_NUMBER" .ci/run make ${{ matrix.target }}
 
   # Vald's official images and its chart, instead of the stand-in.
   vald:
@@ -46,10 +47,13 @@ jobs:
       with: {repository: vdaas/vald, ref: v1.8.0, path: .cache/original, persist-credentials: false}
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with: {go-version: '1.26', check-latest: true}
-    - run: sudo env "PATH=$PATH" .ci/run make e2e RUN=TestVald E2E_VALD_IMAGES=docker.io E2E_VALD_CHECKOUT=.cache/original
+    - run: sudo env "PATH=$PATH" "NIGHT=$GITHUB_RUN_NUMBER" .ci/run make e2e RUN=TestVald E2E_VALD_IMAGES=docker.io E2E_VALD_CHECKOUT=.cache/original
 
-  # The official images of distributed Chroma, instead of the stand-in.
-  distributed:
+  # The official images of distributed Chroma, instead of the stand-in. Only some machines have AVX-512, so the same
+  # job has to look for it and to run the tests. A job cannot skip itself: the next job has the result.
+  try-distributed:
+    outputs:
+      tests: ${{ steps.tests.outcome }}
     runs-on: ubuntu-24.04
     timeout-minutes: 150
     steps:
@@ -57,12 +61,26 @@ jobs:
       with: {persist-credentials: false}
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with: {go-version: '1.26', check-latest: true}
-    - run: |
+    - id: machine
+      run: |
         if ! grep -qw avx512f /proc/cpuinfo; then
           echo '::warning::This machine lacks AVX-512, so the images of distributed Chroma did not run.'
-          exit 0
+        elif skopeo inspect --raw docker://docker.io/chromadb/query-service:93652ec 2>&1 | grep 'manifest unknown'; then
+          echo '::warning::The registry lacks the images of distributed Chroma.'
+        else
+          echo ready=true >>"$GITHUB_OUTPUT"
         fi
-        sudo env "PATH=$PATH" .ci/run make e2e-distributed E2E_DISTRIBUTED_IMAGES=docker.io
+    - id: tests
+      if: steps.machine.outputs.ready
+      run: sudo env "PATH=$PATH" "NIGHT=$GITHUB_RUN_NUMBER" .ci/run make e2e-distributed E2E_DISTRIBUTED_IMAGES=docker.io
+  distributed:
+    needs: try-distributed
+    if: ${{ !cancelled() && needs.try-distributed.outputs.tests != 'skipped' }}
+    runs-on: ubuntu-24.04
+    env:
+      TESTS: ${{ needs.try-distributed.outputs.tests }}
+    steps:
+    - run: test "$TESTS" = success
 
   # The newest release of each product against our tables. The log ends with the rows that the tables lack.
   newest:
@@ -85,7 +103,7 @@ jobs:
         tag=$(skopeo list-tags "docker://$REPOSITORY" | jq -r '.Tags[]' | grep -xE '[0-9]+\.[0-9]+\.[0-9]+(-preview\.[0-9]+(\.post[1-9])?)?' |
           tr - '~' | sort -V | tail -n 1 | tr '~' -)
         docker pull "$REPOSITORY:$tag"
-        sudo env "PATH=$PATH" .ci/run make new-format "IMAGE=$REPOSITORY:$tag" RUNTIME=docker
+        sudo env "PATH=$PATH" "NIGHT=$GITHUB_RUN_NUMBER" .ci/run make new-format "IMAGE=$REPOSITORY:$tag" RUNTIME=docker
 
   # Our objects against Chroma's chart, and our schema and template against Vald's.
   originals:

@@ -52,7 +52,7 @@ func (in *installation) surviveBadDay() {
 		in.Errorf("requests failed during a rollout:\n%s", strings.Join(failures, "\n"))
 	}
 
-	random := rand.New(rand.NewPCG(1, 2))
+	random := rand.New(rand.NewPCG(in.firstSeed()+1, 2))
 	events := in.events(random, load)
 	for i, event := range events {
 		in.logf("event %d of %d: %s", i+1, len(events), event())

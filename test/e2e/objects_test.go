@@ -3,8 +3,11 @@
 package e2e
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"os"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -123,6 +126,16 @@ func newSceneIn(t *testing.T, name string, volumes int) *scene {
 	})
 	s.makeVolumes(volumes)
 	return s
+}
+
+// firstSeed returns E2E_SEED, from which tests with random events count their seeds.
+func (s *scene) firstSeed() uint64 {
+	s.Helper()
+	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("E2E_SEED"), "0"), 10, 64)
+	if err != nil {
+		s.Fatalf("cannot read E2E_SEED: %v", err)
+	}
+	return seed
 }
 
 // dump the objects and events that explain a failure.

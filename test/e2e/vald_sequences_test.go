@@ -18,7 +18,7 @@ func TestValdSequences(t *testing.T) { //nolint:tparallel // Its Valds fill the 
 			s := newValdScene(t)
 			s.change(s.spec)
 			for seed := i * sequences; seed < (i+1)*sequences; seed++ {
-				s.runSequence(seed)
+				s.runSequence(s.firstSeed() + seed)
 			}
 		})
 	}

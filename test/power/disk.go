@@ -15,6 +15,8 @@ import (
 
 // disks are files on a file system that can clone files: at one moment, and without copying them.
 type disks struct {
+	// seed is that of the next trial.
+	seed   uint64
 	folder string
 }
 

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"os/signal"
 	"syscall"
@@ -38,6 +39,7 @@ func run(ctx context.Context, arguments []string) error {
 	failures := flags.Int("failures", 20, "number of power failures")
 	version := flags.String("version", "", "version of Chroma or VecturaDB (default: 1.1.1, 1.4.1 and 1.5.9 in turn)")
 	filesystem := flags.String("filesystem", "", "ext4 or xfs (default: both in turn)")
+	seed := flags.Uint64("seed", rand.Uint64(), "seed of the first trial")
 	if err := flags.Parse(arguments); err != nil {
 		return fmt.Errorf("cannot read the flags: %w", err)
 	}
@@ -52,6 +54,8 @@ func run(ctx context.Context, arguments []string) error {
 	if err != nil {
 		return err
 	}
+	disks.seed = *seed
+	fmt.Fprintf(os.Stdout, "POWER_SEED=%d\n", *seed)
 	total := result{}
 	for i := 0; total.failures < *failures; i++ {
 		count := min(failuresOfDisk, *failures-total.failures)

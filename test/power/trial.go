@@ -57,7 +57,8 @@ type trial struct {
 
 func (d *disks) trial(ctx context.Context, version, filesystem string, failures int, with setup) (found result, err error) {
 	t := &trial{disks: d, filesystem: filesystem, setup: with, keepLog: with != setupWithoutLog}
-	t.random = rand.New(rand.NewPCG(rand.Uint64(), 0))
+	t.random = rand.New(rand.NewPCG(d.seed, 0))
+	d.seed++
 	t.program, err = server.Install(ctx, version)
 	if err != nil {
 		return found, err
