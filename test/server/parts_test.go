@@ -196,13 +196,13 @@ func TestContainer(t *testing.T) {
 	port, folder := program.inside(18000, "/tmp/volume")
 	run := invocation{
 		name: "trial-1", port: 18000, volume: "/tmp/volume", config: "/tmp/config.yaml",
-		arguments: []string{"run", "/config.yaml"},
+		arguments: []string{"run", "/config.yaml"}, environment: []string{"A=b"},
 	}
 	user := strconv.Itoa(os.Getuid()) + ":" + strconv.Itoa(os.Getgid())
 	want := []string{
 		"podman", "run", "--rm", "--name", "trial-1", "--user", user, "--read-only", "--tmpfs", "/tmp",
 		"--publish", "127.0.0.1:18000:8000", "--volume", "/tmp/volume:/data", "--volume", "/tmp/config.yaml:/config.yaml:ro",
-		"docker.io/chromadb/chroma:1.5.9", "run", "/config.yaml",
+		"--env", "A=b", "docker.io/chromadb/chroma:1.5.9", "run", "/config.yaml",
 	}
 	if diff := cmp.Diff(want, program.command(run)); diff != "" {
 		t.Errorf("\nAn image runs with the Pod's arguments and file system\ncommand(...): -want, +got:\n%s", diff)

@@ -28,6 +28,8 @@ type invocation struct {
 	volume    string
 	config    string
 	arguments []string
+	// environment has the additional variables, which a container does not inherit.
+	environment []string
 }
 
 // native is the server of a package, run by Node or Python.
@@ -70,15 +72,18 @@ func (c container) inside(int, string) (int, string) { return 8000, "/data" }
 // command runs the container as the user of the test, who must read and remove the data afterwards, with the read-only
 // root and the writable /tmp of the Pod.
 func (c container) command(run invocation) []string {
-	return append([]string{
+	words := []string{
 		c.runtime, "run", "--rm", "--name", run.name,
 		"--user", strconv.Itoa(os.Getuid()) + ":" + strconv.Itoa(os.Getgid()),
 		"--read-only", "--tmpfs", "/tmp",
 		"--publish", "127.0.0.1:" + strconv.Itoa(run.port) + ":8000",
 		"--volume", run.volume + ":/data",
 		"--volume", run.config + ":" + configFile + ":ro",
-		c.image,
-	}, run.arguments...)
+	}
+	for _, variable := range run.environment {
+		words = append(words, "--env", variable)
+	}
+	return slices.Concat(words, []string{c.image}, run.arguments)
 }
 
 // kill asks the runtime: killing its command-line client leaves the container running.

@@ -96,7 +96,7 @@ func run(ctx context.Context, program Program, options Options) (*Server, error)
 	}
 	invocation := invocation{
 		name: "function-chroma-" + strconv.Itoa(os.Getpid()) + "-" + strconv.Itoa(port),
-		port: port, volume: options.Volume, config: config, arguments: arguments,
+		port: port, volume: options.Volume, config: config, arguments: arguments, environment: options.Environment,
 	}
 	words := program.command(invocation)
 	if options.Mounts != "" {
