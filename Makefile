@@ -67,16 +67,18 @@ test-all: test-slow test-race ## Run all tests that need no API server. Some nee
 test-slow: $(RESTIC) $(VERSITYGW) ## Run the quick and the slow tests, without the race detector.
 	$(TEST) -p 4 -timeout 60m $(PACKAGES)
 
-# The packages whose goroutines share memory. In agent/volume, the race detector would mostly slow down SQLite. The tests of agent run that code.
-CONCURRENT = $(addprefix ./,$(filter-out agent/volume,$(shell grep -rlE '^[[:space:]]+go [a-z]|sync\.WaitGroup|sync\.Mutex|atomic\.[A-Z]' \
-  --include='*.go' --exclude='*_test.go' agent function plugin | xargs -n1 dirname | sort -u)))
+# The race detector runs on all packages except these.
+# It would mostly slow down SQLite. The tests of agent run the same code with the race detector.
+NO_RACE := ./agent/volume
+# The histories spend their time in that package too.
+NO_RACE += ./test/history
+# Each of these long simulations runs in one goroutine.
+NO_RACE += ./test/scenarios/...
 
-# The tests of plugin/upgrade, which upgrades a fleet in parallel, are in plugin/command. With several threads, the race detector itself
-# crashes in them. It finds races on one thread too.
 .PHONY: test-race
-test-race: $(RESTIC) $(VERSITYGW) ## Run the tests of concurrent code under the race detector.
-	CGO_ENABLED=1 $(TEST) -race -p 4 -timeout 60m $(CONCURRENT)
-	CGO_ENABLED=1 $(TEST) -race -cpu 1 -timeout 60m -run '^TestFleet' ./plugin/command
+test-race: $(RESTIC) $(VERSITYGW) ## Run the tests under the race detector, except those in NO_RACE.
+	except=$$(go list $(NO_RACE)); packages=$$(go list $(PACKAGES) | grep -vxF "$$except"); \
+	  CGO_ENABLED=1 $(TEST) -race -p 4 -timeout 60m $$packages
 
 # The compiler runs for a moment only: with garbage collection from 500 MiB on, it needs a seventh less CPU time.
 .PHONY: demo
