@@ -56,6 +56,17 @@ linters:
         plugin:
           files: ['${base-path}/plugin/**', '!$test']
           deny: [*agent]
+        commands:
+          files:
+          - '${base-path}/plugin/*/**'
+          - '!${base-path}/plugin/{cmd/root,cmd/deprecated,kubectl-chroma}/**'
+          - '!$test'
+          deny:
+          - {pkg: github.com/function-chroma/function-chroma/plugin/cmd, desc: Move what you need to a library in plugin.}
+        product:
+          files: ['${base-path}/{agent,apis,function,internal,package,plugin}/**', '!$test']
+          deny:
+          - {pkg: github.com/function-chroma/function-chroma/test, desc: Only tests may use it.}
         features:
           files: ['${base-path}/function/{access,backup,compaction,feature,gateway,workload}/**', '!$test']
           deny:
@@ -73,7 +84,7 @@ linters:
       - pattern: ^fmt\.Print(|f|ln)$
         msg: Write to the stream that the command was given.
       - pattern: \.Skip(|f|Now)$
-        msg: Use test/skip, so that CI notices a test that does not run.
+        msg: Use test/support/skip, so that CI notices a test that does not run.
     gocognit:
       min-complexity: 30
     gosec:
@@ -141,30 +152,65 @@ linters:
     # Tests repeat values, contain generated keys and run programs that they built.
     - path: _test\.go$
       linters: [dupl, errcheck, errchkjson, forcetypeassert, gochecknoglobals, gocognit, gosec, musttag, perfsprint, protogetter, unparam, wrapcheck]
-    # The other packages still have longer lines. Add a package here when you have wrapped it.
-    - path-except: ^(function/(access|backup|compaction|feature|gateway|ledger|singlenode|workload)|plugin/(predict|preview))/
-      linters: [lll]
+    # These packages have longer lines. Remove a package when you have wrapped it, and add none.
+    - {linters: [lll], path: '^(agent|apis|function)/[^/]+$'}
+    - {linters: [lll], path: '^agent/(access|backup|gateway|volume)/[^/]+$'}
+    - {linters: [lll], path: '^agent/access/harm/[^/]+$'}
+    - {linters: [lll], path: '^agent/volume/(chromadb|deleted|erase|filesystem|hnsw|log|repair|sqlite|state)/[^/]+$'}
+    - {linters: [lll], path: '^apis/(definition|generate)/[^/]+$'}
+    - {linters: [lll], path: '^apis/chroma/v1alpha1/[^/]+$'}
+    - {linters: [lll], path: '^apis/definition/validation/[^/]+$'}
+    - {linters: [lll], path: '^apis/input/v1beta1/[^/]+$'}
+    - {linters: [lll], path: '^apis/vald/v1/[^/]+$'}
+    - {linters: [lll], path: '^function/(admission|composition|distributed|observe|previous|protocol|reconcile|respond|schema)/[^/]+$'}
+    - {linters: [lll], path: '^function/(server|vald)/[^/]+$'}
+    - {linters: [lll], path: '^function/distributed/(chart|checks)/[^/]+$'}
+    - {linters: [lll], path: '^function/distributed/chart/(v52ce844|v93652ec)/[^/]+$'}
+    - {linters: [lll], path: '^function/vald/(config|health|hold|lifecycle|release|values)/[^/]+$'}
+    - {linters: [lll], path: '^internal/(arguments|cluster|compatibility|coverage|finding|history|hosts|image|quantity)/[^/]+$'}
+    - {linters: [lll], path: '^internal/(report|settings|token|transfer|valdclient|versions)/[^/]+$'}
+    - {linters: [lll], path: '^internal/transfer/(archive|chromaapi|paging|valdstore)/[^/]+$'}
+    - {linters: [lll], path: '^package/(build|cluster|setup)/[^/]+$'}
+    - {linters: [lll], path: '^plugin/(change|factory|job|kubectl-chroma|live|manifest|render|simulator|status)/[^/]+$'}
+    - {linters: [lll], path: '^plugin/terminal/[^/]+$'}
+    - {linters: [lll], path: '^plugin/api/v1/[^/]+$'}
+    - {linters: [lll], path: '^plugin/cmd/(allow|backup|check|completion|copying|create|deletion|deprecated|explain)/[^/]+$'}
+    - {linters: [lll], path: '^plugin/cmd/(history|incident|install|lint|logs|portforward|render|report|restart)/[^/]+$'}
+    - {linters: [lll], path: '^plugin/cmd/(root|status|token|upgrade|volume)/[^/]+$'}
+    - {linters: [lll], path: '^plugin/live/(target|valdprobe)/[^/]+$'}
+    - {linters: [lll], path: '^plugin/manifest/pipeline/[^/]+$'}
+    - {linters: [lll], path: '^plugin/preview/trace/[^/]+$'}
+    - {linters: [lll], path: '^plugin/render/valdlint/[^/]+$'}
+    - {linters: [lll], path: '^plugin/simulator/store/[^/]+$'}
+    - {linters: [lll], path: '^test/(chartparity|demo|history|prose|releases|trial)/[^/]+$'}
+    - {linters: [lll], path: '^test/chartparity/comparison/[^/]+$'}
+    - {linters: [lll], path: '^test/e2e/(cluster|component|images|vald)/[^/]+$'}
+    - {linters: [lll], path: '^test/e2e/vald/standin/[^/]+$'}
+    - {linters: [lll], path: '^test/releases/record/[^/]+$'}
+    - {linters: [lll], path: '^test/support/(argo|bulk|dataset|fakeapi|faults|fixture|mounted|permission|recordings)/[^/]+$'}
+    - {linters: [lll], path: '^test/support/(requests|server|skip|stores|valdrelease|workloads)/[^/]+$'}
+    - {linters: [lll], path: '^test/trial/(cmd|newformat|power)/[^/]+$'}
     - path: _test\.go$
       linters: [lll]
     # Tests run their own programs and files, and report the context themselves.
     - path: ^test/
       linters: [gosec, wrapcheck]
-    - path: ^test/skip/
+    - path: ^test/support/skip/
       linters: [forbidigo]
     # The agent reads and writes the files of its own volume.
     - path: ^agent/
       text: G304|G703
     # These packages imitate the API server's messages. The simulator needs a seeded random generator.
-    - path: ^plugin/simulator/|^test/(fakeapi|fixture)/
+    - path: ^plugin/simulator/|^test/support/(fakeapi|fixture)/
       text: error strings should not
     - path: ^plugin/simulator/
       linters: [gosec, wrapcheck]
     - path: ^plugin/simulator/
       text: G404
     # The fixture serves data that it read from JSON, and finds golden files by test name.
-    - path: ^test/(fakeapi|demo|fixture)/
+    - path: ^test/(demo|support/fakeapi|support/fixture)/
       linters: [errchkjson, forcetypeassert]
-    - path: ^test/fixture/
+    - path: ^test/support/fixture/
       text: G304
     # Output for users is short.
     - linters: [modernize]
@@ -176,7 +222,7 @@ linters:
     - path: ^agent/volume/hnsw/
       text: error returned from external package|G304
     # Cobra passes the context to the commands.
-    - path: ^(plugin/command|test/demo)/
+    - path: ^(plugin/cmd/root|test/demo)/
       linters: [contextcheck]
     # Generators and package builds run Go, and read and write the project's own files.
     - path: /generate/|^package/build/

@@ -26,7 +26,7 @@ REGISTRY ?= ghcr.io/function-chroma
 # CROSSPLANE of the cluster tests: 2.3 or 2.4.
 export CROSSPLANE := 2.3
 # The ends of the ranges in docs/install.md, as versions of conda-forge. The newest Kubernetes is 1.34 with PACKAGED, and otherwise that of
-# test/tools/kubernetes.
+# test/support/tools/kubernetes.
 OLDEST := KUBERNETES=1.30.3 HELM_VERSION=3.18.5
 NEWEST := HELM_VERSION=4.2.0
 ACTIONLINT := github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
@@ -54,7 +54,7 @@ help: ## Show all commands.
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 # Packages start in this order: a long one at the end would leave a core idle. Many tests wait for servers, so four packages run at once.
-PACKAGES := ./test/history ./agent/... ./test/scenarios/... ./plugin/command ./...
+PACKAGES := ./test/history ./agent/... ./test/scenarios/... ./plugin/cmd/root ./...
 
 .PHONY: test
 test: $(RESTIC) $(VERSITYGW) ## Run the quick tests, and one case of each guarantee with the real server.
@@ -95,7 +95,7 @@ render: $(BIN)/kubectl-chroma ## Simulate every example and show each reconcilia
 
 .PHONY: up
 up: $(BIN)/kubectl-chroma ## Start a local cluster with everything from this checkout, with Docker or as root on Linux.
-	@CACHE='$(CACHE)' BIN='$(BIN)' VERSION='$(VERSION)' NODE_TOOLS='$(NODE_TOOLS)' test/up.sh up
+	@CACHE='$(CACHE)' BIN='$(BIN)' VERSION='$(VERSION)' NODE_TOOLS='$(NODE_TOOLS)' test/support/up.sh up
 
 .PHONY: up-test
 up-test: down ## Run make up and its first commands in a new local cluster, and delete it.
@@ -111,7 +111,7 @@ up-test-oldest: ## Run up-test without Docker, with the oldest Kubernetes and He
 
 .PHONY: down
 down: ## Delete this cluster.
-	@CACHE='$(CACHE)' BIN='$(BIN)' test/up.sh down
+	@CACHE='$(CACHE)' BIN='$(BIN)' test/support/up.sh down
 
 # golangci-lint needs gigabytes of memory, so it runs with the default GOGC.
 .PHONY: lint
@@ -142,8 +142,8 @@ fuzz: ## Fuzz each parser for FUZZTIME (10s).
 .PHONY: render-test
 render-test: $(BIN)/crossplane $(BIN)/crossplane-core $(BIN)/function ## Render the examples with the real Crossplane. UPDATE=1 rewrites the golden files.
 	CROSSPLANE_CLI=$(BIN)/crossplane CROSSPLANE_CORE=$(BIN)/crossplane-core FUNCTION=$(BIN)/function \
-	  CROSSPLANE_CRDS=$(call module,test/tools,github.com/crossplane/crossplane/v2)/cluster/crds \
-	  PROVIDER_KUBERNETES_CRDS=$(call module,test/tools/provider-kubernetes,github.com/crossplane-contrib/provider-kubernetes)/package/crds \
+	  CROSSPLANE_CRDS=$(call module,test/support/tools,github.com/crossplane/crossplane/v2)/cluster/crds \
+	  PROVIDER_KUBERNETES_CRDS=$(call module,test/support/tools/provider-kubernetes,github.com/crossplane-contrib/provider-kubernetes)/package/crds \
 	  UPDATE=$(UPDATE) $(TEST) -tags tools -count=1 -v ./test/render
 
 .PHONY: package-test
@@ -242,7 +242,7 @@ new-format: ## Test a release, and print its rows for the tables: VERSION=1.5.10
 
 .PHONY: trial-power
 trial-power: ## Cut the power of Chroma or VecturaDB on Linux as root: FAILURES=20 CHROMA=1.5.9 FILESYSTEM=xfs.
-	go run ./test/power $(if $(FAILURES),-failures $(FAILURES)) $(if $(CHROMA),-version $(CHROMA)) $(if $(FILESYSTEM),-filesystem $(FILESYSTEM)) \
+	go run ./test/trial/power $(if $(FAILURES),-failures $(FAILURES)) $(if $(CHROMA),-version $(CHROMA)) $(if $(FILESYSTEM),-filesystem $(FILESYSTEM)) \
 	  $(if $(POWER_SEED),-seed $(POWER_SEED))
 
 .PHONY: histories
@@ -284,7 +284,7 @@ clean: ## Remove all build results and cached tools.
 
 # Tools at pinned versions, built once: build.sh compares what they are made from.
 $(sort $(addprefix $(BIN)/,$(E2E_TOOLS) golangci-lint chart-render)): FORCE
-	@test/tools/build.sh $(BIN) $(@F)
+	@test/support/tools/build.sh $(BIN) $(@F)
 
 $(BIN)/function: FORCE
 	go build -o $@ ./function

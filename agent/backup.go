@@ -19,9 +19,9 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
-	"github.com/function-chroma/function-chroma/internal/chromaapi"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/retry"
+	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
 )
 
 // Backup the database of a running server.

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // BenchmarkAdd adds 100 records with 384 dimensions to a server with the agent and to one without it, in turn. It reports the throughput with

@@ -11,9 +11,9 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/internal/coverage"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestRefusalAfterCleanedLogNamesWhatWorks deletes the old entries as chromadb-ops does, and asks for a time that only they had.

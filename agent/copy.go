@@ -8,10 +8,10 @@ import (
 	"io"
 
 	"github.com/function-chroma/function-chroma/internal/arguments"
-	"github.com/function-chroma/function-chroma/internal/chromaapi"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/sizing"
 	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
 )
 
 // Copy records from one Chroma to another.

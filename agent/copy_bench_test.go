@@ -17,13 +17,13 @@ import (
 
 	"github.com/prometheus/procfs"
 
-	"github.com/function-chroma/function-chroma/internal/archive"
-	"github.com/function-chroma/function-chroma/internal/chromaapi"
-	"github.com/function-chroma/function-chroma/test/bulk"
-	"github.com/function-chroma/function-chroma/test/dataset"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/internal/transfer/archive"
+	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
+	"github.com/function-chroma/function-chroma/test/support/bulk"
+	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // pythonLoop is what users write without a copier. It verifies nothing.

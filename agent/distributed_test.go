@@ -14,14 +14,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/internal/archive"
-	"github.com/function-chroma/function-chroma/internal/chromaapi"
 	"github.com/function-chroma/function-chroma/internal/transfer"
-	"github.com/function-chroma/function-chroma/test/dataset"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
-	"github.com/function-chroma/function-chroma/test/stores"
+	"github.com/function-chroma/function-chroma/internal/transfer/archive"
+	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
+	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+	"github.com/function-chroma/function-chroma/test/support/stores"
 )
 
 // A frontend of distributed Chroma behind our gateway. Each test uses tenants of its own.

@@ -9,8 +9,8 @@ import (
 	"github.com/function-chroma/function-chroma/agent/backup"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
-	"github.com/function-chroma/function-chroma/internal/chromaapi"
-	"github.com/function-chroma/function-chroma/internal/valdstore"
+	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
+	"github.com/function-chroma/function-chroma/internal/transfer/valdstore"
 )
 
 // Export backs up a distributed Chroma or a Vald.

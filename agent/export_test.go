@@ -10,12 +10,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/internal/chromaapi"
 	"github.com/function-chroma/function-chroma/internal/transfer"
-	"github.com/function-chroma/function-chroma/test/dataset"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
+	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // VecturaDB has forks too. TestDistributedBackup uses distributed Chroma and Postgres.

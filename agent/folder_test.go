@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestRestoreOfUsersSnapshot(t *testing.T) {

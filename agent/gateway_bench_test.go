@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/gateway"
-	"github.com/function-chroma/function-chroma/test/mounted"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/mounted"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // manyTokens are 1,000 limited tokens, of which "limited-0" opens the default database, and one for the whole server.

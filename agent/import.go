@@ -8,13 +8,13 @@ import (
 	"strings"
 
 	"github.com/function-chroma/function-chroma/agent/backup"
-	"github.com/function-chroma/function-chroma/internal/archive"
 	"github.com/function-chroma/function-chroma/internal/arguments"
-	"github.com/function-chroma/function-chroma/internal/chromaapi"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/transfer"
-	"github.com/function-chroma/function-chroma/internal/valdstore"
+	"github.com/function-chroma/function-chroma/internal/transfer/archive"
+	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
+	"github.com/function-chroma/function-chroma/internal/transfer/valdstore"
 )
 
 // Import restores a backup through the API of a running system.

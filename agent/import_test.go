@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/dataset"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // withUnknownFormat returns a server whose database looks like that of a later release.

@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // waiting starts an init container of the next Pod, and returns when it says that it waits. The channel gets its end.

@@ -9,7 +9,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/internal/arguments"
-	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
 func TestHeartbeatEndsMigration(t *testing.T) {

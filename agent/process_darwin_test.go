@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func adoptOrphans(t testing.TB) {

@@ -19,7 +19,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/backup"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // behind a proxy, which calls a function before each request. It returns the Secret of the repository demo.

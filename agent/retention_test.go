@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/agent/backup"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestEmptyChromaKeepsBackups: a user can notice only after many backups that the data was lost.

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // BenchmarkSize measures the disk and the memory for RECORDS with 384 dimensions and documents of 500 bytes, beside the agent.

@@ -16,8 +16,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/backup"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/internal/archive"
 	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/internal/transfer/archive"
 )
 
 // errIncomplete fails the Job, because scripts and older plugins take a finished Job for a backup that restores everything.

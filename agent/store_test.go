@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/backup"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-// program of a test: test/tools/build.sh builds it, or a variable names it.
+// program of a test: test/support/tools/build.sh builds it, or a variable names it.
 func program(t testing.TB, name, variable string) string {
 	t.Helper()
 	if path := os.Getenv(variable); path != "" {
@@ -24,13 +24,13 @@ func program(t testing.TB, name, variable string) string {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(path); err != nil {
-		skip.CannotRunf(t, "there is no %[1]s: run test/tools/build.sh .cache/bin %[1]s, or name it in %[2]s", name, variable)
+		skip.CannotRunf(t, "there is no %[1]s: run test/support/tools/build.sh .cache/bin %[1]s, or name it in %[2]s", name, variable)
 	}
 	return path
 }
 
 // restic of a test. Its repositories have weak keys, because restic needs half a second for a strong one in each command.
-// Only the restic that test/tools/build.sh builds has the flag.
+// Only the restic that test/support/tools/build.sh builds has the flag.
 func restic(t testing.TB) string {
 	t.Helper()
 	text := `#!/bin/sh

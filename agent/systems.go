@@ -12,9 +12,9 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/access"
 	"github.com/function-chroma/function-chroma/internal/arguments"
-	"github.com/function-chroma/function-chroma/internal/chromaapi"
 	tokens "github.com/function-chroma/function-chroma/internal/token"
 	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
 	"github.com/function-chroma/function-chroma/internal/trust"
 )
 

@@ -17,8 +17,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/history"
 	"github.com/function-chroma/function-chroma/internal/report"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 func TestTenantsNeedForwardedPortAndToken(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/settings"
-	"github.com/function-chroma/function-chroma/test/fixture"
+	"github.com/function-chroma/function-chroma/test/support/fixture"
 )
 
 // pages that are written manually, by path.

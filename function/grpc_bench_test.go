@@ -17,7 +17,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
-	"github.com/function-chroma/function-chroma/test/requests"
+	"github.com/function-chroma/function-chroma/test/support/requests"
 )
 
 // BenchmarkGRPC is one call over gRPC for a settled single-node Chroma, to the function as it is served: the median, the CPU time, and

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // asPlugin makes the test program run as the plugin.

@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/test/mounted"
+	"github.com/function-chroma/function-chroma/test/support/mounted"
 )
 
 // TestFrontendOwners has a frontend that, like the real one, checks the tenant of a collection only on some routes.

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/internal/token"
-	"github.com/function-chroma/function-chroma/test/mounted"
+	"github.com/function-chroma/function-chroma/test/support/mounted"
 )
 
 // FuzzPermit looks for a request that the proxy forwards, although a server that decodes the whole path would leave the token's scope.

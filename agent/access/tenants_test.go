@@ -17,7 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
-	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
 // A place is a database with the collection "items". All have the same names, except for their tenant or database.

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/internal/history"
-	"github.com/function-chroma/function-chroma/test/mounted"
+	"github.com/function-chroma/function-chroma/test/support/mounted"
 )
 
 func withToken(token string) http.Header { return http.Header{"X-Chroma-Token": {token}} }

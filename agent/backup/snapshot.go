@@ -11,8 +11,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
-	"github.com/function-chroma/function-chroma/internal/archive"
 	"github.com/function-chroma/function-chroma/internal/coverage"
+	"github.com/function-chroma/function-chroma/internal/transfer/archive"
 )
 
 // A Source is the Chroma whose data is in a backup.

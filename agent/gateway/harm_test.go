@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
 // TestHarmfulRequestsAreRefused sends requests that break Chroma alone. The server must still apply writes afterwards.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/internal/trust"
-	"github.com/function-chroma/function-chroma/test/mounted"
+	"github.com/function-chroma/function-chroma/test/support/mounted"
 )
 
 type issued struct {

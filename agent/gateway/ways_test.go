@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/test/mounted"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/mounted"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // release of Chroma that the function runs by default.

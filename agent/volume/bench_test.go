@@ -14,8 +14,8 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // BenchmarkPrepare measures a start after a server on the same node, and one after a reboot, with 20,000 vectors of 384 dimensions, or with

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
 func TestErasureNamesForeignFiles(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
 func TestRepairKeepsFilesOfUsers(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestRestoreSplitsNoRequest without notes of batches. The server writes the entries, and the test dates them so that a second ends between two chunks.

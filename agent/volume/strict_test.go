@@ -10,8 +10,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // TestVecturaDBLoadsIndexWithoutLengths: only a cosine index uses length.bin, but VecturaDB refuses each index if that file is too short.

@@ -3,7 +3,7 @@ package volume
 import (
 	"testing"
 
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func mountSmall(t *testing.T, _ string) {

@@ -4,9 +4,9 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestDeletedCollectionWithoutDimensionComesBack: the server has applied none of its entries, so it has no position.

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // annotationLimit: a client-side kubectl apply keeps the whole object in an annotation, and the API server allows 256 KiB of

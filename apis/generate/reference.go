@@ -31,7 +31,7 @@ func fieldReference(root string) ([]byte, error) {
 	// go tool would ignore GOFLAGS, and compile the libraries of Kubernetes a second time.
 	tool := exec.CommandContext(context.Background(), "go", "run", "github.com/elastic/crd-ref-docs", "--renderer=markdown", "--max-depth=30",
 		"--source-path="+apis, "--config="+filepath.Join(templates, "config.yaml"), "--templates-dir="+templates, "--output-path="+page)
-	tool.Dir = filepath.Join(root, "test", "tools", "crd-ref-docs")
+	tool.Dir = filepath.Join(root, "test", "support", "tools", "crd-ref-docs")
 	if output, err := tool.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("cannot run crd-ref-docs: %w\n%s", err, output)
 	}

@@ -16,7 +16,7 @@ if [ ! -d "$sources" ]; then
 fi
 (
   cd "$sources"
-  test/tools/build.sh "$bin" crossplane crossplane-core
+  test/support/tools/build.sh "$bin" crossplane crossplane-core
   go build -o "$bin/function" ./function
   go build -o "$bin/kubectl-chroma" ./plugin
 )

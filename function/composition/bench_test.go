@@ -11,7 +11,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/observe"
 	"github.com/function-chroma/function-chroma/function/singlenode"
-	"github.com/function-chroma/function-chroma/test/requests"
+	"github.com/function-chroma/function-chroma/test/support/requests"
 )
 
 // BenchmarkRunFunction is one call for a settled single-node Chroma, with the decoding and encoding of its messages.

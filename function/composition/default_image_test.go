@@ -17,8 +17,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
-	"github.com/function-chroma/function-chroma/test/requests"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/requests"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestUnusableDefaultImageStopsOnlyChromasThatNeedIt(t *testing.T) {

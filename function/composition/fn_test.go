@@ -11,8 +11,8 @@ import (
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/function-chroma/function-chroma/test/requests"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/requests"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // with a change to a copy of a nested map.

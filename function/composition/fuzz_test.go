@@ -7,7 +7,7 @@ import (
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/function-chroma/function-chroma/test/requests"
+	"github.com/function-chroma/function-chroma/test/support/requests"
 )
 
 // FuzzRunFunction: whatever comes over the wire, there is an answer and no panic.

@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 
 	"github.com/function-chroma/function-chroma/function/singlenode"
-	"github.com/function-chroma/function-chroma/test/requests"
+	"github.com/function-chroma/function-chroma/test/support/requests"
 )
 
 // neighbour mounts the PVC of the example.

@@ -18,7 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
-	"github.com/function-chroma/function-chroma/test/workloads"
+	"github.com/function-chroma/function-chroma/test/support/workloads"
 )
 
 // A recorder keeps what Crossplane asks last.

@@ -23,7 +23,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/image"
 	"github.com/function-chroma/function-chroma/internal/settings"
-	"github.com/function-chroma/function-chroma/test/wire"
+	"github.com/function-chroma/function-chroma/test/support/wire"
 )
 
 const (

@@ -14,8 +14,8 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/test/skip"
-	"github.com/function-chroma/function-chroma/test/wire"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+	"github.com/function-chroma/function-chroma/test/support/wire"
 )
 
 // order of the workloads by tier.

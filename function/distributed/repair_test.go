@@ -13,8 +13,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/test/skip"
-	"github.com/function-chroma/function-chroma/test/wire"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+	"github.com/function-chroma/function-chroma/test/support/wire"
 )
 
 const workQueuePod = "Pod/work-queue-service-0"

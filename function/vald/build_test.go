@@ -15,7 +15,7 @@ import (
 )
 
 // TestWholeReleaseIsUnchanged: a changed value can restart Vald's Pods after an upgrade. The golden files of
-// kubectl chroma render in plugin/command show the difference.
+// kubectl chroma render in plugin/cmd/root show the difference.
 func TestWholeReleaseIsUnchanged(t *testing.T) {
 	const want = "7a6a9b890d558e972bac0d212c35aa5447797c879b0005677e3d9754639038d7"
 	releases, err := Build(example(), config.New(), config.ShippedTemplate(), Capability{})

@@ -19,7 +19,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/vald/config"
 	"github.com/function-chroma/function-chroma/internal/settings"
-	"github.com/function-chroma/function-chroma/test/recordings"
+	"github.com/function-chroma/function-chroma/test/support/recordings"
 )
 
 // A recording of what the Vald Operator v1.8.0 built.

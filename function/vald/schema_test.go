@@ -19,8 +19,8 @@ import (
 	"github.com/function-chroma/function-chroma/function/vald/config"
 	"github.com/function-chroma/function-chroma/function/vald/release"
 	"github.com/function-chroma/function-chroma/internal/settings"
-	"github.com/function-chroma/function-chroma/test/recordings"
-	"github.com/function-chroma/function-chroma/test/valdrelease"
+	"github.com/function-chroma/function-chroma/test/support/recordings"
+	"github.com/function-chroma/function-chroma/test/support/valdrelease"
 )
 
 // An apiServer refuses and prunes ValdReleases with the API server's own code.

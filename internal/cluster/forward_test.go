@@ -16,7 +16,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
-	"github.com/function-chroma/function-chroma/test/fakeapi"
+	"github.com/function-chroma/function-chroma/test/support/fakeapi"
 )
 
 // inPod puts a server behind port 8000 of a Pod.

@@ -3,10 +3,10 @@ package transfer_test
 import (
 	"testing"
 
-	"github.com/function-chroma/function-chroma/internal/archive"
 	"github.com/function-chroma/function-chroma/internal/transfer"
-	"github.com/function-chroma/function-chroma/test/skip"
-	"github.com/function-chroma/function-chroma/test/stores"
+	"github.com/function-chroma/function-chroma/internal/transfer/archive"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+	"github.com/function-chroma/function-chroma/test/support/stores"
 )
 
 func contracted(tenant string) transfer.Collection {

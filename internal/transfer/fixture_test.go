@@ -15,12 +15,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/internal/archive"
-	"github.com/function-chroma/function-chroma/internal/chromaapi"
 	"github.com/function-chroma/function-chroma/internal/transfer"
-	"github.com/function-chroma/function-chroma/test/dataset"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/internal/transfer/archive"
+	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
+	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 const (

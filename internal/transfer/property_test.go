@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
-	"github.com/function-chroma/function-chroma/test/stores"
+	"github.com/function-chroma/function-chroma/test/support/stores"
 )
 
 // A side is a store with its own clients and faults.

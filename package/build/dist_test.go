@@ -17,7 +17,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestReleaseIsComplete checks what `make release` wrote into the folder DIST, and publishes it to a registry of its own. `make release-test`

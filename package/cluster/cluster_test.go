@@ -28,7 +28,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
-	"github.com/function-chroma/function-chroma/test/faults"
+	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
 // permissions are the permitted verbs by group and resource.

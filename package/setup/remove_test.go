@@ -14,7 +14,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	manifests "github.com/function-chroma/function-chroma/package/cluster"
-	"github.com/function-chroma/function-chroma/test/fakeapi"
+	"github.com/function-chroma/function-chroma/test/support/fakeapi"
 )
 
 func TestRemoveDeletesNoData(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	manifests "github.com/function-chroma/function-chroma/package/cluster"
 	"github.com/function-chroma/function-chroma/plugin/live"
-	"github.com/function-chroma/function-chroma/plugin/pipeline"
+	"github.com/function-chroma/function-chroma/plugin/manifest/pipeline"
 )
 
 // ImageUsage is the help of the flag with the user's image.

@@ -20,7 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/job"
-	"github.com/function-chroma/function-chroma/test/fixture"
+	"github.com/function-chroma/function-chroma/test/support/fixture"
 )
 
 // lost stands for the exit code of a Pod on a lost node. Such a Pod seems to run forever, and its log is silent.

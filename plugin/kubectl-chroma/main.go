@@ -2,6 +2,6 @@
 // finds a plugin by this name.
 package main
 
-import "github.com/function-chroma/function-chroma/plugin/command"
+import "github.com/function-chroma/function-chroma/plugin/cmd/root"
 
-func main() { command.Main() }
+func main() { root.Main() }

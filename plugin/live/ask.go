@@ -22,7 +22,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
-	"github.com/function-chroma/function-chroma/plugin/pipeline"
+	"github.com/function-chroma/function-chroma/plugin/manifest/pipeline"
 	"github.com/function-chroma/function-chroma/plugin/predict"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	manifests "github.com/function-chroma/function-chroma/package/cluster"
-	"github.com/function-chroma/function-chroma/plugin/pipeline"
+	"github.com/function-chroma/function-chroma/plugin/manifest/pipeline"
 )
 
 // Machinery is the part of Crossplane that reconciles an object.

@@ -12,8 +12,8 @@ import (
 	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/plugin/factory"
-	"github.com/function-chroma/function-chroma/plugin/target"
-	"github.com/function-chroma/function-chroma/plugin/valdprobe"
+	"github.com/function-chroma/function-chroma/plugin/live/target"
+	"github.com/function-chroma/function-chroma/plugin/live/valdprobe"
 )
 
 // Vald returns the basis of a decision about the ValdOperatorRelease that an argument names.

@@ -25,7 +25,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/token"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/factory"
-	"github.com/function-chroma/function-chroma/plugin/target"
+	"github.com/function-chroma/function-chroma/plugin/live/target"
 )
 
 // A View of one Chroma or ValdOperatorRelease at one moment.

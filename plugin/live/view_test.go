@@ -13,7 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/live"
-	"github.com/function-chroma/function-chroma/test/fixture"
+	"github.com/function-chroma/function-chroma/test/support/fixture"
 )
 
 func client(t *testing.T, server *fixture.Server) *cluster.Client {

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/function-chroma/function-chroma/internal/exit"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 const (

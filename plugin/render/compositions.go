@@ -14,7 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
-	"github.com/function-chroma/function-chroma/plugin/pipeline"
+	"github.com/function-chroma/function-chroma/plugin/manifest/pipeline"
 	"github.com/function-chroma/function-chroma/plugin/preview"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )

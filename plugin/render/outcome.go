@@ -17,9 +17,9 @@ import (
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 	"github.com/function-chroma/function-chroma/plugin/preview"
+	"github.com/function-chroma/function-chroma/plugin/preview/trace"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/plugin/trace"
 )
 
 // outcome of a simulation. It does not keep the simulated cluster, which needs much more memory.

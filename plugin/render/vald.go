@@ -13,8 +13,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/render/valdlint"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/plugin/valdlint"
 )
 
 // valuesOf returns the values of a composed ValdRelease, also inside an Object. It returns nil for other resources.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/faults"
+	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
 const (

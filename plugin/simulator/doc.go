@@ -9,8 +9,8 @@
 //   - composite.go, function.go, compose.go, dependencies.go, claim.go: Crossplane
 //   - provider.go: provider-kubernetes
 //   - garbagecollector.go, scheduler.go, kubelet.go, workloads.go: Kubernetes
-//   - faults.go: where tests disturb all this. The faults themselves are in test/faults.
+//   - faults.go: where tests disturb all this. The faults themselves are in test/support/faults.
 //
 // The model leaves out ReplicaSets, the schemas of custom kinds, the delay of informers, and the network. Workloads get
-// ready without Pods, unless test/workloads makes them.
+// ready without Pods, unless test/support/workloads makes them.
 package simulator

@@ -7,7 +7,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
-// Faults are where tests disturb a cluster. See test/faults for the faults themselves.
+// Faults are where tests disturb a cluster. See test/support/faults for the faults themselves.
 type Faults interface {
 	// Run a task of a controller: now, later or never.
 	Run(task Task, run func())

@@ -13,8 +13,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // walk disturbs one server at random. Errors of single disturbances (an object that is not there) are part of it.

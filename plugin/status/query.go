@@ -12,7 +12,7 @@ import (
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
-	"github.com/function-chroma/function-chroma/plugin/target"
+	"github.com/function-chroma/function-chroma/plugin/live/target"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/live/valdprobe"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
-	"github.com/function-chroma/function-chroma/plugin/valdprobe"
 )
 
 // withVald adds the Pods and the vectors of a ValdOperatorRelease. What cannot be read becomes a note.

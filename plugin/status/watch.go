@@ -18,7 +18,7 @@ import (
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
-	"github.com/function-chroma/function-chroma/plugin/target"
+	"github.com/function-chroma/function-chroma/plugin/live/target"
 )
 
 // A Failure of a change that is no use waiting for, or that a ready server hides. Nil: the view shows none.

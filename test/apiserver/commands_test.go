@@ -15,7 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
-	"github.com/function-chroma/function-chroma/test/fixture"
+	"github.com/function-chroma/function-chroma/test/support/fixture"
 )
 
 const (

@@ -29,7 +29,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	manifests "github.com/function-chroma/function-chroma/package/cluster"
 	"github.com/function-chroma/function-chroma/package/setup"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 const memberLists = "memberlists.chroma.cluster"

@@ -27,7 +27,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/definition"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/package/cluster"
-	"github.com/function-chroma/function-chroma/test/fixture"
+	"github.com/function-chroma/function-chroma/test/support/fixture"
 )
 
 // TestInstallation applies the definitions, the manifests of an installation and all examples. API servers differ in what they accept, so

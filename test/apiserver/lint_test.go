@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/internal/exit"
-	"github.com/function-chroma/function-chroma/test/fixture"
+	"github.com/function-chroma/function-chroma/test/support/fixture"
 )
 
 // TestLintRefusesWhatKubectlRefuses, and nothing else but what the function or a limit refuses.
@@ -133,7 +133,7 @@ func TestLintRefusesWhatKubectlRefuses(t *testing.T) {
 		t.Fatalf("%v: %s", err, client)
 	}
 	onlyKubectl := map[string]bool{"json-trailing-comma": regexp.MustCompile(`Client Version: v1\.3[0-2]\.`).Match(client)}
-	paths, err := filepath.Glob("../../plugin/command/testdata/files/*")
+	paths, err := filepath.Glob("../../plugin/cmd/root/testdata/files/*")
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no files: %v", err)
 	}

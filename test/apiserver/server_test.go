@@ -20,8 +20,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/function-chroma/function-chroma/apis/definition"
-	"github.com/function-chroma/function-chroma/test/fixture"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // binaries of the API server and its etcd, as make builds them.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/test/mounted"
-	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/support/mounted"
+	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
 const password = "correct-horse"

@@ -12,7 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/test/chartparity/comparison"
-	"github.com/function-chroma/function-chroma/test/recordings"
+	"github.com/function-chroma/function-chroma/test/support/recordings"
 )
 
 func TestEditConfig(t *testing.T) {

@@ -25,7 +25,7 @@ func buildRestic(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("cannot find restic: %w", err)
 	}
-	build := exec.CommandContext(ctx, "test/tools/build.sh", filepath.Dir(absolute), "restic")
+	build := exec.CommandContext(ctx, "test/support/tools/build.sh", filepath.Dir(absolute), "restic")
 	if said, err := build.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("cannot build restic: %w: %s", err, said)
 	}

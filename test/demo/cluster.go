@@ -19,7 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/preview"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/fakeapi"
+	"github.com/function-chroma/function-chroma/test/support/fakeapi"
 )
 
 // A cluster is simulated, with the real function in it. The plugin reaches it as it reaches a real one. Its clock runs with the real clock.

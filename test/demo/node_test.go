@@ -23,9 +23,9 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/mounted"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/mounted"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 const (

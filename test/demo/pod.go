@@ -24,8 +24,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // version of the real server.

@@ -11,7 +11,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
 // TestPromises shows promises of docs/guarantees.md with the real function, agent and server. Each case begins with a ready Chroma with records.

@@ -13,14 +13,14 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
-	"github.com/function-chroma/function-chroma/plugin/backup"
-	"github.com/function-chroma/function-chroma/plugin/check"
+	"github.com/function-chroma/function-chroma/plugin/cmd/backup"
+	"github.com/function-chroma/function-chroma/plugin/cmd/check"
+	"github.com/function-chroma/function-chroma/plugin/cmd/explain"
+	"github.com/function-chroma/function-chroma/plugin/cmd/history"
 	"github.com/function-chroma/function-chroma/plugin/cmd/status"
-	"github.com/function-chroma/function-chroma/plugin/explain"
+	"github.com/function-chroma/function-chroma/plugin/cmd/upgrade"
 	"github.com/function-chroma/function-chroma/plugin/factory"
-	"github.com/function-chroma/function-chroma/plugin/history"
-	"github.com/function-chroma/function-chroma/plugin/upgrade"
-	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
 // A step of the demo.

@@ -23,8 +23,8 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // newIndexed is a scene with the Chroma "demo" and 1,500 records. Chroma writes an index to its files after 1,000 records.

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
-	"github.com/function-chroma/function-chroma/test/bulk"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/bulk"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestMeasureBackup prints how long a backup of 1 GB and its restore take in Pods with the default limits. It sets no limit for the times.

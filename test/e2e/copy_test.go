@@ -15,8 +15,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
-	"github.com/function-chroma/function-chroma/test/dataset"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // TestCopy moves a Chroma with tokens into another namespace: through forwarded ports while the target restarts, and then in a Job.

@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/internal/chromaapi"
-	"github.com/function-chroma/function-chroma/test/dataset"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
+	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // TestDistributedBackup moves generated data from Chroma to VecturaDB and to the real distributed servers. Their backup

@@ -13,7 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestPluginDistributed operates a distributed Chroma with the plugin only, from its creation to its deletion.

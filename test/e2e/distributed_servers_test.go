@@ -18,7 +18,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 const adminToken = "admin-5f1c9e7b2d"

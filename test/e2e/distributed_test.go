@@ -23,7 +23,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 	"github.com/function-chroma/function-chroma/test/e2e/images"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // specification of a distributed Chroma that fits on a small machine.

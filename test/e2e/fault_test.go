@@ -9,7 +9,7 @@ import (
 	"time"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // rounds of the faults: one, or as many as E2E_ROUNDS says.

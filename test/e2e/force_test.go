@@ -11,7 +11,7 @@ import (
 	"time"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // TestForceDeletedPod has writes open, so the old server runs beside the new Pod.

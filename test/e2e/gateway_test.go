@@ -27,8 +27,8 @@ import (
 	_ "modernc.org/sqlite" // The test reads Chroma's log.
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestGateway restarts a server while clients query and write without retries. No request may fail, and no write may arrive twice.

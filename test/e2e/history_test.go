@@ -22,8 +22,8 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // books in the Chroma of TestHistory. Chroma writes its index after 1,000 writes, and the agent compacts only the writes in an index.

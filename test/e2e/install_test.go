@@ -23,7 +23,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 	"github.com/function-chroma/function-chroma/test/e2e/images"
-	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
 //go:embed manifests/*.yaml
@@ -247,7 +247,7 @@ func (e *environment) sourceOf(ctx context.Context, tool string) (folder, versio
 		return "", "", fmt.Errorf("cannot read the version of %s: %w", tool, err)
 	}
 	// Go refuses to download a module that needs a newer Go.
-	folder, err = e.module(ctx, "test/tools", built.Main.Path+"@"+built.Main.Version, "GOTOOLCHAIN="+strings.Fields(built.GoVersion)[0])
+	folder, err = e.module(ctx, "test/support/tools", built.Main.Path+"@"+built.Main.Version, "GOTOOLCHAIN="+strings.Fields(built.GoVersion)[0])
 	return folder, built.Main.Version, err
 }
 

@@ -18,7 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/test/releases"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestUpgradeFromRelease installs each released commit, creates its objects, and upgrades to the current packages without a manual

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // createShared creates the Chroma "shared" with a gateway. The plugin of the release creates each kind of limited token. The names are those

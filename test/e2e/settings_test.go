@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/argo"
+	"github.com/function-chroma/function-chroma/test/support/argo"
 )
 
 // TestSettings changes the labels and annotations of a running server, and lets another tool enlarge its PVC.

@@ -13,7 +13,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 	"github.com/function-chroma/function-chroma/test/e2e/images"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestExample applies the smallest example.

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestVolumeSnapshot runs the commands of docs/backup.md during constant writes. The new Chroma has every write that was acknowledged before
@@ -97,12 +97,12 @@ func TestVolumeSnapshot(t *testing.T) {
 // startCSI starts a CSI driver and its controllers. Until the test ends, its StorageClass is the default, because it is the newest.
 func (s *scene) startCSI() {
 	s.Helper()
-	build := exec.CommandContext(s.Context(), filepath.Join(s.root, "test/tools/build.sh"),
+	build := exec.CommandContext(s.Context(), filepath.Join(s.root, "test/support/tools/build.sh"),
 		s.binaries, "csi-driver", "csi-provisioner", "csi-snapshotter", "snapshot-controller")
 	if output, err := build.CombinedOutput(); err != nil {
 		s.Fatalf("cannot build the CSI driver: %v: %s", err, output)
 	}
-	module, err := s.module(s.Context(), "test/tools/csi", "github.com/kubernetes-csi/external-snapshotter/client/v8")
+	module, err := s.module(s.Context(), "test/support/tools/csi", "github.com/kubernetes-csi/external-snapshotter/client/v8")
 	if err != nil {
 		s.Fatal(err)
 	}

@@ -12,7 +12,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestValdDelivery moves Vald to a second cluster and back. The old Vald stays until the new one is ready and the command in the status

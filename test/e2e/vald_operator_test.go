@@ -14,7 +14,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
-	"github.com/function-chroma/function-chroma/test/valdrelease"
+	"github.com/function-chroma/function-chroma/test/support/valdrelease"
 )
 
 // installValdRelease and its Helm operator in the cluster with this address. The operator runs until the test ends.

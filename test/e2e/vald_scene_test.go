@@ -21,7 +21,7 @@ import (
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/vald/values"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // valdPatience covers Vald's large chart, its init containers, and the growing delay after each crash.

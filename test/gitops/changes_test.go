@@ -19,9 +19,9 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/preview"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/skip"
-	"github.com/function-chroma/function-chroma/test/workloads"
+	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+	"github.com/function-chroma/function-chroma/test/support/workloads"
 )
 
 const (

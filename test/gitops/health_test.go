@@ -13,9 +13,9 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	vald "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/test/fixture"
 	"github.com/function-chroma/function-chroma/test/releases"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // tools that judge the same objects.

@@ -10,7 +10,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestEditedLogIsCompleted: the log keeps more entries than there are records, so no count shows the edit.

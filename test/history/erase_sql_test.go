@@ -7,8 +7,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestErasureFollowsSQL: what a user has deleted or overwritten in the tables is erased like what a client has.

@@ -25,8 +25,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/versions"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // A leak is a volume whose files have data that clients have deleted.

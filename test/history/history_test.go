@@ -23,8 +23,8 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/versions"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestHistories(t *testing.T) {

@@ -3,8 +3,8 @@ package history
 import (
 	"testing"
 
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestVecturaDBServesIndexesOfChroma0: no request has reached these indexes under Chroma 1.x, so only their pickles have a position.

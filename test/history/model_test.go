@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // A place is the tenant, the database and the name of a collection, with slashes between them.

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // A view is what a server returns of a collection. What it answers with an error is missing.

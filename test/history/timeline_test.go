@@ -23,9 +23,9 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestTimelines compacts, erases and restores volumes, and compares each result with what the clients wrote.

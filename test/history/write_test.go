@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // A writer does what clients do, at random.

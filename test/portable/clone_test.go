@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // tracked files of the repository, relative to its root. A clone has only these.

@@ -32,8 +32,8 @@ func TestUpWithDocker(t *testing.T) {
 	}
 	write(t, filepath.Join(bin, "kubectl-chroma"), standIn)
 	variables := []string{"PATH=" + path + ":" + os.Getenv("PATH"), "CACHE=" + cache, "BIN=" + bin, "VERSION=v0.1.0", "PACKAGED="}
-	run(t, root(t), variables, "test/up.sh", "up")
-	run(t, root(t), variables, "test/up.sh", "down")
+	run(t, root(t), variables, "test/support/up.sh", "up")
+	run(t, root(t), variables, "test/support/up.sh", "down")
 
 	calls := read(t, cache, "calls")
 	all := func(pattern, text string) (found []string) {
@@ -54,7 +54,7 @@ func TestUpWithDocker(t *testing.T) {
 			all(`\[plugins."io.containerd.grpc.v1.cri".registry\]\s+config_path = "(.*)"`, strings.Join(config.ContainerdConfigPatches, "\n")),
 		},
 		"ChartHasATestedVersion": {
-			all(`crossplane/crossplane/v2 v(\S+)`, read(t, root(t), "test/tools/crossplane-2.4/go.mod")), all(`helm .* crossplane crossplane .*--version (\S+)`, calls), //nolint:dupword // The release and its chart have the same name.
+			all(`crossplane/crossplane/v2 v(\S+)`, read(t, root(t), "test/support/tools/crossplane-2.4/go.mod")), all(`helm .* crossplane crossplane .*--version (\S+)`, calls), //nolint:dupword // The release and its chart have the same name.
 		},
 		"OnlyNeededToolsAreBuilt": {[]string{"helm", "crossplane"}, all(`go build .* -o \S+/\.([a-z-]+)\.`, calls)},
 	}

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/argo"
+	"github.com/function-chroma/function-chroma/test/support/argo"
 )
 
 // The PVC keeps its labels, because the backup tools of users can select by them.

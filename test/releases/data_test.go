@@ -16,12 +16,12 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	backups "github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/internal/report"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-// restic that test/tools/build.sh builds, or that RESTIC names.
+// restic that test/support/tools/build.sh builds, or that RESTIC names.
 func restic(t *testing.T) string {
 	t.Helper()
 	path := os.Getenv("RESTIC")
@@ -29,7 +29,7 @@ func restic(t *testing.T) string {
 		path = filepath.Join(current(t).source, ".cache", "bin", "restic")
 	}
 	if _, err := os.Stat(path); err != nil {
-		skip.CannotRunf(t, "There is no restic here: run test/tools/build.sh .cache/bin restic, or name it in RESTIC")
+		skip.CannotRunf(t, "There is no restic here: run test/support/tools/build.sh .cache/bin restic, or name it in RESTIC")
 	}
 	return path
 }

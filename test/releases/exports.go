@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/function-chroma/function-chroma/internal/valdclient"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // Servers are a distributed Chroma and a Vald without data. The recording writes to both.

@@ -16,9 +16,9 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 	"github.com/function-chroma/function-chroma/test/e2e/vald/standin"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestReleasesHaveExports(t *testing.T) {

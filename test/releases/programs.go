@@ -18,7 +18,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
 // The programs, by the names of their folders.
@@ -73,6 +73,7 @@ func (t tree) build(ctx context.Context, programs ...string) error {
 			}
 			reasons := t.firstOf("internal/finding", "function/reason", "function/finding")
 			text = bytes.ReplaceAll(text, []byte("internal/finding"), []byte(reasons))
+			text = bytes.ReplaceAll(text, []byte("plugin/cmd/root"), []byte(t.firstOf("plugin/cmd/root", "plugin/command")))
 			overlay[filepath.Join(t.source, program, "probe_"+probe)] = t.program(probe)
 			if err := os.WriteFile(t.program(probe), text, 0o600); err != nil {
 				return err

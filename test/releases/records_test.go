@@ -10,11 +10,11 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/agent/backup"
-	"github.com/function-chroma/function-chroma/internal/archive"
-	"github.com/function-chroma/function-chroma/internal/chromaapi"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/internal/transfer/archive"
+	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // Each version of the backups through the API has a recorded repository. UPDATE=1 records a missing one, and replaces none.

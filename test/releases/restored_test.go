@@ -20,7 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/composition"
 	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/internal/settings"
-	"github.com/function-chroma/function-chroma/plugin/pipeline"
+	"github.com/function-chroma/function-chroma/plugin/manifest/pipeline"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/releases"

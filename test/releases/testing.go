@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // Require ends a test that could not get the source of a release. Without the history of git, the test cannot run.

@@ -16,7 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/faults"
+	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
 // An action is a disturbance. It says whether it did anything.

@@ -10,8 +10,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
-	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestChecksAllow verifies that the checks accept each start after a user's mistake, without an excuse.

@@ -25,7 +25,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/faults"
+	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 const preview3 = "ghcr.io/vecturadb/vecturadb:1.0.0-preview.3"

@@ -14,7 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // agentLimits of the containers beside the server.

@@ -12,8 +12,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestMistypedTagLeavesNoTrace: no image of these names exists, so none of them has opened the data.

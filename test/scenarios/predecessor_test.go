@@ -12,7 +12,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // everTold tells whether any answer had a condition with the reason.

@@ -32,7 +32,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/requests"
+	"github.com/function-chroma/function-chroma/test/support/requests"
 )
 
 const (

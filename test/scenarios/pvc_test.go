@@ -11,8 +11,8 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
-	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func (w *world) deleteChroma(name string, propagation metav1.DeletionPropagation) {

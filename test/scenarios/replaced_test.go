@@ -10,7 +10,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestReplacedObjectIsTakenOver: a user deletes an object of ours and creates another one. Crossplane reconciles nothing until

@@ -19,7 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/versions"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func withBackup(c *chroma.Chroma) {

@@ -10,7 +10,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // mirrored image, as a webhook of a company makes it. The mirror is on no allow-list.

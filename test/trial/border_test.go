@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/internal/compatibility"
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // require returns a release from its npm package.

@@ -13,7 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // Traits of a release are what the agent has to know about its data.

@@ -8,7 +8,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/image"
-	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/support/server"
 )
 
 // A Release is a server that takes part in a trial, with its version as the tables know it.

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestTermWithOpenRequest shows why a full grace period is a normal case: Chroma 1.0.21 and later wait on SIGTERM for

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // A Snapshot is what a server answers about its data, by collection and question.

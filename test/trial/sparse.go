@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // The collections of a server with sparse vectors. Those of the second server have laterPrefix.

@@ -15,8 +15,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/function-chroma/function-chroma/test/sample"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/sample"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func build(ctx context.Context, folder string, p Parameters, vectors [][]float32) error {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/test/sample"
+	"github.com/function-chroma/function-chroma/test/support/sample"
 )
 
 // TestAnyValuesAreReachable builds each index twice: the second build reuses the links of the first.

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/function-chroma/function-chroma/test/server"
-	"github.com/function-chroma/function-chroma/test/server/client"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
 // judge is a real server that searches its own indexes and ours.

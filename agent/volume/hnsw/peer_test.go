@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/test/sample"
+	"github.com/function-chroma/function-chroma/test/support/sample"
 )
 
 // BenchmarkBuild builds an index for 20,000 embeddings of 384 dimensions, or for the number in RECORDS. Then hnswlib does the same, with

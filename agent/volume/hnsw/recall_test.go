@@ -17,8 +17,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/function-chroma/function-chroma/test/sample"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/sample"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // shape changes the ordinary vector of a record or a query.

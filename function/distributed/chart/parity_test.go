@@ -14,7 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed/chart/v52ce844"
 	"github.com/function-chroma/function-chroma/function/distributed/chart/v93652ec"
 	"github.com/function-chroma/function-chroma/test/chartparity/comparison"
-	"github.com/function-chroma/function-chroma/test/recordings"
+	"github.com/function-chroma/function-chroma/test/support/recordings"
 )
 
 func known() []chart.Version {

@@ -14,7 +14,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/credentials"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
 
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // Administrator of the stores of the tests.
@@ -60,7 +60,7 @@ func storeBinary(t *testing.T) string {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(built); err != nil {
-		skip.CannotRunf(t, "There is no versitygw here: build it with test/tools/build.sh, or name it in "+variable+".")
+		skip.CannotRunf(t, "There is no versitygw here: build it with test/support/tools/build.sh, or name it in "+variable+".")
 	}
 	return built
 }

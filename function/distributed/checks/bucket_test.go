@@ -18,7 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed/checks"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/settings"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestBucket(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed/checks"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/settings"
-	"github.com/function-chroma/function-chroma/test/names"
+	"github.com/function-chroma/function-chroma/test/support/names"
 )
 
 // Credentials of the tests. No output of any check may hold the secret ones.

@@ -13,7 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/distributed/checks"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // migrations is the table that Atlas makes, with its own row and two revisions of Chroma.

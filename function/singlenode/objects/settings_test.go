@@ -13,7 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/settings"
-	"github.com/function-chroma/function-chroma/test/argo"
+	"github.com/function-chroma/function-chroma/test/support/argo"
 )
 
 func fromYAML[T any](t *testing.T, text string) T {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestTemplateEqualsCheckout compares the values with a checkout of Vald, whose test data has the chart's template in rendered form.

@@ -20,7 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/vald/release"
 	"github.com/function-chroma/function-chroma/internal/settings"
-	"github.com/function-chroma/function-chroma/test/wire"
+	"github.com/function-chroma/function-chroma/test/support/wire"
 )
 
 // A crossplane runs passes over one XR, in the order in which Crossplane does what it does: it observes, asks twice and

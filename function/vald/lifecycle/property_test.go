@@ -13,7 +13,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestRandomChanges of the spec, the settings and the objects, with slow providers and operators. No reconciliation deletes the last Vald

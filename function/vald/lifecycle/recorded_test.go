@@ -16,7 +16,7 @@ import (
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/test/recordings"
+	"github.com/function-chroma/function-chroma/test/support/recordings"
 )
 
 // A recorded condition, without its time.

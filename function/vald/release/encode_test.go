@@ -16,8 +16,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/function-chroma/function-chroma/function/vald/release"
-	"github.com/function-chroma/function-chroma/test/skip"
-	"github.com/function-chroma/function-chroma/test/valdrelease"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+	"github.com/function-chroma/function-chroma/test/support/valdrelease"
 )
 
 // TestSchemaEqualsCheckout compares schema.json with the definition in a checkout of Vald. UPDATE=1 writes the file.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/preview/trace"
 	"github.com/function-chroma/function-chroma/plugin/render"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
-	"github.com/function-chroma/function-chroma/plugin/trace"
 )
 
 const formatName = "name"

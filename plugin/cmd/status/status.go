@@ -16,8 +16,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/live/target"
 	"github.com/function-chroma/function-chroma/plugin/status"
-	"github.com/function-chroma/function-chroma/plugin/target"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 

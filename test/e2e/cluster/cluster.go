@@ -46,7 +46,7 @@ const (
 type Options struct {
 	// Folder of everything that the cluster writes.
 	Folder string
-	// Binaries of Kubernetes, built by test/tools/build.sh.
+	// Binaries of Kubernetes, built by test/support/tools/build.sh.
 	Binaries string
 	// Keep the cluster when the test ends. The next Start with the same folder uses it.
 	Keep bool

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
-	"github.com/function-chroma/function-chroma/plugin/command"
+	command "github.com/function-chroma/function-chroma/plugin/cmd/root"
 )
 
 func init() {

@@ -14,7 +14,7 @@ import (
 
 func main() {
 	commit := flag.String("commit", "", "the released commit")
-	restic := flag.String("restic", "", "absolute path of the restic that test/tools/build.sh builds")
+	restic := flag.String("restic", "", "absolute path of the restic that test/support/tools/build.sh builds")
 	var servers releases.Servers
 	flag.StringVar(&servers.Chroma, "chroma", "", "URL of an empty distributed Chroma: record only the exports")
 	flag.StringVar(&servers.Postgres, "postgres", "", "URL of its database, for SYSDB_USERNAME and SYSDB_PASSWORD")

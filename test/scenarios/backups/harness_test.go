@@ -27,8 +27,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/requests"
-	"github.com/function-chroma/function-chroma/test/workloads"
+	"github.com/function-chroma/function-chroma/test/support/requests"
+	"github.com/function-chroma/function-chroma/test/support/workloads"
 )
 
 const (

@@ -17,7 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/faults"
+	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
 // act at random: as a user, as an administrator, or as a fault.

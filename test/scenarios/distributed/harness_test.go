@@ -30,9 +30,9 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/faults"
-	"github.com/function-chroma/function-chroma/test/requests"
-	"github.com/function-chroma/function-chroma/test/workloads"
+	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/requests"
+	"github.com/function-chroma/function-chroma/test/support/workloads"
 )
 
 const (

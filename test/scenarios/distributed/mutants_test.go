@@ -13,7 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // A mutant is the function with one mistake, and a story in which the oracle finds it.

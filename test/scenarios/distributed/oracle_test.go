@@ -19,7 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
-	"github.com/function-chroma/function-chroma/test/workloads"
+	"github.com/function-chroma/function-chroma/test/support/workloads"
 )
 
 const (

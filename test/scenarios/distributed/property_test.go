@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/function-chroma/function-chroma/plugin/simulator"
-	"github.com/function-chroma/function-chroma/test/skip"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestMain runs few sequences by default, because each needs a whole cluster. -rapid.checks=500 runs more.

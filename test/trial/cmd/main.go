@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/internal/compatibility"
-	"github.com/function-chroma/function-chroma/test/server"
+	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/trial"
 )
 

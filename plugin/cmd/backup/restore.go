@@ -1,0 +1,276 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/image"
+	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/job"
+	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/live/target"
+)
+
+type restoreOptions struct {
+	change.Options
+	name, into, of, secret, account, size, at, image, agentImage string
+	choice                                                       job.Choice
+	// rewind is nil without --at.
+	rewind *rewind
+}
+
+// NewRestore command.
+func NewRestore(f factory.Factory) *cobra.Command {
+	o := &restoreOptions{Options: change.Options{Factory: f}}
+	command := &cobra.Command{
+		Use:   "restore {SNAPSHOT | --at TIME} {--name|--into} NAME",
+		Short: "Restore a backup as a new Chroma, or into an empty Chroma or Vald",
+		Long: `Restore a backup as a new Chroma, or into an empty Chroma or Vald. Existing data is never overwritten. Without
+--of, the backup is one of an object with the name in --name or --into.
+
+If the Chroma of the backup is still in the namespace, the new Chroma gets its settings, except for
+spec.service and spec.backup, and both accept the same tokens. The restore has the ServiceAccount, the labels
+and the annotations of its backups. Otherwise the new Chroma gets the defaults, without spec.access.
+
+With --at, the new Chroma gets the records as they were at the end of that second. If the time is newer than
+the last backup, the command backs up the running Chroma first. It never restores another time.
+
+To go back after an upgrade, name a backup from before the upgrade, and the old version with --image. A version
+alone keeps the repository of the image.
+
+With --wait, the command shows how far the agent is with the download and with each index. With --at, it then
+names the collections that the new Chroma lacks.
+
+A backup with the method API has records instead of files: that of a distributed Chroma, of a Vald, or of a
+single node with an unknown data format. A Job writes them to a running server, and the command waits for its
+end. Such a backup cannot restore to a second.
+
+--into takes an empty Chroma of any mode, or a ValdOperatorRelease as vor/NAME. Vald has indexed and saved the
+vectors when the command ends. Run the command again to continue a restore that has failed. It restores all that
+the target can hold, and names the rest. It can choose and rename collections, with the flags of copy.
+
+--name creates a single-node Chroma for such a backup. Of a distributed Chroma, it gets only spec.access. If the
+Chroma of the backup is gone, create an empty one, and use --into.`,
+		Example: `  kubectl chroma restore latest --of demo --name demo-copy --wait
+  kubectl chroma restore --of demo --at 2025-12-18T09:41:07Z --name good --wait
+  kubectl chroma restore 1a2b3c4d --of demo --name before --image 1.4.1
+  kubectl chroma restore latest --into vor/demo
+  # After the namespace was lost. Create the Secret demo-backup first.
+  kubectl chroma restore latest --of apps/demo --name demo -n new`,
+		Args: func(command *cobra.Command, args []string) error {
+			if len(args) == 0 && command.Flags().Changed("at") {
+				return nil
+			}
+			return factory.Arguments(1, 1, "the ID of a snapshot, or latest")(command, args)
+		},
+		RunE: func(command *cobra.Command, args []string) error {
+			if command.Flags().Changed("image") {
+				if err := change.CheckImage(o.image); err != nil {
+					return err
+				}
+			}
+			snapshot := latest
+			if len(args) > 0 {
+				snapshot = args[0]
+			}
+			if command.Flags().Changed("into") {
+				if command.Flags().Changed("at") {
+					return exit.Errorf(exit.Usage, "--at does not work with --into: %s", noHistory)
+				}
+				return o.restoreInto(command.Context(), snapshot)
+			}
+			if command.Flags().Changed("at") { // An empty value must not restore the latest backup.
+				return o.restoreAt(command.Context(), snapshot)
+			}
+			return o.restore(command.Context(), snapshot)
+		},
+	}
+	flags := command.Flags()
+	flags.StringVar(&o.name, "name", "", "`name` of the new Chroma")
+	flags.StringVar(&o.into, "into", "", "`name` of an empty Chroma, or vor/NAME")
+	flags.StringVar(&o.of, "of", "", "`object` of the backup, as [NAMESPACE/]NAME")
+	flags.StringVar(&o.at, "at", "", "`time` to go back to, or how long ago, like 10m")
+	flags.StringVar(&o.secret, "secret", "", "`Secret` of the repository (default NAME-backup)")
+	flags.StringVar(&o.account, "service-account", "", "`name` of the ServiceAccount for the restore")
+	flags.StringVar(&o.size, "size", "", "`size` of the new volume, like 10Gi")
+	flags.StringVar(&o.image, "image", "", "`image` of the new Chroma, or only its version")
+	flags.StringVar(&o.agentImage, "agent-image", "", job.ImageUsage)
+	command.MarkFlagsOneRequired("name", "into")
+	command.MarkFlagsMutuallyExclusive("name", "into")
+	command.MarkFlagsMutuallyExclusive("size", "into")
+	command.MarkFlagsMutuallyExclusive("image", "into")
+	for _, name := range o.choice.AddFlags(flags, "restore") {
+		command.MarkFlagsMutuallyExclusive("name", name)
+	}
+	o.AddFollowFlags(flags)
+	o.AddFlags(flags)
+	return command
+}
+
+func (o *restoreOptions) restore(ctx context.Context, snapshot string) error {
+	return o.Run(ctx, func(ctx context.Context) (change.Action, error) { return o.decide(ctx, snapshot) })
+}
+
+// restoreAt restores to the time in --at, and ends with the result of the agent.
+func (o *restoreOptions) restoreAt(ctx context.Context, snapshot string) error {
+	at, err := parseMoment(o.at, o.Now())
+	if err != nil {
+		return err
+	}
+	o.rewind = &rewind{Options: &o.Options, at: at, snapshot: snapshot}
+	err = o.restore(ctx, snapshot)
+	if o.rewind.result != "" {
+		fmt.Fprintf(o.Streams.Out, "\n%s\n", o.rewind.result)
+	}
+	return err
+}
+
+func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Action, error) {
+	client, namespace, err := o.ClientAndNamespace()
+	if err != nil {
+		return change.Action{}, err
+	}
+	o.Cluster = client
+	of := cmp.Or(o.of, o.name)
+	from, name, qualified := strings.Cut(of, "/")
+	if !qualified {
+		from, name = namespace, of // If it is still there.
+	}
+	if target.IsVald(of) && from != namespace {
+		return change.Action{}, exit.Errorf(exit.Usage, "--of %s has only vectors, which restore into a ValdOperatorRelease: use --into vor/NAME", of)
+	}
+	object := named(cluster.Chroma(), o.name)
+	object.SetNamespace(namespace)
+	for _, taken := range []*unstructured.Unstructured{named(cluster.Chroma(), o.name), named(cluster.PersistentVolumeClaim(), chroma.PVCName(o.name))} {
+		found, err := client.Find(ctx, taken.GroupVersionKind(), namespace, taken.GetName())
+		if err != nil {
+			return change.Action{}, err
+		}
+		if found != nil {
+			return change.Action{}, exit.Errorf(exit.Refused, "%s %s exists, and a backup is never restored over existing data: choose another name with --name", taken.GetKind(), taken.GetName())
+		}
+	}
+	source := map[string]any{}
+	var original *unstructured.Unstructured
+	if from == namespace {
+		if original, err = client.Find(ctx, cluster.Chroma(), namespace, name); err != nil {
+			return change.Action{}, err
+		}
+	}
+	if original != nil {
+		if action, decided, err := o.decideForRecords(ctx, object, original, snapshot); decided {
+			return action, err
+		}
+		of, object.Object["spec"] = from+"/"+name, settingsOf(original)
+		o.secret = cmp.Or(o.secret, live.Text(original, "spec", "backup", "repositorySecret", "name"))
+		source = identityOf(original)
+	}
+	source["repositorySecret"], source["of"], source["snapshot"] = map[string]any{"name": cmp.Or(o.secret, chroma.BackupName(name))}, of, snapshot
+	if o.account != "" {
+		source["serviceAccountName"] = o.account
+	}
+	if o.rewind != nil {
+		source["at"] = live.Timestamp(o.rewind.at)
+	}
+	if err := unstructured.SetNestedMap(object.Object, source, "spec", "storage", "source", "backup"); err != nil {
+		return change.Action{}, fmt.Errorf("cannot create the Chroma: %w", err)
+	}
+	o.setImage(object, original)
+	size := cmp.Or(o.size, live.Text(object, "spec", "storage", "size"), "10Gi")
+	_ = unstructured.SetNestedField(object.Object, size, "spec", "storage", "size") // storage is a map.
+	action := change.Action{Chroma: object, Write: func(ctx context.Context) error { return o.Create(ctx, object) }}
+	if o.rewind != nil {
+		o.rewind.namespace, o.rewind.name, o.rewind.object = from, name, object
+		action = o.rewind.action()
+	}
+	action.Notes = append(action.Notes, accessNotes(object, original)...)
+	return action, nil
+}
+
+// setImage of the new Chroma, if the flag has one. The original can be nil.
+func (o *restoreOptions) setImage(object, original *unstructured.Unstructured) {
+	if o.image == "" {
+		return
+	}
+	current := cmp.Or(live.Text(original, "spec", "image"), live.Text(original, "status", "defaultImage"))
+	wanted := change.ImageLike(o.image, current, live.Text(original, "status", "image"))
+	_ = unstructured.SetNestedField(object.Object, wanted, "spec", "image") // spec is a map.
+	// The original's spec.product is about its own repository.
+	before, _ := image.Parse(current)
+	if after, _ := image.Parse(wanted); after.Repository != before.Repository {
+		unstructured.RemoveNestedField(object.Object, "spec", "product")
+	}
+}
+
+// decideForRecords decides only if the backup was made through the API, or if that cannot be found out.
+func (o *restoreOptions) decideForRecords(ctx context.Context, object, original *unstructured.Unstructured, snapshot string) (action change.Action, decided bool, err error) {
+	if o.rewind != nil {
+		if isDistributed(original) {
+			return action, true, exit.Errorf(exit.Refused, "%s is distributed, and %s. Name a backup instead of --at. To list them: kubectl chroma backup list %s",
+				change.Name(original), noHistory, change.Arguments(original))
+		}
+		return action, false, nil // An earlier backup with files can cover the time.
+	}
+	records, err := o.hasRecords(ctx, original, snapshot)
+	if err == nil && records {
+		action, err = o.fresh(object, original, snapshot)
+	}
+	return action, records || err != nil, err
+}
+
+func named(kind schema.GroupVersionKind, name string) *unstructured.Unstructured {
+	out := &unstructured.Unstructured{}
+	out.SetGroupVersionKind(kind)
+	out.SetName(name)
+	return out
+}
+
+// identityOf the backups of a Chroma, as fields of a source.
+func identityOf(of *unstructured.Unstructured) map[string]any {
+	identity := map[string]any{}
+	for _, field := range []string{"serviceAccountName", "podMetadata"} {
+		if value, found, _ := unstructured.NestedFieldCopy(of.Object, "spec", "backup", field); found {
+			identity[field] = value
+		}
+	}
+	return identity
+}
+
+// settingsOf a Chroma for a copy, which has no backups of its own yet. The Service can have a DNS name or an address: with them, the copy
+// would get requests of the original's clients.
+func settingsOf(of *unstructured.Unstructured) map[string]any {
+	spec, _, _ := unstructured.NestedMap(of.Object, "spec")
+	for _, field := range []string{"backup", "hibernate", "service", "crossplane", "resourceRef", "compositeDeletePolicy"} {
+		delete(spec, field)
+	}
+	// The default name of this Secret has the name of the Chroma, so the copy would look for another one.
+	if fields, protected := spec["access"].(map[string]any); protected {
+		if secret := reconcile.Convert[chroma.Access](fields).LimitedTokensSecretName(of.GetName()); secret != "" {
+			fields["limitedTokensSecret"] = map[string]any{"name": secret}
+		}
+	}
+	return spec
+}
+
+// accessNotes say what the clients of a new Chroma need. The original is nil if the new Chroma does not get its settings.
+func accessNotes(object, original *unstructured.Unstructured) []string {
+	if original == nil {
+		return []string{"the new Chroma gets no settings of the original. It has no spec.access, so it is open to everyone"}
+	}
+	if secret := live.Text(object, "spec", "access", "tlsSecret", "name"); secret != "" {
+		return []string{fmt.Sprintf("clients check the name of the server. Add %s.%s.svc to the certificate in Secret %s",
+			chroma.ServiceName(object.GetName()), object.GetNamespace(), secret)}
+	}
+	return nil
+}

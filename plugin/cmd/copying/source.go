@@ -1,0 +1,70 @@
+package copying
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/function-chroma/function-chroma/internal/sizing"
+	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/plugin/job/tenants"
+	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/terminal"
+)
+
+// knownTenants is what the cluster says about the tenants of the source. A URL has neither field.
+type knownTenants struct {
+	all []string
+	err error
+}
+
+// leftOut returns the tenants that the user has not chosen. Without a choice, the report has the default.
+func (k knownTenants) leftOut(chosen []string, report transfer.Report) []string {
+	return slices.DeleteFunc(slices.Clone(k.all), func(name string) bool {
+		return slices.Contains(chosen, name) || slices.Contains(report.Tenants, name)
+	})
+}
+
+// listTenants asks the cluster, because the API of Chroma cannot list them. Only --all-tenants needs an answer.
+func (o *options) listTenants(ctx context.Context) (known knownTenants) {
+	s := o.source
+	if s.view == nil || s.view.Distributed() && len(o.choice.Tenants) > 0 { // The user has chosen, so a Job is too much.
+		return known
+	}
+	with := tenants.Options{AgentImage: o.agentImage}
+	if !o.allTenants {
+		with.Timeout = 30 * time.Second
+	}
+	if s.view.Distributed() {
+		fmt.Fprintf(o.Streams.ErrOut, "listing the tenants of %s with a Job\n", s)
+	}
+	if with.Token, known.err = s.ownToken(ctx, o.Getenv); known.err == nil {
+		known.all, known.err = tenants.List(ctx, s.cluster, s.view, with)
+	}
+	return known
+}
+
+// warnOfMemory warns before the source loads the indexes of so many collections. 0: their number is unknown. At a
+// terminal, the user can stop. A script goes on, as it does with any warning.
+func (o *options) warnOfMemory(ctx context.Context, collections int) error {
+	var indexes, limit int64
+	if v := o.source.view; v != nil && v.SingleNode() {
+		if v.Pod, _ = live.ServerPod(ctx, o.source.cluster, v.Object); v.Pod != nil { // The copy reports a missing Pod.
+			limit = live.MemoryLimit(v.Pod)
+		}
+		// Clients can have loaded the collections that the copy leaves out, so all count.
+		if v.ReadVolume(ctx, o.source.cluster); v.Volume != nil && limit > 0 {
+			indexes = max(v.Volume.IndexMemory, sizing.IndexMemory(v.Volume.Collections, v.Volume.Records, v.Volume.VectorSize))
+		}
+	}
+	warning := sizing.LoadingWarning(int64(collections), indexes, limit)
+	if warning == "" {
+		return nil
+	}
+	fmt.Fprintln(o.Streams.ErrOut, "warning: "+warning)
+	if !terminal.IsTerminal(o.Streams.In) {
+		return nil
+	}
+	return o.Confirm(ctx, "Read the source?")
+}

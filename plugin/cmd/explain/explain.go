@@ -1,0 +1,256 @@
+// Package explain is kubectl chroma explain: what a reason means, and how to fix it.
+package explain
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/live/target"
+	"github.com/function-chroma/function-chroma/plugin/status"
+	"github.com/function-chroma/function-chroma/plugin/terminal"
+)
+
+// New command.
+func New(f factory.Factory) *cobra.Command {
+	return NewWith(f, func(name string) string { return name })
+}
+
+// NewWith a function that gives the current name of a reason.
+func NewWith(f factory.Factory, current func(string) string) *cobra.Command {
+	return &cobra.Command{
+		Use:   "explain REASON | CONDITION | ALERT | NAME | vor/NAME",
+		Short: "Explain a problem, a reason or an alert, and how to fix it",
+		Long: `Explain a reason of a condition or an event, or an alert, and how to fix it. If you name a condition type, the command lists its reasons. If
+you name an object, it explains all conditions of the object. Only the name of an object needs a connection to the cluster.`,
+		Example: `  # A reason
+  kubectl chroma explain DowngradeChangesFormat
+
+  # The type of a condition
+  kubectl chroma explain UpgradeBlocked
+
+  # An alert
+  kubectl chroma explain ChromaBackupOverdue
+
+  # All conditions of a Chroma
+  kubectl chroma explain demo`,
+		Args: factory.Arguments(1, 1, "a reason or a name"),
+		RunE: func(command *cobra.Command, args []string) error {
+			found, err := find(command.Context(), f, current(args[0]), current)
+			if err != nil {
+				return err
+			}
+			return print(f, found)
+		},
+		ValidArgsFunction: func(_ *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+			if len(args) > 0 {
+				return nil, cobra.ShellCompDirectiveNoFileComp
+			}
+			return names(func(name string) bool { return strings.HasPrefix(name, typed) }), cobra.ShellCompDirectiveNoFileComp
+		},
+	}
+}
+
+// An explanation of a reason, or of a condition type.
+type explanation struct {
+	reason string
+	// conditions that can have the reason.
+	conditions []string
+	meaning    string
+	nextSteps  []v1.NextStep
+	// condition is the explained type, or the one of an object that has the reason and the message.
+	condition, message string
+	// reasons that the explained condition type can have.
+	reasons []string
+}
+
+// names of reasons and of condition types that match.
+func names(match func(string) bool) []string {
+	all := []string{"Ready", "Synced", "Responsive"} // Crossplane's own.
+	for _, entry := range slices.Concat(finding.Table(), others()) {
+		all = append(all, string(entry.Reason))
+		for _, condition := range entry.Conditions {
+			all = append(all, string(condition))
+		}
+	}
+	slices.Sort(all)
+	return slices.DeleteFunc(slices.Compact(all), func(name string) bool { return !match(name) })
+}
+
+// find the explanations for an argument. Reasons begin with a capital letter, names of objects never do. In lower case, a reason is
+// found if no object has the name.
+func find(ctx context.Context, f factory.Factory, argument string, current func(string) string) ([]explanation, error) {
+	if argument == "" {
+		return nil, exit.Errorf(exit.Usage, "name a reason or a Chroma")
+	}
+	found := names(func(name string) bool { return strings.EqualFold(name, argument) })
+	if first := argument[0]; first >= 'A' && first <= 'Z' {
+		if len(found) == 0 {
+			const alike = 4
+			near := names(func(name string) bool { return strings.HasPrefix(name, argument[:min(alike, len(argument))]) })
+			return nil, exit.Errorf(exit.Usage, "unknown reason, condition or alert %q. Similar ones: %s", argument, cmp.Or(strings.Join(near, ", "), "none"))
+		}
+		return explainName(found[0]), nil
+	}
+	view, err := read(ctx, f, argument)
+	switch {
+	case err != nil && len(found) > 0:
+		return explainName(found[0]), nil
+	case err != nil:
+		return nil, err
+	}
+	return conditionsOf(view, current)
+}
+
+// read the object that an argument names.
+func read(ctx context.Context, f factory.Factory, argument string) (*live.View, error) {
+	of, err := target.Parse(argument)
+	if err != nil {
+		return nil, err
+	}
+	client, namespace, err := f.ClientAndNamespace()
+	if err != nil {
+		return nil, err
+	}
+	return live.Glance(ctx, client, of.Kind, namespace, of.Name, f.Now())
+}
+
+// explainName of a reason, of a condition type, or of both: Completed is both.
+func explainName(name string) []explanation {
+	var out []explanation
+	if finding.Lookup(finding.Reason(name)).Message != "" {
+		out = append(out, explain(name))
+	}
+	for _, entry := range others() {
+		if string(entry.Reason) == name {
+			out = append(out, explainEntry(entry))
+		}
+	}
+	kind := finding.ConditionType(name)
+	if kind.Meaning() == "" {
+		return out
+	}
+	one := explanation{condition: name, meaning: kind.Meaning()}
+	for _, entry := range finding.Table() {
+		if slices.Contains(entry.Conditions, kind) {
+			one.reasons = append(one.reasons, string(entry.Reason))
+		}
+	}
+	if len(one.reasons) > 0 {
+		one.nextSteps = []v1.NextStep{{Why: "To explain a reason", Command: "kubectl chroma explain REASON"}}
+	}
+	return append(out, one)
+}
+
+// conditionsOf an object, explained, with the fixes for this object. A condition that is good needs no fix.
+func conditionsOf(view *live.View, current func(string) string) ([]explanation, error) {
+	var out []explanation
+	for _, condition := range live.Conditions(view.Object) {
+		condition.Reason = current(condition.Reason)
+		// Two conditions with the same message have the same finding, and only the function's own answer has it as data.
+		if answer := view.Answer.Condition(condition.Type); answer.Reason == condition.Reason && answer.Message == condition.Message {
+			condition = answer
+		}
+		found := status.FindingOf(view, condition)
+		one := explain(string(found.Reason))
+		if one.meaning == "" {
+			continue
+		}
+		one.condition, one.message = condition.Type, condition.Message
+		one.meaning = finding.Lookup(found.Reason).Background
+		// Other facts than those of every object are in the message of the condition.
+		if text := status.FindingOf(view, v1.Condition{Reason: one.reason}).Text(); !strings.Contains(text, "<") {
+			one.meaning = strings.TrimSpace(text + " " + one.meaning)
+		}
+		one.nextSteps = nil
+		if found.Level() != finding.Good {
+			for _, fix := range status.FixesOf(found) {
+				one.nextSteps = append(one.nextSteps, v1.NextStep{Why: fix.Purpose, Command: fix.Line()})
+			}
+		}
+		out = grouped(out, one)
+	}
+	if len(out) == 0 {
+		return nil, exit.Errorf(exit.Error, "%s %s has no conditions of the function yet. To see what Crossplane says: kubectl describe %[3]s %[2]s -n %[4]s", view.Object.GetKind(), view.Name(), strings.ToLower(view.Object.GetKind()), view.Namespace())
+	}
+	return out, nil
+}
+
+// grouped adds an explanation after the last one with its reason, so that the reason is explained once.
+func grouped(all []explanation, one explanation) []explanation {
+	for i, other := range slices.Backward(all) {
+		if other.reason == one.reason {
+			return slices.Insert(all, i+1, one)
+		}
+	}
+	return append(all, one)
+}
+
+func explain(reason string) explanation {
+	return explainEntry(InGeneral(finding.Lookup(finding.Reason(reason))))
+}
+
+func explainEntry(entry finding.Entry) explanation {
+	out := explanation{reason: string(entry.Reason), meaning: strings.TrimSpace(entry.Message + " " + entry.Background)}
+	for _, condition := range entry.Conditions {
+		out.conditions = append(out.conditions, string(condition))
+	}
+	for _, fix := range entry.Fixes {
+		out.nextSteps = append(out.nextSteps, v1.NextStep{Why: fix.Purpose, Command: fix.Line()})
+	}
+	return out
+}
+
+func print(f factory.Factory, found []explanation) error {
+	palette, text := f.Palette(), ""
+	var good []string
+	found = slices.DeleteFunc(found, func(one explanation) bool {
+		if !isGood(one) {
+			return false
+		}
+		good = append(good, one.reason)
+		return true
+	})
+	for i, one := range found {
+		// A reason that several conditions have is explained once.
+		if i == 0 || found[i-1].reason != one.reason {
+			if i > 0 {
+				text += "\n"
+			}
+			text += palette.Strong(cmp.Or(one.reason, one.condition)) + "\n" + palette.Fields("Conditions", strings.Join(one.conditions, ", "))
+		}
+		if !strings.HasPrefix(one.meaning, one.message) { // The message is often the same sentence.
+			for _, step := range one.nextSteps {
+				one.message = strings.TrimSuffix(one.message, " "+step.String())
+			}
+			text += palette.Fields("Now", one.condition+": "+one.message)
+		}
+		if i+1 < len(found) && found[i+1].reason == one.reason {
+			continue
+		}
+		text += palette.Fields("Meaning", one.meaning, "Reasons", strings.Join(one.reasons, ", "))
+		if entry := finding.Lookup(finding.Reason(one.reason)); one.reason != "" && len(one.nextSteps) == 0 && (entry.Level == finding.Good || len(entry.Fixes) == 0) {
+			text += palette.Fields("Fix", "Nothing needs to be done.")
+		}
+		text += palette.Steps(one.nextSteps, terminal.DefaultWidth)
+	}
+	if len(good) > 0 {
+		text = strings.TrimPrefix(text+"\nGood: "+strings.Join(good, ", ")+"\n", "\n")
+	}
+	_, err := fmt.Fprint(f.Streams.Out, text)
+	return err
+}
+
+// isGood tells whether a condition of an object needs no explanation.
+func isGood(one explanation) bool {
+	return finding.Lookup(finding.Reason(one.reason)).Level == finding.Good && one.message != "" && strings.HasPrefix(one.meaning, one.message)
+}

@@ -1,0 +1,91 @@
+package root_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/fixture"
+)
+
+// tenantsAgent returns the address of an agent that knows two tenants.
+func tenantsAgent(t *testing.T, of *fixture.Server) string {
+	agent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/volume" {
+			_ = json.NewEncoder(w).Encode(of.Agent)
+			return
+		}
+		fmt.Fprint(w, `["default_tenant","acme"]`)
+	}))
+	t.Cleanup(agent.Close)
+	return agent.Listener.Addr().String()
+}
+
+// clusterWith has the Chroma demo, whose server is a shelf.
+func clusterWith(t *testing.T, source shelf) *fixture.Server {
+	server := fixture.Serve(t, fixture.Load(t, "tokens")...)
+	server.AgentAddress, server.Chroma = tenantsAgent(t, server), func(string) string { return strings.TrimPrefix(source.url, "http://") }
+	return server
+}
+
+func TestCopyKnowsTenants(t *testing.T) {
+	from, to, data := newShelf(t), newShelf(t), dataset.Generate(1, 10, dataset.Abilities{})
+	if err := data.Load(t.Context(), from.Client); err != nil {
+		t.Fatal(err)
+	}
+	server := clusterWith(t, from)
+	run := func(flags string) fixture.Result {
+		return fixture.Run(t, server, "", strings.Fields("copy -n default demo "+to.url+" "+flags)...)
+	}
+	endsWith(t, run(""), exit.Fine, "The copy is verified.\nwarning: The copy leaves out the tenant \"acme\". To copy each tenant, use --all-tenants.")
+	endsWith(t, run("--dry-run -o yaml"), exit.Fine, "allTenants: false", "tenantsLeftOut:\n- acme")
+	endsWith(t, run("--all-tenants --database wiki"), exit.Fine, "1 record in 1 collection of the tenant acme.\n")
+	endsWith(t, run("--all-tenants"), exit.Fine, "The source has no other tenants.")
+	got, err := dataset.Read(t.Context(), to.Client, data.Tenants()...)
+	if diff := dataset.Diff(data, got); err != nil || diff != "" {
+		t.Errorf("%v: -want, +got:\n%s", err, diff)
+	}
+	server.AgentAddress = ""
+	endsWith(t, run(""), exit.Fine, "name them with --tenant. The plugin cannot list the tenants")
+	endsWith(t, run("--all-tenants"), exit.Error, "You can also name each tenant with --tenant")
+}
+
+func TestCopyWarnsBeforeIndexesAreLoaded(t *testing.T) {
+	from, to, data := newShelf(t), newShelf(t), dataset.Data{}
+	for i := range 60 {
+		data[dataset.Default(fmt.Sprint("user-", i))] = dataset.Collection{Space: "l2"}
+	}
+	if err := data.Load(t.Context(), from.Client); err != nil {
+		t.Fatal(err)
+	}
+	server := clusterWith(t, from)
+	server.Edit("Pod", "demo-1", func(u *unstructured.Unstructured) {
+		containers, _, _ := unstructured.NestedSlice(u.Object, "spec", "containers")
+		containers[0].(map[string]any)["resources"] = map[string]any{"limits": map[string]any{"memory": "1Gi"}}
+		_ = unstructured.SetNestedSlice(u.Object, containers, "spec", "containers")
+	})
+	for name, tc := range map[string]struct {
+		source  string
+		indexes int64
+		want    string
+	}{
+		"URL":          {from.url, 0, "about 267 MiB for 60 collections, without their vectors. Check"},
+		"FewOfURL":     {from.url + " --collection user-1", 0, ""},
+		"BelowLimit":   {"demo", 500e6, ""},
+		"NearTheLimit": {"demo --collection user-1", 900e6, "about 954 MiB. Its limit is 1.0 GiB."},
+	} {
+		server.Agent.IndexMemory = tc.indexes
+		got := fixture.Run(t, server, "", strings.Fields("copy -n default --dry-run "+tc.source+" "+to.url)...)
+		first, _, _ := strings.Cut(got.Err, "\n")
+		if got.Code != exit.Fine || !strings.Contains(first, tc.want) || strings.HasPrefix(first, "warning") != (tc.want != "") {
+			t.Errorf("%s: want a first line with %q, got exit code %d and %s", name, tc.want, got.Code, got.Err)
+		}
+	}
+}

@@ -1,0 +1,142 @@
+package root_test
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/test/support/fixture"
+)
+
+const (
+	vor = "ValdOperatorRelease"
+
+	apiBackup  = `{"snapshot":"aaaa1111bbbb","time":"2026-01-01T00:30:00Z","size":4000000000,"collections":1,"records":5000,"method":"API"}`
+	apiPartial = `{"snapshot":"cccc2222dddd","time":"2026-01-01T00:45:00Z","size":1000,"collections":1,"records":10,"method":"API","incomplete":["the agent vald-agent-1"]}`
+)
+
+// backedUp gives an object spec.backup with an identity, its CronJob, and a last backup through the API.
+func backedUp(kind, cronJob string) func(*fixture.Server) {
+	return inTurn(
+		set(kind, "demo", `{spec: {backup: {schedule: "@daily", repositorySecret: {name: store}, serviceAccountName: saver, podMetadata: {labels: {identity: "yes"}}}},`+
+			` status: {backup: `+apiBackup+`}}`),
+		with(fmt.Sprintf(`{apiVersion: batch/v1, kind: CronJob, metadata: {namespace: default, name: %s}, spec: {jobTemplate: {spec: {template: {`+
+			`metadata: {labels: {vald.vdaas.org/operator-release: demo, identity: "yes"}}, spec: {containers: [{name: backup, args: [export]}]}}}}}}`, cronJob)),
+	)
+}
+
+// installed gives the revision of the function an image.
+var installed = set("FunctionRevision", "function-chroma-abc", `{status: {resolvedImage: "example.org/function-chroma:v1"}}`)
+
+func TestBackupThroughAPI(t *testing.T) {
+	distributed, vald := backedUp("Chroma", "demo-backup"), backedUp(vor, "demo-vald-backup")
+	partial := inTurn(vald, set(vor, "demo", `{status: {incompleteBackup: `+apiPartial+`}}`))
+	of := func(reason, state string, before func(*fixture.Server), args, want string, code exit.Code, writes int, end *ending) jobCase {
+		return jobCase{fixture.Change{Reason: reason, State: state, Before: before, Args: strings.Fields(args), Want: want, Code: code, Writes: writes}, end}
+	}
+	cases := map[string]jobCase{
+		"Distributed": of("It has a CronJob too.", "distributed-ready", distributed, "backup create demo --wait", "has 5,000 records in 1 collection", exit.Fine, 1, &ending{message: apiBackup}),
+		"Vald":        of("Vald has no collections.", "vald-completed", vald, "backup create vor/demo --wait", "has 5,000 vectors, 3.7 GiB", exit.Fine, 1, &ending{message: apiBackup}),
+		"Incomplete": of("An agent is no collection.", "vald-completed", vald, "backup create vor/demo --wait",
+			"lacks all or part of the agent vald-agent-1. To see how to fix this: kubectl chroma explain -n default vor/demo", exit.Unhealthy, 1, &ending{code: 1, message: apiPartial}),
+		"NoCronJob": of("The condition says why.", "vald-completed",
+			set(vor, "demo", `{spec: {backup: {schedule: "@daily"}}, status: {conditions: [{type: BackupReady, status: "False", message: "It needs the delivery Local."}]}}`),
+			"backup create vor/demo", "It needs the delivery Local.", exit.Refused, 0, nil),
+		"Snapshots": of("The Job asks for the host of the Vald, and is no backup.", "vald-completed", vald, "backup list vor/demo", "API", exit.Fine, 1,
+			&ending{message: "2", log: "[" + apiBackup + "," + apiPartial + "]"}),
+		"Last": of("The list has both kinds.", "vald-completed", partial, "backup list -A", "vor/demo", exit.Fine, 0, nil),
+		"JSON": of("Programs get the kind and the method.", "vald-completed", partial, "backup list -o json", `"of": "ValdOperatorRelease"`, exit.Fine, 0, nil),
+	}
+	for name, tc := range cases {
+		t.Run(name, tc.Test)
+	}
+}
+
+func TestStatusShowsBackups(t *testing.T) {
+	for kind, state := range map[string]string{"Chroma": "distributed-ready", vor: "vald-completed"} {
+		server := fixture.Serve(t, fixture.Load(t, state)...)
+		inTurn(backedUp(kind, "any"), set(kind, "demo", `{status: {incompleteBackup: `+apiPartial+`}}`))(server)
+		got := fixture.Run(t, server, "", "status", fixture.Argument(state), "-n", "default")
+		for _, want := range []string{"@daily", "aaaa1111  30m ago  5,000 records", "cccc2222  15m ago  not complete: the agent vald-agent-1"} {
+			if !strings.Contains(got.Out, want) {
+				t.Errorf("%s: want %q, got:\n%s", kind, want, got)
+			}
+		}
+	}
+}
+
+func TestRestoreRecords(t *testing.T) {
+	distributed, vald := inTurn(installed, backedUp("Chroma", "demo-backup")), inTurn(installed, backedUp(vor, "demo-vald-backup"))
+	protected := inTurn(distributed, set("Chroma", "demo", `{spec: {access: {tokensSecret: {name: tokens}, tlsSecret: {name: tls}}}}`))
+	unknownFormat := inTurn(installed, set("Chroma", "demo", `{status: {backup: `+apiBackup+`}}`))
+	scaled := set("StatefulSet", "vald-agent", `{spec: {replicas: 3}, status: {replicas: 3}}`)
+	done := &ending{message: "Restored the snapshot aaaa1111.", log: `{"step":"Download","done":1024,"total":4096}` + "\nwriting books: 10 of 5000 records\n"}
+	of := func(reason, state string, before func(*fixture.Server), args, want string, code exit.Code, writes int, end *ending) jobCase {
+		return jobCase{fixture.Change{Reason: reason, State: state, Before: before, Args: strings.Fields("restore " + args), Want: want, Code: code, Writes: writes}, end}
+	}
+	cases := map[string]jobCase{
+		"IntoDistributed": of("The Job has the identity of the backups, and no private key.", "distributed-ready", protected, "latest --into demo", "downloading the backup: 1.0 KiB of 4.0 KiB", exit.Fine, 1, done),
+		"IntoSingleNode":  of("The original is gone.", "tokens", nil, "aaaa --of apps/big --into demo --service-account saver", "Restored", exit.Fine, 1, done),
+		"Renamed":         of("The agent gets the choice.", "tokens", nil, "aaaa --into demo --database a --to-database shop --rename-key #=n", "Restored", exit.Fine, 1, done),
+		"ChoiceOfFiles":   of("A volume is restored whole.", "tokens", nil, "latest --name other --collection a", "collection", exit.Usage, 0, nil),
+		"IntoVald":        of("Each agent of the StatefulSet must save its index.", "vald-completed", inTurn(vald, scaled), "latest --into vor/demo", "Restored", exit.Fine, 1, done),
+		"OtherVald":       of("A name in --of is that of a Vald.", "vald-completed", installed, "latest --of apps/old --into vor/demo --secret store", "Restored", exit.Fine, 1, done),
+		"ClockBehind": of("latest includes a backup from after the user's time.", "distributed-ready", inTurn(distributed, set("Chroma", "demo", `{status: {backup: {time: "2026-01-01T01:02:00Z"}}}`)),
+			"latest --into demo", "Restored", exit.Fine, 1, done),
+		"NotEmpty":   of("The agent refuses the target.", "distributed-ready", distributed, "latest --into demo", "refused: the target has other records", exit.Refused, 1, &ending{code: 3, message: "the target has other records"}),
+		"Killed":     of("The agent has reported nothing.", "distributed-ready", distributed, "latest --into demo", "exit code 137", exit.Unhealthy, 1, &ending{code: 137}),
+		"DryRun":     of("Nothing is written.", "distributed-ready", distributed, "latest --into demo --dry-run client", "would be created", exit.Fine, 0, nil),
+		"NoImage":    of("No Pod has the agent.", "distributed-ready", nil, "latest --into demo", "--agent-image", exit.Error, 0, nil),
+		"NotReady":   of("The Job starts only when the server serves.", "distributed-migrating", installed, "latest --into demo --timeout 3s", "waiting until", exit.TimedOut, 0, nil),
+		"Hibernated": of("The server must run.", "hibernated", nil, "latest --into demo", "kubectl chroma wake", exit.Refused, 0, nil),
+		"Remote": of("No Job reaches another cluster.", "vald-completed", set(vor, "demo", `{status: {clusters: [{name: blue, created: true, providerConfig: blue}]}}`),
+			"latest --into vor/demo", "delivery Local", exit.Refused, 0, nil),
+		"VectorsIntoChroma": of("The kinds differ.", "ready", nil, "latest --of vor/demo --into demo", "--into vor/NAME", exit.Usage, 0, nil),
+		"NoSnapshot":        of("A name is no ID.", "ready", nil, "demo --into demo", "neither latest nor", exit.Usage, 0, nil),
+		"AsAndInto":         of("There is one target.", "ready", nil, "latest --into demo --name copy", "[into name]", exit.Usage, 0, nil),
+		"AtInto":            of("Records have no history.", "ready", nil, "--at 10m --into demo", "cannot restore to a second", exit.Usage, 0, nil),
+
+		"AsSingleNode":    of("The new Chroma has the tokens, and room for the records.", "distributed-ready", protected, "latest --of demo --name copy", "Restored", exit.Fine, 2, done),
+		"AsFails":         of("The Chroma exists now.", "distributed-ready", distributed, "latest --of demo --name copy --secret other", "restore latest --of demo --into copy -n default --secret other", exit.Unhealthy, 2, &ending{code: 1, message: "wrong password"}),
+		"AsDryRun":        of("No Job starts.", "distributed-ready", distributed, "latest --of demo --name copy --dry-run client", "would be created", exit.Fine, 0, nil),
+		"AtDistributed":   of("Records have no history.", "distributed-ready", distributed, "--at 10m --of demo --name copy", "cannot restore to a second", exit.Refused, 0, nil),
+		"UnknownFormat":   of("The new Chroma has the image, and no source.", "backup", unknownFormat, "latest --of demo --name copy", "Restored", exit.Fine, 2, done),
+		"EarlierFiles":    of("A backup from before the upgrade fills the volume.", "backup", unknownFormat, "1a2b --of demo --name copy", "next:", exit.Fine, 2, &ending{message: "2", log: "[" + result + "," + apiBackup + "]"}),
+		"AtUnknownFormat": of("A new backup would have no history either.", "backup", unknownFormat, "--at 10m --of demo --name copy", "cannot restore to a second", exit.Refused, 1, &ending{message: "1", log: "[" + apiBackup + "]"}),
+	}
+	cases["AgentsRoll"] = of("The old agents are about to lose their vectors.", "vald-completed", inTurn(vald, set("StatefulSet", "vald-agent", `{status: {updateRevision: next}}`)),
+		"latest --into vor/demo --timeout 3s", "waiting until all agents are updated", exit.TimedOut, 0, nil)
+	cases["ChangeAllowed"] = of("The function has not applied the change yet.", "vald-held-dimension",
+		inTurn(vald, set(vor, "demo", `{metadata: {annotations: {vald.vdaas.org/disposable-data: "true"}}}`)), "latest --into vor/demo --timeout 3s", "has reconciled", exit.TimedOut, 0, nil)
+	var server *fixture.Server
+	changing := of("The Job has seen the old agents.", "vald-completed", inTurn(vald, func(s *fixture.Server) { server = s }), "latest --into vor/demo", "changed during the restore", exit.Unhealthy, 1, done)
+	changing.Fault = func(_ http.ResponseWriter, r *http.Request) bool {
+		if r.Method == http.MethodPost {
+			set("StatefulSet", "vald-agent", `{status: {currentRevision: next, updateRevision: next}}`)(server)
+		}
+		return false
+	}
+	cases["AgentsChange"] = changing
+	for name, tc := range cases {
+		t.Run(name, tc.Test)
+	}
+}
+
+// The function is not asked about a distributed Chroma, so the plugin must know the names in the fixes.
+func TestExplainNamesObjectsOfBackups(t *testing.T) {
+	for reason, want := range map[string]string{
+		"BackupFailed":       "-l chroma.chromadotnet.org/chroma=demo,app.kubernetes.io/component=backup",
+		"BackupIncomplete":   "kubectl chroma backup create demo -n default",
+		"BackupSuspended":    "kubectl patch cronjob demo-backup",
+		"BackupNeedsSecret":  "kubectl create secret generic store",
+		"BackupNeedsAccount": "kubectl create serviceaccount saver",
+	} {
+		server := fixture.Serve(t, fixture.Load(t, "distributed-ready")...)
+		inTurn(backedUp("Chroma", "demo-backup"), set("Chroma", "demo", `{status: {conditions: [{type: BackupReady, status: "False", reason: `+reason+`}]}}`))(server)
+		if got := fixture.Run(t, server, "", "explain", "demo", "-n", "default"); !strings.Contains(got.Out, want) || strings.Contains(got.Out, "chroma restart") {
+			t.Errorf("%s: want %q and no fix for a single node, got:\n%s", reason, want, got)
+		}
+	}
+}

@@ -1,0 +1,123 @@
+package upgrade
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
+	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/live/target"
+)
+
+type checkOptions struct {
+	factory   factory.Factory
+	client    *cluster.Client
+	namespace string
+
+	name      string
+	image     string
+	filenames []string
+	selection selection
+	output    string
+}
+
+func newCheck(f factory.Factory) *cobra.Command {
+	o := &checkOptions{factory: f}
+	command := &cobra.Command{
+		Use:   "check [NAME] --image IMAGE",
+		Short: "Check whether an image can run on the data",
+		Long: `Check whether an image can run on the data, with the function's own rules. The command changes nothing.
+
+Without a name, the command checks all Chromas of the namespace. With --filename, it checks each Chroma in the files as it
+would be after kubectl apply.`,
+		Example: `  kubectl chroma upgrade check demo --image 1.5.9
+
+  # The whole cluster, or a part of it
+  kubectl chroma upgrade check -A --image 1.5.9
+  kubectl chroma upgrade check -A -l tier=test --image 1.5.9
+
+  # The changes of a pull request
+  kubectl chroma upgrade check -f chroma.yaml`,
+		Args: factory.Arguments(0, 1, "at most one name"),
+		RunE: func(command *cobra.Command, args []string) error {
+			if err := o.complete(args); err != nil {
+				return err
+			}
+			return o.run(command.Context())
+		},
+	}
+	flags := command.Flags()
+	flags.StringVar(&o.image, "image", "", "the image to check, or only its version, like 1.5.10")
+	flags.StringSliceVarP(&o.filenames, "filename", "f", nil, "files and folders with Chromas; - reads standard input")
+	o.selection.addFlags(flags, "check")
+	keepLast := o.selection.lastSelector(flags)
+	command.PreRun = func(*cobra.Command, []string) { keepLast(f.Streams.ErrOut) }
+	factory.OutputFlag(flags, &o.output)
+	command.MarkFlagsOneRequired("image", "filename")
+	return command
+}
+
+func (o *checkOptions) complete(args []string) error {
+	err := o.selection.validate()
+	if err != nil {
+		return err
+	}
+	if len(args) == 1 {
+		o.name, err = target.Chroma(args[0])
+		if err != nil {
+			return err
+		}
+		if o.selection.isSet() || len(o.filenames) > 0 {
+			return exit.Errorf(exit.Usage, "a name cannot be used with --all, --all-namespaces, --selector or --filename")
+		}
+	}
+	o.client, o.namespace, err = o.factory.ClientAndNamespace()
+	return err
+}
+
+func (o *checkOptions) run(ctx context.Context) error {
+	questions, notes, err := o.questions(ctx)
+	if err != nil {
+		return err
+	}
+	list := v1.UpgradeCheckList{Header: v1.HeaderOf(v1.KindUpgradeCheck), Items: make([]v1.UpgradeCheck, len(questions)), Notes: notes}
+	errs := make([]error, len(questions))
+	forEach(o.factory.Streams.ErrOut, "checked", len(questions), func(i int) { list.Items[i], errs[i] = o.check(ctx, questions[i]) })
+	if o.name != "" && errs[0] != nil {
+		return errs[0]
+	}
+	if err := o.print(list); err != nil {
+		return err
+	}
+	if err := errors.Join(errs...); err != nil {
+		return exit.With(exit.Error, err)
+	}
+	if slices.ContainsFunc(list.Items, func(item v1.UpgradeCheck) bool { return !item.Allowed }) {
+		return exit.Silent(exit.Refused)
+	}
+	return nil
+}
+
+func (o *checkOptions) check(ctx context.Context, q question) (v1.UpgradeCheck, error) {
+	out := v1.UpgradeCheck{Namespace: q.object.GetNamespace(), Name: q.object.GetName(), From: live.Text(q.object, "status", "image"), To: q.image}
+	object, err := q.read(ctx, o.client)
+	if err == nil {
+		var view *live.View
+		if view, err = live.Basis(ctx, o.client, object, o.factory.Now()); err == nil {
+			out, err = answer(ctx, o.client, view, q)
+		}
+	}
+	if err != nil {
+		err = fmt.Errorf("cannot check %s: %w", change.Name(q.object), err)
+		out.Error = err.Error()
+	}
+	return out, err
+}

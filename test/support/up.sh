@@ -1,0 +1,116 @@
+#!/usr/bin/env bash
+# up.sh up|down: starts a local cluster with everything from this checkout, or deletes it. Needs CACHE, BIN, VERSION and
+# NODE_TOOLS from the Makefile.
+set -euo pipefail
+
+say() { printf '%5d s  %s\n' "$SECONDS" "$*"; }
+fail() { printf 'cannot start a cluster: %s\n' "$*" >&2; exit 1; }
+has_docker() { command -v docker >/dev/null && docker info >/dev/null 2>&1; }
+
+cluster=$CACHE/cluster # the node without Docker
+path=$CACHE/up         # what belongs on the user's PATH
+name=function-chroma   # of the kind cluster
+
+# Tools come from conda-forge if this machine has micromamba. PACKAGED= builds them.
+export PACKAGED=${PACKAGED-1}
+
+up_kind() {
+  command -v kubectl >/dev/null || fail 'install kubectl first'
+  say 'starting a kind cluster, with Crossplane and the packages of this checkout. This takes some minutes'
+  GOBIN=$BIN go install sigs.k8s.io/kind@v0.30.0
+  # Without config_path, containerd 2.1 ignores this folder, and pulls from the registry with HTTPS.
+  local hosts=/etc/containerd/certs.d
+  "$BIN/kind" create cluster --name $name --wait 3m --config - <<END
+kind: Cluster
+apiVersion: kind.x-k8s.io/v1alpha4
+containerdConfigPatches:
+- |-
+  [plugins."io.containerd.grpc.v1.cri".registry]
+    config_path = "$hosts"
+END
+  docker run -d --name $name-registry --network kind -p 127.0.0.1::5000 registry:3 >/dev/null
+  # The cluster pulls from the address in Docker's network. This machine pushes to the published port.
+  local address port
+  address=$(docker inspect -f '{{.NetworkSettings.Networks.kind.IPAddress}}' $name-registry):5000
+  port=$(docker port $name-registry 5000/tcp | head -1)
+  docker exec -i $name-control-plane sh -c "mkdir -p $hosts/$address && cat >$hosts/$address/hosts.toml" \
+    <<<"[host.\"http://$address\"]"
+
+  say 'installing Crossplane'
+  test/support/tools/build.sh "$BIN" helm crossplane
+  "$BIN/helm" upgrade --install crossplane crossplane --repo https://charts.crossplane.io/stable --version 2.4.3 --kube-context kind-$name \
+    --namespace crossplane-system --create-namespace --wait --set 'args={--circuit-breaker-burst=500}' >/dev/null
+
+  say 'building and installing the packages'
+  local packages=(go run ./package/build -crossplane "$BIN/crossplane" -output "$CACHE/packages" -version "$VERSION" -native)
+  "${packages[@]}" -registry "$address"
+  "${packages[@]}" -registry "$port" -push
+  "$BIN/kubectl-chroma" install --context "kind-$name" --registry "$address" --version "$VERSION" --apply --yes >/dev/null
+}
+
+up_node() {
+  [ "$(uname -s)" = Linux ] && [ "$(id -u)" = 0 ] || fail 'start Docker, or run this command on Linux as root'
+  say 'there is no Docker, so Kubernetes starts as plain processes. The first build is slow: see docs/development/figures.md'
+  # shellcheck disable=SC2086 # It is a list.
+  test/support/tools/build.sh "$BIN" $NODE_TOOLS
+  mkdir -p "$cluster"
+  say 'building the packages, and starting the cluster'
+  # The cluster is this program, so it has to stay.
+  go test -c -vet=off -tags e2e -o "$path/cluster" ./test/e2e
+  (cd test/e2e && E2E_BIN=$BIN E2E_INSTALL=plugin E2E_KEEP=1 E2E_DIR=$cluster "$path/cluster" -test.run '^$' 2>&1) | grep --line-buffered -vE '^PASS$|no tests to run|waiting for'
+  # The node has its own network.
+  cat >"$path/kubectl" <<END
+#!/bin/sh
+exec nsenter -t "\$(cat '$cluster/init.pid')" -n env KUBECONFIG='$cluster/pki/admin.kubeconfig' PATH="$path:\$PATH" '$BIN/kubectl' "\$@"
+END
+  chmod +x "$path/kubectl"
+  # No provisioner runs on the node.
+  for number in 1 2 3 4 5; do
+    mkdir -p "$cluster/volumes/$number"
+    cat <<END
+apiVersion: v1
+kind: PersistentVolume
+metadata: {name: volume-$number}
+spec:
+  capacity: {storage: 10Gi}
+  accessModes: [ReadWriteOnce]
+  storageClassName: local
+  local: {path: "$cluster/volumes/$number"}
+  nodeAffinity:
+    required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/os, operator: Exists}]}]}
+---
+END
+  done | "$path/kubectl" apply -f - >/dev/null
+}
+
+case $1 in
+  up)
+    # Crossplane would keep the installed packages, because the new ones have the same version.
+    [ ! -e "$path" ] || fail 'there is one already. Delete it first, with its data: make down'
+    mkdir -p "$path"
+    if has_docker; then up_kind; else up_node; fi
+    cp "$BIN/kubectl-chroma" "$path/"
+    say 'the cluster is ready. Try:'
+    cat <<END
+
+  export PATH=$path:\$PATH
+  kubectl apply -f examples/single-node.yaml
+  kubectl chroma status demo --watch
+
+make down deletes the cluster.
+END
+    ;;
+  down)
+    if [ -e "$cluster/supervisor.pid" ]; then
+      supervisor=$(cat "$cluster/supervisor.pid")
+      kill "$supervisor" 2>/dev/null || true
+      while kill -0 "$supervisor" 2>/dev/null; do sleep 0.1; done
+      rm -rf "$cluster"
+    fi
+    if [ -x "$BIN/kind" ] && has_docker; then
+      "$BIN/kind" delete cluster --name $name
+      docker rm -f $name-registry >/dev/null
+    fi
+    rm -rf "$path"
+    ;;
+esac
