@@ -14,7 +14,7 @@ import (
 
 // runAgent plays the commands restore and prepare of the agent: it returns the exit code and the termination message. It judges with the
 // agent's own rules. Other init containers do nothing.
-func (c *Cluster) runAgent(pvcs, written []string) (code int32, message string) {
+func (c *kubelet) runAgent(pvcs, written []string) (code int32, message string) {
 	switch {
 	case len(pvcs) == 0:
 		return 0, ""

@@ -69,11 +69,11 @@ type Cluster struct {
 	backups     map[string]*Volume
 
 	// What the controllers keep in memory.
-	breakers   map[store.Key]*breaker
-	failures   map[Task]int
-	containers []*container
-	pods       map[store.Key]typedPod
-	tracked    map[store.Key]dependencies
+	breakers map[store.Key]*breaker
+	failures map[Task]int
+	kubelet  *kubelet
+	pods     map[store.Key]typedPod
+	tracked  map[store.Key]dependencies
 
 	current *Reconciliation
 	// asked is the first call of the last reconciliation of each composite resource.
@@ -110,17 +110,18 @@ func New(config Config) (*Cluster, error) {
 	for _, composite := range config.Composites {
 		composites, claims = append(composites, composite.Kind), append(claims, composite.Claim)
 	}
+	c.kubelet = &kubelet{Cluster: c}
 	c.controllers = map[string]controller{
 		ActorCrossplane: {c.reconcileComposite, composites},
 		ActorClaims:     {c.reconcileClaim, claims},
 		ActorProvider:   {c.reconcileObject, []schema.GroupVersionKind{kindObject()}},
-		ActorCollector:  {c.collect, nil},
-		ActorScheduler:  {c.schedule, []schema.GroupVersionKind{kindPod()}},
-		ActorBinder:     {c.bind, []schema.GroupVersionKind{kindPVC()}},
-		ActorKubelet:    {c.runPod, []schema.GroupVersionKind{kindPod()}},
-		ActorNodes:      {c.reportNode, []schema.GroupVersionKind{kindNode()}},
+		ActorCollector:  {garbageCollector{c}.collect, nil},
+		ActorScheduler:  {scheduler{c}.schedule, []schema.GroupVersionKind{kindPod()}},
+		ActorBinder:     {scheduler{c}.bind, []schema.GroupVersionKind{kindPVC()}},
+		ActorKubelet:    {c.kubelet.runPod, []schema.GroupVersionKind{kindPod()}},
+		ActorNodes:      {c.kubelet.reportNode, []schema.GroupVersionKind{kindNode()}},
 		ActorWorkloads:  {c.rollOut, workloads()},
-		ActorHelm:       {c.deployVald, []schema.GroupVersionKind{kindValdRelease()}},
+		ActorHelm:       {helmOperator{c}.deployVald, []schema.GroupVersionKind{kindValdRelease()}},
 		ActorQuotas:     {c.countQuota, []schema.GroupVersionKind{kindQuota()}},
 	}
 	var managed func(store.Request) bool

@@ -46,7 +46,7 @@ func (v *Volume) compacted(told arguments.Prepare) chroma.CompactResult {
 }
 
 // compactTime that a container with these arguments needs beside its usual time.
-func (c *Cluster) compactTime(pvcs, written []string) time.Duration {
+func (c *kubelet) compactTime(pvcs, written []string) time.Duration {
 	if len(pvcs) == 0 || c.volumes[pvcs[0]] == nil || c.volumes[pvcs[0]].CompactTime == 0 {
 		return 0
 	}

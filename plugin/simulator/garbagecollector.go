@@ -11,12 +11,15 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
+// The garbageCollector deletes objects whose owners are gone.
+type garbageCollector struct{ *Cluster }
+
 // retryCollection is how long the garbage collector waits after a refusal.
 const retryCollection = 5 * time.Second
 
 // collect is the garbage collector, and the controller of Namespaces. It makes one write, and comes back until there is
 // nothing to do.
-func (c *Cluster) collect(store.Key) {
+func (c garbageCollector) collect(store.Key) {
 	objects := c.store.All()
 	c.random.Shuffle(len(objects), func(i, j int) { objects[i], objects[j] = objects[j], objects[i] })
 	refused := false
@@ -46,13 +49,13 @@ func (c *Cluster) collect(store.Key) {
 	}
 }
 
-func (c *Cluster) deleteInBackground(o *unstructured.Unstructured, _ []*unstructured.Unstructured) (wrote bool, err error) {
+func (c garbageCollector) deleteInBackground(o *unstructured.Unstructured, _ []*unstructured.Unstructured) (wrote bool, err error) {
 	return true, c.store.Delete(store.KeyOf(o), store.DeleteOptions{Actor: ActorCollector, UID: o.GetUID()})
 }
 
 // collectOwned deletes an object whose owners are gone, or wait for it in the foreground. An object that has other owners
 // loses its references to these.
-func (c *Cluster) collectOwned(o *unstructured.Unstructured, all []*unstructured.Unstructured, byUID map[string]*unstructured.Unstructured) (wrote bool, err error) {
+func (c garbageCollector) collectOwned(o *unstructured.Unstructured, all []*unstructured.Unstructured, byUID map[string]*unstructured.Unstructured) (wrote bool, err error) {
 	owners := o.GetOwnerReferences()
 	options := store.DeleteOptions{Actor: ActorCollector, UID: o.GetUID()}
 	var dangling []types.UID
@@ -76,7 +79,7 @@ func (c *Cluster) collectOwned(o *unstructured.Unstructured, all []*unstructured
 }
 
 // finishDeletion takes the finalizer off a Namespace that is empty, or off an owner whose dependents are gone or set free.
-func (c *Cluster) finishDeletion(o *unstructured.Unstructured, all []*unstructured.Unstructured) (wrote bool, err error) {
+func (c garbageCollector) finishDeletion(o *unstructured.Unstructured, all []*unstructured.Unstructured) (wrote bool, err error) {
 	finalizer := ""
 	for _, known := range []string{metav1.FinalizerDeleteDependents, metav1.FinalizerOrphanDependents, store.FinalizerNamespace} {
 		if slices.Contains(o.GetFinalizers(), known) {
@@ -110,7 +113,7 @@ func dependents(owner *unstructured.Unstructured, all []*unstructured.Unstructur
 	return out
 }
 
-func (c *Cluster) removeOwners(o *unstructured.Unstructured, owners ...types.UID) error {
+func (c garbageCollector) removeOwners(o *unstructured.Unstructured, owners ...types.UID) error {
 	d := c.draftOf(o, ActorCollector, managerControllers)
 	d.object.SetOwnerReferences(slices.DeleteFunc(d.object.GetOwnerReferences(), func(r metav1.OwnerReference) bool { return slices.Contains(owners, r.UID) }))
 	return d.update()

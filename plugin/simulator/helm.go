@@ -13,10 +13,13 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
+// The helmOperator installs the chart of each ValdRelease.
+type helmOperator struct{ *Cluster }
+
 const managerHelm = "helm-operator"
 
 // deployVald is the Vald Helm Operator. Of the chart, it installs the agents and the gateway.
-func (c *Cluster) deployVald(key store.Key) {
+func (c helmOperator) deployVald(key store.Key) {
 	live := c.store.Peek(key)
 	if live == nil || deleting(live) {
 		return
@@ -36,13 +39,13 @@ func (c *Cluster) deployVald(key store.Key) {
 	release.mark(condition{kind: "Deployed", status: statusTrue, reason: "InstallSuccessful"})
 }
 
-func (c *Cluster) refusesUpgrade(release store.Key, wanted values.Values) bool {
+func (c helmOperator) refusesUpgrade(release store.Key, wanted values.Values) bool {
 	existing, set := c.workloadOf(release, values.KindStatefulSet, wanted.Agents().Name), &appsv1.StatefulSet{}
 	return existing != nil && reconcile.Decode(existing, set) == nil && len(hold.Refused(set, wanted)) > 0
 }
 
 // workloadOf returns a workload of a ValdRelease, or nil.
-func (c *Cluster) workloadOf(release store.Key, kind, app string) *unstructured.Unstructured {
+func (c helmOperator) workloadOf(release store.Key, kind, app string) *unstructured.Unstructured {
 	for _, workload := range c.store.List(store.Kind("apps/v1", kind), release.Namespace) {
 		if labels := workload.GetLabels(); labels[values.LabelInstance] == release.Name && labels[values.LabelApp] == app {
 			return workload
@@ -52,7 +55,7 @@ func (c *Cluster) workloadOf(release store.Key, kind, app string) *unstructured.
 }
 
 // installComponent creates or scales a workload with its Pods. What a quota refuses is missing, and Vald is then not ready.
-func (c *Cluster) installComponent(of component) {
+func (c helmOperator) installComponent(of component) {
 	options := store.Options{Actor: ActorHelm, Manager: managerHelm}
 	workload := c.workloadOf(store.KeyOf(of.release), of.Kind, of.Name)
 	if workload == nil {
@@ -97,7 +100,7 @@ func (m *managed) remoteName() string {
 		if release.GVK != kindValdRelease() || store.Text(other, "spec", "providerConfigRef", "name") != m.providerConfig().Name {
 			continue
 		}
-		if workload := m.cluster.workloadOf(release, m.manifest.GetKind(), m.manifest.GetName()); workload != nil {
+		if workload := (helmOperator{m.cluster}).workloadOf(release, m.manifest.GetKind(), m.manifest.GetName()); workload != nil {
 			return workload.GetName()
 		}
 	}

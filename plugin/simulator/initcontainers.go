@@ -24,7 +24,7 @@ type otherContainer struct {
 
 // initialize runs the init containers of a Pod one after the other, and says whether all have ended. Once the first container runs, the others
 // sideContainer it start.
-func (c *Cluster) initialize(pod *unstructured.Unstructured, k *container) bool {
+func (c *kubelet) initialize(pod *unstructured.Unstructured, k *container) bool {
 	if k.others == nil {
 		of := as[corev1.Pod](pod).Spec
 		for i, spec := range slices.Concat(of.InitContainers, of.Containers[1:]) {
@@ -46,7 +46,7 @@ func (c *Cluster) initialize(pod *unstructured.Unstructured, k *container) bool 
 }
 
 // runOther runs one container, and says whether the next one may start.
-func (c *Cluster) runOther(pod *unstructured.Unstructured, k *container, one *otherContainer) bool {
+func (c *kubelet) runOther(pod *unstructured.Unstructured, k *container, one *otherContainer) bool {
 	fault := c.Faults.Container("", one.Image)
 	if fault.OnlySideContainers && !one.sideContainer {
 		fault = ImageFault{}
@@ -85,7 +85,7 @@ func (c *Cluster) runOther(pod *unstructured.Unstructured, k *container, one *ot
 }
 
 // endOther ends a container: an init container as its arguments and the volume say, and any other one because it crashes.
-func (c *Cluster) endOther(pod *unstructured.Unstructured, k *container, one *otherContainer, fault ImageFault) {
+func (c *kubelet) endOther(pod *unstructured.Unstructured, k *container, one *otherContainer, fault ImageFault) {
 	ended := &corev1.ContainerStateTerminated{StartedAt: one.State.Running.StartedAt, FinishedAt: metav1.NewTime(c.Now()), Reason: "Completed"}
 	if fault.Exits {
 		ended.ExitCode = int32(fault.ExitCode)
@@ -107,11 +107,11 @@ func (c *Cluster) endOther(pod *unstructured.Unstructured, k *container, one *ot
 // runs again at once. EndBeside says whether the Pod has such a container, and its kubelet answers.
 func (c *Cluster) EndSideContainer(pod types.UID, message string) bool {
 	live := c.store.ByUID(pod)
-	at := slices.IndexFunc(c.containers, func(k *container) bool { return k.uid == string(pod) && k.running() && len(k.others) > 0 })
-	if live == nil || at < 0 || c.Faults.Lost(c.containers[at].node) {
+	at := slices.IndexFunc(c.kubelet.containers, func(k *container) bool { return k.uid == string(pod) && k.running() && len(k.others) > 0 })
+	if live == nil || at < 0 || c.Faults.Lost(c.kubelet.containers[at].node) {
 		return false
 	}
-	k := c.containers[at]
+	k := c.kubelet.containers[at]
 	one := k.others[len(k.others)-1]
 	if !one.sideContainer || one.State.Running == nil {
 		return false
@@ -120,7 +120,7 @@ func (c *Cluster) EndSideContainer(pod types.UID, message string) bool {
 		StartedAt: one.State.Running.StartedAt, FinishedAt: metav1.NewTime(c.Now()), Reason: "Completed", Message: message,
 	}
 	one.RestartCount++
-	c.reportOthers(live, k)
+	c.kubelet.reportOthers(live, k)
 	return true
 }
 
@@ -129,7 +129,7 @@ func waitingFor(reason string) corev1.ContainerState {
 }
 
 // reportOthers reports the containers beside the first one, which waits for the init containers.
-func (c *Cluster) reportOthers(pod *unstructured.Unstructured, k *container) {
+func (c *kubelet) reportOthers(pod *unstructured.Unstructured, k *container) {
 	if k.running() || k.LastTerminationState.Terminated != nil {
 		c.reportPod(pod, k, phaseRunning, nil)
 		return

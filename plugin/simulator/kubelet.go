@@ -14,6 +14,13 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
+// The kubelet runs the containers of all nodes.
+type kubelet struct {
+	*Cluster
+
+	containers []*container
+}
+
 // How long the kubelet's steps take.
 const (
 	startTime      = 500 * time.Millisecond // Pulling included.
@@ -55,7 +62,7 @@ type attempts struct {
 }
 
 // runPod is the kubelet's reconciliation of one Pod.
-func (c *Cluster) runPod(key store.Key) {
+func (c *kubelet) runPod(key store.Key) {
 	pod := c.store.Peek(key)
 	c.killRemoved(key, uidOf(pod))
 	node := store.Text(pod, "spec", "nodeName")
@@ -94,7 +101,7 @@ func (c *Cluster) runPod(key store.Key) {
 }
 
 // killRemoved ends the containers of earlier Pods of the name, which were removed by force. On a lost node they run on.
-func (c *Cluster) killRemoved(key store.Key, current string) {
+func (c *kubelet) killRemoved(key store.Key, current string) {
 	c.containers = slices.DeleteFunc(c.containers, func(k *container) bool {
 		removed := k.key == key && k.uid != current && !(k.running() && c.Faults.Lost(k.node))
 		if removed {
@@ -114,7 +121,7 @@ func firstContainer(pod *unstructured.Unstructured) (image, name string) {
 }
 
 // start pulls the image and starts the container.
-func (c *Cluster) start(pod *unstructured.Unstructured, k *container, image string) {
+func (c *kubelet) start(pod *unstructured.Unstructured, k *container, image string) {
 	task := Task{ActorKubelet, k.key}
 	if wait := k.next.Sub(c.Now()); wait > 0 {
 		c.queue.add(task, wait, k.backOff > 0)
@@ -159,7 +166,7 @@ func (c *Cluster) start(pod *unstructured.Unstructured, k *container, image stri
 }
 
 // backOff before the next start: 10 s, doubled each time, 5 minutes at most.
-func (c *Cluster) backOff(pod store.Key, of *attempts) {
+func (c *kubelet) backOff(pod store.Key, of *attempts) {
 	of.backOff = min(max(2*of.backOff, firstBackOff), longestBackOff)
 	of.next = c.Now().Add(of.backOff)
 	c.Timer(Task{ActorKubelet, pod}, of.backOff)
@@ -167,7 +174,7 @@ func (c *Cluster) backOff(pod store.Key, of *attempts) {
 
 // mount the PVCs of a Pod, and return their UIDs. A PVC that is being deleted is not mounted, nor a volume that a server on
 // another node has open.
-func (c *Cluster) mount(pod *unstructured.Unstructured) (uids []string, mounted bool) {
+func (c *kubelet) mount(pod *unstructured.Unstructured) (uids []string, mounted bool) {
 	for _, name := range pvcNames(pod) {
 		pvc := c.Get(kindPVC(), pod.GetNamespace(), name)
 		elsewhere := func(o Opening) bool { return o.Node != store.Text(pod, "spec", "nodeName") }
@@ -180,7 +187,7 @@ func (c *Cluster) mount(pod *unstructured.Unstructured) (uids []string, mounted 
 }
 
 // checkRunning lets a started container become ready, or end.
-func (c *Cluster) checkRunning(pod *unstructured.Unstructured, k *container, fault ImageFault) {
+func (c *kubelet) checkRunning(pod *unstructured.Unstructured, k *container, fault ImageFault) {
 	if wait := k.State.Running.StartedAt.Add(readyTime).Sub(c.Now()); wait > 0 && !k.Ready {
 		c.Later(Task{ActorKubelet, k.key}, wait)
 		return
@@ -196,7 +203,7 @@ func (c *Cluster) checkRunning(pod *unstructured.Unstructured, k *container, fau
 }
 
 // exit of the container. It starts again after its back-off, or the Pod ends, as its restartPolicy says.
-func (c *Cluster) exit(pod *unstructured.Unstructured, k *container, fault ImageFault) {
+func (c *kubelet) exit(pod *unstructured.Unstructured, k *container, fault ImageFault) {
 	reason, phase := "Error", phaseFailed
 	switch {
 	case fault.OOM:
@@ -215,7 +222,7 @@ func (c *Cluster) exit(pod *unstructured.Unstructured, k *container, fault Image
 }
 
 // stop a running container.
-func (c *Cluster) stop(k *container, code int64, reason string) {
+func (c *kubelet) stop(k *container, code int64, reason string) {
 	if !k.running() {
 		return
 	}
@@ -229,7 +236,7 @@ func (c *Cluster) stop(k *container, code int64, reason string) {
 }
 
 // terminate a Pod that is being deleted: SIGTERM, SIGKILL at the end of the grace period, then the Pod is removed.
-func (c *Cluster) terminate(pod *unstructured.Unstructured, k *container) {
+func (c *kubelet) terminate(pod *unstructured.Unstructured, k *container) {
 	grace := time.Duration(store.At[int64](pod, "metadata", "deletionGracePeriodSeconds")) * time.Second
 	if k.stopping.IsZero() {
 		last := sandboxTime
@@ -255,7 +262,7 @@ func (c *Cluster) terminate(pod *unstructured.Unstructured, k *container) {
 }
 
 // reportWaiting says why the container does not run.
-func (c *Cluster) reportWaiting(pod *unstructured.Unstructured, k *container, reason, message string) {
+func (c *kubelet) reportWaiting(pod *unstructured.Unstructured, k *container, reason, message string) {
 	k.State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message}}
 	phase := "Pending"
 	if k.LastTerminationState.Terminated != nil {
@@ -265,7 +272,7 @@ func (c *Cluster) reportWaiting(pod *unstructured.Unstructured, k *container, re
 }
 
 // reportPod writes the status of a Pod, with some fields more.
-func (c *Cluster) reportPod(live *unstructured.Unstructured, k *container, phase string, fields map[string]any) {
+func (c *kubelet) reportPod(live *unstructured.Unstructured, k *container, phase string, fields map[string]any) {
 	k.Started = new(k.running())
 	pod := c.draftOf(live, ActorKubelet, "kubelet")
 	status := statusOf(pod.object)
@@ -298,7 +305,7 @@ func reportOf(status *corev1.ContainerStatus) map[string]any {
 }
 
 // reportNode says that the kubelet of a node is ready.
-func (c *Cluster) reportNode(key store.Key) {
+func (c *kubelet) reportNode(key store.Key) {
 	if live := c.store.Peek(key); live != nil {
 		node := c.draftOf(live, ActorNodes, managerControllers)
 		setCondition(node.object, c.Now(), condition{kind: conditionReady, status: statusTrue, reason: "KubeletReady"})

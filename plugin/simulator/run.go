@@ -119,7 +119,7 @@ func (c *Cluster) keysOf(controller string) []store.Key {
 		}
 	}
 	if controller == ActorKubelet {
-		for _, container := range c.containers {
+		for _, container := range c.kubelet.containers {
 			keys = append(keys, container.key) // It can outlive its Pod on a lost node.
 		}
 	}
@@ -139,10 +139,10 @@ func (c *Cluster) Restart() {
 // Restore objects as they were, with their identity and status. All others are deleted. Volumes keep their data. All
 // controllers and containers start again.
 func (c *Cluster) Restore(objects []*unstructured.Unstructured) {
-	for _, k := range c.containers {
-		c.stop(k, exitKilled, "Error")
+	for _, k := range c.kubelet.containers {
+		c.kubelet.stop(k, exitKilled, "Error")
 	}
-	c.containers = nil
+	c.kubelet.containers = nil
 	clear(c.failures)
 	clear(c.tracked)
 	clear(c.queue.tasks)

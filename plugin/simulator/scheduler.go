@@ -9,6 +9,9 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
+// The scheduler gives Pods their nodes, and PVCs their volumes.
+type scheduler struct{ *Cluster }
+
 const (
 	managerScheduler   = "kube-scheduler"
 	managerControllers = "kube-controller-manager"
@@ -17,7 +20,7 @@ const (
 )
 
 // schedule a Pod onto the first free node, once its PVCs are bound.
-func (c *Cluster) schedule(key store.Key) {
+func (c scheduler) schedule(key store.Key) {
 	live := c.store.Peek(key)
 	if live == nil || deleting(live) || store.Text(live, "spec", "nodeName") != "" {
 		return
@@ -49,7 +52,7 @@ func (c *Cluster) schedule(key store.Key) {
 }
 
 // freeNode is the first node that takes Pods, empty when there is none.
-func (c *Cluster) freeNode() string {
+func (c scheduler) freeNode() string {
 	for _, node := range c.store.List(kindNode(), "") {
 		status, _, _ := Condition(node, conditionReady)
 		if status == statusTrue && !store.At[bool](node, "spec", "unschedulable") && len(store.At[[]any](node, "spec", "taints")) == 0 {
@@ -60,7 +63,7 @@ func (c *Cluster) freeNode() string {
 }
 
 // unschedulable says why the Pod cannot run on the node.
-func (c *Cluster) unschedulable(pod *unstructured.Unstructured, node string) string {
+func (c scheduler) unschedulable(pod *unstructured.Unstructured, node string) string {
 	if node == "" {
 		return "1 node(s) were unschedulable."
 	}
@@ -81,7 +84,7 @@ func (c *Cluster) unschedulable(pod *unstructured.Unstructured, node string) str
 }
 
 // used says that a Pod mounts the PVC that is on a node and has not ended.
-func (c *Cluster) used(pvc *unstructured.Unstructured) bool {
+func (c scheduler) used(pvc *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(c.store.List(kindPod(), pvc.GetNamespace()), func(pod *unstructured.Unstructured) bool {
 		return store.Text(pod, "spec", "nodeName") != "" && !ended(pod) && slices.Contains(pvcNames(pod), pvc.GetName())
 	})
@@ -93,7 +96,7 @@ func ended(pod *unstructured.Unstructured) bool {
 }
 
 // bind a PVC to a volume once the scheduler has selected a node, resize it, and let it go when no Pod uses it.
-func (c *Cluster) bind(key store.Key) {
+func (c scheduler) bind(key store.Key) {
 	live := c.store.Peek(key)
 	if live == nil {
 		return
