@@ -24,7 +24,7 @@ import (
 
 const docs = "../../../docs"
 
-func root() *cobra.Command {
+func newRoot() *cobra.Command {
 	return root.New(genericiooptions.NewTestIOStreamsDiscard(), func(string) string { return "" }, time.Now)
 }
 
@@ -54,7 +54,7 @@ func page(t *testing.T, of *cobra.Command) string {
 func generated(t *testing.T) map[string]string {
 	t.Helper()
 	out := map[string]string{"permissions.md": permissions(), "reasons.md": reasons(), "output.md": documents(t)}
-	for _, of := range all(root()) {
+	for _, of := range all(newRoot()) {
 		out[filepath.Join("commands", strings.ReplaceAll(of.CommandPath(), " ", "_")+".md")] = page(t, of)
 	}
 	return out
@@ -93,7 +93,7 @@ func TestDocsAreGenerated(t *testing.T) {
 }
 
 func TestEveryCommandHasExample(t *testing.T) {
-	for _, of := range all(root()) {
+	for _, of := range all(newRoot()) {
 		if of.Example == "" {
 			t.Errorf("the help of %q has no example", of.CommandPath())
 		}
@@ -102,7 +102,7 @@ func TestEveryCommandHasExample(t *testing.T) {
 
 func TestEveryCommandHasItsPermissions(t *testing.T) {
 	listed := permission.Commands()
-	for _, of := range all(root()) {
+	for _, of := range all(newRoot()) {
 		name := strings.TrimPrefix(of.CommandPath(), of.Root().CommandPath()+" ")
 		if of.HasSubCommands() || strings.HasPrefix(name, "allow ") {
 			continue

@@ -66,7 +66,7 @@ func TestCommandWithoutKubeconfigSaysSo(t *testing.T) {
 }
 
 func TestHelpIsComplete(t *testing.T) {
-	for _, of := range all(root()) {
+	for _, of := range all(newRoot()) {
 		args := strings.Fields(of.CommandPath())[2:]
 		got := fixture.Run(t, nil, "", append(args, "--help")...)
 		if diff := cmp.Diff(fixture.Run(t, nil, "", append([]string{"help"}, args...)...).Out, got.Out); diff != "" || got.Code != exit.Fine {
@@ -137,7 +137,7 @@ func TestHelpCommandPrintsDetails(t *testing.T) {
 }
 
 func TestDocumentFormats(t *testing.T) {
-	for _, of := range all(root()) {
+	for _, of := range all(newRoot()) {
 		output := of.Flags().Lookup("output")
 		if output == nil || of.HasSubCommands() {
 			continue
