@@ -174,7 +174,7 @@ func TestOldNamesAreDocumented(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, of := range append(newRoot().Commands(), all(root())...) {
+	for _, of := range append(newRoot().Commands(), all(newRoot())...) {
 		path := strings.TrimPrefix(strings.TrimPrefix(of.CommandPath(), "kubectl chroma")+" ", " ")
 		if of.Hidden && of.Name() != "help" {
 			containing(t, string(page), "`"+of.Name())
