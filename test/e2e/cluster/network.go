@@ -18,6 +18,11 @@ import (
 // bridgeFilter is the setting that Services need to reach Pods on the same bridge.
 const bridgeFilter = "/proc/sys/net/bridge/bridge-nf-call-iptables"
 
+// unacknowledgedTimeout is how long Linux tracks a silent connection with unacknowledged data, by default 300 s.
+// If both ends of TLS close at once, Linux can miss the reset. A new connection from the same port then goes to the old
+// Pod, even if that is deleted. With 10 s, such a connection is forgotten as soon as one with a usual reset.
+const unacknowledgedTimeout = "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_unacknowledged"
+
 // prepareNetwork gives the node an interface with one address. The interface has no connection to other networks.
 func prepareNetwork(ctx context.Context) error {
 	for _, command := range []string{
@@ -37,6 +42,9 @@ func prepareNetwork(ctx context.Context) error {
 	}
 	if err := os.WriteFile(bridgeFilter, []byte("1"), 0o644); err != nil {
 		return fmt.Errorf("cannot filter bridges: %w", err)
+	}
+	if err := os.WriteFile(unacknowledgedTimeout, []byte("10"), 0o644); err != nil {
+		return fmt.Errorf("cannot set the timeout of tracked connections: %w", err)
 	}
 	return nil
 }

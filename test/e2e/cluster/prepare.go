@@ -22,16 +22,20 @@ func Prepare(ctx context.Context) error {
 	if err := install(ctx, missing()); err != nil {
 		return err
 	}
-	return filterBridges(ctx)
+	// Docker no longer loads br_netfilter, so GitHub's runners lack it.
+	return errors.Join(
+		loadModule(ctx, "br_netfilter", bridgeFilter),
+		loadModule(ctx, "nf_conntrack", unacknowledgedTimeout),
+	)
 }
 
-// filterBridges, or the answers of a Service do not reach a Pod on the same bridge. Docker no longer loads the module, so GitHub's runners lack it.
-func filterBridges(ctx context.Context) error {
-	if _, err := os.Stat(bridgeFilter); err == nil {
+// loadModule loads a module of the kernel, unless its setting exists.
+func loadModule(ctx context.Context, module, setting string) error {
+	if _, err := os.Stat(setting); err == nil {
 		return nil
 	}
-	if output, err := exec.CommandContext(ctx, "modprobe", "br_netfilter").CombinedOutput(); err != nil {
-		return fmt.Errorf("cannot make a cluster: its Services need the kernel module br_netfilter: %w: %s", err, output)
+	if output, err := exec.CommandContext(ctx, "modprobe", module).CombinedOutput(); err != nil {
+		return fmt.Errorf("cannot make a cluster: its Services need the kernel module %s: %w: %s", module, err, output)
 	}
 	return nil
 }
