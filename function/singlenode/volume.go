@@ -21,7 +21,7 @@ import (
 type volumeState int
 
 const (
-	// volumeAbsent: the PVC never existed. It is created.
+	// volumeAbsent: the PVC never existed, or a user has accepted its loss. It is created.
 	volumeAbsent volumeState = iota
 	// volumeUsable: the PVC is the known one, or may be adopted.
 	volumeUsable
