@@ -175,8 +175,8 @@ linters:
     - {linters: [lll], path: '^plugin/terminal/[^/]+$'}
     - {linters: [lll], path: '^plugin/api/v1/[^/]+$'}
     - {linters: [lll], path: '^plugin/cmd/(allow|backup|check|completion|copying|create|deletion|deprecated|explain)/[^/]+$'}
-    - {linters: [lll], path: '^plugin/cmd/(history|incident|install|lint|logs|portforward|render|report|restart)/[^/]+$'}
-    - {linters: [lll], path: '^plugin/cmd/(root|status|token|upgrade|volume)/[^/]+$'}
+    - {linters: [lll], path: '^plugin/cmd/(history|incident|install|lint|logs|portforward|report|restart)/[^/]+$'}
+    - {linters: [lll], path: '^plugin/cmd/(root|token|upgrade|volume)/[^/]+$'}
     - {linters: [lll], path: '^plugin/live/(target|valdprobe)/[^/]+$'}
     - {linters: [lll], path: '^plugin/manifest/pipeline/[^/]+$'}
     - {linters: [lll], path: '^plugin/preview/trace/[^/]+$'}

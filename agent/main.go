@@ -56,7 +56,7 @@ func main() {
 	command.BindTo(os.Stdout, (*io.Writer)(nil))
 	err = command.Run()
 	if code := exit.CodeOf(err); code == exit.Refused || code == exit.Unhealthy {
-		command.Exit(int(code)) // The command has reported the cause. The plugin cancels the retries of its Job.
+		command.Exit(int(code)) // The command has reported the cause. Its Job does not try again.
 	}
 	command.FatalIfErrorf(err)
 }

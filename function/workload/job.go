@@ -45,8 +45,8 @@ func NewAgentJob(container string) AgentJob {
 	}
 }
 
-// Spec completes the Pod, so it can be called once. A drained node uses up a retry. A podFailurePolicy could ignore
-// the drain, but Kubernetes would then never replace the Pod of a lost node.
+// Spec completes the Pod, so it can be called once. A drained node uses up a retry. A podFailurePolicy can ignore the
+// drain, but Kubernetes then waits for the Pod of a lost node. So only a Job that a user follows may get one.
 func (j AgentJob) Spec(
 	defaults chroma.Resources, retries int32, timeout time.Duration,
 ) *applybatchv1.JobSpecApplyConfiguration {

@@ -28,16 +28,16 @@ import (
 const (
 	// Manager is the field manager of everything the plugin writes.
 	Manager = "kubectl-chroma"
-	// patience is the default time limit of one request.
-	patience = 5 * time.Second
+	// timeout is the default time limit of one request.
+	timeout = 5 * time.Second
 )
 
 // A Client of one API server. It needs no discovery, since the kinds that the plugin uses have regular plurals.
 type Client struct {
-	dynamic  dynamic.Interface
-	http     *http.Client
-	config   *rest.Config
-	patience time.Duration
+	dynamic dynamic.Interface
+	http    *http.Client
+	config  *rest.Config
+	timeout time.Duration
 	// base is the URL before the path of each Call, which also sends the header.
 	base   string
 	header http.Header
@@ -48,7 +48,7 @@ func New(config *rest.Config) (*Client, error) {
 	config = rest.CopyConfig(config)
 	// The API server has its own priority and fairness, so the client does not limit itself.
 	config.QPS = -1
-	wait := cmp.Or(config.Timeout, patience)
+	wait := cmp.Or(config.Timeout, timeout)
 	config.Timeout = 0
 	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return cut{next: next} })
 	direct, err := rest.HTTPClientFor(config)
@@ -61,16 +61,16 @@ func New(config *rest.Config) (*Client, error) {
 	}
 	address, _, _ := rest.DefaultServerUrlFor(config) // The dynamic client has accepted it.
 	base := strings.TrimSuffix(address.String(), "/")
-	return &Client{dynamic: client, http: direct, config: config, patience: wait, base: base}, nil
+	return &Client{dynamic: client, http: direct, config: config, timeout: wait, base: base}, nil
 }
 
-// Patience is the time limit of one request.
-func (c *Client) Patience() time.Duration { return c.patience }
+// Timeout is the time limit of one request.
+func (c *Client) Timeout() time.Duration { return c.timeout }
 
-// WithPatience has another time limit for each request.
-func (c *Client) WithPatience(limit time.Duration) *Client {
+// WithTimeout has another time limit for each request.
+func (c *Client) WithTimeout(limit time.Duration) *Client {
 	out := *c
-	out.patience = limit
+	out.timeout = limit
 	return &out
 }
 
@@ -94,7 +94,7 @@ func (c *Client) resource(kind schema.GroupVersionKind, namespace string) dynami
 
 // Get an object.
 func (c *Client) Get(ctx context.Context, kind schema.GroupVersionKind, namespace, name string) (*unstructured.Unstructured, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.patience)
+	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	object, err := c.resource(kind, namespace).Get(ctx, name, metav1.GetOptions{})
 	return object, c.explain(err, "read", kind, namespace, name)
@@ -125,7 +125,7 @@ func (c *Client) ListWhere(ctx context.Context, kind schema.GroupVersionKind, na
 
 func (c *Client) list(ctx context.Context, kind schema.GroupVersionKind, namespace string, options metav1.ListOptions) ([]*unstructured.Unstructured, error) {
 	pages := pager.New(func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
-		ctx, cancel := context.WithTimeout(ctx, c.patience)
+		ctx, cancel := context.WithTimeout(ctx, c.timeout)
 		defer cancel()
 		return c.resource(kind, namespace).List(ctx, options)
 	})
@@ -174,7 +174,7 @@ func (c *Client) Delete(ctx context.Context, object *unstructured.Unstructured, 
 }
 
 func (c *Client) write(ctx context.Context, verb string, object *unstructured.Unstructured, do func(context.Context, dynamic.ResourceInterface) error) error {
-	ctx, cancel := context.WithTimeout(ctx, c.patience)
+	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	kind, namespace := object.GroupVersionKind(), object.GetNamespace()
 	return c.explain(do(ctx, c.resource(kind, namespace)), verb, kind, namespace, object.GetName())
@@ -201,7 +201,7 @@ func (c *Client) explain(err error, verb string, kind schema.GroupVersionKind, n
 	}
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return exit.Errorf(exit.TimedOut, "cannot %s %s: no answer within %s", verb, what, c.patience)
+		return exit.Errorf(exit.TimedOut, "cannot %s %s: no answer within %s", verb, what, c.timeout)
 	case meta.IsNoMatchError(err), NoKind(err):
 		return fmt.Errorf("cannot %s %s: the API server does not serve %s: %w", verb, what, kind.GroupVersion(), err)
 	case verb == "read" && apierrors.IsNotFound(err) && (kind == Chroma() || kind == ValdOperatorRelease()):

@@ -19,11 +19,11 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 )
 
-// connect to a server with a patience; 0 is the client's own.
-func connect(t *testing.T, patience time.Duration, serve http.HandlerFunc) *cluster.Client {
+// connect to a server with a timeout; 0 is the client's own.
+func connect(t *testing.T, timeout time.Duration, serve http.HandlerFunc) *cluster.Client {
 	t.Helper()
 	t.Cleanup(fixture.Connect("server", serve))
-	client, err := cluster.New(&rest.Config{Host: "http://server", Timeout: patience})
+	client, err := cluster.New(&rest.Config{Host: "http://server", Timeout: timeout})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +87,7 @@ func TestProxyErrorIsNotAbsence(t *testing.T) {
 }
 
 func TestSilentLogTimesOut(t *testing.T) {
-	const patience = 4 * time.Second
+	const timeout = 4 * time.Second
 	pieces := func(count int, pause time.Duration) http.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) {
 			for i := range count {
@@ -106,13 +106,13 @@ func TestSilentLogTimesOut(t *testing.T) {
 		want   string
 		code   exit.Code
 	}{
-		"Slow":  {reason: "A long log may take longer than a request, as long as it comes.", serve: pieces(8, patience/4), want: "0\n1\n2\n3\n4\n5\n6\n7\n"},
+		"Slow":  {reason: "A long log may take longer than a request, as long as it comes.", serve: pieces(8, timeout/4), want: "0\n1\n2\n3\n4\n5\n6\n7\n"},
 		"Stuck": {reason: "A log that stops in the middle is given up, and what came is there.", serve: pieces(2, time.Minute), want: "0\n", code: exit.TimedOut},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				body, err := connect(t, patience, tc.serve).Read(t.Context(), cluster.Log{Pod: pod()})
+				body, err := connect(t, timeout, tc.serve).Read(t.Context(), cluster.Log{Pod: pod()})
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -43,7 +43,7 @@ func (c *Client) Connect(ctx context.Context, to Endpoint) (_ *Client, unforward
 		IdleConnTimeout: time.Second,                           // Callers then have nothing to close.
 	}
 	context.AfterFunc(ctx, transport.CloseIdleConnections)
-	timeout := c.patience
+	timeout := c.timeout
 	if deadline, limited := ctx.Deadline(); limited {
 		timeout = min(timeout, time.Until(deadline)/2) // The proxy needs time too.
 	}
@@ -56,6 +56,7 @@ func (c *Client) Connect(ctx context.Context, to Endpoint) (_ *Client, unforward
 	if err == nil {
 		_ = response.Body.Close()
 	}
+	// A server that is silent behind an open port would be just as silent behind the proxy.
 	if isSlow := opened.Load() && ctx.Err() != nil; err == nil || isSlow {
 		out.http, out.base = &http.Client{Transport: transport}, address.String()+to.Path
 		return &out, nil

@@ -20,7 +20,7 @@ import (
 
 // Dial a port of a Pod. Unlike Forward, it opens no local port, and a connection that breaks ends no other.
 func (c *Client) Dial(ctx context.Context, pod *unstructured.Unstructured, port int) (net.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.patience)
+	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	type result struct {
 		connection net.Conn
@@ -45,7 +45,7 @@ func (c *Client) Dial(ctx context.Context, pod *unstructured.Unstructured, port 
 		}
 		return got.connection, nil
 	case <-ctx.Done():
-		return nil, exit.Errorf(exit.TimedOut, "cannot forward a port: no answer within %s", c.patience)
+		return nil, exit.Errorf(exit.TimedOut, "cannot forward a port: no answer within %s", c.timeout)
 	}
 }
 

@@ -37,8 +37,8 @@ func (c *Client) Forward(
 	select {
 	case err = <-end:
 		return err
-	case <-time.After(c.patience):
-		return exit.Errorf(exit.TimedOut, "no answer within %s", c.patience)
+	case <-time.After(c.timeout):
+		return exit.Errorf(exit.TimedOut, "no answer within %s", c.timeout)
 	case <-ready:
 		return <-end
 	}

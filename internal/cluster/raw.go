@@ -19,7 +19,7 @@ import (
 
 // Call a path with a JSON body, and decode the JSON answer into out unless it is nil.
 func (c *Client) Call(ctx context.Context, method, path string, in, out any) error {
-	ctx, cancel := context.WithTimeout(ctx, c.patience)
+	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	response, err := c.send(ctx, method, path, in)
 	if err == nil {
@@ -29,7 +29,7 @@ func (c *Client) Call(ctx context.Context, method, path string, in, out any) err
 		}
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		return exit.Errorf(exit.TimedOut, "no answer within %s", c.patience)
+		return exit.Errorf(exit.TimedOut, "no answer within %s", c.timeout)
 	}
 	return err
 }

@@ -47,7 +47,7 @@ func (c *Client) Stream(ctx context.Context, path string) (io.ReadCloser, error)
 
 func (c *Client) stream(ctx context.Context, path string, canBeSilent bool) (io.ReadCloser, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	out := &stream{ctx: ctx, cancel: cancel, patience: c.patience, alarm: time.AfterFunc(c.patience, func() { cancel(errSilent) })}
+	out := &stream{ctx: ctx, cancel: cancel, timeout: c.timeout, alarm: time.AfterFunc(c.timeout, func() { cancel(errSilent) })}
 	response, err := c.send(ctx, http.MethodGet, path, nil) //nolint:bodyclose // The caller closes the stream.
 	if err != nil {
 		defer cancel(nil)
@@ -56,7 +56,7 @@ func (c *Client) stream(ctx context.Context, path string, canBeSilent bool) (io.
 	out.ReadCloser = response.Body
 	if canBeSilent {
 		out.alarm.Stop()
-		out.patience = math.MaxInt64
+		out.timeout = math.MaxInt64
 	}
 	return out, nil
 }
@@ -67,23 +67,23 @@ var errSilent = errors.New("no data")
 // stream restarts its time limit with each read.
 type stream struct {
 	io.ReadCloser
-	ctx      context.Context //nolint:containedctx // It tells why a read ended.
-	cancel   context.CancelCauseFunc
-	alarm    *time.Timer
-	patience time.Duration
+	ctx     context.Context //nolint:containedctx // It tells why a read ended.
+	cancel  context.CancelCauseFunc
+	alarm   *time.Timer
+	timeout time.Duration
 }
 
 func (s *stream) Read(into []byte) (int, error) {
 	count, err := s.ReadCloser.Read(into)
 	if count > 0 {
-		s.alarm.Reset(s.patience)
+		s.alarm.Reset(s.timeout)
 	}
 	return count, s.explain(err)
 }
 
 func (s *stream) explain(err error) error {
 	if err != nil && errors.Is(context.Cause(s.ctx), errSilent) {
-		return exit.Errorf(exit.TimedOut, "no answer within %s", s.patience)
+		return exit.Errorf(exit.TimedOut, "no answer within %s", s.timeout)
 	}
 	return err
 }

@@ -80,7 +80,7 @@ func (d *Definition) Try(ctx context.Context, client *cluster.Client) error {
 	// The API server compiles every rule of the schema, which takes seconds.
 	const slower = 6
 	for _, crd := range crds {
-		if err := client.WithPatience(slower*client.Patience()).Apply(ctx, crd, true, true); err != nil {
+		if err := client.WithTimeout(slower*client.Timeout()).Apply(ctx, crd, true, true); err != nil {
 			if message := invalidity(err); message != "" {
 				return exit.Errorf(exit.Refused, "the API server refuses the CRD %s: %s. Install another version of function-chroma, or upgrade Kubernetes. "+
 					"To see the whole message: kubectl describe xrd %s", crd.GetName(), message, d.Name())

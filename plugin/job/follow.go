@@ -18,7 +18,6 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
-	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -71,15 +70,15 @@ func (f *follower) look(ctx context.Context) (state string, done bool, err error
 	if name := last.object.GetName(); name != f.pod {
 		f.pod, f.printed, f.finished, f.document, f.unread = name, 0, false, "", 0
 	}
+	if last.isLost() {
+		return fmt.Sprintf("the Job waits for Pod %s, whose Node %s does not answer. To continue on another Node: "+
+			"kubectl delete pod -n %s %[1]s --force", f.pod, last.pod.Spec.NodeName, f.job.GetNamespace()), done, nil
+	}
 	if !last.started() {
 		return "waiting for Pod " + f.pod + f.warning(ctx, last.object), done, nil
 	}
 	if err := f.print(ctx, last, done); err != nil {
 		return "", false, err
-	}
-	if !done && (last.endedWith(exit.Refused) || last.endedWith(exit.Unhealthy) || last.endedWith(codeOfParser)) {
-		// No retry changes this answer. Without the permission, the Job uses up its retries.
-		_ = f.Cluster.Merge(ctx, f.job, map[string]any{"spec": map[string]any{"backoffLimit": 0}}, false)
 	}
 	if last.ended() != nil && last.ended().ExitCode != 0 {
 		return fmt.Sprintf("Pod %s has failed: %s", f.pod, last.cause()), done, nil

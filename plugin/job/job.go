@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	applybatchv1 "k8s.io/client-go/applyconfigurations/batch/v1"
 
@@ -13,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/exit"
 )
 
 const (
@@ -44,6 +47,21 @@ func (t *Transfer) Object(command arguments.Command, now time.Time) *unstructure
 		t.Container.WithArgs(strings.ReplaceAll(argument, "$", "$$"))
 	}
 	spec := t.Spec(backup.TransferResources(), retries, timeout).WithTTLSecondsAfterFinished(int32(lifetime.Seconds()))
+	spec.WithPodFailurePolicy(failurePolicy(*t.Container.Name))
 	job := applybatchv1.Job(fmt.Sprintf("%s-%d", t.Name, now.Unix()), t.Namespace).WithLabels(t.Labels).WithSpec(spec)
 	return reconcile.Convert[unstructured.Unstructured](job)
+}
+
+// failurePolicy does not count a drained node. It ends the Job after a verdict: a retry could write after a refusal, and
+// its report would hide what the first attempt has deleted.
+func failurePolicy(container string) *applybatchv1.PodFailurePolicyApplyConfiguration {
+	drained := applybatchv1.PodFailurePolicyOnPodConditionsPattern().
+		WithType(corev1.DisruptionTarget).WithStatus(corev1.ConditionTrue)
+	verdict := applybatchv1.PodFailurePolicyOnExitCodesRequirement().WithContainerName(container).
+		WithOperator(batchv1.PodFailurePolicyOnExitCodesOpIn).
+		WithValues(int32(exit.Usage), int32(exit.Refused), int32(exit.Unhealthy), codeOfParser)
+	return applybatchv1.PodFailurePolicy().WithRules(
+		applybatchv1.PodFailurePolicyRule().WithAction(batchv1.PodFailurePolicyActionIgnore).WithOnPodConditions(drained),
+		applybatchv1.PodFailurePolicyRule().WithAction(batchv1.PodFailurePolicyActionFailJob).WithOnExitCodes(verdict),
+	)
 }

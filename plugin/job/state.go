@@ -66,10 +66,6 @@ func read(ctx context.Context, client *cluster.Client, job *unstructured.Unstruc
 		out.attempts = append(out.attempts, one)
 	}
 	slices.SortStableFunc(out.attempts, func(a, b attempt) int { return a.pod.CreationTimestamp.Compare(b.pod.CreationTimestamp.Time) })
-	// A retry can refuse to overwrite what an earlier attempt could not verify. That must not hide the writes.
-	if slices.ContainsFunc(out.attempts, func(a attempt) bool { return a.endedWith(exit.Unhealthy) }) {
-		out.attempts = slices.DeleteFunc(out.attempts, func(a attempt) bool { return a.endedWith(exit.Refused) })
-	}
 	return out, nil
 }
 
@@ -99,6 +95,11 @@ func (s state) end() (End, bool) {
 	if end.Succeeded {
 		end.Code = exit.Fine
 	}
+	for _, kind := range []batchv1.JobConditionType{batchv1.JobFailed, batchv1.JobFailureTarget} {
+		if !end.Succeeded && live.ConditionOf(s.job, string(kind)).Reason == batchv1.JobReasonDeadlineExceeded {
+			end.Message = "Kubernetes stopped the Job at its deadline"
+		}
+	}
 	return end, done
 }
 
@@ -115,6 +116,12 @@ func (a attempt) started() bool { return a.state().Running != nil || a.ended() !
 
 // ended is nil while the container has not ended.
 func (a attempt) ended() *corev1.ContainerStateTerminated { return a.state().Terminated }
+
+// isLost says whether the node controller has marked the Pod as unready. A kubelet would give a reason.
+func (a attempt) isLost() bool {
+	ready := live.ConditionOf(a.object, string(corev1.PodReady))
+	return a.state().Running != nil && ready.Status == "False" && ready.Reason == ""
+}
 
 func (a attempt) endedWith(code exit.Code) bool {
 	return a.ended() != nil && exit.Code(a.ended().ExitCode) == code

@@ -5,6 +5,7 @@ package e2e
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -77,11 +78,19 @@ func (s *scene) waitCondition(name, condition, status, reason string) string {
 	return s.waitConditionOf(kindChroma, name, condition, status, reason)
 }
 
+// isVerdict says whether a condition judges the data or a change. A wrong verdict must get no second attempt.
+func isVerdict(condition string) bool {
+	return slices.Contains([]string{"DataIntact", "UpgradeBlocked", "VectorsSaved"}, condition)
+}
+
 // waitConditionOf an object of any kind.
 func (s *scene) waitConditionOf(of kind, name, condition, status, reason string) string {
 	s.Helper()
-	message := ""
-	s.waitState(fmt.Sprintf("%s %s=%s %s", name, condition, status, reason), patience, func() (string, bool) {
+	message, wait := "", s.waitState
+	if isVerdict(condition) {
+		wait = s.wait
+	}
+	wait(fmt.Sprintf("%s %s=%s %s", name, condition, status, reason), patience, func() (string, bool) {
 		object, err := s.get(s.Context(), of, s.namespace, name)
 		if err != nil || object == nil {
 			return fmt.Sprintf("no %s (%v)", of.name, err), false

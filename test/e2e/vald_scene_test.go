@@ -214,7 +214,11 @@ func eachSecond(check func() (string, bool)) func() (string, bool) {
 // waitFor returns the message of a condition, once it has this state and these texts.
 func (s *valdScene) waitFor(name string, status metav1.ConditionStatus, reason string, texts ...string) (message string) {
 	s.Helper()
-	s.pollState(fmt.Sprint(name, "=", status, " ", reason), func() (string, bool) {
+	poll := s.pollState
+	if isVerdict(name) {
+		poll = s.poll
+	}
+	poll(fmt.Sprint(name, "=", status, " ", reason), func() (string, bool) {
 		found := s.condition(name)
 		message = found.Message
 		done := found.Status == status && found.Reason == reason

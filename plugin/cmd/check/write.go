@@ -5,11 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/utils/ptr"
 
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
@@ -21,12 +27,8 @@ func (c *checker) writes(ctx context.Context, v *live.View) {
 		c.addf(name, skipped, "there is no ready server")
 		return
 	}
-	// A forwarded port bypasses the Service. A user who may not list its endpoints gets the other checks.
-	service := v.ServerService()
-	list, _ := c.client.List(ctx, cluster.EndpointSlice(), v.Namespace(), discoveryv1.LabelServiceName+"="+service)
-	if len(list) > 0 && len(readyEndpoints(list)) == 0 {
-		c.addf(name, failed, "Service %s has no ready endpoint. To see why: kubectl describe -n %s service/%[1]s",
-			service, v.Namespace())
+	if fault := c.faultOfService(ctx, v.Namespace(), v.ServerService()); fault != "" {
+		c.addf(name, failed, "Service %s %s. To see why: kubectl chroma status %s -n %s", v.ServerService(), fault, v.Name(), v.Namespace())
 		return
 	}
 	collection := fmt.Sprintf("kubectl-chroma-check-%d", v.Now.UnixNano())
@@ -99,4 +101,21 @@ func (c *checker) remove(ctx context.Context, path, collection string) error {
 		return nil
 	}
 	return err
+}
+
+// faultOfService finds what a forwarded port bypasses. A user who may not read these objects gets the other checks.
+func (c *checker) faultOfService(ctx context.Context, namespace, name string) string {
+	if service, err := c.client.Find(ctx, corev1.SchemeGroupVersion.WithKind("Service"), namespace, name); service == nil && err == nil {
+		return "does not exist"
+	}
+	list, _ := c.client.List(ctx, cluster.EndpointSlice(), namespace, discoveryv1.LabelServiceName+"="+name)
+	if len(list) > 0 && len(readyEndpoints(slices.DeleteFunc(list, lacksServerPort))) == 0 {
+		return fmt.Sprintf("has no ready endpoint with port %d", workload.Port)
+	}
+	return ""
+}
+
+func lacksServerPort(object *unstructured.Unstructured) bool {
+	ports := reconcile.Convert[discoveryv1.EndpointSlice](object.Object).Ports
+	return !slices.ContainsFunc(ports, func(p discoveryv1.EndpointPort) bool { return ptr.Deref(p.Port, 0) == workload.Port })
 }

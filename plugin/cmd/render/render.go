@@ -30,11 +30,11 @@ func New(f factory.Factory) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "render FILE...",
 		Short: "Print what the function composes, without a cluster",
-		Long: `Run the function in a simulated cluster until nothing changes any more, and print the objects: those that it composed, and
-those that provider-kubernetes created from them. The same files give the same output.
+		Long: `Run the function in a simulated cluster until nothing changes any more, and print the objects: those
+that it composed, and those that provider-kubernetes created from them. The same files give the same output.
 
-The simulated cluster has one node, a StorageClass whose volumes can grow, and every image. The agent has the image of this release, unless
-the settings have agent.image.
+The simulated cluster has one node, a StorageClass whose volumes can grow, and every image. The agent has the image
+of this release, unless the settings have agent.image.
 
 ` + render.InputHelp + "\n\n" + manifest.Limits(),
 		Example: `  kubectl chroma render chroma.yaml                      # the objects
@@ -50,7 +50,8 @@ the settings have agent.image.
 	flags := command.Flags()
 	o.AddExistingFlags(flags)
 	flags.BoolVar(&o.trace, "trace", false, "print each reconciliation instead of the objects")
-	factory.OneOf(flags, &o.output, "output", "o", "print the objects as `yaml|json|name`", terminal.YAML, terminal.JSON, formatName)
+	factory.OneOf(flags, &o.output, "output", "o", "print the objects as `yaml|json|name`",
+		terminal.YAML, terminal.JSON, formatName)
 	return command
 }
 

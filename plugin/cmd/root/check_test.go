@@ -153,13 +153,20 @@ func TestCheckOfAFile(t *testing.T) {
 	}
 }
 
-func TestServiceWithoutEndpointsFailsCheck(t *testing.T) {
-	server := fixture.Serve(t, append(fixture.Load(t, "ready"), parsed(`{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice,
+func TestBrokenServiceFailsCheck(t *testing.T) {
+	for fields, want := range map[string]exit.Code{
+		"ports: [{port: 8000}], endpoints: [{addresses: [10.0.0.1]}]": exit.Fine,
+		"ports: [{port: 9999}], endpoints: [{addresses: [10.0.0.1]}]": exit.Unhealthy,
+		"ports: [{port: 8000}], endpoints: []":                        exit.Unhealthy,
+	} {
+		t.Run(fields, func(t *testing.T) {
+			server := fixture.Serve(t, append(fixture.Load(t, "ready"), parsed(`{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, `+fields+`,
   metadata: {name: a, namespace: default, labels: {kubernetes.io/service-name: demo-rw}}}`))...)
-	server.Fault = (&world{}).fault
-	got := fixture.Run(t, server, "", "check", "demo", "-n", "default")
-	if got.Code != exit.Unhealthy || !strings.Contains(got.Out, "demo-rw has no ready endpoint") {
-		t.Errorf("want a failure that names the Service, got %s", got)
+			server.Fault = (&world{}).fault
+			if got := fixture.Run(t, server, "", "check", "demo", "-n", "default"); got.Code != want {
+				t.Errorf("want exit code %d, got %s", want, got)
+			}
+		})
 	}
 }
 

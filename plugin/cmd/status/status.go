@@ -65,7 +65,8 @@ ends when the server is ready and has the latest spec. It exits with 3 if the fu
 	flags := command.Flags()
 	flags.BoolVarP(&o.all, "all-namespaces", "A", false, "list all namespaces, or find the namespace of a name")
 	flags.StringVarP(&o.selector, "selector", "l", "", "list only objects with these labels, like team=a,tier!=test")
-	flags.BoolVarP(&o.watch, "watch", "w", false, "with a name: print each change until the object is ready and has the latest spec")
+	flags.BoolVarP(&o.watch, "watch", "w", false,
+		"with a name: print each change until the object is ready and has the latest spec")
 	flags.DurationVar(&o.timeout, "timeout", 0, "how long --watch waits, like 5m; 0 means no limit")
 	flags.BoolVarP(&o.Verbose, "verbose", "v", false, "add composed resources, all conditions and all events")
 	factory.OutputFlag(flags, &o.output)
@@ -132,13 +133,15 @@ func (o *options) run(ctx context.Context) error {
 
 // findNamespace of the only object that has the name.
 func (o *options) findNamespace(ctx context.Context) error {
-	found, err := o.Cluster.ListWhere(ctx, o.Target.Kind, "", fields.OneTermEqualSelector("metadata.name", o.Target.Name).String())
+	named := fields.OneTermEqualSelector("metadata.name", o.Target.Name).String()
+	found, err := o.Cluster.ListWhere(ctx, o.Target.Kind, "", named)
 	if err != nil {
 		return err
 	}
 	switch len(found) {
 	case 0:
-		return fmt.Errorf("no namespace has a %s %s. To list all: kubectl chroma status -A", o.Target.Kind.Kind, o.Target.Name)
+		return fmt.Errorf("no namespace has a %s %s. To list all: kubectl chroma status -A",
+			o.Target.Kind.Kind, o.Target.Name)
 	case 1:
 		o.Namespace = found[0].GetNamespace()
 		return nil

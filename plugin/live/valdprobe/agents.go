@@ -30,7 +30,7 @@ type Agent struct {
 // Agents asks each agent itself, because a gateway silently leaves out those that fail. The time does not grow with their number.
 func (v Vald) Agents(ctx context.Context, client *cluster.Client) []Agent {
 	const atOnce, rounds = 32, 3
-	ctx, cancel := context.WithTimeout(ctx, rounds*min(client.Patience(), time.Hour))
+	ctx, cancel := context.WithTimeout(ctx, rounds*min(client.Timeout(), time.Hour))
 	defer cancel()
 	pods := v.podsOf(v.Values.Agents())
 	agents := make([]Agent, len(pods))
@@ -47,7 +47,7 @@ func (v Vald) Agents(ctx context.Context, client *cluster.Client) []Agent {
 }
 
 func (v Vald) ask(ctx context.Context, client *cluster.Client, pod *unstructured.Unstructured) Agent {
-	ctx, cancel := context.WithTimeout(ctx, client.Patience())
+	ctx, cancel := context.WithTimeout(ctx, client.Timeout())
 	defer cancel()
 	out := Agent{Name: pod.GetName()}
 	server, err := v.connect(ctx, client, "agent", pod)

@@ -29,12 +29,12 @@ func (v Vald) Write(ctx context.Context, client *cluster.Client, id string) (fai
 	// A unit vector is unchanged by each object type, and by normalization.
 	vector := valdclient.Vector{ID: id, Values: make([]float32, dimension)}
 	vector.Values[0] = 1
-	writing, cancel := context.WithTimeout(ctx, client.Patience())
+	writing, cancel := context.WithTimeout(ctx, client.Timeout())
 	defer cancel()
 	failure = insertAndRead(writing, gateway, vector)
 
 	// One agent can keep the vector although the insert has failed.
-	removing, cancel := context.WithTimeout(context.WithoutCancel(ctx), min(client.Patience(), time.Minute))
+	removing, cancel := context.WithTimeout(context.WithoutCancel(ctx), min(client.Timeout(), time.Minute))
 	defer cancel()
 	if left = gateway.Remove(removing, id); failure != nil && valdclient.IsNotFound(left) {
 		left = nil

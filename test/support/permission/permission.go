@@ -99,7 +99,6 @@ func transferring() []Rule {
 	return []Rule{
 		like("get", "batch", "cronjobs"), like("get", "networking.k8s.io", "networkpolicies"), like("create", "batch", "jobs"), like("get", "batch", "jobs"),
 		like("list", "", "pods"), like("get", "", "pods/log"), like("list", "", "events"), like("list", groupPackages, "functions"),
-		like("patch", "batch", "jobs"),
 	}
 }
 
