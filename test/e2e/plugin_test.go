@@ -71,8 +71,9 @@ func (s *scene) chromaCommand(code int, arguments ...string) string {
 // says fails if the output lacks one of the texts.
 func (s *scene) says(output string, texts ...string) {
 	s.Helper()
+	unwrapped := strings.Join(strings.Fields(output), " ") // The plugin wraps long sentences.
 	for _, text := range texts {
-		if !strings.Contains(output, text) {
+		if !strings.Contains(output, text) && !strings.Contains(unwrapped, text) {
 			s.Errorf("the output lacks %q:\n%s", text, output)
 		}
 	}
