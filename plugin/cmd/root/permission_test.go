@@ -85,7 +85,16 @@ func beyond(t *testing.T, command string, requests []string) []string {
 }
 
 func TestCommandsNeedOnlyTheirPermissions(t *testing.T) {
-	for name, tc := range invocations() {
+	cases := invocations()
+	// These Chromas are composed of more kinds.
+	for _, state := range []string{"access", "backup"} {
+		for _, name := range []string{"status", "check", "repair", "restart", "upgrade plan", "hibernate"} {
+			tc := cases[name]
+			tc.State = state
+			cases[name+" with "+state] = tc
+		}
+	}
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			server := fixture.Serve(t, fixture.Load(t, tc.State)...)
 			args := tc.Args

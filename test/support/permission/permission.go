@@ -43,6 +43,7 @@ func reading() []Rule {
 		like("get", "", "persistentvolumeclaims"), like("get", "", "configmaps"), like("get", "", "services"), like("get", groupProvider, "objects"),
 		like("get", groupCrossplane, "compositionrevisions"), like("get", groupCrossplane, "compositions"), like("get", groupPackages, "functions"),
 		like("get", groupPackages, "functionrevisions"), like("get", "apps", "deployments"), like("get", "policy", "poddisruptionbudgets"),
+		like("get", "networking.k8s.io", "networkpolicies"), like("get", "batch", "cronjobs"),
 	}
 }
 
@@ -61,14 +62,14 @@ func upgrading(rules []Rule) []Rule {
 	return both(rules, []Rule{forward(), like("get", "", "pods/proxy"), like("get", "", "services/proxy"), like("get", "", "secrets")})
 }
 
-// withAgent adds the agent of the server, and what a Chroma with spec.access or spec.backup has.
+// withAgent adds the agent of the server, and the tokens for it.
 func withAgent(rules []Rule) []Rule {
-	return append(rules, forward(), need("get", "", "pods/proxy"), like("get", "", "secrets"), like("get", "networking.k8s.io", "networkpolicies"), like("get", "batch", "cronjobs"))
+	return append(rules, forward(), need("get", "", "pods/proxy"), like("get", "", "secrets"))
 }
 
 // readingTokens of a Chroma with spec.access.
 func readingTokens() []Rule {
-	return append(reading(), need("get", "", "secrets"), like("get", "networking.k8s.io", "networkpolicies"), like("get", "batch", "cronjobs"))
+	return append(reading(), need("get", "", "secrets"))
 }
 
 // changingTokens adds the Pods that must confirm the change.
@@ -94,10 +95,10 @@ func release() []Rule {
 	return []Rule{like("get", groupVald, "valdoperatorreleases"), like("get", groupVald, "valdreleases"), like("list", groupVald, "valdreleases")}
 }
 
-// transferring records in a Job, beside a Chroma with spec.access or spec.backup.
+// transferring records in a Job.
 func transferring() []Rule {
 	return []Rule{
-		like("get", "batch", "cronjobs"), like("get", "networking.k8s.io", "networkpolicies"), like("create", "batch", "jobs"), like("get", "batch", "jobs"),
+		like("create", "batch", "jobs"), like("get", "batch", "jobs"),
 		like("list", "", "pods"), like("get", "", "pods/log"), like("list", "", "events"), like("list", groupPackages, "functions"),
 	}
 }
@@ -160,8 +161,8 @@ func Commands() []Command {
 	patch := need("patch", groupChroma, "chromas")
 	return []Command{
 		{"allow", both(firm(append(reading(), patch, like("patch", groupVald, "valdoperatorreleases")), getXChromas), vald())},
-		{"backup create", both(append(reading(), need("get", "batch", "cronjobs"), need("create", "batch", "jobs"), like("get", "batch", "jobs"), like("list", "", "pods")), release())},
-		{"backup list", both(append(reading(), like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("get", "batch", "cronjobs"),
+		{"backup create", both(append(firm(reading(), "get cronjobs"), need("create", "batch", "jobs"), like("get", "batch", "jobs"), like("list", "", "pods")), release())},
+		{"backup list", both(append(reading(), like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"),
 			like("create", "batch", "jobs"), like("get", "batch", "jobs"), like("list", "", "pods"), like("get", "", "pods/log")), release())},
 		{"check", both(append(deciding(), forward(),
 			like("create", "authorization.k8s.io", "subjectaccessreviews"), like("list", "storage.k8s.io", "storageclasses"), like("list", "", "nodes"),
@@ -201,7 +202,7 @@ func Commands() []Command {
 		{"token list", readingTokens()},
 		{"token revoke", append(changingTokens(), like("list", "", "secrets"))},
 		{"uninstall", uninstall()},
-		{"upgrade apply", upgrading(decided(append(deciding(), patch, need("create", "", "pods"), like("get", "batch", "cronjobs"), like("create", "batch", "jobs"),
+		{"upgrade apply", upgrading(decided(append(deciding(), patch, need("create", "", "pods"), like("create", "batch", "jobs"),
 			like("get", "batch", "jobs"), like("list", groupChroma, "chromas"))))},
 		{"upgrade check", both(upgrading(decided(deciding())), []Rule{like("list", groupChroma, "chromas")})},
 		{"upgrade plan", both(append(upgrading(decided(deciding())), like("list", groupChroma, "chromas")), vald())},
