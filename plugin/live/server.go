@@ -40,6 +40,14 @@ func (v *View) Connect(
 	return server, nil
 }
 
+// RequireServer fails if no server is ready, or if its Pod cannot be read.
+func (v *View) RequireServer() error {
+	if v.PodError == nil && !IsServing(v.Pod) {
+		return errors.New("there is no ready server")
+	}
+	return v.PodError
+}
+
 // ServerService names a Service without a gateway, which would hold the requests to a server that has stopped.
 func (v *View) ServerService() string {
 	if v.LeadsToGateway() {

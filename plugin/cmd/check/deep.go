@@ -15,8 +15,8 @@ import (
 // collections are counted and searched. The heartbeat also succeeds when their indexes are damaged.
 func (c *checker) collections(ctx context.Context, v *live.View) {
 	const name = "Collections"
-	if !live.IsServing(v.Pod) {
-		c.addf(name, skipped, "there is no ready server")
+	if err := v.RequireServer(); err != nil {
+		c.addf(name, skipped, "%v", err)
 		return
 	}
 	all, err := live.Collections(ctx, c.server)

@@ -23,8 +23,8 @@ import (
 // writes to the server, and deletes what it has written.
 func (c *checker) writes(ctx context.Context, v *live.View) {
 	const name = "Write"
-	if !live.IsServing(v.Pod) {
-		c.addf(name, skipped, "there is no ready server")
+	if err := v.RequireServer(); err != nil {
+		c.addf(name, skipped, "%v", err)
 		return
 	}
 	if fault := c.faultOfService(ctx, v.Namespace(), v.ServerService()); fault != "" {

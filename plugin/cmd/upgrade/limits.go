@@ -2,7 +2,6 @@ package upgrade
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -45,8 +44,8 @@ func judgeSettings(ctx context.Context, client *cluster.Client, v *live.View, ve
 
 // readSettings from the agent, which sees all tenants and needs no token. Without an agent that reports them, the server shows a part.
 func readSettings(ctx context.Context, client *cluster.Client, v *live.View) (_ []compatibility.Setting, complete bool, _ error) {
-	if !live.IsServing(v.Pod) {
-		return nil, false, errors.New("there is no ready server")
+	if err := v.RequireServer(); err != nil {
+		return nil, false, err
 	}
 	if live.HasAgent(v.Pod) {
 		ctx, cancel := context.WithTimeout(ctx, settingsPatience)
