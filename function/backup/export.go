@@ -70,7 +70,7 @@ func optionalKey(variable, secret, key string) *applycorev1.EnvVarApplyConfigura
 		WithSecretKeyRef(applycorev1.SecretKeySelector().WithName(secret).WithKey(key).WithOptional(true)))
 }
 
-// TransferResources are the defaults of a container that moves records through an API. The agent needs up to 256 MiB,
+// TransferResources are the defaults of a container that moves records through an API. The agent needs about 300 MiB,
 // and restic about as much. A quota can ask for both limits.
 func TransferResources() chroma.Resources {
 	list := func(cpu, memory string) corev1.ResourceList {
