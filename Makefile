@@ -74,11 +74,13 @@ NO_RACE := ./agent/volume
 NO_RACE += ./test/history
 # Each of these long simulations runs in one goroutine.
 NO_RACE += ./test/scenarios/...
+# These tests count allocations, and the race detector adds some.
+NO_RACE_TESTS := TestBuildAllocatesLittle|TestLimitsRefuseWithLittleMemory
 
 .PHONY: test-race
 test-race: $(RESTIC) $(VERSITYGW) ## Run the tests under the race detector, except those in NO_RACE.
 	except=$$(go list $(NO_RACE)); packages=$$(go list $(PACKAGES) | grep -vxF "$$except"); \
-	  CGO_ENABLED=1 $(TEST) -race -p 4 -timeout 60m $$packages
+	  CGO_ENABLED=1 $(TEST) -race -p 4 -timeout 60m -skip '$(NO_RACE_TESTS)' $$packages
 
 # The compiler runs for a moment only: with garbage collection from 500 MiB on, it needs a seventh less CPU time.
 .PHONY: demo
