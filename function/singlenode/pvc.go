@@ -24,7 +24,7 @@ func (v volume) pvcObject(size resource.Quantity, hasPod bool, obstacle protocol
 			return protocol.Resource{Role: chroma.RolePVC, Policy: protocol.Delete}
 		}
 		pvc = v.desired
-		pvc.ClearUID = sent.GetUID() != ""
+		pvc.ClearUID, pvc.ObserveOnly = sent.GetUID() != "", v.owner.Succeeds(sent)
 	case v.state == volumeUsable:
 		pvc = v.knownPVC(size)
 	case v.state == volumeTaken && obstacle == protocol.None:

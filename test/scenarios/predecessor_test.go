@@ -12,6 +12,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -121,10 +122,12 @@ func TestDeletionDuringOutageKeepsRecord(t *testing.T) {
 // The composite behind a claim has a generated name, and so a field manager of its own. The fields of the earlier
 // manager stay in an adopted Object, even if the function no longer sends them.
 func TestAdoptedObjectCreatesAcceptedPVC(t *testing.T) {
-	for _, policy := range []chroma.PVCDeletionPolicy{chroma.PVCRetain, chroma.PVCDelete} {
-		t.Run(string(policy), func(t *testing.T) {
+	for _, policy := range []struct{ before, after chroma.PVCDeletionPolicy }{
+		{chroma.PVCRetain, chroma.PVCRetain}, {chroma.PVCDelete, chroma.PVCRetain}, {chroma.PVCDelete, chroma.PVCDelete},
+	} {
+		t.Run(string(policy.before+"Then"+policy.after), func(t *testing.T) {
 			w := newClaimBacked(t)
-			w.apply(chromaOf("demo", image159, withPolicy(policy)))
+			w.apply(chromaOf("demo", image159, withPolicy(policy.before)))
 			w.settle()
 			lost := w.pvc("demo").GetUID()
 			w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
@@ -136,10 +139,28 @@ func TestAdoptedObjectCreatesAcceptedPVC(t *testing.T) {
 			w.reach(func() bool { return w.Get(kindChroma, namespace, "demo") == nil })
 			w.SetFunctionDown(false)
 			w.SetProviderDown(false)
-			w.apply(chromaOf("demo", image159, nil))
+			w.apply(chromaOf("demo", image159, withPolicy(policy.after)))
 			w.Advance(time.Minute)
 			w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.PVCLost)
+			w.Watch(func(c store.Change) {
+				if c.Key.GVK != kindPVC || c.After == nil {
+					return
+				}
+				for _, owner := range c.After.GetOwnerReferences() {
+					if w.Store().ByUID(owner.UID) == nil {
+						t.Errorf("the new PVC has the deleted owner %s, so Kubernetes can delete it", owner.Name)
+					}
+				}
+			})
 			w.annotate("demo", chroma.AnnotationAcceptPVC, chroma.AcceptNewPVCPrefix+string(lost))
+			// The provider gets time to act on the first manifest without the UID.
+			w.reach(func() bool {
+				object := w.Get(simulatorKindObject(), namespace, chroma.PVCObjectName("demo"))
+				return store.Text(object, "spec", "forProvider", "manifest", "metadata", "uid") == ""
+			})
+			w.SetFunctionDown(true)
+			w.Advance(time.Minute)
+			w.SetFunctionDown(false)
 			w.Advance(5 * time.Minute)
 			w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
 		})

@@ -22,6 +22,8 @@ type PVC struct {
 	UID types.UID
 	// ClearUID sends an empty UID. Leaving the field out does not remove it if another manager has set it too.
 	ClearUID bool
+	// ObserveOnly keeps the provider from creating the PVC.
+	ObserveOnly bool
 	// Mark says that this function created the PVC, so that it was empty. See chroma.AnnotationCreatedFor.
 	Mark string
 	// Owner under the policy Delete: Kubernetes deletes the PVC with it. Nil: the PVC stays.
@@ -98,8 +100,12 @@ func object(
 	config settings.ProviderConfig,
 	reconcileRequest string,
 ) map[string]any {
+	policies := []string{"Observe", "Create", "Update"}
+	if of.ObserveOnly {
+		policies = []string{"Observe"}
+	}
 	return protocol.Object{
 		Name: name, Namespace: of.Namespace, Labels: workload.Labels(of.Chroma), Manifest: manifest,
-		Policies: []string{"Observe", "Create", "Update"}, Config: config, ReconcileRequest: reconcileRequest,
+		Policies: policies, Config: config, ReconcileRequest: reconcileRequest,
 	}.Resource()
 }
