@@ -21,10 +21,10 @@ func briefly() sqlite.Write {
 	return sqlite.Write{Timeout: 5 * time.Second, WithoutReaders: true, Insist: 5 * time.Second}
 }
 
-// Keep the log of a running server, unless the volume is almost full. `chroma vacuum` and a reset of the server let it delete the log,
+// Keep the log of a server that answers, unless the volume is almost full. `chroma vacuum` and a reset of the server let it delete the log,
 // so call Keep regularly. It returns ErrEmpty until a new server has created its tables.
 // It also keeps new records from inheriting deleted data. A Keeper also compacts the log.
-func Keep(ctx context.Context, folder string) error { return keep(ctx, folder, round{}) }
+func Keep(ctx context.Context, folder string) error { return keep(ctx, folder, round{answered: true}) }
 
 // keep the log after a round of its compaction.
 func keep(ctx context.Context, folder string, compacted round) (err error) {
@@ -46,11 +46,15 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 	}
 	next, status := before, before.Message()
 	next.Record = before.Record.After(starts)
+	if compacted.answered {
+		next.Record = next.Record.Answered()
+	}
 	next.Migration, err = followMigration(ctx, v, next, compacted.answered)
 	if err != nil {
 		return err
 	}
-	noted := note(&next, compacted) || !next.Migration.Version.IsZero() && before.Migration.Version.IsZero()
+	noted := note(&next, compacted) || next.Record.AwaitsAnswer() != before.Record.AwaitsAnswer() ||
+		!next.Migration.Version.IsZero() && before.Migration.Version.IsZero()
 	changed, unknown := next.Record.Starts != before.Record.Starts || noted, chromadb.CheckMigrations(ctx, v)
 	switch {
 	case unknown != nil:

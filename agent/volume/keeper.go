@@ -19,6 +19,8 @@ import (
 const (
 	// untilCreated is how often a Keeper looks for a new database. Chroma deletes the log after the first 1,000 records.
 	untilCreated = 100 * time.Millisecond
+	// untilAnswered is how often it asks a new version, so that the first backup knows of the answer.
+	untilAnswered = time.Second
 	// untilWritten is how often it looks for entries to merge, and untilChanged for a changed setting or a full volume.
 	untilWritten, untilChanged = 2 * time.Second, 10 * time.Second
 	// longestRound of a compaction, after which it looks at the settings and at the space again.
@@ -106,7 +108,10 @@ func (k *Keeper) Keep(ctx context.Context) (wait time.Duration, err error) {
 	if k.History >= 0 {
 		result.expired = time.Now().Add(-k.History).Unix()
 	}
-	result.answered = s.Migration.Pending && k.Answers != nil && k.Answers(ctx)
+	result.answered = (s.Migration.Pending || s.Record.AwaitsAnswer()) && k.Answers != nil && k.Answers(ctx)
+	if s.Record.AwaitsAnswer() && k.Answers != nil && !result.answered {
+		wait = untilAnswered
+	}
 	if s.Migration.Pending && !result.answered { // Clients can write as soon as the server answers, so the triggers must follow quickly.
 		wait = untilCreated
 	}

@@ -147,6 +147,7 @@ func TestAdditionsStopNoMigration(t *testing.T) {
 			}
 			later := optionsFor(t, wanted)
 			execute(t, folder, `INSERT INTO acquire_write (lock_status) VALUES (TRUE)`)
+			keepWhile(t, folder, true)
 			for range 2 { // The first server is killed after it has counted its start.
 				status, err := Prepare(t.Context(), folder, later)
 				if err != nil || status.State == v1alpha1.VolumeRefused {
@@ -213,5 +214,27 @@ func TestAdditionsReturnAfterMigration(t *testing.T) {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestVecturaDBFollowsOnlyChromaThatAnswered(t *testing.T) {
+	t.Parallel()
+	alone := t.TempDir()
+	server.StopClean(t, server.Start(t, server.Require(t, testVersion), server.Options{Volume: alone}))
+	refused := map[bool]bool{}
+	for _, answers := range []bool{false, true} {
+		folder, restored, backup := copyOf(t, alone), t.TempDir(), &bytes.Buffer{}
+		_, err := Prepare(t.Context(), folder, options())
+		must(t, err)
+		execute(t, folder, `INSERT INTO acquire_write (lock_status) VALUES (TRUE)`)
+		keepWhile(t, folder, answers)
+		must(t, Export(t.Context(), folder, backup))
+		must(t, Import(restored, backup))
+		status, err := Prepare(t.Context(), restored, optionsFor(t, "vecturadb=1.0.0-preview.2"))
+		must(t, err)
+		refused[answers] = status.State == v1alpha1.VolumeRefused
+	}
+	if diff := cmp.Diff(map[bool]bool{false: true, true: false}, refused); diff != "" {
+		t.Errorf("refused, by whether Chroma has answered: -want, +got:\n%s", diff)
 	}
 }

@@ -39,7 +39,7 @@ func TestUnknownDataIsLeftAlone(t *testing.T) {
 			if err != nil || status.State != v1alpha1.VolumeNotChecked || status.Message == "" {
 				t.Errorf("want a message, got %+v: %v", status, err)
 			}
-			must(t, Keep(t.Context(), folder))
+			keepWhile(t, folder, false)
 			after := listing(t, folder)
 			delete(after, state.File)
 			if diff := cmp.Diff(before, after); diff != "" {
@@ -145,7 +145,7 @@ func TestFilesDecideProtection(t *testing.T) {
 	options, program := optionsFor(t, "chroma=1.5.10"), server.Require(t, testVersion)
 	want := func(when string, state v1alpha1.VolumeState, changed, kept bool) {
 		t.Helper()
-		must(t, Keep(t.Context(), folder))
+		keepWhile(t, folder, false)
 		message, gotChanged := Changed(folder)
 		status := v1alpha1.VolumeStatus{}
 		must(t, json.Unmarshal(message, &status))

@@ -17,6 +17,9 @@ type Record struct {
 	Last compatibility.Version `json:"last,omitzero"`
 	// Allowed versions since then, the latest one last. They have not opened the data while the number of Starts is the same.
 	Allowed []compatibility.Version `json:"allowed,omitempty"`
+	// Unready versions were new to the data, and their servers have not answered yet. A server counts its start before
+	// it migrates. Records of earlier releases have none.
+	Unready []compatibility.Version `json:"unready,omitempty"`
 	// Starts of a server on the data, from its table acquire_write.
 	Starts int `json:"starts"`
 }
@@ -137,6 +140,24 @@ func (r Record) With(request Request) Record {
 // Allow a version to open the data.
 func (r Record) Allow(version compatibility.Version) Record {
 	r.Allowed = append(slices.DeleteFunc(slices.Clone(r.Allowed), version.Equal), version)
+	if !slices.ContainsFunc(slices.Concat(r.Highest, r.Unready), version.Equal) {
+		r.Unready = append(slices.Clone(r.Unready), version)
+	}
+	return r
+}
+
+// AwaitsAnswer says whether the running version has never answered on this data.
+func (r Record) AwaitsAnswer() bool { return slices.ContainsFunc(r.Unready, r.Running().Equal) }
+
+// Answered notes that the running version has answered. Of the others, only the highest ones still matter.
+func (r Record) Answered() Record {
+	var unready []compatibility.Version
+	for _, version := range r.Unready {
+		if !version.Equal(r.Running()) && slices.ContainsFunc(r.Highest, version.Equal) {
+			unready = append(unready, version)
+		}
+	}
+	r.Unready = unready
 	return r
 }
 
@@ -161,7 +182,8 @@ func (r Record) Judge(request Request) compatibility.Verdict {
 		if request.Unknown || !slices.ContainsFunc(request.Known, version.Equal) {
 			data.Versions[version.Product] = version
 		}
-		if request.Unknown { // The volume shows that a server has started, but not that it was ready.
+		// The volume shows that a server has started, but not always that it was ready.
+		if request.Unknown || slices.ContainsFunc(r.Unready, version.Equal) {
 			data.Unproven = append(data.Unproven, version.Product)
 		}
 	}

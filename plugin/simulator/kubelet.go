@@ -198,6 +198,9 @@ func (c *kubelet) checkRunning(pod *unstructured.Unstructured, k *container, fau
 	}
 	if !k.Ready && !fault.NeverReady {
 		k.Ready, k.backOff = true, 0
+		for _, pvc := range k.pvcs {
+			c.volumes[pvc].answered()
+		}
 	}
 	c.reportPod(pod, k, phaseRunning, nil)
 }

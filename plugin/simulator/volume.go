@@ -123,6 +123,9 @@ func (c *Cluster) restore(pvc, name string) string {
 	return "Restored a backup of " + name + "."
 }
 
+// answered is what the agent notes when the server first answers.
+func (v *Volume) answered() { v.Record = v.Record.Answered() }
+
 func (v *Volume) empty() bool { return len(v.Openings) == 0 && !v.Filled }
 
 func (v *Volume) copied() *Volume {

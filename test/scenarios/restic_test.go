@@ -363,3 +363,20 @@ func TestUnstartedWebhookImageKeepsRestore(t *testing.T) {
 		t.Errorf("the server started without the data of the backup: the first container is %s", first)
 	}
 }
+
+// A backup can be made while a new Chroma starts. Its data may then still be that of the version before.
+func TestBackupOfUnreadyChromaAllowsNoVecturaDB(t *testing.T) {
+	skip.Slow(t)
+	for neverReady, want := range map[bool]bool{false: true, true: false} {
+		w := ready(t, image158)
+		w.SetImageFault(image159, simulator.ImageFault{NeverReady: neverReady})
+		w.apply(chromaOf("demo", image159, nil))
+		w.Advance(time.Minute)
+		w.BackUp(w.pvc("demo").GetUID(), "demo")
+		w.apply(chromaOf("copy", preview3, restored))
+		w.Advance(5 * time.Minute)
+		if got := w.running("copy"); (got == preview3) != want {
+			t.Errorf("Chroma was never ready: %t, and %q runs on its backup", neverReady, got)
+		}
+	}
+}
