@@ -185,8 +185,8 @@ sim: ## Test the function with SIM_ACTIONS (300000) random events in a simulated
 	SIM_ACTIONS=$(SIM_ACTIONS) SIM_LEAST=$(SIM_LEAST) $(TEST) -count=1 -v -timeout 120m -run TestSimulation ./test/scenarios
 
 # What a node runs, and what installs the packages on it.
-NODE_TOOLS := etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl coredns helm crossplane crossplane-core provider-kubernetes
-E2E_TOOLS := $(NODE_TOOLS) helm-operator kube-state-metrics versitygw restic
+NODE_TOOLS := etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl coredns network-policies helm crossplane crossplane-core provider-kubernetes
+E2E_TOOLS := $(NODE_TOOLS) helm-operator kube-state-metrics metrics-server versitygw restic
 
 .PHONY: e2e
 e2e: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Run the tests on a new, real cluster. RUN=TestName runs one test, CROSSPLANE=2.4 uses that line.

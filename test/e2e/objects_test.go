@@ -35,6 +35,7 @@ func kindOf(group, version, resource, name string) kind {
 
 var (
 	kindNamespace     = kindOf("", "v1", "namespaces", "Namespace")
+	kindNode          = kindOf("", "v1", "nodes", "Node")
 	kindPod           = kindOf("", "v1", "pods", "Pod")
 	kindService       = kindOf("", "v1", "services", "Service")
 	kindPVC           = kindOf("", "v1", "persistentvolumeclaims", "PersistentVolumeClaim")
@@ -126,6 +127,13 @@ func newSceneIn(t *testing.T, name string, volumes int) *scene {
 	})
 	s.makeVolumes(volumes)
 	return s
+}
+
+func (s *scene) must(err error) {
+	s.Helper()
+	if err != nil {
+		s.Fatal(err)
+	}
 }
 
 // firstSeed returns E2E_SEED, from which tests with random events count their seeds.

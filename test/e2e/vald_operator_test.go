@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -41,8 +42,24 @@ func (s *scene) prepareForVald(address string) {
 	})
 	if s.node != nil && address == s.config.Host {
 		s.kubectl("label", "node", cluster.NodeName, "namespace=vald", "type=general")
-		s.kubectl("apply", "--server-side", "-f", s.manifestFile("metrics-api.yaml"))
+		s.serveMetrics()
 	}
+}
+
+// serveMetrics starts metrics-server, unless it runs, and waits for its API.
+func (s *scene) serveMetrics() {
+	s.Helper()
+	s.do("start", cluster.MetricsServer)
+	s.waitState("metrics-server", time.Minute, func() (string, bool) {
+		connection, err := s.node.DialContext(s.Context(), "tcp", cluster.Address+":4443")
+		return fmt.Sprint(err), err == nil && connection.Close() == nil
+	})
+	_, err := s.run(s.Context(), nil, "kubectl", "apply", "--server-side", "-f", s.manifestFile("metrics-api.yaml"))
+	s.must(err)
+	s.waitState("the metrics API", time.Minute, func() (string, bool) {
+		output, err := s.tryKubectl("get", "--raw", "/apis/metrics.k8s.io/v1beta1/nodes")
+		return output, err == nil
+	})
 }
 
 func (s *scene) manifestFile(name string) string {

@@ -80,7 +80,7 @@ func TestValdWithoutMetrics(t *testing.T) {
 	s := newValdScene(t)
 	s.change(s.spec)
 	s.chromaCommand(fine, "check", "vor/small")
-	s.kubectl("delete", "-f", s.manifestFile("metrics-api.yaml"))
+	s.kubectl("delete", "apiservice", "v1beta1.metrics.k8s.io")
 	s.poll("no metrics API", func() (string, bool) {
 		return "it is served", !strings.Contains(s.kubectl("api-versions"), "metrics.k8s.io")
 	})

@@ -11,8 +11,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
-	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 )
 
 // makeVolumes creates PersistentVolumes from folders of the node, because it has no provisioner. Your own cluster uses its default
@@ -55,7 +53,7 @@ func (s *scene) makeVolumesOf(class, size string, count int) {
 				// Kubernetes does not set the Pod's group on hostPath volumes.
 				"local": map[string]any{"path": folder},
 				"nodeAffinity": map[string]any{"required": map[string]any{"nodeSelectorTerms": []any{map[string]any{
-					"matchExpressions": []any{map[string]any{"key": "kubernetes.io/hostname", "operator": "In", "values": []any{cluster.NodeName}}},
+					"matchExpressions": []any{map[string]any{"key": "kubernetes.io/hostname", "operator": "Exists"}},
 				}}}},
 			},
 		}}

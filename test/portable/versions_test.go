@@ -11,7 +11,7 @@ func TestToolsShareLibraries(t *testing.T) {
 	product := requirements(t, "go.mod")
 	// The product keeps the version of its Kubernetes, because it judges manifests as an API server does.
 	delete(product, "github.com/google/cel-go")
-	for _, tool := range []string{"test/support/tools", "test/support/tools/coredns", "test/support/tools/crd-ref-docs", "test/support/tools/helm-operator"} {
+	for _, tool := range []string{"test/support/tools", "test/support/tools/coredns", "test/support/tools/addons", "test/support/tools/crd-ref-docs", "test/support/tools/helm-operator"} {
 		for library, version := range requirements(t, tool+"/go.mod") {
 			if want, shared := product[library]; shared && version != want {
 				t.Errorf("%s has %s %s, and the product has %s: raise the lower one with go get", tool, library, version, want)

@@ -37,8 +37,12 @@ func newCgroups(folder string) (cgroups, error) {
 	if err := removeStale(); err != nil {
 		return nil, err
 	}
+	return makeCgroups(cgroupName(folder))
+}
+
+// makeCgroups creates a cgroup in each hierarchy, unless it exists.
+func makeCgroups(name string) (cgroups, error) {
 	var groups cgroups
-	name := cgroupName(folder)
 	if unified() {
 		groups = cgroups{filepath.Join(cgroupRoot, name)}
 	} else {
@@ -54,7 +58,7 @@ func newCgroups(folder string) (cgroups, error) {
 		}
 	}
 	for _, group := range groups {
-		if err := os.Mkdir(group, 0o755); err != nil {
+		if err := os.MkdirAll(group, 0o755); err != nil {
 			return nil, fmt.Errorf("cannot make a cgroup: %w", err)
 		}
 		if err := prepareCgroup(group); err != nil {

@@ -26,7 +26,7 @@ const (
 )
 
 const (
-	// NodeName of the only node.
+	// NodeName of the first Node, which has the control plane.
 	NodeName = "node1"
 	// Address of the node, in its own network.
 	Address = "10.89.0.1"

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"sync"
+	"syscall"
 	"time"
 )
 
@@ -19,7 +20,19 @@ type spec struct {
 	arguments []string
 	// after is a file that must exist first.
 	after string
+	start startTime
+	// namespaces are the flags of clone, for a component with Linux namespaces of its own.
+	namespaces uintptr
 }
+
+// A startTime says when a component first starts.
+type startTime int
+
+const (
+	afterAPIServer startTime = iota
+	atOnce
+	byTest
+)
 
 // A component is a program that restarts whenever it ends, until a test stops it.
 type component struct {
@@ -102,6 +115,7 @@ func (c *component) once(ctx context.Context) error {
 	cmd := exec.CommandContext(ctx, c.spec.program, c.spec.arguments...)
 	cmd.Env = append(os.Environ(), "PATH="+c.binaries+":"+os.Getenv("PATH"))
 	cmd.Stdout, cmd.Stderr = log, log
+	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: c.spec.namespaces}
 	c.mutex.Lock()
 	if !c.wanted {
 		c.mutex.Unlock()

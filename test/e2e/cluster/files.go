@@ -15,22 +15,26 @@ var templates embed.FS
 
 // values of the components' configuration files.
 type values struct {
-	Folder, Node, Address, Registry string
-	ServiceRange, PodRange, DNS     string
-	CgroupRoot, ContainerdSocket    string
-	CgroupV1                        bool
+	// Folder is that of the Node.
+	Folder, PKI, NodePodRange    string
+	Node, Address, Registry      string
+	ServiceRange, PodRange, DNS  string
+	CgroupRoot, ContainerdSocket string
+	CgroupV1                     bool
 }
 
 // writeFiles that configure the components.
-func writeFiles(folder string) error {
+func writeFiles(cluster string, of machine) error {
+	folder := of.below(cluster)
 	parsed, err := template.ParseFS(templates, "files/*")
 	if err != nil {
 		return fmt.Errorf("cannot read the configuration files: %w", err)
 	}
 	with := values{
-		Folder: folder, Node: NodeName, Address: Address, Registry: Registry,
+		Folder: folder, PKI: filepath.Join(cluster, "pki"), NodePodRange: of.podRange(),
+		Node: of.name(), Address: of.address(), Registry: Registry,
 		ServiceRange: serviceRange, PodRange: podRange, DNS: dnsAddress,
-		CgroupRoot: "/" + cgroupName(folder), ContainerdSocket: containerdSocket, CgroupV1: !unified(),
+		CgroupRoot: "/" + of.below(cgroupName(cluster)), ContainerdSocket: containerdSocket, CgroupV1: !unified(),
 	}
 	for name, path := range map[string]string{
 		"audit.yaml":      "audit.yaml",

@@ -25,18 +25,36 @@ const unacknowledgedTimeout = "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_
 
 // prepareNetwork gives the node an interface with one address. The interface has no connection to other networks.
 func prepareNetwork(ctx context.Context) error {
-	for _, command := range []string{
+	err := ip(ctx, ownNetwork,
 		"link set lo up",
 		"link add node0 type veth peer name node0-peer",
-		"address add " + Address + "/24 dev node0",
+		"address add "+Address+"/24 dev node0",
 		"link set node0 up",
 		"link set node0-peer up",
-		"route add default dev node0 src " + Address,
-	} {
-		if output, err := exec.CommandContext(ctx, "ip", strings.Fields(command)...).CombinedOutput(); err != nil {
+		"route add default dev node0 src "+Address,
+	)
+	if err != nil {
+		return err
+	}
+	return forwardForPods()
+}
+
+const ownNetwork = "/proc/self/ns/net"
+
+func networkOf(pid int) string { return fmt.Sprintf("/proc/%d/ns/net", pid) }
+
+// ip runs commands of the program ip in a network namespace.
+func ip(ctx context.Context, network string, commands ...string) error {
+	for _, command := range commands {
+		arguments := append([]string{"--net=" + network, "ip"}, strings.Fields(command)...)
+		if output, err := exec.CommandContext(ctx, "nsenter", arguments...).CombinedOutput(); err != nil {
 			return fmt.Errorf("cannot run ip %s: %w: %s", command, err, output)
 		}
 	}
+	return nil
+}
+
+func forwardForPods() error {
 	if err := os.WriteFile("/proc/sys/net/ipv4/ip_forward", []byte("1"), 0o644); err != nil {
 		return fmt.Errorf("cannot forward between Pods: %w", err)
 	}
@@ -61,7 +79,7 @@ func (c *Cluster) Listen(ctx context.Context) (net.Listener, error) {
 
 // inNetworkOf a process, open a socket. The socket stays in that network.
 func inNetworkOf[T any](pid int, open func() (T, error)) (socket T, err error) {
-	namespace, err := os.Open(fmt.Sprintf("/proc/%d/ns/net", pid))
+	namespace, err := os.Open(networkOf(pid))
 	if err != nil {
 		return socket, fmt.Errorf("cannot find the node's network: %w", err)
 	}

@@ -25,7 +25,7 @@ func runNode(ctx context.Context, options Options) error {
 	if err := prepareNetwork(ctx); err != nil {
 		return err
 	}
-	if err := writeFiles(options.Folder); err != nil {
+	if err := writeFiles(options.Folder, firstNode); err != nil {
 		return err
 	}
 	go func() {
@@ -34,23 +34,31 @@ func runNode(ctx context.Context, options Options) error {
 		}
 	}()
 
+	specs := append(controlPlaneSpecs(options), nodeSpecs(options, firstNode)...)
+	for worker := firstNode + 1; worker <= lastWorker; worker++ {
+		if err := routeTo(ctx, worker); err != nil {
+			return err
+		}
+		specs = append(specs, workerSpec(worker))
+	}
 	n := &node{folder: options.Folder, components: map[string]*component{}}
-	for _, spec := range specs(options) {
+	for _, spec := range specs {
 		n.components[spec.name] = newComponent(spec, options)
 	}
-	first := []string{etcd, apiserver, containerd}
-	for _, name := range first {
-		n.components[name].start(ctx)
-	}
+	n.start(ctx, atOnce)
 	if err := waitForReadyz(ctx, filepath.Join(options.Folder, "pki", "admin.kubeconfig")); err != nil {
 		return err
 	}
-	for name, component := range n.components {
-		if name != etcd && name != apiserver && name != containerd && name != OtherAPIServer {
+	n.start(ctx, afterAPIServer)
+	return n.serveControl(ctx)
+}
+
+func (n *node) start(ctx context.Context, when startTime) {
+	for _, component := range n.components {
+		if component.spec.start == when {
 			component.start(ctx)
 		}
 	}
-	return n.serveControl(ctx)
 }
 
 // serveRegistry with the layers on disk, and the list of images in memory.

@@ -37,20 +37,26 @@ type identity struct {
 
 func identities() []identity {
 	client, server := x509.ExtKeyUsageClientAuth, x509.ExtKeyUsageServerAuth
-	return []identity{
+	all := []identity{
 		{name: "apiserver", common: "kube-apiserver", usage: server, hosts: []string{
 			"kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local", "localhost",
 			"127.0.0.1", "10.96.0.1", Address,
 		}},
 		{name: "apiserver-kubelet", common: "kube-apiserver-kubelet-client", group: "system:masters", usage: client},
-		{name: "kubelet-server", common: "system:node:" + NodeName, group: "system:nodes", usage: server, hosts: []string{NodeName, Address, "127.0.0.1"}},
 		{name: "front-proxy-client", common: "front-proxy-client", usage: client},
 		{name: "admin", common: "admin", group: "system:masters", usage: client, kubeconfig: true},
 		{name: "controller-manager", common: "system:kube-controller-manager", usage: client, kubeconfig: true},
 		{name: "scheduler", common: "system:kube-scheduler", usage: client, kubeconfig: true},
-		{name: "kubelet", common: "system:node:" + NodeName, group: "system:nodes", usage: client, kubeconfig: true},
 		{name: "proxy", common: "system:kube-proxy", usage: client, kubeconfig: true},
 	}
+	for node := firstNode; node <= lastWorker; node++ {
+		kubelet := identity{name: node.name(), common: "system:node:" + node.name(), group: "system:nodes"}
+		serving := kubelet
+		kubelet.usage, kubelet.kubeconfig = client, true
+		serving.name, serving.usage, serving.hosts = node.name()+"-server", server, []string{node.name(), node.address()}
+		all = append(all, kubelet, serving)
+	}
+	return all
 }
 
 // An authority signs the cluster's certificates.

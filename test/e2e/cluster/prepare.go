@@ -77,7 +77,7 @@ func missing() []string {
 	var out []string
 	for program, name := range map[string]string{
 		"containerd": "containerd", "runc": "runc", "iptables": "iptables", "conntrack": "conntrack", "dumb-init": "dumb-init",
-		"ip": "iproute2", "nsenter": "util-linux", "mount": "mount", "/usr/lib/cni/bridge": "containernetworking-plugins",
+		"ipset": "ipset", "ip": "iproute2", "nsenter": "util-linux", "mount": "mount", "/usr/lib/cni/bridge": "containernetworking-plugins",
 	} {
 		if _, err := exec.LookPath(program); err != nil {
 			out = append(out, name)

@@ -12,13 +12,14 @@ import (
 	"os/signal"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
 	"syscall"
 
 	"golang.org/x/sys/unix"
 )
 
-// Environment variables that tell the binary of the test its role.
+// Environment variables that tell the binary of the test its role. The role of a worker is its name.
 const (
 	variableRole     = "E2E_ROLE"
 	variableFolder   = "E2E_FOLDER"
@@ -29,17 +30,21 @@ const (
 	roleNode       = "node"
 )
 
+const nodeNamespaces = unix.CLONE_NEWNS | unix.CLONE_NEWPID | unix.CLONE_NEWNET
+
 // Main must be the first call in TestMain. It does not return if this process is a part of a cluster.
 func Main() {
 	var err error
 	options := Options{Folder: os.Getenv(variableFolder), Binaries: os.Getenv(variableBinaries), Keep: os.Getenv(variableKeep) != ""}
-	switch os.Getenv(variableRole) {
+	switch role := os.Getenv(variableRole); role {
+	case "":
+		return
 	case roleSupervisor:
 		err = supervise(context.Background(), options)
 	case roleNode:
 		err = runNode(context.Background(), options)
 	default:
-		return
+		err = runWorker(context.Background(), options, machine(slices.Index(Workers(), role)+1))
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -131,7 +136,7 @@ func startNode(ctx context.Context, options Options) (*exec.Cmd, error) {
 	cmd.Args = []string{"dumb-init", "--", self}
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	cmd.SysProcAttr = &syscall.SysProcAttr{
-		Cloneflags: unix.CLONE_NEWNS | unix.CLONE_NEWPID | unix.CLONE_NEWNET,
+		Cloneflags: nodeNamespaces,
 		Pdeathsig:  unix.SIGKILL,
 	}
 	if err := cmd.Start(); err != nil {

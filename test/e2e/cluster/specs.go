@@ -15,15 +15,18 @@ const (
 	kubelet           = "kubelet"
 	proxy             = "kube-proxy"
 	containerd        = "containerd"
+	networkPolicies   = "network-policies"
 
+	// MetricsServer listens on port 4443 of the first Node. Only a test starts it.
+	MetricsServer = "metrics-server"
 	// OtherAPIServer is a second cluster without nodes. Its data is in the same etcd. Only a test starts it.
 	OtherAPIServer = "other-apiserver"
 )
 
 const containerdSocket = "/run/containerd/containerd.sock"
 
-// specs of all components that run outside of containers.
-func specs(options Options) []spec {
+// controlPlaneSpecs returns the components that only the first Node has.
+func controlPlaneSpecs(options Options) []spec {
 	binary := func(name string) string { return filepath.Join(options.Binaries, name) }
 	in := func(name string) string { return filepath.Join(options.Folder, name) }
 	pki := func(name string) string { return filepath.Join(options.Folder, "pki", name) }
@@ -36,11 +39,11 @@ func specs(options Options) []spec {
 		"--service-account-signing-key-file=" + pki("sa.key"),
 	}
 	return []spec{
-		{name: OtherAPIServer, program: binary(apiserver), arguments: append([]string{
+		{name: OtherAPIServer, start: byTest, program: binary(apiserver), arguments: append([]string{
 			"--etcd-prefix=/other", "--secure-port=6444", "--authorization-mode=RBAC", "--endpoint-reconciler-type=none",
 			"--disable-admission-plugins=ServiceAccount",
 		}, common...)},
-		{name: etcd, program: binary(etcd), arguments: []string{
+		{name: etcd, start: atOnce, program: binary(etcd), arguments: []string{
 			"--name=e2e", "--data-dir=" + in("etcd"), "--log-level=warn",
 			"--listen-client-urls=http://127.0.0.1:2379", "--advertise-client-urls=http://127.0.0.1:2379",
 			"--listen-peer-urls=http://127.0.0.1:2380", "--initial-advertise-peer-urls=http://127.0.0.1:2380",
@@ -48,7 +51,7 @@ func specs(options Options) []spec {
 			// Without fsync, etcd is faster. Its data survives because tests kill only the process, not the machine.
 			"--unsafe-no-fsync=true",
 		}},
-		{name: apiserver, program: binary(apiserver), arguments: append([]string{
+		{name: apiserver, start: atOnce, program: binary(apiserver), arguments: append([]string{
 			"--secure-port=6443", "--authorization-mode=Node,RBAC",
 			// OpenShift enables the second plugin.
 			"--enable-admission-plugins=NodeRestriction,OwnerReferencesPermissionEnforcement",
@@ -71,11 +74,28 @@ func specs(options Options) []spec {
 		{name: scheduler, program: binary(scheduler), arguments: []string{
 			"--kubeconfig=" + pki("scheduler.kubeconfig"), "--bind-address=127.0.0.1", "--leader-elect=false",
 		}},
-		{name: containerd, program: containerd, arguments: []string{"-c", in("containerd.toml")}},
+		{name: MetricsServer, start: byTest, program: binary(MetricsServer), arguments: []string{
+			"--bind-address=" + Address, "--secure-port=4443", "--cert-dir=" + in(MetricsServer), "--metric-resolution=15s",
+			"--kubeconfig=" + pki("admin.kubeconfig"), "--authentication-kubeconfig=" + pki("admin.kubeconfig"),
+			"--authorization-kubeconfig=" + pki("admin.kubeconfig"), "--kubelet-preferred-address-types=InternalIP",
+		}},
+	}
+}
+
+// nodeSpecs returns the components that each Node has.
+func nodeSpecs(options Options, of machine) []spec {
+	binary := func(name string) string { return filepath.Join(options.Binaries, name) }
+	in := func(name string) string { return filepath.Join(of.below(options.Folder), name) }
+	pki := func(name string) string { return filepath.Join(options.Folder, "pki", name) }
+	return []spec{
+		{name: containerd, start: atOnce, program: containerd, arguments: []string{"-c", in("containerd.toml")}},
 		{name: kubelet, program: binary(kubelet), after: containerdSocket, arguments: []string{
-			"--config=" + in("kubelet.yaml"), "--kubeconfig=" + pki("kubelet.kubeconfig"),
-			"--hostname-override=" + NodeName, "--node-ip=" + Address,
+			"--config=" + in("kubelet.yaml"), "--kubeconfig=" + pki(of.name()+".kubeconfig"),
+			"--hostname-override=" + of.name(), "--node-ip=" + of.address(),
 		}},
 		{name: proxy, program: binary(proxy), arguments: []string{"--config=" + in("proxy.yaml")}},
+		{name: networkPolicies, program: binary(networkPolicies), arguments: []string{
+			pki("admin.kubeconfig"), of.name(), serviceRange,
+		}},
 	}
 }

@@ -1,24 +1,16 @@
-# These definitions replace metrics-server. They serve empty lists, which is all that Vald's discoverer needs to keep running.
-apiVersion: apiextensions.k8s.io/v1
-kind: CustomResourceDefinition
-metadata:
-  name: nodes.metrics.k8s.io
-  annotations: {api-approved.kubernetes.io: "unapproved, only for tests"}
-spec:
-  group: metrics.k8s.io
-  names: {kind: NodeMetrics, plural: nodes}
-  scope: Cluster
-  versions:
-  - {name: v1beta1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}
+# metrics-server is a process of the first Node. As a Pod, its restarts would hold up the deletion of all namespaces.
+apiVersion: v1
+kind: Service
+metadata: {name: metrics-server, namespace: kube-system}
+spec: {type: ExternalName, externalName: node1}
 ---
-apiVersion: apiextensions.k8s.io/v1
-kind: CustomResourceDefinition
-metadata:
-  name: pods.metrics.k8s.io
-  annotations: {api-approved.kubernetes.io: "unapproved, only for tests"}
+apiVersion: apiregistration.k8s.io/v1
+kind: APIService
+metadata: {name: v1beta1.metrics.k8s.io}
 spec:
   group: metrics.k8s.io
-  names: {kind: PodMetrics, plural: pods}
-  scope: Namespaced
-  versions:
-  - {name: v1beta1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}
+  version: v1beta1
+  groupPriorityMinimum: 100
+  versionPriority: 100
+  insecureSkipTLSVerify: true
+  service: {name: metrics-server, namespace: kube-system, port: 4443}

@@ -114,6 +114,10 @@ for tool in "$@"; do
       module=$here/coredns
       package=.
       ;;
+    network-policies | metrics-server)
+      module=$here/addons
+      package=./$tool
+      ;;
     csi-driver)
       module=$here/csi
       package=.

@@ -4,10 +4,10 @@ address: {{ .Address }}
 authentication:
   anonymous: {enabled: false}
   webhook: {enabled: true}
-  x509: {clientCAFile: {{ .Folder }}/pki/ca.crt}
+  x509: {clientCAFile: {{ .PKI }}/ca.crt}
 authorization: {mode: Webhook}
-tlsCertFile: {{ .Folder }}/pki/kubelet-server.crt
-tlsPrivateKeyFile: {{ .Folder }}/pki/kubelet-server.key
+tlsCertFile: {{ .PKI }}/{{ .Node }}-server.crt
+tlsPrivateKeyFile: {{ .PKI }}/{{ .Node }}-server.key
 healthzBindAddress: 127.0.0.1
 containerRuntimeEndpoint: unix://{{ .ContainerdSocket }}
 {{- if .CgroupV1 }}

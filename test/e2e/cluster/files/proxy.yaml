@@ -3,7 +3,7 @@ kind: KubeProxyConfiguration
 bindAddress: {{ .Address }}
 healthzBindAddress: 127.0.0.1:10256
 metricsBindAddress: 127.0.0.1:10249
-clientConnection: {kubeconfig: {{ .Folder }}/pki/proxy.kubeconfig}
+clientConnection: {kubeconfig: {{ .PKI }}/proxy.kubeconfig}
 hostnameOverride: {{ .Node }}
 mode: iptables
 clusterCIDR: {{ .PodRange }}
