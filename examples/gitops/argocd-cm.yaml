@@ -80,7 +80,7 @@ data:
     end
     -- Vald can answer although its index manager fails. Earlier releases have no ServerReady.
     local server, upgrade = condition("ServerReady"), condition("UpgradeBlocked")
-    local fails = {NoNodeWithLabels = true, NoSuchStorageClass = true, ValdPodFailing = true}
+    local fails = {NodeLost = true, NoNodeWithLabels = true, NoSuchStorageClass = true, ValdPodFailing = true}
     local waits = {ValdNotReady = true, ValdUpdating = true, ValdNotObserved = true}
     if fails[server.reason or ""] then return because("Degraded", server) end
     if upgrade.status == "True" then return because("Degraded", upgrade) end

@@ -51,7 +51,7 @@ spec:
         c.type in ['WaitingCreateVrs', 'Completed'] && status.phase != 'WaitingClusterCreate')) ||
       status.?phase.orValue('') == 'Completed' &&
         status.conditions.exists(c,
-          c.type == 'ServerReady' && c.reason in ['NoNodeWithLabels', 'NoSuchStorageClass', 'ValdPodFailing'] ||
+          c.type == 'ServerReady' && c.reason in ['NodeLost', 'NoNodeWithLabels', 'NoSuchStorageClass', 'ValdPodFailing'] ||
           c.type == 'UpgradeBlocked' && c.status == 'True' ||
           c.type == 'BackupReady' && c.status == 'False' ||
           c.type == 'SwitchPending' && c.reason == 'OldClusterUnreachable')

@@ -18,6 +18,17 @@ spec:
             summary: "Chroma {{ $labels.namespace }}/{{ $labels.chroma }} is down"
             description: "See the cause: kubectl chroma explain {{ $labels.chroma }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromadown
+        - alert: ChromaNodeLost
+          # It does not wait, because nothing replaces the server until an administrator acts.
+          expr: |
+            count by (namespace, chroma, valdoperatorrelease) (
+              {__name__=~"kube_(chroma|valdoperatorrelease)_status_condition", type="ServerReady", reason="NodeLost"}
+            )
+          labels: {severity: critical}
+          annotations:
+            summary: "A Node of {{ $labels.namespace }}/{{ $labels.chroma }}{{ $labels.valdoperatorrelease }} does not respond"
+            description: "See the Node and the next command: kubectl chroma status {{ $labels.chroma }}{{ with $labels.valdoperatorrelease }}vor/{{ . }}{{ end }} -n {{ $labels.namespace }}"
+            runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromanodelost
         - alert: ChromaGatewayFailedRequests
           # A client that left has given up itself. A hibernated Chroma holds no requests.
           expr: |

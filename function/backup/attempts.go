@@ -59,13 +59,17 @@ func backupPhase(pod corev1.Pod) corev1.PodPhase {
 }
 
 // lingers says whether the CronJob waits only for Pods whose backup has ended. The sidecar of a service mesh keeps them
-// running.
+// running, and an evicted Pod stays on a lost Node.
 func (b Backups) lingers() bool {
 	active := ptr.Deref(b.cronJob, batchv1.CronJob{}).Status.Active
+	works := func(pod corev1.Pod) bool {
+		return pod.DeletionTimestamp == nil && !protocol.Lingers(pod, chroma.ComponentBackup)
+	}
 	for _, job := range active {
-		if !slices.ContainsFunc(b.pods, func(pod corev1.Pod) bool {
-			return pod.Labels[batchv1.JobNameLabel] == job.Name && protocol.Lingers(pod, chroma.ComponentBackup)
-		}) {
+		left := slices.DeleteFunc(slices.Clone(b.pods), func(pod corev1.Pod) bool {
+			return pod.Labels[batchv1.JobNameLabel] != job.Name || protocol.Ended(&pod)
+		})
+		if len(left) == 0 || slices.ContainsFunc(left, works) {
 			return false
 		}
 	}

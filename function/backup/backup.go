@@ -17,6 +17,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/admission"
 	"github.com/function-chroma/function-chroma/function/feature"
+	"github.com/function-chroma/function-chroma/function/nodes"
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
@@ -148,6 +149,7 @@ func (b Backups) Decide(in feature.Input, server Server, remembered Attempts) (f
 		resources = append(resources, protocol.Applied(chroma.RoleBackupService, Service(b.Name, b.Namespace)))
 	}
 	result, attempts := feature.Result{Resources: in.Writable(resources...)}, b.attempts(remembered, in.Now)
+	result.Questions = nodes.Questions(b.pods...)
 	found := finding.First(b.Table().WriteFinding(in.State, result.Resources), b.finding(in, server, attempts))
 	if found.None() {
 		return result, attempts
@@ -158,7 +160,7 @@ func (b Backups) Decide(in feature.Input, server Server, remembered Attempts) (f
 		status = metav1.ConditionTrue
 	case finding.BackupPending, finding.BackupDisabled:
 		status = metav1.ConditionUnknown
-	case finding.BackupNeedsSecret, finding.BackupNeedsAccount:
+	case finding.BackupNeedsSecret, finding.BackupNeedsAccount, finding.NodeLost:
 		result.TTL = feature.TTLWaiting
 	}
 	facts := finding.Facts{"cronjob": b.name()}
@@ -221,7 +223,7 @@ func (b Backups) finding(in feature.Input, server Server, last Attempts) finding
 	case b.cronJob != nil && ptr.Deref(b.cronJob.Spec.Suspend, false) && !server.Spec.Hibernate:
 		return finding.New(finding.BackupSuspended, nil)
 	}
-	found := last.finding(b.Kind)
+	found := finding.First(nodes.Finding(in.Names, b.pods...), last.finding(b.Kind))
 	if found.Reason == finding.BackupPending && b.cronJob == nil {
 		found.Detail = server.Delay
 	}

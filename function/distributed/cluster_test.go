@@ -221,6 +221,15 @@ func (c *cluster) pass() reconcile.Result {
 	if err != nil {
 		c.t.Fatal(err)
 	}
+	for question, asked := range answer.Requirements {
+		if asked.Kind == "Node" { // Only the Pods name their Nodes, so that takes a third call.
+			first.Requirements[question] = asked
+			request.Required = c.required(first.Requirements)
+			if answer, err = distributed.Decide(request, c.checks); err != nil {
+				c.t.Fatal(err)
+			}
+		}
+	}
 	if !reflect.DeepEqual(first.Requirements, answer.Requirements) {
 		c.t.Errorf("the second call asks for other objects than the first: %v, then %v", first.Requirements, answer.Requirements)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/feature"
+	"github.com/function-chroma/function-chroma/function/nodes"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -48,7 +49,8 @@ func Decide(request reconcile.Request, checks Checks) (reconcile.Result, error) 
 		return reconcile.Result{}, err
 	}
 	refused := s.refusedWrite(resources)
-	server := finding.First(s.outageFinding(), s.serverFinding(course, refused))
+	// A lost Node comes first, because it can be the cause of all the rest.
+	server := finding.First(nodes.Finding(s.Required, s.unreadyPods()...), s.outageFinding(), s.serverFinding(course, refused))
 	door, routing := s.decideFrontDoor(course, server)
 	if routing.ToGateway {
 		if err := routeToGateway(resources, s.Name); err != nil {

@@ -16,11 +16,23 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// overdue is how long a Pod may outlive its grace period before its node counts as lost.
+// overdue is how long a Pod may outlive its grace period before the condition names it.
 const overdue = 30 * time.Second
 
 // noPod: a quota or a policy may refuse Pods. Only an event of what creates them shows that.
 const noPod = "It has no Pod yet."
+
+// unreadyPods returns the Pods of all components and migrations that are not ready, in no order.
+func (w world) unreadyPods() (unready []corev1.Pod) {
+	for _, pods := range w.pods {
+		for i := range pods {
+			if !podReady(pods[i]) {
+				unready = append(unready, pods[i])
+			}
+		}
+	}
+	return unready
+}
 
 // componentFinding says why a component is not ready.
 func (s system) componentFinding(component chart.Component) finding.Finding {
@@ -31,7 +43,7 @@ func (s system) componentFinding(component chart.Component) finding.Finding {
 	}
 	pods, answered := s.pods[askPods(component.Name)]
 	if component.Kind == chart.StatefulSet {
-		if stuck := finding.First(s.podStays(pods), s.rolloutStuck(component, pods)); !stuck.None() {
+		if stuck := finding.First(s.podStays(starting, pods), s.rolloutStuck(component, pods)); !stuck.None() {
 			return stuck
 		}
 	}
@@ -79,11 +91,12 @@ func (s system) secretsFinding(pod corev1.Pod) finding.Finding {
 
 // podStays names a Pod that should be gone. A StatefulSet creates no other in its place before, and a restart of the work
 // queue waits for it, too.
-func (s system) podStays(pods []corev1.Pod) finding.Finding {
+func (s system) podStays(starting finding.Finding, pods []corev1.Pod) finding.Finding {
 	for _, pod := range pods {
 		// The deletionTimestamp is the end of the grace period.
 		if pod.DeletionTimestamp != nil && s.Now.Sub(pod.DeletionTimestamp.Time) >= overdue {
-			return finding.New(finding.NodeLost, finding.Facts{"pod": pod.Name, "node": pod.Spec.NodeName}).On("Pod", pod.Name)
+			starting.Detail = "Its old Pod " + pod.Name + " has not ended after its grace period."
+			return starting
 		}
 	}
 	return finding.Finding{}

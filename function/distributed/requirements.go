@@ -6,6 +6,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/nodes"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	parts "github.com/function-chroma/function-chroma/function/workload"
@@ -32,7 +33,7 @@ func requiredKind(object chart.Object) (kind, apiVersion string) {
 }
 
 // requirements of the next call. They depend only on what is observed, so that the second call of a reconciliation asks
-// for the same as the first.
+// for the same as the first. Only the Nodes of Pods that are not ready need a third call.
 func (s system) requirements() map[string]reconcile.Requirement {
 	out := map[string]reconcile.Requirement{}
 	spec := s.chroma.Spec.Distributed
@@ -44,6 +45,7 @@ func (s system) requirements() map[string]reconcile.Requirement {
 	}
 	ask(askPostgresSecret, "v1", "Secret", spec.Postgres.CredentialsSecret.Name, nil)
 	ask(askBucketSecret, "v1", "Secret", spec.ObjectStorage.S3.CredentialsSecret.Name, nil)
+	maps.Copy(out, nodes.Questions(s.unreadyPods()...))
 	maps.Copy(out, s.door.questions(s.writes))
 	maps.Copy(out, s.backups.Questions(s.writes))
 	if s.chroma.Spec.Access != nil || s.chroma.Spec.Backup != nil {

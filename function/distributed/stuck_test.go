@@ -99,7 +99,11 @@ func TestRestartWaitsForPodOnLostNode(t *testing.T) {
 	if got := c.condition(finding.ServerReady); got.Reason != finding.ComponentsStarting || !strings.Contains(got.Message, "when its old Pod is gone") {
 		t.Errorf("within its grace period it is waited for, got %+v", got)
 	}
-	c.after(20 * time.Second)
+	if c.after(20 * time.Second); c.condition(finding.ServerReady).Reason != finding.ComponentsStarting {
+		t.Errorf("a Pod that stays does not show a lost Node, got %+v", c.condition(finding.ServerReady))
+	}
+	c.add("v1", "Node", "node-7", map[string]any{}).SetNamespace("")
+	c.pass()
 	got := c.condition(finding.ServerReady)
 	if got.Reason != finding.NodeLost || got.Finding.Facts["node"] != "node-7" {
 		t.Errorf("then a user is asked for help, got %+v", got)

@@ -68,7 +68,8 @@ type decision struct {
 
 func (a assessment) decide() decision {
 	size := a.volume.planSize(a.storageClass, a.answers[askStorageClass].Answered, a.memory.refusals.size, a.Now)
-	d := decision{pod: a.podPlan(), size: size, record: a.record, volume: a.volumeStatus()}
+	pod := a.podPlan().withNode(a.pod.object(), a.answers)
+	d := decision{pod: pod, size: size, record: a.record, volume: a.volumeStatus()}
 	if d.pod.next != nil {
 		d.record = d.record.raised(*d.pod.next)
 	}

@@ -1,12 +1,14 @@
 package singlenode
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/nodes"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -18,7 +20,7 @@ import (
 func (a assessment) guard(plan podPlan) podPlan {
 	plan.server = finding.Finding{}
 	if node := a.memory.pod.node; node != "" {
-		plan.questions[askNode] = askForNode(node)
+		plan.questions[askNode] = nodes.Requirement(node)
 		plan.server = a.lostNode(node)
 	}
 	if plan.server.None() && a.mayHaveRival() {
@@ -78,18 +80,38 @@ func rival(neighbours []corev1.Pod, pvc string) finding.Finding {
 	return finding.New(finding.PVCInUse, nil).On("Pod", slices.Min(rivals))
 }
 
-// lostNode does not respond, so the last server may still run there. The wait ends when the node is Ready or deleted,
-// or has the taint out-of-service. An administrator sets this taint when the node is shut down.
+// lostNode says whether the last server may still run on a Node that does not respond.
 func (w world) lostNode(name string) finding.Finding {
-	switch {
-	case !w.answers[askNode].Answered, w.node != nil && w.node.GetName() != name:
+	switch nodes.StateIn(w.answers[askNode], name) {
+	case nodes.Unanswered:
 		return finding.New(finding.Observing, nil)
-	case w.node == nil,
-		slices.ContainsFunc(w.node.Spec.Taints, func(t corev1.Taint) bool { return t.Key == corev1.TaintNodeOutOfService }),
-		slices.ContainsFunc(w.node.Status.Conditions, func(c corev1.NodeCondition) bool {
-			return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
-		}):
+	case nodes.Lost:
+		return finding.New(finding.NodeLost, finding.Facts{"node": name})
+	default:
 		return finding.Finding{}
 	}
-	return finding.New(finding.NodeLost, finding.Facts{"node": name})
+}
+
+// withNode explains a Pod that is not ready by its Node, if that is lost or shut down. The status of such a Pod is old.
+func (plan podPlan) withNode(pod *corev1.Pod, answers map[string]reconcile.Found) podPlan {
+	if pod == nil {
+		return plan
+	}
+	questions := nodes.Questions(*pod)
+	if len(questions) == 0 {
+		return plan
+	}
+	maps.Copy(questions, plan.questions)
+	plan.questions, plan.ttl = questions, min(plan.ttl, ttlWaiting)
+	switch nodes.StateOf(pod, answers) {
+	case nodes.Lost:
+		plan.server, plan.ttl = nodes.Finding(answers, *pod), ttlWaiting
+	case nodes.ShutDown:
+		plan.ttl = ttlSlowStop
+		plan.server = finding.Finding{
+			Reason: finding.Evicted, Detail: "The Node is deleted or out of service, so Kubernetes removes the Pod.",
+		}
+	case nodes.Unanswered, nodes.Ready:
+	}
+	return plan
 }

@@ -51,7 +51,6 @@ type world struct {
 	service *corev1.Service
 	// neighbours are all Pods of the namespace.
 	neighbours []corev1.Pod
-	node       *corev1.Node
 	// rules are the quotas and LimitRanges of the namespace.
 	rules admission.Rules
 
@@ -126,7 +125,6 @@ func (w *world) readServer() error {
 		w.readPod(w.composedOrNamed(w.Observed[chroma.RolePod], chroma.RolePod)),
 		reconcile.DecodeOptional(w.Observed[chroma.RoleService], &w.service),
 		reconcile.DecodeOptional(w.answers[askPVC].Object(), &w.pvc),
-		reconcile.DecodeOptional(w.answers[askNode].Object(), &w.node),
 		reconcile.DecodeOptional(w.answers[askStorageClass].Object(), &w.storageClass),
 		rulesErr, neighboursErr,
 	)

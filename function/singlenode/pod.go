@@ -15,6 +15,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/admission"
 	"github.com/function-chroma/function-chroma/function/compaction"
+	"github.com/function-chroma/function-chroma/function/nodes"
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
@@ -201,7 +202,7 @@ func (a assessment) replace() podPlan {
 		return plan
 	}
 	if node := a.pod.Spec.NodeName; node != "" {
-		plan.questions[askNode] = askForNode(node)
+		plan.questions[askNode] = nodes.Requirement(node)
 		plan.blocked = a.lostNode(node)
 		if !plan.blocked.None() {
 			return plan
@@ -245,7 +246,7 @@ func (a assessment) waitForEnd() podPlan {
 	// The timestamp of a deletion is its end, with the grace period.
 	overdue := a.Now.Sub(a.pod.GetDeletionTimestamp().Time)
 	if node := a.pod.Spec.NodeName; node != "" && (overdue > 0 || a.record.attempt.Pending()) {
-		plan.questions = map[string]reconcile.Requirement{askNode: askForNode(node)}
+		plan.questions = map[string]reconcile.Requirement{askNode: nodes.Requirement(node)}
 		if lost := a.lostNode(node); lost.Reason == finding.NodeLost {
 			plan.server = lost
 		}

@@ -60,10 +60,6 @@ func ReadOfAnswers() map[string][]string {
 	}
 }
 
-func askForNode(name string) reconcile.Requirement {
-	return reconcile.Requirement{APIVersion: "v1", Kind: "Node", Name: name}
-}
-
 func askForStorageClass(name string) map[string]reconcile.Requirement {
 	return map[string]reconcile.Requirement{
 		askStorageClass: {APIVersion: "storage.k8s.io/v1", Kind: "StorageClass", Name: name},

@@ -7,6 +7,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/compaction"
+	"github.com/function-chroma/function-chroma/function/nodes"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -63,7 +64,7 @@ func (a assessment) restart(plan podPlan) (podPlan, heldRestart) {
 // restartIfPossible asks the cluster whether the next Pod would start, with the agent.
 func (a assessment) restartIfPossible(plan podPlan) (podPlan, heldRestart) {
 	next, questions := a.target.candidate, a.askForAgent()
-	questions[askNode] = askForNode(a.pod.Spec.NodeName)
+	questions[askNode] = nodes.Requirement(a.pod.Spec.NodeName)
 	obstacle := finding.First(a.missing(a.blueprint.spec, questions), a.withoutAccess(), a.lostNode(a.pod.Spec.NodeName))
 	maps.Copy(questions, plan.questions)
 	plan.questions, plan.ttl = questions, min(plan.ttl, ttlWaiting)

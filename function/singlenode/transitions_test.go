@@ -11,6 +11,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/ledger"
@@ -125,9 +126,10 @@ func TestTransitions(t *testing.T) {
 	}
 	nodeIs := func(ready corev1.ConditionStatus) func(*assessment) {
 		return func(a *assessment) {
-			a.answers = map[string]reconcile.Found{askNode: {Answered: true}}
-			a.node = &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node"}}
-			a.node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: ready}}
+			node := corev1.Node{TypeMeta: metav1.TypeMeta{Kind: "Node"}, ObjectMeta: metav1.ObjectMeta{Name: "node"}}
+			node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: ready}}
+			found := []*unstructured.Unstructured{reconcile.Convert[unstructured.Unstructured](node)}
+			a.answers = map[string]reconcile.Found{askNode: {Answered: true, Objects: found}}
 		}
 	}
 	cases := map[string]struct {

@@ -71,8 +71,7 @@ func (f *follower) look(ctx context.Context) (state string, done bool, err error
 		f.pod, f.printed, f.finished, f.document, f.unread = name, 0, false, "", 0
 	}
 	if last.isLost() {
-		return fmt.Sprintf("the Job waits for Pod %s, whose Node %s does not answer. To continue on another Node: "+
-			"kubectl delete pod -n %s %[1]s --force", f.pod, last.pod.Spec.NodeName, f.job.GetNamespace()), done, nil
+		return last.lostState(), done, nil
 	}
 	if !last.started() {
 		return "waiting for Pod " + f.pod + f.warning(ctx, last.object), done, nil
@@ -152,12 +151,16 @@ func (f *follower) warning(ctx context.Context, about *unstructured.Unstructured
 
 // Await the end of a Job, without its log. What it does is a part of messages.
 func Await(ctx context.Context, o *change.Options, object *unstructured.Unstructured, container string, timeout time.Duration, what string) (end End, err error) {
-	err = o.Wait(ctx, timeout, what, func(ctx context.Context) (done bool, err error) {
+	err = o.Watch(ctx, timeout, what, func(ctx context.Context) (state string, done bool, err error) {
 		now, err := read(ctx, o.Cluster, object, container)
-		if err == nil {
-			end, done = now.end()
+		if err != nil {
+			return "", false, err
 		}
-		return done, err
+		end, done = now.end()
+		if last := len(now.attempts) - 1; last >= 0 && now.attempts[last].isLost() {
+			return now.attempts[last].lostState(), done, nil
+		}
+		return "waiting for " + what, done, nil
 	})
 	return end, err
 }

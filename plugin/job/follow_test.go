@@ -49,7 +49,7 @@ func attempts(condition string, codes []exit.Code) http.HandlerFunc {
 					state = `{"running":{}}`
 				}
 				pods = append(pods, fmt.Sprintf(
-					`{"metadata":{"name":"%d"},"status":{"conditions":[{"type":"Ready","status":%q}],"containerStatuses":[{"name":"copy","state":%s}]}}`, i, ready, state))
+					`{"metadata":{"name":"%d","namespace":"default"},"status":{"conditions":[{"type":"Ready","status":%q}],"containerStatuses":[{"name":"copy","state":%s}]}}`, i, ready, state))
 			}
 			fmt.Fprintf(w, `{"apiVersion":"v1","kind":"PodList","items":[%s]}`, strings.Join(pods, ","))
 		default:

@@ -117,10 +117,18 @@ func (a attempt) started() bool { return a.state().Running != nil || a.ended() !
 // ended is nil while the container has not ended.
 func (a attempt) ended() *corev1.ContainerStateTerminated { return a.state().Terminated }
 
-// isLost says whether the node controller has marked the Pod as unready. A kubelet would give a reason.
+// isLost says whether the node controller has marked the Pod as unready. A kubelet would give a reason. A Pod
+// that was never ready shows its lost Node only by its eviction.
 func (a attempt) isLost() bool {
 	ready := live.ConditionOf(a.object, string(corev1.PodReady))
-	return a.state().Running != nil && ready.Status == "False" && ready.Reason == ""
+	evicted := live.ConditionOf(a.object, string(corev1.DisruptionTarget)).Reason == "DeletionByTaintManager"
+	return a.state().Running != nil && ready.Status == "False" && ready.Reason == "" ||
+		evicted && !a.started() && !protocol.Ended(&a.pod)
+}
+
+func (a attempt) lostState() string {
+	return fmt.Sprintf("the Job waits for Pod %s, whose Node %s does not answer. To continue on another Node: "+
+		"kubectl delete pod -n %s %[1]s --force", a.pod.Name, a.pod.Spec.NodeName, a.pod.Namespace)
 }
 
 func (a attempt) endedWith(code exit.Code) bool {

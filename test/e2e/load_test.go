@@ -178,13 +178,19 @@ func (c loadClient) send(ctx context.Context, server *client.Client, stop <-chan
 // underLoad makes a change while new clients send requests. None may fail.
 func (a *application) underLoad(what string, change func()) {
 	a.Helper()
+	a.sendDuring(a.Context(), change, func(tallies []tally) { a.reportLoad(what, tallies) })
+}
+
+// sendDuring lets new clients send requests during a change, and then passes on their tallies.
+func (a *application) sendDuring(ctx context.Context, change func(), report func([]tally)) {
+	a.Helper()
 	var group sync.WaitGroup
 	clients, stop := a.clients(), make(chan struct{})
 	tallies := make([]tally, len(clients))
 	for i, one := range clients {
 		via := a.connect(a.token, one.keepAlive)
 		group.Go(func() {
-			tallies[i] = one.send(a.Context(), client.NewVia(a.address, via), stop)
+			tallies[i] = one.send(ctx, client.NewVia(a.address, via), stop)
 			via.CloseIdleConnections() // A stopping gateway would wait for them.
 		})
 	}
@@ -192,7 +198,7 @@ func (a *application) underLoad(what string, change func()) {
 	defer func() {
 		close(stop)
 		group.Wait()
-		a.reportLoad(what, tallies)
+		report(tallies)
 	}()
 	time.Sleep(time.Second / 2) // The clients connect before the change.
 	change()

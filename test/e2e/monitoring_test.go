@@ -192,7 +192,7 @@ func (s *scene) queries() (found []string) {
 	s.readExample("alerts.yaml", &rules)
 	s.readExample("dashboard.json", &dashboard)
 	healthy := strings.NewReplacer("> 0.82", "> 0", "> 0.8", "> 0", "== 0", ">= 0", "!= 0", ">= 0", " offset 15m", "",
-		`, status="False"`, "", `reason="ServerStalled"`, `reason="Intact"`)
+		`, status="False"`, "", `reason="ServerStalled"`, `reason="Intact"`, `reason="NodeLost"`, `reason="PodReady"`)
 	for _, rule := range rules.Spec.Groups[0].Rules {
 		found = append(found, healthy.Replace(rule.Expr))
 	}

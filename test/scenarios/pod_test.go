@@ -99,6 +99,23 @@ func TestEvictedPodIsReplaced(t *testing.T) {
 	}
 }
 
+// The Node is NotReady after 40 s, and Kubernetes evicts the Pod five minutes later.
+func TestLostNodeIsNamedUntilItReturns(t *testing.T) {
+	skip.Slow(t)
+	for _, away := range []time.Duration{time.Minute, 7 * time.Minute} {
+		w := ready(t, image159)
+		w.SetNodeLost("node-1", true)
+		w.Advance(45 * time.Second)
+		for end := w.Now().Add(away); w.Now().Before(end); w.Advance(5 * time.Second) {
+			w.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.NodeLost)
+		}
+		w.says(finding.ServerReady, "Pod demo-1", "kubectl taint node node-1 ")
+		w.SetNodeLost("node-1", false)
+		w.Advance(20 * time.Second)
+		w.want("demo", finding.ServerReady, metav1.ConditionTrue, finding.PodReady)
+	}
+}
+
 func TestPodOnLostNodeIsKept(t *testing.T) {
 	skip.Slow(t)
 	w := ready(t, image158)

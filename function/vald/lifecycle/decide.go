@@ -14,7 +14,7 @@ import (
 
 // Times to the next reconciliation.
 const (
-	// ttlSettled: only the template's ConfigMap, the Nodes and the Pods can change. Crossplane does not watch them.
+	// ttlSettled: only the template's ConfigMap and the Nodes can change. Crossplane does not watch them.
 	ttlSettled = time.Minute
 	// ttlRequired while something has to change that Crossplane does not watch.
 	ttlRequired = 10 * time.Second
@@ -58,7 +58,7 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 		return reconcile.Result{}, err
 	}
 	own.TTL = outcomes[len(outcomes)-1].ttl
-	if slices.ContainsFunc(desired, w.isChanging) {
+	if slices.ContainsFunc(desired, w.hasLocalPods) {
 		own.TTL = min(own.TTL, ttlRequired)
 	}
 	merged := feature.Merge(own, backups)
@@ -92,10 +92,9 @@ func (w world) wishedResources(wishes []wish) (resources []protocol.Resource) {
 	return resources
 }
 
-// isChanging says whether local Pods or PVCs have yet to change. Crossplane watches neither.
-func (w world) isChanging(of wish) bool {
-	return !w.Settings.Vald.DeliverObjects && wasDeployed(of.existing.resource) &&
-		(of.health.Finding.Level() != finding.Good || len(pvcsToRecord(of)) > 0)
+// hasLocalPods says whether Vald runs in this cluster. Crossplane does not watch its Pods, so no event tells of a lost Node.
+func (w world) hasLocalPods(of wish) bool {
+	return !w.Settings.Vald.DeliverObjects && wasDeployed(of.existing.resource)
 }
 
 // warningsOf leaves out OnlyInMemory, which is the default and no event.

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/function/nodes"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/vald"
@@ -65,6 +66,7 @@ func (w world) requirementsOfWishes(wishes []wish, auxiliaries map[string]protoc
 	}
 	for _, wish := range wishes {
 		maps.Copy(required, schedulingQuestions(wish))
+		maps.Copy(required, nodes.Questions(wish.existing.pods...))
 	}
 	for role, object := range auxiliaries {
 		if w.Observed[role] == nil {

@@ -43,12 +43,14 @@ func TestRefusedWriteDoesNotStopOthers(t *testing.T) {
 	c.now = c.now.Add(10 * time.Second)
 	c.pass(t) // Tried, and refused.
 	c.pass(t)
-	if answer = c.pass(t); answer.TTL != 20*time.Second {
-		t.Fatalf("refused again: want to retry after 20 s, got %s", answer.TTL)
-	}
+	c.pass(t)
 
 	c.forbidden = nil
-	c.now = c.now.Add(20 * time.Second)
+	c.now = c.now.Add(19 * time.Second)
+	if answer = c.pass(t); answer.TTL != time.Second || len(c.names("ValdRelease")) != 3 {
+		t.Fatalf("refused again: want to retry after 20 s, got %v after 19 s, and %s more", c.names("ValdRelease"), answer.TTL)
+	}
+	c.now = c.now.Add(time.Second)
 	c.pass(t)
 	if answer = c.pass(t); short(answer) != atRest || len(c.status(t).Retries) != 0 {
 		t.Errorf("allowed: want %s and no retry, got %s and %v", atRest, short(answer), c.status(t).Retries)

@@ -7,9 +7,11 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/function-chroma/function-chroma/function/nodes"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/vald/health"
@@ -63,6 +65,12 @@ func (w world) health(of wish) health.Verdict {
 			seen.Served = 0
 		}
 	}
+	// The status of a Pod on a lost Node is old, so it explains nothing.
+	ofAgents := slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool { return pod.Labels[values.LabelApp] != agents.Name })
+	if lost := nodes.Finding(w.Required, ofAgents...); !lost.None() {
+		return health.Verdict{State: health.Down, Finding: lost}
+	}
+	seen.Failure = finding.First(nodes.Finding(w.Required, pods...), seen.Failure)
 	return health.Judge(seen)
 }
 

@@ -2,6 +2,7 @@ package lifecycle
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -52,6 +53,23 @@ func TestUnreadyPodHasCause(t *testing.T) {
 				t.Errorf("want a complete Vald that is not ready, got %s, ready: %t. -want, +got:\n%s", short(answer), answer.Ready, diff)
 			}
 		})
+	}
+}
+
+func TestLostNodeIsNamed(t *testing.T) {
+	for app, want := range map[string]string{"vald-agent": "False/NodeLost", "vald-manager-index": "True/NodeLost"} {
+		c := oneCluster(true)
+		if answer := c.run(t); answer.TTL > 10*time.Second {
+			t.Errorf("a lost Node would show only after %s", answer.TTL)
+		}
+		c.clusters.frozen = true
+		c.put(`{apiVersion: v1, kind: Node, metadata: {name: a}, status: {conditions: [{type: Ready, status: Unknown}]}}`)
+		c.put(`{apiVersion: v1, kind: Pod, spec: {nodeName: a}, metadata: {name: ` + app + `-0, namespace: search-prod,
+  labels: {app: ` + app + `, app.kubernetes.io/name: vald, app.kubernetes.io/instance: search-prod-green-a}}}`)
+		got := conditionOf(c.run(t), finding.ServerReady)
+		if fmt.Sprintf("%s/%s", got.Status, got.Reason) != want || !strings.Contains(got.Message, "kubectl taint node a ") {
+			t.Errorf("%s: want %s with its command, got %+v", app, want, got)
+		}
 	}
 }
 

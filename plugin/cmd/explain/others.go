@@ -41,6 +41,7 @@ func alerts() []finding.Entry {
 	const overdue = "For 15 minutes, the last backup has been failed, incomplete or an hour late."
 	return []finding.Entry{
 		entry("ChromaDown", "The server has not been ready for 5 minutes.", cause),
+		entry("ChromaNodeLost", "A Node with a Pod of a Chroma or a Vald does not respond.", cause),
 		entry("ChromaGatewayFailedRequests", "The gateway has given up requests: the server was away for too long, the gateway was full, or the server crashed during a write.",
 			do("To see why the server was away", "kubectl chroma status NAME -n NAMESPACE --verbose"),
 			do("To raise spec.gateway.holdTimeout or spec.gateway.replicas", "kubectl edit chroma NAME -n NAMESPACE")),

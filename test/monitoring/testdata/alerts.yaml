@@ -23,6 +23,30 @@ tests:
               summary: "Chroma apps/demo is down"
               description: "See the cause: kubectl chroma explain demo -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromadown
+  - name: ChromaNodeLost
+    interval: 1m
+    input_series:
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="demo", type="ServerReady", status="False", reason="NodeLost"}'
+        values: _x2 0x5
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="other", type="BackupReady", status="False", reason="NodeLost"}'
+        values: 0x7
+      - series: 'kube_valdoperatorrelease_status_condition{namespace="apps", valdoperatorrelease="search", type="ServerReady", status="False", reason="NodeLost"}'
+        values: _x2 0x5
+    alert_rule_test:
+      - {eval_time: 1m, alertname: ChromaNodeLost}
+      - eval_time: 2m
+        alertname: ChromaNodeLost
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: apps, chroma: demo}
+            exp_annotations:
+              summary: "A Node of apps/demo does not respond"
+              description: "See the Node and the next command: kubectl chroma status demo -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromanodelost
+          - exp_labels: {severity: critical, namespace: apps, valdoperatorrelease: search}
+            exp_annotations:
+              summary: "A Node of apps/search does not respond"
+              description: "See the Node and the next command: kubectl chroma status vor/search -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromanodelost
   - name: ChromaGatewayFailedRequests
     interval: 1m
     input_series:

@@ -66,6 +66,7 @@ func (f *Faults) watchLost(lost *unstructured.Unstructured) {
 			"type": "Ready", "status": "Unknown", "reason": "NodeStatusUnknown", "message": "Kubelet stopped posting node status.", "lastTransitionTime": f.cluster.Now().Format(time.RFC3339),
 		}}}
 		_, _ = f.cluster.Store().Update(changed, store.Options{Actor: simulator.ActorNodes, Manager: "kube-controller-manager", Subresource: "status"})
+		f.markUnready(lost.GetName())
 	}
 	out := outOfService(lost)
 	if wait := f.lost[lost.GetName()].Add(silence + toleration).Sub(f.cluster.Now()); wait > 0 && !out {
@@ -80,6 +81,22 @@ func (f *Faults) watchLost(lost *unstructured.Unstructured) {
 		if store.Text(on, "spec", "nodeName") == lost.GetName() && (out || on.GetDeletionTimestamp() == nil) {
 			_ = f.cluster.Store().Delete(store.KeyOf(on), options)
 		}
+	}
+}
+
+// markUnready changes only the condition Ready of the Pods of a lost node, as Kubernetes does.
+func (f *Faults) markUnready(node string) {
+	for _, on := range f.cluster.Store().List(pod("", "").GVK, "") {
+		if status, _, _ := simulator.Condition(on, "Ready"); status != "True" || store.Text(on, "spec", "nodeName") != node {
+			continue
+		}
+		changed := on.DeepCopy()
+		for condition := range store.Items(changed, "status", "conditions") {
+			if condition["type"] == "Ready" {
+				condition["status"], condition["lastTransitionTime"] = "False", f.cluster.Now().Format(time.RFC3339)
+			}
+		}
+		_, _ = f.cluster.Store().Update(changed, store.Options{Actor: simulator.ActorNodes, Manager: "kube-controller-manager", Subresource: "status"})
 	}
 }
 
