@@ -57,9 +57,14 @@ func NewForwarder(server *url.URL, transport http.RoundTripper, failed func(http
 	}
 }
 
+// A Dialer opens connections, like net.Dialer.
+type Dialer interface {
+	DialContext(ctx context.Context, network, address string) (net.Conn, error)
+}
+
 // NewTransport to the server. It never uses a proxy from the environment, and leaves compression to the client. After Expect: 100-continue,
 // it reads the body only when the server asks for it. So the sender knows that a stopping server has not got a write.
-func NewTransport(dialer *net.Dialer) *http.Transport {
+func NewTransport(dialer Dialer) *http.Transport {
 	transport := &http.Transport{MaxIdleConnsPerHost: 256, DisableCompression: true, ExpectContinueTimeout: time.Minute}
 	transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
 		return newServerConnection(dialer.DialContext(ctx, network, address))

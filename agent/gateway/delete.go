@@ -31,7 +31,8 @@ func (h *holder) delete(e *exchange) (*http.Response, error) {
 	}
 	for range mostUnanswered {
 		response, err := h.deliver(e)
-		if !errors.Is(err, errLostWrite) || !before.known {
+		// A silent server can return, and would then look like the next one.
+		if !errors.Is(err, errLostWrite) || errors.Is(err, errSilent) || !before.known {
 			return response, err
 		}
 		switch after, err := h.targetOf(e, e.request.URL); {

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/url"
 	"time"
@@ -27,13 +26,6 @@ const (
 	MostConnections = 1500
 	// mostToServer are the requests that the server works on. Its agent accepts 1,000 connections from all gateways.
 	mostToServer = 100
-)
-
-// The address of a Pod that no longer exists neither answers nor refuses.
-const (
-	longestDial = 2 * time.Second
-	// longestSilence is how long the server can take no data. A server that hangs for longer fails its liveness probe.
-	longestSilence = 70 * time.Second
 )
 
 // Options of a gateway.
@@ -59,13 +51,8 @@ type Gateway struct {
 
 // New returns a gateway, which looks for the server until the context ends.
 func New(ctx context.Context, options Options) *Gateway {
-	newTransport := func() *http.Transport {
-		return access.NewTransport(&net.Dialer{
-			Timeout: longestDial, Control: limitSilence,
-			KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: 5 * time.Second, Interval: 5 * time.Second},
-		})
-	}
-	requests, probes := newTransport(), newTransport()
+	service := &dialer{}
+	requests, probes := access.NewTransport(service), access.NewTransport(service)
 	requests.MaxIdleConnsPerHost, probes.DisableKeepAlives = mostToServer, true
 	if options.Distributed {
 		requests.ResponseHeaderTimeout = longestAnswer
@@ -119,8 +106,8 @@ func (h *holder) refuse(response http.ResponseWriter, err error) {
 	}
 }
 
-// Ready succeeds once the gateway has reached the server. So a gateway that cannot reach it gets no clients, and no restart of the server makes
-// a gateway unready.
+// Ready succeeds once the gateway has reached the server. So a gateway that cannot reach it replaces no working Pod,
+// and no restart of the server makes a gateway unready.
 func (g *Gateway) Ready(response http.ResponseWriter, _ *http.Request) {
 	if !g.server.reached.Load() {
 		http.Error(response, "the gateway has not reached the server yet: its log says why", http.StatusServiceUnavailable)

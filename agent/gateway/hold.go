@@ -87,7 +87,7 @@ func (h *holder) deliver(e *exchange) (*http.Response, error) {
 		}
 		switch {
 		case lost > 0 && e.effect != access.Reads && !e.repeatable():
-			return nil, errLostWrite
+			return nil, errors.Join(errLostWrite, err)
 		case lost > 0 && !e.repeatable(), lost == mostUnanswered:
 			return nil, errUnanswered
 		case time.Since(e.arrived) > h.timeout:

@@ -2,7 +2,12 @@
 
 package gateway
 
-import "syscall"
+import (
+	"errors"
+	"syscall"
+)
 
-// limitSilence needs Linux, which each Pod has.
-func limitSilence(string, string, syscall.RawConn) error { return nil }
+// limitUnread needs Linux, which each Pod has.
+func limitUnread(string, string, syscall.RawConn) error { return nil }
+
+func isSilent(syscall.Conn) (bool, error) { return false, errors.ErrUnsupported }
