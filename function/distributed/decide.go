@@ -53,7 +53,7 @@ func Decide(request reconcile.Request, checks Checks) (reconcile.Result, error) 
 	server := finding.First(nodes.Finding(s.Required, s.unreadyPods()...), s.outageFinding(), s.serverFinding(course, refused))
 	door, routing := s.decideFrontDoor(course, server)
 	if routing.ToGateway {
-		if err := routeToGateway(resources, s.Name); err != nil {
+		if err := routeToGateway(resources, s.Name, routing); err != nil {
 			return reconcile.Result{}, err
 		}
 	}

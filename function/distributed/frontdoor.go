@@ -146,9 +146,12 @@ func (s system) decideFrontDoor(c course, found finding.Finding) (feature.Result
 }
 
 // routeToGateway lets the Service for clients lead to the gateway.
-func routeToGateway(resources []protocol.Resource, name string) error {
+func routeToGateway(resources []protocol.Resource, name string, routing gateway.Routing) error {
 	for _, resource := range resources {
 		if manifest, ok := resource.Manifest.(map[string]any); ok && resource.Role == ServiceRole {
+			if spec, ok := manifest["spec"].(map[string]any); ok && routing.ToUnready {
+				spec["publishNotReadyAddresses"] = true
+			}
 			return unstructured.SetNestedStringMap(manifest, gateway.Selector(name), "spec", "selector")
 		}
 	}

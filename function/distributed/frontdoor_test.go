@@ -117,6 +117,17 @@ func TestClientsFollowGateway(t *testing.T) {
 	wantSelector("while the gateway starts", direct)
 	delete(c.held, v1alpha1.RoleGateway)
 	wantSelector("with the gateway", gateway.Selector("demo"))
+	for _, unready := range []bool{true, false} {
+		for _, role := range []string{v1alpha1.RoleGateway, workloadRole(chart.Frontend)} {
+			c.held[role] = unready
+			delete(c.observed[role].Object, "status")
+		}
+		wantSelector("with new Pods of the gateway", gateway.Selector("demo"))
+		service := c.observed[distributed.ServiceRole].Object
+		if got, _, _ := unstructured.NestedBool(service, "spec", "publishNotReadyAddresses"); got != unready {
+			t.Errorf("want publishNotReadyAddresses %t, got %t", unready, got)
+		}
+	}
 	c.spec()["version"] = "abcdef0"
 	wantSelector("with a refused spec", gateway.Selector("demo"))
 	c.spec()["version"] = "93652ec"

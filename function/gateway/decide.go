@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"maps"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -58,6 +59,8 @@ type Server struct {
 type Routing struct {
 	// ToGateway lets the Service for clients lead to the gateway.
 	ToGateway bool
+	// ToUnready lets this Service also lead to the Pods of the gateway that are not ready.
+	ToUnready bool
 	// Switching are the roles whose next write only adds or removes the gateway. If the API server refuses such a write,
 	// the server is still ready, so the gateway's condition reports the refusal.
 	Switching []string
@@ -86,6 +89,7 @@ func (g Gateway) Decide(in feature.Input, server Server) (feature.Result, Routin
 		pods = d.planDeployment()
 		d.obstacle = pods.obstacle
 		d.routing.ToGateway = d.getsClients()
+		d.routing.ToUnready = d.routing.ToGateway && d.needsUnreadyPods()
 		maps.Copy(d.questions, pods.questions)
 	}
 	d.routing.Switching = d.switchingRoles()
@@ -133,6 +137,18 @@ func (d decision) getsClients() bool {
 	default:
 		return leads && (isNew || seen.liveDeployment != nil)
 	}
+}
+
+// needsUnreadyPods says whether only Pods that have not reached the server can hold the requests of clients. These Pods
+// must not become ready instead: a rollout would take them for working ones.
+func (d decision) needsUnreadyPods() bool {
+	pods, service := d.gateway.observed.pods, d.gateway.observed.liveService
+	// When the server is back, the Pods keep their clients for the seconds until they are ready.
+	haveClients := LeadsToGateway(service) && service.Spec.PublishNotReadyAddresses
+	away := d.server.WasReady && d.server.State != ServerReady
+	// Clients get a refusal from a Service without endpoints, but no answer at all from a lost node.
+	allLost := len(pods) > 0 && !slices.ContainsFunc(pods, func(pod corev1.Pod) bool { return !isOnLostNode(pod) })
+	return (away || haveClients) && !d.gateway.Available() && !allLost
 }
 
 func (d decision) switchingRoles() (roles []string) {

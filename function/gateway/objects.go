@@ -56,6 +56,8 @@ type Deployment struct {
 	Security settings.Security
 	// Distributed says that the server is the frontend of a distributed Chroma.
 	Distributed bool
+	// ignoresZones keeps the template of an earlier release.
+	ignoresZones bool
 }
 
 // Manifest returns the Deployment. A Pod stops only after its successor is ready, so a change that does not work costs
@@ -84,12 +86,12 @@ func (d Deployment) Template() *applycorev1.PodTemplateSpecApplyConfiguration {
 		WithTerminationGracePeriodSeconds(int64((chroma.GatewayDrainTime + hold + lastAnswerTime) / time.Second)).
 		WithEnableServiceLinks(false).
 		WithAutomountServiceAccountToken(false).
-		WithSecurityContext(workload.PodSecurity(d.Security)).
-		// A cluster can have fewer nodes than replicas. The Pods that a rollout replaces do not count.
-		WithTopologySpreadConstraints(applycorev1.TopologySpreadConstraint().
-			WithMaxSkew(1).WithTopologyKey(corev1.LabelHostname).WithWhenUnsatisfiable(corev1.ScheduleAnyway).
-			WithLabelSelector(podSelector(d.Name)).WithMatchLabelKeys(appsv1.DefaultDeploymentUniqueLabelKey))
+		WithSecurityContext(workload.PodSecurity(d.Security))
 	workload.OnNodesOf(pod, d.Server)
+	workload.SpreadOverNodes(pod, Selector(d.Name))
+	if !d.ignoresZones {
+		workload.SpreadOverZones(pod, Selector(d.Name))
+	}
 	if d.Server.PriorityClassName != "" {
 		pod.WithPriorityClassName(d.Server.PriorityClassName)
 	}

@@ -44,12 +44,20 @@ func TestGatewayPod(t *testing.T) {
 	}
 	restricted := policy.AggregateCheckResults(evaluator.EvaluatePod(podsecurity.LevelVersion{Level: podsecurity.LevelRestricted, Version: podsecurity.LatestVersion()}, &pod.ObjectMeta, &pod.Spec))
 	security := pod.Spec.SecurityContext
+	affinity := &corev1.Affinity{NodeAffinity: nodes, PodAntiAffinity: &corev1.PodAntiAffinity{
+		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{
+			Weight: 100, PodAffinityTerm: corev1.PodAffinityTerm{
+				TopologyKey: corev1.LabelTopologyZone, MatchLabelKeys: []string{"pod-template-hash"},
+				LabelSelector: &metav1.LabelSelector{MatchLabels: Selector("demo")},
+			},
+		}},
+	}}
 	for name, tc := range map[string]struct {
 		reason    string
 		got, want any
 	}{
 		"Nodes":      {"It runs where the server can.", []any{pod.Spec.NodeSelector, pod.Spec.Tolerations}, []any{server.NodeSelector, server.Tolerations}},
-		"Affinity":   {"Rules about other Pods are meant for the server.", pod.Spec.Affinity, &corev1.Affinity{NodeAffinity: nodes}},
+		"Affinity":   {"Rules about other Pods are meant for the server.", pod.Spec.Affinity, affinity},
 		"Identity":   {"It is as important as the server, and never evicts it.", []string{pod.Spec.PriorityClassName, pod.Spec.ServiceAccountName}, []string{"high", "chroma"}},
 		"Pull":       {"Each Secret is named once.", pod.Spec.ImagePullSecrets, []corev1.LocalObjectReference{{Name: "both"}, {Name: "server"}, {Name: "agent"}}},
 		"Metadata":   {"It has its own.", pod.Annotations, map[string]string{"mesh": "off"}},

@@ -161,5 +161,8 @@ func (w world) serviceForClients(routing gateway.Routing) protocol.Resource {
 	if routing.ToGateway {
 		manifest = gateway.ToGateway(manifest)
 	}
+	if routing.ToUnready {
+		manifest.Spec.WithPublishNotReadyAddresses(true)
+	}
 	return protocol.Applied(chroma.RoleService, manifest)
 }

@@ -27,9 +27,21 @@ spec:
           - labelSelector:
               matchLabels:
                 app.kubernetes.io/name: function-chroma
+            matchLabelKeys: [pod-template-hash]
             maxSkew: 1
             topologyKey: kubernetes.io/hostname
             whenUnsatisfiable: ScheduleAnyway
+          # With a second constraint, the scheduler would ignore both for nodes without the label of a zone.
+          affinity:
+            podAntiAffinity:
+              preferredDuringSchedulingIgnoredDuringExecution:
+              - weight: 100
+                podAffinityTerm:
+                  labelSelector:
+                    matchLabels:
+                      app.kubernetes.io/name: function-chroma
+                  matchLabelKeys: [pod-template-hash]
+                  topologyKey: topology.kubernetes.io/zone
           containers:
           - name: package-runtime
             securityContext:

@@ -486,3 +486,26 @@ func TestDeletedChromaLeavesNoGateway(t *testing.T) {
 		}
 	}
 }
+
+func TestNewGatewayPodsGetClientsWithoutServer(t *testing.T) {
+	w := newWorld(t, nil)
+	w.settleWith(image159, withGateway)
+	w.SetImageFault(image159, simulator.ImageFault{NeverReady: true})
+	w.must(w.Delete(kindPod, namespace, "demo-1", metav1.DeletePropagationBackground))
+	w.settle()
+	live := w.Get(kindDeployment, namespace, "demo-gateway").DeepCopy()
+	unstructured.RemoveNestedField(live.Object, "status", "availableReplicas")
+	controller := store.Options{Actor: simulator.ActorWorkloads, Manager: "controller", Subresource: "status"}
+	_, err := w.Store().Update(live, controller)
+	w.must(err)
+	w.settle()
+	service := decode[corev1.Service](t, w.Get(kindService, namespace, "demo-rw"))
+	if !gateway.LeadsToGateway(service) || !service.Spec.PublishNotReadyAddresses {
+		t.Errorf("want the Service to lead to the unready Pods of the gateway, got %+v", service.Spec)
+	}
+
+	w.SetImageFault(image159, simulator.ImageFault{})
+	w.must(w.Delete(kindPod, namespace, "demo-1", metav1.DeletePropagationBackground))
+	w.settle()
+	w.wantClientsAt("gateway")
+}

@@ -79,3 +79,25 @@ func TestProfileSettings(t *testing.T) {
 		}
 	}
 }
+
+func TestProfileSpreadsReplicas(t *testing.T) {
+	for _, version := range known() {
+		for _, object := range production(t, version, "") {
+			if object.Rendering == "" {
+				continue
+			}
+			spec := reconcile.Convert[appsv1.StatefulSet](object.Manifest).Spec
+			var got []any
+			for _, constraint := range spec.Template.Spec.TopologySpreadConstraints {
+				got = append(got, constraint.TopologyKey, constraint.LabelSelector)
+			}
+			for _, term := range spec.Template.Spec.Affinity.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution {
+				got = append(got, term.PodAffinityTerm.TopologyKey, term.PodAffinityTerm.LabelSelector)
+			}
+			want := []any{corev1.LabelHostname, spec.Selector, corev1.LabelTopologyZone, spec.Selector}
+			if diff := cmp.Diff(want, got); diff != "" {
+				t.Errorf("%s %s: -want, +got:\n%s", version.Commit, object.Role, diff)
+			}
+		}
+	}
+}

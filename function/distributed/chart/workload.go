@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/distributed/profile"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	parts "github.com/function-chroma/function-chroma/function/workload"
 )
 
 const (
@@ -66,6 +67,10 @@ func (v Version) workload(from template, text json.RawMessage, config string, va
 	addTo(template, values, config)
 	if values.Production != nil {
 		values.Production.Apply(template.Spec, wanted.memory())
+		if object.Kind != KindJob {
+			parts.SpreadOverNodes(template.Spec, workload.Spec.Selector.MatchLabels)
+			parts.SpreadOverZones(template.Spec, workload.Spec.Selector.MatchLabels)
+		}
 	}
 	if object.Component == Frontend && (values.Production != nil || values.Proxy != nil || values.HasGateway) {
 		asServer(template, values)

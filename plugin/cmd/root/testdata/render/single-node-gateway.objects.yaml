@@ -53,6 +53,18 @@ spec:
         app.kubernetes.io/name: chroma
         chroma.chromadotnet.org/chroma: patient
     spec:
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: gateway
+                  chroma.chromadotnet.org/chroma: patient
+              matchLabelKeys:
+              - pod-template-hash
+              topologyKey: topology.kubernetes.io/zone
+            weight: 100
       automountServiceAccountToken: false
       containers:
       - args:

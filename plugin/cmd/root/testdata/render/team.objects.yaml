@@ -149,6 +149,18 @@ spec:
         app.kubernetes.io/name: chroma
         chroma.chromadotnet.org/chroma: team
     spec:
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: gateway
+                  chroma.chromadotnet.org/chroma: team
+              matchLabelKeys:
+              - pod-template-hash
+              topologyKey: topology.kubernetes.io/zone
+            weight: 100
       automountServiceAccountToken: false
       containers:
       - args:
