@@ -75,7 +75,10 @@ For a distributed Chroma, it checks the CPUs of the nodes, and prints what the f
 Then it writes, reads and removes a record through a frontend, in a collection of its own.
 
 For a ValdOperatorRelease, it checks the deployment, the Pods and the metrics API. It compares the index of each agent with the
-ValdRelease. Then it inserts, reads and removes a vector through the gateway. It cannot reach a Vald in another cluster.`,
+ValdRelease. Then it inserts, reads and removes a vector through the gateway. It cannot reach a Vald in another cluster.
+
+The command warns if all replicas of the function, a gateway or a component run on one node, and another node could
+take one. It leaves out Vald's agents.`,
 		Example: `  kubectl chroma check                 # what the cluster lacks
   kubectl chroma check demo            # permissions, function, server
   kubectl chroma check demo --deep     # search each collection too
@@ -148,12 +151,13 @@ func (c *checker) running(ctx context.Context, argument string) error {
 		return exit.Errorf(exit.Usage, "--deep is for single-node Chromas, and %s is distributed", argument)
 	}
 	c.definitions(ctx, nil)
-	c.function(v)
+	c.function(ctx, v)
 	if !v.Replaced.None() {
 		c.addf("Objects", failed, "%s", v.Replaced.With(finding.Facts{"namespace": v.Namespace()}).Message())
 	}
 	if v.Distributed() {
 		c.conditions(v)
+		c.componentSpread(ctx, v)
 		v.ReadFrontend(ctx, client)
 	}
 	c.needs(ctx, v.Object)

@@ -15,7 +15,7 @@ import (
 )
 
 // function that the Composition calls.
-func (c *checker) function(v *live.View) {
+func (c *checker) function(ctx context.Context, v *live.View) {
 	const name = "Function"
 	switch step, of := v.Machinery.Step, v.Machinery; {
 	case step == nil:
@@ -32,6 +32,7 @@ func (c *checker) function(v *live.View) {
 		c.addf(name, failed, "%s does not run: %s", step.Function.Name, live.ConditionOf(of.FunctionRevision, "RuntimeHealthy").Message)
 	default:
 		c.addf(name, passed, "%s, %s", step.Function.Name, live.Text(of.Function, "spec", "package"))
+		c.functionSpread(ctx, step.Function.Name)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
@@ -47,6 +48,7 @@ func (c *checker) gateway(ctx context.Context, v *live.View, authorized *cluster
 	if v.LeadsToGateway() {
 		c.endpoints(ctx, v, pods)
 	}
+	c.spread(ctx, chroma.GatewayName(v.Name()), pods)
 	for _, pod := range pods {
 		if pod.GetDeletionTimestamp() == nil {
 			c.gatewayPod(ctx, v, authorized, pod)
@@ -104,7 +106,8 @@ func (c *checker) gatewayPod(ctx context.Context, v *live.View, via *cluster.Cli
 	log := fmt.Sprintf("To read its log: kubectl logs -n %s %s", v.Namespace(), pod.GetName())
 	switch {
 	case live.ConditionOf(pod, "Ready").Status != "True":
-		c.addf(name, warning, "%s is not ready, so it gets no clients. %s", pod.GetName(), log)
+		c.addf(name, warning, "%s is not ready, so it gets no clients while another Pod is ready. %s",
+			pod.GetName(), log)
 		return
 	case !live.IsServing(v.Pod) || v.Pod.GetDeletionTimestamp() != nil:
 		c.addf(name, skipped, "%s is ready, but there is no ready server to answer a request", pod.GetName())

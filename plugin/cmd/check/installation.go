@@ -60,6 +60,7 @@ func (c *checker) installation(ctx context.Context, hasNamespace bool) error {
 	}
 	for _, function := range functions {
 		c.healthy("Function", function, setup.TroubleOf(function))
+		c.functionSpread(ctx, function.GetName())
 	}
 	c.configuration(ctx)
 	c.provider(ctx)

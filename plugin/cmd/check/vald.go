@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
@@ -25,7 +26,7 @@ func (c *checker) vald(ctx context.Context, argument string) error {
 		return err
 	}
 	c.client = client
-	c.function(v)
+	c.function(ctx, v)
 	c.valdConditions(v)
 	if remote := v.RemoteValds(); len(remote) > 0 {
 		c.addf("Other clusters", skipped, "the plugin cannot reach the agents and the gateway in %s. "+
@@ -42,6 +43,10 @@ func (c *checker) vald(ctx context.Context, argument string) error {
 		return nil
 	}
 	c.agents(local.Agents(ctx, client), local.Values.Index())
+	// An agent can lose vectors with its Pod, and its volume can tie it to its node.
+	c.spreadByLabel(ctx, local.Pods, values.LabelApp, func(app string) bool {
+		return app == local.Values.Gateway().Name || strings.HasSuffix(app, "discoverer")
+	})
 	if c.write && local.Values.Gateway().Replicas > 0 {
 		c.writesVector(ctx, *local, fmt.Sprintf("kubectl-chroma-check-%d", v.Now.UnixNano()))
 	}
