@@ -71,7 +71,7 @@ func TestBackupContinuesWhenStoreReturns(t *testing.T) {
 			time.Sleep(time.Millisecond)
 		}
 		f.store.stop()
-		time.Sleep(time.Second)
+		time.Sleep(12 * time.Second) // A list would give up.
 		f.store.start()
 	}()
 	f.mustBackup(t, secret)

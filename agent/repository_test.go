@@ -19,6 +19,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -129,6 +130,7 @@ func TestRefusalOfStoreEndsQuickly(t *testing.T) { //nolint:tparallel // Other t
 	untrusted := httptest.NewTLSServer(http.NotFoundHandler())
 	t.Cleanup(untrusted.Close)
 	repository := func(address string) []string { return []string{"RESTIC_REPOSITORY=s3:" + address} }
+	closed := repository("http://" + server.FreeAddress(t) + "/backups/demo")
 	for name, tc := range map[string]struct {
 		change []string
 		// want in the message, in lower case.
@@ -143,6 +145,9 @@ func TestRefusalOfStoreEndsQuickly(t *testing.T) { //nolint:tparallel // Other t
 		"NoRepository": {change: repository("http://" + f.store.address + "/backups/missing"), want: "does not exist", backsUp: true},
 		"NoTLS":        {change: repository("https://" + f.store.address + "/backups/demo"), want: "http response"},
 		"Untrusted":    {change: repository(untrusted.URL + "/backups/demo"), want: "certificate"},
+		"Closed":       {change: closed, want: "connection refused"},
+		// With a region, the S3 client repeats each request before restic does.
+		"ClosedRegion": {change: []string{closed[0], "AWS_DEFAULT_REGION=eu"}, want: "connection refused"},
 	} {
 		secret := append(f.store.secret("demo", password), tc.change...)
 		commands := [][]string{{"snapshots", "--of=apps/demo"}, {"restore", "--of=demo", "--folder=" + t.TempDir()}, f.arguments(t)}
@@ -181,14 +186,14 @@ func TestRevokedKeyEndsBackup(t *testing.T) {
 	}
 }
 
-// TestListWaitsForStore longer than for a store that refuses it.
+// TestListWaitsForStore for a moment: a NetworkPolicy can refuse the first connections of a new Pod.
 func TestListWaitsForStore(t *testing.T) {
 	skip.Slow(t)
 	s := startStore(t)
 	s.create("demo")
 	s.stop()
 	started := make(chan struct{})
-	time.AfterFunc(16*time.Second, func() {
+	time.AfterFunc(time.Second, func() {
 		defer close(started)
 		s.start()
 	})

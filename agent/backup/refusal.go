@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"regexp"
 	"strings"
+	"time"
 )
 
 // mostRefusals of one request take about three seconds. A new key can need that long to reach all servers of a store.
@@ -17,6 +18,9 @@ var refusal = regexp.MustCompile(`(?i)` + strings.Join([]string{
 	`bucket does not exist`, `bucket is not valid`, `NoSuchBucket`, `x509: `, `HTTP response to HTTPS client`,
 }, "|"))
 
+// unreachable matches the causes of a wrong address, and of a store that is down.
+var unreachable = regexp.MustCompile(`connection refused|no such host|no route to host|network is unreachable`)
+
 // problems are what restic writes to its standard error. They stop a restic that repeats a refused request.
 type problems struct {
 	giveUp func()
@@ -25,6 +29,8 @@ type problems struct {
 	judged int
 	// refusals so far, by request.
 	refusals map[string]int
+	// connectBy is that of Restic.
+	connectBy time.Time
 	// hopeless is the cause for which restic was stopped. Empty: it was not.
 	hopeless string
 }
@@ -38,15 +44,21 @@ func (p *problems) Write(part []byte) (int, error) {
 		}
 		p.judged += len(line) + 1
 		repeated := retried.FindStringSubmatch(textOf(string(line)))
-		if repeated == nil || !refusal.MatchString(withoutAddresses(repeated[2])) {
-			continue
-		}
-		p.refusals[repeated[1]]++
-		if p.refusals[repeated[1]] == mostRefusals {
-			p.hopeless = repeated[2]
+		if repeated != nil && p.isHopeless(repeated[1], repeated[2], withoutAddresses(repeated[3])) {
+			p.hopeless = repeated[3]
 			p.giveUp()
 		}
 	}
+}
+
+// isHopeless counts a failed request, which restic would repeat after a pause.
+func (p *problems) isHopeless(request, pause, cause string) bool {
+	if refusal.MatchString(cause) {
+		p.refusals[request]++
+		return p.refusals[request] == mostRefusals
+	}
+	delay, _ := time.ParseDuration(pause) // Without it, restic gets one more retry.
+	return !p.connectBy.IsZero() && unreachable.MatchString(cause) && delay > time.Until(p.connectBy)
 }
 
 // quoted is how Go's errors name a URL.

@@ -36,6 +36,8 @@ type Restic struct {
 	password string
 	// allCPUs may be used, because no server runs.
 	allCPUs bool
+	// connectBy is the time of the last retry if the store is unreachable. Zero: restic decides.
+	connectBy time.Time
 }
 
 // A Failure of restic.
@@ -64,7 +66,7 @@ func (r Restic) stream(ctx context.Context, folder string, output io.Writer, arg
 	}
 	ctx, giveUp := context.WithCancel(ctx)
 	defer giveUp()
-	problems := &problems{giveUp: giveUp, refusals: map[string]int{}}
+	problems := &problems{giveUp: giveUp, connectBy: r.connectBy, refusals: map[string]int{}}
 	command := exec.CommandContext(ctx, r.Program, append([]string{"--json"}, arguments...)...) //nolint:gosec // The caller names the program.
 	command.Dir, command.Env, command.Stdout, command.Stderr = folder, environment, output, problems
 	// An interrupted restic removes its lock from the repository.
@@ -105,15 +107,15 @@ func (r Restic) environment() ([]string, error) {
 	return append(environment, "SSL_CERT_FILE="+certificates), nil
 }
 
-// retried is how restic reports a request that it repeats, and the cause.
-var retried = regexp.MustCompile(`(.*) returned error, retrying after \S+: (.+)`)
+// retried is how restic reports a request that it repeats, the pause, and the cause.
+var retried = regexp.MustCompile(`(.*) returned error, retrying after (\S+): (.+)`)
 
 // message is the last thing that restic reports. If it was interrupted, it is why restic repeated a request.
 func message(problems []byte) string {
 	lines := strings.Split(strings.TrimSpace(string(problems)), "\n")
 	last := lines[len(lines)-1]
 	if repeated := retried.FindAllStringSubmatch(string(problems), -1); repeated != nil && strings.Contains(last, context.Canceled.Error()) {
-		return repeated[len(repeated)-1][2]
+		return repeated[len(repeated)-1][3]
 	}
 	first, _, _ := strings.Cut(strings.ReplaceAll(textOf(last), "Fatal: ", ""), "\n")
 	return first
