@@ -80,7 +80,8 @@ func (o *options) explain(ctx context.Context, client *cluster.Client, pod *unst
 		if pod.GetLabels()[chart.LabelApp] == chart.FrontendWorkload {
 			service = chart.FrontendWorkload
 		}
-		host := service + "." + pod.GetNamespace() + ".svc"
-		fmt.Fprintf(out, "The certificate is for %s: add the line \"127.0.0.1 %s\" to /etc/hosts, and connect to that name.\n", host, host)
+		if certificate, err := certificateOf(ctx, client, pod); err == nil {
+			fmt.Fprintln(out, adviseHost(certificate, o.address, service, pod.GetNamespace()))
+		}
 	}
 }

@@ -1,9 +1,18 @@
 package portforward_test
 
 import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"net"
 	"net/http"
+	"net/http/httptest"
+	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -74,9 +83,8 @@ func TestAccess(t *testing.T) {
 		"Dots":      {reason: "A dot in a key is no path.", client: "reader.a", want: send + " To read the token of reader.a:\n  kubectl get secret demo-tokens -n default -o 'jsonpath={.data.reader\\.a}' | base64 -d\n"},
 		"Forbidden": {reason: "The command would fail.", client: "api", fault: fixture.Forbid("/secrets/"), want: send + "\n"},
 		"TLS": {
-			reason: "The certificate is not for localhost.", client: "api", tls: true, fault: fixture.Forbid("/secrets/"),
-			want: "Connect with https, and send a token of Secret demo-tokens.\n" +
-				"The certificate is for demo-rw.default.svc: add the line \"127.0.0.1 demo-rw.default.svc\" to /etc/hosts, and connect to that name.\n",
+			reason: "The names of the certificate are unknown.", client: "api", tls: true, fault: fixture.Forbid("/secrets/"),
+			want: "Connect with https, and send a token of Secret demo-tokens.\n",
 		},
 	}
 	for name, tc := range cases {
@@ -85,11 +93,8 @@ func TestAccess(t *testing.T) {
 				"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"name": "demo-tokens", "namespace": "default"},
 				"data": map[string]any{tc.client: "c2VjcmV0"},
 			}})
-			for _, object := range objects {
-				if volumes, _, _ := unstructured.NestedSlice(object.Object, "spec", "volumes"); object.GetKind() == "Pod" && tc.tls {
-					volumes = append(volumes, map[string]any{"name": "certificate", "secret": map[string]any{"secretName": "demo-tls"}})
-					_ = unstructured.SetNestedSlice(object.Object, volumes, "spec", "volumes")
-				}
+			if tc.tls {
+				mountCertificate(objects)
 			}
 			server := fixture.Serve(t, objects...)
 			server.RealTime = true
@@ -100,6 +105,74 @@ func TestAccess(t *testing.T) {
 			text, _, _ := strings.Cut(got.Err, "error: ")
 			if diff := cmp.Diff(tc.want, text); diff != "" {
 				t.Errorf("\n%s\n-want, +got:\n%s", tc.reason, diff)
+			}
+		})
+	}
+}
+
+func mountCertificate(objects []*unstructured.Unstructured) {
+	for _, object := range objects {
+		if volumes, _, _ := unstructured.NestedSlice(object.Object, "spec", "volumes"); object.GetKind() == "Pod" {
+			secret := map[string]any{"secretName": "demo-tls"}
+			volumes = append(volumes, map[string]any{"name": "certificate", "secret": secret})
+			_ = unstructured.SetNestedSlice(object.Object, volumes, "spec", "volumes")
+		}
+	}
+}
+
+// serveTLS with a certificate for some names, and return the address.
+func serveTLS(t *testing.T, names []string) string {
+	t.Helper()
+	template := &x509.Certificate{}
+	for _, name := range names {
+		if ip := net.ParseIP(name); ip != nil {
+			template.IPAddresses = append(template.IPAddresses, ip)
+		} else {
+			template.DNSNames = append(template.DNSNames, name)
+		}
+	}
+	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	raw, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := httptest.NewUnstartedServer(http.NotFoundHandler())
+	server.TLS = &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{raw}, PrivateKey: key}}}
+	server.StartTLS()
+	t.Cleanup(server.Close)
+	return server.Listener.Addr().String()
+}
+
+func TestAdvisedNameIsInCertificate(t *testing.T) {
+	const none = "The certificate has no DNS name, so clients cannot verify it on a forwarded port."
+	direct := func(name string) string { return "The certificate is for " + name + ": connect to that host." }
+	hosts := func(ip, name string) string {
+		return fmt.Sprintf(`The certificate is for %s: add the line "%s %[1]s" to /etc/hosts, and connect to that name.`,
+			name, ip)
+	}
+	for name, tc := range map[string]struct{ names, address, want string }{
+		"Localhost":    {"demo-rw localhost", "localhost", direct("localhost")},
+		"Loopback":     {"demo-rw 127.0.0.1", "localhost", direct("127.0.0.1")},
+		"AllAddresses": {"localhost", "0.0.0.0", direct("localhost")},
+		"OtherAddress": {"localhost demo-rw", "127.0.0.2", hosts("127.0.0.2", "demo-rw")},
+		"ShortName":    {"demo-rw", "localhost", hosts("127.0.0.1", "demo-rw")},
+		"PublicName":   {"db.example.com demo-rw.default.svc", "localhost", hosts("127.0.0.1", "demo-rw.default.svc")},
+		"Wildcard":     {"*.example.com", "localhost", hosts("127.0.0.1", "demo-rw.example.com")},
+		"OnlyOtherIP":  {"192.0.2.1", "localhost", none},
+		"InvalidName":  {"a\x1b[2J", "localhost", none},
+	} {
+		t.Run(name, func(t *testing.T) {
+			objects, address := fixture.Load(t, "access"), serveTLS(t, strings.Fields(tc.names))
+			mountCertificate(objects)
+			server := fixture.Serve(t, objects...)
+			var asked atomic.Bool
+			server.RealTime = true
+			server.Chroma = func(string) string { asked.Store(true); return address }
+			// The second connection fails, so that the command ends before it listens.
+			server.Fault = func(w http.ResponseWriter, r *http.Request) bool { return asked.Load() && refuse(w, r) }
+			got := fixture.Run(t, server, "", "port-forward", "demo", "-n", "default", "--port", "0", "--address", tc.address)
+			if diff := cmp.Diff(tc.want, regexp.MustCompile(`The certificate.*`).FindString(got.Err)); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
 			}
 		})
 	}
