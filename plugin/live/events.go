@@ -55,15 +55,12 @@ func (v *View) readEvents(ctx context.Context, client *cluster.Client) error {
 			v.note(fmt.Errorf("cannot read Event %s: %w", item.GetName(), err))
 			continue
 		}
-		last := cmp.Or(event.LastTimestamp.Time, event.EventTime.Time, event.FirstTimestamp.Time)
 		name := event.InvolvedObject.Kind + " " + event.InvolvedObject.Name
 		uid, known := parts[name]
 		// Kubernetes warns of every Job that a user creates from a CronJob.
-		if (known || offspring.MatchString(name)) && v.isAbout(uid, event.InvolvedObject.UID, last) && event.Reason != "UnexpectedJob" {
-			all = append(all, v1.Event{
-				Object: name, Warning: event.Type == corev1.EventTypeWarning, Reason: event.Reason, Message: envelope.ReplaceAllString(event.Message, ""),
-				Count: max(1, int64(event.Count)), Last: Timestamp(last),
-			})
+		if (known || offspring.MatchString(name)) && v.isAbout(uid, event.InvolvedObject.UID, lastSeen(&event)) &&
+			event.Reason != "UnexpectedJob" {
+			all, v.rawEvents = append(all, describeEvent(&event)), append(v.rawEvents, &event)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b v1.Event) int { return strings.Compare(a.Last, b.Last) })
@@ -74,6 +71,18 @@ func (v *View) readEvents(ctx context.Context, client *cluster.Client) error {
 		})
 	})
 	return unread
+}
+
+func describeEvent(event *corev1.Event) v1.Event {
+	return v1.Event{
+		Object: event.InvolvedObject.Kind + " " + event.InvolvedObject.Name, Warning: event.Type == corev1.EventTypeWarning,
+		Reason: event.Reason, Message: envelope.ReplaceAllString(event.Message, ""),
+		Count: max(1, int64(event.Count)), Last: Timestamp(lastSeen(event)),
+	}
+}
+
+func lastSeen(event *corev1.Event) time.Time {
+	return cmp.Or(event.LastTimestamp.Time, event.EventTime.Time, event.FirstTimestamp.Time)
 }
 
 func nameOf(object *unstructured.Unstructured) string {

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -68,6 +69,8 @@ type View struct {
 
 	// below has the objects that Kubernetes creates for composed resources, like Pods. A glance leaves them out.
 	below []*unstructured.Unstructured
+	// rawEvents are Events as the API server has them.
+	rawEvents []*corev1.Event
 	// xrError says why the composite of the claim cannot be read.
 	xrError  error
 	function *composition.Function
@@ -264,6 +267,7 @@ func (v *View) read(ctx context.Context, client *cluster.Client) error {
 		v.Pod, v.PodError = v.fetch(ctx, client, cluster.Pod(), v.Namespace(), chroma.PodName(v.Name()))
 		v.note(v.PodError)
 	}
+	v.markRoutineProbes()
 	return nil
 }
 

@@ -78,7 +78,7 @@ func (p printer) events(s v1.Status) {
 	if !p.verbose {
 		since := readySince(s)
 		shown = slices.DeleteFunc(slices.Clone(shown), func(event v1.Event) bool {
-			return !event.Warning || since != "" && event.Last <= since ||
+			return !event.Warning || since != "" && event.Last <= since || s.Healthy && event.Routine ||
 				slices.ContainsFunc(s.Conditions, func(c v1.Condition) bool { return c.Reason == event.Reason })
 		})
 		shown = shown[max(0, len(shown)-eventsShown):]

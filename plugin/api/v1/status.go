@@ -401,6 +401,8 @@ type Event struct {
 	Count int64 `json:"count"`
 	// When the event last happened.
 	Last string `json:"last,omitempty"`
+	// Whether a probe failed only because its Pod started or stopped.
+	Routine bool `json:"routine,omitempty"`
 }
 
 // StatusList is the table that status prints without a name.
