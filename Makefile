@@ -218,8 +218,8 @@ e2e-distributed: $(CACHE)/applications/requirements.txt ## Run the real servers 
 	PYTHON=$(CACHE)/applications/bin/python $(MAKE) e2e RUN='^TestDistributed(Servers|Example|Backup)'
 
 .PHONY: e2e-tutorial
-e2e-tutorial: $(CACHE)/applications/requirements.txt ## Run the commands of the tutorial on a new, real cluster.
-	PYTHON=$(CACHE)/applications/bin/python $(MAKE) e2e RUN='^TestTutorial$$$$'
+e2e-tutorial: ## Run make up without Docker, the commands of the tutorial, and make down.
+	$(TEST) -tags e2e -count=1 -v -timeout 120m ./test/tutorial
 
 .PHONY: e2e-soak
 e2e-soak: ## Kill each component ten times during upgrades.

@@ -110,6 +110,13 @@ func (e *environment) pushImages(ctx context.Context) error {
 	if programs[strings.TrimPrefix(vectura, "ghcr.io/")], err = images.VecturaDB(ctx, server.VecturaDB); err != nil {
 		return err
 	}
+	if chosenInstaller() == pluginAlone { // After make up, the tutorial applies examples/tutorial/store.yaml.
+		_, version, err := e.sourceOf(ctx, "versitygw")
+		if err != nil {
+			return err
+		}
+		programs["versity/versitygw:"+version] = images.Program(filepath.Join(e.binaries, "versitygw"), nil)
+	}
 	all := map[string]v1.Image{}
 	for tag, program := range programs {
 		if all[tag], err = program.Build(); err != nil {

@@ -52,20 +52,26 @@ up_node() {
   [ "$(uname -s)" = Linux ] && [ "$(id -u)" = 0 ] || fail 'start Docker, or run this command on Linux as root'
   say 'there is no Docker, so Kubernetes starts as plain processes. The first build is slow: see docs/development/figures.md'
   # shellcheck disable=SC2086 # It is a list.
-  test/support/tools/build.sh "$BIN" $NODE_TOOLS
+  test/support/tools/build.sh "$BIN" $NODE_TOOLS versitygw
   mkdir -p "$cluster"
   say 'building the packages, and starting the cluster'
   # The cluster is this program, so it has to stay.
   go test -c -vet=off -tags e2e -o "$path/cluster" ./test/e2e
   (cd test/e2e && E2E_BIN=$BIN E2E_INSTALL=plugin E2E_KEEP=1 E2E_DIR=$cluster "$path/cluster" -test.run '^$' 2>&1) | grep --line-buffered -vE '^PASS$|no tests to run|waiting for'
-  # The node has its own network.
+  # The node has its own network. kubectl stays outside, so that port-forward listens on this machine.
+  local config=("$BIN/kubectl" config --kubeconfig "$path/kubeconfig") server log=$cluster/log/relay.log
+  cp "$cluster/pki/admin.kubeconfig" "$path/kubeconfig"
+  go build -o "$path/relay" ./test/e2e/relay
+  server=$("${config[@]}" view -o 'jsonpath={.clusters[0].cluster.server}')
+  server=$("$path/relay" "$(cat "$cluster/init.pid")" "${server#https://}" 2>"$log") || fail "$(cat "$log")"
+  "${config[@]}" set-cluster e2e --server "https://$server" >/dev/null
   cat >"$path/kubectl" <<END
 #!/bin/sh
-exec nsenter -t "\$(cat '$cluster/init.pid')" -n env KUBECONFIG='$cluster/pki/admin.kubeconfig' PATH="$path:\$PATH" '$BIN/kubectl' "\$@"
+exec env KUBECONFIG='$path/kubeconfig' KUBECACHEDIR='$path/cache' PATH="$path:\$PATH" '$BIN/kubectl' "\$@"
 END
   chmod +x "$path/kubectl"
-  # No provisioner runs on the node.
-  for number in 1 2 3 4 5; do
+  # No provisioner runs on the node, so each volume serves one PVC. Each run of the tutorial takes two.
+  for number in {1..50}; do
     mkdir -p "$cluster/volumes/$number"
     cat <<END
 apiVersion: v1
@@ -105,12 +111,11 @@ END
       supervisor=$(cat "$cluster/supervisor.pid")
       kill "$supervisor" 2>/dev/null || true
       while kill -0 "$supervisor" 2>/dev/null; do sleep 0.1; done
-      rm -rf "$cluster"
     fi
     if [ -x "$BIN/kind" ] && has_docker; then
       "$BIN/kind" delete cluster --name $name
       docker rm -f $name-registry >/dev/null
     fi
-    rm -rf "$path"
+    rm -rf "$cluster" "$path"
     ;;
 esac
