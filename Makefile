@@ -196,7 +196,7 @@ e2e: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Run the tests on a new, real cluster. 
 E2E_CI := TestLeavesNothing TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \
   TestRefusals TestWebhook TestDistributedObjects TestVald TestPlan TestPluginClaimVariant TestRestoredPVC \
   TestDamagedIndexIsRebuilt TestServerStartsWithoutAgent TestMistypedTag TestBackup TestCopy TestAccess TestMonitoring TestHistory TestChart TestGateway \
-  TestValdKeepsVectors
+  TestValdKeepsVectors TestDrainAndLostNode
 
 .PHONY: e2e-oldest e2e-newest
 e2e-oldest: ## Run the cluster tests with the oldest Kubernetes and Helm that we promise.

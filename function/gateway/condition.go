@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/nodes"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/workload"
@@ -30,7 +31,7 @@ func (d decision) finding() finding.Finding {
 	case d.lacksBudget():
 		return finding.New(finding.GatewayBudgetPending, nil)
 	case d.gateway.Spec != nil:
-		return finding.First(d.obstacle, d.rolloutFinding())
+		return finding.First(d.obstacle, nodes.Finding(d.Names, d.gateway.observed.pods...), d.rolloutFinding())
 	case d.gateway.MayRun():
 		return finding.New(finding.GatewayStopping, nil)
 	case d.Previous.Exists():

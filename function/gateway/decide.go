@@ -10,6 +10,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/admission"
 	"github.com/function-chroma/function-chroma/function/feature"
+	"github.com/function-chroma/function-chroma/function/nodes"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -82,7 +83,7 @@ type decision struct {
 
 // Decide what becomes of the gateway.
 func (g Gateway) Decide(in feature.Input, server Server) (feature.Result, Routing) {
-	d := decision{Input: in, gateway: g, server: server, questions: map[string]reconcile.Requirement{}}
+	d := decision{Input: in, gateway: g, server: server, questions: nodes.Questions(g.observed.pods...)}
 	table := g.Table()
 	var pods deploymentPlan
 	if g.Spec != nil {

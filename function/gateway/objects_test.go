@@ -47,7 +47,7 @@ func TestGatewayPod(t *testing.T) {
 	affinity := &corev1.Affinity{NodeAffinity: nodes, PodAntiAffinity: &corev1.PodAntiAffinity{
 		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{
 			Weight: 100, PodAffinityTerm: corev1.PodAffinityTerm{
-				TopologyKey: corev1.LabelTopologyZone, MatchLabelKeys: []string{"pod-template-hash"},
+				TopologyKey:   corev1.LabelTopologyZone,
 				LabelSelector: &metav1.LabelSelector{MatchLabels: Selector("demo")},
 			},
 		}},

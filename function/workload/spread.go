@@ -30,8 +30,8 @@ func SpreadOverZones(pod *applycorev1.PodSpecApplyConfiguration, replicas map[st
 		return
 	}
 	// With a second constraint, the scheduler would ignore both for nodes without the label of a zone.
-	zone := applycorev1.PodAffinityTerm().
-		WithTopologyKey(corev1.LabelTopologyZone).WithLabelSelector(selector).WithMatchLabelKeys(revision)
+	// The term has no matchLabelKeys, which Kubernetes 1.30 drops.
+	zone := applycorev1.PodAffinityTerm().WithTopologyKey(corev1.LabelTopologyZone).WithLabelSelector(selector)
 	pod.Affinity.WithPodAntiAffinity(applycorev1.PodAntiAffinity().WithPreferredDuringSchedulingIgnoredDuringExecution(
 		applycorev1.WeightedPodAffinityTerm().WithWeight(highestWeight).WithPodAffinityTerm(zone),
 	))

@@ -102,7 +102,8 @@ func SingleNode() []Entry {
 				"kubectl delete -n <namespace> chroma/<name> pvc/<unbound-pvc>"),
 			do("Correct the cause. To see the events of the Pod", "kubectl describe pod <pod> -n <namespace>")),
 		waiting(Evicted, on(ServerReady), "Pod <pod> was evicted from its node and will be replaced."),
-		problem(NodeLost, on(ServerReady, UpgradeBlocked, BackupReady), "Node <node> does not respond, and Pod <pod> may still run there.",
+		problem(NodeLost, on(ServerReady, UpgradeBlocked, GatewayReady, BackupReady),
+			"Node <node> does not respond, and Pod <pod> may still run there.",
 			do("Restart the node. Only if it is shut down permanently, let Kubernetes delete its Pods",
 				"kubectl taint node <node> node.kubernetes.io/out-of-service=nodeshutdown:NoExecute")).
 			because("Two servers on one volume would damage the data. So no other Pod replaces a server, or a Pod of a StatefulSet."),

@@ -40,7 +40,6 @@ spec:
                   labelSelector:
                     matchLabels:
                       app.kubernetes.io/name: function-chroma
-                  matchLabelKeys: [pod-template-hash]
                   topologyKey: topology.kubernetes.io/zone
           containers:
           - name: package-runtime

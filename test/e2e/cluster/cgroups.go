@@ -40,7 +40,7 @@ func newCgroups(folder string) (cgroups, error) {
 	return makeCgroups(cgroupName(folder))
 }
 
-// makeCgroups creates a cgroup in each hierarchy, unless it exists.
+// makeCgroups creates an empty cgroup in each hierarchy. A kubelet does not start beside the cgroups of killed Pods.
 func makeCgroups(name string) (cgroups, error) {
 	var groups cgroups
 	if unified() {
@@ -57,8 +57,11 @@ func makeCgroups(name string) (cgroups, error) {
 			}
 		}
 	}
+	if err := groups.remove(); err != nil {
+		return nil, err
+	}
 	for _, group := range groups {
-		if err := os.MkdirAll(group, 0o755); err != nil {
+		if err := os.Mkdir(group, 0o755); err != nil {
 			return nil, fmt.Errorf("cannot make a cgroup: %w", err)
 		}
 		if err := prepareCgroup(group); err != nil {
