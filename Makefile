@@ -190,7 +190,7 @@ E2E_TOOLS := $(NODE_TOOLS) helm-operator kube-state-metrics metrics-server versi
 
 .PHONY: e2e
 e2e: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Run the tests on a new, real cluster. RUN=TestName runs one test, CROSSPLANE=2.4 uses that line.
-	E2E_BIN=$(BIN) $(TEST) -tags e2e,$(E2E_TAGS) -count=1 -v -timeout 120m -p 1 $(if $(RUN),-run '$(RUN)') ./test/e2e/cluster ./test/e2e
+	E2E_BIN=$(BIN) $(TEST) -tags e2e,$(E2E_TAGS) -count=1 -v -timeout 200m -p 1 $(if $(RUN),-run '$(RUN)') ./test/e2e/cluster ./test/e2e
 
 # The cluster tests of CI: one for each kind of guarantee, without the slow tests.
 E2E_CI := TestLeavesNothing TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \

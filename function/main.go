@@ -33,6 +33,10 @@ const bytesPerMB = 1024 * 1024
 // gracePeriod leaves room in the 30 seconds that Kubernetes gives a Pod to end.
 const gracePeriod = 25 * time.Second
 
+// maxConnectionAge lets Crossplane forget a Pod on a lost Node. It looks up the Pods only when a connection ends, and
+// would send every second call there until Linux gives up, a quarter of an hour later.
+const maxConnectionAge = 30 * time.Second
+
 // maxConcurrentCalls of one Crossplane, which asks for up to a hundred XRs at once. A call takes a millisecond or two of
 // processor time, and seconds only where a check waits for a database.
 const maxConcurrentCalls = 16
@@ -131,6 +135,7 @@ func (c *CLI) serve(ctx context.Context) error {
 		Credentials:        creds,
 		MaxReceiveBytes:    c.MaxRecvMessageSize * bytesPerMB,
 		MaxConcurrentCalls: maxConcurrentCalls,
+		MaxConnectionAge:   maxConnectionAge,
 		Narrow:             observe.NewNarrower(singlenode.ReadOfAnswers()).Append,
 		GracePeriod:        gracePeriod,
 	}, log)

@@ -20,6 +20,7 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/health"
 	"google.golang.org/grpc/health/grpc_health_v1"
+	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/reflection"
 )
 
@@ -39,6 +40,8 @@ type Options struct {
 	MaxConcurrentCalls uint32
 	// Narrow appends the parts of an encoded request that the function reads. Only these are decoded. Nil: all.
 	Narrow func(out, request []byte) []byte
+	// MaxConnectionAge is when a client has to connect again. Its running calls continue. 0: never.
+	MaxConnectionAge time.Duration
 	// GracePeriod for running calls when the server stops.
 	GracePeriod time.Duration
 }
@@ -70,6 +73,7 @@ func New(ctx context.Context, fn fnv1.FunctionRunnerServiceServer, o Options, lo
 			grpc.Creds(o.Credentials),
 			grpc.MaxRecvMsgSize(o.MaxReceiveBytes),
 			grpc.MaxConcurrentStreams(cmp.Or(o.MaxConcurrentCalls, math.MaxUint32)),
+			grpc.KeepaliveParams(keepalive.ServerParameters{MaxConnectionAge: o.MaxConnectionAge}),
 			grpc.ForceServerCodecV2(newCodec(o.Narrow)),
 			grpc.ChainUnaryInterceptor(metrics.UnaryServerInterceptor(), count(refusals), recoverPanics(log)),
 		),

@@ -11,6 +11,11 @@ spec:
     spec:
       # Two, because nothing is reconciled while no Pod runs.
       replicas: 2
+      # By default, one lost Pod would make the Deployment unavailable, and so the Function unhealthy.
+      strategy:
+        type: RollingUpdate
+        rollingUpdate:
+          maxUnavailable: 1
       # Required by the schema. Crossplane fills it in.
       selector: {}
       template:
@@ -41,8 +46,14 @@ spec:
                     matchLabels:
                       app.kubernetes.io/name: function-chroma
                   topologyKey: topology.kubernetes.io/zone
+          terminationGracePeriodSeconds: 45
           containers:
           - name: package-runtime
+            # Crossplane looks up the Pods at most every 30 s. In a drain, it may know only the evicted ones.
+            lifecycle:
+              preStop:
+                sleep:
+                  seconds: 15
             securityContext:
               allowPrivilegeEscalation: false
               capabilities:

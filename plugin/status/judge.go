@@ -63,6 +63,10 @@ func rules() []rule {
 		{reason: finding.Deleting, when: func(s situation) bool { return s.deleting }},
 		{reason: finding.Paused, when: func(s situation) bool { return s.paused }},
 		{reason: finding.FunctionMissing, when: machinery(finding.FunctionMissing)},
+		// The function can have a Pod on the same Node.
+		{condition: finding.ServerReady, statuses: isFalse, when: func(s situation) bool {
+			return s.condition(finding.ServerReady).Reason == string(finding.NodeLost)
+		}},
 		{reason: finding.FunctionDown, when: machinery(finding.FunctionDown)},
 		{reason: finding.CompositionMissing, condition: synced, statuses: isFalse, when: machinery(finding.CompositionMissing)},
 		{reason: finding.ObjectReplaced, when: func(s situation) bool { return s.replaced }},

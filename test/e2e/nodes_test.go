@@ -139,6 +139,16 @@ func (n *nodeScene) cutDuringWrite(node string) {
 // moveCrossplane starts the selected Pods of Crossplane's namespace again, on a Node that is not cordoned.
 func (s *scene) moveCrossplane(selection ...string) {
 	s.Helper()
+	s.Cleanup(func() { // Without power, the leader would keep its lease for a minute.
+		for _, command := range []string{
+			"cordon " + strings.Join(cluster.Workers(), " "),
+			"scale deployment crossplane --replicas=1 -n " + crossplaneNamespace,
+			"delete pods -l release=crossplane -n " + crossplaneNamespace,
+		} {
+			_, err := s.run(contextOf(s.T), nil, "kubectl", strings.Fields(command)...)
+			s.must(err)
+		}
+	})
 	s.kubectl(append([]string{"-n", crossplaneNamespace, "delete", "pods"}, selection...)...)
 	s.kubectl("-n", crossplaneNamespace, "rollout", "status", "deployments")
 }
@@ -150,10 +160,14 @@ func TestDrainWithCrossplane(t *testing.T) {
 	s.moveCrossplane("--all")
 	n := newNodeScene(s)
 	s.kubectl("uncordon", cluster.Workers()[1])
-	for range 3 { // Only the first drain pulls images.
-		time.Sleep(30 * time.Second) // Crossplane looks up the function's Pods at most this often.
+	for range 2 { // Only the first drain pulls images.
 		n.drainUnderLoad(n.serverNode())
 	}
+	s.logf("%s: a second Pod of Crossplane waits on the other Node", t.Name())
+	s.kubectl("cordon", n.serverNode())
+	s.kubectl("-n", crossplaneNamespace, "scale", "deployment", "crossplane", "--replicas=2")
+	s.kubectl("-n", crossplaneNamespace, "rollout", "status", "deployments")
+	n.drainUnderLoad(n.serverNode())
 	n.hasEachWriteOnce()
 }
 

@@ -59,7 +59,7 @@ func (s *scene) drain(node string) {
 // removeWorkers leaves the cluster as it was, also after a test has failed with a lost Node.
 func (s *scene) removeWorkers() {
 	if s.needsLogs() {
-		s.dump()
+		s.dump() // The Pods end with their Nodes.
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 4*time.Minute)
 	defer cancel()
