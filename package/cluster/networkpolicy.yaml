@@ -32,6 +32,8 @@ spec:
     - port: 5353
       protocol: TCP
   - to:
+    # With Cilium, an ipBlock matches no Pod.
+    - namespaceSelector: {}
     - ipBlock:
         cidr: 0.0.0.0/0
         except: [169.254.0.0/16]

@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
@@ -46,6 +47,21 @@ func TestFunctionReachesDNS(t *testing.T) {
 				t.Errorf("%s, %s to %s: want allowed %t, got %t", name, protocol, tc.to, tc.want, got)
 			}
 		}
+	}
+}
+
+// TestFunctionReachesPods has the rule of Cilium that an ipBlock matches no Pod.
+func TestFunctionReachesPods(t *testing.T) {
+	policy := &networkingv1.NetworkPolicy{}
+	convert(t, manifests(t)["NetworkPolicy function-chroma"], policy)
+	want := networkingv1.NetworkPolicyEgressRule{
+		To:    []networkingv1.NetworkPolicyPeer{{NamespaceSelector: &metav1.LabelSelector{}}},
+		Ports: []networkingv1.NetworkPolicyPort{{Protocol: new(corev1.ProtocolTCP)}},
+	}
+	got := policy.Spec.Egress[len(policy.Spec.Egress)-1]
+	got.To = slices.DeleteFunc(got.To, func(peer networkingv1.NetworkPolicyPeer) bool { return peer.IPBlock != nil })
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
 	}
 }
 
