@@ -17,7 +17,11 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/internal/retry"
 )
+
+// admissionTimeout is for a network that refuses a new Pod until it has applied the NetworkPolicies to it.
+const admissionTimeout = 10 * time.Second
 
 // Tenants lists the tenants of a distributed Chroma.
 type Tenants struct{ arguments.Tenants }
@@ -43,7 +47,12 @@ func tenantsIn(ctx context.Context, postgres string) (names []string, err error)
 	config.Password = os.Getenv(arguments.VariablePostgresPassword)
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	connection, err := pgconn.ConnectConfig(ctx, config)
+	var connection *pgconn.PgConn
+	err = retry.Policy{Timeout: admissionTimeout, Pause: time.Second}.Do(ctx, func() (transient bool, err error) {
+		connection, err = pgconn.ConnectConfig(ctx, config)
+		_, transient = errors.AsType[net.Error](err)
+		return transient, err
+	})
 	if refusal, ok := errors.AsType[*pgconn.PgError](err); ok { // The texts of both errors have the user.
 		return nil, fmt.Errorf("the login to Postgres fails with SQLSTATE %s", refusal.Code)
 	} else if err != nil {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -19,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestTenantsNeedForwardedPortAndToken(t *testing.T) {
@@ -68,9 +70,14 @@ func TestTenantsNeedForwardedPortAndToken(t *testing.T) {
 }
 
 func TestTenantsFailWithoutPostgres(t *testing.T) {
+	skip.Slow(t)
+	began := time.Now()
 	command := agent(t, arguments.Write(&arguments.Tenants{Postgres: "postgres://" + server.FreeAddress(t) + "/sysdb"})...)
 	command.Env = append(command.Env, "SYSDB_USERNAME=n4me", "SYSDB_PASSWORD=pa55")
 	got, err := command.CombinedOutput()
+	if took := time.Since(began); took < admissionTimeout {
+		t.Errorf("want retries of a refused connection for %s, got %s", admissionTimeout, took)
+	}
 	if want := "agent: error: cannot connect to Postgres at 127.0.0.1\n"; err == nil || string(got) != want {
 		t.Errorf("want a failure with %q, got %v: %s", want, err, got)
 	}
