@@ -77,7 +77,7 @@ spec:
                   allowFrom:
                     description: |-
                       AllowFrom are the peers of a NetworkPolicy, like podSelector: {matchLabels: {app: api}}. Only they can reach the port for clients, if the
-                      network of the cluster enforces NetworkPolicies. With spec.backup, a distributed Chroma also admits its backups and restores.
+                      network of the cluster enforces NetworkPolicies. Backups, restores and copies in the same namespace need no peer.
                       Empty: no NetworkPolicy.
                     items:
                       description: |-

@@ -13,8 +13,9 @@ import (
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
-// NetworkPolicy lets only some peers reach the port for clients. The ports of the agent stay open for backups,
-// Prometheus, and the plugin, which comes from the API server: no NetworkPolicy can name its address.
+// NetworkPolicy lets only some peers, and the copies and restores of the namespace, reach the port for clients. All of
+// them still need a token. The ports of the agent stay open for backups, Prometheus, and the plugin, which can come
+// from the API server: no NetworkPolicy can name its address.
 func NetworkPolicy(
 	name, namespace string,
 	allowFrom []networkingv1.NetworkPolicyPeer,
@@ -35,19 +36,20 @@ func NetworkPolicy(
 						PolicyPort(workload.AgentPort),
 						PolicyPort(report.PortBackups),
 					),
+					admit(workload.TransferSelector()),
 				),
 		)
 }
 
-// AdmitJobs lets the Jobs that back up, restore or copy the records of a Chroma reach the port for clients. They still
-// need a token. Only a new field may lead to this rule: an upgrade of the function must not open a NetworkPolicy.
-func AdmitJobs(policy *applynetworkingv1.NetworkPolicyApplyConfiguration, name string) {
-	jobs := applynetworkingv1.NetworkPolicyIngressRule().WithPorts(PolicyPort(workload.Port))
-	for _, component := range []string{chroma.ComponentBackup, chroma.ComponentTransfer} {
-		pods := applymetav1.LabelSelector().WithMatchLabels(workload.Selector(name, component))
-		jobs.WithFrom(applynetworkingv1.NetworkPolicyPeer().WithPodSelector(pods))
-	}
-	policy.Spec.WithIngress(jobs)
+// AdmitBackups lets the backups of a Chroma read through the port for clients.
+func AdmitBackups(policy *applynetworkingv1.NetworkPolicyApplyConfiguration, name string) {
+	policy.Spec.WithIngress(admit(workload.Selector(name, chroma.ComponentBackup)))
+}
+
+// admit has no namespaceSelector, so the same labels in another namespace open nothing.
+func admit(pods map[string]string) *applynetworkingv1.NetworkPolicyIngressRuleApplyConfiguration {
+	return applynetworkingv1.NetworkPolicyIngressRule().WithPorts(PolicyPort(workload.Port)).
+		WithFrom(applynetworkingv1.NetworkPolicyPeer().WithPodSelector(applymetav1.LabelSelector().WithMatchLabels(pods)))
 }
 
 // PolicyPort returns a TCP port of a NetworkPolicy.

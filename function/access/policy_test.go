@@ -36,10 +36,18 @@ func TestNetworkPolicy(t *testing.T) {
 		}
 		return out
 	}
+	// Released plugins give their Jobs these labels too.
+	jobs := &metav1.LabelSelector{MatchLabels: map[string]string{
+		"app.kubernetes.io/managed-by": "function-chroma", "app.kubernetes.io/component": "transfer",
+	}}
 	want := networkingv1.NetworkPolicySpec{
 		PodSelector: metav1.LabelSelector{MatchLabels: workload.ServerSelector("demo")},
 		PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
-		Ingress:     []networkingv1.NetworkPolicyIngressRule{{Ports: ports(workload.Port), From: peers}, {Ports: ports(workload.AgentPort, 8003)}},
+		Ingress: []networkingv1.NetworkPolicyIngressRule{
+			{Ports: ports(workload.Port), From: peers},
+			{Ports: ports(workload.AgentPort, 8003)},
+			{Ports: ports(workload.Port), From: []networkingv1.NetworkPolicyPeer{{PodSelector: jobs}}},
+		},
 	}
 	if diff := cmp.Diff(want, got.Spec); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)

@@ -6,6 +6,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/protocol"
+	parts "github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -27,8 +28,8 @@ func (s system) decideBackups() (feature.Result, backup.Attempts) {
 // serverForBackups describes the frontends that run. The tenants must come from their own database, so the CronJob is unchanged while
 // the spec names another one.
 func (s system) serverForBackups() backup.Server {
-	server := backup.Server{Spec: s.door.placement.Spec, Product: v1alpha1.ProductChroma}.WithAgent(s.Settings.Agent, s.Required)
-	server.Spec.Resources = nil
+	server := backup.Server{Spec: parts.NodesOf(s.chroma.Spec), Product: v1alpha1.ProductChroma}.
+		WithAgent(s.Settings.Agent, s.Required)
 	frontend, exists := s.workloads[chart.Frontend]
 	switch {
 	case !exists:

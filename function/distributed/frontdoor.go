@@ -31,7 +31,7 @@ const ServiceRole = "service-" + chart.FrontendWorkload
 type frontDoor struct {
 	gateway   gateway.Gateway
 	allowFrom []networkingv1.NetworkPolicyPeer
-	// hasBackups says that the Pods of backups and restores are clients too.
+	// hasBackups says that the Pods of backups are clients too.
 	hasBackups bool
 	placement  gateway.Placement
 	rules      admission.Rules
@@ -102,7 +102,7 @@ func (f frontDoor) decide(in feature.Input, server gateway.Server) (feature.Resu
 	if table.Wants(v1alpha1.RoleNetworkPolicy) {
 		policy := access.NetworkPolicy(f.gateway.Name, f.gateway.Namespace, f.allowFrom)
 		if f.hasBackups {
-			access.AdmitJobs(policy, f.gateway.Name)
+			access.AdmitBackups(policy, f.gateway.Name)
 		}
 		if f.gateway.MayRun() {
 			policy = gateway.CoverGateway(policy)

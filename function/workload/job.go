@@ -35,6 +35,14 @@ type AgentJob struct {
 	Container *applycorev1.ContainerApplyConfiguration
 }
 
+// NodesOf returns where the Jobs of a Chroma may run: like its server, or like its frontends.
+func NodesOf(spec chroma.ChromaSpec) chroma.ChromaSpec {
+	if of := spec.Distributed; of != nil && of.Frontend != nil {
+		return chroma.ChromaSpec{NodeSelector: of.Frontend.NodeSelector, Tolerations: of.Frontend.Tolerations}
+	}
+	return chroma.ChromaSpec{NodeSelector: spec.NodeSelector, Tolerations: spec.Tolerations, Affinity: spec.Affinity}
+}
+
 // NewAgentJob returns a Job whose container has a name.
 func NewAgentJob(container string) AgentJob {
 	return AgentJob{

@@ -13,6 +13,8 @@ const LabelComponent = "app.kubernetes.io/component"
 // ComponentServer is the value of LabelComponent for the server.
 const ComponentServer = "server"
 
+const manager = "function-chroma"
+
 // Labels returns the labels of a Chroma's objects.
 func Labels(name string) map[string]string {
 	return map[string]string{
@@ -20,7 +22,7 @@ func Labels(name string) map[string]string {
 		"app.kubernetes.io/name":       "chroma",
 		"app.kubernetes.io/instance":   name,
 		LabelComponent:                 ComponentServer,
-		"app.kubernetes.io/managed-by": "function-chroma",
+		"app.kubernetes.io/managed-by": manager,
 	}
 }
 
@@ -40,11 +42,16 @@ func Selector(name, component string) map[string]string {
 // ServerSelector selects the Pod of the server.
 func ServerSelector(name string) map[string]string { return Selector(name, ComponentServer) }
 
+// TransferSelector selects the Pods of all copies and restores. It names no Chroma, because a copy has two.
+func TransferSelector() map[string]string {
+	return map[string]string{chroma.LabelManagedBy: manager, LabelComponent: chroma.ComponentTransfer}
+}
+
 // ValdLabels returns the labels of the Pods that back up a ValdOperatorRelease (chroma.ComponentBackup) or restore it
 // (chroma.ComponentTransfer). They have none of the labels by which Vald's chart selects its own Pods.
 func ValdLabels(name, component string) map[string]string {
 	labels := ValdSelector(name, component)
-	labels["app.kubernetes.io/managed-by"] = "function-chroma"
+	labels["app.kubernetes.io/managed-by"] = manager
 	return labels
 }
 

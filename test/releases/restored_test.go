@@ -2,6 +2,7 @@ package releases_test
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"path"
@@ -246,8 +247,16 @@ func (r *restored) disturbances() []string {
 }
 
 // contentOf an object. A Service of release A begins to publish unready Pods, which interrupts no client.
+// A NetworkPolicy gains exactly one rule, for the Jobs of its namespace.
 func contentOf(object *unstructured.Unstructured) []any {
 	spec := maps.Clone(store.At[map[string]any](object, "spec"))
 	delete(spec, "publishNotReadyAddresses")
+	if rules, has := spec["ingress"].([]any); has {
+		spec["ingress"] = slices.DeleteFunc(slices.Clone(rules), func(rule any) bool {
+			text, _ := json.Marshal(rule)
+			return string(text) == `{"from":[{"podSelector":{"matchLabels":{"app.kubernetes.io/component":"transfer",`+
+				`"app.kubernetes.io/managed-by":"function-chroma"}}}],"ports":[{"port":8000,"protocol":"TCP"}]}`
+		})
+	}
 	return []any{spec, object.Object["data"]}
 }

@@ -380,7 +380,7 @@ func TestUnreadableHoldTimeoutKeepsGateway(t *testing.T) {
 func TestRefusedSwitchIsReportedForGateway(t *testing.T) {
 	for name, switches := range map[string]func(*unstructured.Unstructured) bool{
 		"demo-rw":     func(o *unstructured.Unstructured) bool { return componentOf(o) == "gateway" },
-		"demo-access": func(o *unstructured.Unstructured) bool { return len(store.At[[]any](o, "spec", "ingress")) > 2 },
+		"demo-access": func(o *unstructured.Unstructured) bool { return len(store.At[[]any](o, "spec", "ingress")) > 3 },
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)

@@ -121,7 +121,7 @@ func (w world) wish(release vald.Release) (wish, error) {
 			out.newVolume = wanted
 		}
 	}
-	if w.wantsBackups() {
+	if !w.Settings.Vald.DeliverObjects { // The target of a restore needs no spec.backup.
 		release.Manifest["spec"] = map[string]any(values.Of(release.Manifest).Admitting(w.vor.GetName()))
 	}
 	object := &unstructured.Unstructured{Object: release.Manifest}

@@ -7,13 +7,12 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/change"
-	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
@@ -69,7 +68,8 @@ func (o *restoreOptions) fresh(object, original *unstructured.Unstructured, snap
 	spec := settingsOf(original)
 	if isDistributed(original) {
 		access, protected := spec["access"]
-		if spec = (map[string]any{}); protected {
+		nodes := workload.NodesOf(*reconcile.Convert[chroma.ChromaSpec](original.Object["spec"]))
+		if spec = *reconcile.Convert[map[string]any](nodes); protected {
 			spec["access"] = access
 		}
 	}
@@ -78,17 +78,10 @@ func (o *restoreOptions) fresh(object, original *unstructured.Unstructured, snap
 	o.setImage(object, original)
 	size := cmp.Or(o.size, live.Text(object, "spec", "storage", "size"), sizeFor(live.BackupsOf(original).Complete))
 	_ = unstructured.SetNestedField(spec, size, "storage", "size") // storage is a map.
-	notes := accessNotes(object, original)
-	if job.KeepsOut(*reconcile.Convert[chroma.ChromaSpec](spec)) {
-		peers, _, _ := unstructured.NestedSlice(spec, "access", "allowFrom")
-		peer, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(new(job.Peer())) // It has only strings.
-		_ = unstructured.SetNestedSlice(spec, append(peers, peer), "access", "allowFrom")
-		notes = append(notes, "spec.access.allowFrom of the new Chroma also admits the Job. You can remove this last peer after the restore")
-	}
 	l := load{restoreOptions: o, snapshot: snapshot, from: backups.OwnerOf(original), original: original, began: o.Now()}
 	o.Follow = false // The load waits.
 	return change.Action{
-		Notes:       notes,
+		Notes:       accessNotes(object, original),
 		Explanation: fmt.Sprintf("The backup has records. So a Job writes them into %s, as soon as its server is ready.", change.Name(object)),
 		Write: func(ctx context.Context) error {
 			if err := o.Create(ctx, object); err != nil || o.Dry() {

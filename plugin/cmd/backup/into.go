@@ -172,13 +172,22 @@ func (l load) job(ctx context.Context, v *live.View, vald agents) (*unstructured
 		Choice: l.choice.Choice, Folder: workload.JobFolder, Of: l.from.Host(), Snapshot: l.snapshot, Before: l.before(),
 	}
 	if v.Chroma != nil {
-		t.Labels, t.Nodes = workload.ComponentLabels(v.Name(), chroma.ComponentTransfer), v.Chroma.Spec
-		command.Chroma = t.Reach("", v.Chroma, l.Streams.ErrOut)
-	} else {
-		t.Labels = workload.ValdLabels(v.Name(), chroma.ComponentTransfer)
-		if command.Vald, err = vald.addresses(v); err != nil {
-			return nil, err
-		}
+		t.Labels, t.Nodes = workload.ComponentLabels(v.Name(), chroma.ComponentTransfer), workload.NodesOf(v.Chroma.Spec)
+		command.Chroma = t.Reach("", v.Chroma)
+		t.WarnOfPolicies(ctx, l.Cluster, l.Streams.ErrOut, command.Chroma.Server)
+		return t.Object(command, l.Now()), nil
+	}
+	t.Labels = workload.ValdLabels(v.Name(), chroma.ComponentTransfer)
+	t.Nodes.NodeSelector, t.Nodes.Tolerations = vald.values.GatewayNodes()
+	if command.Vald, err = vald.addresses(v); err != nil {
+		return nil, err
+	}
+	if vald.values.Admits(v.Name()) {
+		oneAgent := command.Vald.Agents[:min(1, len(command.Vald.Agents))]
+		t.WarnOfPolicies(ctx, l.Cluster, l.Streams.ErrOut, append([]string{command.Vald.Gateway}, oneAgent...)...)
+	} else { // Helm would undo an edit of these policies.
+		fmt.Fprintln(l.Streams.ErrOut, "Warning: the NetworkPolicies of Vald's chart may keep out the Job. "+
+			"If a change is held, revert it. Otherwise upgrade the function: kubectl chroma install --apply")
 	}
 	return t.Object(command, l.Now()), nil
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -94,7 +93,7 @@ func (o *options) inCluster(ctx context.Context) error {
 func (o *options) job(ctx context.Context, namespace string) (*unstructured.Unstructured, error) {
 	t := job.NewTransfer(container)
 	t.Namespace, t.Name = namespace, "chroma-copy"
-	t.Labels = map[string]string{workload.LabelComponent: chroma.ComponentTransfer}
+	t.Labels = workload.TransferSelector()
 	var views []*live.View
 	for _, s := range o.sides() {
 		if err := s.checkSecrets(ctx); err != nil {
@@ -103,15 +102,18 @@ func (o *options) job(ctx context.Context, namespace string) (*unstructured.Unst
 		if v := s.view; v != nil { // The target comes last, so it names the Job.
 			v.ReadFrontend(ctx, o.Cluster)
 			views = append(views, v)
-			t.Name, t.Labels, t.Nodes = chroma.CronJobName(v.Name(), "-copy"), workload.ComponentLabels(v.Name(), chroma.ComponentTransfer), v.Chroma.Spec
+			t.Name, t.Nodes = chroma.CronJobName(v.Name(), "-copy"), workload.NodesOf(v.Chroma.Spec)
+			t.Labels = workload.ComponentLabels(v.Name(), chroma.ComponentTransfer)
 		}
 	}
 	var err error
 	if t.Agent, err = job.FindAgent(ctx, o.Cluster, o.agentImage, views...); err != nil {
 		return nil, err
 	}
+	source, target := o.source.mount(t), o.target.mount(t)
+	t.WarnOfPolicies(ctx, o.Cluster, o.Streams.ErrOut, source.Server, target.Server)
 	return t.Object(&arguments.Copy{
-		Source: o.source.mount(t, o.Streams.ErrOut), Target: o.target.mount(t, o.Streams.ErrOut),
+		Source: source, Target: target,
 		Choice: o.choice.Choice, OnlyMissing: o.onlyMissing, Delete: o.deleteSurplus, DryRun: o.compareOnly, Yes: o.Yes,
 		DeleteLast: o.deleteSurplus && o.Yes && !o.compareOnly,
 	}, o.Now()), nil
@@ -128,7 +130,7 @@ func (s *side) checkSecrets(ctx context.Context) error {
 }
 
 // mount what the Job needs to reach the side.
-func (s *side) mount(t *job.Transfer, warnings io.Writer) (server arguments.Chroma) {
+func (s *side) mount(t *job.Transfer) (server arguments.Chroma) {
 	if s.view == nil {
 		server.Server = s.url.String()
 	} else {
@@ -136,7 +138,7 @@ func (s *side) mount(t *job.Transfer, warnings io.Writer) (server arguments.Chro
 		if of.Spec.Access != nil && s.token.isSet() {
 			of.Spec.Access.TokensSecret.Name = "" // The Job gets only the user's token.
 		}
-		server = t.Reach(s.role+"-", of, warnings)
+		server = t.Reach(s.role+"-", of)
 	}
 	one := func(from origin, name, file string) string {
 		name = s.flag(name)

@@ -110,6 +110,14 @@ spec:
       protocol: TCP
     - port: 8003
       protocol: TCP
+  - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: transfer
+          app.kubernetes.io/managed-by: function-chroma
+    ports:
+    - port: 8000
+      protocol: TCP
   podSelector:
     matchLabels:
       app.kubernetes.io/component: server

@@ -43,10 +43,13 @@ func TestDistributedBackupPassesAccess(t *testing.T) {
 		})
 	}
 	got := map[string]bool{
-		"backup": admitted(pod.Labels), "restore": admitted(workload.Selector(name, chroma.ComponentTransfer)),
+		"backup": admitted(pod.Labels), "restore": admitted(workload.ComponentLabels(name, chroma.ComponentTransfer)),
 		"another Chroma's backup": admitted(workload.Selector("other", chroma.ComponentBackup)),
 	}
 	w.removeBackup()
+	if !admitted(workload.ComponentLabels("other", chroma.ComponentTransfer)) {
+		t.Error("a copy into another Chroma is kept out")
+	}
 	got["without spec.backup"] = admitted(pod.Labels)
 	if diff := cmp.Diff(map[string]bool{"backup": true, "restore": true, "another Chroma's backup": false, "without spec.backup": false}, got); diff != "" {
 		t.Errorf("admitted: -want, +got:\n%s", diff)

@@ -74,14 +74,21 @@ func TestValdWithoutAgentsSuspendsBackups(t *testing.T) {
 func TestValdPoliciesAdmitBackups(t *testing.T) {
 	w := newWorld(t, vald, withAgent)
 	w.set(overlay+"defaults.networkPolicy.enabled", "true")
+	kind := valdv1.GroupVersion().WithKind(valdv1.KindValdRelease)
+	if !values.Of(w.Get(kind, namespace, "default-a").Object).Admits(name) {
+		t.Error("without spec.backup, the NetworkPolicies admit no restore")
+	}
 	w.set(overlay+"agent.minReplicas", "1")
+	w.must(w.Edit(kind, namespace, "default-a", "older-function", func(release *unstructured.Unstructured) {
+		unstructured.RemoveNestedField(release.Object, "spec", "defaults", "networkPolicy", "custom")
+	}))
 	w.set("spec.backup", scheduled)
 	w.expect(finding.BackupReady, "False BackupCannotReachVald", "revert the held change")
 
 	w.set(overlay+"agent.minReplicas", "2")
 	w.expect(finding.UpgradeBlocked, "False NotBlocked")
 	w.expect(finding.BackupReady, "Unknown BackupPending")
-	release := w.Get(valdv1.GroupVersion().WithKind(valdv1.KindValdRelease), namespace, "default-a")
+	release := w.Get(kind, namespace, "default-a")
 	if !values.Of(release.Object).Admits(w.pod().Labels[valdv1.LabelOperatorRelease]) {
 		t.Errorf("the NetworkPolicies do not admit the labels %v", w.pod().Labels)
 	}

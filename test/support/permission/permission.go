@@ -100,6 +100,7 @@ func transferring() []Rule {
 	return []Rule{
 		like("create", "batch", "jobs"), like("get", "batch", "jobs"),
 		like("list", "", "pods"), like("get", "", "pods/log"), like("list", "", "events"), like("list", groupPackages, "functions"),
+		like("list", "networking.k8s.io", "networkpolicies"), like("get", "", "namespaces"),
 	}
 }
 
