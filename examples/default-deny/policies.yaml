@@ -60,7 +60,10 @@ spec:
         - podSelector: {}
         - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: crossplane-system}}
           podSelector: {matchLabels: {app.kubernetes.io/name: function-chroma}}
-      ports: [{port: 5432}, {port: 7070}]
+      ports: [{port: 5432}]
+    # Only credentials protect the bucket. A selector can refuse a new Pod for some seconds, and Chroma's work queue
+    # never becomes ready if its first request fails.
+    - ports: [{port: 7070}]
 ---
 # Only for Vald: its Pods admit each other, its backups and restores, and your clients. They reach the API server.
 apiVersion: networking.k8s.io/v1

@@ -29,7 +29,7 @@ func TestCopy(t *testing.T) {
 	for side, token := range map[*scene]string{old: wholeToken, s: newToken} {
 		access := map[string]any{"tokensSecret": map[string]any{"name": "demo-tokens"}}
 		if side == s {
-			access["tlsSecret"], access["allowFrom"] = map[string]any{"name": "demo-tls"}, []any{map[string]any{"podSelector": map[string]any{}}}
+			access["tlsSecret"], access["allowFrom"] = map[string]any{"name": "demo-tls"}, onlyAPI()
 		}
 		side.kubectl("create", "secret", "generic", "demo-tokens", "--from-literal=app="+token)
 		side.apply(manifest("demo", "1.5.9", func(spec map[string]any) { spec["access"] = access }))
