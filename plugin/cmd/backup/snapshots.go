@@ -12,6 +12,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/plugin/change"
@@ -56,10 +57,14 @@ func snapshotsOf(ctx context.Context, o *change.Options, v *live.View, timeout t
 	if err != nil {
 		return nil, err
 	}
-	// The Job is no backup. So the CronJob does not own it, and its Pod has only the user's labels, which its identity can need.
+	// The Job is no backup. So the CronJob does not own it, and no label of its Pod names the object.
+	// Its identity can need the user's labels, and NetworkPolicies select it by its component and manager.
 	object := backups.NewJob(o, from, func(job *batchv1.Job) {
 		job.Name = from.Name + "-ls-" + strconv.FormatInt(o.Now().Unix(), 36) // A backup can start in the same second.
-		maps.DeleteFunc(job.Spec.Template.Labels, func(key, _ string) bool { return chroma.ReservedLabel(key) || key == valdv1.LabelOperatorRelease })
+		maps.DeleteFunc(job.Spec.Template.Labels, func(key, _ string) bool {
+			isForPolicies := key == workload.LabelComponent || key == chroma.LabelManagedBy
+			return chroma.ReservedLabel(key) && !isForPolicies || key == valdv1.LabelOperatorRelease
+		})
 		job.Spec.Template.Spec.Containers[0].Args = arguments.Write(&arguments.Snapshots{Of: backups.OwnerOf(v.Object).Host()})
 	})
 	if err := job.CreateBrief(ctx, o.Cluster, object); err != nil {
