@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"bufio"
 	"context"
 	"fmt"
 	"net"
@@ -76,17 +77,34 @@ func deniedSingleNode(t *testing.T) {
 	t.Log("A Job in another namespace needs the printed command")
 	outside.secret("token", map[string]any{"CHROMA_TOKEN": wholeToken})
 	across := "copy " + s.chroma("demo").Status.Endpoint + " open --source-token-secret token --job"
-	warning := outside.chromaCommand(int(exit.TimedOut), strings.Fields(across+" --timeout 10s")...)
-	outside.kubectl("delete", "jobs", "--all", "--cascade=foreground")
-	command := regexp.MustCompile(`kubectl patch .*`).FindString(warning)
-	if err := s.shell(command); err != nil || command == "" {
-		t.Fatalf("want a command that works, got %v:\n%s", err, warning)
+	s.says(outside.followAdvice(across), "may not reach", wrote)
+	outside.works(across, "found no difference")
+}
+
+// followAdvice runs a command. When its Job waits for a server, it runs the patch that the command has printed.
+func (s *scene) followAdvice(line string) string {
+	s.Helper()
+	program, err := s.pluginProgram(s.Context())
+	s.must(err)
+	ctx, cancel := context.WithTimeout(s.Context(), 3*time.Minute)
+	defer cancel()
+	cmd := s.command(ctx, program, strings.Fields(line+" -n "+s.namespace)...)
+	pipe, err := cmd.StdoutPipe()
+	s.must(err)
+	cmd.Stderr = cmd.Stdout
+	s.must(cmd.Start())
+	output, patched := &strings.Builder{}, false
+	for lines := bufio.NewScanner(pipe); lines.Scan(); {
+		fmt.Fprintln(output, lines.Text())
+		if !patched && strings.HasPrefix(lines.Text(), "waiting for http") {
+			s.must(s.shell(regexp.MustCompile(`kubectl patch .*`).FindString(output.String())))
+			patched = true
+		}
 	}
-	s.waitState("the new peer", patience, func() (string, bool) {
-		policy := s.kubectl("get", "networkpolicy", "demo-access", "-o", "jsonpath={.spec}")
-		return policy, strings.Contains(policy, outside.namespace)
-	})
-	outside.works(across, wrote)
+	if err := cmd.Wait(); err != nil || !patched {
+		s.Fatalf("want a Job that succeeds only after the patch, got %v:\n%s", err, output)
+	}
+	return output.String()
 }
 
 func deniedDistributed(t *testing.T) {
@@ -127,7 +145,8 @@ func deniedDistributed(t *testing.T) {
 	s.makeVolumes(1)
 	s.apply(manifest("plain", "1.5.9", func(spec map[string]any) { spec["access"] = s.restrictedAccess() }))
 	s.waitReady("plain", "1.5.9")
-	s.says(s.chromaCommand(int(exit.Error), "copy", "demo", "plain", "--all-tenants", "--job"), "the Job failed", "404")
+	s.says(s.chromaCommand(int(exit.Error), "copy", "demo", "plain", "--all-tenants", "--job"),
+		"the Job failed", "does not have the API v2")
 }
 
 func deniedVald(t *testing.T) {
