@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -52,7 +53,10 @@ type Snapshots struct {
 
 // Run writes the snapshots as a list of v1alpha1.BackupStatus, the oldest first.
 func (s Snapshots) Run(ctx context.Context, out io.Writer) error {
-	all, err := backup.Restic{Program: s.Restic, Scratch: os.TempDir()}.Snapshots(ctx)
+	// A user waits for the list, and no work is lost if it fails.
+	const connectTimeout = 7 * time.Second
+	restic := backup.Restic{Program: s.Restic, Scratch: os.TempDir(), ConnectBy: time.Now().Add(connectTimeout)}
+	all, err := restic.Snapshots(ctx)
 	list := []v1alpha1.BackupStatus{}
 	for _, one := range all {
 		if one.Of() != s.Of {

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -151,6 +152,9 @@ func TestRefusalOfStoreEndsQuickly(t *testing.T) { //nolint:tparallel // Other t
 	} {
 		secret := append(f.store.secret("demo", password), tc.change...)
 		commands := [][]string{{"snapshots", "--of=apps/demo"}, {"restore", "--of=demo", "--folder=" + t.TempDir()}, f.arguments(t)}
+		if tc.want == "connection refused" {
+			commands = slices.Delete(commands, 1, 2) // A restore waits for the store.
+		}
 		for _, arguments := range commands {
 			if tc.backsUp && arguments[0] == "backup" {
 				continue
@@ -199,6 +203,25 @@ func TestListWaitsForStore(t *testing.T) {
 	})
 	if message, succeeded := run(t, s.secret("demo", password), "snapshots", "--of=apps/demo"); !succeeded {
 		t.Error(message)
+	}
+	<-started
+}
+
+// No user may be waiting for a restore, so it outlasts a restart of the store.
+func TestRestoreWaitsForStore(t *testing.T) {
+	skip.Slow(t)
+	t.Parallel()
+	s := startStore(t)
+	s.create("demo")
+	s.stop()
+	started := make(chan struct{})
+	time.AfterFunc(12*time.Second, func() {
+		defer close(started)
+		s.start()
+	})
+	message, _ := run(t, s.secret("demo", password), "restore", "--of=demo", "--folder="+t.TempDir())
+	if !strings.Contains(message, "no backup") {
+		t.Errorf("want the answer of the empty repository, got: %s", message)
 	}
 	<-started
 }

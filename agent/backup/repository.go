@@ -20,9 +20,6 @@ import (
 // longestSearch for the snapshots. restic would wait a quarter of an hour for a store that does not answer.
 const longestSearch = 2 * time.Minute
 
-// connectTimeout of that search. A user waits for it, and no work is lost if it fails.
-const connectTimeout = 7 * time.Second
-
 // Prepare the repository for a backup, and say whether it is damaged. The first backup creates the repository.
 func (r Restic) Prepare(ctx context.Context, of Source) (damaged bool, err error) {
 	if err := r.create(ctx, of); err != nil {
@@ -135,7 +132,6 @@ func (r Restic) Forget(ctx context.Context, of Source, saved Contents, keep map[
 func (r Restic) Snapshots(ctx context.Context) ([]Snapshot, error) {
 	ctx, cancel := context.WithTimeout(ctx, longestSearch)
 	defer cancel()
-	r.connectBy = time.Now().Add(connectTimeout)
 	output, err := r.run(ctx, r.Scratch, "snapshots", "--no-lock")
 	if err != nil {
 		return nil, err

@@ -36,8 +36,8 @@ type Restic struct {
 	password string
 	// allCPUs may be used, because no server runs.
 	allCPUs bool
-	// connectBy is the time of the last retry if the store is unreachable. Zero: restic decides.
-	connectBy time.Time
+	// ConnectBy is the time of the last retry if the store is unreachable. Zero: restic decides.
+	ConnectBy time.Time
 }
 
 // A Failure of restic.
@@ -66,7 +66,7 @@ func (r Restic) stream(ctx context.Context, folder string, output io.Writer, arg
 	}
 	ctx, giveUp := context.WithCancel(ctx)
 	defer giveUp()
-	problems := &problems{giveUp: giveUp, connectBy: r.connectBy, refusals: map[string]int{}}
+	problems := &problems{giveUp: giveUp, connectBy: r.ConnectBy, refusals: map[string]int{}}
 	command := exec.CommandContext(ctx, r.Program, append([]string{"--json"}, arguments...)...) //nolint:gosec // The caller names the program.
 	command.Dir, command.Env, command.Stdout, command.Stderr = folder, environment, output, problems
 	// An interrupted restic removes its lock from the repository.

@@ -19,10 +19,10 @@ spec:
             description: "See the cause: kubectl chroma explain {{ $labels.chroma }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromadown
         - alert: ChromaNodeLost
-          # It does not wait, because nothing replaces the server until an administrator acts.
+          # It does not wait, because nothing replaces a server, a log or an agent until an administrator acts.
           expr: |
             count by (namespace, chroma, valdoperatorrelease) (
-              {__name__=~"kube_(chroma|valdoperatorrelease)_status_condition", type="ServerReady", reason="NodeLost"}
+              {__name__=~"kube_(chroma|valdoperatorrelease)_status_condition", type="ServerReady", status="False", reason="NodeLost"}
             )
           labels: {severity: critical}
           annotations:

@@ -50,7 +50,8 @@ func Decide(request reconcile.Request, checks Checks) (reconcile.Result, error) 
 	}
 	refused := s.refusedWrite(resources)
 	// A lost Node comes first, because it can be the cause of all the rest.
-	server := finding.First(nodes.Finding(s.Required, s.unreadyPods()...), s.outageFinding(), s.serverFinding(course, refused))
+	lost := nodes.Finding(s.Required, s.unreadyPods()...)
+	server := finding.First(lost, s.outageFinding(), s.serverFinding(course, refused))
 	door, routing := s.decideFrontDoor(course, server)
 	if routing.ToGateway {
 		if err := routeToGateway(resources, s.Name, routing); err != nil {

@@ -148,7 +148,8 @@ func (d decision) needsUnreadyPods() bool {
 	haveClients := LeadsToGateway(service) && service.Spec.PublishNotReadyAddresses
 	away := d.server.WasReady && d.server.State != ServerReady
 	// Clients get a refusal from a Service without endpoints, but no answer at all from a lost node.
-	allLost := len(pods) > 0 && !slices.ContainsFunc(pods, func(pod corev1.Pod) bool { return !isOnLostNode(pod) })
+	answers := func(pod corev1.Pod) bool { return pod.Status.Phase == corev1.PodRunning && !nodes.IsMarked(pod) }
+	allLost := slices.ContainsFunc(pods, nodes.IsMarked) && !slices.ContainsFunc(pods, answers)
 	return (away || haveClients) && !d.gateway.Available() && !allLost
 }
 

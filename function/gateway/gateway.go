@@ -230,15 +230,8 @@ func (g Gateway) secretNames(of *chroma.Access) [3]string {
 	}
 }
 
-func isReady(pod corev1.Pod) bool { return hasCondition(pod, corev1.PodReady) }
-
-// isOnLostNode says whether Kubernetes has made a Pod unready without its kubelet, which would change both conditions.
-func isOnLostNode(pod corev1.Pod) bool {
-	return !isReady(pod) && hasCondition(pod, corev1.ContainersReady)
-}
-
-func hasCondition(pod corev1.Pod, kind corev1.PodConditionType) bool {
+func isReady(pod corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == kind && c.Status == corev1.ConditionTrue
+		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
 	})
 }

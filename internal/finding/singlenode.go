@@ -103,10 +103,10 @@ func SingleNode() []Entry {
 			do("Correct the cause. To see the events of the Pod", "kubectl describe pod <pod> -n <namespace>")),
 		waiting(Evicted, on(ServerReady), "Pod <pod> was evicted from its node and will be replaced."),
 		problem(NodeLost, on(ServerReady, UpgradeBlocked, GatewayReady, BackupReady),
-			"Node <node> does not respond, and Pod <pod> may still run there.",
+			"Node <node> is not ready, and Pod <pod> may still run there.",
 			do("Restart the node. Only if it is shut down permanently, let Kubernetes delete its Pods",
 				"kubectl taint node <node> node.kubernetes.io/out-of-service=nodeshutdown:NoExecute")).
-			because("Two servers on one volume would damage the data. So no other Pod replaces a server, or a Pod of a StatefulSet."),
+			because("Two servers on one volume would damage the data. So no other Pod replaces a server."),
 		problem(InvalidSpec, on(ServerReady, UpgradeBlocked), "The spec is invalid.",
 			do("A name cannot be changed. Delete the Chroma and create it with another name", "kubectl delete chroma <invalid-name> -n <namespace>"),
 			createToken(),

@@ -49,7 +49,8 @@ func attempts(condition string, codes []exit.Code) http.HandlerFunc {
 					state = `{"running":{}}`
 				}
 				pods = append(pods, fmt.Sprintf(
-					`{"metadata":{"name":"%d","namespace":"default"},"status":{"conditions":[{"type":"Ready","status":%q}],"containerStatuses":[{"name":"copy","state":%s}]}}`, i, ready, state))
+					`{"metadata":{"name":"%d","namespace":"default"},"status":{"conditions":[{"type":"Ready","status":%q},{"type":"ContainersReady","status":%q}],`+
+						`"containerStatuses":[{"name":"copy","state":%s}]}}`, i, ready, map[bool]string{true: "True", false: "False"}[code == lost], state))
 			}
 			fmt.Fprintf(w, `{"apiVersion":"v1","kind":"PodList","items":[%s]}`, strings.Join(pods, ","))
 		default:

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/function-chroma/function-chroma/function/nodes"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/cluster"
@@ -117,13 +118,11 @@ func (a attempt) started() bool { return a.state().Running != nil || a.ended() !
 // ended is nil while the container has not ended.
 func (a attempt) ended() *corev1.ContainerStateTerminated { return a.state().Terminated }
 
-// isLost says whether the node controller has marked the Pod as unready. A kubelet would give a reason. A Pod
-// that was never ready shows its lost Node only by its eviction.
+// isLost says whether the Node of the Pod is lost. A Pod that was never ready shows that only by its eviction, which a
+// living kubelet would complete at once.
 func (a attempt) isLost() bool {
-	ready := live.ConditionOf(a.object, string(corev1.PodReady))
 	evicted := live.ConditionOf(a.object, string(corev1.DisruptionTarget)).Reason == "DeletionByTaintManager"
-	return a.state().Running != nil && ready.Status == "False" && ready.Reason == "" ||
-		evicted && !a.started() && !protocol.Ended(&a.pod)
+	return nodes.IsMarked(a.pod) || evicted && !a.started() && !protocol.Ended(&a.pod)
 }
 
 func (a attempt) lostState() string {

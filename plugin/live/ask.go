@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
@@ -168,11 +167,7 @@ func (v *View) source(client *cluster.Client, about subject) predict.Source {
 		case forbidden && name == backup.AskAccount:
 			return assumed, nil
 		case forbidden && name == nodes.Question(wanted.Name):
-			if !v.reportsLost(wanted.Name) {
-				ready := map[string]any{"type": "Ready", "status": "True"}
-				assumed[0].Object["status"] = map[string]any{"conditions": []any{ready}}
-			}
-			return assumed, nil
+			return v.inferNode(wanted.Name), nil
 		case forbidden && about == onlyImage:
 			return nil, nil
 		case err != nil:
@@ -186,14 +181,6 @@ func (v *View) source(client *cluster.Client, about subject) predict.Source {
 		}
 		return objects, nil
 	}
-}
-
-// reportsLost says whether a condition names a Node as lost. Most users of a namespace cannot read Nodes.
-func (v *View) reportsLost(node string) bool {
-	return slices.ContainsFunc(finding.Lookup(finding.NodeLost).Conditions, func(kind finding.ConditionType) bool {
-		condition := ConditionOf(v.XR, string(kind))
-		return condition.Reason == string(finding.NodeLost) && strings.Contains(condition.Message, "Node "+node+" ")
-	})
 }
 
 // asSent copies an object as Crossplane sends it: all numbers are float64.

@@ -3,10 +3,12 @@
 package e2e
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -48,7 +50,7 @@ func TestLostNodeOfJobs(t *testing.T) {
 	resume := s.pause("demo", "/usr/local/bin/chroma")
 	s.kubectl("uncordon", node)
 	s.waitPodsThat("work", 3, func(pod corev1.Pod) bool {
-		all := append(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses...) //nolint:gocritic // A copy.
+		all := slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses)
 		return pod.Spec.NodeName == node && len(all) > 0 && all[0].State.Running != nil
 	})
 	s.must(s.node.CutPower(t.Context(), node))
@@ -148,7 +150,9 @@ func (s *scene) startChromaCommand(arguments ...string) (output func() string, e
 		text, _ := os.ReadFile(log.Name())
 		return string(text)
 	}
-	cmd := s.command(s.Context(), program, append(arguments, "--timeout=10m", "-n", s.namespace)...)
+	ctx, cancel := context.WithTimeout(s.Context(), 10*time.Minute)
+	s.Cleanup(cancel)
+	cmd := s.command(ctx, program, append(arguments, "-n", s.namespace)...)
 	cmd.Stdout, cmd.Stderr = log, log
 	result := make(chan error, 1)
 	go func() {

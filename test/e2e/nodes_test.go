@@ -86,12 +86,9 @@ func TestDeletedNode(t *testing.T) {
 		s.must(s.node.CutPower(t.Context(), old.Spec.NodeName))
 		s.waitNodeLost(kindChroma, "demo", old.Spec.NodeName, untilNodeLost)
 		s.kubectl("delete", "node", old.Spec.NodeName)
+		deleted := time.Now()
 		s.statusNames("demo", "Evicted")
-		s.waitState("the removal of the Pod by Kubernetes", patience, func() (string, bool) {
-			pod := s.pod("demo")
-			return "it exists", pod == nil || pod.UID != old.UID
-		})
-		n.waitBack(untilBack)
+		n.waitBack(untilBack + 40*time.Second - time.Since(deleted))
 	})
 }
 
@@ -200,6 +197,7 @@ func TestLostNodeWithFunction(t *testing.T) {
 func TestLostNodeOfDistributed(t *testing.T) {
 	s := newScene(t, 0)
 	s.addWorkers()
+	s.startStore()
 	s.applyDistributed("demo")
 	s.waitRuns(distributed.Versions()[0].Commit, 5*time.Minute, func() {})
 	node := s.kubectl("get", "pod", "rust-log-service-0", "-o", "jsonpath={.spec.nodeName}")

@@ -32,7 +32,9 @@ const detour = `
 kubectl delete pod -l app.kubernetes.io/component=gateway
 kubectl rollout status deployment/team-gateway --timeout=2m
 kubectl chroma status team --watch --timeout 2m
-[[ $(kubectl chroma status team) != *Unhealthy* ]]
+[[ $(kubectl chroma status team --verbose) = *Unhealthy* ]]
+status=$(kubectl chroma status team)
+[[ $status != *Unhealthy* ]]
 kubectl label pod trial-store app-
 sleep 3
 [[ $(timeout 15 kubectl chroma backup list team 2>&1) = *':7070: connect: '* ]]`

@@ -92,7 +92,8 @@ func (w world) wishedResources(wishes []wish) (resources []protocol.Resource) {
 	return resources
 }
 
-// hasLocalPods says whether Vald runs in this cluster. Crossplane does not watch its Pods, so no event tells of a lost Node.
+// hasLocalPods says whether Vald runs in this cluster. Crossplane does not watch its Pods, so no event tells of a
+// lost Node.
 func (w world) hasLocalPods(of wish) bool {
 	return !w.Settings.Vald.DeliverObjects && wasDeployed(of.existing.resource)
 }

@@ -66,7 +66,9 @@ func (w world) health(of wish) health.Verdict {
 		}
 	}
 	// The status of a Pod on a lost Node is old, so it explains nothing.
-	ofAgents := slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool { return pod.Labels[values.LabelApp] != agents.Name })
+	ofAgents := slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool {
+		return pod.Labels[values.LabelApp] != agents.Name
+	})
 	if lost := nodes.Finding(w.Required, ofAgents...); !lost.None() {
 		return health.Verdict{State: health.Down, Finding: lost}
 	}

@@ -45,7 +45,7 @@ func (c *checker) installation(ctx context.Context, hasNamespace bool) error {
 	c.storageClass(ctx, "")
 	c.otherOperators(ctx)
 	if apierrors.IsNotFound(listing) {
-		c.addf("Crossplane", failed, "it is not installed. To install it: helm install crossplane %s -n %s --create-namespace --wait --set 'args={--circuit-breaker-burst=500}'",
+		c.addf("Crossplane", failed, "it is not installed. To install it: helm install crossplane %s -n %s --create-namespace --wait --set replicas=2 --set 'args={--circuit-breaker-burst=500}'",
 			crossplaneChart, c.namespace)
 	} else {
 		c.crossplane(ctx, hasNamespace)

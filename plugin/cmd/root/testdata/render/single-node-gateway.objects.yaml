@@ -61,8 +61,6 @@ spec:
                 matchLabels:
                   app.kubernetes.io/component: gateway
                   chroma.chromadotnet.org/chroma: patient
-              matchLabelKeys:
-              - pod-template-hash
               topologyKey: topology.kubernetes.io/zone
             weight: 100
       automountServiceAccountToken: false

@@ -157,8 +157,6 @@ spec:
                 matchLabels:
                   app.kubernetes.io/component: gateway
                   chroma.chromadotnet.org/chroma: team
-              matchLabelKeys:
-              - pod-template-hash
               topologyKey: topology.kubernetes.io/zone
             weight: 100
       automountServiceAccountToken: false
