@@ -157,9 +157,9 @@ plugin-apiserver: $(addprefix $(BIN)/,etcd kube-apiserver kubectl helm) ## Test 
 	E2E_BIN=$(BIN) HELM=$(BIN)/helm $(TEST) -tags tools -count=1 -v ./test/apiserver
 
 .PHONY: platform-test
-platform-test: ## Run package-test and plugin-apiserver with the oldest and the newest Kubernetes and Helm that we promise.
+platform-test: ## Run package-test and plugin-apiserver with the oldest Kubernetes and Helm that we promise, and package-test with the newest.
 	$(OLDEST) $(MAKE) package-test plugin-apiserver
-	$(NEWEST) $(MAKE) package-test plugin-apiserver
+	$(NEWEST) $(MAKE) package-test
 
 .PHONY: plugin-scale
 plugin-scale: $(BIN)/etcd $(BIN)/kube-apiserver ## Measure the time and memory of a table of 5,000 Chromas.

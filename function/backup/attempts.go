@@ -62,9 +62,6 @@ func backupPhase(pod corev1.Pod) corev1.PodPhase {
 // running, and an evicted Pod stays on a lost Node.
 func (b Backups) lingers() bool {
 	active := ptr.Deref(b.cronJob, batchv1.CronJob{}).Status.Active
-	works := func(pod corev1.Pod) bool {
-		return pod.DeletionTimestamp == nil && !protocol.Lingers(pod, chroma.ComponentBackup)
-	}
 	for _, job := range active {
 		left := slices.DeleteFunc(slices.Clone(b.pods), func(pod corev1.Pod) bool {
 			return pod.Labels[batchv1.JobNameLabel] != job.Name || protocol.Ended(&pod)
@@ -74,6 +71,11 @@ func (b Backups) lingers() bool {
 		}
 	}
 	return len(active) > 0
+}
+
+// works says whether a Pod can still save a backup.
+func works(pod corev1.Pod) bool {
+	return pod.DeletionTimestamp == nil && !protocol.Ended(&pod) && !protocol.Lingers(pod, chroma.ComponentBackup)
 }
 
 // savedBy returns the backup that a Pod reports in its termination message. Nil: it has saved none.

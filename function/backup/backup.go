@@ -4,6 +4,7 @@ package backup
 
 import (
 	"errors"
+	"slices"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -150,6 +151,9 @@ func (b Backups) Decide(in feature.Input, server Server, remembered Attempts) (f
 	}
 	result, attempts := feature.Result{Resources: in.Writable(resources...)}, b.attempts(remembered, in.Now)
 	result.Questions = nodes.Questions(b.pods...)
+	if slices.ContainsFunc(b.pods, works) { // No event tells of its lost Node.
+		result.TTL = feature.TTLWaiting
+	}
 	found := finding.First(b.Table().WriteFinding(in.State, result.Resources), b.finding(in, server, attempts))
 	if found.None() {
 		return result, attempts
@@ -160,7 +164,7 @@ func (b Backups) Decide(in feature.Input, server Server, remembered Attempts) (f
 		status = metav1.ConditionTrue
 	case finding.BackupPending, finding.BackupDisabled:
 		status = metav1.ConditionUnknown
-	case finding.BackupNeedsSecret, finding.BackupNeedsAccount, finding.NodeLost:
+	case finding.BackupNeedsSecret, finding.BackupNeedsAccount:
 		result.TTL = feature.TTLWaiting
 	}
 	facts := finding.Facts{"cronjob": b.name()}

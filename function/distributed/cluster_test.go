@@ -170,7 +170,7 @@ func (c *cluster) request(asked map[string]reconcile.Requirement) reconcile.Requ
 func (c *cluster) required(asked map[string]reconcile.Requirement) map[string]reconcile.Found {
 	out := map[string]reconcile.Found{}
 	for question, requirement := range asked {
-		if requirement.Namespace != namespace {
+		if requirement.Namespace != namespace && requirement.Kind != "Node" {
 			c.t.Errorf("%s is asked for in namespace %q, which Crossplane answers with no items", question, requirement.Namespace)
 		}
 		found := reconcile.Found{Answered: true}

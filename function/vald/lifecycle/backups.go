@@ -47,7 +47,7 @@ func (w world) decideBackups(state protocol.State, wishes []wish) (feature.Resul
 	in := feature.Input{State: state, Facts: w.composite(), Previous: feature.Conditions(status.Conditions)[finding.BackupReady]}
 	result, attempts := backups.Decide(in, server, backup.Attempts{Complete: status.Backup, Incomplete: status.IncompleteBackup, Failure: status.BackupFailure})
 	if w.vor.Spec.Backup != nil {
-		result.Questions = backups.Questions(state)
+		maps.Copy(result.Questions, backups.Questions(state))
 		result.Questions[askStatefulSets] = statefulSetsQuestion(w.vor.GetNamespace())
 		maps.Copy(result.Questions, workload.AgentQuestions(w.Settings.Agent))
 	}

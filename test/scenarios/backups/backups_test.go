@@ -10,6 +10,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/faults"
 )
 
 func TestBackupsFromFirstToLast(t *testing.T) {
@@ -105,5 +106,21 @@ func TestObstaclesCreateNoCronJob(t *testing.T) {
 				t.Error("the CronJob exists")
 			}
 		})
+	}
+}
+
+func TestBackupOnLostNodeIsNamed(t *testing.T) {
+	for _, of := range []system{distributed, vald} {
+		w := newWorld(t, of, withAgent)
+		w.set("spec.backup", scheduled)
+		w.must(w.Apply(store.Key{GVK: cluster.Node(), Name: "lost"}.Object(nil)))
+		faults.Of(w.Cluster).SetNodeLost("lost", true)
+		pod := store.Key{GVK: cluster.Pod(), Namespace: namespace, Name: "backup"}.Object(map[string]any{
+			"spec": w.parse("{nodeName: lost, containers: [{name: backup, image: agent}]}"),
+		})
+		pod.SetLabels(w.pod().Labels)
+		w.must(w.Apply(pod))
+		w.wait()
+		w.expect(finding.BackupReady, "False NodeLost", "Pod backup ", "kubectl taint node lost ")
 	}
 }
