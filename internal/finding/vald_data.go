@@ -67,6 +67,8 @@ func valdPods() []Entry {
 			do("For another class, delete the ValdOperatorRelease and its pending PVCs, and apply it again. To see the PVCs",
 				"kubectl get pvc -l app=<agents> -n <namespace>")),
 		problem(ValdPodFailing, on(ServerReady), "A Pod of Vald does not start.",
+			do("A lost or cordoned Node can keep Pod <spread-pod> off the others, because it counts in the spread. "+
+				"Bring that Node back, or delete it if it is shut down. To find it", "kubectl get nodes"),
 			do("To see why", "kubectl logs <pod> -c <crashed-container> -n <namespace> --previous"),
 			do("To see its events", "kubectl describe pod <pod> -n <namespace>")).
 			because("Without the index manager, Vald still answers, but it neither indexes nor saves new vectors."),

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -72,8 +73,17 @@ func Cause(pod *corev1.Pod, missing Missing) finding.Finding {
 	if seen.Facts["exit-code"] != "" {
 		found.Facts["crashed-container"] = seen.Facts["container"]
 	}
+	if spreadOverClosedNode.MatchString(seen.Detail) {
+		found.Facts["spread-pod"] = pod.Name
+	}
 	return found
 }
+
+// spreadOverClosedNode matches the scheduler's reasons, in either order. Vald's strict spread also counts the Nodes
+// that take no Pods. Another nodeTaintsPolicy would end that, but it would restart all agents.
+var spreadOverClosedNode = regexp.MustCompile(spread + ".*" + closed + "|" + closed + ".*" + spread)
+
+const spread, closed = `topology spread constraints[,.]`, `(untolerated taint|were unschedulable)`
 
 // AnyRuns says whether a container of a workload runs.
 func AnyRuns(pods []corev1.Pod, of values.Workload) bool {
