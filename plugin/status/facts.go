@@ -29,7 +29,11 @@ func FindingOf(v *live.View, condition v1.Condition) finding.Finding {
 			found = found.On(chart.KindJob, chart.MigrationPrefix+versionOf(v.Chroma).Commit)
 		}
 	}
-	return found.With(factsOf(v))
+	facts := factsOf(v)
+	if !slices.Contains(finding.Lookup(found.Reason).Conditions, finding.GatewayReady) {
+		delete(facts, "service") // In other reasons, it is Postgres or the bucket.
+	}
+	return found.With(facts)
 }
 
 // FixesOf a finding. If the spec only waits for its first token, an edit is no fix.

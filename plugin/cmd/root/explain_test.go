@@ -146,3 +146,16 @@ func TestExplainKnowsNamesInDocs(t *testing.T) {
 		}
 	}
 }
+
+func TestExplainDoesNotTakeFrontendForStore(t *testing.T) {
+	for reason, want := range map[string]bool{"CheckPassed": false, "BucketNotFound": false, "GatewayStopping": true} {
+		server := fixture.Serve(t, fixture.Load(t, "distributed-ready")...)
+		condition := "type: " + string(finding.Lookup(finding.Reason(reason)).Conditions[0]) + ", reason: " + reason
+		set("Chroma", "demo", `{status: {conditions: [{status: "False", `+condition+`}]}}`)(server)
+		got := fixture.Run(t, server, "", "explain", "demo", "-n", "default")
+		containing(t, got.Out, reason)
+		if strings.Contains(got.Out, "rust-frontend-service") != want {
+			t.Errorf("%s: want the name of the frontend: %t, got:\n%s", reason, want, got)
+		}
+	}
+}
