@@ -69,10 +69,15 @@ func (e *statusError) Is(target error) bool {
 func (e *statusError) RetryAfter() time.Duration { return min(e.retryAfter, time.Minute) }
 
 func statusOf(err error) int {
-	if answer, ok := errors.AsType[*statusError](err); ok {
-		return answer.status
+	answer, ok := errors.AsType[*statusError](err)
+	switch {
+	case !ok:
+		return 0
+	case answer.status == http.StatusBadRequest && strings.Contains(answer.message, "tonic::transport::Error("):
+		// Distributed Chroma answers 400 if one of its components is silent. The request is not at fault.
+		return http.StatusGatewayTimeout
 	}
-	return 0
+	return answer.status
 }
 
 // isAbsent says that Chroma itself does not have an object. The 404 of a proxy proves nothing.
