@@ -51,7 +51,7 @@ func tenantsIn(ctx context.Context, postgres string) (names []string, err error)
 	err = retry.Policy{Timeout: admissionTimeout, Pause: time.Second}.Do(ctx, func() (transient bool, err error) {
 		connection, err = pgconn.ConnectConfig(ctx, config)
 		_, transient = errors.AsType[net.Error](err)
-		return transient, err
+		return transient, err //nolint:wrapcheck // It is replaced below.
 	})
 	if refusal, ok := errors.AsType[*pgconn.PgError](err); ok { // The texts of both errors have the user.
 		return nil, fmt.Errorf("the login to Postgres fails with SQLSTATE %s", refusal.Code)

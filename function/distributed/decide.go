@@ -52,6 +52,9 @@ func Decide(request reconcile.Request, checks Checks) (reconcile.Result, error) 
 	// A lost Node comes first, because it can be the cause of all the rest.
 	lost := nodes.Finding(s.Required, s.unreadyPods()...)
 	server := finding.First(lost, s.outageFinding(), s.serverFinding(course, refused))
+	if repairs[chart.Frontend].due && server.Reason == finding.ComponentsReady {
+		server = finding.New(finding.ComponentsStarting, nil).On(chart.Deployment, chart.FrontendWorkload)
+	}
 	door, routing := s.decideFrontDoor(course, server)
 	if routing.ToGateway {
 		if err := routeToGateway(resources, s.Name, routing); err != nil {

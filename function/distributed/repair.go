@@ -2,7 +2,8 @@ package distributed
 
 import (
 	"cmp"
-	"errors"
+	"maps"
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
+	"github.com/function-chroma/function-chroma/function/nodes"
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
@@ -45,20 +47,43 @@ func reasonOf(component string) finding.Reason {
 		chart.WorkQueue:        finding.WorkQueueRestarted,
 		chart.SysDB:            finding.SysdbLeaderLost,
 		chart.GarbageCollector: finding.GarbageCollectorRestarted,
+		chart.Frontend:         finding.FrontendRestarted,
 	}[component]
 }
 
 // repairs by component.
 func (s system) repairs() map[string]repair {
-	out := map[string]repair{}
+	out := map[string]repair{chart.Frontend: s.frontendRepair()}
 	for name, seen := range map[string]symptom{
 		chart.WorkQueue: s.workQueueSymptom(), chart.SysDB: s.sysdbSymptom(), chart.GarbageCollector: s.collectorSymptom(),
 	} {
-		if next := s.nextRepair(name, seen); next.UnreadySince != nil || next.Restarted != nil {
-			out[name] = next
+		out[name] = s.nextRepair(name, seen)
+	}
+	maps.DeleteFunc(out, func(_ string, next repair) bool { return next.UnreadySince == nil && next.Restarted == nil })
+	return out
+}
+
+// frontendRepair restarts the frontends when a new sysdb has replaced one on a lost Node. They stay ready, but their
+// requests would wait on the dead connection until Linux gives up, a quarter of an hour later.
+func (s system) frontendRepair() repair {
+	next := s.lastRepair(chart.Frontend)
+	pods := s.pods[askPods(chart.SysDB)]
+	for _, pod := range pods {
+		since := &metav1.Time{Time: notReadySince(pod)}
+		if nodes.IsMarked(pod) && (next.Restarted == nil || next.Restarted.Before(since)) {
+			next.UnreadySince = since
 		}
 	}
-	return out
+	_, hasFrontend := s.workloads[chart.Frontend]
+	switch ready := slices.IndexFunc(pods, podReady); {
+	case next.UnreadySince == nil, next.spent(), !hasFrontend:
+	case ready < 0:
+		return next
+	case !pods[ready].CreationTimestamp.Before(next.UnreadySince): // Otherwise the Node has returned.
+		return s.restartNow(chart.Frontend, next)
+	}
+	next.UnreadySince = nil
+	return next
 }
 
 // lastRepair of a component: what the status says, and what the object says. The object was written before the status.
@@ -93,6 +118,10 @@ func (s system) nextRepair(name string, seen symptom) repair {
 	if next.wait > 0 {
 		return next
 	}
+	return s.restartNow(name, next)
+}
+
+func (s system) restartNow(name string, next repair) repair {
 	next.wait, next.due = 0, true
 	// A restart that cannot be written now is not recorded: the incident may end before it can.
 	component, _ := s.layout.Component(name)
@@ -100,7 +129,7 @@ func (s system) nextRepair(name string, seen symptom) repair {
 		next.wait = ttlWaiting
 		return next
 	}
-	next.Restarted, next.Reason = &now, string(reasonOf(name))
+	next.Restarted, next.Reason = new(metav1.NewTime(s.Now.UTC().Truncate(time.Second))), string(reasonOf(name))
 	return next
 }
 
@@ -159,11 +188,14 @@ func (s system) restarted(resource protocol.Resource, component chart.Component,
 	}
 	manifest := *reconcile.Convert[map[string]any](resource.Manifest)
 	resource.Manifest = manifest
-	return resource, errors.Join(
-		unstructured.SetNestedField(manifest, int64(replicas), "spec", "replicas"),
-		// The annotation stays: without it the Pod template changes, which is another restart.
-		unstructured.SetNestedField(manifest, known.Restarted.UTC().Format(time.RFC3339), restartPath(component.Name)...),
-	)
+	if component.Name != chart.Frontend { // The user chooses its replicas.
+		if err := unstructured.SetNestedField(manifest, int64(replicas), "spec", "replicas"); err != nil {
+			return resource, err
+		}
+	}
+	// The annotation stays: without it the Pod template changes, which is another restart.
+	at := known.Restarted.UTC().Format(time.RFC3339)
+	return resource, unstructured.SetNestedField(manifest, at, restartPath(component.Name)...)
 }
 
 // stopped says whether the work queue must have no Pod: from its restart until the old Pod is gone.

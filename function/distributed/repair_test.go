@@ -395,3 +395,35 @@ func TestFailedRestartNamesPodAndCommand(t *testing.T) {
 		t.Errorf("it names the Pod and the command, got %+v", got)
 	}
 }
+
+func TestFrontendsRestartAfterLostSysDB(t *testing.T) {
+	for _, replaced := range []bool{false, true} {
+		c := running(t, "52ce844")
+		c.spec()["frontend"] = map[string]any{"replicas": float64(3)}
+		c.pass()
+		c.settle()
+		sysdb, frontend := workloadRole(chart.SysDB), workloadRole(chart.Frontend)
+		want := []int{int(c.observed[frontend].GetGeneration()), 3}
+		c.unready(sysdb, "Pod/sysdb-0")
+		_ = unstructured.SetNestedSlice(c.others["Pod/sysdb-0"].Object, []any{
+			map[string]any{"type": "Ready", "status": "False", "lastTransitionTime": c.now.Format(time.RFC3339)},
+			map[string]any{"type": "ContainersReady", "status": "True"},
+		}, "status", "conditions")
+		c.after(10 * time.Minute)
+		c.rollOut(c.observed[sysdb])
+		created := c.now.Add(-time.Hour)
+		if replaced {
+			created = c.now
+			want[0]++
+		}
+		c.others["Pod/sysdb-0"].SetCreationTimestamp(metav1.NewTime(created))
+		if c.pass().Ready == replaced {
+			t.Errorf("a new sysdb: %t, got %+v", replaced, c.condition(finding.ServerReady))
+		}
+		c.after(time.Minute)
+		c.settle()
+		if diff := cmp.Diff(want, []int{int(c.observed[frontend].GetGeneration()), c.replicas(frontend)}); diff != "" {
+			t.Errorf("a new sysdb: %t, generation and replicas of the frontends: -want, +got:\n%s", replaced, diff)
+		}
+	}
+}

@@ -67,7 +67,8 @@ func (s system) requirements() map[string]reconcile.Requirement {
 		}
 		// A work queue that restarts wants no Pod: without the second condition it would count as rolled out.
 		observed, exists := s.workloads[component.Name]
-		if exists && (component.MemberList != "" || observed.replicas() == 0 || !observed.rolledOut()) {
+		wasLost := component.Name == chart.SysDB && s.chroma.Status.Repairs[chart.Frontend].UnreadySince != nil
+		if exists && (wasLost || component.MemberList != "" || observed.replicas() == 0 || !observed.rolledOut()) {
 			ask(askPods(component.Name), "v1", "Pod", "", map[string]string{"app": component.Workload})
 		}
 	}

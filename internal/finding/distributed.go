@@ -105,6 +105,8 @@ func Distributed() []Entry {
 		good(NothingRepaired, on(Repaired), "No component needed a repair."),
 		waiting(WorkQueueRestarted, on(Repaired), "The function restarted the work queue at <time>: it was not ready for three minutes, although its storage worked."),
 		waiting(SysdbLeaderLost, on(Repaired), "The function restarted the sysdb at <time>: a MemberList lacked ready Pods for three minutes, although the sysdb was ready."),
+		waiting(FrontendRestarted, on(Repaired),
+			"The function restarted the frontends at <time>: they were connected to a sysdb on a lost Node."),
 		waiting(GarbageCollectorRestarted, on(Repaired), "The function restarted the garbage collector at <time>: it left old versions in the bucket, although Postgres and the bucket worked."),
 		good(IndexingWorks, on(Indexing), "No collection has repeated failures of indexing."),
 		problem(IndexingStalled, on(Indexing), "Indexing stands still, at least for these collections: <collections>. The compactors keep trying.",

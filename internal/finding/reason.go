@@ -290,6 +290,7 @@ const (
 	WorkQueueRestarted        Reason = "WorkQueueRestarted"
 	SysdbLeaderLost           Reason = "SysdbLeaderLost"
 	GarbageCollectorRestarted Reason = "GarbageCollectorRestarted"
+	FrontendRestarted         Reason = "FrontendRestarted"
 )
 
 // Indexing says whether the compactors of a distributed Chroma index all collections.

@@ -49,7 +49,7 @@ func attempts(condition string, codes []exit.Code) http.HandlerFunc {
 					state = `{"running":{}}`
 				}
 				pods = append(pods, fmt.Sprintf(
-					`{"metadata":{"name":"%d","namespace":"default"},"status":{"conditions":[{"type":"Ready","status":%q},{"type":"ContainersReady","status":%q}],`+
+					`{"metadata":{"name":"%d"},"spec":{"nodeName":"a"},"status":{"conditions":[{"type":"Ready","status":%q},{"type":"ContainersReady","status":%q}],`+
 						`"containerStatuses":[{"name":"copy","state":%s}]}}`, i, ready, map[bool]string{true: "True", false: "False"}[code == lost], state))
 			}
 			fmt.Fprintf(w, `{"apiVersion":"v1","kind":"PodList","items":[%s]}`, strings.Join(pods, ","))
@@ -94,7 +94,7 @@ func TestRunReportsDecidingAttempt(t *testing.T) {
 				var progress strings.Builder
 				o.Streams.ErrOut = &progress
 				end, document, err := job.Run(t.Context(), o, io.Discard, transfer(), "copy")
-				got := result{end.Code, document, strings.Contains(progress.String(), "kubectl delete pod -n default 0 --force"), strings.Contains(end.Message, "deadline")}
+				got := result{end.Code, document, strings.Contains(progress.String(), "kubectl taint node a "), strings.Contains(end.Message, "deadline")}
 				if diff := cmp.Diff(tc.want, got); diff != "" || err != nil {
 					t.Errorf("%v: -want, +got:\n%s", err, diff)
 				}

@@ -16,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
@@ -125,9 +126,9 @@ func (a attempt) isLost() bool {
 	return nodes.IsMarked(a.pod) || evicted && !a.started() && !protocol.Ended(&a.pod)
 }
 
+// lostState advises the taint. A forced deletion does not help: the Job keeps its Pod until that has a final phase.
 func (a attempt) lostState() string {
-	return fmt.Sprintf("the Job waits for Pod %s, whose Node %s does not answer. To continue on another Node: "+
-		"kubectl delete pod -n %s %[1]s --force", a.pod.Name, a.pod.Spec.NodeName, a.pod.Namespace)
+	return finding.New(finding.NodeLost, finding.Facts{"node": a.pod.Spec.NodeName, "pod": a.pod.Name}).Message()
 }
 
 func (a attempt) endedWith(code exit.Code) bool {

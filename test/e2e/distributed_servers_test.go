@@ -158,13 +158,6 @@ func (in *installation) addressOf(service string) string {
 	return in.kubectl("get", "service", service, "-o", "jsonpath={.spec.clusterIP}")
 }
 
-func (in *installation) must(err error) {
-	in.Helper()
-	if err != nil {
-		in.Fatal(err)
-	}
-}
-
 // collection creates one, and returns its ID.
 func (in *installation) collection(name string) string {
 	in.Helper()

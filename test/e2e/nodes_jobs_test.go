@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -60,14 +59,9 @@ func TestLostNodeOfJobs(t *testing.T) {
 
 	s.waitNodeLost(kindChroma, "restored", node, untilNodeLost)
 	s.says(s.waitCondition("demo", "BackupReady", "False", "NodeLost"), taintCommand(node))
-	command := regexp.MustCompile(`kubectl (delete pod .* --force)`)
 	s.wait("the command that continues the copy", patience, func() (string, bool) {
-		return output(), command.MatchString(output())
+		return output(), strings.Contains(output(), taintCommand(node))
 	})
-	s.kubectl(strings.Fields(command.FindStringSubmatch(output())[1])...)
-	s.must(<-copied)
-	s.says(output(), "The copy is verified")
-	s.verify("copied")
 
 	// The lost Pod keeps its Job from ending.
 	for _, what := range []string{"the lost backup on another Node", "the next backup"} {
@@ -80,6 +74,9 @@ func TestLostNodeOfJobs(t *testing.T) {
 	s.taint(node)
 	s.waitReady("restored", "1.5.9")
 	s.verify("restored")
+	s.must(<-copied)
+	s.says(output(), "The copy is verified")
+	s.verify("copied")
 }
 
 // TestLostServerOfJobs cuts the power of a server from which a backup and a copy read.

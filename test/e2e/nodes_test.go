@@ -209,10 +209,38 @@ func TestLostNodeOfDistributed(t *testing.T) {
 	s.waitRuns(distributed.Versions()[0].Commit, 5*time.Minute, func() {})
 }
 
+// The frontends stay on the first Node, with their connections to the lost sysdb.
+func TestDistributedServersLoseSysDB(t *testing.T) {
+	requireChromaImages(t)
+	s := newScene(t, 0)
+	in := &installation{scene: s, owner: s, stopPostgres: s.startPostgres(), stopStore: s.startStore()}
+	in.install(nil)
+	books := in.collection("books")
+	s.addWorkers()
+	s.kubectl("delete", "pods", "-l", "app=sysdb")
+	s.kubectl("rollout", "status", "deployment/sysdb", "--timeout=2m")
+	s.wait("a write through the moved sysdb", patience, func() (string, bool) {
+		_, err := in.admin().CreateCollection(t.Context(), client.Collection{Name: "moved"})
+		return fmt.Sprint(err), err == nil
+	})
+	s.must(in.add(in.admin(), books, ""))
+	node := s.kubectl("get", "pods", "-l", "app=sysdb", "-o", "jsonpath={.items[0].spec.nodeName}")
+	s.must(s.node.CutPower(t.Context(), node))
+	s.waitNodeLost(kindChroma, "demo", node, untilNodeLost)
+	s.taint(node)
+	s.waitCondition("demo", "Repaired", "True", "FrontendRestarted")
+	in.waitSettled(3 * time.Minute)
+	s.must(in.add(in.admin(), books, ""))
+	if count, err := in.admin().Count(t.Context(), books); err != nil || count != 20 {
+		t.Errorf("want 20 records, got %d: %v", count, err)
+	}
+}
+
 func TestValdLostNode(t *testing.T) {
 	s := newValdScene(t)
 	s.addWorkers()
 	s.kubectl("label", "nodes", "--all", "namespace=vald", "type=general")
+	s.kubectl("label", "node", cluster.NodeName, "type-") // Vald's strict spread counts cordoned and lost Nodes too.
 	s.change(s.spec)
 	s.fill()
 	s.waitSaved()
@@ -220,7 +248,7 @@ func TestValdLostNode(t *testing.T) {
 	s.must(s.node.CutPower(t.Context(), node))
 	s.waitNodeLost(kindValdOperatorRelease, "small", node, untilNodeLost)
 	s.says(s.shown(unhealthy, "status", "vor/small"), taintCommand(node), "vald-agent-0")
-	s.taint(node)
+	s.kubectl("delete", "node", node)
 	s.change(s.spec)
 	s.hasAllVectors()
 }

@@ -64,7 +64,7 @@ func (c connection) fix(direction networkingv1.PolicyType, blockers []networking
 
 // peer selects Pods in the namespace of a Pod, as JSON.
 func peer(beside pod, pods labels.Set) string {
-	text, _ := json.Marshal(networkingv1.NetworkPolicyPeer{ // It has only strings.
+	text, _ := json.Marshal(networkingv1.NetworkPolicyPeer{ //nolint:errchkjson // It has only strings.
 		NamespaceSelector: metav1.SetAsLabelSelector(labels.Set{corev1.LabelMetadataName: beside.namespace.name}),
 		PodSelector:       metav1.SetAsLabelSelector(pods),
 	})
