@@ -13,7 +13,7 @@ import (
 
 func TestUnreadyPodsGetClientsLast(t *testing.T) {
 	pod := func(containers, ready corev1.ConditionStatus) corev1.Pod {
-		return corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{
+		return corev1.Pod{Status: corev1.PodStatus{Phase: corev1.PodRunning, Conditions: []corev1.PodCondition{
 			{Type: corev1.ContainersReady, Status: containers}, {Type: corev1.PodReady, Status: ready},
 		}}}
 	}
@@ -31,6 +31,7 @@ func TestUnreadyPodsGetClientsLast(t *testing.T) {
 		"ServerRuns":    {pods: []corev1.Pod{waiting}, server: ServerReady},
 		"ServerIsBack":  {pods: []corev1.Pod{waiting}, server: ServerReady, published: true, want: true},
 		"AllLost":       {pods: []corev1.Pod{lost, lost}},
+		"LostOrPending": {pods: []corev1.Pod{lost, {}}},
 		"BesideLost":    {pods: []corev1.Pod{lost, waiting}, want: true},
 	} {
 		service := corev1.ServiceSpec{Selector: Selector("demo"), PublishNotReadyAddresses: tc.published}

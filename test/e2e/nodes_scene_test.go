@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -131,10 +132,19 @@ func (n *nodeScene) duringOutage(what string, outage func()) {
 		time.Sleep(time.Second)
 		outage()
 	}, func([]tally) {})
+	n.forgetConnections()
 	if len(n.acknowledged) == before {
 		n.Errorf("%s: no write was acknowledged", what)
 	}
 	n.hasAcknowledgedWrites()
+}
+
+// forgetConnections ends an outage for the clients' Node. Linux tracks their connections to a lost gateway for minutes,
+// and would send a later one from the same port to its old address.
+func (n *nodeScene) forgetConnections() {
+	service := read[corev1.Service](n.scene, kindService, chroma.ServiceName("demo")).Spec.ClusterIP
+	deleted, _ := n.run(n.Context(), nil, "conntrack", "--delete", "--orig-dst", service) // It fails without an entry.
+	n.logf("%s: %d connections were never answered", n.Name(), strings.Count(deleted, "UNREPLIED"))
 }
 
 func (n *nodeScene) hasAcknowledgedWrites() {
