@@ -12,7 +12,7 @@ import (
 
 func TestRetriesTimeoutOfComponent(t *testing.T) {
 	// The frontend of 93652ec answered this while the Node of the log or of the sysdb had no power.
-	const timeout = `code: 'The operation was cancelled', message: "Timeout expired", ` + //nolint:misspell // A quote.
+	const timeout = `code: 'The operation was cancelled', message: "Timeout expired", ` +
 		`source: tonic::transport::Error(Transport, TimeoutExpired(()))`
 	for message, want := range map[string]bool{
 		"Failed to push logs: " + timeout: true,
