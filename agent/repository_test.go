@@ -220,7 +220,7 @@ func TestRestoreWaitsForStore(t *testing.T) {
 		s.start()
 	})
 	message, _ := run(t, s.secret("demo", password), "restore", "--of=demo", "--folder="+t.TempDir())
-	if !strings.Contains(message, "no backup") {
+	if !strings.Contains(message, "has none of demo") {
 		t.Errorf("want the answer of the empty repository, got: %s", message)
 	}
 	<-started

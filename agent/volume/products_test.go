@@ -226,7 +226,9 @@ func TestVecturaDBGetsAllVectors(t *testing.T) {
 		data, old, want := writeData(t, server.Require(t, writer), true, []string{"documents"})
 		_, err := Prepare(t.Context(), data, (&shared{t: t}).options(writer))
 		must(t, err)
-		server.StopClean(t, server.Start(t, server.Require(t, writer), server.Options{Volume: data}))
+		running := server.Start(t, server.Require(t, writer), server.Options{Volume: data})
+		must(t, Keep(t.Context(), data)) // VecturaDB follows only a Chroma that has answered.
+		server.StopClean(t, running)
 		for name, change := range changes {
 			t.Run(writer+"/"+name, func(t *testing.T) {
 				t.Parallel()
