@@ -219,7 +219,7 @@ e2e-distributed: $(CACHE)/applications/requirements.txt ## Run the real servers 
 
 .PHONY: e2e-tutorial
 e2e-tutorial: ## Run make up without Docker, the commands of the tutorial, and make down.
-	$(TEST) -tags e2e -count=1 -v -timeout 120m ./test/tutorial
+	$(TEST) -tags e2e -count=1 -v -timeout 120m ./test/e2e/tutorial
 
 .PHONY: e2e-soak
 e2e-soak: ## Kill each component ten times during upgrades.

@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	root = "../.."
+	root = "../../.."
 	// block matches the commands between fences.
 	block = "(?s)```bash\n(.*?)```"
 )
