@@ -877,6 +877,11 @@ spec:
                         maxProperties: 32
                         type: object
                     type: object
+                  restoreOnCreate:
+                    description: |-
+                      RestoreOnCreate lets a new object without data restore the latest backup with its namespace and name. It starts empty only if the
+                      repository has none, and waits while that is unknown. It changes no existing data, and spec.storage.source comes first.
+                    type: boolean
                   schedule:
                     description: Schedule in the format of cron, like "0 3 * * *"
                       for each day at 3:00.
@@ -6694,6 +6699,10 @@ spec:
                 description: MigratedVersion is the newest version that migrated the
                   database. Distributed only.
                 type: string
+              nextRestoreID:
+                description: NextRestoreID is the id that the next request in the
+                  annotation restore needs. Earlier releases have none.
+                type: string
               node:
                 description: |-
                   Node of the last observed Pod. If this Pod is missing, the function creates no other Pod until the node is Ready, deleted or
@@ -6786,9 +6795,60 @@ spec:
                 description: Restart is the last value of the annotation restart.
                   Distributed only.
                 type: string
+              restore:
+                description: Restore is the state of the last restore.
+                properties:
+                  attempts:
+                    description: Attempts counts the Pods of this restore.
+                    format: int32
+                    type: integer
+                  data:
+                    description: Data is InUse, Partial or New. With the last two,
+                      the object is not Ready and has no backups.
+                    type: string
+                  failures:
+                    description: Failures counts the errors in this phase. A drain
+                      or a lost Node is none.
+                    format: int32
+                    type: integer
+                  id:
+                    description: ID of the request, or source for spec.storage.source,
+                      or on-create for spec.backup.restoreOnCreate.
+                    type: string
+                  message:
+                    description: Message is the last result or error of the agent.
+                    type: string
+                  phase:
+                    description: |-
+                      Phase is Choosing, Filling, Checking or Writing, and in the end Succeeded, StartedEmpty, KeptData, Refused,
+                      Failed or Cancelled.
+                    type: string
+                  pod:
+                    description: Pod that works on the phase, or did so last. While
+                      Filling, the server's Pod does.
+                    type: string
+                  request:
+                    description: Request is the value of the annotation restore, if
+                      it has started the restore.
+                    type: string
+                  snapshot:
+                    description: Snapshot is the ID of the backup whose records are
+                      written. It is chosen once.
+                    type: string
+                  time:
+                    description: Time of the last change of the phase, or of the last
+                      failure.
+                    format: date-time
+                    type: string
+                required:
+                - data
+                - id
+                - phase
+                - time
+                type: object
               restored:
                 description: 'Restored is what the agent reported when it filled the
-                  volume from spec.storage.source: the backup, and what it lacks.'
+                  volume: the backup, and what it lacks.'
                 type: string
               retries:
                 description: Retries of writes that the API server refused.

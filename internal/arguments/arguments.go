@@ -108,9 +108,18 @@ type Restore struct {
 	Of       string `help:"Chroma whose data is in the backup, as NAME or NAMESPACE/NAME." required:""`
 	Snapshot string `default:"latest" help:"ID of the snapshot, or latest."`
 	// Before is a pointer, because a user can name the zero time.
-	Before *time.Time `help:"Restore the latest snapshot from before this time."`
-	At     *time.Time `help:"Restore the records as they were at the end of this second."`
+	Before   *time.Time `help:"Restore the latest snapshot from before this time."`
+	At       *time.Time `help:"Restore the records as they were at the end of this second."`
+	OnCreate bool       `help:"Succeed without a restore if the repository provably has no backup of this Chroma."`
 }
+
+// VariableRestoreID tells the restores of one volume apart. With it, the command restore may report a report.Restore. It is
+// no flag, which an older agent would refuse.
+const VariableRestoreID = "CHROMA_RESTORE_ID"
+
+// CommandHold comes before the arguments of a backup during a restore, so that a manual Job fails. An older agent would
+// ignore a flag, but it fails with an unknown command.
+const CommandHold = "hold"
 
 func (*Restore) name() string { return CommandRestore }
 

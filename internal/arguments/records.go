@@ -50,8 +50,7 @@ func ValdBackupName(name string) string { return "vald:" + name }
 
 func (*Export) name() string { return CommandExport }
 
-// Import restores a backup that was made through the API. It has either a Chroma or a Vald, which may only have
-// records of this backup.
+// Import restores a backup that was made through the API. It has either a Chroma or a Vald.
 type Import struct {
 	Chroma   Chroma     `embed:""`
 	Vald     Vald       `embed:""`
@@ -60,6 +59,14 @@ type Import struct {
 	Of       string     `help:"Name of the backups, as NAME or NAMESPACE/NAME." required:""`
 	Snapshot string     `default:"latest" help:"ID of the snapshot, or latest."`
 	Before   *time.Time `help:"Restore the latest snapshot from before this time."`
+
+	OnlyMissing bool `help:"Accept other data in the target, and overwrite nothing."`
+	Overwrite   bool `help:"Accept other data in the target, and overwrite the records that differ."`
+	// Plan reports a report.Restore. Without a Chroma or a Vald, it only chooses the backup.
+	Plan     bool       `help:"Write nothing. Choose the backup, and refuse it as the restore would."`
+	Created  *time.Time `help:"With --plan: the object is new, and was created then. Report its data or a missing backup."`
+	Postgres string     `help:"URL of the database that lists the tenants, without credentials."`
+	Into     string     `help:"Target as NAMESPACE/NAME, for the commands in messages."`
 }
 
 func (*Import) name() string { return CommandImport }

@@ -7,6 +7,7 @@ func (c ConditionType) Meaning() string {
 		UpgradeBlocked:       "Whether the function refuses or delays a change of the spec, for example another image. The running server continues.",
 		DataIntact:           "Whether the vector indexes are intact, and a power failure cannot lose records. The agent checks this before the server starts.",
 		BackupReady:          "Whether the last backup succeeded, and the next one is possible.",
+		DataRestored:         "Whether the last restore is verified, or was not needed.",
 		GatewayReady:         "Whether clients reach the server through the gateway, and the gateway has its Pods.",
 		HistoryKept:          "Whether the log keeps spec.storage.history, and this is enough to restore each second between two backups. False is only a warning.",
 		Compacted:            "Whether the last request to compact the volume erased all deleted data.",

@@ -39,7 +39,5 @@ func history() []Entry {
 			because("The agent compacts only the data of the versions that it knows."),
 		problem(CompactFailed, on(Compacted), "The request <request> failed, so the volume can still have deleted data. No record is lost.", again).
 			because("The function never repeats a request. In a manifest, give the annotation compact a new value."),
-
-		good(Restored, on(), "The restore has ended.").because("The field status.restored keeps the agent's message."),
 	}
 }

@@ -91,9 +91,6 @@ const (
 	CompactFailed       Reason = "CompactFailed"
 )
 
-// Restored is the reason of an event.
-const Restored Reason = "Restored"
-
 // BackupReady says whether the last backup succeeded. It is there only with a backup in the spec.
 const BackupReady ConditionType = "BackupReady"
 

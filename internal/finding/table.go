@@ -4,5 +4,5 @@ import "slices"
 
 // Table of all reasons. A reason stands in it once, whatever kinds of objects have it.
 func Table() []Entry {
-	return slices.Concat(SingleNode(), Volume(), Backup(), Gateway(), Data(), Distributed(), Vald(), Definition(), Crossplane())
+	return slices.Concat(SingleNode(), Volume(), Backup(), Restore(), Gateway(), Data(), Distributed(), Vald(), Definition(), Crossplane())
 }

@@ -37,6 +37,10 @@ type Backup struct {
 	// limits 1 and 1Gi.
 	// +optional
 	Resources *Resources `json:"resources,omitempty"`
+	// RestoreOnCreate lets a new object without data restore the latest backup with its namespace and name. It starts empty only if the
+	// repository has none, and waits while that is unknown. It changes no existing data, and spec.storage.source comes first.
+	// +optional
+	RestoreOnCreate bool `json:"restoreOnCreate,omitempty"`
 }
 
 // BackupKeep says how many backups stay in the repository. A backup stays if at least one of the fields keeps it.

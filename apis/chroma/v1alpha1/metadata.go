@@ -35,6 +35,7 @@ func UserAnnotations() []string {
 	return []string{
 		AnnotationAllowDowngrade, AnnotationAllowFormatDowngrade, AnnotationAllowProductChange, AnnotationAllowUntestedUpgrade, AnnotationAllowDataChange,
 		AnnotationDeclaredDataVersion, AnnotationAcceptPVC, AnnotationAcceptClaim, AnnotationCompact, AnnotationCompactRemoveFolders, AnnotationRestart,
+		AnnotationRestore,
 	}
 }
 

@@ -115,7 +115,7 @@ type ChromaStatus struct {
 	// +optional
 	// +listType=atomic
 	EarlierCompactRequests []string `json:"earlierCompactRequests,omitempty"`
-	// Restored is what the agent reported when it filled the volume from spec.storage.source: the backup, and what it lacks.
+	// Restored is what the agent reported when it filled the volume: the backup, and what it lacks.
 	// +optional
 	Restored string `json:"restored,omitempty"`
 	// Backup is the last successful backup. It restores all records.
@@ -127,6 +127,12 @@ type ChromaStatus struct {
 	// BackupFailure is the last attempt that saved no backup. It stays until a backup is saved.
 	// +optional
 	BackupFailure *BackupFailure `json:"backupFailure,omitempty"`
+	// Restore is the state of the last restore.
+	// +optional
+	Restore *RestoreStatus `json:"restore,omitempty"`
+	// NextRestoreID is the id that the next request in the annotation restore needs. Earlier releases have none.
+	// +optional
+	NextRestoreID string `json:"nextRestoreID,omitempty"`
 	// PVCDeletionPolicy in effect. It follows the spec within seconds.
 	// +optional
 	PVCDeletionPolicy PVCDeletionPolicy `json:"pvcDeletionPolicy,omitempty"`

@@ -61,6 +61,14 @@ type ValdOperatorReleaseStatus struct {
 	// +optional
 	BackupFailure *chroma.BackupFailure `json:"backupFailure,omitempty"`
 
+	// Restore is the state of the last restore.
+	// +optional
+	Restore *chroma.RestoreStatus `json:"restore,omitempty"`
+
+	// NextRestoreID is the id that the next request in the annotation restore needs. Earlier releases have none.
+	// +optional
+	NextRestoreID string `json:"nextRestoreID,omitempty"`
+
 	// Retries of writes that the API server refused.
 	// +optional
 	// +listType=map

@@ -405,6 +405,11 @@ func (in *ValdOperatorReleaseStatus) DeepCopyInto(out *ValdOperatorReleaseStatus
 		*out = new(v1alpha1.BackupFailure)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.Restore != nil {
+		in, out := &in.Restore, &out.Restore
+		*out = new(v1alpha1.RestoreStatus)
+		(*in).DeepCopyInto(*out)
+	}
 	if in.Retries != nil {
 		in, out := &in.Retries, &out.Retries
 		*out = make([]v1alpha1.Retry, len(*in))

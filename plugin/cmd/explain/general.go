@@ -40,7 +40,7 @@ func capitals(of string) string {
 	for word, names := range map[string]string{
 		"NAME":      "name target invalid-name unkept-log kept-server retry server vald-with-backups",
 		"NAMESPACE": "namespace events", "KIND": "type vald-kind", "KIND/NAME": "type/name xr paused rule",
-		"POD": "pod", "PVC": "pvc free-pvc owned-pvc unbound-pvc", "CONTAINER": "crashed-container working-agent", "NODE": "node",
+		"POD": "pod restore-pod", "PVC": "pvc free-pvc owned-pvc unbound-pvc", "CONTAINER": "crashed-container working-agent", "NODE": "node",
 		"SECRET": "secret repository-secret", "KEY": "key", "USER_KEY": "user", "PASSWORD_KEY": "password", "ACCOUNT": "backup-account service-account",
 		"IMAGE": "image running", "VERSION": "version current release", "CLAIMS": "claims", "SIZE": "size", "ROLE": "role", "LABELS": "backup-pods",
 		"CRONJOB": "cronjob", "JOB": "job", "DEPLOYMENT": "deployment gateway", "STATEFULSET": "agents", "FUNCTION": "function",

@@ -1,0 +1,23 @@
+package report
+
+// A Restore is the termination message of import --plan, as JSON. The command restore reports one too, unless it has
+// restored files: earlier releases show that message to users, so it stays a text.
+type Restore struct {
+	Found Found `json:"found"`
+	// Snapshot is the whole ID of the backup with FoundRecords.
+	Snapshot string `json:"snapshot,omitempty"`
+	// Message has sentences for users.
+	Message string `json:"message"`
+}
+
+// Found says what the agent has found before a restore.
+type Found string
+
+const (
+	// FoundRecords is a backup through the API, which may be written to the target.
+	FoundRecords Found = "Records"
+	// FoundNoBackup is the proof that the repository has no backup of the object, or does not exist.
+	FoundNoBackup Found = "NoBackup"
+	// FoundData is a target that had data before the object was created.
+	FoundData Found = "Data"
+)
