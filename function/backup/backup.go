@@ -9,7 +9,6 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -74,13 +73,15 @@ type Server struct {
 	Obstacle finding.Finding
 	// LacksVectors says that the next backup would be incomplete.
 	LacksVectors bool
+	// Restoring says that a restore holds the backups.
+	Restoring bool
 }
 
 // Observe returns the backups with the objects that exist.
 func (b Backups) Observe(state protocol.State) (Backups, error) {
 	jobErr := reconcile.DecodeOptional(state.Observed[chroma.RoleBackup], &b.cronJob)
 	pods, podsErr := reconcile.DecodeAll[corev1.Pod](state.Names[askPods].Objects)
-	b.pods = pods
+	b.pods = slices.DeleteFunc(pods, func(pod corev1.Pod) bool { return holds(pod.Spec) }) // They are no attempts.
 	return b, errors.Join(jobErr, podsErr)
 }
 
@@ -162,7 +163,7 @@ func (b Backups) Decide(in feature.Input, server Server, remembered Attempts) (f
 	switch found.Reason {
 	case finding.BackupSucceeded:
 		status = metav1.ConditionTrue
-	case finding.BackupPending, finding.BackupDisabled:
+	case finding.BackupPending, finding.BackupDisabled, finding.BackupHeld:
 		status = metav1.ConditionUnknown
 	case finding.BackupNeedsSecret, finding.BackupNeedsAccount:
 		result.TTL = feature.TTLWaiting
@@ -184,13 +185,17 @@ func (b Backups) planCronJob(in feature.Input, server Server) protocol.Resource 
 	canInherit := observed == nil || len(admission.ValidateResources(inherited, field.NewPath("spec", "resources"))) == 0
 	known := server.AgentImage != "" && (b.Kind == SingleNode || server.API != nil)
 	if known && len(b.invalid()) == 0 && canInherit {
-		return protocol.Applied(chroma.RoleBackup, b.CronJob(server))
+		applied := protocol.Applied(chroma.RoleBackup, b.CronJob(server))
+		if server.Restoring {
+			applied.Manifest = paused(*reconcile.Convert[map[string]any](applied.Manifest), server)
+		}
+		return applied
 	}
 	kept := protocol.Resource{Role: chroma.RoleBackup, Ready: true}
-	if server.Spec.Hibernate && observed != nil { // The server stopped before it could hibernate.
+	// A server can stop before it hibernates, and a lost volume has no server.
+	if observed != nil && observed.GetDeletionTimestamp() == nil {
 		if intent, err := previous.Intent(observed); err == nil {
-			kept.Kept = runtime.DeepCopyJSON(intent)
-			_ = unstructured.SetNestedField(kept.Kept, true, "spec", "suspend") // The spec is a map.
+			kept.Kept = paused(runtime.DeepCopyJSON(intent), server)
 		}
 	}
 	return kept
@@ -224,6 +229,8 @@ func (b Backups) finding(in feature.Input, server Server, last Attempts) finding
 		return finding.New(finding.BackupNeedsAccount, finding.Facts{AskAccount: string(b.Spec.ServiceAccountName)})
 	case !server.Obstacle.None():
 		return server.Obstacle
+	case server.Restoring, b.isHeld():
+		return finding.New(finding.BackupHeld, nil)
 	case b.cronJob != nil && ptr.Deref(b.cronJob.Spec.Suspend, false) && !server.Spec.Hibernate:
 		return finding.New(finding.BackupSuspended, nil)
 	}

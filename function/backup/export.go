@@ -48,20 +48,26 @@ func (s Server) WithAgent(agent settings.Agent, answers map[string]reconcile.Fou
 func (b Backups) export(job workload.AgentJob, server Server) {
 	api := server.API
 	command := arguments.Export{
-		Chroma: ReachChroma(job.Pod, job.Container, "", api.Chroma, api.Access), Postgres: api.Postgres, Vald: api.Vald,
-		Folder: workload.JobFolder, UID: string(b.UID), Namespace: b.Namespace, Name: b.Name,
+		Chroma: ReachChroma(job.Pod, job.Container, "", api.Chroma, api.Access), Vald: api.Vald,
+		Postgres: api.ReachPostgres(job.Container),
+		Folder:   workload.JobFolder, UID: string(b.UID), Namespace: b.Namespace, Name: b.Name,
 		Product: string(server.Product), Image: server.Image, Keep: b.keep(),
 	}
 	if b.Kind == Vald {
 		command.Name = arguments.ValdBackupName(b.Name)
 	}
+	job.Container.WithArgs(arguments.Write(&command)...)
+}
+
+// ReachPostgres gives a container the credentials of the database with the tenants, and returns its URL.
+func (api API) ReachPostgres(container *applycorev1.ContainerApplyConfiguration) string {
 	if secret := api.PostgresSecret; secret != "" {
-		job.Container.WithEnv(
+		container.WithEnv(
 			optionalKey(arguments.VariablePostgresUser, secret, "username"),
 			optionalKey(arguments.VariablePostgresPassword, secret, "password"),
 		)
 	}
-	job.Container.WithArgs(arguments.Write(&command)...)
+	return api.Postgres
 }
 
 // optionalKey lets the Pod start without the Secret. Its backup is then incomplete, which is better than none.

@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
 const (
@@ -75,15 +76,22 @@ func (b Backups) CronJob(server Server) *applybatchv1.CronJobApplyConfiguration 
 	return applybatchv1.CronJob(b.name(), b.Namespace).WithLabels(b.objectLabels()).WithSpec(out)
 }
 
-func (b Backups) job(server Server) *applybatchv1.JobSpecApplyConfiguration {
-	job := workload.NewAgentJob(chroma.ComponentBackup)
-	job.Labels, job.Nodes, job.Settings = b.podLabels(), server.Spec, *b.Spec
-	job.Agent = workload.Agent{Image: server.AgentImage, Security: b.Security}
-	for _, secret := range server.PullSecrets {
+// AgentJob returns a Job that reaches a repository from the nodes of the server. It lacks its labels and its command.
+func (s Server) AgentJob(container string, security settings.Security, spec chroma.Backup) workload.AgentJob {
+	job := workload.NewAgentJob(container)
+	job.Nodes, job.Settings = s.Spec, spec
+	job.Agent = workload.Agent{Image: s.AgentImage, Security: security}
+	for _, secret := range s.PullSecrets {
 		job.Agent.PullSecrets = append(job.Agent.PullSecrets, secret.Name)
 	}
-	job.Pod.WithVolumes(RepositoryVolume(b.Spec.RepositorySecret.Name))
-	WithRepository(job.Container, b.Spec.RepositorySecret.Name)
+	job.Pod.WithVolumes(RepositoryVolume(spec.RepositorySecret.Name))
+	WithRepository(job.Container, spec.RepositorySecret.Name)
+	return job
+}
+
+func (b Backups) job(server Server) *applybatchv1.JobSpecApplyConfiguration {
+	job := server.AgentJob(chroma.ComponentBackup, b.Security, *b.Spec)
+	job.Labels = b.podLabels()
 	if server.API != nil {
 		b.export(job, server)
 		return job.Spec(TransferResources(), retries, timeout)

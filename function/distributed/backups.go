@@ -6,6 +6,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/restore"
 	parts "github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -18,11 +19,13 @@ func observeBackups(w world, state protocol.State) (backup.Backups, error) {
 }
 
 // decideBackups also works while a change is held back: that is when users want a backup.
-func (s system) decideBackups() (feature.Result, backup.Attempts) {
+func (s system) decideBackups(restored restore.Memory) (feature.Result, backup.Attempts) {
 	status := s.chroma.Status
 	in := feature.Input{State: s.writes, Facts: s.facts(), Previous: feature.Conditions(status.Conditions)[finding.BackupReady]}
 	remembered := backup.Attempts{Complete: status.Backup, Incomplete: status.IncompleteBackup, Failure: status.BackupFailure}
-	return s.backups.Decide(in, s.serverForBackups(), remembered)
+	server := s.serverForBackups()
+	server.Restoring = restored.HoldsBackups()
+	return s.backups.Decide(in, server, remembered)
 }
 
 // serverForBackups describes the frontends that run. The tenants must come from their own database, so the CronJob is unchanged while

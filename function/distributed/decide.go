@@ -4,7 +4,7 @@
 // names? data.go: does the spec have the database and the bucket with the data? history.go and migration.go: which versions migrated
 // the database? course.go: which tiers can start? health.go: do requests work, and is the data indexed? repair.go: which component needs a
 // restart? resources.go: apply, keep or delete each object? frontdoor.go: how do clients reach the frontends? backups.go: what does a
-// backup read?
+// backup read? restore.go: where does a restore write?
 package distributed
 
 import (
@@ -55,25 +55,30 @@ func Decide(request reconcile.Request, checks Checks) (reconcile.Result, error) 
 	if repairs[chart.Frontend].due && server.Reason == finding.ComponentsReady {
 		server = finding.New(finding.ComponentsStarting, nil).On(chart.Deployment, chart.FrontendWorkload)
 	}
-	door, routing := s.decideFrontDoor(course, server)
+	ofRestore, restored := s.decideRestore(server)
+	door, routing := s.decideFrontDoor(course, server, restored)
 	if routing.ToGateway {
 		if err := routeToGateway(resources, s.Name, routing); err != nil {
 			return reconcile.Result{}, err
 		}
 	}
-	backups, attempts := s.decideBackups()
+	backups, attempts := s.decideBackups(restored)
 	server = finding.First(s.door.policyFinding(s.writes, door.Resources), server)
 	blocked := finding.First(course.blocked, refused, finding.New(finding.NotBlocked, nil))
 	merged := feature.Merge(feature.Result{
 		Resources: resources, Questions: s.requirements(), TTL: s.ttl(course, server, repairs),
 		Conditions: append(s.conditions(server, blocked, repairedFinding(repairs)), s.catalogConditions(repairs)...),
-	}, door, backups)
-	writes, err := s.writes.Plan(merged.Resources)
+	}, ofRestore, door, backups)
+	writes, err := s.writes.Plan(restored.CloseServices(merged.Resources, ServiceRole))
 	if err != nil {
 		return reconcile.Result{}, err
 	}
 	status := s.status(server, repairs, writes.Retries)
 	status.Backup, status.IncompleteBackup, status.BackupFailure = attempts.Complete, attempts.Incomplete, attempts.Failure
+	status.Restore, status.NextRestoreID = restored.Status, restored.NextID
+	if server.Reason == finding.ComponentsReady && !ofRestore.Unready.None() {
+		status.Phase = s.phase(ofRestore.Unready)
+	}
 	return reconcile.Result{
 		Resources:    writes.Resources,
 		Requirements: merged.Questions,

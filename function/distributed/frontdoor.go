@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/gateway"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/restore"
 	parts "github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -121,18 +122,20 @@ func (f frontDoor) policyFinding(state protocol.State, sent []protocol.Resource)
 }
 
 // decideFrontDoor tells the front door about the frontends. While the spec is held back, the front door is unchanged.
-func (s system) decideFrontDoor(c course, found finding.Finding) (feature.Result, gateway.Routing) {
+func (s system) decideFrontDoor(
+	c course, found finding.Finding, restored restore.Memory,
+) (feature.Result, gateway.Routing) {
 	conditions := feature.Conditions(s.chroma.Status.Conditions)
 	frontend, exists := s.workloads[chart.Frontend]
 	// Existing frontends can have clients, even if the status has never shown them ready.
 	server := gateway.Server{WasReady: exists, Created: frontend.CreationTimestamp.Time}
 	switch {
-	case frontend.Status.ReadyReplicas > 0:
+	case frontend.Status.ReadyReplicas > 0 && !restored.KeepsClientsOut():
 		server.State = gateway.ServerReady
 	case exists:
 		server.State = gateway.ServerUnready
 	}
-	if found.Reason == finding.ComponentsReady {
+	if found.Reason == finding.ComponentsReady && !restored.KeepsClientsOut() {
 		server.HealthyFor = conditions[finding.ServerReady].Duration(found.Reason, s.Now)
 	}
 	// The gateway asks for its budget only when settled. Both calls of a reconciliation must ask the same, so only the status counts.

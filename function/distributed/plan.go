@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/restore"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/image"
 )
@@ -41,6 +42,7 @@ type system struct {
 	writes  protocol.State
 	door    frontDoor
 	backups backup.Backups
+	restore restore.Restore
 	// withoutProxy says why the frontend cannot get the proxy that the spec wants.
 	withoutProxy finding.Finding
 }
@@ -65,15 +67,17 @@ func newSystem(w world) (system, error) {
 		s.wanted[object.Role] = object
 	}
 	in := s.input()
-	var doorErr, backupsErr error
+	var doorErr, backupsErr, restoreErr error
+	s.restore, restoreErr = observeRestore(w)
 	s.door, doorErr = observeFrontDoor(w, protocol.State{Input: in})
 	s.backups, backupsErr = observeBackups(w, protocol.State{Input: in})
 	if in.Content != nil {
 		maps.Copy(in.Content, s.door.contents())
 		maps.Copy(in.Content, s.backups.Contents())
+		maps.Copy(in.Content, s.restore.Contents())
 	}
 	s.writes = protocol.Observe(in)
-	return s, errors.Join(doorErr, backupsErr)
+	return s, errors.Join(doorErr, backupsErr, restoreErr)
 }
 
 // planOf the spec, whatever exists.

@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/restore"
 )
 
 // resources to compose, with what becomes of each.
@@ -24,7 +25,7 @@ func (s system) resources(c course, repairs map[string]repair) ([]protocol.Resou
 		roles[role] = s.Observed[role]
 	}
 	maps.DeleteFunc(roles, func(role string, _ *unstructured.Unstructured) bool {
-		return s.door.composes(role) || role == v1alpha1.RoleBackup
+		return s.door.composes(role) || role == v1alpha1.RoleBackup || restore.Composes(role)
 	})
 	out := make([]protocol.Resource, 0, len(roles))
 	for _, role := range slices.Sorted(maps.Keys(roles)) {

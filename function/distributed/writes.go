@@ -10,6 +10,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/restore"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -41,7 +42,8 @@ func (s system) input() protocol.Input {
 // composes says whether an observed object is ours. Crossplane shows the objects of all steps of the pipeline. To send back
 // an object of another step would undo what that step changes. Our objects have a label, which a user may have removed.
 func (s system) composes(role string) bool {
-	return s.Marked(role, v1alpha1.LabelChroma, s.Name) || isMigration(role) || knownRoles()[role]
+	return s.Marked(role, v1alpha1.LabelChroma, s.Name) || isMigration(role) || knownRoles()[role] ||
+		restore.Composes(role)
 }
 
 // refusedWrite names the first object that the API server refuses. Writes that wait for another reason do not count.

@@ -48,7 +48,7 @@ func (w world) accessState() finding.Finding {
 	if access == nil || protocol.Ended(w.pod.Pod) || w.pod.refusedByAgent() {
 		return finding.Finding{}
 	}
-	if failure := w.pod.agentFailure(w.restore, w.Now); failure != "" {
+	if failure := w.pod.agentFailure(w.filling, w.Now); failure != "" {
 		return finding.Finding{Reason: finding.AccessNeedsAgent, Detail: failure}
 	}
 	// Without the proxy, the probes do not reach the server.

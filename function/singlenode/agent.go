@@ -74,7 +74,7 @@ func (a assessment) planAgent(next candidate) (agentPlan, chroma.Retry) {
 		return agentPlan{}, chroma.Retry{}
 	case agent.Image == "":
 		without = "The function does not know its own image."
-	case a.restore.pending(), a.chroma.Spec.Access != nil:
+	case a.filling.pending(), a.chroma.Spec.Access != nil:
 		// Without the agent, the server would start without its data, or open to everyone.
 	case path.Base(failed.Refused) == path.Base(agent.Image) &&
 		a.Now.Sub(failed.Last.Time) < retryAgent: // A webhook can name a mirror.
@@ -106,7 +106,7 @@ func (a assessment) refusesAgent(next candidate, agent agentPlan) string {
 // Pod that never started.
 func (a assessment) prepareArguments(next candidate) arguments.Prepare {
 	data, volume := a.record.opened(), a.volumeStatus()
-	restores := a.restore.pending() && !data.OverrulesVolume() &&
+	restores := a.filling.pending() && !data.OverrulesVolume() &&
 		(volume == nil || len(volume.Versions) == 0 || volume.State == chroma.VolumeRefused)
 	prepare := arguments.Prepare{
 		Folder: objects.DataPath, PVC: string(a.volume.pinned), Version: next.release.Version,
@@ -188,13 +188,13 @@ func (w world) agentTrouble() string {
 	if w.chroma.Spec.Access != nil {
 		return "" // The server would be open to everyone.
 	}
-	return w.pod.agentFailure(w.restore, w.Now)
+	return w.pod.agentFailure(w.filling, w.Now)
 }
 
 // agentFailure says why the agent keeps the server from starting. Empty: it does not.
-func (p *serverPod) agentFailure(restore restore, now time.Time) string {
+func (p *serverPod) agentFailure(filling filling, now time.Time) string {
 	since, mounted := p.mounted()
-	if !mounted || p.runs() || restore.pending() { // Without the restore, the server would lack its data.
+	if !mounted || p.runs() || filling.pending() { // Without the restore, the server would lack its data.
 		return ""
 	}
 	for _, status := range p.Status.InitContainerStatuses {

@@ -52,7 +52,7 @@ func (w world) assess(of blueprint) (assessment, error) {
 		blueprint:  of,
 		config:     config,
 		invalidPod: invalidPod(*of.spec),
-		volume:     findVolume(w.volumeInput(), acceptancesIn(w.chroma.GetAnnotations())...),
+		volume:     w.currentVolume(),
 		edit:       w.pod.findEdit(of.spec.Product, w.memory.record),
 		compaction: compaction.Observe(w.compactionInput()),
 	}
@@ -103,7 +103,7 @@ func (w world) imageJudge(of blueprint, volume volumeState, readiness ledger.Rea
 		name: w.chroma.GetName(), settings: w.settings.Images,
 		image: of.spec.Image, product: of.spec.Product, allowances: of.allowances,
 		keptDefault: w.memory.defaultImage, readyImage: w.memory.readyImage, readiness: readiness,
-		refused: w.refusalOfImage(), restores: w.restore.pending(), hasVolume: volume == volumeUsable,
+		refused: w.refusalOfImage(), restores: w.filling.pending(), hasVolume: volume == volumeUsable,
 	}
 }
 
@@ -111,7 +111,7 @@ func (w world) attemptTracker(e edit, images imageJudge) attemptTracker {
 	return attemptTracker{
 		stored: w.memory.attempt, storedRecord: w.memory.record, storedPod: w.memory.pod.uid,
 		pod: w.pod, edit: e, images: images, namesPod: w.namesPod, podRefused: w.LastRefused(chroma.RolePod),
-		agentFails:   w.pod != nil && w.pod.agentFailure(w.restore, w.Now) != "",
+		agentFails:   w.pod != nil && w.pod.agentFailure(w.filling, w.Now) != "",
 		nodeResponds: w.pod != nil && w.lostNode(w.pod.Spec.NodeName).None(),
 	}
 }

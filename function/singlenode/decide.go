@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/restore"
 	"github.com/function-chroma/function-chroma/function/singlenode/history"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -35,7 +36,7 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 	if !w.answered(w.questions()) {
 		return w.unchanged(nil, finding.New(finding.Observing, nil), ttlChanging)
 	}
-	ofSpec, err := w.assess(blueprint{spec: &w.chroma.Spec, allowances: w.chroma.GetAnnotations()})
+	ofSpec, err := w.withRestore().assess(blueprint{spec: &w.chroma.Spec, allowances: w.chroma.GetAnnotations()})
 	if err != nil {
 		return reconcile.Result{}, err
 	}
@@ -64,6 +65,7 @@ type decision struct {
 	volume *chroma.VolumeStatus
 	// routing says whether clients reach the server through the gateway.
 	routing gateway.Routing
+	restore restore.Memory
 }
 
 func (a assessment) decide() decision {
@@ -78,6 +80,8 @@ func (a assessment) decide() decision {
 
 // result merges the parts of the server and of its features.
 func (a assessment) result(d decision) (reconcile.Result, error) {
+	ofRestore, restored := a.restore.Decide(a.featureInput(finding.DataRestored), a.targetOfRestore(d))
+	d.restore = restored
 	ofGateway, routing := a.gateway.Decide(a.featureInput(finding.GatewayReady), a.serverForGateway(d))
 	d.routing = routing
 	next := a.nextMemory(d)
@@ -85,13 +89,13 @@ func (a assessment) result(d decision) (reconcile.Result, error) {
 	ofBackups, attempts := a.backups.Decide(a.featureInput(finding.BackupReady), a.serverForBackups(d), a.memory.backups)
 	ofHistory := history.Decide(a.featureInput(finding.HistoryKept), a.chroma.Spec, historyIn(d.volume))
 	ofCompaction, compactions := a.compaction.Decide(a.featureInput(finding.Compacted), d.pod.compaction)
-	merged := feature.Merge(ofServer, ofBackups, ofGateway, ofHistory, ofCompaction, a.retireFormerObjects())
+	merged := feature.Merge(ofServer, ofRestore, ofBackups, ofGateway, ofHistory, ofCompaction, a.retireFormerObjects())
 
-	plan, err := a.Plan(merged.Resources)
+	plan, err := a.Plan(restored.CloseServices(merged.Resources, chroma.RoleService))
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	next.backups = attempts
+	next.backups, next.restore = attempts, restored
 	next.compactions = compactions
 	next.refusals.writes = plan.Retries
 	next.phase = phaseOf(server, a.memory.wasReady())
@@ -102,7 +106,7 @@ func (a assessment) result(d decision) (reconcile.Result, error) {
 	}
 	return reconcile.Result{
 		Resources: plan.Resources, Requirements: merged.Questions, Status: next.encode(), Conditions: merged.Conditions,
-		Events: append(a.Events(merged.Conditions), a.memory.restoreEvents(next.restored)...),
+		Events: a.Events(merged.Conditions),
 		Ready:  ready, TTL: a.adjustedTTL(server.Reason, feature.Sooner(merged.TTL, plan.Again)),
 	}, nil
 }
@@ -145,7 +149,7 @@ func (w world) unchanged(
 	status, previous := w.memory.unchangedStatus(inherited), w.memory.conditions[finding.ServerReady]
 	result := reconcile.Result{
 		Resources: plan.Resources, Requirements: w.questions(), Status: status, TTL: w.adjustedTTL(server.Reason, ttl),
-		Ready: previous.Status == metav1.ConditionTrue,
+		Ready: previous.Status == metav1.ConditionTrue && !w.restore.Remembered.KeepsUnready(),
 	}
 	if server.Reason == finding.Observing && previous.Exists() {
 		// Each reconciliation begins with such a call, before Crossplane has answered. The conditions stay unchanged.

@@ -3,6 +3,8 @@ package singlenode
 import (
 	"cmp"
 
+	corev1 "k8s.io/api/core/v1"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -11,8 +13,10 @@ import (
 	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/gateway"
 	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/restore"
 	"github.com/function-chroma/function-chroma/function/singlenode/history"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -45,7 +49,7 @@ func (a assessment) serverForGateway(d decision) gateway.Server {
 		RestrictsClients: a.restrictsClients(), Rules: a.rules,
 	}
 	switch {
-	case a.pod != nil && a.pod.isReady():
+	case a.pod != nil && a.pod.isReady() && !d.restore.KeepsClientsOut():
 		server.State, server.Created = gateway.ServerReady, a.pod.CreationTimestamp.Time
 	case a.pod != nil:
 		server.State, server.Created = gateway.ServerUnready, a.pod.CreationTimestamp.Time
@@ -53,7 +57,7 @@ func (a assessment) serverForGateway(d decision) gateway.Server {
 		server.AwaitedPods = append(server.AwaitedPods, a.podTemplate(podPlan{next: &a.desired, agent: a.agent()}))
 	}
 	found, previous := d.pod.server, a.memory.server()
-	if found.Level() == finding.Good && previous.Reason == found.Reason {
+	if found.Level() == finding.Good && previous.Reason == found.Reason && server.State != gateway.ServerUnready {
 		reported := a.memory.generation == a.chroma.GetGeneration() && (a.pod == nil || a.memory.pod.uid == a.pod.GetUID())
 		server.HealthyFor = a.Now.Sub(previous.Since)
 		server.Settled = reported && d.pod.ttl == ttlSettled && len(d.pod.questions) == 0
@@ -63,7 +67,7 @@ func (a assessment) serverForGateway(d decision) gateway.Server {
 
 func (a assessment) serverForBackups(d decision) backup.Server {
 	server := backupServerOf(a.pod, *a.blueprint.spec)
-	server.Product = a.record.Last
+	server.Product, server.Restoring = a.record.Last, d.restore.HoldsBackups()
 	server.LacksVectors = d.volume != nil &&
 		(d.volume.State == chroma.VolumeLogIncomplete || d.volume.State == chroma.VolumeIndexDamaged)
 	switch {
@@ -75,6 +79,20 @@ func (a assessment) serverForBackups(d decision) backup.Server {
 		server.Obstacle = finding.New(finding.BackupNeedsDisk, nil)
 	}
 	return server
+}
+
+// targetOfRestore has the function's own agent: that of a running Pod can be too old.
+func (a assessment) targetOfRestore(d decision) restore.Target {
+	server := backup.Server{
+		Spec: workload.NodesOf(*a.blueprint.spec), API: &backup.API{Chroma: a.endpoint(), Access: a.servedAccess()},
+	}
+	for _, secret := range a.blueprint.spec.ImagePullSecrets {
+		server.PullSecrets = append(server.PullSecrets, corev1.LocalObjectReference{Name: secret.Name})
+	}
+	return restore.Target{
+		Server: server.WithAgent(a.settings.Agent, a.answers), Ready: d.pod.server.Reason == finding.PodReady,
+		Storage: string(a.volume.pinned), BackupsStopped: a.backups.Stopped(a.Now), Filling: d.pod.server,
+	}
 }
 
 // backupServerOf returns what the backups take from the server's Pod, which can be nil.

@@ -3,7 +3,6 @@ package singlenode
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -59,8 +58,7 @@ func (a assessment) mayHaveRival() bool {
 
 // isFirstServer says whether this Chroma has created its PVC, and has never had a Pod.
 func (a assessment) isFirstServer() bool {
-	own := strings.HasPrefix(a.pvc.GetAnnotations()[chroma.AnnotationCreatedFor], string(a.Owner.UID)+"/")
-	return own && a.volume.createdEmpty() && a.memory.pod.name == "" && !a.record.opened().HasData()
+	return a.volume.createdForOwner() && a.memory.pod.name == "" && !a.record.opened().HasData()
 }
 
 // rival is another Pod that mounts the PVC and has not ended.

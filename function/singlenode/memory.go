@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/compaction"
 	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/ledger"
+	"github.com/function-chroma/function-chroma/function/restore"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/quantity"
 )
@@ -35,6 +36,7 @@ type memory struct {
 	volume *chroma.VolumeStatus
 	// restored is the message of the restore that has filled the volume.
 	restored    string
+	restore     restore.Memory
 	backups     backup.Attempts
 	compactions compaction.Results
 	refusals    refusals
@@ -110,6 +112,7 @@ func decodeMemory(status chroma.ChromaStatus) memory {
 		readySpec:    decodeReadySpec(status.LastReadySpec),
 		volume:       status.Volume,
 		restored:     status.Restored,
+		restore:      restore.Memory{Status: status.Restore, NextID: status.NextRestoreID},
 		backups: backup.Attempts{
 			Complete:   status.Backup,
 			Incomplete: status.IncompleteBackup,
@@ -142,6 +145,7 @@ func (m memory) encode() *chroma.ChromaStatus {
 	status.Pod, status.PodUID, status.Node = m.pod.name, string(m.pod.uid), m.pod.node
 	status.DefaultImage, status.Image = m.defaultImage, m.readyImage
 	status.Volume, status.Restored = m.volume, m.restored
+	status.Restore, status.NextRestoreID = m.restore.Status, m.restore.NextID
 	status.Backup, status.IncompleteBackup = m.backups.Complete, m.backups.Incomplete
 	status.BackupFailure = m.backups.Failure
 	status.Compact, status.EarlierCompactRequests = m.compactions.Last, m.compactions.Earlier

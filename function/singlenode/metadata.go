@@ -39,7 +39,7 @@ func (p *serverPod) sentMetadata() chroma.Metadata {
 // wantedPodMetadata of the existing Pod. It follows the user's spec, even while the Pod has the last spec that was
 // ready.
 func (w world) wantedPodMetadata() chroma.Metadata {
-	own, restore := w.chroma.Spec.PodMetadata.OrEmpty(), w.restore.identity.Metadata
+	own, restore := w.chroma.Spec.PodMetadata.OrEmpty(), w.filling.identity.Metadata
 	if w.pod.GetAnnotations()[chroma.AnnotationRestoresAs] == "" {
 		return own
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/restore"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -42,7 +43,8 @@ type world struct {
 	pod *serverPod
 	// namesPod says that the composite names the Pod among its resources.
 	namesPod bool
-	restore  restore
+	// filling is set by withRestore.
+	filling filling
 
 	pvc          *corev1.PersistentVolumeClaim
 	writers      pvcWriters
@@ -56,6 +58,7 @@ type world struct {
 
 	gateway gateway.Gateway
 	backups backup.Backups
+	restore restore.Restore
 }
 
 func observe(request reconcile.Request) (world, error) {
@@ -87,18 +90,21 @@ func observe(request reconcile.Request) (world, error) {
 		Name: name, Namespace: namespace, UID: w.Owner.UID, Created: w.chroma.CreationTimestamp, Spec: spec.Backup,
 		Security: with.Security,
 	}
-	gatewayLabels := gateway.Labels(name)
+	if err := w.readRestore(request); err != nil {
+		return world{}, err
+	}
+	ownLabels := w.restore.OwnLabels()
+	ownLabels[chroma.RoleGateway], ownLabels[chroma.RoleGatewayBudget] = gateway.Labels(name), gateway.Labels(name)
 	w.State = protocol.Observe(protocol.Input{
 		Owner: w.Owner, Labels: workload.Labels(name), Observed: w.ownResources(request), Names: request.Required,
 		Now:        request.Now,
 		Conditions: status.Conditions, Retries: w.memory.refusals.writes,
-		OwnLabels: map[string]map[string]string{chroma.RoleGateway: gatewayLabels, chroma.RoleGatewayBudget: gatewayLabels},
+		OwnLabels: ownLabels,
 	})
 	if err := w.readServer(); err != nil {
 		return world{}, err
 	}
 	w.convertEarlierReleases()
-	w.restore = findRestore(spec, w.pvc, w.pod, w.memory.restored, w.memory.wasReady())
 	return w, w.readFeatures()
 }
 
@@ -128,6 +134,18 @@ func (w *world) readServer() error {
 		reconcile.DecodeOptional(w.answers[askStorageClass].Object(), &w.storageClass),
 		rulesErr, neighboursErr,
 	)
+}
+
+func (w *world) readRestore(request reconcile.Request) (err error) {
+	w.restore = restore.Restore{
+		Object: w.chroma.ObjectMeta, Backup: w.chroma.Spec.Backup, ServerSelector: workload.ServerSelector(request.Name),
+		Agent: w.settings.Agent, Security: w.settings.Security, Remembered: w.memory.restore, Now: request.Now,
+	}
+	if storage := w.chroma.Spec.Storage; storage != nil && storage.Source != nil {
+		w.restore.Source = &storage.Source.Backup
+	}
+	w.restore, err = w.restore.Observe(request.Observed)
+	return err
 }
 
 // readFeatures lets each feature decode its own objects.

@@ -96,13 +96,13 @@ func (a assessment) deletedBefore() bool {
 // alone replaces no Pod that can become ready.
 func (a assessment) outdated() bool {
 	annotations := a.pod.GetAnnotations()
-	return a.edit.manual || annotations[chroma.AnnotationUserHash] != a.userHash() ||
-		annotations[chroma.AnnotationRestoresAs] != string(a.restore.identity.ServiceAccount) || a.listensOnWrongFamily()
+	return a.edit.manual || a.filling.replacesPod || annotations[chroma.AnnotationUserHash] != a.userHash() ||
+		annotations[chroma.AnnotationRestoresAs] != string(a.filling.identity.ServiceAccount) || a.listensOnWrongFamily()
 }
 
 // keep the Pod.
 func (a assessment) keep() podPlan {
-	plan := podPlan{server: finding.First(a.restore.progress, a.accessState(), a.pod.serverState(a.Now)), ttl: ttlWaiting}
+	plan := podPlan{server: finding.First(a.filling.progress, a.accessState(), a.pod.serverState(a.Now)), ttl: ttlWaiting}
 	if compacting := a.compaction.Running(); !compacting.None() && plan.server.Reason == finding.PodStarting {
 		plan.server.Detail = compacting.Text()
 	}
@@ -113,6 +113,9 @@ func (a assessment) keep() podPlan {
 		plan.ttl = a.ttlOfFirstScheduling()
 	case plan.server.Reason == finding.PodStarting && a.memory.wasReady(): // The circuit breaker can open unnoticed.
 		plan.ttl = ttlChanging
+	}
+	if a.pvc != nil && a.pod.Spec.NodeName == "" && a.chroma.Spec.Backup != nil && isStranded(a.pvc, plan.server) {
+		plan.server = plan.server.With(finding.Facts{"stranded-pvc": a.pvc.GetName()})
 	}
 	if a.pvc == nil || !neverBound(a.pvc) || a.pod.Spec.NodeName != "" {
 		return plan
@@ -295,10 +298,10 @@ func (a assessment) newPod(plan podPlan) *applycorev1.PodApplyConfiguration {
 	if plan.agent.report != nil {
 		pod = objects.WithReport(pod, *plan.agent.report)
 	}
-	if a.restore.pending() {
-		pod = objects.WithRestore(pod, a.restore.source.Backup)
+	if a.filling.pending() {
+		pod = objects.WithRestore(pod, *a.filling.work, a.Owner.UID)
 	}
-	if identity := a.restore.identity; identity.ServiceAccount != "" {
+	if identity := a.filling.identity; identity.ServiceAccount != "" {
 		pod = objects.WithIdentity(pod, identity)
 	}
 	return pod

@@ -2,49 +2,87 @@ package singlenode
 
 import (
 	"cmp"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/protocol"
-	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/restore"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// A restore fills the volume from a backup. Only findRestore decides whether one is pending, and from which backup.
-type restore struct {
-	// source is nil unless the next Pod has to fill the volume.
-	source *chroma.StorageSource
+// A filling is the part of a restore that the server's Pod does. Package restore decides whether one is pending.
+type filling struct {
+	// work is nil unless the next Pod has to fill the volume.
+	work *restore.Fill
 	// identity lets the Pod reach the repository. It ends with the restore, so that the server cannot reach the backups.
 	identity objects.Identity
-	// result is the agent's first message of success. When the container runs again, it only finds the data.
-	result string
 	// progress says that the Pod is still restoring, or has failed to.
 	progress finding.Finding
+	// replacesPod says that the Pod is that of another restore.
+	replacesPod bool
 }
 
-func (r restore) pending() bool { return r.source != nil }
+func (f filling) pending() bool { return f.work != nil }
 
-// findRestore continues from the result in the status. Once a server was ready, the volume has its data.
-func findRestore(
-	spec chroma.ChromaSpec, pvc *corev1.PersistentVolumeClaim, pod *serverPod, result string, wasReady bool,
-) restore {
-	progress, message := pod.restoreProgress()
-	r := restore{result: cmp.Or(result, message)}
-	if spec.Storage == nil || spec.Storage.Source == nil || wasReady || pvc != nil && retainsData(pvc) {
-		return r
+// currentVolume lets a restore give up a lost PVC, as the annotation accept-pvc does.
+func (w world) currentVolume() volume {
+	acceptances := acceptancesIn(w.chroma.GetAnnotations())
+	if lost := w.restore.LostPVC(); lost != "" {
+		acceptances = append(acceptances, chroma.AcceptNewPVCPrefix+lost)
 	}
-	r.source, r.progress = spec.Storage.Source, progress
-	account, metadata := r.source.Backup.ServiceAccountName, r.source.Backup.PodMetadata.OrEmpty()
-	if account == "" && metadata.IsEmpty() && spec.Backup != nil {
-		account, metadata = spec.Backup.ServiceAccountName, spec.Backup.PodMetadata.OrEmpty()
+	return findVolume(w.volumeInput(), acceptances...)
+}
+
+// withRestore tells the restore about the volume and the Pod. The spec must be valid.
+func (w world) withRestore() world {
+	v := w.currentVolume()
+	hasData := v.pvc != nil && retainsData(v.pvc)
+	seen := restore.Volume{
+		UID: v.pinned, Renewed: v.renewed, Inherited: hasData && !v.createdForOwner(), EarlierResult: w.memory.restored,
 	}
-	if r.result == "" && (account != "" || !metadata.IsEmpty()) {
-		r.identity = objects.Identity{ServiceAccount: cmp.Or(account, spec.ServiceAccountName, "default"), Metadata: metadata}
+	progress, result := w.pod.restoreProgress()
+	if w.pod != nil {
+		seen.PodID, seen.Result = w.pod.GetAnnotations()[chroma.AnnotationRestoreID], result
+		seen.Ready = w.pod.isReady() && w.pod.GetDeletionTimestamp() == nil
 	}
-	return r
+	subject := restore.Subject{Volume: seen}
+	switch hasSource := w.restore.Source != nil; {
+	case hasSource && w.memory.conditions[finding.DataRestored].Status == metav1.ConditionFalse:
+		subject.Origin = restore.Created // An older definition keeps only the condition.
+	case w.memory.wasReady(), hasData && !seen.Inherited, !hasSource && w.pod != nil && w.pod.runs():
+	default:
+		subject.Origin = restore.Created
+	}
+	w.restore = w.restore.Begin(subject)
+	if w.filling.work = w.restore.Fill(seen); !w.filling.pending() {
+		status := w.restore.Memory().Status
+		w.filling.replacesPod = status != nil && status.Phase == chroma.RestoreCancelled && !progress.None()
+		return w
+	}
+	if w.filling.replacesPod = seen.PodID != w.filling.work.PodID; !w.filling.replacesPod {
+		w.filling.progress = progress
+	}
+	w.filling.identity = identityFor(*w.filling.work, w.chroma.Spec)
+	return w
+}
+
+func identityFor(work restore.Fill, spec chroma.ChromaSpec) objects.Identity {
+	account, metadata := work.Source.ServiceAccountName, work.Source.PodMetadata.OrEmpty()
+	if work.Result != "" || account == "" && metadata.IsEmpty() {
+		return objects.Identity{}
+	}
+	return objects.Identity{ServiceAccount: cmp.Or(account, spec.ServiceAccountName, "default"), Metadata: metadata}
+}
+
+// createdForOwner says whether the function has created the PVC for this Chroma.
+func (v volume) createdForOwner() bool {
+	return strings.HasPrefix(v.pvc.GetAnnotations()[chroma.AnnotationCreatedFor], string(v.owner.UID)+"/") &&
+		v.createdEmpty()
 }
 
 // retainsData says whether the PVC has data, perhaps of a deleted Chroma. A version that a user declared is no proof,
@@ -72,13 +110,14 @@ func (p *serverPod) restoreProgress() (progress finding.Finding, message string)
 	return progress, message
 }
 
-// restoreEvents tell a new message. With an older definition, the status cannot keep it, so they end when the server is
-// ready.
-func (m memory) restoreEvents(message string) []reconcile.Event {
-	if message == "" || m.restored != "" || m.wasReady() {
-		return nil
-	}
-	return []reconcile.Event{
-		{Reason: finding.Restored, Message: finding.Finding{Reason: finding.Restored, Detail: message}.Message()},
+// restoredMessage returns status.restored: the agent's first message about the files of the current volume.
+func (a assessment) restoredMessage() string {
+	switch _, message := a.pod.restoreProgress(); {
+	case a.volume.renewed:
+		return ""
+	case strings.HasPrefix(message, "{"): // It is a report.Restore, so no files were restored.
+		return a.memory.restored
+	default:
+		return cmp.Or(a.memory.restored, message)
 	}
 }

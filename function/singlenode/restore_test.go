@@ -38,7 +38,7 @@ func TestFailedRestore(t *testing.T) {
 				}},
 			}})
 			w.reread()
-			if got, trouble := w.restore.progress.Reason, w.agentTrouble(); got != tc.want || trouble != "" != tc.trouble {
+			if got, trouble := w.filling.progress.Reason, w.agentTrouble(); got != tc.want || trouble != "" != tc.trouble {
 				t.Errorf("\n%s\nwant %q, got %q and %q", tc.reason, tc.want, got, trouble)
 			}
 		})

@@ -92,7 +92,7 @@ func (a assessment) create(plan podPlan) podPlan {
 	}
 	plan.agent, plan.withoutAgent = a.planAgent(*plan.next)
 	switch without := plan.agent.Image == ""; {
-	case without && a.restore.pending():
+	case without && a.filling.pending():
 		plan.server, plan.ttl = finding.Finding{
 			Reason: finding.RestoreNeedsAgent,
 			Detail: plan.withoutAgent.Message,

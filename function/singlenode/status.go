@@ -21,10 +21,7 @@ func (a assessment) nextMemory(d decision) memory {
 	}
 	next.defaultImage = a.desired.kept
 	next.volume = d.volume
-	next.restored = a.restore.result
-	if a.volume.renewed {
-		next.restored = "" // The message was about the old volume.
-	}
+	next.restored = a.restoredMessage()
 	next.endpoint = a.endpoint()
 	next.generation = a.chroma.GetGeneration()
 	next.refusals = refusals{

@@ -46,7 +46,10 @@ func (w *world) reread() {
 		w.pod.repositories = w.settings.Images.Allowed
 		w.pod.readReports()
 	}
-	w.restore = findRestore(w.chroma.Spec, w.pvc, w.pod, w.memory.restored, w.memory.wasReady())
+	if source := w.chroma.Spec.Storage.Source; source != nil {
+		w.restore.Source = &source.Backup
+	}
+	w = w.withRestore()
 }
 
 func observedPod(pod *corev1.Pod) *serverPod {

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -8,6 +9,7 @@ import (
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
 
@@ -53,11 +55,26 @@ func NewAgentJob(container string) AgentJob {
 	}
 }
 
-// Spec completes the Pod, so it can be called once. A drained node uses up a retry. A podFailurePolicy can ignore the
-// drain, but Kubernetes then waits for the Pod of a lost node. So only a Job that a user follows may get one.
+// Run sets the command. The kubelet would replace $(NAME) and $$ in a user's names.
+func (j AgentJob) Run(command arguments.Command) {
+	for _, argument := range arguments.Write(command) {
+		j.Container.WithArgs(strings.ReplaceAll(argument, "$", "$$"))
+	}
+}
+
+// Spec calls Template. A drained node uses up a retry. A podFailurePolicy can ignore the drain, but Kubernetes then
+// waits for the Pod of a lost node. So only a Job that a user follows may get one.
 func (j AgentJob) Spec(
 	defaults chroma.Resources, retries int32, timeout time.Duration,
 ) *applybatchv1.JobSpecApplyConfiguration {
+	return applybatchv1.JobSpec().
+		WithBackoffLimit(retries).
+		WithActiveDeadlineSeconds(int64(timeout.Seconds())).
+		WithTemplate(j.Template(defaults))
+}
+
+// Template completes the Pod, so it can be called once.
+func (j AgentJob) Template(defaults chroma.Resources) *applycorev1.PodTemplateSpecApplyConfiguration {
 	j.Pod.WithRestartPolicy(corev1.RestartPolicyNever).
 		WithEnableServiceLinks(false).
 		WithAutomountServiceAccountToken(false).
@@ -75,12 +92,9 @@ func (j AgentJob) Spec(
 		j.Pod.WithServiceAccountName(string(account))
 	}
 	metadata := j.Settings.PodMetadata.OrEmpty()
-	return applybatchv1.JobSpec().
-		WithBackoffLimit(retries).
-		WithActiveDeadlineSeconds(int64(timeout.Seconds())).
-		WithTemplate(applycorev1.PodTemplateSpec().
-			WithLabels(metadata.LabelSet()).
-			WithAnnotations(metadata.Annotations).
-			WithLabels(j.Labels).
-			WithSpec(j.Pod))
+	return applycorev1.PodTemplateSpec().
+		WithLabels(metadata.LabelSet()).
+		WithAnnotations(metadata.Annotations).
+		WithLabels(j.Labels).
+		WithSpec(j.Pod)
 }

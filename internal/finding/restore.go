@@ -24,7 +24,8 @@ func Restore() []Entry {
 	const into, log = " --into <target> -n <namespace>", "kubectl logs <restore-pod> -n <namespace> -c restore"
 	cancel := do("To give up the restore, and use the data as it is", "kubectl chroma restore --cancel"+into)
 	return []Entry{
-		waiting(RestoreWaiting, on(DataRestored), "The restore waits.", cancel),
+		waiting(RestoreWaiting, on(DataRestored), "The restore waits.",
+			do("To stop a <running-backup> that hangs", "kubectl delete jobs -n <namespace> -l <backup-pods>"), cancel),
 		waiting(RestoreRunning, on(DataRestored), "The restore runs.", do("To follow it", log+" -f"), cancel),
 		problem(RestoreBlocked, on(DataRestored), "The restore cannot continue, and is retried.",
 			do("Correct the cause. To read the log", log),

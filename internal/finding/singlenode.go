@@ -34,7 +34,7 @@ func SingleNode() []Entry {
 		waiting(Restoring, on(ServerReady), "The backup is being restored into the new volume.",
 			do("To follow it", "kubectl logs <pod> -n <namespace> -c restore -f")),
 		problem(RestoreFailed, on(ServerReady), "The backup was not restored.",
-			do("If the Secret of the repository is wrong, correct it. To restore another backup, delete the Chroma and its empty PVC, and create the Chroma again", "kubectl delete -n <namespace> chroma/<name> pvc/<pvc>")).
+			do("If the Secret of the repository is wrong, correct it. To restore another backup", "kubectl chroma restore ID --into <name> -n <namespace>")).
 			because("Kubernetes repeats the restore from its beginning. The server starts only after a successful restore."),
 		problem(RestoreNeedsAgent, on(ServerReady), "The backup cannot be restored, because the agent cannot run. The server does not start without its data.",
 			advise("Correct the cause, or set agent.mode and agent.image in the installation's settings (the chart's value input, or install --input).")),
@@ -65,8 +65,8 @@ func SingleNode() []Entry {
 			do("Delete this object if it is not needed, or choose another name for your Chroma or Vald cluster. To see the object", "kubectl get <type/name> -n <namespace> -o yaml")),
 		problem(PVCLost, on(ServerReady, UpgradeBlocked), "The PVC with the data (<pvc>, UID <uid>) was deleted or replaced. The function does not start the server on another volume.",
 			do("To use the existing PVC <found-pvc>", "kubectl chroma volume accept <name> -n <namespace>"),
+			do("To fill a new PVC <missing-pvc> from the last backup", "kubectl chroma restore latest --into <name> -n <namespace>"),
 			advise("Restore PVC <missing-pvc> from a volume snapshot, under this name."),
-			advise("To restore a backup, delete the Chroma, and create it again with spec.storage.source."),
 			do("To start without the data, on a new PVC <missing-pvc>", "kubectl chroma volume accept <name> -n <namespace> --new")),
 		problem(PVCTerminating, on(ServerReady, UpgradeBlocked), "PVC <pvc> is being deleted. Its data is lost when Pod <pod> stops, so the function does not replace the Pod.",
 			do("The deletion cannot be undone. Stop all writes. To copy the data now", "kubectl cp -n <namespace> <pod>:/data <name>-data")),
@@ -96,6 +96,8 @@ func SingleNode() []Entry {
 		problem(Completed, on(ServerReady), "The server in Pod <pod> exited with code 0, although it should keep running.", lastLog, goBack).
 			because("Chroma also exits with code 0 after an error in its configuration."),
 		problem(Unschedulable, on(ServerReady), "No node can run Pod <pod>.",
+			do("Only if the Node or the disk of PVC <stranded-pvc> is gone permanently, fill a new volume from the last backup",
+				"kubectl chroma restore latest --into <name> -n <namespace>"),
 			do("StorageClass <missing-class> does not exist. Create it, or delete the Chroma and its empty PVC, and create the Chroma again",
 				"kubectl delete -n <namespace> chroma/<name> pvc/<pvc>"),
 			do("PVC <unbound-pvc> has no volume and no data yet. If its size or StorageClass is wrong, delete the Chroma and the PVC, and create the Chroma again",

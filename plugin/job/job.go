@@ -3,7 +3,6 @@ package job
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -43,9 +42,7 @@ func NewTransfer(container string) *Transfer {
 
 // Object is the Job that runs a command. It can be called once.
 func (t *Transfer) Object(command arguments.Command, now time.Time) *unstructured.Unstructured {
-	for _, argument := range arguments.Write(command) { // The kubelet would replace $(NAME) and $$ in a user's names.
-		t.Container.WithArgs(strings.ReplaceAll(argument, "$", "$$"))
-	}
+	t.Run(command)
 	spec := t.Spec(backup.TransferResources(), retries, timeout).WithTTLSecondsAfterFinished(int32(lifetime.Seconds()))
 	spec.WithPodFailurePolicy(failurePolicy(*t.Container.Name))
 	job := applybatchv1.Job(fmt.Sprintf("%s-%d", t.Name, now.Unix()), t.Namespace).WithLabels(t.Labels).WithSpec(spec)

@@ -21,11 +21,7 @@ func (c *kubelet) runAgent(pvcs, written []string) (code int32, message string) 
 	case c.Agent != nil:
 		return c.Agent(types.UID(pvcs[0]), written)
 	case slices.Contains(written, arguments.CommandRestore):
-		restore, err := arguments.Parse[arguments.Restore](written)
-		if err != nil {
-			return 2, err.Error()
-		}
-		return 0, c.restore(pvcs[0], restore.Of)
+		return c.restore(pvcs[0], written)
 	case !slices.Contains(written, arguments.CommandPrepare):
 		return 0, ""
 	}

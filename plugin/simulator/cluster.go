@@ -57,6 +57,8 @@ type Cluster struct {
 	Faults Faults
 	// Agent runs the init containers of a Pod with this PVC instead of simulating them. It returns the exit code and the termination message.
 	Agent func(pvc types.UID, arguments []string) (code int32, message string)
+	// Repository plays the commands restore and import. Nil: there are only the backups of BackUp.
+	Repository func(arguments []string) (code int32, message string)
 
 	config      Config
 	store       *store.Store

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -192,8 +194,13 @@ func (c *kubelet) checkRunning(pod *unstructured.Unstructured, k *container, fau
 		c.Later(Task{ActorKubelet, k.key}, wait)
 		return
 	}
+	if k.Name == chroma.ContainerRestore && !fault.Exits && !fault.NeverReady {
+		code, message := c.importRecords(as[corev1.Pod](pod).Spec.Containers[0].Args)
+		c.exit(pod, k, ImageFault{ExitCode: int64(code)}, message)
+		return
+	}
 	if owner := metav1.GetControllerOfNoCopy(pod); fault.Exits || (owner != nil && owner.Kind == kindJob && !fault.NeverReady) {
-		c.exit(pod, k, fault)
+		c.exit(pod, k, fault, "")
 		return
 	}
 	if !k.Ready && !fault.NeverReady {
@@ -206,7 +213,7 @@ func (c *kubelet) checkRunning(pod *unstructured.Unstructured, k *container, fau
 }
 
 // exit of the container. It starts again after its back-off, or the Pod ends, as its restartPolicy says.
-func (c *kubelet) exit(pod *unstructured.Unstructured, k *container, fault ImageFault) {
+func (c *kubelet) exit(pod *unstructured.Unstructured, k *container, fault ImageFault, message string) {
 	reason, phase := "Error", phaseFailed
 	switch {
 	case fault.OOM:
@@ -215,6 +222,7 @@ func (c *kubelet) exit(pod *unstructured.Unstructured, k *container, fault Image
 		reason, phase = "Completed", phaseSucceeded
 	}
 	c.stop(k, fault.ExitCode, reason)
+	k.State.Terminated.Message = message
 	if policy := store.Text(pod, "spec", "restartPolicy"); policy == "Never" || (policy == "OnFailure" && fault.ExitCode == 0) {
 		c.reportPod(pod, k, phase, nil)
 		return

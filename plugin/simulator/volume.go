@@ -104,25 +104,6 @@ func (c *Cluster) CloneVolume(from, to types.UID) {
 	c.volumes[string(to)] = c.volume(string(from)).copied()
 }
 
-// BackUp the data of a PVC. The agent restores it for Chromas whose source has this name.
-func (c *Cluster) BackUp(pvc types.UID, name string) {
-	c.backups[name] = c.volume(string(pvc)).copied()
-}
-
-// restore a backup into an empty volume, and return the agent's message.
-func (c *Cluster) restore(pvc, name string) string {
-	backup := c.backups[name]
-	if backup == nil {
-		return ""
-	}
-	if !c.volume(pvc).empty() {
-		return "The volume has data, so no backup is restored."
-	}
-	c.volumes[pvc] = backup.copied()
-	c.volumes[pvc].Restored = true
-	return "Restored a backup of " + name + "."
-}
-
 // answered is what the agent notes when the server first answers.
 func (v *Volume) answered() { v.Record = v.Record.Answered() }
 

@@ -101,7 +101,7 @@ type RestoreStatus struct {
 	// Pod that works on the phase, or did so last. While Filling, the server's Pod does.
 	// +optional
 	Pod string `json:"pod,omitempty"`
-	// Attempts counts the Pods of this restore.
+	// Attempts counts the Pods that have failed or were interrupted.
 	// +optional
 	Attempts int32 `json:"attempts,omitempty"`
 	// Failures counts the errors in this phase. A drain or a lost Node is none.

@@ -3,6 +3,10 @@ package objects
 import (
 	"slices"
 
+	"k8s.io/apimachinery/pkg/types"
+
+	restores "github.com/function-chroma/function-chroma/function/restore"
+
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -11,7 +15,7 @@ import (
 )
 
 // Restore is the init container that fills a new volume from a backup, before the agent prepares it.
-const Restore = "restore"
+const Restore = chroma.ContainerRestore
 
 // An Identity lets a Pod reach a repository without keys. Some clouds need a label beside the ServiceAccount.
 type Identity struct {
@@ -30,10 +34,15 @@ func WithIdentity(pod *applycorev1.PodApplyConfiguration, identity Identity) *ap
 // WithRestore fills the volume of a Pod with the agent before anything else.
 func WithRestore(
 	pod *applycorev1.PodApplyConfiguration,
-	source chroma.BackupSource,
+	work restores.Fill,
+	owner types.UID,
 ) *applycorev1.PodApplyConfiguration {
-	prepare := pod.Spec.InitContainers[0]
+	prepare, source := pod.Spec.InitContainers[0], work.Source
 	command := arguments.Restore{Folder: DataPath, Of: source.Of, Snapshot: source.Snapshot}
+	command.OnCreate = work.ID == chroma.RestoreOnCreate
+	if work.PodID != "" {
+		pod.WithAnnotations(map[string]string{chroma.AnnotationRestoreID: work.PodID})
+	}
 	if source.Before != nil {
 		command.Before = &source.Before.Time
 	}
@@ -45,6 +54,7 @@ func WithRestore(
 		WithImage(*prepare.Image).
 		WithCommand(prepare.Command...).
 		WithArgs(arguments.Write(&command)...).
+		WithEnv(applycorev1.EnvVar().WithName(arguments.VariableRestoreID).WithValue(string(owner) + "/" + work.ID)).
 		WithSecurityContext(prepare.SecurityContext)
 	restore.Resources, restore.VolumeMounts = prepare.Resources, slices.Clone(prepare.VolumeMounts)
 	pod.Spec.InitContainers = slices.Insert(

@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/restore"
 	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -36,13 +37,18 @@ func (w world) wantsBackups() bool {
 	return w.vor.Spec.Backup != nil && !w.Settings.Vald.DeliverObjects
 }
 
-// decideBackups returns the part of the backups, and the attempts that the status must remember.
-func (w world) decideBackups(state protocol.State, wishes []wish) (feature.Result, backup.Attempts, error) {
+// decideData returns the part of the restore and the backups, and adds what they must remember to the next status.
+func (w world) decideData(
+	state protocol.State, wishes []wish, deployed bool, next *valdv1.ValdOperatorReleaseStatus,
+) (feature.Result, error) {
 	backups, err := w.backups().Observe(state)
 	if err != nil {
-		return feature.Result{}, backup.Attempts{}, err
+		return feature.Result{}, err
 	}
 	server, err := w.serverForBackups(wishes)
+	target := restore.Target{Server: server, Ready: deployed, BackupsStopped: backups.Stopped(w.Now)}
+	ofRestore, restored := w.decideRestore(state, wishes, target)
+	server.Restoring = restored.HoldsBackups()
 	status := w.vor.Status
 	in := feature.Input{State: state, Facts: w.composite(), Previous: feature.Conditions(status.Conditions)[finding.BackupReady]}
 	result, attempts := backups.Decide(in, server, backup.Attempts{Complete: status.Backup, Incomplete: status.IncompleteBackup, Failure: status.BackupFailure})
@@ -51,11 +57,13 @@ func (w world) decideBackups(state protocol.State, wishes []wish) (feature.Resul
 		result.Questions[askStatefulSets] = statefulSetsQuestion(w.vor.GetNamespace())
 		maps.Copy(result.Questions, workload.AgentQuestions(w.Settings.Agent))
 	}
-	return result, attempts, err
+	next.Backup, next.IncompleteBackup, next.BackupFailure = attempts.Complete, attempts.Incomplete, attempts.Failure
+	next.Restore, next.NextRestoreID = restored.Status, restored.NextID
+	return feature.Merge(ofRestore, result), err
 }
 
 func (w world) serverForBackups(wishes []wish) (backup.Server, error) {
-	if !w.wantsBackups() {
+	if w.Settings.Vald.DeliverObjects {
 		return backup.Server{Refusal: finding.New(finding.BackupNeedsLocalVald, nil)}, nil
 	}
 	server := backup.Server{Product: backupProduct}.WithAgent(w.Settings.Agent, w.Required)

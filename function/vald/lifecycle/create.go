@@ -58,6 +58,9 @@ func (w world) creation(state protocol.State, wishes []wish) outcome {
 		return failed("these were deleted and are created again: "+finding.Few(deleted), ttlComposed)
 	case len(deleting) > 0:
 		return failed("these are being deleted and are created again afterwards: "+finding.Few(deleting), ttlDeleting)
+	case w.awaitsRestore():
+		const detail = "Vald is deployed when it is known whether it has a backup. See the condition DataRestored."
+		return outcome{state: finding.Progressing, detail: detail, ttl: ttlRequired}
 	case len(missing) > 0:
 		return outcome{state: finding.Progressing, ttl: ttlComposed}
 	case len(undelivered) > 0:

@@ -39,6 +39,7 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 		desired, creation = w.build()
 		outcomes = append(outcomes, creation)
 	}
+	w.restore = w.restore.Begin(w.restoreSubject(desired))
 	auxiliaries := w.auxiliaries(desired)
 	maps.Copy(own.Questions, w.requirementsOfWishes(desired, auxiliaries))
 	state := protocol.Observe(w.input(desired, auxiliaries))
@@ -53,7 +54,10 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 		switching = w.switchPending(old)
 		own.Conditions = slices.Concat(w.serverReady(desired), w.upgradeBlocked(desired), w.vectorsSaved(desired))
 	}
-	backups, attempts, err := w.decideBackups(state, desired)
+	conditions := w.conditions(outcomes)
+	status := w.status(desired, conditions, len(outcomes), old.switching)
+	serves := len(outcomes) == len(phases()) && outcomes[2].state == finding.Succeeded && w.serves(desired)
+	data, err := w.decideData(state, desired, serves, status)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
@@ -61,21 +65,19 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 	if slices.ContainsFunc(desired, w.hasLocalPods) {
 		own.TTL = min(own.TTL, ttlRequired)
 	}
-	merged := feature.Merge(own, backups)
+	merged := feature.Merge(own, data)
 	plan, err := state.Plan(merged.Resources)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	conditions := w.conditions(outcomes)
-	status := w.status(desired, conditions, len(outcomes), old.switching, plan.Retries)
-	status.Backup, status.IncompleteBackup, status.BackupFailure = attempts.Complete, attempts.Incomplete, attempts.Failure
+	status.Retries = plan.Retries
 	return reconcile.Result{
 		Resources:    plan.Resources,
 		Requirements: merged.Questions,
 		Conditions:   slices.Concat(conditions, w.fieldsIgnored(desired), switching, merged.Conditions),
 		Events:       slices.Concat(w.events(conditions[:len(outcomes)]), warningsOf(state.Events(merged.Conditions))),
 		Status:       status,
-		Ready:        len(outcomes) == len(phases()) && outcomes[2].state == finding.Succeeded && w.serves(desired),
+		Ready:        serves && merged.Unready.None(),
 		TTL:          state.Responsive(feature.Sooner(merged.TTL, plan.Again)),
 	}, nil
 }
@@ -83,7 +85,7 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 // wishedResources applies the ValdReleases, except those whose creation is held.
 func (w world) wishedResources(wishes []wish) (resources []protocol.Resource) {
 	for _, wish := range wishes {
-		if wish.manifest != nil {
+		if wish.manifest != nil && !w.awaitsRestore() {
 			resources = append(resources, protocol.Resource{
 				Role: wish.role, Policy: protocol.Apply, Manifest: wish.manifest, Ready: exists(w.observed[wish.role]),
 			})

@@ -3,7 +3,6 @@ package lifecycle
 import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/vald"
@@ -11,7 +10,7 @@ import (
 )
 
 // status with the conditions of this reconciliation. The phase is the last one that was evaluated, but Completed only if it is.
-func (w world) status(wishes []wish, conditions []reconcile.Condition, evaluated int, old []valdv1.Delivery, retries []chroma.Retry) *valdv1.ValdOperatorReleaseStatus {
+func (w world) status(wishes []wish, conditions []reconcile.Condition, evaluated int, old []valdv1.Delivery) *valdv1.ValdOperatorReleaseStatus {
 	completed := int64(0)
 	for _, condition := range conditions {
 		if condition.Status == metav1.ConditionTrue {
@@ -30,7 +29,6 @@ func (w world) status(wishes []wish, conditions []reconcile.Condition, evaluated
 		SpecHash:           w.specHash,
 		Clusters:           w.clusters(wishes),
 		OldDeliveries:      old,
-		Retries:            retries,
 	}
 }
 

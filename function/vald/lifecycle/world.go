@@ -12,6 +12,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/restore"
 	"github.com/function-chroma/function-chroma/function/vald"
 	"github.com/function-chroma/function-chroma/function/vald/config"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -35,6 +36,7 @@ type world struct {
 	before map[finding.ConditionType]metav1.Condition
 	// observed resources of ours by role.
 	observed map[string]*unstructured.Unstructured
+	restore  restore.Restore
 }
 
 func read(request reconcile.Request) (world, error) {
@@ -57,7 +59,9 @@ func read(request reconcile.Request) (world, error) {
 	}
 	w.observed = maps.Clone(request.Observed)
 	maps.DeleteFunc(w.observed, func(role string, object *unstructured.Unstructured) bool { return !composes(role, object) })
-	return w, nil
+	var err error
+	w.restore, err = w.observeRestore()
+	return w, err
 }
 
 // input of the protocol.
@@ -68,8 +72,9 @@ func (w world) input(wishes []wish, auxiliaries map[string]protocol.Object) prot
 	}
 	maps.Copy(in.Names, w.Required)
 	maps.Copy(in.Content, w.backups().Contents())
+	maps.Copy(in.Content, w.restore.Contents())
 	for role, object := range w.Observed {
-		if w.Marked(role, valdv1.LabelManagedResource, object.GetKind()) {
+		if w.Marked(role, valdv1.LabelManagedResource, object.GetKind()) || restore.Composes(role) {
 			in.Observed[role] = object
 		}
 	}

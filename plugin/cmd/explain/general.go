@@ -90,6 +90,7 @@ func prose(text string) string {
 		"<version>", "the wanted version", "<untested>", "the wanted version", "<new-version>", "this version", "<data>", "another version",
 		"<collections>", "some collections", "<repository>", "the repository", "<no-server>", "the Chroma", "<example>", "1.5.9",
 		"<indexing>", "regularly", "<saves>", "regularly", "<step>", "index or save", "<history>", "spec.storage.history", "<freed>", "some space",
+		"<running-backup>", "backup",
 		"<lacking>", "some data", "<rule>", "the form that the message names", "<agent-mode>", "Enabled", "<agent-image>", "the image",
 	).Replace(text)
 	return sentenceStart.ReplaceAllStringFunc(text, func(match string) string {

@@ -1,0 +1,117 @@
+package restore
+
+import (
+	"cmp"
+	"encoding/json"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/report"
+)
+
+// A Volume is what a restore knows about the PVC of a single node, and about the Pod on it.
+type Volume struct {
+	// UID is that of the PVC with the data, also if it is lost. Empty: the function is about to create one.
+	UID types.UID
+	// Renewed says that this reconciliation has given up another PVC.
+	Renewed bool
+	// Inherited says that the PVC has data which this Chroma has not put there.
+	Inherited bool
+	// EarlierResult is status.restored, which is all that an earlier release or its definition keeps.
+	EarlierResult string
+
+	// PodID is the Pod's annotation restore-id, and Result the message with which its container restore has succeeded.
+	PodID, Result string
+	Ready         bool
+}
+
+// A Fill is the work for the container restore in the server's Pod.
+type Fill struct {
+	// ID is that of the restore, and PodID the value of the Pod's annotation.
+	ID, PodID string
+	Source    chroma.BackupSource
+	// Result is the agent's first message of success. With it, the Pod no longer needs the repository.
+	Result string
+}
+
+// LostPVC returns the UID of the PVC that the status gives up. Empty: none.
+func (r Restore) LostPVC() string {
+	if s := r.Remembered.Status; s != nil && s.Phase == chroma.RestoreFilling {
+		request, _ := parseRequest(s.Request)
+		return request.LostPVC
+	}
+	return ""
+}
+
+// Fill returns what the next Pod must restore before its server starts, or nil.
+func (r Restore) Fill(v Volume) *Fill {
+	if r.status.Phase != chroma.RestoreFilling || v.Inherited || r.awaitsLoss(v) {
+		return nil
+	}
+	request := r.request()
+	fill := &Fill{ID: r.status.ID, PodID: r.status.ID, Result: r.status.Message, Source: chroma.BackupSource{
+		Of: request.Of, Snapshot: request.Snapshot,
+		RepositorySecret:   chroma.SecretReference{Name: request.RepositorySecret},
+		ServiceAccountName: request.ServiceAccountName, PodMetadata: request.PodMetadata,
+	}}
+	if r.status.ID == chroma.RestoreFromSource && r.Source != nil {
+		fill.Source.Before, fill.Source.At = r.Source.Before, r.Source.At
+		fill.PodID = "" // The Pods of earlier releases have none, and must stay.
+	}
+	return fill
+}
+
+func (r Restore) awaitsLoss(v Volume) bool {
+	return v.UID != "" && r.request().LostPVC == string(v.UID)
+}
+
+// fill follows the container restore. Restored files count as verified when a server is ready on them.
+func (r Restore) fill(v Volume) Restore {
+	switch {
+	case r.status.Phase != chroma.RestoreFilling:
+		return r
+	case r.awaitsLoss(v) && v.Ready:
+		return r.enter(chroma.RestoreRefused, "The volume is not lost: its server is ready.")
+	case r.awaitsLoss(v):
+		return r
+	case v.Inherited && v.Ready:
+		return r.release(chroma.RestoreKeptData, "")
+	}
+	if r.status.Data = chroma.DataNew; v.Renewed || v.UID == "" {
+		r.status.Message = "" // It was about another volume.
+		return r
+	}
+	if v.Inherited || v.PodID != r.Fill(v).PodID {
+		return r
+	}
+	result := readResult(v.Result)
+	if result.Found == report.FoundRecords {
+		r.status.Snapshot = result.Snapshot
+		return r.enter(chroma.RestoreWriting, "")
+	}
+	if r.status.Message = cmp.Or(r.status.Message, result.Message); !v.Ready {
+		return r
+	}
+	return r.endFill(result)
+}
+
+func (r Restore) endFill(result report.Restore) Restore {
+	switch message := r.status.Message; {
+	case result.Found == report.FoundNoBackup:
+		return r.release(chroma.RestoreStartedEmpty, message)
+	case result.Found != report.FoundData && message != "":
+		return r.release(chroma.RestoreSucceeded, message)
+	case r.status.Request != "" && r.request().LostPVC == "": // The restore before this one has left the data.
+		return r.enter(chroma.RestoreRefused, message)
+	}
+	return r.release(chroma.RestoreKeptData, "")
+}
+
+// readResult reads a termination message. After a restore of files, it is only a text.
+func readResult(message string) (result report.Restore) {
+	if json.Unmarshal([]byte(message), &result) != nil {
+		return report.Restore{Message: message}
+	}
+	return result
+}

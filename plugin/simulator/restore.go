@@ -1,0 +1,58 @@
+package simulator
+
+import (
+	"encoding/json"
+	"path"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/report"
+)
+
+// BackUp the data of a PVC. The agent restores it for Chromas with this name, or whose source has it.
+func (c *Cluster) BackUp(pvc types.UID, name string) {
+	c.backups[path.Base(name)] = c.volume(string(pvc)).copied()
+}
+
+// restore plays that command of the agent. A preview does not know the repository, so it assumes that a source exists.
+func (c *Cluster) restore(pvc string, written []string) (code int32, message string) {
+	if c.Repository != nil {
+		return c.Repository(written)
+	}
+	told, err := arguments.Parse[arguments.Restore](written)
+	switch backup := c.backups[path.Base(told.Of)]; {
+	case err != nil:
+		return int32(exit.Usage), err.Error()
+	case c.volume(pvc).Restored:
+	case !c.volume(pvc).empty():
+		return found(report.FoundData, "The volume has data, so no backup is restored.")
+	case backup != nil:
+		c.volumes[pvc] = backup.copied()
+		c.volumes[pvc].Restored = true
+	case told.OnCreate:
+		return foundNoBackup(told.Of)
+	}
+	return 0, "Restored a backup of " + told.Of + "."
+}
+
+// importRecords plays the command import.
+func (c *Cluster) importRecords(written []string) (code int32, message string) {
+	if c.Repository != nil {
+		return c.Repository(written)
+	}
+	if told, err := arguments.Parse[arguments.Import](written); err == nil && told.Created != nil {
+		return foundNoBackup(told.Of)
+	}
+	return int32(exit.Refused), "A simulation has no backups of records."
+}
+
+func foundNoBackup(of string) (code int32, message string) {
+	return found(report.FoundNoBackup, "The repository has no backup of "+of+".")
+}
+
+func found(what report.Found, text string) (code int32, message string) {
+	encoded, _ := json.Marshal(report.Restore{Found: what, Message: text}) //nolint:errchkjson // It has only texts.
+	return 0, string(encoded)
+}
