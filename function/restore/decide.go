@@ -8,14 +8,11 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/nodes"
-	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -25,8 +22,9 @@ import (
 const (
 	// mostFailures end a restore into a server that has its data, because its backups must go on.
 	mostFailures = 3
-	// logLifetime is how long the last Pod stays for its log.
-	logLifetime = time.Hour
+	// logLifetime is how long the last Pod stays for its log. It is short: if a kept Pod is deleted during a
+	// reconciliation, Crossplane creates it again, and it would restore again.
+	logLifetime = time.Minute
 	// ttlStep lets the next reconciliation read a step from the status.
 	ttlStep = time.Second
 	// codeOfParser is the exit code of an agent that does not know a flag.
@@ -200,9 +198,7 @@ func (r Restore) resources(in feature.Input, target Target, mayStart bool) (reso
 		resources = append(resources, protocol.Resource{Role: chroma.RoleRestoreService, Policy: protocol.Delete})
 	}
 	for _, observed := range slices.Sorted(maps.Keys(r.pods)) {
-		if observed == role && (r.Memory().HoldsBackups() || r.Now.Sub(r.status.Time.Time) < logLifetime) {
-			resources = append(resources, kept(role, in.Observed[role]))
-		} else {
+		if observed != role || !r.Memory().HoldsBackups() && r.Now.Sub(r.status.Time.Time) >= logLifetime {
 			resources = append(resources, protocol.Resource{Role: observed, Policy: protocol.Delete})
 		}
 	}
@@ -211,17 +207,4 @@ func (r Restore) resources(in feature.Input, target Target, mayStart bool) (reso
 		resources = append(resources, protocol.Applied(role, r.pod(target)))
 	}
 	return resources
-}
-
-// kept sends a Pod with its UID. Otherwise a Pod that was just deleted would be created again, and restore again.
-func kept(role string, pod *unstructured.Unstructured) protocol.Resource {
-	if pod == nil || pod.GetDeletionTimestamp() != nil {
-		return protocol.Resource{Role: role, Policy: protocol.Delete}
-	}
-	resource := protocol.Resource{Role: role, Ready: true}
-	if intent, err := previous.Intent(pod); err == nil { // The protocol reports the error.
-		resource.Kept = runtime.DeepCopyJSON(intent)
-		(&unstructured.Unstructured{Object: resource.Kept}).SetUID(pod.GetUID())
-	}
-	return resource
 }

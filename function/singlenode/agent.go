@@ -194,7 +194,8 @@ func (w world) agentTrouble() string {
 // agentFailure says why the agent keeps the server from starting. Empty: it does not.
 func (p *serverPod) agentFailure(filling filling, now time.Time) string {
 	since, mounted := p.mounted()
-	if !mounted || p.runs() || filling.pending() { // Without the restore, the server would lack its data.
+	// Without the restore, the server would lack its data. A restore that was given up is no fault of the agent.
+	if !mounted || p.runs() || filling.pending() || filling.replacesPod {
 		return ""
 	}
 	for _, status := range p.Status.InitContainerStatuses {

@@ -49,7 +49,7 @@ func (w *world) reread() {
 	if source := w.chroma.Spec.Storage.Source; source != nil {
 		w.restore.Source = &source.Backup
 	}
-	w = w.withRestore()
+	*w = w.withRestore()
 }
 
 func observedPod(pod *corev1.Pod) *serverPod {

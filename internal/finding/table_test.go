@@ -45,10 +45,19 @@ func TestEveryConditionTypeHasAMeaning(t *testing.T) {
 	}
 }
 
-// reasons that reason.go declares.
-func reasons(t *testing.T) []Reason {
+// reasons that the package declares.
+func reasons(t *testing.T) (all []Reason) {
 	t.Helper()
-	file, err := parser.ParseFile(token.NewFileSet(), "reason.go", nil, 0)
+	files, _ := filepath.Glob("*.go") // The pattern is valid.
+	for _, file := range files {
+		all = append(all, reasonsIn(t, file)...)
+	}
+	return all
+}
+
+func reasonsIn(t *testing.T, path string) []Reason {
+	t.Helper()
+	file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,7 +67,7 @@ func reasons(t *testing.T) []Reason {
 		if !ok {
 			return true
 		}
-		if kind, ok := spec.Type.(*ast.Ident); ok && kind.Name == "Reason" {
+		if kind, ok := spec.Type.(*ast.Ident); ok && kind.Name == "Reason" && len(spec.Values) > 0 {
 			value, err := strconv.Unquote(spec.Values[0].(*ast.BasicLit).Value)
 			if err != nil {
 				t.Fatal(err)

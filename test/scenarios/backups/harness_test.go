@@ -1,4 +1,4 @@
-// Package backups_test plays the backups of a distributed Chroma and of a Vald in the simulator.
+// Package backups_test plays backups and restores through the API in the simulator.
 package backups_test
 
 import (
@@ -71,6 +71,13 @@ type world struct {
 
 func newWorld(t *testing.T, of system, input string) *world {
 	t.Helper()
+	w := emptyWorld(t, of, input)
+	w.set("spec", of.spec)
+	return w
+}
+
+func emptyWorld(t *testing.T, of system, input string) *world {
+	t.Helper()
 	w := &world{system: of, t: t}
 	function, err := composition.New(logging.NewNopLogger(), settings.Environment{ChecksDisabled: true}, func() time.Time { return w.Now() })
 	w.must(err)
@@ -87,7 +94,6 @@ func newWorld(t *testing.T, of system, input string) *world {
 		})))
 	}
 	w.file = store.Key{GVK: of.kind, Namespace: namespace, Name: name}.Object(nil).Object
-	w.set("spec", of.spec)
 	return w
 }
 
@@ -122,8 +128,13 @@ func (w *world) removeBackup() {
 
 func (w *world) apply() {
 	w.t.Helper()
-	w.must(w.Apply((&unstructured.Unstructured{Object: w.file}).DeepCopy()))
+	w.send()
 	w.wait()
+}
+
+func (w *world) send() {
+	w.t.Helper()
+	w.must(w.Apply((&unstructured.Unstructured{Object: w.file}).DeepCopy()))
 }
 
 // wait for longer than the function does between two reconciliations.
