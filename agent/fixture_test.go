@@ -90,10 +90,16 @@ func (f fixture) knows(password string) {
 // run a command of the agent with a Secret, as Kubernetes does, and return its termination message.
 func run(t testing.TB, secret []string, arguments ...string) (message string, succeeded bool) {
 	t.Helper()
+	message, code := runForCode(t, secret, arguments...)
+	return message, code == 0
+}
+
+func runForCode(t testing.TB, secret []string, arguments ...string) (message string, code int) {
+	t.Helper()
 	log := filepath.Join(t.TempDir(), "message")
 	command := agent(t, append(arguments, "--restic="+restic(t), "--termination-log="+log)...)
 	command.Env = append(command.Env, secret...)
-	output, err := command.CombinedOutput()
+	output, _ := command.CombinedOutput()
 	text, unread := os.ReadFile(log)
 	if unread != nil {
 		t.Fatalf("cannot read the result: %v:\n%s", unread, output)
@@ -103,7 +109,7 @@ func run(t testing.TB, secret []string, arguments ...string) (message string, su
 			t.Errorf("the output has %s:\n%s", name, output)
 		}
 	}
-	return string(text), err == nil
+	return string(text), command.ProcessState.ExitCode()
 }
 
 func (f fixture) backup(t testing.TB, secret []string, more ...string) (message string, succeeded bool) {

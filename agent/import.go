@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -32,74 +34,126 @@ func (i Import) Run(ctx context.Context, out io.Writer) error {
 		errors.Is(err, transfer.ErrSelection) {
 		err = exit.With(exit.Refused, err)
 	}
+	if i.Into != "" {
+		message, err = shortened(message, longestMessage), forStatus(err)
+	}
 	return i.report(out, message, err)
 }
 
-func (i Import) run(ctx context.Context, out io.Writer) (string, error) {
-	if i.Vald.Gateway == "" {
-		server, err := i.connect(i.Chroma, chromaapi.Config{})
+func (i Import) run(ctx context.Context, out io.Writer) (_ string, err error) {
+	if _, err := i.Choice.Keys(); err != nil && i.Plan {
+		return "", exit.With(exit.Refused, err)
+	}
+	var to transfer.Target
+	switch {
+	case i.OnlyMissing && i.Overwrite:
+		return "", exit.Errorf(exit.Refused, "--only-missing and --overwrite exclude each other")
+	case i.Vald.Gateway != "":
+		vald, err := valdstore.Open(i.Vald)
 		if err != nil {
 			return "", err
 		}
-		return i.restore(ctx, server, out)
+		defer vald.Close()
+		vald.InUse, to = i.OnlyMissing || i.Overwrite, vald
+	case i.Chroma.Server != "" || !i.Plan:
+		var config chromaapi.Config
+		if i.Created != nil {
+			config.Tenants = func(ctx context.Context) ([]string, error) { return tenantsIn(ctx, i.Postgres) }
+		}
+		if to, err = i.connect(i.Chroma, config); err != nil {
+			return "", err
+		}
 	}
-	vald, err := valdstore.Open(i.Vald)
+	if !i.Plan {
+		return i.restore(ctx, to, out)
+	}
+	found, err := i.plan(ctx, to, out)
+	message, failed := json.Marshal(found)
+	return string(message), cmp.Or(err, failed)
+}
+
+// choose a backup that has records.
+func (i Import) choose(ctx context.Context, restic backup.Restic) (backup.Snapshot, error) {
+	chosen, err := choose(ctx, restic, choiceOf(i.Of, i.Snapshot, i.Before), i.Created != nil)
+	if err == nil && !chosen.Contents().ThroughAPI() {
+		err = i.refuseFiles(chosen)
+	}
+	return chosen, err
+}
+
+func download(ctx context.Context, restic backup.Restic, chosen backup.Snapshot, folder string, out io.Writer) (
+	*archive.Archive, error,
+) {
+	if err := restic.Restore(ctx, chosen.ID, folder, report.Log(out)); err != nil {
+		return nil, err
+	}
+	from, err := archive.Open(folder)
 	if err != nil {
-		return "", err
+		return nil, fmt.Errorf("nothing was restored: %w", err)
 	}
-	defer vald.Close()
-	return i.restore(ctx, vald, out)
+	return from, nil
+}
+
+// apply writes a backup to the target. For a plan, it only compares them.
+func (i Import) apply(
+	ctx context.Context, chosen backup.Snapshot, from *archive.Archive, to transfer.Target, out io.Writer,
+) (transfer.Report, error) {
+	options, err := transfer.OptionsOf(i.Choice)
+	if err != nil {
+		return transfer.Report{}, err
+	}
+	options.OnlyMissing, options.Confirmed, options.DryRun = i.OnlyMissing, i.Overwrite, i.Plan
+	options.Progress = logProgress(out)
+	restore := from.Restore
+	// Older plugins pass no --into. They promise that the chosen collections have nothing but the backup.
+	if i.OnlyMissing || i.Overwrite || !options.Selection.All() && i.Into != "" {
+		restore = from.Merge
+	}
+	result, err := restore(ctx, to, options)
+	logFailures(out, result)
+	return result, i.verdict(chosen, result, err)
+}
+
+// verdict gives an error the exit code Refused or Unhealthy if it must not be retried.
+func (i Import) verdict(chosen backup.Snapshot, result transfer.Report, err error) error {
+	total, problems := result.Total(), strings.Join(result.Problems(), " ")
+	switch {
+	case i.OnlyMissing && result.StoredWrongly(): // A retry would keep these records, like those of a client.
+		return exit.Errorf(exit.Unhealthy, "some records differ from the backup after they were written. Unless a client "+
+			"has changed them, correct the cause, and restore %.8s with --overwrite. %.1500s", chosen.ID, problems)
+	case errors.Is(err, transfer.ErrRefused):
+		return exit.Errorf(exit.Refused, "%w. %.1500s", err, problems)
+	case errors.Is(err, archive.ErrOtherData):
+		return i.refuseOtherData(err, chosen)
+	case err != nil || i.Plan || result.Complete():
+		return err
+	}
+	err = fmt.Errorf("the target has only a part of the backup. Verified records: %d of %d. "+
+		"Correct the cause, and restore %.8s again. %.1500s", total.Equal+total.Written, total.Records, chosen.ID, problems)
+	if result.OnlyUnfit() { // Another attempt would end alike.
+		err = exit.With(exit.Unhealthy, err)
+	}
+	return err
 }
 
 func (i Import) restore(ctx context.Context, to transfer.Target, out io.Writer) (string, error) {
-	options, err := transfer.OptionsOf(i.Choice)
-	if err != nil {
-		return "", err
-	}
-	options.Progress = logProgress(out)
 	restic, folder, err := i.workIn(i.Folder)
 	if err != nil {
 		return "", err
 	}
-	all, err := restic.Snapshots(ctx)
+	chosen, err := i.choose(ctx, restic)
 	if err != nil {
 		return "", err
 	}
-	chosen, err := backup.Choose(all, choiceOf(i.Of, i.Snapshot, i.Before))
+	from, err := download(ctx, restic, chosen, folder, out)
 	if err != nil {
 		return "", err
 	}
-	if !chosen.Contents().ThroughAPI() {
-		return "", exit.Errorf(exit.Refused, "the backup %.8s has the files of a volume. Restore it into a new Chroma, and then use kubectl chroma copy: "+
-			"kubectl chroma restore %.8[1]s --of %s --name NAME", chosen.ID, chosen.Of())
-	}
-	if err := restic.Restore(ctx, chosen.ID, folder, report.Log(out)); err != nil {
-		return "", err
-	}
-	from, err := archive.Open(folder)
+	result, err := i.apply(ctx, chosen, from, to, out)
 	if err != nil {
-		return "", fmt.Errorf("nothing was restored: %w", err)
-	}
-	result, err := from.Restore(ctx, to, options)
-	logFailures(out, result)
-	total, problems := result.Total(), strings.Join(result.Problems(), " ")
-	switch {
-	case errors.Is(err, transfer.ErrRefused):
-		return "", exit.Errorf(exit.Refused, "%w. %.1500s", err, problems)
-	case err != nil:
-		return "", err
-	case !result.Complete():
-		err := fmt.Errorf("the target has only a part of the backup. Verified records: %d of %d. "+
-			"Correct the cause, and restore %.8s again. %.1500s", total.Equal+total.Written, total.Records, chosen.ID, problems)
-		if result.OnlyUnfit() { // Another attempt of the Job would end alike.
-			err = exit.With(exit.Unhealthy, err)
-		}
 		return "", err
 	}
-	sentences := []string{restored(chosen), fmt.Sprintf("Verified records: %d.", total.Records)}
-	if total.Equal > 0 {
-		sentences = append(sentences, fmt.Sprintf("The target had %d of them already.", total.Equal))
-	}
+	sentences := append([]string{restored(chosen)}, i.counts(result)...)
 	if lacks := from.Incomplete(); len(lacks) > 0 {
 		sentences = append(sentences, fmt.Sprintf("The backup is incomplete. It lacks all or a part of: %.800s.", strings.Join(lacks, ", ")))
 	}

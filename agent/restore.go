@@ -29,7 +29,14 @@ func (r Restore) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	defer unlock()
-	message := "The volume has data, so no backup is restored."
+	if id := os.Getenv(arguments.VariableRestoreID); id != "" {
+		result, err := r.fillOnce(ctx, id, out)
+		if result.Found == "" {
+			return r.report(out, result.Message, forStatus(err))
+		}
+		return r.reportJSON(out, result, err)
+	}
+	message := volumeHasData
 	_, err = volume.Fill(ctx, r.Folder, func(folder string) (err error) {
 		message, err = r.restore(ctx, folder, out)
 		return err
@@ -59,6 +66,12 @@ func (r Restore) restore(ctx context.Context, folder string, out io.Writer) (str
 		return "", fmt.Errorf("the backup %.8s was made through the API, so it needs a running server. Create the Chroma again without "+
 			"spec.storage.source, and then run: kubectl chroma restore %.8[1]s --of %s --into NAME", chosen.ID, chosen.Of())
 	}
+	return restoreFiles(ctx, restic, chosen, folder, out)
+}
+
+func restoreFiles(ctx context.Context, restic backup.Restic, chosen backup.Snapshot, folder string, out io.Writer) (
+	string, error,
+) {
 	message := restored(chosen)
 	if incomplete := chosen.Contents().Incomplete; len(incomplete) > 0 {
 		message += fmt.Sprintf(" It is incomplete: it lacks vectors of %s.", strings.Join(incomplete, ", "))

@@ -48,3 +48,8 @@ func (r Restic) findDatabase(ctx context.Context, in Snapshot) error {
 	return fmt.Errorf("the snapshot %.8s %s. To create one that you can restore, run in the folder with %s: "+
 		"restic backup --host %s *", in.ID, cause, sqlite.Database, in.Of())
 }
+
+// ReadFile returns a file in the top folder of a snapshot.
+func (r Restic) ReadFile(ctx context.Context, id, name string) ([]byte, error) {
+	return r.run(ctx, r.Scratch, "dump", "--no-lock", id, "/"+name)
+}

@@ -19,7 +19,8 @@ var refusal = regexp.MustCompile(`(?i)` + strings.Join([]string{
 }, "|"))
 
 // unreachable matches the causes of a wrong address, and of a store that is down.
-var unreachable = regexp.MustCompile(`connection refused|no such host|no route to host|network is unreachable`)
+var unreachable = regexp.MustCompile(
+	`connection refused|no such host|server misbehaving|no route to host|network is unreachable`)
 
 // problems are what restic writes to its standard error. They stop a restic that repeats a refused request.
 type problems struct {

@@ -22,7 +22,11 @@ const longestSearch = 2 * time.Minute
 
 // Prepare the repository for a backup, and say whether it is damaged. The first backup creates the repository.
 func (r Restic) Prepare(ctx context.Context, of Source) (damaged bool, err error) {
-	if err := r.create(ctx, of); err != nil {
+	err = r.create(ctx, of.UID)
+	if failed(err, exitPassword) && r.finishCreation(ctx, of.complete().host) == nil { // ChooseOwn was interrupted.
+		err = nil
+	}
+	if err != nil {
 		return false, err
 	}
 	// Without a result, the backup fails too: it could rely on data that the store has lost.
@@ -74,18 +78,14 @@ func (r Restic) Save(ctx context.Context, folder string, of Source, contents Con
 
 // create the repository if it does not exist. restic also creates the bucket. If several Chromas create it at the same time, only the key of the
 // last one works. So each key has a password of its own first. The one that works gets the real password, and then all can begin.
-func (r Restic) create(ctx context.Context, of Source) error {
+func (r Restic) create(ctx context.Context, creator string) error {
 	own, began, wait := r, time.Now(), time.Duration(0)
-	own.password = derive(r.secret(), of.UID)
+	own.password = derive(r.secret(), creator)
 	_, err := own.run(ctx, r.Scratch, "init")
 	if err == nil {
 		wait = 2 * time.Since(began) // The others need about as long.
 	} else if !strings.Contains(err.Error(), " already ") { // It has a master key, or a configuration.
 		return err
-	}
-	file := filepath.Join(r.Scratch, "password")
-	if err := os.WriteFile(file, []byte(r.secret()), 0o600); err != nil {
-		return fmt.Errorf("cannot create the repository: %w", err)
 	}
 	for range 4 {
 		time.Sleep(wait)
@@ -93,13 +93,25 @@ func (r Restic) create(ctx context.Context, of Source) error {
 		if _, err = r.run(ctx, r.Scratch, "unlock"); !failed(err, exitPassword) {
 			return err
 		}
-		// An attempt that was killed leaves its lock. Nobody else can have one yet.
-		if _, err = own.run(ctx, r.Scratch, "unlock", "--remove-all"); err == nil {
-			_, err = own.run(ctx, r.Scratch, "key", "passwd", "--new-password-file="+file)
-		}
-		if err == nil || failed(err, exitPassword) {
+		if err = r.finishCreation(ctx, creator); err == nil || failed(err, exitPassword) {
 			return err
 		}
+	}
+	return err
+}
+
+// finishCreation gives the key of a creator the real password.
+func (r Restic) finishCreation(ctx context.Context, creator string) error {
+	file := filepath.Join(r.Scratch, "password")
+	if err := os.WriteFile(file, []byte(r.secret()), 0o600); err != nil {
+		return fmt.Errorf("cannot create the repository: %w", err)
+	}
+	defer os.Remove(file)
+	r.password = derive(r.secret(), creator)
+	// An attempt that was killed leaves its lock. Nobody else can have one yet.
+	_, err := r.run(ctx, r.Scratch, "unlock", "--remove-all")
+	if err == nil {
+		_, err = r.run(ctx, r.Scratch, "key", "passwd", "--new-password-file="+file)
 	}
 	return err
 }

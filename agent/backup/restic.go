@@ -19,6 +19,8 @@ import (
 
 // Exit codes of restic.
 const (
+	// exitAbsent says that the store does not show the file config.
+	exitAbsent = 10
 	// exitLocked says that another program locks the repository.
 	exitLocked = 11
 	// exitPassword says that the password opens no key.

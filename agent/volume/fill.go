@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 )
 
 const (
@@ -22,17 +24,13 @@ const (
 // Fill an empty volume with the files of a copy, and say whether it was empty. The database comes last, so an interrupted restore starts
 // again from the beginning. A volume with data is unchanged.
 func Fill(ctx context.Context, folder string, restore func(folder string) error) (empty bool, err error) {
-	v, err := chromadb.OpenAny(ctx, folder, sqlite.OpenStopped)
-	if err == nil {
-		return false, v.Close()
+	if !IsEmpty(ctx, folder) {
+		return false, ctx.Err()
 	}
-	if !errors.Is(err, chromadb.ErrEmpty) {
-		return false, ctx.Err() // Damaged data stays, too. Prepare reports the damage.
+	if err := DiscardFill(folder); err != nil {
+		return true, err
 	}
 	from := filepath.Join(folder, folderFill)
-	if err := os.RemoveAll(from); err != nil {
-		return true, fmt.Errorf("cannot remove an interrupted restore: %w", err)
-	}
 	if err := restore(from); err != nil {
 		return true, err
 	}
@@ -51,6 +49,32 @@ func Fill(ctx context.Context, folder string, restore func(folder string) error)
 	return true, nil
 }
 
+// IsEmpty says that no server has data in a folder. Damaged data counts as data, and Prepare reports the damage.
+func IsEmpty(ctx context.Context, folder string) bool {
+	v, err := chromadb.OpenAny(ctx, folder, sqlite.OpenStopped)
+	if err == nil {
+		_ = v.Close() // It was only read.
+	}
+	return errors.Is(err, chromadb.ErrEmpty)
+}
+
+// DiscardFill removes the download of an interrupted restore, and the result that it had noted in advance.
+func DiscardFill(folder string) error {
+	from := filepath.Join(folder, folderFill)
+	if _, err := os.Stat(filepath.Join(from, sqlite.Database)); err == nil {
+		if known, err := state.ReadRestore(folder); err == nil && known.Message != "" {
+			known.Found, known.Message = "", ""
+			if err := known.Write(folder); err != nil {
+				return err
+			}
+		}
+	}
+	if err := os.RemoveAll(from); err != nil {
+		return fmt.Errorf("cannot remove an interrupted restore: %w", err)
+	}
+	return nil
+}
+
 // place files under their final names, the database last. The copy of a stopped server has indexes too. Renaming needs no space.
 func place(from, to string) error {
 	// The files must be on the disk before the database has its name.
@@ -62,7 +86,7 @@ func place(from, to string) error {
 		return err
 	}
 	for _, entry := range entries {
-		if entry.Name() == sqlite.Database || entry.Name() == lostFound {
+		if slices.Contains([]string{sqlite.Database, lostFound, folderFill, state.RestoreFile}, entry.Name()) {
 			continue
 		}
 		target := filepath.Join(to, entry.Name())

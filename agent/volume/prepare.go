@@ -72,6 +72,7 @@ func (o Options) server() hnsw.Server {
 // Prepare the data in a folder for the next server: judge its version, keep the log, complete it, and build damaged indexes again. The
 // server may start unless the state is Refused.
 func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.VolumeStatus, error) {
+	_ = DiscardFill(folder) // A cancelled restore leaves its download. The server also works beside it.
 	before, err := state.Read(folder)
 	if err != nil {
 		return v1alpha1.VolumeStatus{}, err

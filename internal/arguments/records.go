@@ -67,6 +67,7 @@ type Import struct {
 	Created  *time.Time `help:"With --plan: the object is new, and was created then. Report its data or a missing backup."`
 	Postgres string     `help:"URL of the database that lists the tenants, without credentials."`
 	Into     string     `help:"Target as NAMESPACE/NAME, for the commands in messages."`
+	Secret   string     `help:"Name of the Secret of the repository, for the commands in messages."`
 }
 
 func (*Import) name() string { return CommandImport }

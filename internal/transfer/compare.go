@@ -137,16 +137,19 @@ func (t *task) compareIDs(ctx context.Context, source, target Reader, ids []stri
 func (t *task) compareShared(ctx context.Context, source, target Reader, ids []string) error {
 	return t.read(ctx, source, ids, func(records []Record) error {
 		return t.readBack(ctx, target, records, func(desired []Record, stored map[string]Record) error {
+			outdated, err := t.outdated(ctx, target, desired)
+			if err != nil {
+				return err
+			}
 			for _, record := range desired {
 				switch has, found := stored[record.ID]; {
 				case !found:
 					t.settle(record.ID, missing)
 					t.inspect(record)
-				case t.same(record, has):
+				case t.same(record, has) && !slices.Contains(outdated, record.ID):
 					t.settle(record.ID, equal)
 				case t.options.OnlyMissing:
-					t.settle(record.ID, different) // The report counts it as both.
-					t.settle(record.ID, kept)
+					t.keep(record.ID)
 				default:
 					t.settle(record.ID, different)
 					t.inspect(record)
@@ -155,6 +158,14 @@ func (t *task) compareShared(ctx context.Context, source, target Reader, ids []s
 			return nil
 		})
 	})
+}
+
+// outdated returns the IDs with a replica that differs, if the task may overwrite it.
+func (t *task) outdated(ctx context.Context, target Reader, desired []Record) ([]string, error) {
+	if replicas, has := target.(Replicated); has && t.options.Confirmed && !t.options.OnlyMissing {
+		return replicas.Outdated(ctx, desired)
+	}
+	return nil, nil
 }
 
 // inspect counts the records that the target cannot hold.

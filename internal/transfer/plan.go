@@ -137,11 +137,19 @@ func (p *Plan) refuseDatabases(ctx context.Context) error {
 	return nil
 }
 
-// Apply the plan once. The report is also valid with an error. A failed collection is no error, and stops no other.
-func (p *Plan) Apply(ctx context.Context) (Report, error) {
+// Refusal returns ErrRefused if Apply would.
+func (p *Plan) Refusal() error {
 	fits := slices.ContainsFunc(p.tasks, func(t *task) bool { return t.found.Refusal == "" })
 	if p.Report().Refused() && !(p.options.Partial && fits) {
-		return p.Report(), ErrRefused
+		return ErrRefused
+	}
+	return nil
+}
+
+// Apply the plan once. The report is also valid with an error. A failed collection is no error, and stops no other.
+func (p *Plan) Apply(ctx context.Context) (Report, error) {
+	if err := p.Refusal(); err != nil {
+		return p.Report(), err
 	}
 	p.applied = true
 	failure := p.createDatabases(ctx)

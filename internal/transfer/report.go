@@ -55,6 +55,8 @@ type CollectionReport struct {
 	Examples Examples `json:"examples,omitzero"`
 	// Failures name the first records that are not verified in the target. Counts.Failed has their number.
 	Failures []Failure `json:"failures,omitempty"`
+	// StoredWrongly says that the target returns a written record with other content.
+	StoredWrongly bool `json:"-"`
 	// Error says why the work on the collection has ended early.
 	Error string `json:"error,omitempty"`
 }
@@ -162,6 +164,11 @@ func (r Report) Changes() []string {
 // OnlyUnfit says that the target lacks only what it cannot hold.
 func (r Report) OnlyUnfit() bool {
 	return !slices.ContainsFunc(r.Collections, func(c CollectionReport) bool { return c.Error != "" || c.Failed > c.Unfit })
+}
+
+// StoredWrongly says whether that is so for any collection.
+func (r Report) StoredWrongly() bool {
+	return slices.ContainsFunc(r.Collections, func(c CollectionReport) bool { return c.StoredWrongly })
 }
 
 // Quoted returns the first names of a list, and says how many more the whole list has.

@@ -24,7 +24,7 @@ type Options struct {
 	Delete bool
 	// Confirmed allows all losses without a question, also those that appear after the comparison.
 	Confirmed bool
-	// DryRun lets Run end after the comparison.
+	// DryRun lets Run or a restore end after the comparison.
 	DryRun bool
 	// Progress can be nil. It is called by one goroutine at a time.
 	Progress func(Progress)

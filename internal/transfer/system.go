@@ -45,6 +45,12 @@ type Reader interface {
 	Close(ctx context.Context) error
 }
 
+// Replicated is a Reader whose Get returns only the newest of several replicas.
+type Replicated interface {
+	// Outdated returns the IDs of the records from which any replica differs.
+	Outdated(ctx context.Context, desired []Record) ([]string, error)
+}
+
 // A Target is a Source that accepts writes.
 type Target interface {
 	Source

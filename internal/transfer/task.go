@@ -104,6 +104,12 @@ func (t *task) settle(id string, to state) {
 	t.failuresInRow.Store(0)
 }
 
+// keep notes a record that differs on purpose. The report counts it as both.
+func (t *task) keep(id string) {
+	t.settle(id, different)
+	t.settle(id, kept)
+}
+
 // failInSource never ends the work: healthy records can follow, and exist nowhere else.
 func (t *task) failInSource(id string, cause error) error {
 	t.ledger.fail(id, "the source cannot deliver it: "+cause.Error())

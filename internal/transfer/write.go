@@ -127,6 +127,8 @@ func (w *writing) verify(ctx context.Context, records []Record, may intent) erro
 			switch has, found := stored[record.ID]; {
 			case found && w.same(record, has):
 				w.settle(record.ID, written)
+			case found && w.options.OnlyMissing && record.Timestamp > 0 && has.Timestamp > record.Timestamp:
+				w.keep(record.ID) // An added record keeps its time, so a client has written this one.
 			case !found || may == overwrite || w.onlyInheritedLists(record, has):
 				again = append(again, record)
 			default:
@@ -158,6 +160,11 @@ func (w *writing) judge(desired []Record, stored map[string]Record) error {
 			fault = "returns another document or URI"
 		case !w.sameVector(record, has):
 			fault = "returns another vector"
+		}
+		if _, found := stored[record.ID]; found {
+			w.mutex.Lock()
+			w.found.StoredWrongly = true
+			w.mutex.Unlock()
 		}
 		if err := w.failInTarget(record.ID, "it is not verified: the target "+fault); err != nil {
 			return err

@@ -17,6 +17,7 @@ import (
 func cleanFiles() []string {
 	return []string{
 		sqlite.Database, sqlite.Database + "-wal", sqlite.Database + "-shm", sqlite.Database + "-journal", state.File, state.File + ".new",
+		state.RestoreFile, state.RestoreFile + ".new",
 	}
 }
 

@@ -61,11 +61,11 @@ func TestDamageIsFound(t *testing.T) {
 		edit func([]byte) []byte
 		want string
 	}{
-		"NoManifest":     {manifestFile, nil, "damaged"},
-		"CutManifest":    {manifestFile, func(text []byte) []byte { return text[:50] }, "damaged"},
-		"LaterVersion":   {manifestFile, replace(`"version":1`, `"version":2`), "upgrade function-chroma"},
-		"OtherCount":     {manifestFile, replace(`"records":2`, `"records":3`), "2 records instead of 3"},
-		"FileOutside":    {manifestFile, replace(`"file":"`, `"file":"../../`), "outside"},
+		"NoManifest":     {ManifestFile, nil, "damaged"},
+		"CutManifest":    {ManifestFile, func(text []byte) []byte { return text[:50] }, "damaged"},
+		"LaterVersion":   {ManifestFile, replace(`"version":1`, `"version":2`), "upgrade function-chroma"},
+		"OtherCount":     {ManifestFile, replace(`"records":2`, `"records":3`), "2 records instead of 3"},
+		"FileOutside":    {ManifestFile, replace(`"file":"`, `"file":"../../`), "outside"},
 		"NoRecords":      {fileOf(docs.Path), nil, "acme/shop/docs is missing"},
 		"ChangedRecord":  {fileOf(docs.Path), replace("1.0", "2.0"), "another checksum"},
 		"LastRecordGone": {fileOf(docs.Path), func(text []byte) []byte { return text[:bytes.IndexByte(text, '\n')+1] }, "another checksum"},

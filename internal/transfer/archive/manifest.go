@@ -17,14 +17,16 @@ import (
 // Version of the format. A change that an older reader would misread needs a new one.
 const Version = 1
 
+// ManifestFile lists the collections of an archive.
+const ManifestFile = "manifest.json"
+
 const (
-	format       = "function-chroma-records"
-	manifestFile = "manifest.json"
-	recordsDir   = "collections"
+	format     = "function-chroma-records"
+	recordsDir = "collections"
 )
 
 // Files of an archive, below its folder.
-func Files() []string { return []string{manifestFile, recordsDir} }
+func Files() []string { return []string{ManifestFile, recordsDir} }
 
 // A manifest lists all that an archive has. It is written last, so a folder without one is no archive.
 type manifest struct {
@@ -60,13 +62,13 @@ func parseManifest(text []byte) (m manifest, err error) {
 		Version int    `json:"version"`
 	}
 	if err := json.Unmarshal(text, &head); err != nil || head.Format != format {
-		return m, fmt.Errorf("%w: %s is not a manifest of the format %s", ErrDamaged, manifestFile, format)
+		return m, fmt.Errorf("%w: %s is not a manifest of the format %s", ErrDamaged, ManifestFile, format)
 	}
 	if head.Version != Version {
 		return m, fmt.Errorf("the backup has version %d of its format, and this release reads version %d: upgrade function-chroma", head.Version, Version)
 	}
 	if err := json.Unmarshal(text, &m); err != nil {
-		return m, fmt.Errorf("%w: %s: %w", ErrDamaged, manifestFile, err)
+		return m, fmt.Errorf("%w: %s: %w", ErrDamaged, ManifestFile, err)
 	}
 	for _, one := range m.Collections {
 		if !filepath.IsLocal(one.File) {
@@ -77,7 +79,7 @@ func parseManifest(text []byte) (m manifest, err error) {
 }
 
 func (m manifest) write(folder string) error {
-	file, err := os.OpenFile(filepath.Join(folder, manifestFile), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) //nolint:gosec // The caller names the folder.
+	file, err := os.OpenFile(filepath.Join(folder, ManifestFile), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) //nolint:gosec // The caller names the folder.
 	if err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ type Archive struct {
 
 // Open an archive, and check each of its files.
 func Open(folder string) (*Archive, error) {
-	text, err := os.ReadFile(filepath.Join(folder, manifestFile)) //nolint:gosec // The caller names the folder.
+	text, err := os.ReadFile(filepath.Join(folder, ManifestFile)) //nolint:gosec // The caller names the folder.
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}

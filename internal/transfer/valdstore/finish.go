@@ -47,6 +47,8 @@ func (w *writer) audit(all *listing) (lost int, short []string) {
 	for _, e := range all.entries {
 		if _, written := w.written[maphash.String(w.seed, e.id)]; written {
 			lost--
+		} else if w.store.InUse { // A client may be writing or removing its replicas just now.
+			continue
 		}
 		if int(e.copies) < w.replicas {
 			short = append(short, e.id)
@@ -130,11 +132,15 @@ func (a agent) indexAndSave(ctx context.Context) error {
 			return err
 		case count.Indexing || count.Saving:
 			idle = 0
+		case count.Uncommitted > 0 && a.inUse: // The queue is never empty, but an indexing takes all that came before it.
+			if idle++; idle > 2 {
+				return nil
+			}
 		case count.Uncommitted > 0:
 			if idle, stuck = 0, stuck+1; stuck > int(a.timing.read/a.timing.pause) {
 				return finalError{fmt.Errorf("%d changes are still not indexed: stop the clients that write to Vald", count.Uncommitted)}
 			}
-		case idle == 1:
+		case idle > 0:
 			return nil
 		default:
 			idle = 1

@@ -100,7 +100,7 @@ func (s *Store) probe(ctx context.Context, addresses []string) []probed {
 	var group sync.WaitGroup
 	for i, address := range addresses {
 		group.Go(func() {
-			out[i].agent = agent{address: address, timing: s.timing}
+			out[i].agent = agent{address: address, timing: s.timing, inUse: s.InUse}
 			if out[i].client, out[i].err = s.client(address); out[i].err == nil {
 				out[i].err = out[i].identify(ctx)
 			}
@@ -174,6 +174,7 @@ type agent struct {
 	address string
 	client  *valdclient.Client
 	timing  timing
+	inUse   bool
 	// name is that of the Pod.
 	name  string
 	index valdclient.Property

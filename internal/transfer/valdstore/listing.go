@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"sync"
+
+	"github.com/function-chroma/function-chroma/internal/transfer"
 )
 
 // An entry says where the newest replica of a vector is.
@@ -74,4 +77,28 @@ func (l *listing) merge() {
 func (l *listing) has(id string, timestamp int64) bool {
 	e := l.find(id)
 	return e != nil && e.timestamp == timestamp
+}
+
+// An idSet has only the keys of IDs, which need less memory.
+type idSet struct {
+	lock sync.Mutex
+	keys map[transfer.Key]struct{}
+}
+
+func (s *idSet) add(ids []string) {
+	s.lock.Lock()
+	defer s.lock.Unlock()
+	if s.keys == nil {
+		s.keys = map[transfer.Key]struct{}{}
+	}
+	for _, id := range ids {
+		s.keys[transfer.KeyOf(id)] = struct{}{}
+	}
+}
+
+func (s *idSet) has(id string) bool {
+	s.lock.Lock()
+	defer s.lock.Unlock()
+	_, has := s.keys[transfer.KeyOf(id)]
+	return has
 }

@@ -27,6 +27,8 @@ type reader struct {
 	timeout   time.Duration
 	// listed is nil before IDs.
 	listed atomic.Pointer[listing]
+	// asked can be nil. It has the IDs that Get was called with.
+	asked *idSet
 }
 
 // A member is an agent, with what has gone wrong during one reading.
@@ -137,6 +139,9 @@ type newest map[string]valdclient.Vector
 
 // Get asks the agent that has listed a vector. It asks the others only if the vector is no longer there.
 func (r *reader) Get(ctx context.Context, ids []string) ([]transfer.Record, error) {
+	if r.asked != nil {
+		r.asked.add(ids)
+	}
 	found, listed := newest{}, r.listed.Load()
 	if listed == nil {
 		listed = &listing{}

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -37,6 +38,9 @@ type timing struct {
 
 // A Store is one Vald.
 type Store struct {
+	// InUse says that clients may write meanwhile. A writer then waits for and guards only the vectors of the transfer.
+	InUse bool
+
 	addresses arguments.Vald
 	timing    timing
 	lookup    func(ctx context.Context, host string) ([]string, error)
@@ -144,6 +148,9 @@ func (s *Store) Read(context.Context, transfer.Collection) (transfer.Reader, err
 		return nil, errors.New("cannot read Vald before its catalog")
 	}
 	s.compared = newReader(s.surveyed, s.timing, s.timing.read)
+	if s.InUse {
+		s.compared.asked = &idSet{}
+	}
 	return s.compared, nil
 }
 
@@ -182,6 +189,9 @@ func (s *Store) takeCompared() (entries []entry) {
 	defer s.lock.Unlock()
 	if s.compared != nil && s.compared.listed.Load() != nil {
 		entries = s.compared.listed.Load().entries
+		if asked := s.compared.asked; asked != nil {
+			entries = slices.DeleteFunc(entries, func(e entry) bool { return !asked.has(e.id) })
+		}
 	}
 	s.compared = nil
 	return entries

@@ -110,7 +110,10 @@ func (w *writer) Replace(ctx context.Context, changes []transfer.Change) error {
 		records[i] = change.New
 		records[i].Timestamp = 0
 	}
-	return w.write(ctx, records, w.gateway.Upsert)
+	if err := w.write(ctx, records, w.gateway.Upsert); err != nil {
+		return err
+	}
+	return w.replaceOutdated(ctx, records)
 }
 
 func (w *writer) write(ctx context.Context, records []transfer.Record, send func(context.Context, valdclient.Vector) (int, error)) error {
