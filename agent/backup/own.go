@@ -59,7 +59,7 @@ func (r Restic) createIfAbsent(ctx context.Context, of string, cause error) erro
 			return nil
 		}
 		return fmt.Errorf("%w. Correct %s in the Secret. If the folder snapshots of the repository is empty, "+
-			"its creation may have been interrupted: then delete the repository", cause, PasswordVariable)
+			"its creation may have been interrupted: then name a new one in RESTIC_REPOSITORY", cause, PasswordVariable)
 	case !failed(cause, exitAbsent) && !strings.Contains(withoutAddresses(cause.Error()), "bucket does not exist"):
 		return cause
 	case strings.HasSuffix(cause.Error(), "no such file or directory"):

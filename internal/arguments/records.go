@@ -63,7 +63,7 @@ type Import struct {
 	OnlyMissing bool `help:"Accept other data in the target, and overwrite nothing."`
 	Overwrite   bool `help:"Accept other data in the target, and overwrite the records that differ."`
 	// Plan reports a report.Restore. Without a Chroma or a Vald, it only chooses the backup.
-	Plan     bool       `help:"Write nothing. Choose the backup, and refuse it as the restore would."`
+	Plan     bool       `help:"Write no record. Choose the backup, and refuse it as the restore would."`
 	Created  *time.Time `help:"With --plan: the object is new, and was created then. Report its data or a missing backup."`
 	Postgres string     `help:"URL of the database that lists the tenants, without credentials."`
 	Into     string     `help:"Target as NAMESPACE/NAME, for the commands in messages."`
