@@ -14,6 +14,9 @@ import (
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
+// storeTimeout is for an unreachable store. restic doubles its pauses, so its last retry can come after half of it.
+const storeTimeout = 2 * admissionTimeout
+
 // errNoFiles ends a fill whose result leaves the volume empty.
 var errNoFiles = errors.New("there are no files to restore")
 
@@ -78,7 +81,7 @@ func (r Restore) download(ctx context.Context, known *state.Restore, folder stri
 
 // chooseOnce keeps an earlier choice while that snapshot exists. After a choice, a missing backup is always an error.
 func (r Restore) chooseOnce(ctx context.Context, restic backup.Restic, earlier string) (backup.Snapshot, error) {
-	restic.ConnectBy = time.Now().Add(admissionTimeout)
+	restic.ConnectBy = time.Now().Add(storeTimeout)
 	if earlier != "" && r.Snapshot == backup.Latest {
 		all, err := restic.Snapshots(ctx)
 		if err != nil {

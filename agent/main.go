@@ -26,7 +26,7 @@ type CLI struct {
 	Restore   Restore   `cmd:"" help:"Restore a backup into an empty volume. An init container runs this command."`
 	Snapshots Snapshots `cmd:"" help:"List the backups of a Chroma. kubectl chroma backup list runs this command in a Job."`
 	Export    Export    `cmd:"" help:"Back up a distributed Chroma or a Vald through its API. A CronJob runs this command."`
-	Import    Import    `cmd:"" help:"Restore a backup through the API of a running system. The Pod of a restore runs this command."`
+	Import    Import    `cmd:"" help:"Restore a backup through the API of a running system. A Pod runs this command."`
 	Hold      Hold      `cmd:"" help:"Refuse a backup. A CronJob has this command during a restore."`
 	Copy      Copy      `cmd:"" help:"Copy records from one Chroma to another. kubectl chroma copy --job runs this command."`
 	Tenants   Tenants   `cmd:"" help:"List the tenants in Postgres. kubectl chroma copy runs this command in a Job."`

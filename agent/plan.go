@@ -29,7 +29,7 @@ func (i Import) plan(ctx context.Context, to transfer.Target, out io.Writer) (re
 		return report.Restore{}, err
 	}
 	impatient := restic
-	impatient.ConnectBy = time.Now().Add(admissionTimeout)
+	impatient.ConnectBy = time.Now().Add(storeTimeout)
 	chosen, err := i.choose(ctx, impatient)
 	if none, proven := errors.AsType[*backup.NoBackupError](err); proven {
 		return foundNoBackup(none), nil

@@ -51,7 +51,7 @@ func (r Restic) ChooseOwn(ctx context.Context, choice Choice) (Snapshot, error) 
 }
 
 // createIfAbsent proves that a repository which does not open has never existed. restic says the same about a missing
-// repository, a lost file config, and a proxy that answers 404. Only restic init tells them apart, in any kind of store.
+// repository, a lost file config, and a proxy that answers 404. Only restic init tells them apart, in any store.
 func (r Restic) createIfAbsent(ctx context.Context, of string, cause error) error {
 	switch {
 	case failed(cause, exitPassword):

@@ -51,7 +51,8 @@ func (a *Archive) write(
 		case found.Refusal != "": // Then the collection in the target is not from this backup.
 			return plan.Report(), transfer.ErrRefused
 		case found.Error != "": // Then it is unknown what the target has.
-			return plan.Report(), fmt.Errorf("cannot compare the backup with the target: %s", strings.Join(plan.Report().Problems(), " "))
+			return plan.Report(), fmt.Errorf("cannot compare the backup with the target: %s",
+				strings.Join(plan.Report().Problems(), " "))
 		case other(found.Counts) > 0:
 			return plan.Report(), fmt.Errorf("%w: %d records of %s are not those of the backup",
 				ErrOtherData, other(found.Counts), found.Target.Short())
