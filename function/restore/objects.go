@@ -64,7 +64,7 @@ func (r Restore) template(target Target) *applycorev1.PodTemplateSpecApplyConfig
 	command := arguments.Import{
 		Choice: arguments.Choice(request.Choice), Folder: workload.JobFolder, Into: r.Object.Namespace + "/" + r.Object.Name,
 		Of: request.Of, Snapshot: cmp.Or(s.Snapshot, request.Snapshot), Plan: s.Phase != chroma.RestoreWriting,
-		Overwrite: request.Existing == chroma.OverwriteExisting,
+		Overwrite: request.Existing == chroma.OverwriteExisting, Secret: request.RepositorySecret,
 	}
 	// After the check, other data is what clients have written meanwhile.
 	command.OnlyMissing = request.Existing == chroma.KeepExisting || !command.Plan && !command.Overwrite
