@@ -44,7 +44,7 @@ func (b Backup) run(ctx context.Context, out io.Writer) (*v1alpha1.BackupStatus,
 	if err != nil {
 		return nil, err
 	}
-	snapshot.image, snapshot.product = b.Image, b.Product
+	snapshot.image, snapshot.product, snapshot.confirmLoss = b.Image, b.Product, b.ConfirmLoss
 	began, err := b.fetch(ctx, snapshot.folder)
 	var status *v1alpha1.BackupStatus
 	switch {

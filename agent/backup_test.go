@@ -86,6 +86,7 @@ func TestRetentionKeepsOtherChromas(t *testing.T) {
 		t.Fatalf("want the snapshot of the other Chroma and the last two of this one, got %+v", all)
 	}
 	want := backup.Contents{Image: "docker.io/chromadb/chroma:1.5.9", Product: "chroma", Format: "C", Collections: 1, Records: 100}
+	want.Losses = []string{"none"}
 	if diff := cmp.Diff(want, all[2].Contents(), cmpopts.IgnoreFields(want, "History", "Set")); diff != "" {
 		t.Errorf("the contents of the snapshot: -want, +got:\n%s", diff)
 	}

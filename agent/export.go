@@ -31,7 +31,7 @@ func (e Export) run(ctx context.Context, out io.Writer) (*v1alpha1.BackupStatus,
 	if err != nil {
 		return nil, err
 	}
-	snapshot.image, snapshot.product = e.Image, e.Product
+	snapshot.image, snapshot.product, snapshot.confirmLoss = e.Image, e.Product, e.ConfirmLoss
 	if e.Vald.Gateway != "" {
 		vald, err := valdstore.Open(e.Vald)
 		if err != nil {

@@ -51,19 +51,23 @@ type Snapshots struct {
 	arguments.Snapshots
 }
 
-// Run writes the snapshots as a list of v1alpha1.BackupStatus, the oldest first.
+// Run writes the snapshots as a list of v1alpha1.BackupStatus, the oldest first. Only the last complete one has a loss.
 func (s Snapshots) Run(ctx context.Context, out io.Writer) error {
 	// A user waits for the list, and no work is lost if it fails.
 	const connectTimeout = 7 * time.Second
 	restic := backup.Restic{Program: s.Restic, Scratch: os.TempDir(), ConnectBy: time.Now().Add(connectTimeout)}
 	all, err := restic.Snapshots(ctx)
 	list := []v1alpha1.BackupStatus{}
+	last := backup.Last(all, s.Of)
 	for _, one := range all {
 		if one.Of() != s.Of {
 			continue
 		}
 		status := statusOf(one.ID, one.Summary.Size, one.Contents())
 		status.Time = metav1.NewTime(one.Time)
+		if one.ID == last.ID {
+			status.Loss, status.Message = backup.LossesAt(all, one).Warning(one)
+		}
 		list = append(list, status)
 	}
 	return s.reportJSON(out, list, err)
@@ -74,6 +78,9 @@ func statusOf(id string, size int64, has backup.Contents) v1alpha1.BackupStatus 
 	status := v1alpha1.BackupStatus{Snapshot: id, Size: size, Image: has.Image, Collections: int64(has.Collections), Records: int64(has.Records)}
 	if len(has.Incomplete) > 0 {
 		status.Incomplete = &has.Incomplete
+	}
+	if len(has.Agents) > 0 {
+		status.Agents = &has.Agents
 	}
 	if has.ThroughAPI() {
 		status.Method = v1alpha1.BackupThroughAPI

@@ -17,7 +17,7 @@ func TestEmptyChromaKeepsBackups(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		f.mustBackup(t, secret)
+		wantLoss(t, f.mustSave(t, secret), full, "has 500 records")
 	}
 	f.environment(secret)
 	all, err := backup.Restic{Program: restic(t), Scratch: t.TempDir()}.Snapshots(t.Context())

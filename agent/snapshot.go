@@ -3,11 +3,14 @@ package main
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -18,16 +21,32 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
+	"github.com/function-chroma/function-chroma/internal/transfer/valdstore"
 )
 
 // errIncomplete fails the Job, because scripts and older plugins take a finished Job for a backup that restores everything.
 var errIncomplete = errors.New("the backup was saved, but it is incomplete")
 
 func (r Reporting) reportBackup(out io.Writer, status *v1alpha1.BackupStatus, err error) error {
+	if status != nil && status.Agents != nil {
+		abridgeAgents(status)
+	}
 	if err = r.reportJSON(out, status, err); err == nil && len(status.IncompleteCollections()) > 0 {
 		return errIncomplete
 	}
 	return err
+}
+
+// abridgeAgents leaves out agents until the status fits. The kubelet shares 12 KB among all containers of a Pod, and a
+// service mesh adds some.
+func abridgeAgents(status *v1alpha1.BackupStatus) {
+	const room = 3000
+	for _, name := range slices.Backward(slices.Sorted(maps.Keys(*status.Agents))) {
+		if text, err := json.Marshal(status); err != nil || len(text) <= room {
+			return
+		}
+		delete(*status.Agents, name)
+	}
 }
 
 // A snapshot is a backup before it is saved.
@@ -38,6 +57,8 @@ type snapshot struct {
 	source         backup.Source
 	keep           map[string]int
 	image, product string
+	// confirmLoss is the ID of the backup before a loss that the user accepts.
+	confirmLoss string
 }
 
 // newSnapshot creates its folders below a temporary one.
@@ -70,10 +91,14 @@ func (s snapshot) saveRecords(ctx context.Context, from transfer.Source, began t
 		saved, err := archive.Save(ctx, from, folder, logProgress(out))
 		problems = append(saved.Report.Problems(), saved.Report.Warnings()...)
 		logFailures(out, saved.Report)
-		return backup.Contents{
+		contents := backup.Contents{
 			Format: backup.FormatOfRecords(), Collections: len(saved.Report.Collections), Records: saved.Report.Total().Written,
 			Incomplete: saved.Incomplete,
-		}, saved.Size, err
+		}
+		if vald, is := from.(*valdstore.Store); is && len(saved.Incomplete) == 0 {
+			contents.Agents = vald.AgentCounts()
+		}
+		return contents, saved.Size, err
 	})
 	if err == nil && len(problems) > 0 {
 		first := fmt.Sprintf("%.400s", problems[0])
@@ -104,15 +129,11 @@ func (s snapshot) save(ctx context.Context, began time.Time, fill func(ctx conte
 		return nil, err
 	}
 	contents.Image, contents.Product, contents.Incomplete = s.image, s.product, backup.Abridged(contents.Incomplete)
-	id, err := restic.Save(ctx, s.folder, s.source, contents)
+	status, err := s.store(ctx, contents, size)
 	if err != nil {
 		return nil, err
 	}
-	status := statusOf(id, size, contents)
 	status.Time = metav1.NewTime(began.UTC().Truncate(time.Second))
-	if err := restic.Forget(ctx, s.source, contents, s.keep); err != nil {
-		status.Message = "Old backups were not deleted: " + err.Error()
-	}
 	if !damaged {
 		return &status, nil
 	}
@@ -127,4 +148,29 @@ func (s snapshot) save(ctx context.Context, began time.Time, fill func(ctx conte
 		status.Message = strings.TrimSpace(before + ", and passes it now. " + status.Message)
 	}
 	return &status, nil
+}
+
+// store the filled folder with its losses, and apply the retention. If the losses are unknown, it deletes nothing, and
+// the next backup finds them.
+func (s snapshot) store(ctx context.Context, contents backup.Contents, size int64) (v1alpha1.BackupStatus, error) {
+	all, undeleted := s.restic.Snapshots(ctx)
+	draft := backup.Draft(s.source, contents, time.Now())
+	losses, confirmed := backup.LossesAt(all, draft).Confirm(s.confirmLoss)
+	if undeleted == nil {
+		contents.Losses = losses.Tags()
+	}
+	var err error
+	if draft.ID, err = s.restic.Save(ctx, s.folder, s.source, contents); err != nil {
+		return v1alpha1.BackupStatus{}, err
+	}
+	status := statusOf(draft.ID, size, contents)
+	status.ConfirmedLoss = confirmed
+	status.Loss, status.Message = losses.Warning(draft)
+	if undeleted == nil {
+		undeleted = s.restic.Forget(ctx, s.source, contents, s.keep, losses)
+	}
+	if undeleted != nil {
+		status.Message = strings.TrimSpace(status.Message + " Old backups were not deleted: " + undeleted.Error())
+	}
+	return status, nil
 }

@@ -6,11 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -119,25 +116,6 @@ func (r Restic) finishCreation(ctx context.Context, creator string) error {
 func failed(err error, code int) bool {
 	failure := (*Failure)(nil)
 	return errors.As(err, &failure) && failure.Code == code
-}
-
-// Forget the old snapshots of this Chroma that a new one replaces. Keep says how many complete ones to keep, like daily: 7. While the
-// repository is locked, the snapshots stay until the next backup.
-func (r Restic) Forget(ctx context.Context, of Source, saved Contents, keep map[string]int) error {
-	if len(saved.Incomplete) > 0 {
-		keep = map[string]int{"last": 3, "daily": 7}
-	}
-	if len(keep) == 0 || saved.Records == 0 { // If the data was lost, only the old backups have it.
-		return nil
-	}
-	arguments := []string{"forget", "--prune", "--retry-lock=5m", "--group-by=", "--tag=" + of.seriesFor(saved).tag}
-	for _, period := range slices.Sorted(maps.Keys(keep)) {
-		arguments = append(arguments, "--keep-"+period+"="+strconv.Itoa(keep[period]))
-	}
-	if _, err := r.run(ctx, r.Scratch, arguments...); !failed(err, exitLocked) {
-		return err
-	}
-	return nil
 }
 
 // Snapshots of all Chromas in the repository.

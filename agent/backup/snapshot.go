@@ -3,6 +3,7 @@ package backup
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net/url"
 	"slices"
 	"strconv"
@@ -62,6 +63,10 @@ const (
 	tagIncompleteUID = "incomplete-uid"
 	// tagIncomplete appears once for each incomplete collection.
 	tagIncomplete = "incomplete"
+	// tagAgent appears once for each agent of Vald, with NAME:COUNT.
+	tagAgent = "agent"
+	// tagLoss appears once for each of Losses.Tags.
+	tagLoss = "loss"
 )
 
 // Contents of a snapshot.
@@ -80,6 +85,10 @@ type Contents struct {
 	History log.Span
 	// Set is the same for snapshots with the same collections. Empty: the snapshot has no list of them.
 	Set string
+	// Agents of Vald with the numbers of their vectors.
+	Agents map[string]int64
+	// Losses are from Losses.Tags. Empty: the snapshot was not compared with the one before.
+	Losses []string
 }
 
 // formatOfRecords begins the format of a backup that was made through the API. The version of the archive follows.
@@ -123,6 +132,12 @@ func (c Contents) tags() []string {
 	for _, name := range c.Incomplete {
 		tags = append(tags, tagIncomplete+"="+url.QueryEscape(name)) // restic splits a tag at a comma.
 	}
+	for _, name := range slices.Sorted(maps.Keys(c.Agents)) {
+		tags = append(tags, fmt.Sprintf("%s=%s:%d", tagAgent, url.QueryEscape(name), c.Agents[name]))
+	}
+	for _, loss := range c.Losses {
+		tags = append(tags, tagLoss+"="+loss)
+	}
 	return tags
 }
 
@@ -132,6 +147,8 @@ type Snapshot struct {
 	Time time.Time `json:"time"`
 	Host string    `json:"hostname"`
 	Tags []string  `json:"tags"`
+	// Original is the first ID of a snapshot that restic tag or restic copy has given another one.
+	Original string `json:"original"`
 	// Summary is missing if another program made the snapshot.
 	Summary struct {
 		Size int64 `json:"total_bytes_processed"`
@@ -171,7 +188,33 @@ func (s Snapshot) Contents() Contents {
 	return Contents{
 		Image: values[tagImage], Product: values[tagProduct], Format: values[tagFormat], Collections: collections, Records: records,
 		Incomplete: incomplete, History: log.Span{From: from, To: to}, Set: values[tagSet],
+		Agents: parseAgents(s.values(tagAgent)), Losses: s.values(tagLoss),
 	}
+}
+
+// values of a tag that can appear several times.
+func (s Snapshot) values(of string) (values []string) {
+	for _, tag := range s.Tags {
+		if name, value, _ := strings.Cut(tag, "="); name == of {
+			values = append(values, value)
+		}
+	}
+	return values
+}
+
+func parseAgents(values []string) map[string]int64 {
+	if len(values) == 0 {
+		return nil
+	}
+	agents := map[string]int64{}
+	for _, value := range values {
+		escaped, digits, _ := strings.Cut(value, ":")
+		name, _ := url.QueryUnescape(escaped)
+		if count, err := strconv.ParseInt(digits, 10, 64); err == nil {
+			agents[name] = count
+		}
+	}
+	return agents
 }
 
 // Latest is the name of the newest complete snapshot.

@@ -6329,10 +6329,22 @@ spec:
                 description: Backup is the last successful backup. It restores all
                   records.
                 properties:
+                  agents:
+                    additionalProperties:
+                      format: int64
+                      type: integer
+                    description: Agents of Vald with the numbers of their vectors,
+                      by the name of the Pod. Of very many agents, some are left out.
+                    type: object
+                    x-kubernetes-map-type: atomic
                   collections:
                     description: Collections is the number of collections.
                     format: int64
                     type: integer
+                  confirmedLoss:
+                    description: ConfirmedLoss is the ID of the earlier backup whose
+                      loss a user has confirmed with this backup.
+                    type: string
                   coversFrom:
                     description: 'CoversFrom is the first second that this backup
                       can restore. Not set: only a restore can find it out.'
@@ -6354,6 +6366,38 @@ spec:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
+                  loss:
+                    description: |-
+                      Loss is set after a backup had less than half the records of the one before, or an agent of Vald became empty.
+                      The message describes it.
+                    properties:
+                      records:
+                        description: Records of the earlier backup.
+                        format: int64
+                        type: integer
+                      size:
+                        description: Size of the earlier backup in bytes, before compression.
+                        format: int64
+                        type: integer
+                      snapshot:
+                        description: Snapshot is the ID of the earlier backup.
+                        type: string
+                      time:
+                        description: Time of the earlier backup.
+                        format: date-time
+                        type: string
+                      warnUntil:
+                        description: WarnUntil is a week after the last loss. Until
+                          then, the condition BackupReady is False.
+                        format: date-time
+                        type: string
+                    required:
+                    - records
+                    - size
+                    - snapshot
+                    - time
+                    - warnUntil
+                    type: object
                   message:
                     description: Message about a problem that did not stop the backup.
                     type: string
@@ -6630,10 +6674,22 @@ spec:
                 description: IncompleteBackup is the last backup, if it lacks a part
                   of the data.
                 properties:
+                  agents:
+                    additionalProperties:
+                      format: int64
+                      type: integer
+                    description: Agents of Vald with the numbers of their vectors,
+                      by the name of the Pod. Of very many agents, some are left out.
+                    type: object
+                    x-kubernetes-map-type: atomic
                   collections:
                     description: Collections is the number of collections.
                     format: int64
                     type: integer
+                  confirmedLoss:
+                    description: ConfirmedLoss is the ID of the earlier backup whose
+                      loss a user has confirmed with this backup.
+                    type: string
                   coversFrom:
                     description: 'CoversFrom is the first second that this backup
                       can restore. Not set: only a restore can find it out.'
@@ -6655,6 +6711,38 @@ spec:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
+                  loss:
+                    description: |-
+                      Loss is set after a backup had less than half the records of the one before, or an agent of Vald became empty.
+                      The message describes it.
+                    properties:
+                      records:
+                        description: Records of the earlier backup.
+                        format: int64
+                        type: integer
+                      size:
+                        description: Size of the earlier backup in bytes, before compression.
+                        format: int64
+                        type: integer
+                      snapshot:
+                        description: Snapshot is the ID of the earlier backup.
+                        type: string
+                      time:
+                        description: Time of the earlier backup.
+                        format: date-time
+                        type: string
+                      warnUntil:
+                        description: WarnUntil is a week after the last loss. Until
+                          then, the condition BackupReady is False.
+                        format: date-time
+                        type: string
+                    required:
+                    - records
+                    - size
+                    - snapshot
+                    - time
+                    - warnUntil
+                    type: object
                   message:
                     description: Message about a problem that did not stop the backup.
                     type: string
@@ -6799,7 +6887,8 @@ spec:
                 description: Restore is the state of the last restore.
                 properties:
                   attempts:
-                    description: Attempts counts the Pods of this restore.
+                    description: Attempts counts the Pods that have failed or were
+                      interrupted.
                     format: int32
                     type: integer
                   data:

@@ -162,7 +162,7 @@ func (b Backups) causeOfFailure(pod corev1.Pod) string {
 }
 
 // finding describes the last attempt.
-func (a Attempts) finding(of Kind) finding.Finding {
+func (a Attempts) finding(of Kind, now time.Time) finding.Finding {
 	text := func(at metav1.Time) string { return at.UTC().Format(time.RFC3339) }
 	complete := "none"
 	if a.Complete != nil {
@@ -177,6 +177,8 @@ func (a Attempts) finding(of Kind) finding.Finding {
 		return incompleteFinding(a.Incomplete).With(finding.Facts{"time": text(a.Incomplete.Time), "last": complete})
 	case a.Complete == nil:
 		return finding.New(finding.BackupPending, nil)
+	case a.Complete.Loss != nil && now.Before(a.Complete.Loss.WarnUntil.Time):
+		return finding.OfLoss(a.Complete)
 	case a.Complete.RepositoryDamage != "":
 		return finding.Finding{
 			Reason: finding.BackupRepositoryDamaged,

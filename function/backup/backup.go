@@ -234,7 +234,7 @@ func (b Backups) finding(in feature.Input, server Server, last Attempts) finding
 	case b.cronJob != nil && ptr.Deref(b.cronJob.Spec.Suspend, false) && !server.Spec.Hibernate:
 		return finding.New(finding.BackupSuspended, nil)
 	}
-	found := finding.First(nodes.Finding(in.Names, b.pods...), last.finding(b.Kind))
+	found := finding.First(nodes.Finding(in.Names, b.pods...), last.finding(b.Kind, in.Now))
 	if found.Reason == finding.BackupPending && b.cronJob == nil {
 		found.Detail = server.Delay
 	}

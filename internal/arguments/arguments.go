@@ -98,7 +98,12 @@ type Backup struct {
 	Product   string         `always:"" help:"Product of the image."`
 	Image     string         `help:"Image of the server."`
 	Keep      map[string]int `help:"Complete snapshots of this Chroma to keep, like daily=7. Without it, all stay." mapsep:"none"`
+
+	ConfirmLoss string `help:"ID of the snapshot before a loss of records. It ends the warning and the protection."`
 }
+
+// ConfirmLoss is the argument that the plugin adds to a Backup or an Export of any release.
+func ConfirmLoss(id string) string { return "--confirm-loss=" + id }
 
 func (*Backup) name() string { return CommandBackup }
 

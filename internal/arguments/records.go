@@ -43,6 +43,8 @@ type Export struct {
 	Product   string         `help:"Product of the image."`
 	Image     string         `help:"Image of the server."`
 	Keep      map[string]int `help:"Complete snapshots of this object to keep, like daily=7. Without it, all stay." mapsep:"none"`
+
+	ConfirmLoss string `help:"ID of the snapshot before a loss of records. It ends the warning and the protection."`
 }
 
 // ValdBackupName tells the backups of a ValdOperatorRelease from those of a Chroma with the same name, which has no colon.

@@ -1,6 +1,8 @@
 package finding
 
 import (
+	"fmt"
+
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 )
@@ -15,7 +17,9 @@ func Backup() []Entry {
 	const edit = "kubectl edit <type> <name> -n <namespace>"
 	return []Entry{
 		good(BackupSucceeded, on(BackupReady), "The last backup is from <time>. It has <content> (<size>).", now),
-		waiting(BackupPending, on(BackupReady), "There is no backup yet. The first one follows the schedule.", now),
+		waiting(BackupPending, on(BackupReady),
+			"The first backup of this object follows the schedule. The repository can have earlier ones.", now,
+			do("To list earlier backups", "kubectl chroma backup list <target> -n <namespace>")),
 		problem(BackupFailed, on(BackupReady), "The last backup failed.", log, now).
 			because("A failure counts until a backup succeeds."),
 		problem(BackupIncomplete, on(BackupReady), "The backup <snapshot> from <time> is incomplete: it lacks <lacking>. The last complete backup: <last>.",
@@ -23,6 +27,12 @@ func Backup() []Entry {
 			because("The backup restores all that it has. It is never the latest backup, so you restore it by its ID."),
 		problem(BackupRepositoryDamaged, on(BackupReady), "The backup from <time> succeeded, but the repository fails its check, so older backups may not restore.",
 			advise("Find out what deletes files in the store, like a lifecycle rule. Then delete the damaged backups, which restic repair snapshots --dry-run shows."), now),
+		problem(BackupShrank, on(BackupReady), "The last backup succeeded, but records seem to be lost.",
+			do("To restore the missing records",
+				"kubectl chroma restore <larger> --into <target> -n <namespace> --only-missing"),
+			do("If you do not need them", "kubectl chroma backup create <target> -n <namespace> --confirm-loss <larger>")).
+			because("A backup had less than half the records of the one before, or an agent of Vald became empty. " +
+				"The warning ends when a backup has the records again, when you confirm the loss, or after a week."),
 		problem(BackupOverdue, on(BackupReady), "The backup scheduled for <scheduled> has not succeeded within an hour. The last successful backup: <last>.",
 			do("To see why", "kubectl get jobs,pods -n <namespace> -l <backup-pods>")),
 		problem(BackupSuspended, on(BackupReady), "CronJob <cronjob> is suspended, so there are no scheduled backups.",
@@ -54,6 +64,12 @@ func Backup() []Entry {
 			because("SQLite cannot copy a database there without stopping the writes."),
 		good(BackupDisabled, on(BackupReady), "spec.backup is not set, so there are no scheduled backups. Earlier backups stay in the repository."),
 	}
+}
+
+// OfLoss describes a backup that has a loss.
+func OfLoss(last *chroma.BackupStatus) Finding {
+	facts := Facts{"larger": fmt.Sprintf("%.8s", last.Loss.Snapshot)}
+	return Finding{Reason: BackupShrank, Detail: last.Warnings(), Facts: facts}
 }
 
 // backupPods selects the Jobs and Pods of the backups of a composite.

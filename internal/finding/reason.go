@@ -112,6 +112,7 @@ const (
 	BackupNeedsSecret       Reason = "BackupNeedsSecret"
 	BackupIncomplete        Reason = "BackupIncomplete"
 	BackupRepositoryDamaged Reason = "BackupRepositoryDamaged"
+	BackupShrank            Reason = "BackupShrank"
 
 	BackupNeedsLocalVald  Reason = "BackupNeedsLocalVald"
 	BackupCannotReachVald Reason = "BackupCannotReachVald"

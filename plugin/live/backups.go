@@ -41,6 +41,11 @@ func DescribeBackup(of *unstructured.Unstructured, backup *chroma.BackupStatus) 
 		Time: Timestamp(backup.Time.Time), Size: backup.Size, Image: backup.Image, Collections: backup.Collections, Records: backup.Records,
 		Incomplete: backup.IncompleteCollections(),
 	}
+	if loss := backup.Loss; loss != nil {
+		out.Loss = &v1.BackupLoss{
+			Snapshot: loss.Snapshot, Time: Timestamp(loss.Time.Time), Size: loss.Size, Records: loss.Records,
+		}
+	}
 	if backup.CoversFrom != nil && backup.CoversTo != nil {
 		out.CoversFrom, out.CoversTo = Timestamp(backup.CoversFrom.Time), Timestamp(backup.CoversTo.Time)
 	}

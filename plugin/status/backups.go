@@ -30,9 +30,14 @@ func (p printer) backups(of *v1.Backups) {
 	p.section("Backups")
 	p.line("Schedule", of.Schedule)
 	if of.Last == nil {
-		p.line("Last", "none is complete yet")
+		p.line("Last", "none of this object is complete yet")
 	} else {
 		p.line("Last", fmt.Sprintf("%.8s  %s ago  %s records, %s", of.Last.Snapshot, p.age(of.Last.Time), humanize.Comma(of.Last.Records), size(of.Last.Size)))
+	}
+	if of.Last != nil && of.Last.Loss != nil {
+		loss := of.Last.Loss
+		p.line("Earlier", p.palette.Warn(fmt.Sprintf("%.8s  %s ago  %s records, %s",
+			loss.Snapshot, p.age(loss.Time), humanize.Comma(loss.Records), size(loss.Size))))
 	}
 	if last := of.Incomplete; last != nil {
 		p.line("Incomplete", p.palette.Warn(fmt.Sprintf("%.8s  %s ago  not complete: %s", last.Snapshot, p.age(last.Time), terminal.Escape(strings.Join(last.Incomplete, ", ")))))

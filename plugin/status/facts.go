@@ -2,6 +2,7 @@ package status
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -58,6 +59,9 @@ func factsOf(v *live.View) finding.Facts {
 	if spec := live.BackupsOf(v.Object).Spec; spec != nil {
 		facts["cronjob"] = chroma.BackupName(v.Name())
 		facts["repository-secret"], facts["backup-account"] = spec.RepositorySecret.Name, string(spec.ServiceAccountName)
+	}
+	if last := live.BackupsOf(v.Object).Complete; last != nil && last.Loss != nil {
+		maps.Copy(facts, finding.OfLoss(last).Facts)
 	}
 	switch {
 	case v.Chroma == nil:

@@ -139,6 +139,17 @@ type BackupStatus struct {
 	// Method is API if the backup has records that were read through the API. Not set: it has the files of a volume.
 	// +optional
 	Method BackupMethod `json:"method,omitempty"`
+	// Loss is set after a backup had less than half the records of the one before, or an agent of Vald became empty.
+	// The message describes it.
+	// +optional
+	Loss *BackupLoss `json:"loss,omitempty"`
+	// ConfirmedLoss is the ID of the earlier backup whose loss a user has confirmed with this backup.
+	// +optional
+	ConfirmedLoss string `json:"confirmedLoss,omitempty"`
+	// Agents of Vald with the numbers of their vectors, by the name of the Pod. Of very many agents, some are left out.
+	// +optional
+	// +mapType=atomic
+	Agents *map[string]int64 `json:"agents,omitempty"`
 }
 
 // A BackupMethod says how the data got into a backup.

@@ -38,6 +38,8 @@ type member struct {
 	interrupted atomic.Bool
 	// failure is set when the agent is given up.
 	failure atomic.Pointer[error]
+	// vectors counts what the agent has listed the last time.
+	vectors atomic.Int64
 	// lost counts the vectors that the agent has listed, and that are gone after an interruption.
 	lost atomic.Int64
 	// unnamed is set if the agent cannot read a vector, and does not say which.
@@ -121,8 +123,12 @@ func (r *reader) list(ctx context.Context, into *listing) {
 		number := uint16(i)
 		r.call(ctx, m, func(ctx context.Context) error {
 			defer into.merge()
+			m.vectors.Store(0)
 			return m.client.EachObject(ctx,
-				func(vector valdclient.Vector) { into.add(number, vector.ID, vector.Timestamp) },
+				func(vector valdclient.Vector) {
+					m.vectors.Add(1)
+					into.add(number, vector.ID, vector.Timestamp)
+				},
 				func(cause valdclient.UnreadableError) {
 					if cause.ID == "" {
 						m.unnamed.Store(&cause)

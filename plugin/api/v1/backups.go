@@ -41,6 +41,20 @@ type Backup struct {
 	CoversFrom string `json:"coversFrom,omitempty"`
 	// The last second that the backup can restore.
 	CoversTo string `json:"coversTo,omitempty"`
+	// An earlier backup with records that seem to be lost. Only the last complete backup has it.
+	Loss *BackupLoss `json:"loss,omitempty"`
+}
+
+// BackupLoss is the last backup before a loss of records.
+type BackupLoss struct {
+	// The ID of the backup in the repository.
+	Snapshot string `json:"snapshot"`
+	// The time of the backup.
+	Time string `json:"time"`
+	// The size in bytes, before compression.
+	Size int64 `json:"size"`
+	// The number of records.
+	Records int64 `json:"records"`
 }
 
 // Backups of an object in its Status.

@@ -27,7 +27,11 @@ func New(f factory.Factory) *cobra.Command {
 
 func newCreate(f factory.Factory) *cobra.Command {
 	o, wait, timeout := &change.Options{Factory: f}, false, time.Duration(0)
+	var loss string
 	decide := func(ctx context.Context, v *live.View) (change.Action, error) {
+		if loss != "" {
+			return confirmLoss(ctx, o, v, loss, timeout)
+		}
 		job, err := backups.JobOf(ctx, o, v)
 		if err != nil {
 			return change.Action{}, err
@@ -50,6 +54,9 @@ func newCreate(f factory.Factory) *cobra.Command {
 		Example: `  kubectl chroma backup create demo --wait
   kubectl chroma backup create vor/demo --wait
 
+  # After a warning about records that you have deleted on purpose
+  kubectl chroma backup create demo --confirm-loss 1a2b3c4d
+
   # In a script
   kubectl chroma backup create demo --wait --timeout 30m`,
 		Args: factory.Arguments(1, 1, "a name"),
@@ -57,6 +64,8 @@ func newCreate(f factory.Factory) *cobra.Command {
 	}
 	o.AddFlags(command.Flags())
 	command.Flags().BoolVar(&wait, "wait", false, "wait until the backup has ended")
+	command.Flags().StringVar(&loss, "confirm-loss", "",
+		"end the warning about the larger backup with this `ID`, and let retention delete it; implies --wait")
 	command.Flags().DurationVar(&timeout, "timeout", 0, "how long --wait waits, like 10m; 0 means no limit")
 	return command
 }

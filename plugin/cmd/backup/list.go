@@ -70,6 +70,7 @@ func printLast(ctx context.Context, f factory.Factory, client *cluster.Client, n
 		if last == (live.Backups{}) {
 			continue
 		}
+		backups.WarnOfLoss(f.Streams.ErrOut, of, last.Complete)
 		schedule := "-"
 		if last.Spec != nil {
 			schedule = last.Spec.Schedule

@@ -33,6 +33,9 @@ func printSnapshots(ctx context.Context, f factory.Factory, argument, output str
 	if err != nil {
 		return err
 	}
+	for i := range found {
+		backups.WarnOfLoss(f.Streams.ErrOut, backups.OwnerOf(v.Object), &found[i])
+	}
 	if output != "" {
 		list := newDocument()
 		for i := range found {

@@ -112,7 +112,9 @@ func Run(
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the result of the backup: %w", err)
 	}
-	if warnings := backup.Warnings(); warnings != "" {
+	if backup.Loss != nil {
+		WarnOfLoss(o.Streams.ErrOut, OwnerOf(of.Object), &backup)
+	} else if warnings := backup.Warnings(); warnings != "" {
 		fmt.Fprintln(o.Streams.ErrOut, "Warning:", warnings)
 	}
 	if len(backup.IncompleteCollections()) > 0 {

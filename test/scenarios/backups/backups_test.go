@@ -47,6 +47,14 @@ func TestBackupsFromFirstToLast(t *testing.T) {
 			w.expect(finding.BackupReady, "False BackupFailed", "wrong password", tc.log)
 			w.backUp(corev1.PodFailed, `{"snapshot":"aaaa","time":"NOW","size":1,"method":"API","incomplete":["one","two"]}`)
 			w.expect(finding.BackupReady, "False BackupIncomplete", "it lacks all or a part of one, two.", tc.log)
+			for year, want := range map[string][2]string{
+				"2100": {"False BackupShrank", "kubectl chroma restore 99998888 --into"},
+				"2000": {"True BackupSucceeded", "It had more."},
+			} {
+				w.backUp(corev1.PodSucceeded, `{"snapshot":"cccc","time":"NOW","size":1,"message":"It had more.","agents":{"a":0},
+					"loss":{"snapshot":"999988887777","time":"2000-01-01T00:00:00Z","warnUntil":"`+year+`-01-08T00:00:00Z"}}`)
+				w.expect(finding.BackupReady, want[0], want[1])
+			}
 			w.backUp(corev1.PodSucceeded, `{"snapshot":"bbbb","time":"NOW","size":1,"method":"API","records":5,"collections":2}`)
 			w.expect(finding.BackupReady, "True BackupSucceeded", tc.content)
 

@@ -1,0 +1,63 @@
+package backup
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/coverage"
+)
+
+// Warning about the open losses at a snapshot: the most urgent one, and sentences. Nil: there is none.
+func (l Losses) Warning(at Snapshot) (*v1alpha1.BackupLoss, string) {
+	open := slices.DeleteFunc(slices.Clone(l), func(one Loss) bool { return one.State == LossRefilled })
+	if len(open) == 0 {
+		return nil, ""
+	}
+	until := open[len(open)-1].until()
+	urgency := func(one Loss) int {
+		if at.Time.Before(one.until()) {
+			return one.Before.Contents().Records
+		}
+		return 0
+	}
+	slices.SortStableFunc(open, func(a, b Loss) int { return cmp.Compare(urgency(b), urgency(a)) })
+	const most = 2 // A termination message is short.
+	var sentences []string
+	for _, one := range open[:min(most, len(open))] {
+		sentences = append(sentences, one.text(at))
+	}
+	if len(open) > most {
+		sentences = append(sentences, fmt.Sprintf("Further losses: %d.", len(open)-most))
+	}
+	first := open[0].Before
+	return &v1alpha1.BackupLoss{
+		Snapshot: first.ID, Time: metav1.NewTime(first.Time), Records: int64(first.Contents().Records),
+		Size: first.Summary.Size, WarnUntil: metav1.NewTime(until),
+	}, strings.Join(sentences, " ")
+}
+
+func (l Loss) text(at Snapshot) string {
+	text := fmt.Sprintf("The backup %.8s from %s has %d records (%d MB), and the backup %.8s has %d.",
+		l.Before.ID, coverage.Text(l.Before.Time), l.Before.Contents().Records, max(1, l.Before.Summary.Size/1e6),
+		at.ID, at.Contents().Records)
+	if l.Agent != "" {
+		text += fmt.Sprintf(" In between, the agent %s lost all or almost all its vectors.", l.Agent)
+	}
+	if l.Before.uid() != at.uid() {
+		return fmt.Sprintf("%s An earlier object with the same name created %.8s.", text, l.Before.ID)
+	}
+	return fmt.Sprintf("%s Retention keeps %.8s until %s.", text, l.Before.ID, coverage.Text(l.until()))
+}
+
+// LossNote follows the message about a restored snapshot, and begins with a space. Empty: no loss preceded it.
+func LossNote(all []Snapshot, restored Snapshot) string {
+	if loss, text := LossesAt(all, restored).Warning(restored); loss != nil {
+		return " Warning: an earlier backup can have records that this one lacks. " + text
+	}
+	return ""
+}

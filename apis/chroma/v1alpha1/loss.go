@@ -1,0 +1,17 @@
+package v1alpha1
+
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+// BackupLoss names an earlier backup with records that the server seems to have lost.
+type BackupLoss struct {
+	// Snapshot is the ID of the earlier backup.
+	Snapshot string `json:"snapshot"`
+	// Time of the earlier backup.
+	Time metav1.Time `json:"time"`
+	// Records of the earlier backup.
+	Records int64 `json:"records"`
+	// Size of the earlier backup in bytes, before compression.
+	Size int64 `json:"size"`
+	// WarnUntil is a week after the last loss. Until then, the condition BackupReady is False.
+	WarnUntil metav1.Time `json:"warnUntil"`
+}
