@@ -85,15 +85,50 @@ spec:
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromamemorylimittoolow
         - alert: ChromaBackupOverdue
           # False now and 15 minutes ago, and never True in between. With "for", each new reason would start the 15 minutes again.
+          # With BackupShrank, the backup has succeeded.
           expr: |
             kube_chroma_status_condition{type="BackupReady", status="False"} == 0
               and on (namespace, chroma) kube_chroma_status_condition{type="BackupReady", status="False"} offset 15m
               and on (namespace, chroma) max by (namespace, chroma) (max_over_time(kube_chroma_status_condition{type="BackupReady"}[15m])) == 0
+              unless on (namespace, chroma)
+                count_over_time(kube_chroma_status_condition{reason="BackupShrank"}[15m])
           labels: {severity: warning}
           annotations:
             summary: "Chroma {{ $labels.namespace }}/{{ $labels.chroma }} has no recent backup: {{ $labels.reason }}"
             description: "See the cause: kubectl chroma explain {{ $labels.chroma }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromabackupoverdue
+        - alert: ChromaBackupShrank
+          expr: |
+            count by (namespace, chroma, valdoperatorrelease) (
+              {__name__=~"kube_(chroma|valdoperatorrelease)_status_condition", type="BackupReady", reason="BackupShrank"}
+            )
+          labels: {severity: critical}
+          annotations:
+            summary: "{{ $labels.namespace }}/{{ $labels.chroma }}{{ $labels.valdoperatorrelease }} seems to have lost records"
+            description: "Restore them, or confirm the loss: kubectl chroma explain {{ $labels.chroma }}{{ with $labels.valdoperatorrelease }}vor/{{ . }}{{ end }} -n {{ $labels.namespace }}"
+            runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromabackupshrank
+        - alert: ChromaRestoreNeedsAttention
+          # A retry can change the reason for a moment, so the last 5 minutes count. The backups are held now and were
+          # 6 hours ago, with no other reason in between.
+          expr: |
+            count by (namespace, chroma, valdoperatorrelease) (
+              last_over_time({__name__=~"kube_(chroma|valdoperatorrelease)_status_condition",
+                type="DataRestored", status="False", reason=~"RestoreBlocked|RestoreIncomplete"}[5m])
+              or (
+                {__name__=~"kube_(chroma|valdoperatorrelease)_status_condition", reason="BackupHeld"}
+                  and on (namespace, chroma, valdoperatorrelease)
+                    {__name__=~"kube_(chroma|valdoperatorrelease)_status_condition", reason="BackupHeld"} offset 6h
+                  unless on (namespace, chroma, valdoperatorrelease)
+                    last_over_time({__name__=~"kube_(chroma|valdoperatorrelease)_status_condition",
+                      type="BackupReady", reason!="BackupHeld"}[6h])
+              )
+            )
+          for: 15m
+          labels: {severity: critical}
+          annotations:
+            summary: "The restore of {{ $labels.namespace }}/{{ $labels.chroma }}{{ $labels.valdoperatorrelease }} is blocked, incomplete or very slow"
+            description: "See the cause: kubectl chroma status {{ $labels.chroma }}{{ with $labels.valdoperatorrelease }}vor/{{ . }}{{ end }} -n {{ $labels.namespace }}"
+            runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromarestoreneedsattention
         - alert: ChromaUpgradeBlocked
           expr: kube_chroma_status_condition{type="UpgradeBlocked"} == 1
           for: 15m
@@ -139,6 +174,8 @@ spec:
               and on (namespace, valdoperatorrelease) kube_valdoperatorrelease_status_condition{type="BackupReady", status="False"} offset 15m
               and on (namespace, valdoperatorrelease)
                 max by (namespace, valdoperatorrelease) (max_over_time(kube_valdoperatorrelease_status_condition{type="BackupReady"}[15m])) == 0
+              unless on (namespace, valdoperatorrelease)
+                count_over_time(kube_valdoperatorrelease_status_condition{reason="BackupShrank"}[15m])
           labels: {severity: warning}
           annotations:
             summary: "Vald {{ $labels.namespace }}/{{ $labels.valdoperatorrelease }} has no recent backup: {{ $labels.reason }}"

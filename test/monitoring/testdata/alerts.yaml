@@ -326,6 +326,83 @@ tests:
               summary: "Chroma apps/demo has no recent backup: BackupIncomplete"
               description: "See the cause: kubectl chroma explain demo -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromabackupoverdue
+  - name: ChromaBackupShrank
+    interval: 1m
+    input_series:
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="demo", type="BackupReady", status="False", reason="BackupShrank"}'
+        values: _x2 0x20 stale
+      - series: 'kube_valdoperatorrelease_status_condition{namespace="apps", valdoperatorrelease="search", type="BackupReady", status="False", reason="BackupShrank"}'
+        values: _x2 0x20 stale
+    alert_rule_test:
+      - {eval_time: 1m, alertname: ChromaBackupShrank}
+      - eval_time: 2m
+        alertname: ChromaBackupShrank
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: apps, chroma: demo}
+            exp_annotations:
+              summary: "apps/demo seems to have lost records"
+              description: "Restore them, or confirm the loss: kubectl chroma explain demo -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromabackupshrank
+          - exp_labels: {severity: critical, namespace: apps, valdoperatorrelease: search}
+            exp_annotations:
+              summary: "apps/search seems to have lost records"
+              description: "Restore them, or confirm the loss: kubectl chroma explain vor/search -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromabackupshrank
+      - {eval_time: 20m, alertname: ChromaBackupOverdue}
+      - {eval_time: 20m, alertname: ValdBackupOverdue}
+      - {eval_time: 24m, alertname: ChromaBackupShrank}
+  - name: ChromaRestoreNeedsAttention
+    interval: 1m
+    input_series:
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="demo", type="DataRestored", status="False", reason="RestoreBlocked"}'
+        values: 0x5 stale _ 0x12
+      - series: 'kube_valdoperatorrelease_status_condition{namespace="apps", valdoperatorrelease="search", type="DataRestored", status="False", reason="RestoreIncomplete"}'
+        values: 0x20
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="brief", type="DataRestored", status="False", reason="RestoreBlocked"}'
+        values: 0x5 stale
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="running", type="DataRestored", status="False", reason="RestoreRunning"}'
+        values: 0x20
+    alert_rule_test:
+      - {eval_time: 14m, alertname: ChromaRestoreNeedsAttention}
+      - eval_time: 15m
+        alertname: ChromaRestoreNeedsAttention
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: apps, chroma: demo}
+            exp_annotations:
+              summary: "The restore of apps/demo is blocked, incomplete or very slow"
+              description: "See the cause: kubectl chroma status demo -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromarestoreneedsattention
+          - exp_labels: {severity: critical, namespace: apps, valdoperatorrelease: search}
+            exp_annotations:
+              summary: "The restore of apps/search is blocked, incomplete or very slow"
+              description: "See the cause: kubectl chroma status vor/search -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromarestoreneedsattention
+  - name: ChromaRestoreNeedsAttention while backups are held
+    interval: 1m
+    input_series:
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="demo", type="BackupReady", status="Unknown", reason="BackupHeld"}'
+        values: 0x380
+      - series: 'kube_valdoperatorrelease_status_condition{namespace="apps", valdoperatorrelease="search", type="BackupReady", status="Unknown", reason="BackupHeld"}'
+        values: 0x380
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="twice", type="BackupReady", status="Unknown", reason="BackupHeld"}'
+        values: 0x59 stale _x59 0x260
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="twice", type="BackupReady", status="True", reason="BackupSucceeded"}'
+        values: _x60 1x59 stale
+    alert_rule_test:
+      - {eval_time: 6h14m, alertname: ChromaRestoreNeedsAttention}
+      - eval_time: 6h15m
+        alertname: ChromaRestoreNeedsAttention
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: apps, chroma: demo}
+            exp_annotations:
+              summary: "The restore of apps/demo is blocked, incomplete or very slow"
+              description: "See the cause: kubectl chroma status demo -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromarestoreneedsattention
+          - exp_labels: {severity: critical, namespace: apps, valdoperatorrelease: search}
+            exp_annotations:
+              summary: "The restore of apps/search is blocked, incomplete or very slow"
+              description: "See the cause: kubectl chroma status vor/search -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromarestoreneedsattention
   - name: ChromaUpgradeBlocked
     interval: 1m
     input_series:
