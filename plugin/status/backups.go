@@ -6,6 +6,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
+	"github.com/function-chroma/function-chroma/internal/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
@@ -21,6 +22,19 @@ func backupsOf(v *live.View) *v1.Backups {
 		out.Schedule = strings.TrimSpace(all.Spec.Schedule + " " + all.Spec.TimeZone)
 	}
 	return out
+}
+
+// addLoss tells of lost records, unless something else needs attention. The server is healthy, so no command that
+// waits for it fails.
+func addLoss(v *live.View, out *v1.Status, conditions []v1.Condition) {
+	ready := situation{conditions: conditions}.condition(finding.BackupReady)
+	if ready.Reason != string(finding.BackupShrank) || out.Attention != "" {
+		return
+	}
+	out.Headline += " " + finding.Lookup(finding.BackupShrank).Message
+	for _, fix := range FindingOf(v, ready).Fixes() {
+		out.NextSteps = append(out.NextSteps, v1.NextStep{Why: fix.Purpose, Command: fix.Line()})
+	}
 }
 
 func (p printer) backups(of *v1.Backups) {

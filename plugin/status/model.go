@@ -37,6 +37,7 @@ func Of(v *live.View) v1.Status {
 	}
 	out.Resources, out.Backups = resourcesOf(v), backupsOf(v)
 	judge(v, &out, conditions)
+	addLoss(v, &out, conditions)
 	addDeprecated(v, &out)
 	return out
 }
