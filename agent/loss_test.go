@@ -60,6 +60,10 @@ func TestLargerBackupStaysUntilConfirmed(t *testing.T) {
 	list := wantBackups(t, secret, 500, 2)
 	full = list[0]
 	wantLoss(t, list[1], full, "has 500 records")
+	message, _ := run(t, secret, "restore", "--folder="+t.TempDir(), "--of=demo")
+	if !strings.Contains(message, "The backup "+full.Snapshot[:8]) {
+		t.Errorf("want the larger backup in the result of latest, got %s", message)
+	}
 
 	if got := f.mustBackup(t, secret, keep, arguments.ConfirmLoss(full.Snapshot[:8])); got.ConfirmedLoss != full.Snapshot {
 		t.Errorf("want the confirmation of %s, got %+v", full.Snapshot, got)
@@ -120,6 +124,10 @@ func TestLossesOfVald(t *testing.T) {
 	wantLoss(t, export(working, "first", 21, 0), full, "the agent agent-1 lost")
 	wantLoss(t, export(working, "second", 1, 0), full, "An earlier object")
 	wantBackups(t, secret, 30, 21, 1)
+	message, _ := run(t, secret, "import", valdWith(t, 0), "--folder="+t.TempDir(), "--of=demo")
+	if !strings.Contains(message, "has 30 records") {
+		t.Errorf("want the larger backup in the result of latest, got %s", message)
+	}
 }
 
 func TestManyAgentsFitTerminationMessage(t *testing.T) {

@@ -107,5 +107,6 @@ func choiceOf(of, snapshot string, before *time.Time) backup.Choice {
 
 // restored returns the message about a snapshot.
 func restored(chosen backup.Snapshot) string {
-	return fmt.Sprintf("Restored the snapshot %s of %s from %s.", chosen.ID, chosen.Of(), chosen.Time.UTC().Format(time.RFC3339))
+	return fmt.Sprintf("Restored the snapshot %s of %s from %s.%s",
+		chosen.ID, chosen.Of(), chosen.Time.UTC().Format(time.RFC3339), chosen.Note)
 }

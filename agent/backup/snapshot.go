@@ -153,6 +153,8 @@ type Snapshot struct {
 	Summary struct {
 		Size int64 `json:"total_bytes_processed"`
 	} `json:"summary"`
+	// Note is the LossNote, which Choose adds.
+	Note string `json:"-"`
 }
 
 // Of is the Chroma whose data is in the snapshot, as NAMESPACE/NAME.
@@ -249,7 +251,11 @@ func Choose(all []Snapshot, choice Choice) (Snapshot, error) {
 	if err != nil {
 		return Snapshot{}, err
 	}
-	return latest(found)
+	chosen, err := latest(found)
+	if err == nil {
+		chosen.Note = LossNote(all, chosen)
+	}
+	return chosen, err
 }
 
 // among all snapshots, it returns those that match. There is at least one, and they have the same name.
