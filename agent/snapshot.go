@@ -165,7 +165,9 @@ func (s snapshot) store(ctx context.Context, contents backup.Contents, size int6
 	}
 	status := statusOf(draft.ID, size, contents)
 	status.ConfirmedLoss = confirmed
-	status.Loss, status.Message = losses.Warning(draft)
+	if status.Loss, status.Message = losses.Warning(draft); status.Loss == nil && confirmed == "" {
+		status.Message = backup.PredecessorNote(all, draft)
+	}
 	if undeleted == nil {
 		undeleted = s.restic.Forget(ctx, s.source, contents, s.keep, losses)
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -167,4 +168,21 @@ func FuzzLossTags(f *testing.F) {
 			t.Errorf("with the agents %v: -want, +got:\n%s", got.Agents, diff)
 		}
 	})
+}
+
+func TestFirstBackupNamesLargerPredecessor(t *testing.T) {
+	of := func(uid string, records int) Snapshot {
+		return Draft(Source{UID: uid, Namespace: "apps", Name: "demo"}, Contents{Records: records}, time.Unix(1, 0))
+	}
+	for name, tc := range map[string]struct {
+		all  []Snapshot
+		want bool
+	}{
+		"GrewFast": {[]Snapshot{of("old", 100)}, true}, "Restored": {[]Snapshot{of("old", 60)}, false},
+		"FirstDay": {nil, false}, "SecondBackup": {[]Snapshot{of("new", 70), of("old", 100)}, false},
+	} {
+		if got := PredecessorNote(tc.all, of("new", 60)); strings.Contains(got, " records (") != tc.want {
+			t.Errorf("%s: got %q", name, got)
+		}
+	}
 }

@@ -61,3 +61,14 @@ func LossNote(all []Snapshot, restored Snapshot) string {
 	}
 	return ""
 }
+
+// PredecessorNote names the larger backup of an earlier object, for the first backup of a new one. An object that has
+// started empty can have grown too fast for a loss. Empty: there is none.
+func PredecessorNote(all []Snapshot, draft Snapshot) string {
+	last := Last(all, draft.Host)
+	isFirst := !slices.ContainsFunc(all, func(s Snapshot) bool { return s.counted() && s.uid() == draft.uid() })
+	if !isFirst || last.Contents().Records <= draft.Contents().Records {
+		return ""
+	}
+	return Loss{Before: last}.text(draft)
+}

@@ -130,10 +130,10 @@ spec:
       apiVersions: ["*"]
       resources: [chromas, chromas/status, xchromas, xchromas/status]
       operations: [CREATE, UPDATE]
-    # For its spec.backup.
+    # For its backups and restores.
     - apiGroups: [vald.vdaas.org]
       apiVersions: ["*"]
-      resources: [valdoperatorreleases]
+      resources: [valdoperatorreleases, valdoperatorreleases/status]
       operations: [CREATE, UPDATE]
   matchConditions:
   # Crossplane may create Pods. This spares its many writes the evaluation.
@@ -160,6 +160,11 @@ spec:
   - name: fallbacks
     expression: >-
       variables.objects.map(o, o.?status.?lastReadySpec.orValue(''))
+  # The requests to restore, as JSON. It can also write a letter as an escape.
+  - name: restores
+    expression: >-
+      variables.objects.map(o, [o.?metadata.?annotations[?'chroma.chromadotnet.org/restore'].orValue(''), o.?status.?restore.?request.orValue('')]
+      .filter(text, text.matches(r'serviceAccountName|podMetadata|\\u00[4-7]')))
   # An XChroma has no namespace, so its user needs the permission in all namespaces.
   - name: permitted
     expression: >-
@@ -174,7 +179,7 @@ spec:
       [0, 1, 2, 3].all(i, ['serviceAccountName', 'podMetadata'].all(field, !(field in variables.parts[0][i])
       || field in variables.parts[1][i] && variables.parts[0][i][field] == variables.parts[1][i][field]))
   validations:
-  - expression: variables.unchanged || variables.permitted
+  - expression: variables.unchanged && variables.restores[0].all(text, text in variables.restores[1]) || variables.permitted
     reason: Forbidden
     messageExpression: >-
       'To set serviceAccountName or podMetadata' + variables.advice

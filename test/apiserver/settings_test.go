@@ -180,6 +180,18 @@ func TestPoliciesForSettings(t *testing.T) {
 			return err
 		})
 	}
+	for request, refusal := range map[string]string{
+		`{"serviceAccountName":"b"}`: needsPods, `{"podMetadata":{}}`: needsPods, `{"pod\u004detadata":{}}`: needsPods,
+		`{"choice":{"tenants":["a\u0026b"]}}`: "",
+	} {
+		patch := fmt.Appendf(nil, `{"metadata":{"annotations":{"chroma.chromadotnet.org/restore":%q}}}`, request)
+		for _, object := range []*unstructured.Unstructured{existing, vald} {
+			wantRefusal(t, request, refusal, func() error {
+				_, err := s.as("tenant").of(object).Patch(t.Context(), "demo", types.MergePatchType, patch, metav1.PatchOptions{DryRun: dry})
+				return err
+			})
+		}
+	}
 
 	xchromaOf := func(name, spec string) *unstructured.Unstructured {
 		object := chromaOf(name, "storage: {size: 1Gi}, "+spec)

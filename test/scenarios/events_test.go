@@ -260,8 +260,9 @@ func (o *oracle) noteComposedPod(pod *unstructured.Unstructured) {
 			kind: factComposed, at: o.w.Now(), version: version, container: container{pod.GetUID(), image}, permissions: seen.permissions,
 			versionIn: places{status: true, pvc: true}, // Rule 3 demands this of every Pod.
 		},
-		staleCache:  seen.isStale(kindPod) || seen.isStale(kindPVC),
-		needsBackup: seen.chroma.Spec.Storage.Source != nil && seen.chroma.Status.Image == "",
+		staleCache: seen.isStale(kindPod) || seen.isStale(kindPVC),
+		needsBackup: seen.chroma.Spec.Storage.Source != nil && seen.chroma.Status.Image == "" ||
+			seen.chroma.Status.Restore.LacksData(),
 	}
 	if seen.pvc != nil {
 		composed.pvc = seen.pvc.GetUID()

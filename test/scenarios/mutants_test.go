@@ -21,6 +21,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/observe"
 	"github.com/function-chroma/function-chroma/function/previous"
+	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/respond"
 	"github.com/function-chroma/function-chroma/function/schema"
@@ -702,6 +703,22 @@ func mutants() map[string]mutant {
 				r.Advance(3 * time.Minute)
 			},
 			observe: func(w *seen) { w.chroma.Spec.Storage.Source = nil },
+		},
+		"ReadyDuringRestore": {
+			reason: "Clients and GitOps take an empty server for the restored one.", breaks: ruleRestoreHolds, agent: true,
+			story: refillWithBackups,
+			answer: func(w *seen, result *reconcile.Result) {
+				result.Ready = result.Ready || protocol.ConditionOf(w.XR, string(finding.ServerReady)).Reason == string(finding.Restoring)
+			},
+		},
+		"BackUpDuringRestore": {
+			reason: "A backup of the empty server follows the good one.", breaks: ruleRestoreHolds, agent: true,
+			story: refillWithBackups,
+			observe: func(w *seen) {
+				if protocol.ConditionOf(w.XR, string(finding.ServerReady)).Reason == string(finding.Restoring) {
+					w.chroma.Status.Restore = nil
+				}
+			},
 		},
 		"ForgetTheVersionsOfABackup": {
 			reason: "The agent alone tells which versions opened the data before.", breaks: ruleRecorded, agent: true,

@@ -247,6 +247,9 @@ func (o *oracle) changed(c store.Change) {
 	case kindChroma.Kind, kindXChroma.Kind:
 		o.noteChroma(c)
 		o.statusChanged(c)
+		o.checkRestoreHolds(c)
+	case "CronJob":
+		o.checkRestoreHolds(c)
 	}
 	// The provider looks after the Objects of everybody.
 	if c.Before != nil && o.foreign[c.Before.GetUID()] && (c.Actor == "crossplane" || (c.Actor == "provider-kubernetes" && c.Key.GVK.Kind != "Object")) {

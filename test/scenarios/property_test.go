@@ -386,7 +386,7 @@ func (r *run) pause(t fataler, c *choice) {
 		if !next.do(r, c) {
 			continue
 		}
-		if next.name == restoredBackup {
+		if next.name == restoredBackup || next.name == refilledVolume {
 			r.setAgent("Enabled") // A restore needs the agent. A user may have disabled the agent after the last Pod started.
 		}
 		r.disturbed("pause: " + next.name)

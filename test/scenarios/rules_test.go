@@ -27,6 +27,7 @@ const (
 	ruleCompactOnce
 	ruleGatewayFirst
 	ruleGatewayPolicy
+	ruleRestoreHolds
 )
 
 // A violation of a rule.

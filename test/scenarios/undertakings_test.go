@@ -37,6 +37,7 @@ func undertakings() []action {
 		{"image changed manually, and declared", (*run).editAndDeclare},
 		{restoredPVC, (*run).restorePVC},
 		{restoredBackup, (*run).restoreBackup},
+		{refilledVolume, (*run).refillVolume},
 		{"access control switched", (*run).controlAccess},
 		{"gateway switched", (*run).switchGateway},
 		{brokenAgent, (*run).startWithoutAgent},

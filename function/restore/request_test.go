@@ -1,0 +1,67 @@
+package restore
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+)
+
+const valid = `{"id":"next","of":"apps/demo","snapshot":"latest","repositorySecret":"repository"`
+
+func begun(tb testing.TB, before *chroma.RestoreStatus, request string) Memory {
+	tb.Helper()
+	r, err := Restore{
+		Object:     metav1.ObjectMeta{Annotations: map[string]string{chroma.AnnotationRestore: request}},
+		Remembered: Memory{Status: before, NextID: "next"},
+	}.Observe(nil)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return r.Begin(Subject{Volume: Volume{UID: "pvc"}}).Memory()
+}
+
+func TestRequests(t *testing.T) {
+	for request, want := range map[string]chroma.RestorePhase{
+		valid + "}":                   chroma.RestoreChecking,
+		valid + `,"lostPVC":"pvc"}`:   chroma.RestoreFilling,
+		`{"id":"next","cancel":true}`: chroma.RestoreCancelled,
+
+		"latest": "",
+		strings.Replace(valid, "next", "used", 1) + "}": "",
+
+		`{"id":"next"}`:                      chroma.RestoreRefused,
+		valid + `,"lostPVC":"other"}`:        chroma.RestoreRefused,
+		valid + `,"existing":"overwrite"}`:   chroma.RestoreRefused,
+		valid + `,"choice":{"ids":["a"]}}`:   chroma.RestoreRefused,
+		valid + `,"ServiceAccountName":"a"}`: chroma.RestoreRefused,
+
+		valid + `,"resources":{"limits":{"cpu":"1e999999999"}}}`:                      chroma.RestoreRefused,
+		valid + `,"podMetadata":{"labels":{"app.kubernetes.io/component":"server"}}}`: chroma.RestoreRefused,
+	} {
+		var got chroma.RestorePhase
+		if status := begun(t, nil, request).Status; status != nil {
+			got = status.Phase
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", request, diff)
+		}
+	}
+}
+
+// FuzzRequest checks that only a cancellation makes a half-filled object Ready.
+func FuzzRequest(f *testing.F) {
+	f.Add(valid + `,"existing":"Keep","choice":{"tenants":["a"]}}`)
+	f.Add(`{"id":"next","cancel":1}`)
+	f.Add(`{"id":"next","cancel":true}`)
+	f.Fuzz(func(t *testing.T, text string) {
+		before := chroma.RestoreStatus{ID: "last", Phase: chroma.RestoreFailed, Data: chroma.DataPartial, Snapshot: "aaaa"}
+		request, _ := parseRequest(text)
+		if next := begun(t, &before, text); !request.Cancel && (!next.KeepsUnready() || !next.HoldsBackups()) {
+			t.Errorf("the restore is forgotten: %+v", next.Status)
+		}
+	})
+}
