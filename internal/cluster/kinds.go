@@ -26,6 +26,9 @@ func Pod() schema.GroupVersionKind { return kind("", "v1", "Pod") }
 // PersistentVolumeClaim of Kubernetes.
 func PersistentVolumeClaim() schema.GroupVersionKind { return kind("", "v1", "PersistentVolumeClaim") }
 
+// PersistentVolume kind.
+func PersistentVolume() schema.GroupVersionKind { return kind("", "v1", "PersistentVolume") }
+
 // ConfigMap of Kubernetes.
 func ConfigMap() schema.GroupVersionKind { return kind("", "v1", "ConfigMap") }
 

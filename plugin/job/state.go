@@ -105,19 +105,19 @@ func (s state) end() (End, bool) {
 	return end, done
 }
 
-func (a attempt) state() corev1.ContainerState {
-	for _, status := range a.pod.Status.ContainerStatuses {
+func (a attempt) status() corev1.ContainerStatus {
+	for _, status := range slices.Concat(a.pod.Status.ContainerStatuses, a.pod.Status.InitContainerStatuses) {
 		if status.Name == a.container {
-			return status.State
+			return status
 		}
 	}
-	return corev1.ContainerState{}
+	return corev1.ContainerStatus{}
 }
 
-func (a attempt) started() bool { return a.state().Running != nil || a.ended() != nil }
+func (a attempt) started() bool { return a.status().State.Running != nil || a.ended() != nil }
 
 // ended is nil while the container has not ended.
-func (a attempt) ended() *corev1.ContainerStateTerminated { return a.state().Terminated }
+func (a attempt) ended() *corev1.ContainerStateTerminated { return a.status().State.Terminated }
 
 // isLost says whether the Node of the Pod is lost. A Pod that was never ready shows that only by its eviction, which a
 // living kubelet would complete at once.

@@ -22,7 +22,7 @@ const progressLines, progressBytes = 10, 64 << 10
 
 // ReadProgress from the log of the agent's init container that runs now. Without one, or without a line in its log, Progress stays nil.
 func (v *View) ReadProgress(ctx context.Context, client *cluster.Client) {
-	containers := v.initContainers()
+	containers := v.InitContainers()
 	working := slices.IndexFunc(containers, func(c corev1.ContainerStatus) bool {
 		return c.State.Running != nil && (c.Name == objects.Restore || c.Name == objects.Prepare)
 	})
@@ -45,7 +45,7 @@ func (v *View) ReadProgress(ctx context.Context, client *cluster.Client) {
 
 // Prepared is what the agent in the Pod has reported before the server's start. Nil: nothing yet.
 func (v *View) Prepared() *chroma.VolumeStatus {
-	for _, container := range v.initContainers() {
+	for _, container := range v.InitContainers() {
 		status, ended := &chroma.VolumeStatus{}, container.State.Terminated
 		if container.Name == objects.Prepare && ended != nil && json.Unmarshal([]byte(ended.Message), status) == nil {
 			return status
@@ -64,7 +64,8 @@ func (v *View) CompactRequest() string {
 	return told.Compact
 }
 
-func (v *View) initContainers() []corev1.ContainerStatus {
+// InitContainers of the server's Pod.
+func (v *View) InitContainers() []corev1.ContainerStatus {
 	pod := &corev1.Pod{}
 	if v.Pod == nil || reconcile.Decode(v.Pod, pod) != nil {
 		return nil

@@ -86,6 +86,23 @@ func factsOf(v *live.View) finding.Facts {
 	return facts
 }
 
+// Paused returns the finding about a paused object, or none.
+func Paused(v *live.View) finding.Finding {
+	if pausedOne(v) == nil {
+		return finding.Finding{}
+	}
+	return finding.New(finding.Paused, factsOf(v))
+}
+
+// Stalled says why Crossplane does not reconcile an object. Empty: it does.
+func Stalled(v *live.View) string {
+	if pausedOne(v) == nil && machineryTrouble(v.Machinery) == "" &&
+		live.ConditionOf(v.Reported(), synced).Status != statusFalse {
+		return ""
+	}
+	return Of(v).Headline
+}
+
 // pausedOne is the object that Crossplane is paused for: the composite, or the claim in front of it.
 func pausedOne(v *live.View) *unstructured.Unstructured {
 	for _, object := range []*unstructured.Unstructured{v.XR, v.Object} {

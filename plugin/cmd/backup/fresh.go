@@ -9,62 +9,50 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/status"
 )
 
 // noHistory is why --at does not work.
 const noHistory = "a backup through the API has no history, and cannot restore to a second"
 
+const onlyFiles = "the backup has records, and the installed function restores only files"
+
 func isDistributed(object *unstructured.Unstructured) bool {
 	return live.Text(object, "spec", "mode") == string(chroma.ModeDistributed)
 }
 
-// hasRecords says whether a snapshot of a Chroma was made through the API. A single node can have both kinds: those from before an
-// upgrade have files. If the plugin is wrong, the agent in the new Chroma prints the command that works.
-func (o *restoreOptions) hasRecords(ctx context.Context, original *unstructured.Unstructured, snapshot string) (bool, error) {
+// checkMethod refuses what a backup of records cannot do, if the status of the original shows that method. Scripts rely
+// on the wait for such a backup. The function finds out the method itself.
+func (o *restoreOptions) checkMethod(original *unstructured.Unstructured, snapshot string) error {
+	if o.rewind != nil {
+		if isDistributed(original) {
+			return exit.Errorf(exit.Refused, "%s is distributed, and %s. Name a backup instead of --at. "+
+				"To list them: kubectl chroma backup list %s", change.Name(original), noHistory, change.Arguments(original))
+		}
+		return nil // An earlier backup with files can cover the time.
+	}
 	last := live.BackupsOf(original)
-	switch {
-	case isDistributed(original):
-		return true, nil
-	case snapshot == latest:
-		return backups.ThroughAPI(last.Complete), nil
-	case !backups.ThroughAPI(last.Complete) && !backups.ThroughAPI(last.Incomplete):
-		return false, nil
-	}
 	for _, known := range []*chroma.BackupStatus{last.Complete, last.Incomplete} {
-		if known != nil && strings.HasPrefix(known.Snapshot, snapshot) {
-			return backups.ThroughAPI(known), nil
+		if !isDistributed(original) && !backups.ThroughAPI(known) {
+			continue
+		}
+		o.Follow = true
+		if hasOlderFunction(original) && (isDistributed(original) || matches(known, snapshot)) {
+			return exit.Errorf(exit.Refused, "%s, so nothing was changed. %s", onlyFiles, upgradeFunction)
 		}
 	}
-	if o.Dry() || last.Spec == nil {
-		return false, nil
-	}
-	v, err := live.Basis(ctx, o.Cluster, original, o.Now())
-	if err != nil {
-		return false, err
-	}
-	all, err := snapshotsOf(ctx, &o.Options, v, o.Timeout)
-	if err != nil {
-		return false, fmt.Errorf("cannot find out how the backup %s was made: %w", snapshot, err)
-	}
-	for _, one := range all {
-		if strings.HasPrefix(one.Snapshot, snapshot) {
-			return backups.ThroughAPI(&one), nil
-		}
-	}
-	return false, nil
+	return nil
 }
 
-// fresh creates an empty single-node Chroma, and loads a backup of the original into it.
-func (o *restoreOptions) fresh(object, original *unstructured.Unstructured, snapshot string) (change.Action, error) {
-	if !snapshotPattern.MatchString(snapshot) {
-		return change.Action{}, exit.Errorf(exit.Usage, "%q is neither latest nor the ID of a backup, which has at least 4 hexadecimal characters", snapshot)
-	}
+// singleNodeLike returns the spec of a single node for the backup of a Chroma of any mode.
+func singleNodeLike(original *unstructured.Unstructured) map[string]any {
 	spec := settingsOf(original)
 	if isDistributed(original) {
 		access, protected := spec["access"]
@@ -73,37 +61,55 @@ func (o *restoreOptions) fresh(object, original *unstructured.Unstructured, snap
 			spec["access"] = access
 		}
 	}
-	object.Object["spec"] = spec
-	unstructured.RemoveNestedField(spec, "storage", "source")
-	o.setImage(object, original)
-	size := cmp.Or(o.size, live.Text(object, "spec", "storage", "size"), sizeFor(live.BackupsOf(original).Complete))
-	_ = unstructured.SetNestedField(spec, size, "storage", "size") // storage is a map.
-	l := load{restoreOptions: o, snapshot: snapshot, from: backups.OwnerOf(original), original: original, began: o.Now()}
-	o.Follow = false // The load waits.
-	return change.Action{
-		Notes:       accessNotes(object, original),
-		Explanation: fmt.Sprintf("The backup has records. So a Job writes them into %s, as soon as its server is ready.", change.Name(object)),
-		Write: func(ctx context.Context) error {
-			if err := o.Create(ctx, object); err != nil || o.Dry() {
-				return err
-			}
-			if err := l.run(ctx, object); err != nil {
-				return fmt.Errorf("%w\n%s exists, but can lack records. If no Job runs, continue with: %s", err, change.Name(object), l.again(object))
-			}
-			return nil
-		},
-	}, nil
+	return spec
 }
 
-// again is the command that continues a load.
-func (l load) again(into *unstructured.Unstructured) string {
-	command := fmt.Sprintf("kubectl chroma restore %s --of %s --into %s -n %s", l.snapshot, l.from.Name, into.GetName(), into.GetNamespace())
-	for _, flag := range [][2]string{{"--secret", l.secret}, {"--service-account", l.account}, {"--agent-image", l.agentImage}} {
-		if flag[1] != "" {
-			command += " " + flag[0] + " " + flag[1]
+// awaitSource lets the wait of an action end with the result of the restore in the new Chroma.
+func (o *restoreOptions) awaitSource(ctx context.Context, action *change.Action) {
+	f := o.newFollower(chroma.RestoreFromSource)
+	f.earlier = 0
+	action.Failure = func(v *live.View) error {
+		if err := o.fillingFailure(v); err != nil {
+			return err
 		}
+		if v.Restore() == nil { // An older function restores files without this status.
+			if ended := protocol.Terminated(fillingOf(v)); ended != nil && ended.ExitCode == 0 {
+				f.result = cmp.Or(f.result, ended.Message) // After a reboot, it only says that the volume has data.
+			}
+			f.result = cmp.Or(f.result, v.Chroma.Status.Restored)
+			return nil
+		}
+		state, done, err := f.look(ctx, v)
+		if err == nil && !done {
+			return status.Pending(state)
+		}
+		return err
 	}
-	return command
+	action.Result = func(waited error) error {
+		if waited == nil && f.result != "" {
+			fmt.Fprintf(o.Streams.Out, "\n%s\n", f.result)
+		}
+		return waited
+	}
+}
+
+// fillingFailure returns an error if the init container is unlikely to succeed.
+func (o *restoreOptions) fillingFailure(v *live.View) error {
+	container := fillingOf(v)
+	switch ended := protocol.Terminated(container); {
+	case ended == nil || ended.ExitCode == 0:
+	case hasOlderFunction(v.Reported()) && strings.Contains(ended.Message, "was made through the API"):
+		return exit.Errorf(exit.Refused, "%s. %s\nThen delete the empty Chroma, and run the command again: %s",
+			onlyFiles, upgradeFunction, deleteCommand(v))
+	case o.rewind != nil && ended.Message != "", container.RestartCount >= toleratedFailures:
+		return exit.Errorf(exit.Unhealthy, "the restore failed, and Kubernetes repeats it: %s. To give it up: %s",
+			strings.TrimSuffix(cmp.Or(ended.Message, ended.Reason), "."), deleteCommand(v))
+	}
+	return nil
+}
+
+func deleteCommand(v *live.View) string {
+	return fmt.Sprintf("kubectl delete -n %s chroma/%s pvc/%s", v.Namespace(), v.Name(), chroma.PVCName(v.Name()))
 }
 
 // sizeFor the volume of a backup, which can be nil. A single node has each record in its log, and again in its tables or its index.

@@ -1,206 +1,182 @@
 package backup
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"regexp"
 	"strings"
-	"time"
-
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/util/validation"
-	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/function/workload"
-	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/exit"
-	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
-	"github.com/function-chroma/function-chroma/plugin/live/target"
 	"github.com/function-chroma/function-chroma/plugin/status"
 )
 
-var snapshotPattern = regexp.MustCompile(`^(latest|[0-9a-f]{4,64})$`)
-
-// A load is the restore of a backup through the API of a running server.
-type load struct {
-	*restoreOptions
-
-	snapshot string
-	from     backups.Owner
-	// original has the backups. Nil: it is gone, or in another namespace.
-	original *unstructured.Unstructured
-	// began is when the user asked, which gives latest its meaning.
-	began time.Time
-}
-
-// restoreInto an object that exists. The agent refuses it unless it is empty.
+// restoreInto asks the function for a restore into an object that exists, and follows it.
 func (o *restoreOptions) restoreInto(ctx context.Context, snapshot string) error {
-	if !snapshotPattern.MatchString(snapshot) {
-		return exit.Errorf(exit.Usage, "%q is neither latest nor the ID of a backup, which has at least 4 hexadecimal characters", snapshot)
-	}
 	if err := o.choice.Validate(); err != nil {
 		return err
 	}
+	o.Follow = false // The action itself waits.
+	return o.Run(ctx, func(ctx context.Context) (change.Action, error) {
+		v, err := o.readTarget(ctx)
+		switch {
+		case err != nil:
+			return change.Action{}, err
+		case o.cancel:
+			return o.decideCancel(v), nil
+		}
+		return o.decideInto(ctx, v, snapshot)
+	})
+}
+
+// readTarget returns the object in --into as soon as it can take a request.
+func (o *restoreOptions) readTarget(ctx context.Context) (*live.View, error) {
 	client, v, err := live.Either(ctx, o.Factory, o.into)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	o.Cluster = client
-	l := load{restoreOptions: o, snapshot: snapshot, began: o.Now()}
-	if l.from, err = o.ownerFor(ctx, backups.OwnerOf(v.Object)); err != nil {
-		return err
+	if err := obstacle(v); err != nil || v.NextRestoreID() != "" || o.Dry() {
+		return v, err
 	}
-	if l.from.Namespace == v.Namespace() {
-		if l.original, err = client.Find(ctx, l.from.Kind, l.from.Namespace, l.from.Name); err != nil {
-			return err
-		}
-	}
-	switch {
-	case v.SingleNode() && v.Chroma.Spec.Hibernate:
-		return exit.Errorf(exit.Refused, "the server of %s is stopped, and the restore writes to it. To start the server: kubectl chroma wake %s", change.Name(v.Object), change.Arguments(v.Object))
-	case len(v.RemoteValds()) > 0:
-		return exit.Errorf(exit.Refused, "%s delivers its Vald through Objects, so no Job here can reach it. Restore into a ValdOperatorRelease with the delivery Local", change.Name(v.Object))
-	}
-	return l.run(ctx, v.Object)
-}
-
-// ownerFor a target is the object in --of, which has the kind of the target. Without a namespace, it has that of the target if it
-// exists there. Otherwise the agent looks for the name in all namespaces.
-func (o *restoreOptions) ownerFor(ctx context.Context, into backups.Owner) (backups.Owner, error) {
-	from := backups.Owner{Kind: into.Kind, Name: cmp.Or(o.of, into.Name)}
-	if name, err := target.Vald(from.Name); err == nil {
-		if !into.IsVald() {
-			return from, exit.Errorf(exit.Usage, "--of %s has only vectors, which restore into a ValdOperatorRelease: use --into vor/NAME", o.of)
-		}
-		from.Name = name
-	}
-	if namespace, name, qualified := strings.Cut(from.Name, "/"); qualified {
-		from.Namespace, from.Name = namespace, name
-	}
-	if len(validation.IsDNS1123Subdomain(from.Name)) > 0 || strings.HasPrefix(o.of, "/") {
-		return from, exit.Errorf(exit.Usage, "--of must be NAME or NAMESPACE/NAME, not %q", o.of)
-	}
-	if from.Namespace != "" {
-		return from, nil
-	}
-	found, err := o.Cluster.Find(ctx, from.Kind, into.Namespace, from.Name)
-	// An object that was created again in another namespace has no backups under its own name yet.
-	if last := live.BackupsOf(found); found != nil && (from.Name != into.Name || last.Complete != nil || last.Incomplete != nil) {
-		from.Namespace = into.Namespace
-	}
-	return from, err
-}
-
-// ready waits until the target serves with its latest spec. Only a Vald has agents.
-func (l load) ready(ctx context.Context, into *unstructured.Unstructured) (v *live.View, vald agents, err error) {
-	err = l.Watch(ctx, l.Timeout, change.Name(into), func(ctx context.Context) (string, bool, error) {
-		object, err := l.Cluster.Get(ctx, into.GroupVersionKind(), into.GetNamespace(), into.GetName())
-		if err == nil {
-			v, err = live.Basis(ctx, l.Cluster, object, l.Now())
-		}
-		if err != nil {
-			return "", false, err
-		}
-		switch ready := live.ConditionOf(object, string(finding.ServerReady)); {
-		case l.Dry():
-		case ready.Status != "True":
-			return strings.TrimSpace("waiting until " + change.Name(into) + " serves. " + ready.Message), false, nil
-		case v.CompositeError() == nil && status.Behind(v):
-			return "waiting until Crossplane has reconciled " + change.Name(into), false, nil
-		}
-		if v.Chroma == nil {
-			vald, err = agentsOf(ctx, l.Cluster, v)
-		}
-		return "waiting until all agents are updated", err == nil && (!vald.rolling || l.Dry()), err
+	err = o.watch(ctx, v, change.Name(v.Object), func(_ context.Context, now *live.View) (string, bool, error) {
+		v = now
+		return "waiting until Crossplane has reconciled " + change.Name(v.Object), v.NextRestoreID() != "", obstacle(v)
 	})
-	return v, vald, err
+	return v, err
 }
 
-// run the Job as soon as the target is ready, and wait for its end.
-func (l load) run(ctx context.Context, into *unstructured.Unstructured) error {
-	v, vald, err := l.ready(ctx, into)
-	if err != nil {
-		return err
+// obstacle says why the function would not run a restore.
+func obstacle(v *live.View) error {
+	name := change.Name(v.Object)
+	switch paused := status.Paused(v); {
+	case v.Object.GetDeletionTimestamp() != nil:
+		return exit.Errorf(exit.Refused, "%s is being deleted. Create it again when it is gone", name)
+	case !paused.None():
+		return exit.Errorf(exit.Refused, "cannot restore into %s. %s", name, paused.Message())
+	case hasOlderFunction(v.Reported()):
+		return exit.Errorf(exit.Refused, "the function or the definition of %s is too old to run a restore, "+
+			"so nothing was changed. %s", name, upgradeFunction)
+	case v.SingleNode() && v.Chroma.Spec.Hibernate:
+		return exit.Errorf(exit.Refused, "the server of %s is stopped, and the restore writes to it. "+
+			"To start the server: kubectl chroma wake %s", name, change.Arguments(v.Object))
+	case len(v.RemoteValds()) > 0:
+		return exit.Errorf(exit.Refused, "%s delivers its Vald through Objects, so no Pod here can reach it. "+
+			"Restore into a ValdOperatorRelease with the delivery Local", name)
 	}
-	v.ReadFrontend(ctx, l.Cluster)
-	object, err := l.job(ctx, v, vald)
+	return nil
+}
+
+func (o *restoreOptions) decideInto(ctx context.Context, v *live.View, snapshot string) (change.Action, error) {
+	action, name, current := change.Action{UID: v.Object.GetUID()}, change.Name(v.Object), currentRequest(v)
+	request, err := o.requestFor(ctx, v, snapshot)
 	if err != nil {
-		return err
+		return action, err
 	}
-	end, _, err := job.Run(ctx, &l.Options, l.Streams.Out, object, chroma.ComponentBackup)
+	lost, err := o.lostVolume(ctx, v)
+	if err != nil {
+		return action, err
+	}
+	if fills := lost != nil || isFilling(v); fills && !isWhole(request) {
+		return action, exit.Errorf(exit.Refused, "%s needs a whole backup for its new volume. "+
+			"Omit --only-missing, --overwrite, and the flags that choose or rename", name)
+	}
+	if request, action.Explanation, err = o.forNewVolume(ctx, v, lost, request); err != nil {
+		return action, err
+	}
+	isSent := current.ID != "" && isSame(current, request)
 	switch {
-	case err != nil || l.Dry():
-		return err
-	case end.Code == exit.Refused:
-		return exit.Errorf(exit.Refused, "the restore was refused: %s", end.Message)
-	case end.UnknownFlag:
-		return errors.New("nothing was restored, because the agent of the Job is too old. Upgrade function-chroma")
-	case !end.Succeeded:
-		return exit.Errorf(exit.Unhealthy, "the restore failed: %s", end.Message)
+	case isSent:
+		request, action.Notes = current, []string{"this restore runs already"}
+	case current.ID != "":
+		action.Question = fmt.Sprintf("Stop the running restore (%s) of %s, and start this one? "+
+			"The records that it has written stay.", current.ID, name)
 	}
-	if v.Chroma == nil {
-		if err := vald.confirm(ctx, l.Cluster, v); err != nil {
+	switch {
+	case lost != nil && (!isSent || lost.hasPVC()):
+		action.Question += fmt.Sprintf(" Fill a new volume of %s from this backup?", name)
+	case o.overwrite && !isSent:
+		action.Question += fmt.Sprintf(" Overwrite the records of %s that differ from the backup? "+
+			"Their later changes are lost.", name)
+	}
+	action.Question = strings.TrimSpace(action.Question)
+	action.Write = func(ctx context.Context) error { return o.runInto(ctx, v, lost, request, isSent) }
+	return action, nil
+}
+
+// runInto has an order in which the same command can continue after each step. The lost volume can be nil.
+func (o *restoreOptions) runInto(
+	ctx context.Context, v *live.View, lost *lostVolume, request chroma.RestoreRequest, isSent bool,
+) error {
+	if err := o.retain(ctx, lost); err != nil {
+		return err
+	}
+	if !isSent {
+		o.warnOfPolicies(ctx, v, request)
+		if err := o.send(ctx, v, request); err != nil {
 			return err
 		}
 	}
-	_, err = fmt.Fprintln(l.Streams.Out, end.Message)
-	return err
+	if err := o.awaitAcceptance(ctx, v, request); err != nil {
+		return err
+	}
+	if err := o.release(ctx, v, lost); err != nil || o.Dry() {
+		return err
+	}
+	return o.follow(ctx, v, request.ID)
 }
 
-func (l load) job(ctx context.Context, v *live.View, vald agents) (*unstructured.Unstructured, error) {
-	agent, err := job.FindAgent(ctx, l.Cluster, l.agentImage, v)
-	if err != nil {
-		return nil, err
+func (o *restoreOptions) decideCancel(v *live.View) change.Action {
+	action, name, last := change.Action{UID: v.Object.GetUID()}, change.Name(v.Object), v.Restore()
+	switch {
+	case last.LacksData():
+		action.Explanation = fmt.Sprintf("The restore (%s) is not complete, so %s is empty or lacks records. "+
+			"It then serves and backs up the data that it has, and that backup becomes the latest one.", last.ID, name)
+		action.Question = "Cancel the restore?"
+	case v.PendingRestore() == nil && !last.Runs() && (last == nil || last.Phase != chroma.RestoreFailed):
+		return change.Action{Explanation: name + " has no restore to cancel."}
 	}
+	request := chroma.RestoreRequest{ID: v.NextRestoreID(), Cancel: true}
+	action.Write = func(ctx context.Context) error {
+		if err := o.send(ctx, v, request); err != nil {
+			return err
+		}
+		return o.awaitAcceptance(ctx, v, request)
+	}
+	action.Next = "kubectl chroma status " + backups.OwnerOf(v.Object).Arguments()
+	return action
+}
+
+// podFor a request has the labels and the identity of the function's Pod.
+func podFor(v *live.View, request chroma.RestoreRequest) *job.Transfer {
 	t := job.NewTransfer(chroma.ComponentBackup)
-	t.Namespace, t.Name, t.Agent = v.Namespace(), chroma.CronJobName(v.Name(), "-restore"), agent
-	// The identity belongs to the repository, so both come from the same spec.
-	t.Settings = ptr.Deref(cmp.Or(live.BackupsOf(l.original).Spec, live.BackupsOf(v.Object).Spec), chroma.Backup{})
-	t.Settings.ServiceAccountName = cmp.Or(chroma.ServiceAccountName(l.account), t.Settings.ServiceAccountName)
-	secret := cmp.Or(l.secret, t.Settings.RepositorySecret.Name, l.from.CronJob())
-	backup.WithRepository(t.Container, secret)
-	t.Pod.WithVolumes(backup.RepositoryVolume(secret))
-	command := &arguments.Import{
-		Choice: l.choice.Choice, Folder: workload.JobFolder, Of: l.from.Host(), Snapshot: l.snapshot, Before: l.before(),
-	}
+	t.Namespace, t.Labels = v.Namespace(), workload.ValdLabels(v.Name(), chroma.ComponentTransfer)
 	if v.Chroma != nil {
 		t.Labels, t.Nodes = workload.ComponentLabels(v.Name(), chroma.ComponentTransfer), workload.NodesOf(v.Chroma.Spec)
-		command.Chroma = t.Reach("", v.Chroma)
-		t.WarnOfPolicies(ctx, l.Cluster, l.Streams.ErrOut, command.Chroma.Server)
-		return t.Object(command, l.Now()), nil
 	}
-	t.Labels = workload.ValdLabels(v.Name(), chroma.ComponentTransfer)
-	t.Nodes.NodeSelector, t.Nodes.Tolerations = vald.values.GatewayNodes()
-	if command.Vald, err = vald.addresses(v); err != nil {
-		return nil, err
-	}
-	if vald.values.Admits(v.Name()) {
-		oneAgent := command.Vald.Agents[:min(1, len(command.Vald.Agents))]
-		t.WarnOfPolicies(ctx, l.Cluster, l.Streams.ErrOut, append([]string{command.Vald.Gateway}, oneAgent...)...)
-	} else { // Helm would undo an edit of these policies.
-		fmt.Fprintln(l.Streams.ErrOut, "Warning: the NetworkPolicies of Vald's chart may keep out the Job. "+
-			"If a change is held, revert it. Otherwise upgrade the function: kubectl chroma install --apply")
-	}
-	return t.Object(command, l.Now()), nil
+	t.Settings.ServiceAccountName, t.Settings.PodMetadata = request.ServiceAccountName, request.PodMetadata
+	t.Settings.Resources = request.Resources
+	return t
 }
 
-// before keeps a retry of the Job on the same snapshot, also if a backup is saved meanwhile. The user's clock can be behind that of
-// the last backup.
-func (l load) before() *time.Time {
-	if l.snapshot != latest {
-		return nil
+// warnOfPolicies that can keep the Pod of the restore from the server.
+func (o *restoreOptions) warnOfPolicies(ctx context.Context, v *live.View, request chroma.RestoreRequest) {
+	if v.Chroma != nil {
+		podFor(v, request).WarnOfPolicies(ctx, o.Cluster, o.Streams.ErrOut, job.Endpoint(v.Chroma))
+		return
 	}
-	now := l.began
-	if last := live.BackupsOf(l.original).Complete; last != nil && last.Time.After(now) {
-		now = last.Time.Time
+	vald, _ := v.LocalVald(ctx, o.Cluster) // The error is about its Pods.
+	if vald == nil {
+		return
 	}
-	return new(now.Truncate(time.Second).Add(time.Second))
+	if !vald.Values.Admits(v.Name()) { // Helm would undo an edit of these policies.
+		fmt.Fprintln(o.Streams.ErrOut, "Warning: the NetworkPolicies of Vald's chart may keep out the restore. "+
+			"If a change is held, revert it.")
+	} else if at, err := vald.Values.Addresses(v.Namespace(), 1); err == nil { // The function reports the error.
+		podFor(v, request).WarnOfPolicies(ctx, o.Cluster, o.Streams.ErrOut, append([]string{at.Gateway}, at.Agents...)...)
+	}
 }

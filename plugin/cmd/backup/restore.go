@@ -24,8 +24,11 @@ import (
 
 type restoreOptions struct {
 	change.Options
-	name, into, of, secret, account, size, at, image, agentImage string
-	choice                                                       job.Choice
+	name, into, of, secret, account, size, at, image string
+	onlyMissing, overwrite, cancel                   bool
+	choice                                           job.Choice
+	// chosen is the backup for a new volume. It is nil until the backups were listed.
+	chosen *chroma.BackupStatus
 	// rewind is nil without --at.
 	rewind *rewind
 }
@@ -34,10 +37,10 @@ type restoreOptions struct {
 func NewRestore(f factory.Factory) *cobra.Command {
 	o := &restoreOptions{Options: change.Options{Factory: f}}
 	command := &cobra.Command{
-		Use:   "restore {SNAPSHOT | --at TIME} {--name|--into} NAME",
-		Short: "Restore a backup as a new Chroma, or into an empty Chroma or Vald",
-		Long: `Restore a backup as a new Chroma, or into an empty Chroma or Vald. Existing data is never overwritten. Without
---of, the backup is one of an object with the name in --name or --into.
+		Use:   "restore {SNAPSHOT | --at TIME | --cancel} {--name|--into} NAME",
+		Short: "Restore a backup as a new Chroma, or into a Chroma or Vald",
+		Long: `Restore a backup as a new single-node Chroma, or into a Chroma or Vald. The function runs the restore, so it
+goes on if you leave. Without --of, the backup is one of an object with the name in --name or --into.
 
 If the Chroma of the backup is still in the namespace, the new Chroma gets its settings, except for
 spec.service and spec.backup, and both accept the same tokens. The restore has the ServiceAccount, the labels
@@ -49,26 +52,30 @@ the last backup, the command backs up the running Chroma first. It never restore
 To go back after an upgrade, name a backup from before the upgrade, and the old version with --image. A version
 alone keeps the repository of the image.
 
-With --wait, the command shows how far the agent is with the download and with each index. With --at, it then
-names the collections that the new Chroma lacks.
+With --wait, the command shows the progress, and ends with the result when the new Chroma is ready.
 
 A backup with the method API has records instead of files: that of a distributed Chroma, of a Vald, or of a
-single node with an unknown data format. A Job writes them to a running server, and the command waits for its
-end. Such a backup cannot restore to a second.
+single node with an unknown data format. It cannot restore to a second. If the original shows this method, the
+command waits without --wait. Of a distributed Chroma, the new Chroma gets only spec.access and the placement.
 
---into takes an empty Chroma of any mode, or a ValdOperatorRelease as vor/NAME. Vald has indexed and saved the
-vectors when the command ends. Run the command again to continue a restore that has failed. It restores all that
-the target can hold, and names the rest. It can choose and rename collections, with the flags of copy.
+--into takes a Chroma of any mode, or a ValdOperatorRelease as vor/NAME, and always waits. It refuses a target
+with other records, unless you add --only-missing or --overwrite. It deletes no record. It can choose and rename
+collections, with the flags of copy. Run the command again to follow a restore, or to continue a failed one.
 
---name creates a single-node Chroma for such a backup. Of a distributed Chroma, it gets only spec.access. If the
-Chroma of the backup is gone, create an empty one, and use --into.`,
+If the PVC of a single node is lost, or the Node of its volume is gone, --into fills a new volume. It first says
+which writes are lost, and asks. It deletes the old PVC, but keeps its PersistentVolume.
+
+--cancel ends a restore. The object then serves and backs up the data that it has.`,
 		Example: `  kubectl chroma restore latest --of demo --name demo-copy --wait
   kubectl chroma restore --of demo --at 2025-12-18T09:41:07Z --name good --wait
   kubectl chroma restore 1a2b3c4d --of demo --name before --image 1.4.1
-  kubectl chroma restore latest --into vor/demo
+  kubectl chroma restore latest --into vor/demo --only-missing
   # After the namespace was lost. Create the Secret demo-backup first.
   kubectl chroma restore latest --of apps/demo --name demo -n new`,
 		Args: func(command *cobra.Command, args []string) error {
+			if o.cancel {
+				return factory.Arguments(0, 0, "no snapshot with --cancel")(command, args)
+			}
 			if len(args) == 0 && command.Flags().Changed("at") {
 				return nil
 			}
@@ -84,6 +91,12 @@ Chroma of the backup is gone, create an empty one, and use --into.`,
 			if len(args) > 0 {
 				snapshot = args[0]
 			}
+			if err := checkSnapshot(snapshot); err != nil {
+				return err
+			}
+			if command.Flags().Changed("agent-image") {
+				fmt.Fprintln(o.Streams.ErrOut, "note: --agent-image has no effect, because the function runs the restore")
+			}
 			if command.Flags().Changed("into") {
 				if command.Flags().Changed("at") {
 					return exit.Errorf(exit.Usage, "--at does not work with --into: %s", noHistory)
@@ -96,44 +109,53 @@ Chroma of the backup is gone, create an empty one, and use --into.`,
 			return o.restore(command.Context(), snapshot)
 		},
 	}
+	o.addFlags(command)
+	return command
+}
+
+func (o *restoreOptions) addFlags(command *cobra.Command) {
 	flags := command.Flags()
 	flags.StringVar(&o.name, "name", "", "`name` of the new Chroma")
-	flags.StringVar(&o.into, "into", "", "`name` of an empty Chroma, or vor/NAME")
+	flags.StringVar(&o.into, "into", "", "`name` of an existing Chroma, or vor/NAME")
 	flags.StringVar(&o.of, "of", "", "`object` of the backup, as [NAMESPACE/]NAME")
 	flags.StringVar(&o.at, "at", "", "`time` to go back to, or how long ago, like 10m")
 	flags.StringVar(&o.secret, "secret", "", "`Secret` of the repository (default NAME-backup)")
 	flags.StringVar(&o.account, "service-account", "", "`name` of the ServiceAccount for the restore")
 	flags.StringVar(&o.size, "size", "", "`size` of the new volume, like 10Gi")
 	flags.StringVar(&o.image, "image", "", "`image` of the new Chroma, or only its version")
-	flags.StringVar(&o.agentImage, "agent-image", "", job.ImageUsage)
+	flags.String("agent-image", "", "has no effect")
+	_ = flags.MarkHidden("agent-image") // The flag exists.
+	flags.BoolVar(&o.onlyMissing, "only-missing", false, "write only the records that the target lacks")
+	flags.BoolVar(&o.overwrite, "overwrite", false, "also overwrite records that differ")
+	flags.BoolVar(&o.cancel, "cancel", false, "end the restore of the object in --into")
+	command.MarkFlagsMutuallyExclusive("name", "only-missing", "overwrite", "cancel")
+	for _, name := range []string{"of", "secret", "service-account"} {
+		command.MarkFlagsMutuallyExclusive("cancel", name)
+	}
 	command.MarkFlagsOneRequired("name", "into")
 	command.MarkFlagsMutuallyExclusive("name", "into")
 	command.MarkFlagsMutuallyExclusive("size", "into")
 	command.MarkFlagsMutuallyExclusive("image", "into")
 	for _, name := range o.choice.AddFlags(flags, "restore") {
 		command.MarkFlagsMutuallyExclusive("name", name)
+		command.MarkFlagsMutuallyExclusive("cancel", name)
 	}
 	o.AddFollowFlags(flags)
 	o.AddFlags(flags)
-	return command
 }
 
 func (o *restoreOptions) restore(ctx context.Context, snapshot string) error {
 	return o.Run(ctx, func(ctx context.Context) (change.Action, error) { return o.decide(ctx, snapshot) })
 }
 
-// restoreAt restores to the time in --at, and ends with the result of the agent.
+// restoreAt restores to the time in --at.
 func (o *restoreOptions) restoreAt(ctx context.Context, snapshot string) error {
 	at, err := parseMoment(o.at, o.Now())
 	if err != nil {
 		return err
 	}
 	o.rewind = &rewind{Options: &o.Options, at: at, snapshot: snapshot}
-	err = o.restore(ctx, snapshot)
-	if o.rewind.result != "" {
-		fmt.Fprintf(o.Streams.Out, "\n%s\n", o.rewind.result)
-	}
-	return err
+	return o.restore(ctx, snapshot)
 }
 
 func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Action, error) {
@@ -152,14 +174,8 @@ func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Ac
 	}
 	object := named(cluster.Chroma(), o.name)
 	object.SetNamespace(namespace)
-	for _, taken := range []*unstructured.Unstructured{named(cluster.Chroma(), o.name), named(cluster.PersistentVolumeClaim(), chroma.PVCName(o.name))} {
-		found, err := client.Find(ctx, taken.GroupVersionKind(), namespace, taken.GetName())
-		if err != nil {
-			return change.Action{}, err
-		}
-		if found != nil {
-			return change.Action{}, exit.Errorf(exit.Refused, "%s %s exists, and a backup is never restored over existing data: choose another name with --name", taken.GetKind(), taken.GetName())
-		}
+	if err := o.checkName(ctx, namespace, snapshot); err != nil {
+		return change.Action{}, err
 	}
 	source := map[string]any{}
 	var original *unstructured.Unstructured
@@ -169,10 +185,10 @@ func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Ac
 		}
 	}
 	if original != nil {
-		if action, decided, err := o.decideForRecords(ctx, object, original, snapshot); decided {
-			return action, err
+		if err := o.checkMethod(original, snapshot); err != nil {
+			return change.Action{}, err
 		}
-		of, object.Object["spec"] = from+"/"+name, settingsOf(original)
+		of, object.Object["spec"] = from+"/"+name, singleNodeLike(original)
 		o.secret = cmp.Or(o.secret, live.Text(original, "spec", "backup", "repositorySecret", "name"))
 		source = identityOf(original)
 	}
@@ -187,15 +203,40 @@ func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Ac
 		return change.Action{}, fmt.Errorf("cannot create the Chroma: %w", err)
 	}
 	o.setImage(object, original)
-	size := cmp.Or(o.size, live.Text(object, "spec", "storage", "size"), "10Gi")
+	size := cmp.Or(o.size, live.Text(object, "spec", "storage", "size"), sizeFor(live.BackupsOf(original).Complete))
 	_ = unstructured.SetNestedField(object.Object, size, "spec", "storage", "size") // storage is a map.
 	action := change.Action{Chroma: object, Write: func(ctx context.Context) error { return o.Create(ctx, object) }}
 	if o.rewind != nil {
 		o.rewind.namespace, o.rewind.name, o.rewind.object = from, name, object
 		action = o.rewind.action()
 	}
+	o.awaitSource(ctx, &action)
 	action.Notes = append(action.Notes, accessNotes(object, original)...)
 	return action, nil
+}
+
+// checkName refuses the name of a Chroma or a PVC that exists.
+func (o *restoreOptions) checkName(ctx context.Context, namespace, snapshot string) error {
+	into := fmt.Sprintf(", or restore into this Chroma: kubectl chroma restore %s --into %s -n %s",
+		snapshot, o.name, namespace)
+	for _, flag := range [][2]string{{"--of", o.of}, {"--secret", o.secret}, {"--service-account", o.account}} {
+		if flag[1] != "" {
+			into += " " + flag[0] + " " + flag[1]
+		}
+	}
+	if o.rewind != nil {
+		into = ""
+	}
+	found, err := o.Cluster.Find(ctx, cluster.Chroma(), namespace, o.name)
+	if err == nil && found == nil {
+		into = ""
+		found, err = o.Cluster.Find(ctx, cluster.PersistentVolumeClaim(), namespace, chroma.PVCName(o.name))
+	}
+	if found == nil {
+		return err
+	}
+	return exit.Errorf(exit.Refused, "%s %s exists, and --name never restores over existing data: choose another name%s",
+		found.GetKind(), found.GetName(), into)
 }
 
 // setImage of the new Chroma, if the flag has one. The original can be nil.
@@ -211,22 +252,6 @@ func (o *restoreOptions) setImage(object, original *unstructured.Unstructured) {
 	if after, _ := image.Parse(wanted); after.Repository != before.Repository {
 		unstructured.RemoveNestedField(object.Object, "spec", "product")
 	}
-}
-
-// decideForRecords decides only if the backup was made through the API, or if that cannot be found out.
-func (o *restoreOptions) decideForRecords(ctx context.Context, object, original *unstructured.Unstructured, snapshot string) (action change.Action, decided bool, err error) {
-	if o.rewind != nil {
-		if isDistributed(original) {
-			return action, true, exit.Errorf(exit.Refused, "%s is distributed, and %s. Name a backup instead of --at. To list them: kubectl chroma backup list %s",
-				change.Name(original), noHistory, change.Arguments(original))
-		}
-		return action, false, nil // An earlier backup with files can cover the time.
-	}
-	records, err := o.hasRecords(ctx, original, snapshot)
-	if err == nil && records {
-		action, err = o.fresh(object, original, snapshot)
-	}
-	return action, records || err != nil, err
 }
 
 func named(kind schema.GroupVersionKind, name string) *unstructured.Unstructured {

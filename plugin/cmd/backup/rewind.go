@@ -13,10 +13,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/coverage"
@@ -37,13 +35,11 @@ type rewind struct {
 	namespace, name string
 	// object is the new Chroma.
 	object *unstructured.Unstructured
-	// result of the agent, once the restore has succeeded.
-	result string
 }
 
 func (r *rewind) action() change.Action {
 	action := change.Action{
-		Chroma: r.object, Failure: r.failure,
+		Chroma:      r.object,
 		Explanation: fmt.Sprintf("The new Chroma gets the records of %s as they were at %s.", r.name, coverage.Text(r.at)),
 		Write: func(ctx context.Context) error {
 			if err := r.validate(ctx); err != nil {
@@ -163,25 +159,6 @@ func (r *rewind) backUp(ctx context.Context, v *live.View) (*chroma.BackupStatus
 		}
 	}
 	return backups.Run(ctx, r.Options, v, job, r.Timeout)
-}
-
-// failure of the restore in the new Chroma. It also notes the result.
-func (r *rewind) failure(v *live.View) error {
-	pod := corev1.Pod{}
-	if v.Pod == nil || runtime.DefaultUnstructuredConverter.FromUnstructured(v.Pod.Object, &pod) != nil {
-		return nil
-	}
-	for _, container := range pod.Status.InitContainerStatuses {
-		switch ended := protocol.Terminated(container); {
-		case container.Name != objects.Restore || ended == nil || ended.Message == "":
-		case ended.ExitCode != 0:
-			return exit.Errorf(exit.Unhealthy, "the restore failed, and Kubernetes repeats it: %s. To give it up: kubectl delete -n %s chroma/%s pvc/%s",
-				strings.TrimSuffix(ended.Message, "."), v.Namespace(), v.Name(), chroma.PVCName(v.Name()))
-		case r.result == "": // After a reboot, the container only says that the volume has data.
-			r.result = ended.Message
-		}
-	}
-	return nil
 }
 
 func (r *rewind) notef(format string, arguments ...any) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
@@ -70,6 +71,13 @@ func snapshotsOf(ctx context.Context, o *change.Options, v *live.View, timeout t
 		})
 		job.Spec.Template.Spec.Containers[0].Args = arguments.Write(&arguments.Snapshots{Of: backups.OwnerOf(v.Object).Host()})
 	})
+	return runListing(ctx, o, object, timeout)
+}
+
+// runListing runs a Job that prints the backups.
+func runListing(
+	ctx context.Context, o *change.Options, object *unstructured.Unstructured, timeout time.Duration,
+) ([]chroma.BackupStatus, error) {
 	if err := job.CreateBrief(ctx, o.Cluster, object); err != nil {
 		return nil, err
 	}

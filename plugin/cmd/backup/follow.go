@@ -1,0 +1,158 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+
+	corev1 "k8s.io/api/core/v1"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/plugin/change"
+	"github.com/function-chroma/function-chroma/plugin/job"
+	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/status"
+)
+
+// toleratedFailures is how often a restore that is retried without end can fail before the command ends.
+const toleratedFailures = 2
+
+// watch an object until a look at it is done or fails.
+func (o *restoreOptions) watch(
+	ctx context.Context, v *live.View, what string, look func(context.Context, *live.View) (string, bool, error),
+) error {
+	return o.Watch(ctx, o.Timeout, what, func(ctx context.Context) (string, bool, error) {
+		now, err := o.reread(ctx, v)
+		if err != nil {
+			return "", false, err
+		}
+		state, done, err := look(ctx, now)
+		return state, done && err == nil, err
+	})
+}
+
+func (o *restoreOptions) reread(ctx context.Context, v *live.View) (*live.View, error) {
+	object, err := o.Cluster.Get(ctx, v.Object.GroupVersionKind(), v.Namespace(), v.Name())
+	if err != nil {
+		return nil, err
+	}
+	if object.GetUID() != v.Object.GetUID() {
+		return nil, exit.Errorf(exit.Unhealthy, "%s was deleted and created again. %s", change.Name(object), seeStatus(v))
+	}
+	now, err := live.Basis(ctx, o.Cluster, object, o.Now())
+	if err == nil && v.IsClaim() && v.XR != nil { // The status of the claim would be a step back.
+		err = now.CompositeError()
+	}
+	return now, err
+}
+
+func (o *restoreOptions) awaitAcceptance(ctx context.Context, v *live.View, request chroma.RestoreRequest) error {
+	if o.Dry() {
+		return nil
+	}
+	const what = "the function to accept the request"
+	return stillRuns(v, o.watch(ctx, v, what, func(_ context.Context, now *live.View) (string, bool, error) {
+		done, err := accepted(now, request)
+		return cmp.Or(status.Stalled(now), "waiting for "+what), done, err
+	}))
+}
+
+// follow a restore to its end, and print its result.
+func (o *restoreOptions) follow(ctx context.Context, v *live.View, id string) error {
+	fmt.Fprintln(o.Streams.ErrOut, "The restore goes on if you leave. To follow it later, run the same command.")
+	f := o.newFollower(id)
+	if err := o.watch(ctx, v, "the restore", f.look); err != nil {
+		return stillRuns(v, err)
+	}
+	_, err := fmt.Fprintln(o.Streams.Out, f.result)
+	return err
+}
+
+// stillRuns adds the next commands to an error that is no result of the restore.
+func stillRuns(v *live.View, err error) error {
+	if code := exit.CodeOf(err); code != exit.TimedOut && code != exit.Error {
+		return err
+	}
+	return fmt.Errorf("%w\nThe request stays. To continue, run the same command. To stop the restore: %s",
+		err, cancelCommand(v))
+}
+
+// A follower prints the logs of one restore, and notes its result.
+type follower struct {
+	id     string
+	log    *job.Log
+	result string
+	// earlier failures can have a cause that the user has corrected since.
+	earlier int32
+}
+
+func (o *restoreOptions) newFollower(id string) *follower {
+	return &follower{id: id, log: job.NewLog(&o.Options, chroma.ContainerRestore), earlier: math.MaxInt32}
+}
+
+// look at the restore once.
+func (f *follower) look(ctx context.Context, v *live.View) (state string, done bool, err error) {
+	last := v.Restore()
+	if last == nil { // The function recovers a lost status from its Pod.
+		return "waiting for the status of the restore", false, nil
+	}
+	if last.ID != f.id && last.Phase != chroma.RestoreCancelled {
+		return "", false, exit.Errorf(exit.Unhealthy, "another restore has replaced this one. %s", seeStatus(v))
+	}
+	pod := last.Pod
+	if isFilling(v) && f.id != chroma.RestoreFromSource { // The status of a new Chroma shows this progress.
+		pod = chroma.PodName(v.Name())
+	}
+	waiting := f.log.Print(ctx, v.Namespace(), pod)
+	if !last.Runs() {
+		f.result = last.Message
+		return "", true, outcome(v)
+	}
+	condition := live.ConditionOf(v.Reported(), string(finding.DataRestored))
+	failures := last.Failures
+	if isFilling(v) {
+		failures = max(failures, fillingOf(v).RestartCount)
+	}
+	f.earlier = min(f.earlier, failures)
+	isBlocked := condition.Reason == string(finding.RestoreBlocked) && last.LacksData()
+	if isBlocked && failures > max(f.earlier, toleratedFailures) {
+		return "", false, exit.Errorf(exit.Unhealthy, "the restore failed %d times, and the function keeps trying: %s\n%s",
+			failures, cmp.Or(last.Message, condition.Message), seeStatus(v))
+	}
+	return fmt.Sprintf("%s: %s", last.Phase, cmp.Or(status.Stalled(v), waiting, condition.Message)), false, nil
+}
+
+// outcome of a restore that has ended.
+func outcome(v *live.View) error {
+	last, rest := v.Restore(), ""
+	if last.LacksData() {
+		rest = fmt.Sprintf("\n%s lacks records, so it is not Ready and has no backups. "+
+			"Restore again with --into, or use the data as it is: %s", change.Name(v.Object), cancelCommand(v))
+	}
+	switch {
+	case last.Phase == chroma.RestoreSucceeded:
+		return nil
+	case last.Phase == chroma.RestoreCancelled:
+		return exit.Errorf(exit.Unhealthy, "the restore was cancelled. %s", seeStatus(v))
+	case last.Phase == chroma.RestoreFailed, last.Failures > 0:
+		return exit.Errorf(exit.Unhealthy, "the restore failed: %s%s", last.Message, rest)
+	}
+	return exit.Errorf(exit.Refused, "the restore was refused: %s%s", last.Message, rest)
+}
+
+func isFilling(v *live.View) bool {
+	return v.Restore().Runs() && v.Restore().Phase == chroma.RestoreFilling
+}
+
+// fillingOf returns the status of the init container that fills the volume. Without one, it is empty.
+func fillingOf(v *live.View) corev1.ContainerStatus {
+	for _, container := range v.InitContainers() {
+		if container.Name == chroma.ContainerRestore {
+			return container
+		}
+	}
+	return corev1.ContainerStatus{}
+}
