@@ -155,6 +155,7 @@ func (c *checker) running(ctx context.Context, argument string) error {
 	if !v.Replaced.None() {
 		c.addf("Objects", failed, "%s", v.Replaced.With(finding.Facts{"namespace": v.Namespace()}).Message())
 	}
+	c.lostNode(v)
 	if v.Distributed() {
 		c.conditions(v)
 		c.componentSpread(ctx, v)

@@ -8,12 +8,14 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/nodes"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
@@ -106,6 +108,9 @@ func (c *checker) gatewayPod(ctx context.Context, v *live.View, via *cluster.Cli
 	log := fmt.Sprintf("To read its log: kubectl logs -n %s %s", v.Namespace(), pod.GetName())
 	switch {
 	case live.ConditionOf(pod, "Ready").Status != "True":
+		if node := live.Text(pod, "spec", "nodeName"); node != "" && c.isOnLostNode(ctx, pod) {
+			log = "Its Node is not ready: kubectl describe node " + node
+		}
 		c.addf(name, warning, "%s is not ready, so it gets no clients while another Pod is ready. %s",
 			pod.GetName(), log)
 		return
@@ -133,4 +138,13 @@ func (c *checker) gatewayPod(ctx context.Context, v *live.View, via *cluster.Cli
 	default:
 		c.addf(name, failed, "%s: %v. %s", pod.GetName(), err, log)
 	}
+}
+
+// isOnLostNode says whether no kubelet can send the log of a Pod. Most users of a namespace cannot read Nodes.
+func (c *checker) isOnLostNode(ctx context.Context, pod *unstructured.Unstructured) bool {
+	node, err := c.client.Find(ctx, cluster.Node(), "", live.Text(pod, "spec", "nodeName"))
+	if err != nil {
+		return nodes.IsMarked(*reconcile.Convert[corev1.Pod](pod.Object))
+	}
+	return live.ConditionOf(node, "Ready").Status != "True"
 }
