@@ -108,7 +108,7 @@ func (f *follower) look(ctx context.Context, v *live.View) (state string, done b
 	}
 	waiting := f.log.Print(ctx, v.Namespace(), pod)
 	if !last.Runs() {
-		f.result = last.Message
+		f.result = last.Message + lack(v)
 		return "", true, outcome(v)
 	}
 	condition := live.ConditionOf(v.Reported(), string(finding.DataRestored))
@@ -125,13 +125,18 @@ func (f *follower) look(ctx context.Context, v *live.View) (state string, done b
 	return fmt.Sprintf("%s: %s", last.Phase, cmp.Or(status.Stalled(v), waiting, condition.Message)), false, nil
 }
 
+// lack is a line about the data that a restore has left out, or empty.
+func lack(v *live.View) string {
+	if !v.Restore().LacksData() {
+		return ""
+	}
+	return fmt.Sprintf("\n%s lacks records, so it is not Ready and has no backups. "+
+		"Restore the whole backup with --into, or use the data as it is: %s", change.Name(v.Object), cancelCommand(v))
+}
+
 // outcome of a restore that has ended.
 func outcome(v *live.View) error {
-	last, rest := v.Restore(), ""
-	if last.LacksData() {
-		rest = fmt.Sprintf("\n%s lacks records, so it is not Ready and has no backups. "+
-			"Restore again with --into, or use the data as it is: %s", change.Name(v.Object), cancelCommand(v))
-	}
+	last, rest := v.Restore(), lack(v)
 	switch {
 	case last.Phase == chroma.RestoreSucceeded:
 		return nil

@@ -80,8 +80,8 @@ func (o *restoreOptions) awaitSource(ctx context.Context, action *change.Action)
 			return nil
 		}
 		state, done, err := f.look(ctx, v)
-		if err == nil && !done {
-			return status.Pending(state)
+		if err == nil && (!done || live.ConditionOf(v.Object, "Ready").Status != "True") {
+			return status.Pending(cmp.Or(state, "The restore has ended."))
 		}
 		return err
 	}

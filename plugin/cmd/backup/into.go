@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/validation"
+
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/exit"
@@ -19,6 +21,11 @@ import (
 func (o *restoreOptions) restoreInto(ctx context.Context, snapshot string) error {
 	if err := o.choice.Validate(); err != nil {
 		return err
+	}
+	for _, name := range []string{o.secret, o.account} {
+		if name != "" && len(validation.IsDNS1123Subdomain(name)) > 0 {
+			return exit.Errorf(exit.Usage, "--secret and --service-account take the name of an object in the namespace")
+		}
 	}
 	o.Follow = false // The action itself waits.
 	return o.Run(ctx, func(ctx context.Context) (change.Action, error) {

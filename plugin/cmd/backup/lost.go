@@ -50,7 +50,7 @@ func (o *restoreOptions) lostVolume(ctx context.Context, v *live.View) (*lostVol
 		}
 		lost, err := lostBehind(ctx, o.Cluster, v.PVC)
 		if apierrors.IsForbidden(err) {
-			return nil, o.unknownVolume(v, err)
+			return nil, unknownVolume(v, err)
 		}
 		return lost, err
 	case isFilling(v) && server.Reason != string(finding.PVCLost): // The function has just created this PVC.
@@ -62,7 +62,7 @@ func (o *restoreOptions) lostVolume(ctx context.Context, v *live.View) (*lostVol
 }
 
 // unknownVolume is for the many users who cannot read PersistentVolumes or Nodes. Their server may only be starting.
-func (o *restoreOptions) unknownVolume(v *live.View, cause error) error {
+func unknownVolume(v *live.View, cause error) error {
 	text := fmt.Sprintf("cannot tell whether the volume of PVC %s is lost: %v\nIf it is, an administrator can run "+
 		"this command, or keep the volume and delete the PVC for you:\n  %s\n  kubectl delete pvc %s",
 		v.PVC.GetName(), cause, retainCommand(live.Text(v.PVC, "spec", "volumeName")), change.Arguments(v.PVC))
@@ -151,11 +151,16 @@ func (o *restoreOptions) release(ctx context.Context, v *live.View, lost *lostVo
 		return nil
 	}
 	if !o.Dry() {
-		pvc, err := o.Cluster.Find(ctx, cluster.PersistentVolumeClaim(), v.Namespace(), lost.pvc.GetName())
-		if err != nil || pvc == nil || pvc.GetUID() != lost.pvc.GetUID() {
+		now, err := o.reread(ctx, v)
+		if err == nil {
+			err = now.PVCError
+		}
+		// A request that was refused or cancelled fills no new volume.
+		if err != nil || now.PVC == nil || !isFilling(now) || currentRequest(now).LostPVC != string(lost.pvc.GetUID()) ||
+			now.PVC.GetUID() != lost.pvc.GetUID() {
 			return stillRuns(v, err)
 		}
-		if lost, err = lostBehind(ctx, o.Cluster, pvc); err != nil {
+		if lost, err = lostBehind(ctx, o.Cluster, now.PVC); err != nil {
 			return stillRuns(v, err)
 		}
 		if lost == nil {

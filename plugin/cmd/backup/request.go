@@ -47,6 +47,11 @@ func (o *restoreOptions) requestFor(ctx context.Context, v *live.View, snapshot 
 		ServiceAccountName: cmp.Or(chroma.ServiceAccountName(o.account), spec.ServiceAccountName),
 		PodMetadata:        spec.PodMetadata, Resources: spec.Resources,
 	}
+	own := ptr.Deref(live.BackupsOf(v.Object).Spec, chroma.Backup{})
+	if own.ServiceAccountName != "" || !own.PodMetadata.OrEmpty().IsEmpty() && spec.PodMetadata.OrEmpty().IsEmpty() {
+		// A request without an identity would get that of the target.
+		request.ServiceAccountName = cmp.Or(request.ServiceAccountName, "default")
+	}
 	switch {
 	case o.onlyMissing:
 		request.Existing = chroma.KeepExisting
@@ -69,7 +74,8 @@ func (o *restoreOptions) ownerFor(ctx context.Context, into backups.Owner) (back
 	if namespace, name, qualified := strings.Cut(from.Name, "/"); qualified {
 		from.Namespace, from.Name = namespace, name
 	}
-	if len(validation.IsDNS1123Subdomain(from.Name)) > 0 || strings.HasPrefix(o.of, "/") {
+	problems := append(validation.IsDNS1123Subdomain(from.Name), validation.IsDNS1123Label(cmp.Or(from.Namespace, "a"))...)
+	if len(problems) > 0 || strings.HasPrefix(o.of, "/") {
 		return from, exit.Errorf(exit.Usage, "--of must be NAME or NAMESPACE/NAME, not %q", o.of)
 	}
 	if from.Namespace != "" {

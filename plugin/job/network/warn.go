@@ -32,14 +32,14 @@ func (j Job) Warn(ctx context.Context, client *cluster.Client, out io.Writer, ad
 	}
 	way, err := readConnection(ctx, client, j, to)
 	if err != nil && !to.ambiguous {
-		fmt.Fprintf(out, "note: cannot check whether NetworkPolicies admit the Job to %s: %v\n", address, err)
+		fmt.Fprintf(out, "note: cannot check whether NetworkPolicies admit the agent to %s: %v\n", address, err)
 	}
 	if err != nil || way == nil {
 		return
 	}
 	for _, direction := range []networkingv1.PolicyType{networkingv1.PolicyTypeEgress, networkingv1.PolicyTypeIngress} {
 		if blockers := way.blockers(direction); len(blockers) > 0 {
-			fmt.Fprintf(out, "Warning: the Job may not reach %s. %s\n", address, way.fix(direction, blockers))
+			fmt.Fprintf(out, "Warning: the agent may not reach %s. %s\n", address, way.fix(direction, blockers))
 		}
 	}
 }
