@@ -29,6 +29,10 @@ data:
     local isClaim = (obj.spec or {}).resourceRef ~= nil
     if server.type == nil or (not isClaim and status.observedGeneration ~= obj.metadata.generation) then return unreconciled end
 
+    local restore = condition("DataRestored")
+    if restore.reason == "RestoreBlocked" or restore.reason == "RestoreIncomplete" then
+      return because("Degraded", restore)
+    end
     if server.reason == "WaitingForChecks" or upgrade.reason == "WaitingForChecks" then
       for _, check in ipairs({condition("PostgresReady"), condition("ObjectStorageReady")}) do
         if check.status == "False" then return because("Degraded", check) end
@@ -39,6 +43,7 @@ data:
     if status.phase == "Failed" or server.reason == "PodNotReady" then return because("Degraded", cause) end
     local waits = {Observing = true, VersionRecordPending = true, WaitingForChecks = true}
     if upgrade.status == "True" and not waits[upgrade.reason or ""] then return because("Degraded", upgrade) end
+    if restore.status == "False" then return because("Progressing", restore) end
     if status.phase ~= "Ready" and status.phase ~= "Hibernated" then return because("Progressing", cause) end
     if waits[upgrade.reason or ""] then return because("Progressing", upgrade) end
 
@@ -72,6 +77,10 @@ data:
     if synced.status == "False" then return because("Degraded", synced) end
     if status.observedGeneration ~= obj.metadata.generation then return unreconciled end
 
+    local restore = condition("DataRestored")
+    if restore.reason == "RestoreBlocked" or restore.reason == "RestoreIncomplete" then
+      return because("Degraded", restore)
+    end
     -- The phases after an unfinished one keep their old conditions.
     for _, kind in ipairs({"WaitingClusterCreate", "WaitingCreateVrs", "Completed"}) do
       local phase = condition(kind)
@@ -87,6 +96,7 @@ data:
     if switch.reason == "OldClusterUnreachable" then return because("Degraded", switch) end
     if condition("BackupReady").status == "False" then return because("Degraded", condition("BackupReady")) end
     if waits[server.reason or ""] then return because("Progressing", server) end
+    if restore.status == "False" then return because("Progressing", restore) end
     if server.reason == "NoAgents" or server.reason == "ValdNotObservable" then return because("Healthy", server) end
     if switch.status == "True" then return because("Healthy", switch) end
     return because("Healthy", condition("Completed"))

@@ -21,6 +21,7 @@ spec:
       metadata.?annotations[?'crossplane.io/paused'].orValue('') == 'true' ||
       !status.?conditions.orValue([]).exists(c, c.type == 'Synced' && c.?observedGeneration.orValue(0) == metadata.generation)
     failed: &failed |
+      status.conditions.exists(c, c.type == 'DataRestored' && c.reason in ['RestoreBlocked', 'RestoreIncomplete']) ||
       status.?phase.orValue('') == 'Failed' ||
       status.conditions.exists(c,
         c.type == 'Synced' && c.status == 'False' ||
@@ -32,6 +33,7 @@ spec:
         !status.conditions.exists(c, c.type == 'UpgradeBlocked' && c.reason in ['Observing', 'VersionRecordPending', 'WaitingForChecks']) &&
         status.conditions.exists(c, c.type in ['BackupReady', 'DataIntact', 'GatewayReady'] && c.status == 'False' && c.reason != 'LogIncomplete')
     current: &current |
+      !status.conditions.exists(c, c.type == 'DataRestored' && c.status == 'False') &&
       status.?phase.orValue('') in ['Ready', 'Hibernated'] &&
       !status.conditions.exists(c, c.type == 'GatewayReady' && c.reason in ['GatewayStarting', 'GatewayBudgetPending']) &&
       status.conditions.exists(c, c.type == 'UpgradeBlocked' && !(c.reason in ['Observing', 'VersionRecordPending', 'WaitingForChecks']))
@@ -46,6 +48,7 @@ spec:
     inProgress: *unreconciled
     # The phases after the current one keep their old conditions.
     failed: |
+      status.conditions.exists(c, c.type == 'DataRestored' && c.reason in ['RestoreBlocked', 'RestoreIncomplete']) ||
       status.conditions.exists(c, c.status == 'False' && (
         c.type in ['Synced', 'WaitingClusterCreate'] ||
         c.type in ['WaitingCreateVrs', 'Completed'] && status.phase != 'WaitingClusterCreate')) ||
@@ -56,5 +59,6 @@ spec:
           c.type == 'BackupReady' && c.status == 'False' ||
           c.type == 'SwitchPending' && c.reason == 'OldClusterUnreachable')
     current: |
+      !status.conditions.exists(c, c.type == 'DataRestored' && c.status == 'False') &&
       status.?phase.orValue('') == 'Completed' &&
       !status.conditions.exists(c, c.type == 'ServerReady' && c.reason in ['ValdNotReady', 'ValdUpdating', 'ValdNotObserved'])

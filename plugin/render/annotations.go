@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
 )
 
@@ -46,8 +47,10 @@ func formOf(key string) valueForm {
 }
 
 // ignoredAnnotations of a Chroma are those of our group with a name or a value that the function never reads.
+// A ValdOperatorRelease shares only the annotation restore.
 func ignoredAnnotations(object manifest.Object) []manifest.Problem {
-	if object.GroupVersionKind().Group != chroma.Group {
+	isChroma := object.GroupVersionKind().Group == chroma.Group
+	if !isChroma && object.GroupVersionKind() != valdv1.GroupVersionKind() {
 		return nil
 	}
 	var out []manifest.Problem
@@ -55,6 +58,11 @@ func ignoredAnnotations(object manifest.Object) []manifest.Problem {
 	for _, key := range slices.Sorted(maps.Keys(annotations)) {
 		var message string
 		switch form, value := formOf(key), annotations[key]; {
+		case key == chroma.AnnotationRestore && value != "":
+			message = "a request to restore takes effect once, and a sync can undo the next one: remove it. " +
+				"Use kubectl chroma restore --into, or spec.backup.restoreOnCreate"
+		case !isChroma:
+			continue
 		case strings.HasPrefix(key, chroma.Group+"/") && !slices.Contains(chroma.UserAnnotations(), key):
 			message = "this annotation has no effect on a Chroma: correct its name, or remove it"
 		case form.pattern != nil && value != "" && !form.pattern.MatchString(value):

@@ -39,6 +39,7 @@ func TestLintWarnsOfIgnoredAnnotations(t *testing.T) {
 		{ours + "accept-pvc", "new", true},
 		{ours + "accept-pvc", "new/" + pvcUID, false},
 		{ours + "accept-claim", pvcUID, false},
+		{ours + "restore", `{"id":"a1","snapshot":"latest"}`, true},
 		{"example.org/allow-downgrades", "True", false},
 	}
 	var file strings.Builder

@@ -14,7 +14,7 @@ import (
 
 // Behind tells whether Crossplane has not reconciled the latest change of the spec or of our annotations.
 func Behind(v *live.View) bool {
-	if v.XR == nil {
+	if v.XR == nil || v.PendingRestore() != nil {
 		return true
 	}
 	observed, _, _ := unstructured.NestedInt64(v.XR.Object, "status", "observedGeneration")

@@ -63,6 +63,11 @@ func factsOf(v *live.View) finding.Facts {
 	if last := live.BackupsOf(v.Object).Complete; last != nil && last.Loss != nil {
 		maps.Copy(facts, finding.OfLoss(last).Facts)
 	}
+	if last := v.Restore(); last.Runs() && last.Phase == chroma.RestoreFilling {
+		facts["restore-pod"] = chroma.PodName(v.Name())
+	} else if last != nil {
+		facts["restore-pod"] = last.Pod
+	}
 	switch {
 	case v.Chroma == nil:
 		facts["target"], facts["cronjob"] = "vor/"+v.Name(), valdv1.BackupName(v.Name())

@@ -38,6 +38,9 @@ func (s situation) condition(kind finding.ConditionType) v1.Condition {
 
 // isCutOff by the conditions of one reconciliation.
 func isCutOff(conditions []v1.Condition) bool {
+	if live.Find(conditions, string(finding.DataRestored)).Status == statusFalse {
+		return false
+	}
 	return live.Find(conditions, string(finding.ServerReady)).Status == statusTrue && live.Find(conditions, "Ready").Status == statusFalse
 }
 
@@ -71,6 +74,12 @@ func rules() []rule {
 		{reason: finding.CompositionMissing, condition: synced, statuses: isFalse, when: machinery(finding.CompositionMissing)},
 		{reason: finding.ObjectReplaced, when: func(s situation) bool { return s.replaced }},
 		{reason: finding.NotSynced, condition: synced, statuses: isFalse},
+		// A new Vald is not deployed, and a new server does not start, until the restore has found its backup.
+		{condition: finding.DataRestored, statuses: isFalse, when: func(s situation) bool {
+			reason := finding.Reason(s.condition(finding.DataRestored).Reason)
+			return reason == finding.RestoreBlocked ||
+				reason != finding.RestoreWaiting && s.condition(finding.WaitingClusterCreate).Type != ""
+		}},
 		// An unfinished phase is the cause of a Vald that does not serve.
 		{condition: finding.WaitingClusterCreate, statuses: isOpen},
 		{condition: finding.WaitingCreateVrs, statuses: isOpen},
@@ -87,6 +96,7 @@ func rules() []rule {
 		{condition: finding.UpgradeBlocked, statuses: isTrue, when: func(s situation) bool {
 			return s.condition(finding.UpgradeBlocked).Reason == string(finding.PVCTerminating)
 		}},
+		{condition: finding.DataRestored, statuses: isFalse},
 		{reason: finding.NotReconciled, when: func(s situation) bool { return s.behind }, serves: true},
 		{reason: finding.DataVersionUnknown, when: func(s situation) bool { return s.incident }, serves: true},
 		// Without the log, nothing is lost yet. The user may have chosen this.

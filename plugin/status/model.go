@@ -35,7 +35,7 @@ func Of(v *live.View) v1.Status {
 	} else {
 		out.Clusters = clustersOf(v)
 	}
-	out.Resources, out.Backups = resourcesOf(v), backupsOf(v)
+	out.Resources, out.Backups, out.Restore = resourcesOf(v), backupsOf(v), restoreOf(v.Restore())
 	judge(v, &out, conditions)
 	addLoss(v, &out, conditions)
 	addDeprecated(v, &out)

@@ -64,6 +64,7 @@ func (p printer) body(s v1.Status) string {
 	p.clusters(s)
 	p.vald(s)
 	p.backups(s.Backups)
+	p.restore(s)
 	if p.verbose {
 		p.crossplane(s.Crossplane)
 		p.resources(s)

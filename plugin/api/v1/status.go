@@ -62,6 +62,8 @@ type Status struct {
 	Gateway *Gateway `json:"gateway,omitempty"`
 	// The backups. Missing without spec.backup, unless the status still has a backup.
 	Backups *Backups `json:"backups,omitempty"`
+	// The last restore. Missing if there was none.
+	Restore *Restore `json:"restore,omitempty"`
 	// The components of a distributed Chroma.
 	Components []Component `json:"components,omitempty"`
 	// Up to five collections of a distributed Chroma whose indexing stands still.

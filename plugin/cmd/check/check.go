@@ -156,6 +156,7 @@ func (c *checker) running(ctx context.Context, argument string) error {
 		c.addf("Objects", failed, "%s", v.Replaced.With(finding.Facts{"namespace": v.Namespace()}).Message())
 	}
 	c.lostNode(v)
+	c.restore(v)
 	if v.Distributed() {
 		c.conditions(v)
 		c.componentSpread(ctx, v)

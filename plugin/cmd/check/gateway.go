@@ -117,6 +117,9 @@ func (c *checker) gatewayPod(ctx context.Context, v *live.View, via *cluster.Cli
 	case !live.IsServing(v.Pod) || v.Pod.GetDeletionTimestamp() != nil:
 		c.addf(name, skipped, "%s is ready, but there is no ready server to answer a request", pod.GetName())
 		return
+	case v.Restore().LacksData():
+		c.addf(name, skipped, "%s is ready, but can hold requests until the restore has ended", pod.GetName())
+		return
 	case via == nil:
 		c.addf(name, skipped, "%s is ready, but a request needs a token", pod.GetName())
 		return

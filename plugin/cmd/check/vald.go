@@ -27,6 +27,7 @@ func (c *checker) vald(ctx context.Context, argument string) error {
 	}
 	c.client = client
 	c.function(ctx, v)
+	c.restore(v)
 	c.valdConditions(v)
 	if remote := v.RemoteValds(); len(remote) > 0 {
 		c.addf("Other clusters", skipped, "the plugin cannot reach the agents and the gateway in %s. "+

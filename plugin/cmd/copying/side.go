@@ -127,6 +127,10 @@ func (s *side) find(ctx context.Context, f factory.Factory) error {
 	if s.view.SingleNode() && s.view.Chroma.Spec.Hibernate {
 		return exit.Errorf(exit.Refused, "the server of the %s %s is stopped. To start it: %s", s.role, s, s.command("wake"))
 	}
+	if s.view.Restore().LacksData() {
+		return exit.Errorf(exit.Refused, "the %s %s lacks records, because its restore is not finished. To see why: %s",
+			s.role, s, s.command("status"))
+	}
 	return nil
 }
 

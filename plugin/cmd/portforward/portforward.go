@@ -55,6 +55,10 @@ func (o *options) run(ctx context.Context, argument string) error {
 	if err != nil {
 		return err
 	}
+	if live.RestoreOf(object).LacksData() {
+		fmt.Fprintf(o.factory.Streams.ErrOut, "Warning: the server lacks records, because its restore is not finished. "+
+			"Do not write to it. To see why: kubectl chroma status %s -n %s\n", object.GetName(), object.GetNamespace())
+	}
 	if access := live.AccessOf(pod); access.Tokens != "" {
 		o.explain(ctx, client, pod, access)
 	}

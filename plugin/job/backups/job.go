@@ -41,6 +41,9 @@ func JobOf(
 	case v.SingleNode() && v.Chroma.Spec.Hibernate:
 		return nil, exit.Errorf(exit.Refused, "the server of %s is stopped, and a backup reads the data from it. "+
 			"To start the server: kubectl chroma wake %s", change.Name(v.Object), change.Arguments(v.Object))
+	case v.Restore().Runs(), v.Restore().LacksData():
+		return nil, exit.Errorf(exit.Refused, "%s has an unfinished restore, and a backup of half the data would become "+
+			"the latest one. To see the restore: kubectl chroma status %s", change.Name(v.Object), OwnerOf(v.Object).Arguments())
 	case ready.Reason == string(finding.BackupNeedsAgent), ready.Reason == string(finding.BackupNeedsDisk):
 		return nil, exit.Errorf(exit.Refused, "%s To see how to fix this: kubectl chroma explain %s",
 			ready.Message, OwnerOf(v.Object).Arguments())
