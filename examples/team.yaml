@@ -20,4 +20,5 @@ spec:
   backup:
     schedule: "0 3 * * *"
     repositorySecret: {name: team-backup}
+    restoreOnCreate: true # A new object waits for the repository, and restores its latest backup.
     keep: {daily: 7, weekly: 4, monthly: 6}

@@ -30,6 +30,7 @@ spec:
       env:
         - {name: ROOT_ACCESS_KEY, valueFrom: {secretKeyRef: {name: team-backup, key: AWS_ACCESS_KEY_ID}}}
         - {name: ROOT_SECRET_KEY, valueFrom: {secretKeyRef: {name: team-backup, key: AWS_SECRET_ACCESS_KEY}}}
+      readinessProbe: {tcpSocket: {port: 7070}, periodSeconds: 2}
       resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 512Mi}}
       securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
       volumeMounts: [{name: buckets, mountPath: /buckets}, {name: metadata, mountPath: /metadata}]

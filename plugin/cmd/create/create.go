@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/yaml"
 
@@ -17,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
 type options struct {
@@ -38,7 +40,10 @@ With --vectors and --dimension, the command estimates the memory and the size of
 memory and a volume of 10Gi. Add --collections if you have more than a few: each one needs memory, however small it is.
 
 Without --tokens, everyone who can reach the Service can read and delete the data. With it, the server starts when you have
-created the first token.`,
+created the first token.
+
+--backup-secret sets spec.backup.restoreOnCreate, so the same manifest brings the data back after a disaster. If kubectl
+apply does not know that field, upgrade function-chroma or remove the line.`,
 		Example: `  # A manifest for a million vectors
   kubectl chroma create demo --vectors 1000000 --dimension 768 > demo.yaml
 
@@ -159,6 +164,19 @@ func (o *options) decide(ctx context.Context) (change.Action, error) {
 	next = append(next, "kubectl chroma status "+change.Arguments(object)+" -w")
 	return change.Action{
 		Question: question, Next: strings.Join(next, "\nnext: "),
-		Write: func(ctx context.Context) error { return o.Create(ctx, object) },
+		Write: func(ctx context.Context) error { return o.create(ctx, object) },
 	}, nil
+}
+
+// create the Chroma. The API server drops a field that an older definition lacks.
+func (o *options) create(ctx context.Context, object *unstructured.Unstructured) error {
+	if err := o.Create(ctx, object); err != nil || o.Dry() || o.wish.backupSecret == "" {
+		return err
+	}
+	stored, _ := o.Cluster.Find(ctx, cluster.Chroma(), object.GetNamespace(), object.GetName()) // It is only for advice.
+	if spec := live.BackupsOf(stored).Spec; spec != nil && !spec.RestoreOnCreate {
+		fmt.Fprintln(o.Streams.ErrOut, "Warning: the installed definition lacks spec.backup.restoreOnCreate, "+
+			"so this Chroma restores no backup. To upgrade it: kubectl chroma install --apply")
+	}
+	return nil
 }

@@ -53,7 +53,9 @@ func (w wish) manifest(namespace string) *unstructured.Unstructured {
 		spec["access"] = access
 	}
 	if w.backupSecret != "" {
-		spec["backup"] = fields{"schedule": w.schedule, "repositorySecret": fields{"name": w.backupSecret}}
+		spec["backup"] = fields{
+			"schedule": w.schedule, "repositorySecret": fields{"name": w.backupSecret}, "restoreOnCreate": true,
+		}
 	}
 	if w.gateway {
 		spec["gateway"] = fields{"replicas": int64(2)}
@@ -107,12 +109,16 @@ func (d data) validate() error {
 	return nil
 }
 
-// notes about flags that are smaller than the estimate.
+// notes about flags that are smaller than the estimate, or that delay the start.
 func (w wish) notes() (notes []string) {
 	for _, flag := range [][3]string{{"--size", w.size, w.data.disk()}, {"--memory", w.memory, w.data.memory()}} {
 		if given, err := resource.ParseQuantity(flag[1]); err == nil && w.data.vectors > 0 && given.Cmp(resource.MustParse(flag[2])) < 0 {
 			notes = append(notes, fmt.Sprintf("%s is %s, but these vectors need about %s", flag[0], flag[1], flag[2]))
 		}
+	}
+	if w.backupSecret != "" {
+		notes = append(notes, "the server starts when the repository in Secret "+w.backupSecret+" answers. "+
+			"If it has backups with this namespace and name, the Chroma restores the latest one")
 	}
 	return notes
 }
