@@ -133,6 +133,30 @@ func TestFailedBackupDegradesVald(t *testing.T) {
 	}
 }
 
+func TestUnfinishedRestoreIsNotHealthy(t *testing.T) {
+	with, open := newTools(t), map[finding.Level]health{finding.Waiting: progressing, finding.Problem: degraded}
+	for _, state := range []string{"ready", "vald-completed"} {
+		for _, entry := range finding.Restore() {
+			if !slices.Contains(entry.Conditions, finding.DataRestored) {
+				continue
+			}
+			objects, reason := fixture.Load(t, state), string(entry.Reason)
+			want, status := with.judge(t, objects, "demo"), "Unknown"
+			if h, isOpen := open[entry.Level]; isOpen {
+				want, status = both(h, reason), "False"
+			}
+			for _, object := range objects {
+				conditions, _, _ := unstructured.NestedSlice(object.Object, "status", "conditions")
+				conditions = append(conditions, map[string]any{"type": "DataRestored", "status": status, "reason": reason})
+				must(t, unstructured.SetNestedSlice(object.Object, conditions, "status", "conditions"))
+			}
+			if diff := gocmp.Diff(want, with.judge(t, objects, "demo")); diff != "" {
+				t.Errorf("%s with %s: -want, +got:\n%s", state, reason, diff)
+			}
+		}
+	}
+}
+
 // TestHealthOfReleases judges the statuses that earlier releases wrote with a real Crossplane.
 func TestHealthOfReleases(t *testing.T) {
 	recorded, err := filepath.Glob("../releases/testdata/*/objects.json.gz")

@@ -28,7 +28,7 @@ const listTimeout = 2 * time.Minute
 func (o *restoreOptions) forNewVolume(
 	ctx context.Context, v *live.View, lost *lostVolume, request chroma.RestoreRequest,
 ) (chroma.RestoreRequest, string, error) {
-	current := currentRequest(v)
+	current, plain := currentRequest(v), request
 	switch {
 	case lost == nil && current.LostPVC == "":
 		return request, "", nil
@@ -45,7 +45,7 @@ func (o *restoreOptions) forNewVolume(
 	request.Snapshot = chosen.Snapshot
 	if lost == nil { // The new volume exists.
 		if request.LostPVC = current.LostPVC; !isSame(request, current) {
-			request.LostPVC = ""
+			return plain, "", nil
 		}
 		return request, "", nil
 	}

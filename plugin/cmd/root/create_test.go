@@ -1,6 +1,7 @@
 package root_test
 
 import (
+	"net/http"
 	"strings"
 	"testing"
 
@@ -56,5 +57,19 @@ func TestCreateApplies(t *testing.T) {
 		"NoKind":               {Reason: "Nothing is installed.", State: "ready", Args: args("team"), Fault: without("chromadotnet.org/v1alpha1"), Code: exit.Unhealthy, Want: "kubectl chroma check"},
 	} {
 		t.Run(name, tc.Test)
+	}
+}
+
+func TestCreateWarnsOfOlderDefinition(t *testing.T) {
+	server := fixture.Serve(t, fixture.Load(t, "ready")...)
+	server.Fault = func(http.ResponseWriter, *http.Request) bool {
+		if server.Has("Chroma", "team") { // The API server prunes an unknown field.
+			set("Chroma", "team", `{spec: {backup: {restoreOnCreate: null}}}`)(server)
+		}
+		return false
+	}
+	got := fixture.Run(t, server, "", strings.Fields("create team --apply --backup-secret store")...)
+	if got.Code != exit.Fine || !strings.Contains(got.Err, "this Chroma restores no backup") {
+		t.Errorf("want a Chroma and a warning, got:\n%s", got)
 	}
 }

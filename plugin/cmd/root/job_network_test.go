@@ -19,7 +19,7 @@ func TestJobWarnsOfNetworkPolicies(t *testing.T) {
 	const (
 		toURL    = "copy --job demo https://chroma.example.org"
 		fromFar  = "copy --job http://far-rw.old.svc.cluster.local:8000 demo"
-		intoVald = "restore latest --into vor/demo"
+		intoVald = "restore latest --into vor/demo --dry-run server"
 		patch    = "kubectl patch chroma demo -n default"
 	)
 	nobody := []networkingv1.NetworkPolicyPeer{{IPBlock: &networkingv1.IPBlock{CIDR: "192.0.2.0/24"}}}
@@ -55,13 +55,13 @@ func TestJobWarnsOfNetworkPolicies(t *testing.T) {
 	}{
 		"Open":    {state: "tokens", line: toURL},
 		"Source":  {state: "tokens", line: toURL, before: current},
-		"Restore": {state: "tokens", line: "restore latest --into demo", before: current},
+		"Restore": {state: "tokens", line: "restore latest --into demo --dry-run server", before: current},
 		"TwoURLs": {state: "tokens", line: "copy --job http://demo-rw:8000 https://chroma.example.org", before: current},
 		"Gateway": {
 			state: "gateway", line: toURL, before: add(gateway.CoverGateway(access.NetworkPolicy("demo", "default", nobody))),
 		},
 		"OlderFunction":  {state: "tokens", line: toURL, before: older, want: []string{patch}},
-		"OlderRestore":   {state: "tokens", line: "restore latest --into demo", before: older, want: []string{patch}},
+		"OlderRestore":   {state: "tokens", line: "restore latest --into demo --dry-run server", before: older, want: []string{patch}},
 		"ReleasedRole":   {state: "tokens", line: toURL, before: older, fault: noList, want: []string{patch}},
 		"OtherNamespace": {state: "tokens", line: fromFar, before: far, want: []string{"kubectl patch chroma far -n old"}},
 		"PolicyOfUser":   {state: "tokens", line: fromFar, before: inTurn(far, ofTeam)},
@@ -71,14 +71,14 @@ func TestJobWarnsOfNetworkPolicies(t *testing.T) {
 		"NoEgress":    {state: "tokens", line: toURL, before: inTurn(current, denied), want: []string{edit}},
 		"Distributed": {state: "distributed-ready", line: toURL, before: denied, want: []string{edit, edit}},
 		"Vald":        {state: "vald-completed", line: intoVald, before: inTurn(agents, denied), want: []string{edit, edit}},
-		"OlderVald": {
-			state: "vald-completed", line: intoVald, want: []string{"kubectl chroma install --apply"},
+		"HeldVald": {
+			state: "vald-completed", line: intoVald, want: []string{"revert it"},
 			before: set("ValdRelease", "default-blue", `{spec: {defaults: {networkPolicy: {enabled: true}}}}`),
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			output, _ := startJob(t, tc.state, tc.line, tc.before, tc.fault)
-			advice := regexp.MustCompile(`kubectl (patch|edit) \S+ \S+ -n \S+|kubectl chroma install --apply|cannot check`)
+			advice := regexp.MustCompile(`kubectl (patch|edit) \S+ \S+ -n \S+|revert it|cannot check`)
 			before, _, _ := strings.Cut(output, "The Job goes on")
 			if diff := cmp.Diff(tc.want, advice.FindAllString(before, -1)); diff != "" {
 				t.Errorf("-want, +got:\n%s\n%s", diff, output)
@@ -95,15 +95,10 @@ func TestJobsRunOnNodesOfBackups(t *testing.T) {
 		state, line string
 		before      func(*fixture.Server)
 	}{
-		"SingleNode":      {"tokens", "restore latest --into demo", single},
-		"IntoDistributed": {"distributed-ready", "restore latest --into demo", frontend},
-		"NewChroma":       {"distributed-ready", "restore latest --of demo --name copy --timeout 1s", frontend},
-		"CopyFrom":        {"distributed-ready", "copy --job demo https://chroma.example.org", frontend},
-		"CopyTo":          {"distributed-ready", "copy --job https://chroma.example.org demo", frontend},
-		"Vald": {
-			"vald-completed", "restore latest --into vor/demo",
-			set("ValdRelease", "default-blue", `{spec: {gateway: {lb: `+nodes+`}}}`),
-		},
+		"SingleNode": {"tokens", "copy --job demo https://chroma.example.org", single},
+		"NewChroma":  {"distributed-ready", "restore latest --of demo --name copy --timeout 1s", frontend},
+		"CopyFrom":   {"distributed-ready", "copy --job demo https://chroma.example.org", frontend},
+		"CopyTo":     {"distributed-ready", "copy --job https://chroma.example.org demo", frontend},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, created := startJob(t, tc.state, tc.line, tc.before, nil)

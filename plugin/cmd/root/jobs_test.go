@@ -70,7 +70,7 @@ type ending struct {
 	message, log string
 }
 
-// A jobCase is a change whose Jobs end at once. Its new Chromas are ready at once.
+// A jobCase is a change whose Jobs end at once.
 type jobCase struct {
 	fixture.Change
 
@@ -96,8 +96,6 @@ func (c jobCase) Test(t *testing.T) {
 		case strings.HasSuffix(r.URL.Path, "/log"):
 			_, _ = io.WriteString(w, c.ending.log)
 			return true
-		case strings.HasSuffix(r.URL.Path, "/chromas/copy") && server.Has("Chroma", "copy"):
-			set("Chroma", "copy", `{status: {conditions: [{type: ServerReady, status: "True"}]}}`)(server)
 		default:
 			return job(map[bool]string{true: "Complete", false: "Failed"}[c.ending.code == 0])(w, r)
 		}

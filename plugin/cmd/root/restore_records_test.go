@@ -2,7 +2,6 @@ package root_test
 
 import (
 	"fmt"
-	"net/http"
 	"strings"
 	"testing"
 
@@ -71,54 +70,54 @@ func TestRestoreRecords(t *testing.T) {
 	distributed, vald := inTurn(installed, backedUp("Chroma", "demo-backup")), inTurn(installed, backedUp(vor, "demo-vald-backup"))
 	protected := inTurn(distributed, set("Chroma", "demo", `{spec: {access: {tokensSecret: {name: tokens}, tlsSecret: {name: tls}}}}`))
 	unknownFormat := inTurn(installed, set("Chroma", "demo", `{status: {backup: `+apiBackup+`}}`))
-	scaled := set("StatefulSet", "vald-agent", `{spec: {replicas: 3}, status: {replicas: 3}}`)
-	done := &ending{message: "Restored the snapshot aaaa1111.", log: `{"step":"Download","done":1024,"total":4096}` + "\nwriting books: 10 of 5000 records\n"}
+	older := set("Chroma", "demo", `{status: {nextRestoreID: null}}`)
 	of := func(reason, state string, before func(*fixture.Server), args, want string, code exit.Code, writes int, end *ending) jobCase {
 		return jobCase{fixture.Change{Reason: reason, State: state, Before: before, Args: strings.Fields("restore " + args), Want: want, Code: code, Writes: writes}, end}
 	}
 	cases := map[string]jobCase{
-		"IntoDistributed": of("The Job has the identity of the backups, and no private key.", "distributed-ready", protected, "latest --into demo", "downloading the backup: 1.0 KiB of 4.0 KiB", exit.Fine, 1, done),
-		"IntoSingleNode":  of("The original is gone.", "tokens", nil, "aaaa --of apps/big --into demo --service-account saver", "Restored", exit.Fine, 1, done),
-		"Renamed":         of("The agent gets the choice.", "tokens", nil, "aaaa --into demo --database a --to-database shop --rename-key #=n", "Restored", exit.Fine, 1, done),
-		"ChoiceOfFiles":   of("A volume is restored whole.", "tokens", nil, "latest --name other --collection a", "collection", exit.Usage, 0, nil),
-		"IntoVald":        of("Each agent of the StatefulSet must save its index.", "vald-completed", inTurn(vald, scaled), "latest --into vor/demo", "Restored", exit.Fine, 1, done),
-		"OtherVald":       of("A name in --of is that of a Vald.", "vald-completed", installed, "latest --of apps/old --into vor/demo --secret store", "Restored", exit.Fine, 1, done),
-		"ClockBehind": of("latest includes a backup from after the user's time.", "distributed-ready", inTurn(distributed, set("Chroma", "demo", `{status: {backup: {time: "2026-01-01T01:02:00Z"}}}`)),
-			"latest --into demo", "Restored", exit.Fine, 1, done),
-		"NotEmpty":   of("The agent refuses the target.", "distributed-ready", distributed, "latest --into demo", "refused: the target has other records", exit.Refused, 1, &ending{code: 3, message: "the target has other records"}),
-		"Killed":     of("The agent has reported nothing.", "distributed-ready", distributed, "latest --into demo", "exit code 137", exit.Unhealthy, 1, &ending{code: 137}),
-		"DryRun":     of("Nothing is written.", "distributed-ready", distributed, "latest --into demo --dry-run client", "would be created", exit.Fine, 0, nil),
-		"NoImage":    of("No Pod has the agent.", "distributed-ready", nil, "latest --into demo", "--agent-image", exit.Error, 0, nil),
-		"NotReady":   of("The Job starts only when the server serves.", "distributed-migrating", installed, "latest --into demo --timeout 3s", "waiting until", exit.TimedOut, 0, nil),
+		"Identity": of("The request has the identity of the backups.", "distributed-ready", protected,
+			"latest --into demo --dry-run server", "saver", exit.Fine, 0, nil),
+		"NoIdentity": of("The target's identity is for another repository.", "distributed-ready",
+			inTurn(distributed, with(`{apiVersion: chroma.chromadotnet.org/v1alpha1, kind: Chroma, `+
+				`metadata: {namespace: default, name: old}, spec: {backup: {resources: {limits: {memory: 3Gi}}}}}`)),
+			"latest --of old --into demo --dry-run client", `Name\":\"default`, exit.Fine, 0, nil),
+		"OriginalGone": of("The Secret has the default name.", "tokens", nil,
+			"aaaa --of apps/big --into demo --service-account saver --dry-run client", "big-backup", exit.Fine, 0, nil),
+		"OtherVald": of("A name in --of is that of a Vald.", "vald-completed", vald,
+			"latest --of apps/old --into vor/demo --secret other --dry-run client", "apps/vald:old", exit.Fine, 0, nil),
+		"AgentImage": of("The flag stays.", "tokens", nil,
+			"latest --into demo --agent-image a --dry-run client", "has no effect", exit.Fine, 0, nil),
+		"ChoiceOfFiles": of("A volume is restored whole.", "tokens", nil,
+			"latest --name other --collection a", "collection", exit.Usage, 0, nil),
+		"BothWays": of("The flags contradict each other.", "tokens", nil,
+			"latest --into demo --overwrite --only-missing", "only-missing", exit.Usage, 0, nil),
+		"CancelOne": of("There is only one restore.", "tokens", nil,
+			"latest --cancel --into demo", "no snapshot", exit.Usage, 0, nil),
+		"NoSecretName": of("The function would ignore the request.", "tokens", nil,
+			"latest --into demo --secret A=b", "take the name", exit.Usage, 0, nil),
+		"Paused": of("The request would wait.", "paused", nil,
+			"latest --into demo", "crossplane.io/paused", exit.Refused, 0, nil),
+		"OlderFunction": of("It knows no requests.", "tokens", older,
+			"latest --into demo", "install --apply", exit.Refused, 0, nil),
+		"AsWithOlderFunction": of("It restores only files.", "backup", inTurn(unknownFormat, older),
+			"latest --of demo --name copy", "install --apply", exit.Refused, 0, nil),
+		"FilesWithOlderFunction": of("It restores files.", "backup", older,
+			"latest --of demo --name copy", "next:", exit.Fine, 1, nil),
 		"Hibernated": of("The server must run.", "hibernated", nil, "latest --into demo", "kubectl chroma wake", exit.Refused, 0, nil),
-		"Remote": of("No Job reaches another cluster.", "vald-completed", set(vor, "demo", `{status: {clusters: [{name: blue, created: true, providerConfig: blue}]}}`),
+		"Remote": of("No Pod reaches another cluster.", "vald-completed", set(vor, "demo", `{status: {clusters: [{name: blue, created: true, providerConfig: blue}]}}`),
 			"latest --into vor/demo", "delivery Local", exit.Refused, 0, nil),
 		"VectorsIntoChroma": of("The kinds differ.", "ready", nil, "latest --of vor/demo --into demo", "--into vor/NAME", exit.Usage, 0, nil),
 		"NoSnapshot":        of("A name is no ID.", "ready", nil, "demo --into demo", "neither latest nor", exit.Usage, 0, nil),
 		"AsAndInto":         of("There is one target.", "ready", nil, "latest --into demo --name copy", "[into name]", exit.Usage, 0, nil),
 		"AtInto":            of("Records have no history.", "ready", nil, "--at 10m --into demo", "cannot restore to a second", exit.Usage, 0, nil),
 
-		"AsSingleNode":    of("The new Chroma has the tokens, and room for the records.", "distributed-ready", protected, "latest --of demo --name copy", "Restored", exit.Fine, 2, done),
-		"AsFails":         of("The Chroma exists now.", "distributed-ready", distributed, "latest --of demo --name copy --secret other", "restore latest --of demo --into copy -n default --secret other", exit.Unhealthy, 2, &ending{code: 1, message: "wrong password"}),
-		"AsDryRun":        of("No Job starts.", "distributed-ready", distributed, "latest --of demo --name copy --dry-run client", "would be created", exit.Fine, 0, nil),
-		"AtDistributed":   of("Records have no history.", "distributed-ready", distributed, "--at 10m --of demo --name copy", "cannot restore to a second", exit.Refused, 0, nil),
-		"UnknownFormat":   of("The new Chroma has the image, and no source.", "backup", unknownFormat, "latest --of demo --name copy", "Restored", exit.Fine, 2, done),
-		"EarlierFiles":    of("A backup from before the upgrade fills the volume.", "backup", unknownFormat, "1a2b --of demo --name copy", "next:", exit.Fine, 2, &ending{message: "2", log: "[" + result + "," + apiBackup + "]"}),
+		"AsSingleNode": of("The new Chroma has the tokens, and room for the records.", "distributed-ready", protected,
+			"latest --of demo --name copy --dry-run server", "server dry run", exit.Fine, 0, nil),
+		"AtDistributed": of("Records have no history.", "distributed-ready", distributed, "--at 10m --of demo --name copy", "cannot restore to a second", exit.Refused, 0, nil),
+		"UnknownFormat": of("The command waits without --wait.", "backup", unknownFormat,
+			"latest --of demo --name copy --timeout 500ms", "timed out", exit.TimedOut, 1, nil),
 		"AtUnknownFormat": of("A new backup would have no history either.", "backup", unknownFormat, "--at 10m --of demo --name copy", "cannot restore to a second", exit.Refused, 1, &ending{message: "1", log: "[" + apiBackup + "]"}),
 	}
-	cases["AgentsRoll"] = of("The old agents are about to lose their vectors.", "vald-completed", inTurn(vald, set("StatefulSet", "vald-agent", `{status: {updateRevision: next}}`)),
-		"latest --into vor/demo --timeout 3s", "waiting until all agents are updated", exit.TimedOut, 0, nil)
-	cases["ChangeAllowed"] = of("The function has not applied the change yet.", "vald-held-dimension",
-		inTurn(vald, set(vor, "demo", `{metadata: {annotations: {vald.vdaas.org/disposable-data: "true"}}}`)), "latest --into vor/demo --timeout 3s", "has reconciled", exit.TimedOut, 0, nil)
-	var server *fixture.Server
-	changing := of("The Job has seen the old agents.", "vald-completed", inTurn(vald, func(s *fixture.Server) { server = s }), "latest --into vor/demo", "changed during the restore", exit.Unhealthy, 1, done)
-	changing.Fault = func(_ http.ResponseWriter, r *http.Request) bool {
-		if r.Method == http.MethodPost {
-			set("StatefulSet", "vald-agent", `{status: {currentRevision: next, updateRevision: next}}`)(server)
-		}
-		return false
-	}
-	cases["AgentsChange"] = changing
 	for name, tc := range cases {
 		t.Run(name, tc.Test)
 	}

@@ -135,19 +135,26 @@ func createdIn(t *testing.T, server *fixture.Server) (all []string) {
 	return all
 }
 
-func TestRestoreToTimeEndsWithResult(t *testing.T) {
+func TestRestoreWithOlderFunctionEndsWithResult(t *testing.T) {
 	cases := map[string]struct {
 		exitCode int64
+		more     string
 		code     exit.Code
 		want     string
 	}{
+		"Records": {
+			exitCode: 1, more: " was made through the API", code: exit.Refused,
+			want: "and run the command again: kubectl delete -n default chroma/demo pvc/demo-1\n",
+		},
 		"Restored": {want: "\nthe words of the agent\n"},
 		"Refused":  {exitCode: 1, code: exit.Unhealthy, want: "it: the words of the agent. To give it up: kubectl delete -n default chroma/demo pvc/demo-1\n"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			server, exists := fixture.Serve(t, fixture.Load(t, "restored")...), false
-			server.Edit("Pod", "demo-1", initializing("restore", map[string]any{"terminated": map[string]any{"exitCode": tc.exitCode, "message": "the words of the agent"}}))
+			set("Chroma", "demo", `{status: {restore: null, nextRestoreID: null}}`)(server)
+			ended := map[string]any{"exitCode": tc.exitCode, "message": "the words of the agent" + tc.more}
+			server.Edit("Pod", "demo-1", initializing("restore", map[string]any{"terminated": ended}))
 			// The restored Chroma appears when the command creates it.
 			server.Fault = func(w http.ResponseWriter, r *http.Request) bool {
 				w.Header().Set("Content-Type", "application/json")
