@@ -21,8 +21,8 @@ func NewLog(o *change.Options, container string) *Log {
 	return &Log{follower: follower{Options: o, container: container}}
 }
 
-// Print the new lines of a Pod. If a warning says why the Pod does not start, it returns that. The log is only progress,
-// so errors are left to the next call.
+// Print the new lines of a Pod. If a warning says why the Pod does not start, it returns that. The log is only
+// progress, so errors are left to the next call.
 func (l *Log) Print(ctx context.Context, namespace, pod string) (waiting string) {
 	if pod == "" {
 		return ""

@@ -109,7 +109,8 @@ func (o *restoreOptions) choose(
 
 // matches says whether an ID or latest can mean a backup. The backup can be nil.
 func matches(b *chroma.BackupStatus, snapshot string) bool {
-	return b != nil && (strings.HasPrefix(b.Snapshot, snapshot) || snapshot == latest && len(b.IncompleteCollections()) == 0)
+	return b != nil &&
+		(strings.HasPrefix(b.Snapshot, snapshot) || snapshot == latest && len(b.IncompleteCollections()) == 0)
 }
 
 // list the backups that a request can mean. The object's CronJob may be missing, or have another repository.

@@ -61,21 +61,22 @@ func (o *restoreOptions) requestFor(ctx context.Context, v *live.View, snapshot 
 	return request, err
 }
 
-// ownerFor a target is the object in --of, which has the kind of the target. Without a namespace, it has that of the target if it
-// exists there. Otherwise the agent looks for the name in all namespaces.
+// ownerFor a target is the object in --of, which has the kind of the target. Without a namespace, it has that of
+// the target if it exists there. Otherwise the agent looks for the name in all namespaces.
 func (o *restoreOptions) ownerFor(ctx context.Context, into backups.Owner) (backups.Owner, error) {
 	from := backups.Owner{Kind: into.Kind, Name: cmp.Or(o.of, into.Name)}
 	if name, err := target.Vald(from.Name); err == nil {
 		if !into.IsVald() {
-			return from, exit.Errorf(exit.Usage, "--of %s has only vectors, which restore into a ValdOperatorRelease: use --into vor/NAME", o.of)
+			return from, exit.Errorf(exit.Usage,
+				"--of %s has only vectors, which restore into a ValdOperatorRelease: use --into vor/NAME", o.of)
 		}
 		from.Name = name
 	}
 	if namespace, name, qualified := strings.Cut(from.Name, "/"); qualified {
 		from.Namespace, from.Name = namespace, name
 	}
-	problems := append(validation.IsDNS1123Subdomain(from.Name), validation.IsDNS1123Label(cmp.Or(from.Namespace, "a"))...)
-	if len(problems) > 0 || strings.HasPrefix(o.of, "/") {
+	isNamespace := from.Namespace == "" || len(validation.IsDNS1123Label(from.Namespace)) == 0
+	if !isNamespace || len(validation.IsDNS1123Subdomain(from.Name)) > 0 || strings.HasPrefix(o.of, "/") {
 		return from, exit.Errorf(exit.Usage, "--of must be NAME or NAMESPACE/NAME, not %q", o.of)
 	}
 	if from.Namespace != "" {
@@ -83,7 +84,8 @@ func (o *restoreOptions) ownerFor(ctx context.Context, into backups.Owner) (back
 	}
 	found, err := o.Cluster.Find(ctx, from.Kind, into.Namespace, from.Name)
 	// An object that was created again in another namespace has no backups under its own name yet.
-	if last := live.BackupsOf(found); found != nil && (from.Name != into.Name || last.Complete != nil || last.Incomplete != nil) {
+	last := live.BackupsOf(found)
+	if found != nil && (from.Name != into.Name || last.Complete != nil || last.Incomplete != nil) {
 		from.Namespace = into.Namespace
 	}
 	return from, err

@@ -19,6 +19,7 @@ func TestJobWarnsOfNetworkPolicies(t *testing.T) {
 	const (
 		toURL    = "copy --job demo https://chroma.example.org"
 		fromFar  = "copy --job http://far-rw.old.svc.cluster.local:8000 demo"
+		into     = "restore latest --into demo --dry-run server"
 		intoVald = "restore latest --into vor/demo --dry-run server"
 		patch    = "kubectl patch chroma demo -n default"
 	)
@@ -55,13 +56,13 @@ func TestJobWarnsOfNetworkPolicies(t *testing.T) {
 	}{
 		"Open":    {state: "tokens", line: toURL},
 		"Source":  {state: "tokens", line: toURL, before: current},
-		"Restore": {state: "tokens", line: "restore latest --into demo --dry-run server", before: current},
+		"Restore": {state: "tokens", line: into, before: current},
 		"TwoURLs": {state: "tokens", line: "copy --job http://demo-rw:8000 https://chroma.example.org", before: current},
 		"Gateway": {
 			state: "gateway", line: toURL, before: add(gateway.CoverGateway(access.NetworkPolicy("demo", "default", nobody))),
 		},
 		"OlderFunction":  {state: "tokens", line: toURL, before: older, want: []string{patch}},
-		"OlderRestore":   {state: "tokens", line: "restore latest --into demo --dry-run server", before: older, want: []string{patch}},
+		"OlderRestore":   {state: "tokens", line: into, before: older, want: []string{patch}},
 		"ReleasedRole":   {state: "tokens", line: toURL, before: older, fault: noList, want: []string{patch}},
 		"OtherNamespace": {state: "tokens", line: fromFar, before: far, want: []string{"kubectl patch chroma far -n old"}},
 		"PolicyOfUser":   {state: "tokens", line: fromFar, before: inTurn(far, ofTeam)},

@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 const (
@@ -38,6 +39,7 @@ type restoring struct {
 
 func newRestoring(t *testing.T, state string) *restoring {
 	t.Helper()
+	skip.Slow(t)
 	r := &restoring{
 		Running: fixture.Continue(t, state), t: t,
 		fill: ending{message: "Restored the files."}, plan: ending{message: foundRecords},
