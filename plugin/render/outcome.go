@@ -37,7 +37,9 @@ func outcomeOf(run *preview.Simulation, composites []manifest.Object, start time
 	held := map[store.Key]bool{}
 	all := run.Objects()
 	for _, object := range all {
-		if simulator.IsComposed(object) {
+		// The Pod of a finished restore stays only for a moment.
+		isDone := object.GetKind() == "Pod" && store.Text(object, "status", "phase") == "Succeeded"
+		if simulator.IsComposed(object) && !isDone {
 			o.composed = append(o.composed, plain(object))
 			// An Object only observes the workloads of Vald, which the Vald Helm Operator creates.
 			manifest := store.At[map[string]any](object, "spec", "forProvider", "manifest")

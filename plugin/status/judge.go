@@ -77,7 +77,8 @@ func rules() []rule {
 		// A new Vald is not deployed, and a new server does not start, until the restore has found its backup.
 		{condition: finding.DataRestored, statuses: isFalse, when: func(s situation) bool {
 			reason := finding.Reason(s.condition(finding.DataRestored).Reason)
-			return reason == finding.RestoreBlocked ||
+			hasOwnFix := s.condition(finding.ServerReady).Reason == string(finding.RestoreNeedsAgent)
+			return reason == finding.RestoreBlocked && !hasOwnFix ||
 				reason != finding.RestoreWaiting && s.condition(finding.WaitingClusterCreate).Type != ""
 		}},
 		// An unfinished phase is the cause of a Vald that does not serve.

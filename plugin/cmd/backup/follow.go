@@ -122,6 +122,10 @@ func (f *follower) look(ctx context.Context, v *live.View) (state string, done b
 		return "", false, exit.Errorf(exit.Unhealthy, "the restore failed %d times, and the function keeps trying: %s\n%s",
 			failures, cmp.Or(last.Message, condition.Message), seeStatus(v))
 	}
+	server := live.ConditionOf(v.Reported(), string(finding.ServerReady))
+	if condition.Reason == string(finding.RestoreWaiting) && server.Status == "False" {
+		condition.Message = "The restore waits for the server. " + server.Message
+	}
 	return fmt.Sprintf("%s: %s", last.Phase, cmp.Or(status.Stalled(v), waiting, condition.Message)), false, nil
 }
 

@@ -349,6 +349,7 @@ metadata:
       port: 8000
       stdout_tracing: true
     chroma.chromadotnet.org/data-before: '{"dataRecord":"e3779b10-0000-4000-8000-000000000010/0","dataSchema":1}'
+    chroma.chromadotnet.org/restore-id: on-create
     chroma.chromadotnet.org/user-hash: d660add9956a9508
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
@@ -511,6 +512,43 @@ spec:
   enableServiceLinks: false
   initContainers:
   - args:
+    - restore
+    - --folder=/data
+    - --of=default/team
+    - --snapshot=latest
+    - --on-create
+    command:
+    - /agent
+    env:
+    - name: CHROMA_RESTORE_ID
+      value: 2e2ac0ea-0000-4000-8000-00000000000a/on-create
+    envFrom:
+    - secretRef:
+        name: team-backup
+        optional: true
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    name: restore
+    resources:
+      limits:
+        memory: 2Gi
+      requests:
+        cpu: 250m
+        memory: 2Gi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /data
+      name: data
+    - mountPath: /tmp
+      name: tmp
+    - mountPath: /repository
+      name: repository
+      readOnly: true
+  - args:
     - prepare
     - --folder=/data
     - --pvc=e3779b10-0000-4000-8000-000000000010
@@ -583,6 +621,10 @@ spec:
   - name: certificate
     secret:
       secretName: team-tls
+  - name: repository
+    secret:
+      optional: true
+      secretName: team-backup
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -108,6 +108,103 @@ spec:
   schedule: 0 3 * * *
   startingDeadlineSeconds: 86400
 ---
+apiVersion: v1
+kind: Pod
+metadata:
+  annotations:
+    chroma.chromadotnet.org/restore-status: '{"id":"on-create","phase":"Choosing","data":"New","pod":"my-vor-restore-e6c3b156","time":"2026-01-01T00:00:00Z"}'
+    crossplane.io/composition-resource-name: restore-pod-e6c3b156
+  labels:
+    app.kubernetes.io/component: transfer
+    app.kubernetes.io/managed-by: function-chroma
+    crossplane.io/composite: my-vor
+    vald.vdaas.org/managed-resource: Pod
+    vald.vdaas.org/operator-release: my-vor
+  name: my-vor-restore-e6c3b156
+  namespace: vald
+spec:
+  activeDeadlineSeconds: 604800
+  automountServiceAccountToken: false
+  containers:
+  - args:
+    - import
+    - --folder=/tmp
+    - --of=vald/vald:my-vor
+    - --snapshot=latest
+    - --plan
+    - --created=2026-01-01T00:00:00Z
+    - --into=vald/my-vor
+    - --secret=products-backup
+    command:
+    - /agent
+    envFrom:
+    - secretRef:
+        name: products-backup
+        optional: true
+    image: ghcr.io/function-chroma/function-chroma:v0.1.0
+    imagePullPolicy: IfNotPresent
+    name: restore
+    resources:
+      limits:
+        cpu: "1"
+        memory: 1Gi
+      requests:
+        cpu: 100m
+        memory: 512Mi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    terminationMessagePath: /dev/termination-log
+    terminationMessagePolicy: File
+    volumeMounts:
+    - mountPath: /tmp
+      name: tmp
+    - mountPath: /repository
+      name: repository
+      readOnly: true
+  dnsPolicy: ClusterFirst
+  enableServiceLinks: false
+  nodeSelector:
+    namespace: vald
+    type: general
+  restartPolicy: Never
+  schedulerName: default-scheduler
+  securityContext:
+    fsGroup: 1000
+    fsGroupChangePolicy: OnRootMismatch
+    runAsGroup: 1000
+    runAsNonRoot: true
+    runAsUser: 1000
+    seccompProfile:
+      type: RuntimeDefault
+  terminationGracePeriodSeconds: 30
+  tolerations:
+  - effect: NoSchedule
+    key: namespace
+    operator: Equal
+    value: vald
+  - key: type
+    operator: Equal
+    value: general
+  - effect: NoExecute
+    key: node.kubernetes.io/not-ready
+    operator: Exists
+    tolerationSeconds: 300
+  - effect: NoExecute
+    key: node.kubernetes.io/unreachable
+    operator: Exists
+    tolerationSeconds: 300
+  volumes:
+  - emptyDir: {}
+    name: tmp
+  - name: repository
+    secret:
+      optional: true
+      secretName: products-backup
+---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
 metadata:
@@ -116,7 +213,7 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: vald.vdaas.org
     crossplane.io/composite: my-vor
-    managed-generation: "3"
+    managed-generation: "4"
     role: production
     type: on-premises
     vald.vdaas.org/managed-resource: ValdRelease
