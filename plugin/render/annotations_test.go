@@ -77,3 +77,15 @@ func TestLintKnowsDocumentedAnnotations(t *testing.T) {
 		}
 	}
 }
+
+func TestLintWarnsOfRestoreRequestOnVald(t *testing.T) {
+	vald, err := os.ReadFile("../../examples/vald-single.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	request := "name: my-vor\n  annotations: {" + chroma.AnnotationRestore + ": '{}'}"
+	found := lintOf(t, strings.Replace(string(vald), "name: my-vor", request, 1))
+	if len(found) != 1 || found[0].Level != v1.LevelWarning || !strings.Contains(found[0].Message, "takes effect once") {
+		t.Errorf("want a warning about the request, got %v", found)
+	}
+}

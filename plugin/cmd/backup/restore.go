@@ -37,7 +37,7 @@ type restoreOptions struct {
 func NewRestore(f factory.Factory) *cobra.Command {
 	o := &restoreOptions{Options: change.Options{Factory: f}}
 	command := &cobra.Command{
-		Use:   "restore {SNAPSHOT | --at TIME | --cancel} {--name|--into} NAME",
+		Use:   "restore [SNAPSHOT | --at TIME] {--name|--into} NAME",
 		Short: "Restore a backup as a new Chroma, or into a Chroma or Vald",
 		Long: `Restore a backup as a new single-node Chroma, or into a Chroma or Vald. The function runs the restore, so it
 goes on if you leave. Without --of, the backup is one of an object with the name in --name or --into.

@@ -23,10 +23,6 @@ func TestLintRefusesImpossibleValdBackup(t *testing.T) {
 			example: "vald-single.yaml", old: "spec: {manager:", changed: "spec: {defaults: {server_config: {tls: {enabled: true}}}, manager:",
 			want: "BackupCannotReachVald: A backup cannot read this Vald: it uses TLS",
 		},
-		"Request": {
-			example: "vald-single.yaml", old: "name: my-vor", want: "takes effect once",
-			changed: "name: my-vor\n  annotations: {chroma.chromadotnet.org/restore: '{}'}",
-		},
 		"Schedule": {example: "vald-single.yaml", old: "0 3 * * *", changed: "0 25 * * *", want: "spec.backup.schedule"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -17,7 +17,6 @@ object.kubernetes.m.crossplane.io/fn-consumer-memberlist
 object.kubernetes.m.crossplane.io/garbage-collection-service-memberlist
 object.kubernetes.m.crossplane.io/query-service-memberlist
 object.kubernetes.m.crossplane.io/rust-log-service-memberlist
-pod/vectors-restore-7f5ca6f0
 poddisruptionbudget.policy/compaction-service
 poddisruptionbudget.policy/query-service
 poddisruptionbudget.policy/rust-frontend-service
