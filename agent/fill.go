@@ -107,6 +107,9 @@ func choose(ctx context.Context, restic backup.Restic, choice backup.Choice, isN
 		return restic.ChooseOwn(ctx, choice)
 	}
 	all, err := restic.Snapshots(ctx)
+	if err == nil && choice.Snapshot == backup.Latest {
+		err = restic.CheckListed(ctx, all, "")
+	}
 	if err != nil {
 		return backup.Snapshot{}, err
 	}

@@ -159,7 +159,7 @@ func (i Import) restore(ctx context.Context, to transfer.Target, out io.Writer) 
 	}
 	notes := append(result.Warnings(), result.Changes()...)
 	if text := strings.Join(notes, " "); len(text) > 1500 {
-		notes = []string{fmt.Sprintf("%.1500s… The log of the Job has all warnings.", text)}
+		notes = []string{fmt.Sprintf("%.1500s… The log of the Pod has all warnings.", text)}
 	}
 	return strings.Join(append(sentences, notes...), " "), nil
 }

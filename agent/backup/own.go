@@ -86,7 +86,7 @@ func (r Restic) CheckListed(ctx context.Context, all []Snapshot, prefix string) 
 	for _, id := range slices.Sorted(strings.FieldsSeq(string(output))) {
 		if strings.HasPrefix(id, prefix) && !slices.ContainsFunc(all, func(s Snapshot) bool { return s.ID == id }) {
 			return fmt.Errorf("restic cannot read the file snapshots/%s of the repository, which may be the latest backup. "+
-				"Bring that file back, or move it out of the repository", id)
+				"Bring that file back, move it out of the repository, or restore another backup by its ID", id)
 		}
 	}
 	return nil

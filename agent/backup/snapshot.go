@@ -299,8 +299,12 @@ func latest(found []Snapshot) (Snapshot, error) {
 	slices.SortStableFunc(found, byTime)
 	last := found[len(found)-1]
 	first := slices.IndexFunc(found, func(s Snapshot) bool { return s.uid() == last.uid() })
-	if slices.ContainsFunc(found[first:], func(s Snapshot) bool { return s.uid() != last.uid() }) {
-		return Snapshot{}, fmt.Errorf("%w: several Chromas with the name %s use this repository, so name the ID of a snapshot", ErrNoChoice, last.Host)
+	for _, other := range slices.Backward(found[first:]) {
+		if other.uid() != last.uid() {
+			return Snapshot{}, fmt.Errorf("%w: several Chromas with the name %s use this repository, so name the ID of a "+
+				"snapshot. Their last ones are %.8s with %d records, and %.8s with %d", ErrNoChoice, last.Host,
+				last.ID, last.Contents().Records, other.ID, other.Contents().Records)
+		}
 	}
 	return last, nil
 }

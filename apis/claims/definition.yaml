@@ -6119,6 +6119,47 @@ spec:
                             required:
                             - name
                             type: object
+                          resources:
+                            description: Resources of the Pod that writes a backup
+                              of records. Without this field, those of spec.backup
+                              count.
+                            properties:
+                              limits:
+                                additionalProperties:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  maxLength: 64
+                                  pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
+                                  x-kubernetes-int-or-string: true
+                                  x-kubernetes-validations:
+                                  - message: 'must be a quantity of at least 0, like
+                                      cpu: 500m or memory: 2Gi'
+                                    rule: 'type(self) in [int] ? self >= 0 : self
+                                      != '''' && !self.startsWith(''-'') && self.charAt(size(self)
+                                      - 1) in ''0123456789.inumkMGTPE''.split('''')'
+                                description: Limits are the most that the container
+                                  can use.
+                                maxProperties: 32
+                                type: object
+                              requests:
+                                additionalProperties:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  maxLength: 64
+                                  pattern: ^[-+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$
+                                  x-kubernetes-int-or-string: true
+                                  x-kubernetes-validations:
+                                  - message: 'must be a quantity of at least 0, like
+                                      cpu: 500m or memory: 2Gi'
+                                    rule: 'type(self) in [int] ? self >= 0 : self
+                                      != '''' && !self.startsWith(''-'') && self.charAt(size(self)
+                                      - 1) in ''0123456789.inumkMGTPE''.split('''')'
+                                description: Requests are what the scheduler reserves.
+                                maxProperties: 32
+                                type: object
+                            type: object
                           serviceAccountName:
                             description: ServiceAccountName of the Pod while it restores,
                               for workload identity. Without this field and podMetadata,
@@ -6923,6 +6964,11 @@ spec:
                   snapshot:
                     description: Snapshot is the ID of the backup whose records are
                       written. It is chosen once.
+                    type: string
+                  stuckSince:
+                    description: StuckSince is when a restore into a server in use
+                      began to wait for anything but a backup.
+                    format: date-time
                     type: string
                   time:
                     description: Time of the last change of the phase, or of the last

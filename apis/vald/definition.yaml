@@ -1047,6 +1047,11 @@ spec:
                     description: Snapshot is the ID of the backup whose records are
                       written. It is chosen once.
                     type: string
+                  stuckSince:
+                    description: StuckSince is when a restore into a server in use
+                      began to wait for anything but a backup.
+                    format: date-time
+                    type: string
                   time:
                     description: Time of the last change of the phase, or of the last
                       failure.

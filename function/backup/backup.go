@@ -229,7 +229,7 @@ func (b Backups) finding(in feature.Input, server Server, last Attempts) finding
 		return finding.New(finding.BackupNeedsAccount, finding.Facts{AskAccount: string(b.Spec.ServiceAccountName)})
 	case !server.Obstacle.None():
 		return server.Obstacle
-	case server.Restoring, b.isHeld():
+	case (server.Restoring || b.isHeld()) && !server.Spec.Hibernate:
 		return finding.New(finding.BackupHeld, nil)
 	case b.cronJob != nil && ptr.Deref(b.cronJob.Spec.Suspend, false) && !server.Spec.Hibernate:
 		return finding.New(finding.BackupSuspended, nil)

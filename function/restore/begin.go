@@ -69,7 +69,7 @@ func (r Restore) withoutField() Restore {
 	switch s := r.status; {
 	case s.Phase == chroma.RestoreWriting && r.Backup == nil:
 		return r.enter(chroma.RestoreFailed, "The field spec.backup was removed.")
-	case s.Phase == chroma.RestoreWriting, s.Phase == chroma.RestoreFilling && s.Message != "":
+	case s.Phase == chroma.RestoreWriting, s.AwaitsServer():
 		return r
 	}
 	r.status.Pod = ""
@@ -87,7 +87,8 @@ func (r Restore) accept(subject Subject) Restore {
 		err = validate(request, subject.Volume)
 	}
 	r.nextID = shortHash(request.ID)
-	if err != nil && r.Memory().HoldsBackups() {
+	isFilled := r.status.AwaitsServer() && !request.Cancel && request.LostPVC == ""
+	if err != nil && r.Memory().HoldsBackups() || isFilled {
 		return r // The unfinished restore must not be forgotten.
 	}
 	before, continues := r.status, r.isContinuedBy(request)
@@ -108,8 +109,9 @@ func (r Restore) accept(subject Subject) Restore {
 		return r.enter(chroma.RestoreFilling, "")
 	case isNew && subject.Undeployed:
 		return r.enter(chroma.RestoreChoosing, "")
-	case continues && sameChoice && (before.Phase == chroma.RestoreWriting || before.Phase == chroma.RestoreFailed):
-		return r.enter(chroma.RestoreWriting, "") // A check would refuse what clients have written meanwhile.
+	case continues && sameChoice && before.Phase == chroma.RestoreWriting:
+		// A check would refuse what clients have written meanwhile. After Failed, it must find wrongly stored records.
+		return r.enter(chroma.RestoreWriting, "")
 	}
 	return r.enter(chroma.RestoreChecking, "")
 }

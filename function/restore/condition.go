@@ -3,6 +3,8 @@ package restore
 import (
 	"fmt"
 
+	corev1 "k8s.io/api/core/v1"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -67,6 +69,8 @@ func (r Restore) podFinding() finding.Finding {
 		if trouble.Reason == finding.Unschedulable && !settled {
 			found.Reason = finding.RestoreWaiting
 		}
+	case settled && pod.Status.Phase == corev1.PodPending:
+		found.Facts, found.Detail = nil, "Pod "+s.Pod+" does not start. Its events say why."
 	case s.Failures > 0 && !settled:
 		found.Detail = s.Message
 	case s.Phase == chroma.RestoreWriting:
@@ -77,11 +81,12 @@ func (r Restore) podFinding() finding.Finding {
 	return found
 }
 
-func (r Restore) condition(in feature.Input, found finding.Finding) []reconcile.Condition {
-	switch found.Reason {
-	case "":
+func (r Restore) condition(in feature.Input, target Target, found finding.Finding) []reconcile.Condition {
+	switch reason := found.Reason; {
+	case found.None():
 		return nil
-	case finding.RestoreRefused, finding.RestoreCancelled:
+	case reason == finding.RestoreRefused, reason == finding.RestoreCancelled,
+		reason == finding.RestoreWaiting && target.Filling.Reason == finding.Hibernated:
 		return in.Report(finding.DataRestored, metav1.ConditionUnknown, found)
 	}
 	return in.Report(finding.DataRestored, protocol.Status(found.Level() == finding.Good), found)

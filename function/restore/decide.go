@@ -22,6 +22,8 @@ import (
 const (
 	// mostFailures end a restore into a server that has its data, because its backups must go on.
 	mostFailures = 3
+	// startTimeout ends such a restore too, if its Pod cannot start.
+	startTimeout = 15 * time.Minute
 	// logLifetime is how long the last Pod stays for its log. It is short: if a kept Pod is deleted during a
 	// reconciliation, Crossplane creates it again, and it would restore again.
 	logLifetime = time.Minute
@@ -59,7 +61,10 @@ func (r Restore) Decide(in feature.Input, target Target) (feature.Result, Memory
 	result := feature.Result{Questions: r.questions(in.State)}
 	result.Resources = in.Writable(r.resources(in, target, obstacle.None())...)
 	found := r.finding(in, target, finding.First(r.Table().WriteFinding(in.State, result.Resources), obstacle))
-	result.Conditions = r.condition(in, found)
+	if r = r.endIfStuck(found, target); !r.status.Runs() {
+		result.Resources, found = in.Writable(r.resources(in, target, false)...), r.finding(in, target, finding.Finding{})
+	}
+	result.Conditions = r.condition(in, target, found)
 	next := r.Memory()
 	switch {
 	case next.KeepsUnready():
@@ -143,11 +148,31 @@ func (r Restore) afterSuccess(message string) Restore {
 	return r.afterFailure(exit.Error, "The agent has reported no usable result. "+result.Message)
 }
 
-func (r Restore) afterFailure(code exit.Code, cause string) Restore {
-	end := chroma.RestoreRefused
-	if r.status.Phase == chroma.RestoreWriting {
-		end = chroma.RestoreFailed
+// endIfStuck keeps a mistyped request from holding the backups of a server in use, or from writing days later.
+func (r Restore) endIfStuck(found finding.Finding, target Target) Restore {
+	since := cmp.Or(r.status.StuckSince, new(r.second()))
+	r.status.StuckSince = nil
+	if !needsPod(&r.status) || r.status.LacksData() || !target.BackupsStopped || found.Reason == finding.RestoreRunning {
+		return r
 	}
+	if r.Now.Sub(since.Time) < startTimeout {
+		r.status.StuckSince = since
+		return r
+	}
+	r = r.enter(r.failedPhase(), fmt.Sprintf("It timed out after %.0f minutes. %s", startTimeout.Minutes(), found.Detail))
+	r.status.Failures, r.status.Pod = 1, ""
+	return r
+}
+
+func (r Restore) failedPhase() chroma.RestorePhase {
+	if r.status.Phase == chroma.RestoreWriting {
+		return chroma.RestoreFailed
+	}
+	return chroma.RestoreRefused
+}
+
+func (r Restore) afterFailure(code exit.Code, cause string) Restore {
+	end := r.failedPhase()
 	// Nobody would ask again for a new object, and its repository can still be corrected.
 	searches := r.status.ID == chroma.RestoreOnCreate && end == chroma.RestoreRefused
 	if (code == exit.Refused || code == exit.Unhealthy) && !searches {

@@ -2,7 +2,6 @@ package restore
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
@@ -46,11 +45,10 @@ func (r Restore) labels() map[string]string {
 // pod has no Job, which would either wait for a lost Node or retry a refusal.
 func (r Restore) pod(target Target) *applycorev1.PodApplyConfiguration {
 	template := r.template(target)
-	status, _ := json.Marshal(r.status) //nolint:errchkjson // It has only texts, numbers and a time.
 	return applycorev1.Pod(r.status.Pod, r.Object.Namespace).
 		WithLabels(template.Labels).
 		WithAnnotations(template.Annotations).
-		WithAnnotations(map[string]string{chroma.AnnotationRestoreStatus: string(status)}).
+		WithAnnotations(map[string]string{chroma.AnnotationRestoreStatus: r.statusCopy()}).
 		WithSpec(template.Spec.WithActiveDeadlineSeconds(int64(timeout.Seconds())))
 }
 

@@ -68,7 +68,7 @@ func validate(request chroma.RestoreRequest, volume Volume) error {
 }
 
 // request returns what the restore in the status asks for. One that the spec has started follows the spec, so that a
-// user can correct it there.
+// user can correct its identity and its resources there.
 func (r Restore) request() chroma.RestoreRequest {
 	request, _ := parseRequest(r.status.Request) // It was checked before it got into the status.
 	own := ptr.Deref(r.Backup, chroma.Backup{})
@@ -76,7 +76,7 @@ func (r Restore) request() chroma.RestoreRequest {
 	case r.status.ID == chroma.RestoreFromSource && from != nil:
 		request = chroma.RestoreRequest{
 			Of: from.Of, Snapshot: from.Snapshot, RepositorySecret: from.RepositorySecret.Name,
-			ServiceAccountName: from.ServiceAccountName, PodMetadata: from.PodMetadata,
+			ServiceAccountName: from.ServiceAccountName, PodMetadata: from.PodMetadata, Resources: from.Resources,
 		}
 	case r.status.ID == chroma.RestoreOnCreate:
 		name := r.Object.Name

@@ -50,7 +50,7 @@ func (m Memory) KeepsUnready() bool {
 // KeepsClientsOut says whether clients could find a new server without its data. A filled volume needs only its server.
 func (m Memory) KeepsClientsOut() bool {
 	s := m.Status
-	return s != nil && s.Data == chroma.DataNew && (s.Phase != chroma.RestoreFilling || s.Message == "")
+	return s != nil && s.Data == chroma.DataNew && !s.AwaitsServer()
 }
 
 // A Restore is what a user wants, and after Observe also what exists.
@@ -91,7 +91,7 @@ func (r Restore) Observe(observed map[string]*unstructured.Unstructured) (_ Rest
 		}
 	}
 	if r.Remembered.Status == nil {
-		r.Remembered.Status = r.statusOnPods()
+		r.Remembered.Status = r.statusOnPods(observed[chroma.RolePod])
 	}
 	if r.Remembered.Status != nil {
 		r.status = *r.Remembered.Status
@@ -104,15 +104,37 @@ func (r Restore) Observe(observed map[string]*unstructured.Unstructured) (_ Rest
 }
 
 // statusOnPods returns the restore that a lost status has interrupted, or nil.
-func (r Restore) statusOnPods() *chroma.RestoreStatus {
+func (r Restore) statusOnPods(server *unstructured.Unstructured) *chroma.RestoreStatus {
+	var copies []string
 	for _, role := range slices.Sorted(maps.Keys(r.pods)) {
-		pod, status := r.pods[role], &chroma.RestoreStatus{}
-		if json.Unmarshal([]byte(pod.Annotations[chroma.AnnotationRestoreStatus]), status) == nil &&
-			status.LacksData() && !succeeded(pod) {
+		if pod := r.pods[role]; !succeeded(pod) {
+			copies = append(copies, pod.Annotations[chroma.AnnotationRestoreStatus])
+		}
+	}
+	if server != nil && server.GetAnnotations()[chroma.AnnotationRestoreStatus] != "" && neverRan(server) {
+		copies = append(copies, server.GetAnnotations()[chroma.AnnotationRestoreStatus])
+	}
+	for _, text := range copies {
+		if status := (&chroma.RestoreStatus{}); json.Unmarshal([]byte(text), status) == nil && status.LacksData() {
 			return status
 		}
 	}
 	return nil
+}
+
+// neverRan says whether a Pod has not got beyond its init containers.
+func neverRan(object *unstructured.Unstructured) bool {
+	var pod corev1.Pod
+	return reconcile.Decode(object, &pod) == nil &&
+		!slices.ContainsFunc(pod.Status.ContainerStatuses, func(status corev1.ContainerStatus) bool {
+			return status.State.Running != nil || protocol.Terminated(status) != nil
+		})
+}
+
+// statusCopy is the value of the annotation restore-status.
+func (r Restore) statusCopy() string {
+	text, _ := json.Marshal(r.status) //nolint:errchkjson // It has only texts, numbers and a time.
+	return string(text)
 }
 
 // Memory returns what the status must keep after the steps so far.

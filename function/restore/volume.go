@@ -31,9 +31,13 @@ type Fill struct {
 	// ID is that of the restore, and PodID the value of the Pod's annotation.
 	ID, PodID string
 	Source    chroma.BackupSource
+	// Status is for the annotation restore-status. Empty: the spec would start the same restore again.
+	Status string
 	// Result is the agent's first message of success. With it, the Pod no longer needs the repository.
 	Result string
 }
+
+const keptVolume = "If the volume lacks records, add them with kubectl chroma restore --into and --only-missing."
 
 // LostPVC returns the UID of the PVC that the status gives up. Empty: none.
 func (r Restore) LostPVC() string {
@@ -59,6 +63,9 @@ func (r Restore) Fill(v Volume) *Fill {
 		fill.Source.Before, fill.Source.At = r.Source.Before, r.Source.At
 		fill.PodID = "" // The Pods of earlier releases have none, and must stay.
 	}
+	if r.status.Request != "" {
+		fill.Status = r.statusCopy()
+	}
 	return fill
 }
 
@@ -76,7 +83,7 @@ func (r Restore) fill(v Volume) Restore {
 	case r.awaitsLoss(v):
 		return r
 	case v.Inherited && v.Ready:
-		return r.release(chroma.RestoreKeptData, "")
+		return r.release(chroma.RestoreKeptData, keptVolume)
 	}
 	if r.status.Data = chroma.DataNew; v.Renewed || v.UID == "" {
 		r.status.Message = "" // It was about another volume.
@@ -105,8 +112,11 @@ func (r Restore) endFill(result report.Restore) Restore {
 	case r.status.Request != "" && r.request().LostPVC == "": // The restore before this one has left the data.
 		return r.enter(chroma.RestoreRefused, message)
 	}
-	return r.release(chroma.RestoreKeptData, "")
+	return r.release(chroma.RestoreKeptData, keptVolume)
 }
+
+// HasRestoredFiles says whether a result of the container restore is about a backup of files.
+func HasRestoredFiles(message string) bool { return readResult(message).Found == "" }
 
 // readResult reads a termination message. After a restore of files, it is only a text.
 func readResult(message string) (result report.Restore) {

@@ -161,7 +161,7 @@ func (w world) unchanged(
 		upgrade = server
 	}
 	status.Phase = phaseOf(server, w.memory.wasReady())
-	status.ObservedGeneration = w.chroma.GetGeneration()
+	status.ObservedGeneration, status.NextRestoreID = w.chroma.GetGeneration(), w.restore.Memory().NextID
 	result.Conditions = conditionsOf(w.facts, server, upgrade, finding.Finding{})
 	result.Events = w.Events(result.Conditions)
 	return result, nil

@@ -115,7 +115,7 @@ func (a assessment) restoredMessage() string {
 	switch _, message := a.pod.restoreProgress(); {
 	case a.volume.renewed:
 		return ""
-	case strings.HasPrefix(message, "{"): // It is a report.Restore, so no files were restored.
+	case !restore.HasRestoredFiles(message):
 		return a.memory.restored
 	default:
 		return cmp.Or(a.memory.restored, message)

@@ -28,9 +28,9 @@ func Restore() []Entry {
 			do("To stop a <running-backup> that hangs", "kubectl delete jobs -n <namespace> -l <backup-pods>"), cancel),
 		waiting(RestoreRunning, on(DataRestored), "The restore runs.", do("To follow it", log+" -f"), cancel),
 		problem(RestoreBlocked, on(DataRestored), "The restore cannot continue, and is retried.",
-			do("Correct the cause. To read the log", log),
+			do("To read the log", log),
 			do("To see why", "kubectl events -n <events> --for=<xr>"),
-			advise("Correct the cause."),
+			advise("It continues by itself when the cause is corrected."),
 			do("To restore another backup", "kubectl chroma restore ID"+into), cancel).
 			because("A new object never starts empty while the repository can have its data."),
 		problem(RestoreIncomplete, on(DataRestored), "The restore has ended, and records can be missing.",

@@ -101,6 +101,9 @@ type BackupSource struct {
 	// PodMetadata that the Pod has while it restores, in addition to spec.podMetadata.
 	// +optional
 	PodMetadata *PodMetadata `json:"podMetadata,omitempty"`
+	// Resources of the Pod that writes a backup of records. Without this field, those of spec.backup count.
+	// +optional
+	Resources *Resources `json:"resources,omitempty"`
 }
 
 // BackupStatus describes a backup in the repository. The backup's Pod reports it as its termination message.

@@ -112,6 +112,9 @@ type RestoreStatus struct {
 	Message string `json:"message,omitempty"`
 	// Time of the last change of the phase, or of the last failure.
 	Time metav1.Time `json:"time"`
+	// StuckSince is when a restore into a server in use began to wait for anything but a backup.
+	// +optional
+	StuckSince *metav1.Time `json:"stuckSince,omitempty"`
 }
 
 // IDs of the restores that a spec starts.
@@ -163,6 +166,11 @@ const (
 func (s *RestoreStatus) Runs() bool {
 	return s != nil &&
 		(s.Phase == RestoreChoosing || s.Phase == RestoreFilling || s.Phase == RestoreChecking || s.Phase == RestoreWriting)
+}
+
+// AwaitsServer says whether Filling has its result, and only the start of the server is left. The status can be nil.
+func (s *RestoreStatus) AwaitsServer() bool {
+	return s != nil && s.Phase == RestoreFilling && s.Message != ""
 }
 
 // LacksData says whether a restore has left the object empty or half filled. The status can be nil.

@@ -43,6 +43,9 @@ func WithRestore(
 	if work.PodID != "" {
 		pod.WithAnnotations(map[string]string{chroma.AnnotationRestoreID: work.PodID})
 	}
+	if work.Status != "" {
+		pod.WithAnnotations(map[string]string{chroma.AnnotationRestoreStatus: work.Status})
+	}
 	if source.Before != nil {
 		command.Before = &source.Before.Time
 	}

@@ -146,6 +146,8 @@ func outcome(v *live.View) error {
 		return nil
 	case last.Phase == chroma.RestoreCancelled:
 		return exit.Errorf(exit.Unhealthy, "the restore was cancelled. %s", seeStatus(v))
+	case last.Phase == chroma.RestoreKeptData:
+		return exit.Errorf(exit.Refused, "the volume has data, so nothing was restored. %s", last.Message)
 	case last.Phase == chroma.RestoreFailed, last.Failures > 0:
 		return exit.Errorf(exit.Unhealthy, "the restore failed: %s%s", last.Message, rest)
 	}

@@ -99,6 +99,11 @@ func (o *restoreOptions) decideInto(ctx context.Context, v *live.View, snapshot 
 	switch {
 	case isSent:
 		request, action.Notes = current, []string{"this restore runs already"}
+	case lost == nil && v.Restore().AwaitsServer():
+		return action, exit.Errorf(exit.Refused, "the restore of %s only waits for the server to start. %s\n"+
+			"If the server cannot start on this data, delete the volume, and run the command again: "+
+			"kubectl delete -n %s pvc/%s pod/%s",
+			name, seeStatus(v), v.Namespace(), chroma.PVCName(v.Name()), chroma.PodName(v.Name()))
 	case current.ID != "":
 		action.Question = fmt.Sprintf("Stop the running restore (%s) of %s, and start this one? "+
 			"The records that it has written stay.", current.ID, name)

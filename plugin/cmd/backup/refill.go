@@ -103,8 +103,23 @@ func (o *restoreOptions) choose(
 	case unlisted != nil:
 		fmt.Fprintln(o.Streams.ErrOut, "note: the backup is from the status, not from the repository:", unlisted)
 	}
-	o.chosen = &all[len(all)-1]
+	o.chosen = latestOf(all, v.Chroma.Status.Backup)
 	return o.chosen, nil
+}
+
+// latestOf some backups, the oldest first. Like the agent, it skips empty ones. The own last backup can be nil: those
+// after it are from an object with the same name in another cluster.
+func latestOf(all []chroma.BackupStatus, own *chroma.BackupStatus) *chroma.BackupStatus {
+	isOwn := func(b chroma.BackupStatus) bool { return own != nil && b.Snapshot == own.Snapshot }
+	if at := slices.IndexFunc(all, isOwn); at >= 0 {
+		all = all[:at+1]
+	}
+	for i, one := range slices.Backward(all) {
+		if one.Records > 0 || one.Image == "" { // A user's own snapshot has no count.
+			return &all[i]
+		}
+	}
+	return &all[len(all)-1]
 }
 
 // matches says whether an ID or latest can mean a backup. The backup can be nil.

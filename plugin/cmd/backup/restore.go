@@ -261,10 +261,14 @@ func named(kind schema.GroupVersionKind, name string) *unstructured.Unstructured
 	return out
 }
 
-// identityOf the backups of a Chroma, as fields of a source.
+// identityOf the backups of a Chroma, with their resources, as fields of a source.
 func identityOf(of *unstructured.Unstructured) map[string]any {
 	identity := map[string]any{}
-	for _, field := range []string{"serviceAccountName", "podMetadata"} {
+	fields := []string{"serviceAccountName", "podMetadata"}
+	if !hasOlderFunction(of) {
+		fields = append(fields, "resources")
+	}
+	for _, field := range fields {
 		if value, found, _ := unstructured.NestedFieldCopy(of.Object, "spec", "backup", field); found {
 			identity[field] = value
 		}

@@ -128,8 +128,8 @@ func (s *side) find(ctx context.Context, f factory.Factory) error {
 		return exit.Errorf(exit.Refused, "the server of the %s %s is stopped. To start it: %s", s.role, s, s.command("wake"))
 	}
 	if s.view.Restore().LacksData() {
-		return exit.Errorf(exit.Refused, "the %s %s lacks records, because its restore is not finished. To see why: %s",
-			s.role, s, s.command("status"))
+		return exit.Errorf(exit.Refused, "the %s %s lacks records, because its restore is not finished. To see why: %s\n"+
+			"To copy all the same, first end the restore with kubectl chroma restore --cancel", s.role, s, s.command("status"))
 	}
 	return nil
 }

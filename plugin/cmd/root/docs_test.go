@@ -142,7 +142,7 @@ same permissions as the real change.
   ` + "With `spec.backup`, they need `cronjobs`. With `spec.access.allowFrom`, they need `networkpolicies`." + `
 - ` + "For a distributed Chroma, `restart` must patch the Chroma." + `
 - ` + "`delete --wait`" + ` of a distributed Chroma also lists its Objects.
-- ` + "`restore` needs `jobs` and must list `pods` for `--at`, and for a backup through the API. With `--into`, it creates no Chroma." + `
+- ` + "`restore` needs `jobs` and must list `pods` for `--at`, and for a lost volume. With `--into`, it creates no Chroma." + `
   ` + "For a Vald, it must also get `valdreleases` and `statefulsets`." + `
 - ` + "`copy` needs no permission for two URLs. For a named Chroma, it must list `pods`, create `pods/portforward`, and get the Secret with the tokens." + `
   ` + "`copy --job` needs `jobs` and `pods/log` instead of the last two. The Job itself has no permissions." + `

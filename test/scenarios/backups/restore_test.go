@@ -285,12 +285,61 @@ func TestLostVolumeIsFilled(t *testing.T) {
 	w.expect(finding.ServerReady, "False PVCLost", "kubectl chroma restore latest --into demo -n default")
 	w.ask(request)
 	w.Until(1500, func() bool { return w.Get(cluster.PersistentVolumeClaim(), namespace, "demo-1") != nil })
-	r.lacksData, r.isNew = true, true
+	r.lacksData, r.isNew, r.planEnds = true, true, exit.Error
 	w.wait()
+	w.loseStatus()
+	r.planEnds = exit.Fine
+	w.Advance(6 * time.Minute)
 	w.expectInUse("True Restored", "Wrote aaaa")
 	if w.Get(store.Kind("v1", "Service"), namespace, "demo-rw").GetUID() != service {
 		t.Error("the Service was replaced")
 	}
+}
+
+func TestRepeatChecksWronglyStoredRecords(t *testing.T) {
+	r := &repository{latest: "aaaa", lacksData: true, writeEnds: exit.Unhealthy}
+	w := createWith(t, vald, onCreate, r)
+	w.wait()
+	r.writeEnds, r.hasOtherData = exit.Fine, true
+	w.request(chroma.RestoreRequest{Snapshot: "latest"})
+	w.expect(finding.DataRestored, "False RestoreIncomplete", "other data")
+	w.request(chroma.RestoreRequest{Snapshot: "latest", Existing: chroma.OverwriteExisting})
+	w.expectInUse("True Restored")
+}
+
+func TestRestoreThatCannotStartReleasesBackups(t *testing.T) {
+	for cause, block := range map[string]func(w *world) chroma.ServiceAccountName{
+		"RefusedPod": func(*world) chroma.ServiceAccountName { return "typo" },
+		"NoNode":     func(w *world) chroma.ServiceAccountName { faults.Of(w.Cluster).SetUnschedulable(true); return "" },
+	} {
+		t.Run(cause, func(t *testing.T) {
+			w := createWith(t, vald, scheduled, &repository{latest: "aaaa"})
+			w.wait()
+			w.request(chroma.RestoreRequest{Snapshot: "latest", ServiceAccountName: block(w)})
+			w.expect(finding.BackupReady, "Unknown BackupHeld")
+			w.Advance(20 * time.Minute)
+			w.expectInUse("Unknown RestoreRefused", "timed out")
+		})
+	}
+}
+
+func TestRequestLeavesFilledVolume(t *testing.T) {
+	w := createWith(t, singleNode, onCreate, &repository{})
+	w.Repository = func([]string) (int32, string) { return 0, "Restored the files." }
+	w.Until(1500, func() bool { return w.restore("message") != "" })
+	w.request(chroma.RestoreRequest{Snapshot: "latest"})
+	if w.expectInUse("True Restored"); w.restore("id") != chroma.RestoreOnCreate {
+		t.Errorf("the request %s has replaced the restore", w.restore("id"))
+	}
+}
+
+func TestHibernatedChromaRestoresWhenWoken(t *testing.T) {
+	w := createWith(t, singleNode, onCreate, &repository{latest: "aaaa", lacksData: true, isNew: true}, "hibernate: true")
+	w.wait()
+	w.expect(finding.DataRestored, "Unknown RestoreWaiting")
+	w.expect(finding.BackupReady, "Unknown BackupPending")
+	w.set("spec.hibernate", "false")
+	w.expectInUse("True Restored")
 }
 
 // TestRestoreSurvivesFaults disturbs restores at random. useRepository checks the rule.
