@@ -104,18 +104,18 @@ func (in *installation) whileKilling(components []string, work func()) {
 	work()
 }
 
-func (in *installation) wantData(server *client.Client, want dataset.Data) {
-	in.Helper()
+func (s *scene) wantData(server *client.Client, want dataset.Data) {
+	s.Helper()
 	var got dataset.Data
-	in.wait("a server that answers", 3*time.Minute, func() (seen string, done bool) {
+	s.wait("a server that answers", 3*time.Minute, func() (seen string, done bool) {
 		var err error
-		if got, err = dataset.Read(in.Context(), server, want.Tenants()...); err != nil {
+		if got, err = dataset.Read(s.Context(), server, want.Tenants()...); err != nil {
 			return err.Error(), false
 		}
 		return "", true
 	})
 	if diff := dataset.Diff(want, got); diff != "" {
-		in.Errorf("the data: -want, +got:\n%s", diff)
+		s.Errorf("the data: -want, +got:\n%s", diff)
 	}
 }
 

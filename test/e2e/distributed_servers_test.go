@@ -125,6 +125,12 @@ func (s *scene) copyImages(references ...string) {
 
 // install the Chroma demo, with more fields in its spec.
 func (in *installation) install(more map[string]any) {
+	in.apply(in.prepare(more))
+	in.waitSettled(5 * time.Minute)
+}
+
+// prepare all that the Chroma demo needs, and return its manifest.
+func (in *installation) prepare(more map[string]any) map[string]any {
 	version := in.pushChromaImages()
 	in.makeBucket()
 	in.secret("postgres", map[string]any{"username": "chroma", "password": postgresPassword})
@@ -137,8 +143,7 @@ func (in *installation) install(more map[string]any) {
 		}
 	}
 	maps.Copy(manifest["spec"].(map[string]any), more)
-	in.apply(manifest)
-	in.waitSettled(5 * time.Minute)
+	return manifest
 }
 
 func (in *installation) waitSettled(limit time.Duration) {

@@ -26,7 +26,6 @@ const (
 	postgresHost     = cluster.Address
 	postgresPort     = 5432
 	postgresPassword = "Pg.s3cret~9f1c"
-	storePort        = 7070
 	storeKey         = "AKIACHROMA"
 	storeSecret      = "S3.s3cret~77aa"
 	bucket           = "chroma-storage"
@@ -153,16 +152,21 @@ func (s *scene) query(database, statement string) ([]string, error) {
 // startStore starts an S3 server on the node's address. A restarted server still has its files.
 func (s *scene) startStore() (stop func()) {
 	s.Helper()
+	return s.startStoreAt("store", strings.TrimPrefix(storeEndpoint, "http://"))
+}
+
+func (s *scene) startStoreAt(name, address string) (stop func()) {
+	s.Helper()
 	binary := filepath.Join(s.binaries, "versitygw")
 	if _, err := exec.LookPath(binary); err != nil {
 		s.Fatalf("cannot start the S3 server: %v", err)
 	}
-	folder := "/run/" + s.namespace + "-store"
+	folder := "/run/" + s.namespace + "-" + name
 	s.inside("", "mkdir", "-p", folder+"/buckets", folder+"/sidecar", folder+"/iam")
-	stop = s.start(binary, "--port", cluster.Address+":"+strconv.Itoa(storePort), "--access", storeKey, "--secret", storeSecret,
+	stop = s.start(binary, "--port", address, "--access", storeKey, "--secret", storeSecret,
 		"--iam-dir", folder+"/iam", "--health", "/health", "--quiet", "posix", "--sidecar", folder+"/sidecar", folder+"/buckets")
 	s.waitState("S3 server", time.Minute, func() (string, bool) {
-		connection, err := s.node.DialContext(s.Context(), "tcp", strings.TrimPrefix(storeEndpoint, "http://"))
+		connection, err := s.node.DialContext(s.Context(), "tcp", address)
 		if err != nil {
 			return err.Error(), false
 		}

@@ -86,10 +86,7 @@ func (s *valdScene) spread(name string, count int) map[string]valdclient.Vector 
 	agents, all := s.valdAgents(), map[string]valdclient.Vector{}
 	shares := map[string][]valdclient.Vector{}
 	for i := range count {
-		vector := valdclient.Vector{ID: fmt.Sprint(name, "-", i), Values: make([]float32, backupDimension), Timestamp: time.Now().UnixNano()}
-		for j := range vector.Values {
-			vector.Values[j] = rand.Float32()
-		}
+		vector := randomVector(fmt.Sprint(name, "-", i))
 		all[vector.ID] = vector
 		for _, pod := range []corev1.Pod{agents[i%len(agents)], agents[(i+1)%len(agents)]} {
 			shares[pod.Name] = append(shares[pod.Name], vector)
@@ -104,6 +101,14 @@ func (s *valdScene) spread(name string, count int) map[string]valdclient.Vector 
 		})
 	}
 	return all
+}
+
+func randomVector(id string) valdclient.Vector {
+	vector := valdclient.Vector{ID: id, Values: make([]float32, backupDimension), Timestamp: time.Now().UnixNano()}
+	for i := range vector.Values {
+		vector.Values[i] = rand.Float32()
+	}
+	return vector
 }
 
 func (s *valdScene) mustCall(pod corev1.Pod, do func(context.Context, *valdclient.Client) error) {

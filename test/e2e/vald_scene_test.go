@@ -163,13 +163,16 @@ func (s *valdScene) allow(spec valdSpec, reason string) {
 // runPrinted finds a command by its first words, and runs the rest of that line in a shell.
 func (s *valdScene) runPrinted(output, beginning string, more ...string) {
 	s.Helper()
+	s.must(s.shell("timeout 120 " + s.printed(output, beginning) + " " + strings.Join(more, " ")))
+}
+
+func (s *scene) printed(output, beginning string) string {
+	s.Helper()
 	command := regexp.MustCompile(regexp.QuoteMeta(beginning) + ".*").FindString(output)
 	if command == "" {
 		s.Fatalf("the output lacks the command %q:\n%s", beginning, output)
 	}
-	if err := s.shell("timeout 120 " + command + " " + strings.Join(more, " ")); err != nil {
-		s.Fatal(err)
-	}
+	return command
 }
 
 func (s *valdScene) vor() *valdv1.ValdOperatorRelease {

@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -37,10 +38,15 @@ func (s *scene) makeClass(name, size string, volumes int) {
 	s.makeVolumesOf(name, size, volumes)
 }
 
-func (s *scene) makeVolumesOf(class, size string, count int) {
+// makeVolumesOf a class on some Nodes. Without Nodes, each one can use them.
+func (s *scene) makeVolumesOf(class, size string, count int, nodes ...any) {
 	s.Helper()
+	where := map[string]any{"key": "kubernetes.io/hostname", "operator": "Exists"}
+	if len(nodes) > 0 {
+		where["operator"], where["values"] = "In", nodes
+	}
 	for i := range count {
-		name := s.unique + "-" + class + "-" + strconv.Itoa(i)
+		name := s.unique + "-" + class + fmt.Sprint(nodes...) + "-" + strconv.Itoa(i)
 		folder := filepath.Join(s.node.Folder(), "volumes", name)
 		if err := os.MkdirAll(folder, 0o755); err != nil {
 			s.Fatalf("cannot create a volume: %v", err)
@@ -53,7 +59,7 @@ func (s *scene) makeVolumesOf(class, size string, count int) {
 				// Kubernetes does not set the Pod's group on hostPath volumes.
 				"local": map[string]any{"path": folder},
 				"nodeAffinity": map[string]any{"required": map[string]any{"nodeSelectorTerms": []any{map[string]any{
-					"matchExpressions": []any{map[string]any{"key": "kubernetes.io/hostname", "operator": "Exists"}},
+					"matchExpressions": []any{where},
 				}}}},
 			},
 		}}

@@ -1,0 +1,129 @@
+//go:build e2e && linux
+
+package e2e
+
+import (
+	"maps"
+	"strings"
+	"testing"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/e2e/cluster"
+	"github.com/function-chroma/function-chroma/test/support/dataset"
+)
+
+// TestDisaster loses the namespace of a single node, and then its PVC.
+func TestDisaster(t *testing.T) {
+	overlap(t)
+	c := newSingleNodeVictim(t, "7071", 3, nil)
+	c.firstDay()
+	c.worstDay()
+
+	volume := c.pvc("demo").Spec.VolumeName
+	c.kubectl("delete", "pvc/demo-1", "pod/demo-1", "--wait=false")
+	c.waitReason("ServerReady", "PVCLost")
+	c.refill(volume)
+}
+
+// TestDisasterWithKills disturbs the restore of a single node behind a gateway.
+func TestDisasterWithKills(t *testing.T) {
+	c := newSingleNodeVictim(t, "7072", 2, map[string]any{"gateway": map[string]any{"replicas": 1}})
+	c.firstDay()
+	c.worstDay(c.waitForRepository, c.killAll)
+}
+
+func TestDisasterOfVecturaDB(t *testing.T) {
+	c := newSingleNodeVictim(t, "7073", 3, map[string]any{"image": vectura})
+	c.firstDay()
+	c.worstDay()
+	c.worstDay(c.waitForRepository, c.killAll)
+}
+
+// TestLostRecords follows the printed commands after a single node has lost records: by accident, and on purpose.
+func TestLostRecords(t *testing.T) {
+	overlap(t)
+	c := newSingleNodeVictim(t, "7074", 2, nil)
+	c.firstDay()
+	larger, _ := c.shrink()
+	stop := c.watchStatus("not Ready during a repair", func(status backupState) bool { return !status.isReady() })
+	_, commands, _ := strings.Cut(c.obey(refused, c.showStatus(), "restore"), "the restore was refused")
+	c.obey(fine, commands, "restore")
+	c.obey(fine, commands, "copy")
+	c.hasData()
+	stop()
+	c.kubectl("delete", "chroma", "restored-"+larger)
+
+	larger = c.backUp("BackupSucceeded").Snapshot[:8]
+	c.dropCollection()
+	c.backUp("BackupShrank")
+	c.obey(fine, c.showStatus(), "backup create")
+	c.waitReason("BackupReady", "BackupSucceeded")
+	if list := c.shown(fine, "backup", "list", "demo"); strings.Contains(list, larger) {
+		t.Errorf("the backup %s stays after its loss is confirmed", larger)
+	}
+
+	c.must(c.admin().In("acme", "wiki").DeleteCollection(t.Context(), "plain"))
+	delete(c.data, dataset.Place{Tenant: "acme", Database: "wiki", Name: "plain"})
+	c.keepsData()
+}
+
+// TestDistributedDisaster also loses Postgres and the bucket of the real servers.
+func TestDistributedDisaster(t *testing.T) {
+	requireChromaImages(t)
+	c := newChromaVictim(newDisaster(newScene(t, 0), kindChroma, "demo", "7075"), "rust-frontend-service")
+	in := &installation{scene: c.scene, stopPostgres: c.startPostgres(), stopStore: c.startStore()}
+	c.files = append(c.files, in.prepare(protectedSpec().With("gateway.replicas", 1)))
+	c.keepSecrets("tokens", "postgres", "bucket")
+	c.backdoor, c.loseServices = chroma.RestoreName("demo"), func() {
+		for _, statement := range []string{"DROP DATABASE sysdb (FORCE)", "CREATE DATABASE sysdb OWNER chroma"} {
+			_, err := c.query("postgres", statement)
+			c.must(err)
+		}
+		c.inside("", "find", in.bucketFolder()+"/"+bucket, "-mindepth", "1", "-delete")
+	}
+	c.firstDay()
+	c.worstDay()
+	c.worstDay(c.waitForRepository, c.killAll)
+	c.repairRecords()
+	c.dropCollection()
+	c.keepsData()
+}
+
+// TestDisasterOfNode cuts the power of a Node that has a local volume, and a Pod that restores records.
+func TestDisasterOfNode(t *testing.T) {
+	c := newSingleNodeVictim(t, "7076", 0, nil)
+	c.makeVolumes(2)
+	plain := newChromaVictim(&disaster{scene: c.scene, of: kindChroma, target: "plain"}, "plain-rw")
+	plain.backdoor = plain.service
+	maps.DeleteFunc(plain.data, func(place dataset.Place, _ dataset.Collection) bool { return place.Tenant == "acme" })
+	plain.data[dataset.Default("second")] = plain.data[dataset.Default("plain")]
+	c.apply(manifest("plain", "1.5.9", nil))
+	c.apply(manifest("source", "1.5.9", func(spec map[string]any) { spec["image"] = vectura }))
+	c.waitReady("plain", "1.5.9")
+	c.waitVecturaDB("source")
+
+	c.addWorkers()
+	node, other := cluster.Workers()[0], cluster.Workers()[1]
+	c.kubectl("cordon", other)
+	c.makeVolumesOf(c.namespace, "1Gi", 1, node)
+	c.makeVolumesOf(c.namespace, "1Gi", 1, other)
+	c.firstDay()
+	volume := c.pvc("demo").Spec.VolumeName
+	c.kubectl("patch", "pv", volume, "-p", `{"spec": {"persistentVolumeReclaimPolicy": "Delete"}}`)
+	c.must(plain.data.Load(t.Context(), c.via("source-rw", "")))
+	c.export("source", c.kubectl("get", "cronjob", "demo-backup", "-o", "jsonpath={..containers[0].image}"))
+
+	output, ended := c.startChromaCommand("restore", "latest", "--of=source", "--into=plain", "--secret=demo-backup")
+	plain.pauseRestore(0)
+	c.must(c.node.CutPower(t.Context(), node))
+	plain.isUnfinished()
+	c.kubectl("uncordon", other)
+	plain.waitRestored("Restored")
+	c.wantData(plain.admin(), plain.data)
+	c.must(<-ended)
+	t.Log(output())
+
+	c.kubectl("delete", "node", node)
+	c.waitReason("ServerReady", "Unschedulable")
+	c.refill(volume)
+}
