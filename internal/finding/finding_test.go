@@ -86,3 +86,18 @@ func TestLineQuotesArgumentsForAShell(t *testing.T) {
 		t.Errorf("\nwant %s\ngot  %s", want, got)
 	}
 }
+
+// The agents that stay can have outdated replicas, for which a plain restore is refused.
+func TestRestoreAfterFewerAgentsOverwrites(t *testing.T) {
+	var got []string
+	for _, fix := range New(FewerAgents, Facts{"vald-with-backups": "demo", "namespace": "apps"}).Fixes() {
+		got = append(got, fix.Line())
+	}
+	want := []string{
+		"kubectl chroma backup create vor/demo -n apps --wait",
+		"kubectl chroma restore latest --into vor/demo -n apps --overwrite",
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the commands: -want, +got:\n%s", diff)
+	}
+}

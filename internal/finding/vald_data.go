@@ -18,7 +18,7 @@ func valdChanges() []Entry {
 		return problem(why, on(UpgradeBlocked), message,
 			do("To back up the vectors", "kubectl chroma backup create vor/<vald-with-backups> -n <namespace> --wait"), allow,
 			do("To restore them after the change (if a later backup exists, replace latest with the ID)",
-				"kubectl chroma restore latest --into vor/<vald-with-backups> -n <namespace>"), annotate, dispose)
+				"kubectl chroma restore latest --into vor/<vald-with-backups> -n <namespace> --overwrite"), annotate, dispose)
 	}
 	otherIndex := held(PVCHasOtherIndex, "These PVCs have vectors that do not fit the index: <changes>. They would be lost or searched wrongly. "+
 		"To keep the vectors, use the earlier settings, or another namespace.").
