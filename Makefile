@@ -196,7 +196,7 @@ e2e: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Run the tests on a new, real cluster. 
 E2E_CI := TestLeavesNothing TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \
   TestRefusals TestWebhook TestDistributedObjects TestVald TestPlan TestPluginClaimVariant TestRestoredPVC \
   TestDamagedIndexIsRebuilt TestServerStartsWithoutAgent TestMistypedTag TestBackup TestCopy TestAccess TestMonitoring TestHistory TestChart TestGateway \
-  TestValdKeepsVectors TestDrainAndLostNode
+  TestValdKeepsVectors TestDrainAndLostNode TestDisaster
 
 .PHONY: e2e-oldest e2e-newest
 e2e-oldest: ## Run the cluster tests with the oldest Kubernetes and Helm that we promise.
@@ -215,7 +215,7 @@ e2e-ci: ## Run the cluster tests that CI runs.
 .PHONY: e2e-distributed
 e2e-distributed: $(CACHE)/applications/requirements.txt ## Run the real servers of distributed Chroma. E2E_DISTRIBUTED_IMAGES names their images.
 	$(if $(E2E_DISTRIBUTED_IMAGES),,$(error Set E2E_DISTRIBUTED_IMAGES to a registry or a folder with the images))
-	PYTHON=$(CACHE)/applications/bin/python $(MAKE) e2e RUN='^TestDistributed(Servers|Example|Backup)'
+	PYTHON=$(CACHE)/applications/bin/python $(MAKE) e2e RUN='^TestDistributed(Servers|Example|Backup|Disaster)'
 
 .PHONY: e2e-tutorial
 e2e-tutorial: ## Run make up without Docker, the commands of the tutorial, and make down.

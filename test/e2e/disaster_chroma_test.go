@@ -182,7 +182,7 @@ func (c *chromaVictim) refill(volume string) {
 	identity := func() string {
 		return c.kubectl("get", "chroma/demo", "service/demo-rw", "pv/"+volume, "-o", "jsonpath={.items[*].metadata.uid}")
 	}
-	before, status := identity(), c.showStatus()
+	before, status := identity(), c.showStatus(unhealthy)
 	c.comesBack(func() { c.says(c.obey(fine, status, "restore", "--yes"), "All writes after") })
 	if diff := cmp.Diff(before, identity()); diff != "" {
 		c.Errorf("the Chroma, its Service and the old volume: -before, +after:\n%s", diff)

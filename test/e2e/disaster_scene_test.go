@@ -152,7 +152,7 @@ func (d *disaster) worstDay(duringRestore ...func()) {
 // waitForRepository expects that the object says what it waits for, and then starts the repository.
 func (d *disaster) waitForRepository() {
 	d.waitReason("DataRestored", "RestoreBlocked", d.repository, "connection refused")
-	d.says(d.showStatus(), "connection refused")
+	d.says(d.showStatus(unhealthy), "connection refused")
 	if len(d.valdAgents()) > 0 {
 		d.Error("Vald runs before its backup is chosen")
 	}
@@ -165,7 +165,7 @@ func (d *disaster) killAll() {
 	d.savesNothing()
 	d.killFunction()
 	d.isUnfinished()
-	d.showStatus()
+	d.showStatus(unhealthy)
 	d.must(syscall.Kill(agent, syscall.SIGKILL))
 
 	agent = d.pauseRestore(agent)
@@ -249,7 +249,7 @@ func (d *disaster) repairRecords() {
 	refusal := d.shown(refused, "restore", larger, "--into", d.target, "--yes")
 	d.waitRestored("RestoreRefused")
 	defer d.watchStatus("not Ready during a repair", func(status backupState) bool { return !status.isReady() })()
-	d.obey(fine, d.showStatus(), "restore")
+	d.obey(fine, d.showStatus(fine), "restore")
 	d.hasData()
 
 	undo()
@@ -278,9 +278,9 @@ func (d *disaster) obey(code int, output, verb string, more ...string) string {
 	return d.shown(code, append(strings.Fields(d.printed(output, "kubectl chroma "+verb))[2:], more...)...)
 }
 
-func (d *disaster) showStatus() string {
+func (d *disaster) showStatus(code int) string {
 	d.Helper()
-	return d.shown(fine, "status", d.target)
+	return d.shown(code, "status", d.target)
 }
 
 func (d *disaster) backUp(reason string) chroma.BackupStatus {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 	"github.com/function-chroma/function-chroma/test/support/dataset"
 )
@@ -46,7 +47,7 @@ func TestLostRecords(t *testing.T) {
 	c.firstDay()
 	larger, _ := c.shrink()
 	stop := c.watchStatus("not Ready during a repair", func(status backupState) bool { return !status.isReady() })
-	_, commands, _ := strings.Cut(c.obey(refused, c.showStatus(), "restore"), "the restore was refused")
+	_, commands, _ := strings.Cut(c.obey(refused, c.showStatus(fine), "restore"), "the restore was refused")
 	c.obey(fine, commands, "restore")
 	c.obey(fine, commands, "copy")
 	c.hasData()
@@ -56,7 +57,7 @@ func TestLostRecords(t *testing.T) {
 	larger = c.backUp("BackupSucceeded").Snapshot[:8]
 	c.dropCollection()
 	c.backUp("BackupShrank")
-	c.obey(fine, c.showStatus(), "backup create")
+	c.obey(fine, c.showStatus(fine), "backup create")
 	c.waitReason("BackupReady", "BackupSucceeded")
 	if list := c.shown(fine, "backup", "list", "demo"); strings.Contains(list, larger) {
 		t.Errorf("the backup %s stays after its loss is confirmed", larger)
@@ -72,7 +73,9 @@ func TestDistributedDisaster(t *testing.T) {
 	requireChromaImages(t)
 	c := newChromaVictim(newDisaster(newScene(t, 0), kindChroma, "demo", "7075"), "rust-frontend-service")
 	in := &installation{scene: c.scene, stopPostgres: c.startPostgres(), stopStore: c.startStore()}
-	c.files = append(c.files, in.prepare(protectedSpec().With("gateway.replicas", 1)))
+	c.files = append(c.files, values.Values(in.prepare(protectedSpec())).
+		With("spec.gateway.replicas", 1).With("spec.distributed.profile", "Production").
+		With("spec.distributed.queryService.replicas", 1).With("spec.distributed.compactionService.replicas", 1))
 	c.keepSecrets("tokens", "postgres", "bucket")
 	c.backdoor, c.loseServices = chroma.RestoreName("demo"), func() {
 		for _, statement := range []string{"DROP DATABASE sysdb (FORCE)", "CREATE DATABASE sysdb OWNER chroma"} {

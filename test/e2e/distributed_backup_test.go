@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
 	"github.com/function-chroma/function-chroma/test/support/dataset"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -63,7 +64,11 @@ func TestDistributedBackup(t *testing.T) {
 	in.wantData(in.admin(), data)
 
 	in.backUpTwice(data)
-	in.chromaCommand(fine, "restore", "latest", "--of=demo", "--as=restored", "--wait")
+	in.chromaCommand(fine, "restore", "latest", "--of=demo", "--name=restored", "--wait")
+	got := in.chroma("restored").Status.Restore
+	if got.ID != chroma.RestoreFromSource || got.Phase != chroma.RestoreSucceeded {
+		t.Errorf("want a finished restore of spec.storage.source, got %+v", got)
+	}
 	in.wantData(in.client("restored-rw", adminToken), data)
 
 	in.must(dataset.Write(t.Context(), in.admin(), plain, "add", random.Records(1, 8)))

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -135,12 +136,15 @@ func (s *valdScene) uncommitted() (sum int64) {
 	return sum
 }
 
-// hasExactly expects each vector on each agent, with its timestamp.
-func (s *valdScene) hasExactly(want map[string]valdclient.Vector) {
+// hasExactly expects each vector on each agent, with its timestamp. Overwritten vectors must have a later one.
+func (s *valdScene) hasExactly(want map[string]valdclient.Vector, overwritten ...string) {
 	s.Helper()
 	for _, pod := range s.valdAgents() {
 		got := map[string]valdclient.Vector{}
 		for _, vector := range s.stored(pod) {
+			if slices.Contains(overwritten, vector.ID) {
+				vector.Timestamp = min(vector.Timestamp-1, want[vector.ID].Timestamp)
+			}
 			got[vector.ID] = vector
 		}
 		if diff := cmp.Diff(want, got); diff != "" {

@@ -38,7 +38,7 @@ func TestValdLostVectors(t *testing.T) {
 
 	fewer := v.spec.With(atMachines, 1)
 	v.hold(fewer, "FewerAgents")
-	advice := d.showStatus()
+	advice := d.showStatus(fine)
 	d.obey(fine, advice, "allow change", "--yes")
 	v.waitFor("UpgradeBlocked", "False", "NotBlocked")
 	v.spec = fewer
@@ -46,7 +46,8 @@ func TestValdLostVectors(t *testing.T) {
 	if seen, is := v.isHalfFilled(); !is {
 		t.Fatalf("want a loss with fewer agents, got %s", seen)
 	}
-	d.obey(fine, advice, "restore", "--yes")
+	d.says(d.obey(fine, advice, "restore", "--yes"), "Records overwritten: 1.")
+	v.overwritten = []string{"saved-0"}
 	v.hasData()
 	d.files[len(d.files)-1] = v.manifestOf(fewer)
 	d.backUp("BackupSucceeded")
@@ -61,7 +62,8 @@ func TestValdLostVectors(t *testing.T) {
 type valdVictim struct {
 	*valdScene
 
-	saved map[string]valdclient.Vector
+	saved       map[string]valdclient.Vector
+	overwritten []string
 }
 
 func newValdDisaster(t *testing.T, port string, machines int) *disaster {
@@ -79,7 +81,7 @@ func (v *valdVictim) writeData() { v.saved = v.spread("saved", 600) }
 
 func (v *valdVictim) hasData() {
 	v.Helper()
-	v.hasExactly(v.saved)
+	v.hasExactly(v.saved, v.overwritten...)
 	v.findsNearest(v.saved["saved-7"])
 }
 
@@ -102,7 +104,8 @@ func (v *valdVictim) loseRecords() (undo func()) {
 	v.remove(slices.Sorted(maps.Keys(v.saved))[:400]...)
 	v.put("saved-0", v.valdAgents()...)
 	v.put("later", v.valdAgents()...)
-	return func() { v.saved[before.ID] = before }
+	v.overwritten = nil
+	return func() { v.saved[before.ID], v.overwritten = before, []string{before.ID} }
 }
 
 func (v *valdVictim) remove(ids ...string) {
