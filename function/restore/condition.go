@@ -55,14 +55,14 @@ func (r Restore) fillFinding(server finding.Finding) finding.Finding {
 	return finding.Finding{Reason: finding.RestoreWaiting, Detail: "It needs the server: see the condition ServerReady."}
 }
 
-// settlingTime is how long a Pod must run until the failure of the last one no longer describes the restore.
-const settlingTime = workload.SchedulingTime
+// SettlingTime is how long a Pod must run until the failure of the last one no longer describes the restore.
+const SettlingTime = workload.SchedulingTime
 
 func (r Restore) podFinding() finding.Finding {
 	s := r.status
 	found := finding.Finding{Reason: finding.RestoreBlocked, Facts: finding.Facts{"restore-pod": s.Pod}}
 	pod, exists := r.pods[roleOf(s.Pod)]
-	settled := exists && endOf(pod) == nil && r.Now.Sub(pod.CreationTimestamp.Time) > settlingTime
+	settled := exists && endOf(pod) == nil && r.Now.Sub(pod.CreationTimestamp.Time) > SettlingTime
 	switch trouble := protocol.PodFinding(pod); {
 	case !trouble.None() && endOf(pod) == nil:
 		found.Facts, found.Detail = nil, fmt.Sprintf("Pod %s does not start (%s). %s", s.Pod, trouble.Reason, trouble.Detail)

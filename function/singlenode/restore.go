@@ -3,6 +3,7 @@ package singlenode
 import (
 	"cmp"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -45,7 +46,7 @@ func (w world) withRestore() world {
 	seen := restore.Volume{
 		UID: v.pinned, Renewed: v.renewed, Inherited: hasData && !v.createdForOwner(), EarlierResult: w.memory.restored,
 	}
-	progress, result := w.pod.restoreProgress()
+	progress, result := w.pod.restoreProgress(w.Now)
 	if w.pod != nil {
 		seen.PodID, seen.Result = w.pod.GetAnnotations()[chroma.AnnotationRestoreID], result
 		seen.Ready = w.pod.isReady() && w.pod.GetDeletionTimestamp() == nil
@@ -93,18 +94,19 @@ func retainsData(pvc *corev1.PersistentVolumeClaim) bool {
 }
 
 // restoreProgress returns a finding about an unfinished restore, or the message of a finished one. The Pod can be nil.
-func (p *serverPod) restoreProgress() (progress finding.Finding, message string) {
+func (p *serverPod) restoreProgress(now time.Time) (progress finding.Finding, message string) {
 	if p == nil {
 		return progress, ""
 	}
 	container := cmp.Or(statusOf(p.Status.InitContainerStatuses, objects.Restore), &corev1.ContainerStatus{})
+	running := container.State.Running
 	switch ended := protocol.Terminated(*container); {
 	case ended != nil && ended.ExitCode == 0:
 		message = ended.Message
 	case protocol.Ended(p.Pod): // The end of the Pod explains more.
-	case ended != nil:
+	case ended != nil && (running == nil || now.Sub(running.StartedAt.Time) <= restore.SettlingTime):
 		progress = finding.Finding{Reason: finding.RestoreFailed, Detail: ended.Message}
-	case container.State.Running != nil:
+	case running != nil:
 		progress = finding.New(finding.Restoring, nil)
 	}
 	return progress, message
@@ -112,7 +114,7 @@ func (p *serverPod) restoreProgress() (progress finding.Finding, message string)
 
 // restoredMessage returns status.restored: the agent's first message about the files of the current volume.
 func (a assessment) restoredMessage() string {
-	switch _, message := a.pod.restoreProgress(); {
+	switch _, message := a.pod.restoreProgress(a.Now); {
 	case a.volume.renewed:
 		return ""
 	case !restore.HasRestoredFiles(message):

@@ -44,3 +44,19 @@ func TestFailedRestore(t *testing.T) {
 		})
 	}
 }
+
+// A download can take hours. The error of the attempt before it must not ask for a user all that time.
+func TestRestoreAfterFailure(t *testing.T) {
+	began := metav1.Now()
+	pod := observedPod(&corev1.Pod{Status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{{
+		Name:                 objects.Restore,
+		State:                corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: began}},
+		LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1}},
+	}}}})
+	cases := map[time.Duration]finding.Reason{time.Minute: finding.RestoreFailed, time.Hour: finding.Restoring}
+	for age, want := range cases {
+		if got, _ := pod.restoreProgress(began.Add(age)); got.Reason != want {
+			t.Errorf("after %s: want %s, got %s", age, want, got.Reason)
+		}
+	}
+}
