@@ -116,7 +116,8 @@ func (i Import) refuseFiles(chosen backup.Snapshot) error {
 	if i.OnlyMissing {
 		words = append(words, "--only-missing")
 	}
-	first := cause + " copy its records:\n" + i.command(append(i.restoreOf(chosen), "--name", name, "--wait")...)
+	first := cause + " copy its records. You can delete that Chroma and its PVC after these commands:\n" +
+		i.command(append(i.restoreOf(chosen), "--name", name, "--wait")...)
 	second := i.command(words...)
 	if len(first)+len(second) >= longestMessage {
 		second = "Then run kubectl chroma copy with the flags of this restore."

@@ -72,7 +72,7 @@ func TestDistributedBackup(t *testing.T) {
 	in.wantData(in.client("restored-rw", adminToken), data)
 
 	in.must(dataset.Write(t.Context(), in.admin(), plain, "add", random.Records(1, 8)))
-	in.says(in.chromaCommand(refused, "restore", "latest", "--into=demo"), "never restored over existing data")
+	in.says(in.chromaCommand(refused, "restore", "latest", "--into=demo"), "the target has other data", "--overwrite")
 	for place := range data {
 		in.must(in.admin().In(place.Tenant, place.Database).DeleteCollection(t.Context(), place.Name))
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // ErrOtherData says that a target has data which a restore would mix with, or overwrite.
-var ErrOtherData = errors.New("the target has other data, and a backup is never restored over existing data")
+var ErrOtherData = errors.New("the target has other data")
 
 // Restore writes all that the target can hold. The target may have a part of the archive, like that of an interrupted
 // restore, but nothing else. If the options choose a part, only its collections must be free of other data.
