@@ -110,7 +110,14 @@ func (d *disaster) firstDay() {
 
 // loseNamespace leaves an empty one. No PVC can bind the released volumes.
 func (d *disaster) loseNamespace() {
-	d.kubectl("delete", "namespace", d.namespace, "--timeout=5m")
+	d.kubectl("delete", "namespace", d.namespace, "--wait=false")
+	d.waitState("the namespace gone", restorePatience, func() (string, bool) {
+		// Without a change, Kubernetes looks again after half the longest grace period, which is 20 minutes for Vald.
+		time.Sleep(3 * time.Second)
+		change := fmt.Sprint("test=", time.Now().Unix())
+		output, _ := d.tryKubectl("annotate", "--overwrite", "namespace", d.namespace, change)
+		return output, strings.Contains(output, "NotFound")
+	})
 	d.loseServices()
 	d.kubectl("create", "namespace", d.namespace)
 }
