@@ -163,7 +163,7 @@ spec:
   # The requests to restore, as JSON. It can also write a letter as an escape.
   - name: restores
     expression: >-
-      variables.objects.map(o, [o.?metadata.?annotations[?'chroma.chromadotnet.org/restore'].orValue(''), o.?status.?restore.?request.orValue('')]
+      variables.objects.map(o, [o.?metadata.?annotations[?'chroma.chromadotnet.org/restore'].orValue(''), string(o.?status.?restore.?request.orValue(''))]
       .filter(text, text.matches(r'serviceAccountName|podMetadata|\\u00[4-7]')))
   # An XChroma has no namespace, so its user needs the permission in all namespaces.
   - name: permitted
