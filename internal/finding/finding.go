@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -82,6 +83,9 @@ func (f Finding) Text() string {
 func (f Finding) Message() string {
 	text, fixes := f.Text(), f.Fixes()
 	if f.Level() != Waiting && len(fixes) > 0 {
+		if lastCommand.MatchString(text) {
+			return text + "\n" + fixes[0].String()
+		}
 		text = strings.TrimSpace(text + " " + fixes[0].String())
 	}
 	return text
@@ -168,10 +172,13 @@ func (f Finding) about() Object {
 	return Object{Kind: f.Facts["kind"], Name: f.Facts["name"]}
 }
 
-// sentence ends with a full stop.
+// lastCommand is how the agent ends a message with a command. A user would copy a full stop as a part of the namespace.
+var lastCommand = regexp.MustCompile(`kubectl .* -n [-a-z0-9]+$`)
+
+// sentence ends with a full stop or a command.
 func sentence(text string) string {
 	text = strings.TrimSpace(text)
-	if text == "" || strings.ContainsAny(text[len(text)-1:], ".!?") {
+	if text == "" || strings.ContainsAny(text[len(text)-1:], ".!?") || lastCommand.MatchString(text) {
 		return text
 	}
 	return text + "."

@@ -18,7 +18,13 @@ func TestMessageEndsWithFirstFix(t *testing.T) {
 		"Problem":  {New(DefinitionOlder, demo), Lookup(DefinitionOlder).Message + " " + Lookup(DefinitionOlder).Fixes[0].Purpose},
 		"Detail":   {Finding{Reason: PodReady, Facts: demo, Detail: "  all probes pass "}, "Pod demo-1 is ready: all probes pass."},
 		"Sentence": {Finding{Reason: PodReady, Facts: demo, Detail: "All probes pass."}, "Pod demo-1 is ready. All probes pass."},
-		"Unknown":  {Finding{Reason: "Unheard", Detail: "No entry!"}, "No entry!"},
+		"Command":  {Finding{Detail: "To do it: kubectl get pods -n apps"}, "To do it: kubectl get pods -n apps"},
+		"CommandAndFix": {
+			Finding{Reason: DefinitionOlder, Detail: "Run: kubectl get pods -n apps"},
+			Lookup(DefinitionOlder).Message + " Run: kubectl get pods -n apps\n" + Lookup(DefinitionOlder).Fixes[0].Purpose,
+		},
+		"AfterCommand": {Finding{Detail: "Run:\nkubectl get pods\nThen wait"}, "Run:\nkubectl get pods\nThen wait."},
+		"Unknown":      {Finding{Reason: "Unheard", Detail: "No entry!"}, "No entry!"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
