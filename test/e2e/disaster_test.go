@@ -82,7 +82,8 @@ func TestDistributedDisaster(t *testing.T) {
 			_, err := c.query("postgres", statement)
 			c.must(err)
 		}
-		c.inside("", "find", in.bucketFolder()+"/"+bucket, "-mindepth", "1", "-delete")
+		c.inside("", "rm", "-r", in.bucketFolder()+"/"+bucket, in.bucketFolder()+"/../sidecar/"+bucket)
+		c.makeBucket()
 	}
 	c.firstDay()
 	c.worstDay()
