@@ -101,8 +101,20 @@ func (o *oracle) noteDeclaration(c store.Change) {
 	}
 	for _, pvc := range pvcs {
 		h := o.historyOf(pvc)
+		o.noteUnreportedOpenings(h, incident)
 		h.eachPlaces(func(p *places) { p.declared = true })
 		h.add(&fact{kind: factDeclared, at: o.w.Now(), version: version, container: containerOf(o.w.Get(kindPod, namespace, "demo-1"))})
+	}
+}
+
+// noteUnreportedOpenings of Pods that started while the record was lost, and are gone. The record gets the version of
+// such a Pod from its agent's report. If the incident is still open, only the volume knows it.
+func (o *oracle) noteUnreportedOpenings(h *history, incident string) {
+	for _, f := range h.facts {
+		if f.kind == factOpened && f.byFunction && f.notedByAgent && !f.readinessIn.anywhere() &&
+			o.composedPods[f.container.pod].lostRecord == incident && o.w.Store().ByUID(f.container.pod) == nil {
+			f.versionIn = places{missing: excuseRecordLost}
+		}
 	}
 }
 
@@ -249,6 +261,8 @@ type composedPod struct {
 	staleCache bool
 	// needsBackup says that the server must not start on an empty volume.
 	needsBackup bool
+	// lostRecord is the incident of a lost record that the Chroma showed when the Pod was written, or empty.
+	lostRecord string
 }
 
 // noteComposedPod of a Pod. A webhook may have rewritten its image, so the annotation says what the function asked for.
@@ -266,6 +280,9 @@ func (o *oracle) noteComposedPod(pod *unstructured.Unstructured) {
 	}
 	if seen.pvc != nil {
 		composed.pvc = seen.pvc.GetUID()
+	}
+	if incident := seen.chroma.Status.DataVersionUnknownIncident; strings.HasPrefix(incident, "record-") {
+		composed.lostRecord = incident
 	}
 	// If the function keeps a Pod that is gone before the write, Crossplane creates the Pod again.
 	if kept := o.composedPods[seen.pod.pod]; kept != nil && kept.container.image == image {
