@@ -101,6 +101,9 @@ func TestOnCreateStartsEmptyOnlyOnProof(t *testing.T) {
 		"LostConfig":     {snapshots: []string{own}, remove: []string{"config"}, code: 1, want: "config is missing"},
 		"LostKeys":       {snapshots: []string{own}, remove: []string{"config", "keys"}, code: 1, want: "config is missing"},
 		"Incomplete":     {snapshots: []string{incomplete}, code: 1, want: "only incomplete"},
+		"PasswordInMessage": {
+			variable: at + "s3:http://" + s.address + "/third/demo SYSDB_PASSWORD=exist", want: none,
+		},
 		"CompleteIsEmpty": {
 			snapshots: []string{incomplete + " --tag=records=5", own + " --tag=records=0"}, code: 1, want: "only incomplete",
 		},
@@ -124,7 +127,7 @@ func TestOnCreateStartsEmptyOnlyOnProof(t *testing.T) {
 					must(t, os.Truncate(found[0], 100))
 				}
 				if tc.variable != "" {
-					secret = append(secret, tc.variable)
+					secret = append(secret, strings.Split(tc.variable, " ")...)
 				}
 				wantEnd(t, append(withID(secret, "1"), "TMPDIR="+t.TempDir()), fillCommand(t.TempDir()), tc.code, tc.want)
 			})

@@ -119,8 +119,9 @@ func (i Import) verdict(chosen backup.Snapshot, result transfer.Report, err erro
 	total, problems := result.Total(), strings.Join(result.Problems(), " ")
 	switch {
 	case i.OnlyMissing && result.StoredWrongly(): // A retry would keep these records, like those of a client.
-		return exit.Errorf(exit.Unhealthy, "some records differ from the backup after they were written. Unless a client "+
-			"has changed them, correct the cause, and restore %.8s with --overwrite. %.1500s", chosen.ID, problems)
+		return exit.Errorf(exit.Unhealthy, "some records differ from the backup after they were written. If a client has "+
+			"changed them, restore %.8s with --only-missing, which keeps them. "+
+			"Otherwise correct the cause, and restore it with --overwrite. %.1500s", chosen.ID, problems)
 	case errors.Is(err, transfer.ErrRefused):
 		return exit.Errorf(exit.Refused, "%w. %.1500s", err, problems)
 	case errors.Is(err, archive.ErrOtherData):
@@ -128,8 +129,12 @@ func (i Import) verdict(chosen backup.Snapshot, result transfer.Report, err erro
 	case err != nil || i.Plan || result.Complete():
 		return err
 	}
-	err = fmt.Errorf("the target has only a part of the backup. Verified records: %d of %d. "+
-		"Correct the cause, and restore %.8s again. %.1500s", total.Equal+total.Written, total.Records, chosen.ID, problems)
+	var count string
+	if verified := total.Equal + total.Written; verified < total.Records { // Verified ones can have vanished too.
+		count = fmt.Sprintf("Verified records: %d of %d. ", verified, total.Records)
+	}
+	err = fmt.Errorf("the target has only a part of the backup. %sCorrect the cause, and restore %.8s again. %.1500s",
+		count, chosen.ID, problems)
 	if result.OnlyUnfit() { // Another attempt would end alike.
 		err = exit.With(exit.Unhealthy, err)
 	}

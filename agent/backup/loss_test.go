@@ -186,3 +186,20 @@ func TestFirstBackupNamesLargerPredecessor(t *testing.T) {
 		}
 	}
 }
+
+func TestLatestNamesSkippedEmptyBackup(t *testing.T) {
+	of, now := Source{UID: "1", Namespace: "shop", Name: "demo"}, time.Now()
+	full, empty := Draft(of, Contents{Records: 2}, now), Draft(of, Contents{}, now.Add(time.Hour))
+	first := Draft(of, Contents{Records: 2}, now.Add(-time.Hour))
+	full.ID, empty.ID, first.ID = "aaaaaaaa", "bbbbbbbb", "cccccccc"
+	for snapshot, want := range map[string]string{
+		Latest:   "aaaaaaaa Warning: the newest backup, bbbbbbbb, has no records.",
+		full.ID:  "aaaaaaaa Warning: the newest backup, bbbbbbbb, has no records.",
+		first.ID: "cccccccc",
+	} {
+		chosen, err := Choose([]Snapshot{first, full, empty}, Choice{Of: "demo", Snapshot: snapshot})
+		if diff := cmp.Diff(want, chosen.ID+chosen.Note); diff != "" {
+			t.Errorf("%s (%v): -want, +got:\n%s", snapshot, err, diff)
+		}
+	}
+}

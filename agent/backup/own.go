@@ -60,7 +60,7 @@ func (r Restic) createIfAbsent(ctx context.Context, of string, cause error) erro
 		}
 		return fmt.Errorf("%w. Correct %s in the Secret. If the folder snapshots of the repository is empty, "+
 			"its creation may have been interrupted: then name a new one in RESTIC_REPOSITORY", cause, PasswordVariable)
-	case !failed(cause, exitAbsent) && !strings.Contains(withoutAddresses(cause.Error()), "bucket does not exist"):
+	case !failed(cause, exitAbsent) && !lacksBucket(cause):
 		return cause
 	case strings.HasSuffix(cause.Error(), "no such file or directory"):
 		return errors.New("RESTIC_REPOSITORY is a path inside the container, where no backup can be. " +
@@ -74,6 +74,11 @@ func (r Restic) createIfAbsent(ctx context.Context, of string, cause error) erro
 		return fmt.Errorf("the store shows no repository, but cannot create one either. Check RESTIC_REPOSITORY: %w", err)
 	}
 	return nil
+}
+
+func lacksBucket(err error) bool {
+	failure, ok := errors.AsType[*Failure](err)
+	return ok && failure.noBucket
 }
 
 // CheckListed returns an error if a list lacks a snapshot whose ID has a prefix. restic leaves out those that it
@@ -108,7 +113,7 @@ func chooseOwn(all []Snapshot, choice Choice) (Snapshot, error) {
 		return Snapshot{}, &NoBackupError{Of: choice.Of, Namespaces: slices.Compact(namespaces)}
 	}
 	chosen, err := Choose(own, choice)
-	if err != nil || choice.byID() || !slices.Contains(chosen.Tags, tagRecords+"=0") {
+	if err != nil || choice.byID() || !chosen.empty() {
 		return chosen, err
 	}
 	if own = slices.DeleteFunc(own, func(s Snapshot) bool { return s.Contents().Records == 0 }); len(own) > 0 {

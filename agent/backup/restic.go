@@ -49,6 +49,8 @@ type Failure struct {
 	Code int
 	// Message of restic, without credentials.
 	Message string
+	// noBucket is from the original message: a short password can be a part of its words.
+	noBucket bool
 }
 
 func (f *Failure) Error() string { return fmt.Sprintf("restic %s: %s", f.Command, f.Message) }
@@ -77,7 +79,10 @@ func (r Restic) stream(ctx context.Context, folder string, output io.Writer, arg
 	err = command.Run()
 	if ended := (*exec.ExitError)(nil); errors.As(err, &ended) {
 		text := cmp.Or(problems.hopeless, message(problems.all))
-		return &Failure{Command: arguments[0], Code: ended.ExitCode(), Message: withoutCredentials(text, os.Environ())}
+		return &Failure{
+			Command: arguments[0], Code: ended.ExitCode(), Message: withoutCredentials(text, os.Environ()),
+			noBucket: strings.Contains(withoutAddresses(text), "bucket does not exist"),
+		}
 	}
 	if err != nil {
 		return fmt.Errorf("cannot run restic: %w", err)

@@ -153,7 +153,7 @@ type Snapshot struct {
 	Summary struct {
 		Size int64 `json:"total_bytes_processed"`
 	} `json:"summary"`
-	// Note is the LossNote, which Choose adds.
+	// Note has the warnings of Choose, and begins with a space.
 	Note string `json:"-"`
 }
 
@@ -161,6 +161,9 @@ type Snapshot struct {
 func (s Snapshot) Of() string { return strings.TrimSuffix(s.Host, incompleteHost) }
 
 func (s Snapshot) incomplete() bool { return s.Of() != s.Host }
+
+// empty is false for a snapshot without a count.
+func (s Snapshot) empty() bool { return slices.Contains(s.Tags, tagRecords+"=0") }
 
 // uid of the Chroma. Empty: a user made it with restic.
 func (s Snapshot) uid() string {
@@ -253,7 +256,7 @@ func Choose(all []Snapshot, choice Choice) (Snapshot, error) {
 	}
 	chosen, err := latest(found)
 	if err == nil {
-		chosen.Note = LossNote(all, chosen)
+		chosen.Note = skippedNote(all, chosen) + LossNote(all, chosen)
 	}
 	return chosen, err
 }
@@ -292,8 +295,7 @@ func (c Choice) among(all []Snapshot) ([]Snapshot, error) {
 // latest of the snapshots of one name. After a volume was lost, the latest ones can be empty. A restored Chroma continues the snapshots of a lost
 // one. But if two Chromas made them at the same time, in two clusters for example, the latest one can be from the wrong Chroma.
 func latest(found []Snapshot) (Snapshot, error) {
-	empty := func(s Snapshot) bool { return slices.Contains(s.Tags, tagRecords+"=0") }
-	if full := slices.DeleteFunc(slices.Clone(found), empty); len(full) > 0 {
+	if full := slices.DeleteFunc(slices.Clone(found), Snapshot.empty); len(full) > 0 {
 		found = full
 	}
 	slices.SortStableFunc(found, byTime)

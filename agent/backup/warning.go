@@ -62,6 +62,18 @@ func LossNote(all []Snapshot, restored Snapshot) string {
 	return ""
 }
 
+// skippedNote says that only empty snapshots follow the chosen one: its records can have been deleted on purpose.
+// It does not depend on the choice, because the function turns latest into an ID.
+func skippedNote(all []Snapshot, chosen Snapshot) string {
+	newer := slices.DeleteFunc(slices.Clone(all), func(s Snapshot) bool {
+		return s.Host != chosen.Host || !s.Time.After(chosen.Time)
+	})
+	if len(newer) == 0 || slices.ContainsFunc(newer, func(s Snapshot) bool { return !s.empty() }) {
+		return ""
+	}
+	return fmt.Sprintf(" Warning: the newest backup, %.8s, has no records.", slices.MaxFunc(newer, byTime).ID)
+}
+
 // PredecessorNote names the larger backup of an earlier object, for the first backup of a new one. An object that has
 // started empty can have grown too fast for a loss. Empty: there is none.
 func PredecessorNote(all []Snapshot, draft Snapshot) string {

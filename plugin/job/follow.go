@@ -140,6 +140,10 @@ func (f *follower) copyLog(ctx context.Context, of attempt) error {
 func (f *follower) warning(ctx context.Context, about *unstructured.Unstructured) string {
 	of := fields.Set{"involvedObject.kind": about.GetKind(), "involvedObject.name": about.GetName(), "type": corev1.EventTypeWarning}
 	events, _ := f.Cluster.ListWhere(ctx, cluster.Event(), about.GetNamespace(), of.String()) // The wait works without them.
+	events = slices.DeleteFunc(events, func(event *unstructured.Unstructured) bool {
+		uid, _, _ := unstructured.NestedString(event.Object, "involvedObject", "uid")
+		return uid != "" && uid != string(about.GetUID()) // An earlier Pod can have had the same name.
+	})
 	if len(events) == 0 {
 		return ""
 	}

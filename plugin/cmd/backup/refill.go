@@ -50,12 +50,15 @@ func (o *restoreOptions) forNewVolume(
 		return request, "", nil
 	}
 	request.LostPVC = v.Chroma.Status.PVCUID
-	return request, consequences(backups.OwnerOf(v.Object), lost, chosen), nil
+	return request, consequences(v, lost, chosen), nil
 }
 
-func consequences(of backups.Owner, lost *lostVolume, chosen *chroma.BackupStatus) string {
+func consequences(v *live.View, lost *lostVolume, chosen *chroma.BackupStatus) string {
 	text := fmt.Sprintf("%s A new volume gets the backup %.8s, which has %s.\nAll writes after %s are lost.",
-		lost.cause, chosen.Snapshot, backups.Contents(of, *chosen), live.Timestamp(chosen.Time.Time))
+		lost.cause, chosen.Snapshot, backups.Contents(backups.OwnerOf(v.Object), *chosen), live.Timestamp(chosen.Time.Time))
+	if !matches(v.Chroma.Status.Backup, chosen.Snapshot) { // The repository has the time when the data was already read.
+		text += " Writes during that backup can be lost too."
+	}
 	if len(chosen.IncompleteCollections()) > 0 {
 		text += "\nWarning: the backup " + backups.Lacks(chosen) + "."
 	}

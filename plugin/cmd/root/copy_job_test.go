@@ -93,6 +93,8 @@ func TestJobIsFollowedThroughRetries(t *testing.T) {
 	created := parsed(`{apiVersion: batch/v1, kind: Job, metadata: {name: ` + name + `}, spec: {template: {spec: {containers: [{name: copy}]}}}}`)
 	server, looks, reads := fixture.Serve(t, fixture.Load(t, "tokens")...), 0, 0
 	with(`{apiVersion: v1, kind: Event, metadata: {namespace: default, name: e}, type: Warning, message: exceeded quota, involvedObject: {kind: Job, name: ` + name + `}}`)(server)
+	with(`{apiVersion: v1, kind: Event, metadata: {namespace: default, name: a}, type: Warning, message: of another Job,
+  lastTimestamp: "2026-01-01T00:30:00Z", involvedObject: {kind: Job, uid: other, name: ` + name + `}}`)(server)
 	server.Fault = func(w http.ResponseWriter, r *http.Request) bool {
 		switch {
 		case strings.HasSuffix(r.URL.Path, "/jobs/"+name):

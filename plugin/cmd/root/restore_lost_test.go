@@ -22,7 +22,7 @@ import (
 func TestRestoreReplacesLostPVC(t *testing.T) {
 	r := newRestoring(t, "pvc-lost")
 	r.run(intoDemo, exit.Usage, "", "backup 1a2b3c4d, which has 5,000 records", "after 2026-01-01T01:00:05Z are lost")
-	r.run("restore cccc --into demo", exit.Usage, "", "Warning: the backup lacks")
+	r.run("restore cccc --into demo", exit.Usage, "", "Warning: the backup lacks", "Writes during that backup can be lost")
 	r.run("restore ffff --into demo --yes", exit.Refused, "", "0 backups")
 	r.run(intoDemo+"--collection a --yes", exit.Refused, "", "needs a whole backup")
 	good := r.fill
