@@ -88,7 +88,7 @@ func TestOnlyMissingWorksWhileClientsWrite(t *testing.T) {
 	// This one stays in the queue, as some always do with busy clients.
 	v.insert(agent, transfer.Record{ID: "queued", Vector: all[0].Vector, Timestamp: time.Now().Add(time.Hour).UnixNano()})
 	afterComparison := sync.OnceFunc(func() {
-		v.must(agent.Remove(ctx, "removed"))
+		v.must(agent.Remove(v.Context(), "removed"))
 		v.insert(agent, transfer.Record{ID: all[0].ID, Vector: []float32{1, 2, 3}})
 	})
 	report := v.merge(folder, transfer.Options{OnlyMissing: true, Progress: func(p transfer.Progress) {

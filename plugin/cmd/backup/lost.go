@@ -150,25 +150,26 @@ func (o *restoreOptions) release(ctx context.Context, v *live.View, lost *lostVo
 	if !lost.hasPVC() {
 		return nil
 	}
-	if !o.Dry() {
-		now, err := o.reread(ctx, v)
-		if err == nil {
-			err = now.PVCError
-		}
-		// A request that was refused or cancelled fills no new volume.
-		if err != nil || now.PVC == nil || !isFilling(now) || currentRequest(now).LostPVC != string(lost.pvc.GetUID()) ||
-			now.PVC.GetUID() != lost.pvc.GetUID() {
-			return stillRuns(v, err)
-		}
-		if lost, err = lostBehind(ctx, o.Cluster, now.PVC); err != nil {
-			return stillRuns(v, err)
-		}
-		if lost == nil {
-			return volumeIsBack(v)
-		}
-		if err := o.retain(ctx, lost); err != nil {
-			return err
-		}
+	if o.Dry() {
+		return stillRuns(v, o.Delete(ctx, lost.pvc))
+	}
+	now, err := o.reread(ctx, v)
+	if err == nil {
+		err = now.PVCError
+	}
+	// A request that was refused or cancelled fills no new volume.
+	if err != nil || now.PVC == nil || !isFilling(now) || currentRequest(now).LostPVC != string(lost.pvc.GetUID()) ||
+		now.PVC.GetUID() != lost.pvc.GetUID() {
+		return stillRuns(v, err)
+	}
+	if lost, err = lostBehind(ctx, o.Cluster, now.PVC); err != nil {
+		return stillRuns(v, err)
+	}
+	if lost == nil {
+		return volumeIsBack(v)
+	}
+	if err := o.retain(ctx, lost); err != nil {
+		return err
 	}
 	return stillRuns(v, o.Delete(ctx, lost.pvc))
 }

@@ -159,7 +159,7 @@ func TestBlockedRestore(t *testing.T) {
 	r.write = broken
 	r.run(intoDemo, exit.Unhealthy, "chromas", "keeps trying: connection refused")
 	r.run("status demo", exit.Unhealthy, "", "cannot continue", "kubectl logs demo-restore-")
-	r.run("copy demo demo --collection a --to-collection b", exit.Refused, "", "restore is not finished")
+	r.run("copy demo --collection a demo --to-collection b", exit.Refused, "", "restore is not finished")
 	r.fault = fixture.Forbid("/portforward")
 	r.run("port-forward demo --port 0", exit.Error, "", "Warning: the server lacks records")
 	r.write = good

@@ -39,7 +39,7 @@ func (r *repository) run(written []string) (code int32, message string) {
 	fills := written[0] == arguments.CommandRestore
 	onCreate := told.Created != nil || slices.Contains(written, "--on-create")
 	found := func(what report.Found, snapshot string) (int32, string) {
-		text, _ := json.Marshal(report.Restore{Found: what, Snapshot: snapshot, Message: string(what)}) //nolint:errchkjson // It has only texts.
+		text, _ := json.Marshal(report.Restore{Found: what, Snapshot: snapshot, Message: string(what)})
 		return 0, string(text)
 	}
 	switch snapshot := strings.Replace(told.Snapshot, "latest", r.latest, 1); {
