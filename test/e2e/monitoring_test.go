@@ -40,13 +40,13 @@ func TestMonitoring(t *testing.T) {
 	s.createBackupSecret()
 	const token = "T0ken.s3cret~5b2e"
 	s.kubectl("create", "secret", "generic", "demo-tokens", "--from-literal=app="+token)
-	s.apply(manifest("demo", "1.5.0", nil))
+	s.apply(manifest("demo", "1.5.0", func(spec map[string]any) { spec["backup"] = restoringBackup() }))
 	s.waitReady("demo", "1.5.0")
 	monitored := func(version string) map[string]any {
 		return manifest("demo", version, func(spec map[string]any) {
 			spec["access"] = map[string]any{"tokensSecret": map[string]any{"name": "demo-tokens"}}
 			spec["gateway"] = map[string]any{"replicas": 1}
-			spec["backup"] = map[string]any{"schedule": "0 3 1 1 *", "repositorySecret": map[string]any{"name": "demo-backup"}}
+			spec["backup"] = restoringBackup()
 			spec["resources"] = map[string]any{"requests": map[string]any{"cpu": "20m", "memory": "64Mi"}, "limits": map[string]any{"memory": "1Gi"}}
 		})
 	}
@@ -192,7 +192,8 @@ func (s *scene) queries() (found []string) {
 	s.readExample("alerts.yaml", &rules)
 	s.readExample("dashboard.json", &dashboard)
 	healthy := strings.NewReplacer("> 0.82", "> 0", "> 0.8", "> 0", "== 0", ">= 0", "!= 0", ">= 0", " offset 15m", "",
-		`, status="False"`, "", `reason="ServerStalled"`, `reason="Intact"`, `reason="NodeLost"`, `reason="PodReady"`)
+		`, status="False"`, "", `reason="ServerStalled"`, `reason="Intact"`, `reason="NodeLost"`, `reason="PodReady"`,
+		`"BackupReady", reason="BackupShrank"`, `"BackupReady", reason="BackupSucceeded"`, "RestoreBlocked", "StartedEmpty")
 	for _, rule := range rules.Spec.Groups[0].Rules {
 		found = append(found, healthy.Replace(rule.Expr))
 	}
