@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"syscall"
 	"testing"
@@ -172,8 +173,11 @@ func (p programs) render(t *testing.T, composite, composition string, flags ...s
 		t.Fatalf("cannot render %s: %v\n%s", composite, err, problems)
 	}
 
-	return ordered(out)
+	return ordered(restoreTime.ReplaceAll(out, []byte(`$1"2024-01-01T00:00:00Z"`)))
 }
+
+// restoreTime is from the function's clock. Crossplane fixes only the times of conditions.
+var restoreTime = regexp.MustCompile(`(\n  restore:\n(?:    .*\n)*?    time: )".*"`)
 
 // ordered has Crossplane's own results on what is not ready sorted: it goes through a map for them.
 func ordered(rendered []byte) []byte {

@@ -45,6 +45,7 @@ status:
     status: "False"
     type: Ready
   endpoint: http://demo-rw.team-a.svc:8000
+  nextRestoreID: 3f0c534a
   phase: Creating
   pvc: demo-1
   pvcDeletionPolicy: Retain

@@ -72,6 +72,7 @@ status:
     status: "False"
     type: Ready
   endpoint: http://rust-frontend-service.default.svc:8000
+  nextRestoreID: 29dc9393
   phase: Creating
 ---
 apiVersion: v1

@@ -44,6 +44,7 @@ status:
     status: "False"
     type: Ready
   endpoint: http://protected-rw.default.svc:8000
+  nextRestoreID: 815b397e
   phase: Creating
   pvc: protected-1
   pvcDeletionPolicy: Retain

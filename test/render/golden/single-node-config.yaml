@@ -41,6 +41,7 @@ status:
     status: "False"
     type: Ready
   endpoint: http://search-rw.default.svc:8000
+  nextRestoreID: ae1bf770
   phase: Creating
   pvc: search-1
   pvcDeletionPolicy: Retain

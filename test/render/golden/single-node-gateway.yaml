@@ -49,6 +49,7 @@ status:
     status: "False"
     type: Ready
   endpoint: http://patient-rw.default.svc:8000
+  nextRestoreID: efc45b65
   phase: Creating
   pvc: patient-1
   pvcDeletionPolicy: Retain

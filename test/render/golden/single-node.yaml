@@ -41,6 +41,7 @@ status:
     status: "False"
     type: Ready
   endpoint: http://demo-rw.default.svc:8000
+  nextRestoreID: 0a6040e2
   phase: Creating
   pvc: demo-1
   pvcDeletionPolicy: Retain

@@ -39,6 +39,11 @@ status:
     status: "False"
     type: UpgradeBlocked
   - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: 'The restore waits. It needs the server: see the condition ServerReady.'
+    reason: RestoreWaiting
+    status: "False"
+    type: DataRestored
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
     message: 'Backups are not possible: Secret team-backup in spec.backup.repositorySecret
       does not exist. Correct the name, or create the Secret from a file with restic''s
       variables: kubectl create secret generic team-backup -n default --from-env-file=backup.env'
@@ -61,9 +66,15 @@ status:
     status: "False"
     type: Ready
   endpoint: https://team-rw.default.svc:8000
+  nextRestoreID: a0801801
   phase: Creating
   pvc: team-1
   pvcDeletionPolicy: Retain
+  restore:
+    data: New
+    id: on-create
+    phase: Filling
+    time: "2024-01-01T00:00:00Z"
 ---
 apiVersion: v1
 kind: Service
@@ -209,6 +220,7 @@ spec:
   selector:
     app.kubernetes.io/component: server
     chroma.chromadotnet.org/chroma: team
+    chroma.chromadotnet.org/closed-for-restore: "true"
   type: ClusterIP
 ---
 apiVersion: v1
@@ -242,6 +254,7 @@ spec:
   selector:
     app.kubernetes.io/component: server
     chroma.chromadotnet.org/chroma: team
+    chroma.chromadotnet.org/closed-for-restore: "true"
   type: ClusterIP
 ---
 apiVersion: render.crossplane.io/v1beta1

@@ -51,6 +51,7 @@ status:
     reason: Creating
     status: "False"
     type: Ready
+  nextRestoreID: a8e441af
   phase: WaitingCreateVrs
   progress:
     completed: 1

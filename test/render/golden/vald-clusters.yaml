@@ -77,6 +77,7 @@ status:
     reason: Creating
     status: "False"
     type: Ready
+  nextRestoreID: 4c6aa073
   phase: WaitingCreateVrs
   progress:
     completed: 1

@@ -51,6 +51,7 @@ status:
     reason: Creating
     status: "False"
     type: Ready
+  nextRestoreID: 43f2e43c
   phase: WaitingCreateVrs
   progress:
     completed: 1

@@ -51,6 +51,7 @@ status:
     reason: Creating
     status: "False"
     type: Ready
+  nextRestoreID: 7a89aaec
   phase: WaitingCreateVrs
   progress:
     completed: 1

@@ -41,6 +41,7 @@ status:
     status: "False"
     type: Ready
   endpoint: http://vectura-rw.default.svc:8000
+  nextRestoreID: afb8c134
   phase: Creating
   pvc: vectura-1
   pvcDeletionPolicy: Retain
