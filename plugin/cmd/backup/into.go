@@ -19,6 +19,9 @@ import (
 
 // restoreInto asks the function for a restore into an object that exists, and follows it.
 func (o *restoreOptions) restoreInto(ctx context.Context, snapshot string) error {
+	if err := checkSnapshot(snapshot); err != nil {
+		return err
+	}
 	if err := o.choice.Validate(); err != nil {
 		return err
 	}

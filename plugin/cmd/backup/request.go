@@ -24,6 +24,7 @@ import (
 
 var snapshotPattern = regexp.MustCompile(`^(latest|[0-9a-f]{4,64})$`)
 
+// checkSnapshot of a request. The API server checks the one in spec.storage.source.
 func checkSnapshot(snapshot string) error {
 	if snapshotPattern.MatchString(snapshot) {
 		return nil

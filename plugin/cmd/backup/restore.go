@@ -91,9 +91,6 @@ which writes are lost, and asks. It deletes the old PVC, but keeps its Persisten
 			if len(args) > 0 {
 				snapshot = args[0]
 			}
-			if err := checkSnapshot(snapshot); err != nil {
-				return err
-			}
 			if command.Flags().Changed("agent-image") {
 				fmt.Fprintln(o.Streams.ErrOut, "note: --agent-image has no effect, because the function runs the restore")
 			}
