@@ -714,9 +714,12 @@ func mutants() map[string]mutant {
 		"BackUpDuringRestore": {
 			reason: "A backup of the empty server follows the good one.", breaks: ruleRestoreHolds, agent: true,
 			story: refillWithBackups,
-			observe: func(w *seen) {
-				if protocol.ConditionOf(w.XR, string(finding.ServerReady)).Reason == string(finding.Restoring) {
-					w.chroma.Status.Restore = nil
+			answer: func(w *seen, a *reconcile.Result) {
+				restores := protocol.ConditionOf(w.XR, string(finding.ServerReady)).Reason == string(finding.Restoring)
+				for _, object := range a.Resources {
+					if manifest, ok := object.Manifest.(map[string]any); ok && restores && object.Role == chroma.RoleBackup {
+						unstructured.RemoveNestedField(manifest, "spec", "suspend")
+					}
 				}
 			},
 		},
