@@ -234,6 +234,7 @@ spec:
       [dyn(object), oldObject != null ? dyn(oldObject) : dyn({'spec': {}})].map(o,
       ([{'path': dyn('spec'), 'value': o.spec}]
       + ['backup', 'gateway'].filter(key, key in o.spec).map(key, {'path': dyn('spec.' + key), 'value': o.spec[key]})
+      + [{'path': dyn('spec.storage.source.backup'), 'value': dyn(o.spec.?storage.?source.?backup.orValue({}))}]
       + o.spec.?distributed.orValue({}).map(key, {'path': dyn('spec.distributed.' + key), 'value': o.spec.distributed[key]}))
       .filter(part, type(part.value) == map && has(part.value.resources))
       .map(part, {'path': part.path, 'requests': part.value.resources.?requests.orValue({}), 'limits': part.value.resources.?limits.orValue({})}))

@@ -120,7 +120,7 @@ func (s *scene) problemsOfComposite(object manifest.Object) ([]manifest.Problem,
 
 // requestsAboveLimits are what the admission policy chroma-resources refuses. Call it only for a Chroma that its definition accepts.
 func requestsAboveLimits(object manifest.Object) []manifest.Problem {
-	parts := [][]string{{"spec"}, {"spec", "backup"}, {"spec", "gateway"}}
+	parts := [][]string{{"spec"}, {"spec", "backup"}, {"spec", "gateway"}, {"spec", "storage", "source", "backup"}}
 	for _, component := range slices.Sorted(maps.Keys(store.At[map[string]any](object.Unstructured, "spec", "distributed"))) {
 		parts = append(parts, []string{"spec", "distributed", component})
 	}

@@ -219,6 +219,9 @@ func partsWithResources(path string, schema extv1.JSONSchemaProps) []string {
 func withResources(t *testing.T, crd *extv1.CustomResourceDefinition, part, resources, name string) *unstructured.Unstructured {
 	t.Helper()
 	spec := "storage: {size: 1Gi}, backup: {schedule: '@daily', repositorySecret: {name: a}}, nodeSelector: {resources: a}"
+	if part == "spec.storage.source.backup" {
+		spec = "storage: {size: 1Gi, source: {backup: {of: a, repositorySecret: {name: a}}}}"
+	}
 	if strings.HasPrefix(part, "spec.distributed") {
 		example, err := os.ReadFile("../../examples/distributed.yaml")
 		if err != nil {

@@ -114,7 +114,7 @@ func (d *disaster) loseNamespace() {
 	d.waitState("the namespace gone", restorePatience, func() (string, bool) {
 		time.Sleep(3 * time.Second)
 		d.releaseMemberLists()
-		// Without a change, Kubernetes looks again after half the longest grace period: 20 minutes for Vald.
+		// Without a change, Kubernetes retries after half the longest grace period: 20 minutes for Vald.
 		change := fmt.Sprint("test=", time.Now().Unix())
 		output, _ := d.tryKubectl("annotate", "--overwrite", "namespace", d.namespace, change)
 		return output, strings.Contains(output, "NotFound")
