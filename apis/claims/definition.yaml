@@ -728,6 +728,16 @@ spec:
                 description: Backup saves the data on a schedule. In mode distributed,
                   it reads the records through the API.
                 properties:
+                  continuous:
+                    description: Continuous also saves new writes every few seconds.
+                      It is only for a single-node Chroma, which restarts once.
+                    properties:
+                      interval:
+                        description: 'Interval between two steps, from 1s to 10m.
+                          A lost volume loses the writes of about this time. Default:
+                          10s.'
+                        type: string
+                    type: object
                   keep:
                     description: 'Keep says how many backups of this object stay in
                       the repository. Empty: all.'
@@ -6386,6 +6396,10 @@ spec:
                     description: ConfirmedLoss is the ID of the earlier backup whose
                       loss a user has confirmed with this backup.
                     type: string
+                  continues:
+                    description: Continues is the ID of a full backup. This backup
+                      is that one with the later steps of a continuous backup.
+                    type: string
                   coversFrom:
                     description: 'CoversFrom is the first second that this backup
                       can restore. Not set: only a restore can find it out.'
@@ -6445,6 +6459,10 @@ spec:
                   method:
                     description: 'Method is API if the backup has records that were
                       read through the API. Not set: it has the files of a volume.'
+                    type: string
+                  ownerUID:
+                    description: OwnerUID is the UID of the object that was backed
+                      up. Only a list of the repository has it.
                     type: string
                   records:
                     description: Records of all collections.
@@ -6731,6 +6749,10 @@ spec:
                     description: ConfirmedLoss is the ID of the earlier backup whose
                       loss a user has confirmed with this backup.
                     type: string
+                  continues:
+                    description: Continues is the ID of a full backup. This backup
+                      is that one with the later steps of a continuous backup.
+                    type: string
                   coversFrom:
                     description: 'CoversFrom is the first second that this backup
                       can restore. Not set: only a restore can find it out.'
@@ -6790,6 +6812,10 @@ spec:
                   method:
                     description: 'Method is API if the backup has records that were
                       read through the API. Not set: it has the files of a volume.'
+                    type: string
+                  ownerUID:
+                    description: OwnerUID is the UID of the object that was backed
+                      up. Only a list of the repository has it.
                     type: string
                   records:
                     description: Records of all collections.

@@ -40,6 +40,16 @@ spec:
                   Backup saves the vectors of the Vald that serves, on a schedule. It needs the delivery Local in the settings of the installation: with
                   Objects, the condition BackupReady refuses it.
                 properties:
+                  continuous:
+                    description: Continuous also saves new writes every few seconds.
+                      It is only for a single-node Chroma, which restarts once.
+                    properties:
+                      interval:
+                        description: 'Interval between two steps, from 1s to 10m.
+                          A lost volume loses the writes of about this time. Default:
+                          10s.'
+                        type: string
+                    type: object
                   keep:
                     description: 'Keep says how many backups of this object stay in
                       the repository. Empty: all.'
@@ -652,6 +662,10 @@ spec:
                     description: ConfirmedLoss is the ID of the earlier backup whose
                       loss a user has confirmed with this backup.
                     type: string
+                  continues:
+                    description: Continues is the ID of a full backup. This backup
+                      is that one with the later steps of a continuous backup.
+                    type: string
                   coversFrom:
                     description: 'CoversFrom is the first second that this backup
                       can restore. Not set: only a restore can find it out.'
@@ -711,6 +725,10 @@ spec:
                   method:
                     description: 'Method is API if the backup has records that were
                       read through the API. Not set: it has the files of a volume.'
+                    type: string
+                  ownerUID:
+                    description: OwnerUID is the UID of the object that was backed
+                      up. Only a list of the repository has it.
                     type: string
                   records:
                     description: Records of all collections.
@@ -871,6 +889,10 @@ spec:
                     description: ConfirmedLoss is the ID of the earlier backup whose
                       loss a user has confirmed with this backup.
                     type: string
+                  continues:
+                    description: Continues is the ID of a full backup. This backup
+                      is that one with the later steps of a continuous backup.
+                    type: string
                   coversFrom:
                     description: 'CoversFrom is the first second that this backup
                       can restore. Not set: only a restore can find it out.'
@@ -930,6 +952,10 @@ spec:
                   method:
                     description: 'Method is API if the backup has records that were
                       read through the API. Not set: it has the files of a volume.'
+                    type: string
+                  ownerUID:
+                    description: OwnerUID is the UID of the object that was backed
+                      up. Only a list of the repository has it.
                     type: string
                   records:
                     description: Records of all collections.

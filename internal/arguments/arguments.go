@@ -61,6 +61,7 @@ type Watch struct {
 	History *time.Duration `help:"How long the log keeps old states. Default: 48h."`
 	// LimitedTokens have a Secret of their own, which an older agent does not read. It would let them open the whole server.
 	LimitedTokens string `help:"Folder with the tokens for one tenant or database."`
+	Continuous    bool   `help:"Serve a continuous backup. The history then lasts at least an hour."`
 }
 
 func (*Watch) name() string { return CommandWatch }

@@ -73,6 +73,8 @@ type Volume struct {
 	Checked time.Time `json:"checked,omitzero"`
 	// BackedUp is when the last successful backup was started. Zero: unknown.
 	BackedUp time.Time `json:"backedUp,omitzero"`
+	// Continuous is nil if the server has no continuous backup.
+	Continuous *Continuous `json:"continuous,omitempty"`
 	// Product and Version of the server.
 	Product chroma.Product `json:"product,omitempty"`
 	Version string         `json:"version,omitempty"`

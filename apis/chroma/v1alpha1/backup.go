@@ -41,6 +41,9 @@ type Backup struct {
 	// repository has none, and waits while that is unknown. It changes no existing data, and spec.storage.source comes first.
 	// +optional
 	RestoreOnCreate bool `json:"restoreOnCreate,omitempty"`
+	// Continuous also saves new writes every few seconds. It is only for a single-node Chroma, which restarts once.
+	// +optional
+	Continuous *ContinuousBackup `json:"continuous,omitempty"`
 }
 
 // BackupKeep says how many backups stay in the repository. A backup stays if at least one of the fields keeps it.
@@ -153,6 +156,12 @@ type BackupStatus struct {
 	// +optional
 	// +mapType=atomic
 	Agents *map[string]int64 `json:"agents,omitempty"`
+	// Continues is the ID of a full backup. This backup is that one with the later steps of a continuous backup.
+	// +optional
+	Continues string `json:"continues,omitempty"`
+	// OwnerUID is the UID of the object that was backed up. Only a list of the repository has it.
+	// +optional
+	OwnerUID string `json:"ownerUID,omitempty"`
 }
 
 // A BackupMethod says how the data got into a backup.

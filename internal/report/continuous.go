@@ -1,0 +1,42 @@
+package report
+
+import (
+	"time"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+)
+
+const (
+	// PathStep takes POST on the port for backups with a cursor, and answers with the changes since.
+	PathStep = "/step"
+	// PathContinuous takes POST on the port for backups with a Continuous. The answer has no body.
+	PathContinuous = "/continuous"
+	// PathCurrent answers GET on Port in the Pod of a continuous backup: 200 within the ToleratedDelay, and otherwise 503.
+	PathCurrent = "/current"
+)
+
+// ToleratedDelay of a continuous backup. An ordinary restart of the server takes less.
+func ToleratedDelay(interval time.Duration) time.Duration { return max(time.Minute, 3*interval) }
+
+// Continuous is the progress of a continuous backup. Its times are from the clock of the server's Node.
+type Continuous struct {
+	// Until this time, the repository has all writes. Zero: unknown.
+	Until time.Time `json:"until,omitzero"`
+	// DelaySeconds is the time since Until, or since the start of the agent if that is unknown.
+	DelaySeconds float64 `json:"delaySeconds"`
+	// IntervalSeconds is the time between two steps. 0: the agent has not heard from the continuous backup.
+	IntervalSeconds float64 `json:"intervalSeconds,omitempty"`
+	// CoversFrom and CoversTo are the seconds that the steps and their full backup restore. Zero: there is no step.
+	CoversFrom time.Time `json:"coversFrom,omitzero"`
+	CoversTo   time.Time `json:"coversTo,omitzero"`
+}
+
+// ContinuousEvents is the termination message of the container that reports for a continuous backup.
+type ContinuousEvents struct {
+	// Backup is the last full backup that this Pod has created. It can be incomplete.
+	Backup *chroma.BackupStatus `json:"backup,omitempty"`
+	// Problem says why the continuous backup is delayed. Empty: it is not, or it is only busy with a full backup.
+	Problem string `json:"problem,omitempty"`
+	// Warning is about a failure that delays nothing yet.
+	Warning string `json:"warning,omitempty"`
+}
