@@ -736,7 +736,14 @@ spec:
                         description: 'Interval between two steps, from 1s to 10m.
                           A lost volume loses the writes of about this time. Default:
                           10s.'
-                        type: string
+                        maxLength: 32
+                        x-kubernetes-int-or-string: true
+                        x-kubernetes-validations:
+                        - message: interval must be a duration from 1s to 10m with
+                            the units m or s, like 10s
+                          rule: type(self) == string && self.matches(r'^([0-9]{1,4}([.][0-9]{1,3})?[ms]){1,2}$')
+                            && duration(self) >= duration('1s') && duration(self)
+                            <= duration('10m')
                     type: object
                   keep:
                     description: 'Keep says how many backups of this object stay in
@@ -6357,6 +6364,10 @@ spec:
               reason: FieldValueForbidden
               rule: self.mode != 'distributed' || self.?storage.?keepLog.orValue(true)
                 || !oldSelf.?storage.?keepLog.orValue(true)
+            - fieldPath: .backup.continuous
+              message: 'continuous is only for mode single-node: remove it'
+              reason: FieldValueForbidden
+              rule: self.mode != 'distributed' || !has(self.backup) || !has(self.backup.continuous)
             - fieldPath: .backup
               message: 'a backup needs Chroma''s log to restore the vectors: remove
                 storage.keepLog: false, or remove backup'

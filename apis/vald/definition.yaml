@@ -48,7 +48,14 @@ spec:
                         description: 'Interval between two steps, from 1s to 10m.
                           A lost volume loses the writes of about this time. Default:
                           10s.'
-                        type: string
+                        maxLength: 32
+                        x-kubernetes-int-or-string: true
+                        x-kubernetes-validations:
+                        - message: interval must be a duration from 1s to 10m with
+                            the units m or s, like 10s
+                          rule: type(self) == string && self.matches(r'^([0-9]{1,4}([.][0-9]{1,3})?[ms]){1,2}$')
+                            && duration(self) >= duration('1s') && duration(self)
+                            <= duration('10m')
                     type: object
                   keep:
                     description: 'Keep says how many backups of this object stay in
@@ -237,6 +244,11 @@ spec:
                 - repositorySecret
                 - schedule
                 type: object
+                x-kubernetes-validations:
+                - fieldPath: .continuous
+                  message: 'continuous is only for a single-node Chroma: remove it'
+                  reason: FieldValueForbidden
+                  rule: '!has(self.continuous)'
               infrastructure:
                 description: Infrastructure lists groups of clusters, with their machines.
                 items:

@@ -30,5 +30,7 @@ func (c ConditionType) Meaning() string {
 		"Ready":              "Whether all composed resources are ready. Crossplane sets this condition. Other conditions have the reason.",
 		"Synced":             "Whether Crossplane could write all composed resources. Crossplane sets this condition.",
 		"Responsive":         "Whether Crossplane reacts to changes at once. After many changes, it reacts more slowly for some minutes.",
+
+		ContinuousBackupReady: "Whether the repository has the latest writes. It never affects the condition Ready.",
 	}[c]
 }

@@ -57,7 +57,8 @@ func SingleNode() []Entry {
 			follow,
 			provider).
 			because("The deletion cannot be undone. While a Pod still uses a PVC, you can stop all writes and copy the data."),
-		problem(NameConflict, on(ServerReady, GatewayReady, BackupReady), "<object> already exists. The function did not create it and does not change it.",
+		problem(NameConflict, on(ServerReady, GatewayReady, BackupReady, ContinuousBackupReady),
+			"<object> already exists. The function did not create it and does not change it.",
 			do("Kubernetes deletes this PVC together with its owner. To keep the data, remove metadata.ownerReferences", "kubectl edit pvc <owned-pvc> -n <namespace>"),
 			do("To use the data of this PVC", "kubectl label pvc <free-pvc> -n <namespace> --overwrite "+
 				chroma.LabelChroma+"=<name> "+chroma.LabelManagedBy+"="+chroma.ManagedByOperator),

@@ -83,6 +83,7 @@ type Chroma struct {
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.storage) || !has(self.storage.source)`,message="source is only for mode single-node: remove it",fieldPath=`.storage.source`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.storage) || !has(self.storage.history)`,message="history is only for mode single-node: remove it",fieldPath=`.storage.history`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || self.?storage.?keepLog.orValue(true) || !oldSelf.?storage.?keepLog.orValue(true)`,message="keepLog is only for mode single-node: remove it",fieldPath=`.storage.keepLog`,reason=FieldValueForbidden,optionalOldSelf=true
+// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.backup) || !has(self.backup.continuous)`,message="continuous is only for mode single-node: remove it",fieldPath=`.backup.continuous`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`!has(self.backup) || !has(self.storage) || !has(self.storage.keepLog) || self.storage.keepLog`,message="a backup needs Chroma's log to restore the vectors: remove storage.keepLog: false, or remove backup",fieldPath=`.backup`,reason=FieldValueForbidden
 type ChromaSpec struct {
 	// Mode of running Chroma: single-node is one server with one volume, distributed has the components of Chroma's Helm chart.

@@ -236,3 +236,14 @@ func TestKubectlShowsPhaseCompletedTotalAge(t *testing.T) {
 		t.Errorf("short names: -want, +got:\n%s", diff)
 	}
 }
+
+func TestAPIRefusesContinuousBackup(t *testing.T) {
+	object := examples(t)["vald-one-pool.yaml/0"]
+	object["spec"].(map[string]any)["backup"] = map[string]any{
+		"schedule": "@daily", "repositorySecret": map[string]any{"name": "backup"}, "continuous": map[string]any{},
+	}
+	const want = "spec.backup.continuous: Forbidden: continuous is only for a single-node Chroma: remove it"
+	if diff := cmp.Diff(want, fmt.Sprint(validator(t).Validate(object, nil).ToAggregate())); diff != "" {
+		t.Errorf("Validate(...): -want, +got:\n%s", diff)
+	}
+}

@@ -41,6 +41,7 @@ type ValdOperatorReleaseSpec struct {
 	// Backup saves the vectors of the Vald that serves, on a schedule. It needs the delivery Local in the settings of the installation: with
 	// Objects, the condition BackupReady refuses it.
 	// +optional
+	// +kubebuilder:validation:XValidation:rule=`!has(self.continuous)`,message="continuous is only for a single-node Chroma: remove it",fieldPath=`.continuous`,reason=FieldValueForbidden
 	Backup *chroma.Backup `json:"backup,omitempty"`
 }
 

@@ -210,6 +210,7 @@ What the reasons of conditions and events mean, and how to fix them. ` + "`kubec
 		{"Single-node Chroma", finding.SingleNode()},
 		{"Volume of a single-node Chroma", finding.Volume()},
 		{"Backups", finding.Backup()},
+		{"Continuous backups", finding.Continuous()},
 		{"Restores", finding.Restore()},
 		{"The gateway of a single-node Chroma", finding.Gateway()},
 		{"Images and data of a single-node Chroma", finding.Data()},

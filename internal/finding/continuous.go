@@ -1,0 +1,45 @@
+package finding
+
+import chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+
+// ContinuousBackupReady says whether the repository has the latest writes. It appears with spec.backup.continuous.
+const ContinuousBackupReady ConditionType = "ContinuousBackupReady"
+
+// Reasons of ContinuousBackupReady.
+const (
+	ContinuousCurrent     Reason = "ContinuousCurrent"
+	ContinuousStarting    Reason = "ContinuousStarting"
+	ContinuousPaused      Reason = "ContinuousPaused"
+	ContinuousDelayed     Reason = "ContinuousDelayed"
+	ContinuousNeedsServer Reason = "ContinuousNeedsServer"
+	ContinuousBlocked     Reason = "ContinuousBlocked"
+	ContinuousPodFailed   Reason = "ContinuousPodFailed"
+	ContinuousRefused     Reason = "ContinuousRefused"
+	ContinuousDisabled    Reason = "ContinuousDisabled"
+)
+
+// Continuous is the part of the table for the continuous backup of a single-node Chroma.
+func Continuous() []Entry {
+	const pods, unsaved = " -n <namespace> -l " + chroma.LabelContinuous + "=<name>", "New writes are not backed up"
+	of := on(ContinuousBackupReady)
+	log := do("To read the log", "kubectl logs"+pods+" -c "+chroma.ContainerContinuous+" --tail=20")
+	status := do("To see the fix", "kubectl chroma status <name> -n <namespace>")
+	edit := do("Correct the cause. To change the spec", "kubectl edit chroma <name> -n <namespace>")
+	return []Entry{
+		good(ContinuousCurrent, of, "New writes are backed up continuously."),
+		waiting(ContinuousStarting, of, "The continuous backup is starting.", log).
+			because("It first creates a full backup, unless it can continue one."),
+		waiting(ContinuousPaused, of, "The continuous backup is paused.").
+			because("It has no Pod while the Chroma hibernates, or until a restore is verified."),
+		problem(ContinuousDelayed, of, "The continuous backup is delayed.", log).
+			because("The delay is above a minute and above three intervals. It catches up when the cause is corrected."),
+		problem(ContinuousNeedsServer, of, "The continuous backup cannot read the server.", status),
+		problem(ContinuousBlocked, of, unsaved+".", status).
+			because("The cause affects all backups, so the condition BackupReady has the fix."),
+		problem(ContinuousPodFailed, of, unsaved+": the Pod of the continuous backup does not run.",
+			do("To see why", "kubectl describe pods"+pods), log, edit),
+		problem(ContinuousRefused, of, "Deployment <deployment> cannot get the desired Pod.",
+			edit, do("To see why", "kubectl events -n <events> --for=<xr>")),
+		good(ContinuousDisabled, of, "spec.backup.continuous is not set, so no writes are saved between full backups."),
+	}
+}
