@@ -16,6 +16,9 @@ type Backups struct {
 	Complete, Incomplete *chroma.BackupStatus
 }
 
+// IsContinuous says whether the repository can have steps, which the status does not show.
+func (b Backups) IsContinuous() bool { return b.Spec != nil && b.Spec.Continuous != nil }
+
 // BackupsOf an object, which can be nil.
 func BackupsOf(object *unstructured.Unstructured) (out Backups) {
 	if object == nil {
@@ -39,7 +42,7 @@ func DescribeBackup(of *unstructured.Unstructured, backup *chroma.BackupStatus) 
 	out := &v1.Backup{
 		Of: of.GetKind(), Namespace: of.GetNamespace(), Name: of.GetName(), Snapshot: backup.Snapshot, Method: cmp.Or(string(backup.Method), v1.BackupOfFiles),
 		Time: Timestamp(backup.Time.Time), Size: backup.Size, Image: backup.Image, Collections: backup.Collections, Records: backup.Records,
-		Incomplete: backup.IncompleteCollections(),
+		Incomplete: backup.IncompleteCollections(), Continues: backup.Continues,
 	}
 	if loss := backup.Loss; loss != nil {
 		out.Loss = &v1.BackupLoss{

@@ -23,6 +23,8 @@ type Backup struct {
 	Name string `json:"name"`
 	// The ID of the backup in the repository.
 	Snapshot string `json:"snapshot"`
+	// The ID of a full backup, if this backup adds steps to it. The time is that of the last step.
+	Continues string `json:"continues,omitempty"`
 	// Files for a backup of a volume, or API for records that were read from the server.
 	Method string `json:"method"`
 	// The time of the backup.

@@ -98,6 +98,9 @@ func (o *restoreOptions) decideInto(ctx context.Context, v *live.View, snapshot 
 	if request, action.Explanation, err = o.forNewVolume(ctx, v, lost, request); err != nil {
 		return action, err
 	}
+	if isOwn(v, request) && (o.chosen == nil || !o.chosen.isListed) {
+		action.Notes = stepsNotes(v.Object, snapshot)
+	}
 	isSent := current.ID != "" && isSame(current, request)
 	switch {
 	case isSent:

@@ -27,7 +27,8 @@ func newList(f factory.Factory) *cobra.Command {
 followed it, a second row shows that backup.
 
 With a name, list all backups of this object in the repository. A short Job reads them, because only the Pods of the backups
-get the password. Kubernetes deletes the Job after a minute.
+get the password. Kubernetes deletes the Job after a minute. Only this list has the steps of a continuous backup:
+a full backup with its steps has a row and an ID of its own, and the time of the last step.
 
 METHOD is Files for a backup of a volume, and API for records that were read from the server. COVERS has the times that
 restore --at can reach with a backup of files. With a dash, only a restore can find them out.`,
@@ -111,6 +112,9 @@ func columns(whose backups.Owner, of *chroma.BackupStatus) []string {
 	has := backups.Contents(whose, *of)
 	if len(of.IncompleteCollections()) > 0 {
 		has = "incomplete, " + backups.Lacks(of) + "; " + has
+	}
+	if of.Continues != "" {
+		has = fmt.Sprintf("%.8s with steps; %s", of.Continues, has)
 	}
 	times := "-"
 	if hasTimes(of) {

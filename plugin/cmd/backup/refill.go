@@ -23,6 +23,16 @@ import (
 // listTimeout ends the wait for a Job that gets no Node.
 const listTimeout = 2 * time.Minute
 
+// A chosenBackup fills a new volume.
+type chosenBackup struct {
+	*chroma.BackupStatus
+
+	// isListed is false for a backup from the status.
+	isListed bool
+	// aboutSteps tells of steps that the backup lacks. It can be empty.
+	aboutSteps string
+}
+
 // forNewVolume completes a request that replaces a lost volume, or that repeats such a request. The text says what the
 // user loses. Other requests are unchanged.
 func (o *restoreOptions) forNewVolume(
@@ -53,16 +63,26 @@ func (o *restoreOptions) forNewVolume(
 	return request, consequences(v, lost, chosen), nil
 }
 
-func consequences(v *live.View, lost *lostVolume, chosen *chroma.BackupStatus) string {
+func consequences(v *live.View, lost *lostVolume, chosen *chosenBackup) string {
 	text := fmt.Sprintf("%s A new volume gets the backup %.8s, which has %s.\nAll writes after %s are lost.",
-		lost.cause, chosen.Snapshot, backups.Contents(backups.OwnerOf(v.Object), *chosen), live.Timestamp(chosen.Time.Time))
-	if !matches(v.Chroma.Status.Backup, chosen.Snapshot) { // The repository has the time when the data was already read.
+		lost.cause, chosen.Snapshot, backups.Contents(backups.OwnerOf(v.Object), *chosen.BackupStatus),
+		live.Timestamp(chosen.Time.Time))
+	last, warnings := v.Chroma.Status.Backup, chosen.Warnings()
+	if chosen.Continues != "" {
+		text += fmt.Sprintf(" That is the time of the last step after the full backup %.8s.", chosen.Continues)
+		if matches(last, chosen.Continues) {
+			warnings = cmp.Or(last.Warnings(), warnings)
+		}
+	} else if !matches(last, chosen.Snapshot) { // Older agents stored the time when the data was already read.
 		text += " Writes during that backup can be lost too."
 	}
-	if len(chosen.IncompleteCollections()) > 0 {
-		text += "\nWarning: the backup " + backups.Lacks(chosen) + "."
+	if chosen.aboutSteps != "" {
+		text += "\n" + chosen.aboutSteps
 	}
-	if warnings := chosen.Warnings(); warnings != "" {
+	if len(chosen.IncompleteCollections()) > 0 {
+		text += "\nWarning: the backup " + backups.Lacks(chosen.BackupStatus) + "."
+	}
+	if warnings != "" {
 		text += "\nWarning: " + terminal.Escape(warnings)
 	}
 	if lost.hasPVC() {
@@ -77,7 +97,7 @@ func consequences(v *live.View, lost *lostVolume, chosen *chroma.BackupStatus) s
 // choose the backup of a request, once for each command.
 func (o *restoreOptions) choose(
 	ctx context.Context, v *live.View, request chroma.RestoreRequest,
-) (*chroma.BackupStatus, error) {
+) (*chosenBackup, error) {
 	if o.chosen != nil {
 		return o.chosen, nil
 	}
@@ -95,7 +115,9 @@ func (o *restoreOptions) choose(
 			all = append(all, *known)
 		}
 	}
+	listed := slices.Clone(all)
 	all = slices.DeleteFunc(all, func(b chroma.BackupStatus) bool { return !matches(&b, request.Snapshot) })
+	missesSteps := unlisted != nil && request.Snapshot == latest && live.BackupsOf(v.Object).IsContinuous()
 	switch {
 	case len(all) == 0 && unlisted != nil:
 		return nil, fmt.Errorf("cannot list the backups of %s, so nothing was changed: %w", request.Of, unlisted)
@@ -103,26 +125,37 @@ func (o *restoreOptions) choose(
 		return nil, exit.Errorf(exit.Refused, "%d backups of %s match %s, so nothing was changed. "+
 			"Name the object of the backup with --of NAMESPACE/NAME, or list the IDs: kubectl chroma backup list %s",
 			len(all), request.Of, request.Snapshot, change.Arguments(v.Object))
+	case missesSteps && !o.Dry():
+		return nil, fmt.Errorf("cannot list the steps of the continuous backup, so nothing was changed: %w\n"+
+			"Fix this, and run the command again. To lose all writes after %s, name the backup %.8s instead of latest",
+			unlisted, live.Timestamp(all[0].Time.Time), all[0].Snapshot)
 	case unlisted != nil:
 		fmt.Fprintln(o.Streams.ErrOut, "note: the backup is from the status, not from the repository:", unlisted)
 	}
-	o.chosen = latestOf(all, v.Chroma.Status.Backup)
+	one := latestOf(all, v.Chroma.Status.Backup, ownerUID(v))
+	o.chosen = &chosenBackup{BackupStatus: one, isListed: unlisted == nil, aboutSteps: stepsLeftOut(listed, one)}
+	if missesSteps {
+		o.chosen.aboutSteps = "Without --dry-run, the command adds the steps of the continuous backup, and says their time."
+	}
 	return o.chosen, nil
 }
 
-// latestOf some backups, the oldest first. Like the agent, it skips empty ones. The own last backup can be nil: those
-// after it are from an object with the same name in another cluster.
-func latestOf(all []chroma.BackupStatus, own *chroma.BackupStatus) *chroma.BackupStatus {
-	isOwn := func(b chroma.BackupStatus) bool { return own != nil && b.Snapshot == own.Snapshot }
-	if at := slices.IndexFunc(all, isOwn); at >= 0 {
-		all = all[:at+1]
-	}
-	for i, one := range slices.Backward(all) {
-		if one.Records > 0 || one.Image == "" { // A user's own snapshot has no count.
-			return &all[i]
+// latestOf some backups, the oldest first. Like the agent, it skips empty ones. Those after the object's own are from
+// another cluster. An older agent lists no UIDs, so the backup in the status counts too. It can be nil.
+func latestOf(all []chroma.BackupStatus, last *chroma.BackupStatus, uid string) *chroma.BackupStatus {
+	var own []chroma.BackupStatus
+	end := len(all)
+	for i, one := range all {
+		if uid != "" && one.OwnerUID == uid || last != nil && cmp.Or(one.Continues, one.Snapshot) == last.Snapshot {
+			own, end = append(own, one), i+1
 		}
 	}
-	return &all[len(all)-1]
+	for _, one := range slices.Backward(slices.Concat(all[:end], own)) {
+		if one.Records > 0 || one.Image == "" { // A user's own snapshot has no count.
+			return &one
+		}
+	}
+	return &all[end-1]
 }
 
 // matches says whether an ID or latest can mean a backup. The backup can be nil.

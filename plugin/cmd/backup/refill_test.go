@@ -10,6 +10,8 @@ func TestLatestBackupForLostVolume(t *testing.T) {
 	full := chroma.BackupStatus{Snapshot: "full", Image: "chroma", Records: 9}
 	empty := chroma.BackupStatus{Snapshot: "empty", Image: "chroma"}
 	other := chroma.BackupStatus{Snapshot: "other", Image: "chroma", Records: 1}
+	newer := chroma.BackupStatus{Snapshot: "newer", Image: "chroma", Records: 1, OwnerUID: "own"}
+	steps := chroma.BackupStatus{Snapshot: "steps", Image: "chroma", Records: 1, Continues: "empty"}
 	for name, tc := range map[string]struct {
 		all  []chroma.BackupStatus
 		own  *chroma.BackupStatus
@@ -18,10 +20,14 @@ func TestLatestBackupForLostVolume(t *testing.T) {
 		"WipedBeforeLastBackup": {[]chroma.BackupStatus{full, empty}, &empty, "full"},
 		"AlwaysEmpty":           {[]chroma.BackupStatus{empty}, &empty, "empty"},
 		"OtherCluster":          {[]chroma.BackupStatus{full, other}, &full, "full"},
+		"StatusIsOlder":         {[]chroma.BackupStatus{full, newer, other}, &full, "newer"},
+		"NoStatusYet":           {[]chroma.BackupStatus{newer, other}, nil, "newer"},
+		"OtherBeforeWipe":       {[]chroma.BackupStatus{newer, other, empty}, &empty, "newer"},
+		"StepsOfStatus":         {[]chroma.BackupStatus{full, empty, steps, other}, &empty, "steps"},
 		"NoOwnBackup":           {[]chroma.BackupStatus{full, other}, nil, "other"},
 		"SnapshotOfUser":        {[]chroma.BackupStatus{full, {Snapshot: "manual"}}, nil, "manual"},
 	} {
-		if got := latestOf(tc.all, tc.own).Snapshot; got != tc.want {
+		if got := latestOf(tc.all, tc.own, "own").Snapshot; got != tc.want {
 			t.Errorf("%s: want %s, got %s", name, tc.want, got)
 		}
 	}

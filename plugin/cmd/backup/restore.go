@@ -28,7 +28,7 @@ type restoreOptions struct {
 	onlyMissing, overwrite, cancel                   bool
 	choice                                           job.Choice
 	// chosen is the backup for a new volume. It is nil until the backups were listed.
-	chosen *chroma.BackupStatus
+	chosen *chosenBackup
 	// rewind is nil without --at.
 	rewind *rewind
 }
@@ -46,8 +46,10 @@ If the Chroma of the backup is still in the namespace, the new Chroma gets its s
 spec.service and spec.backup, and both accept the same tokens. The restore has the ServiceAccount, the labels
 and the annotations of its backups. Otherwise the new Chroma gets the defaults, without spec.access.
 
+latest and --at use the steps of a continuous backup. The ID of a full backup leaves them out.
+
 With --at, the new Chroma gets the records as they were at the end of that second. If the time is newer than
-the last backup, the command backs up the running Chroma first. It never restores another time.
+the last backup or step, the command backs up the running Chroma first. It never restores another time.
 
 To go back after an upgrade, name a backup from before the upgrade, and the old version with --image. A version
 alone keeps the repository of the image.
@@ -208,6 +210,7 @@ func (o *restoreOptions) decide(ctx context.Context, snapshot string) (change.Ac
 		action = o.rewind.action()
 	}
 	o.awaitSource(ctx, &action)
+	action.Notes = append(action.Notes, stepsNotes(original, snapshot)...)
 	action.Notes = append(action.Notes, accessNotes(object, original)...)
 	return action, nil
 }

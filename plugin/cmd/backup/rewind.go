@@ -89,6 +89,9 @@ func (r *rewind) cover(ctx context.Context) error {
 	last, advice := v.Chroma.Status.Backup, ""
 	if r.snapshot == latest && !reaches(last, r.at) && !backups.ThroughAPI(last) {
 		if runs(v) {
+			if r.stepsCover(ctx, v) {
+				return nil
+			}
 			if last, err = r.backUp(ctx, v); err != nil {
 				return fmt.Errorf("%s was not created: %w", change.Name(r.object), err)
 			}
@@ -108,6 +111,24 @@ func (r *rewind) cover(ctx context.Context) error {
 		return fmt.Errorf("%s was not created: %w%s", change.Name(r.object), err, advice)
 	}
 	return nil
+}
+
+// stepsCover says whether the continuous backup has the time. It asks the repository, because the server can be dead.
+func (r *rewind) stepsCover(ctx context.Context, v *live.View) bool {
+	if !live.BackupsOf(v.Object).IsContinuous() {
+		return false
+	}
+	if r.Dry() {
+		r.notef("a dry run does not look for steps. If they cover the time, no new backup is needed")
+		return false
+	}
+	all, err := snapshotsOf(ctx, r.Options, v, r.Timeout)
+	if err != nil {
+		r.notef("the steps of the continuous backup cannot be listed: %v", err)
+	}
+	return slices.ContainsFunc(all, func(b chroma.BackupStatus) bool {
+		return b.OwnerUID == ownerUID(v) && matches(&b, latest) && covers(&b, r.at)
+	})
 }
 
 // source is the Chroma of the backups. Nil: it is gone, cannot be read, or has no backups any more.
