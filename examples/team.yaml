@@ -20,5 +20,6 @@ spec:
   backup:
     schedule: "0 3 * * *"
     repositorySecret: {name: team-backup}
+    continuous: {} # Saves new writes every 10 seconds.
     restoreOnCreate: true # A new object waits for the repository, and restores its latest backup.
     keep: {daily: 7, weekly: 4, monthly: 6}

@@ -50,6 +50,8 @@ data:
     -- Without the log, nothing is lost yet.
     if data.status == "False" and data.reason ~= "LogIncomplete" then return because("Degraded", data) end
     if backup.status == "False" then return because("Degraded", backup) end
+    local continuous = condition("ContinuousBackupReady")
+    if continuous.status == "False" then return because("Degraded", continuous) end
     if gateway.status == "False" then return because("Degraded", gateway) end
     if gateway.reason == "GatewayStarting" or gateway.reason == "GatewayBudgetPending" then return because("Progressing", gateway) end
     -- Some versions are never checked, so this must not fail a sync.

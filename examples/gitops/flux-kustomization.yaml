@@ -31,7 +31,8 @@ spec:
         status.conditions.exists(c, c.type in ['PostgresReady', 'ObjectStorageReady'] && c.status == 'False') ||
       status.?phase.orValue('') in ['Ready', 'Hibernated'] &&
         !status.conditions.exists(c, c.type == 'UpgradeBlocked' && c.reason in ['Observing', 'VersionRecordPending', 'WaitingForChecks']) &&
-        status.conditions.exists(c, c.type in ['BackupReady', 'DataIntact', 'GatewayReady'] && c.status == 'False' && c.reason != 'LogIncomplete')
+        status.conditions.exists(c, c.type in ['BackupReady', 'ContinuousBackupReady', 'DataIntact', 'GatewayReady'] &&
+          c.status == 'False' && c.reason != 'LogIncomplete')
     current: &current |
       !status.conditions.exists(c, c.type == 'DataRestored' && c.status == 'False') &&
       status.?phase.orValue('') in ['Ready', 'Hibernated'] &&

@@ -97,6 +97,20 @@ spec:
             summary: "Chroma {{ $labels.namespace }}/{{ $labels.chroma }} has no recent backup: {{ $labels.reason }}"
             description: "See the cause: kubectl chroma explain {{ $labels.chroma }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromabackupoverdue
+        - alert: ChromaContinuousBackupDelayed
+          # The server's agent reports the delay, also if the Pod of the steps never runs. The condition covers a server
+          # without this metric. A restore pauses the steps, and has its own alert.
+          expr: |
+            count by (namespace, chroma) (
+              chroma_continuous_backup_delay_seconds > clamp_min(3 * chroma_continuous_backup_interval_seconds, 60)
+                or kube_chroma_status_condition{type="ContinuousBackupReady", status="False"}
+            ) unless on (namespace, chroma) kube_chroma_status_condition{reason="ContinuousPaused"}
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: "The continuous backup of Chroma {{ $labels.namespace }}/{{ $labels.chroma }} is delayed"
+            description: "See the delay: kubectl chroma status {{ $labels.chroma }} -n {{ $labels.namespace }}"
+            runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromacontinuousbackupdelayed
         - alert: ChromaBackupShrank
           expr: |
             count by (namespace, chroma, valdoperatorrelease) (

@@ -110,9 +110,10 @@ func (v *View) askAbout(ctx context.Context, client *cluster.Client, change func
 			return c.Reason == finding.RestoreNeedsAgent || c.Reason == finding.GatewayNeedsAgent
 		})
 	}
-	// The Pods of a restore depend on the image of the agent, so only the function in the cluster knows how far it is.
+	// The Pods of a restore and of the steps depend on the agent's image, which only the function in the cluster knows.
 	result.Conditions = slices.DeleteFunc(result.Conditions, func(c reconcile.Condition) bool {
-		return c.Type == finding.DataRestored && c.Message != ConditionOf(v.XR, string(c.Type)).Message
+		needsImage := c.Type == finding.DataRestored || c.Type == finding.ContinuousBackupReady
+		return needsImage && c.Message != ConditionOf(v.XR, string(c.Type)).Message
 	})
 	return answerOf(result)
 }

@@ -20,6 +20,7 @@ func backupsOf(v *live.View) *v1.Backups {
 	out := &v1.Backups{Last: live.DescribeBackup(v.Object, all.Complete), Incomplete: live.DescribeBackup(v.Object, all.Incomplete)}
 	if all.Spec != nil {
 		out.Schedule = strings.TrimSpace(all.Spec.Schedule + " " + all.Spec.TimeZone)
+		out.Continuous = continuousOf(v)
 	}
 	return out
 }
@@ -43,6 +44,7 @@ func (p printer) backups(of *v1.Backups) {
 	}
 	p.section("Backups")
 	p.line("Schedule", of.Schedule)
+	p.continuous(of.Continuous)
 	if of.Last == nil {
 		p.line("Last", "none of this object is complete yet")
 	} else {

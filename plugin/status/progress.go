@@ -51,6 +51,8 @@ func work(progress *v1.Progress) string {
 		step = "waiting until no other server on the node uses the volume"
 	case report.StepDownload:
 		step, total = "downloading the backup", size(progress.Total)
+	case report.StepReplay:
+		step, total = "adding the steps of the continuous backup", number(progress.Total, "write")
 	case report.StepCheckDatabase:
 		step, total = "checking the database", number(progress.Total, "table")
 	case report.StepCheckIndexes:

@@ -42,11 +42,14 @@ func TestMonitoring(t *testing.T) {
 	s.kubectl("create", "secret", "generic", "demo-tokens", "--from-literal=app="+token)
 	s.apply(manifest("demo", "1.5.0", func(spec map[string]any) { spec["backup"] = restoringBackup() }))
 	s.waitReady("demo", "1.5.0")
+	s.waitCondition("demo", "BackupReady", "Unknown", "BackupPending")
 	monitored := func(version string) map[string]any {
 		return manifest("demo", version, func(spec map[string]any) {
 			spec["access"] = map[string]any{"tokensSecret": map[string]any{"name": "demo-tokens"}}
 			spec["gateway"] = map[string]any{"replicas": 1}
-			spec["backup"] = restoringBackup()
+			backup := restoringBackup()
+			backup["continuous"] = map[string]any{}
+			spec["backup"] = backup
 			spec["resources"] = map[string]any{"requests": map[string]any{"cpu": "20m", "memory": "64Mi"}, "limits": map[string]any{"memory": "1Gi"}}
 		})
 	}
@@ -54,7 +57,7 @@ func TestMonitoring(t *testing.T) {
 	s.waitReady("demo", "1.5.9")
 	s.waitGateway("demo")
 	app := s.newApplication("demo", token, nil)
-	s.waitCondition("demo", "BackupReady", "Unknown", "BackupPending")
+	s.waitCondition("demo", "ContinuousBackupReady", "True", "ContinuousCurrent")
 	s.kubectl("create", "job", "--from=cronjob/demo-backup", "now")
 	s.apply(monitored("1.5.0"))
 	search := s.valdManifest()
@@ -192,6 +195,8 @@ func (s *scene) queries() (found []string) {
 	s.readExample("alerts.yaml", &rules)
 	s.readExample("dashboard.json", &dashboard)
 	healthy := strings.NewReplacer("> 0.82", "> 0", "> 0.8", "> 0", "== 0", ">= 0", "!= 0", ">= 0", " offset 15m", "",
+		// This condition stays False, so that only the two metrics of the delay can answer.
+		"> clamp_min", "< clamp_min", `"ContinuousBackupReady", status="False"`, `"ContinuousBackupReady", status="False"`,
 		`, status="False"`, "", `reason="ServerStalled"`, `reason="Intact"`, `reason="NodeLost"`, `reason="PodReady"`,
 		`"BackupReady", reason="BackupShrank"`, `"BackupReady", reason="BackupSucceeded"`, "RestoreBlocked", "StartedEmpty")
 	for _, rule := range rules.Spec.Groups[0].Rules {

@@ -133,6 +133,27 @@ func TestFailedBackupDegradesVald(t *testing.T) {
 	}
 }
 
+func TestDelayedStepsDegradeChroma(t *testing.T) {
+	with := newTools(t)
+	for _, tc := range []struct {
+		status, reason string
+		want           verdict
+	}{
+		{"False", "ContinuousDelayed", both(degraded, "ContinuousDelayed")},
+		{"Unknown", "ContinuousStarting", both(healthy, "PodReady")},
+	} {
+		objects := fixture.Load(t, "backup")
+		for _, object := range objects {
+			conditions, _, _ := unstructured.NestedSlice(object.Object, "status", "conditions")
+			steps := map[string]any{"type": string(finding.ContinuousBackupReady), "status": tc.status, "reason": tc.reason}
+			must(t, unstructured.SetNestedSlice(object.Object, append(conditions, steps), "status", "conditions"))
+		}
+		if diff := gocmp.Diff(tc.want, with.judge(t, objects, "demo")); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", tc.reason, diff)
+		}
+	}
+}
+
 func TestUnfinishedRestoreIsNotHealthy(t *testing.T) {
 	with, open := newTools(t), map[finding.Level]health{finding.Waiting: progressing, finding.Problem: degraded}
 	for _, state := range []string{"ready", "vald-completed"} {

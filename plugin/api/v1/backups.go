@@ -63,8 +63,22 @@ type BackupLoss struct {
 type Backups struct {
 	// The schedule in spec.backup.
 	Schedule string `json:"schedule,omitempty"`
-	// The last complete backup.
+	// Missing without spec.backup.continuous.
+	Continuous *ContinuousBackup `json:"continuous,omitempty"`
+	// The last complete backup, without steps.
 	Last *Backup `json:"last,omitempty"`
 	// The last backup, if it is incomplete.
 	Incomplete *Backup `json:"incomplete,omitempty"`
+}
+
+// ContinuousBackup is the progress of a continuous backup.
+type ContinuousBackup struct {
+	// The time between two steps, from the spec.
+	IntervalSeconds float64 `json:"intervalSeconds"`
+	// The repository has all writes until this time. Missing if it is unknown.
+	Until string `json:"until,omitempty"`
+	// The time since then, by the clock of the server. Missing if it is unknown.
+	DelaySeconds *float64 `json:"delaySeconds,omitempty"`
+	// The delay as text, or why it is unknown.
+	Message string `json:"message"`
 }

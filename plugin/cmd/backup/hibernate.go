@@ -18,7 +18,8 @@ func NewHibernate(f factory.Factory) *cobra.Command {
 	return o.Command(&cobra.Command{
 		Use:   "hibernate NAME",
 		Short: "Stop the server of a single-node Chroma, and keep its data",
-		Long:  "Stop the server of a single-node Chroma. The volume, the Service and the version record stay. There are no backups meanwhile.",
+		Long: "Stop the server of a single-node Chroma. The volume, the Service and the version record stay. There are no backups meanwhile.\n" +
+			"A continuous backup can lack the last writes until the Chroma wakes.",
 		Example: `  kubectl chroma hibernate demo
 
   # Start the server again
@@ -54,6 +55,10 @@ func hibernate(o *change.Options, stop bool) func(context.Context, *live.View) (
 		}}
 		if stop {
 			action.Question = fmt.Sprintf("Stop the server of %s? Its data is kept.", name)
+			if live.BackupsOf(v.Object).IsContinuous() {
+				action.Notes = []string{"writes after the last step of the continuous backup are only on the volume " +
+					"until the Chroma wakes"}
+			}
 		}
 		return action, nil
 	}

@@ -42,8 +42,9 @@ memory and a volume of 10Gi. Add --collections if you have more than a few: each
 Without --tokens, everyone who can reach the Service can read and delete the data. With it, the server starts when you have
 created the first token.
 
---backup-secret sets spec.backup.restoreOnCreate, so the same manifest brings the data back after a disaster. If kubectl
-apply does not know that field, upgrade function-chroma or remove the line.`,
+--backup-secret sets spec.backup.restoreOnCreate, so the same manifest brings the data back after a disaster. It also
+sets spec.backup.continuous, which saves new writes every 10 seconds. If kubectl apply does not know one of these
+fields, upgrade function-chroma or remove the line.`,
 		Example: `  # A manifest for a million vectors
   kubectl chroma create demo --vectors 1000000 --dimension 768 > demo.yaml
 
@@ -174,9 +175,14 @@ func (o *options) create(ctx context.Context, object *unstructured.Unstructured)
 		return err
 	}
 	stored, _ := o.Cluster.Find(ctx, cluster.Chroma(), object.GetNamespace(), object.GetName()) // It is only for advice.
-	if spec := live.BackupsOf(stored).Spec; spec != nil && !spec.RestoreOnCreate {
+	spec := live.BackupsOf(stored).Spec
+	if spec != nil && !spec.RestoreOnCreate {
 		fmt.Fprintln(o.Streams.ErrOut, "Warning: the installed definition lacks spec.backup.restoreOnCreate, "+
 			"so this Chroma restores no backup. To upgrade it: kubectl chroma install --apply")
+	}
+	if spec != nil && spec.Continuous == nil {
+		fmt.Fprintln(o.Streams.ErrOut, "Warning: the installed definition lacks spec.backup.continuous, so this Chroma "+
+			"has only scheduled backups. Set the field after an upgrade: kubectl chroma install --apply")
 	}
 	return nil
 }

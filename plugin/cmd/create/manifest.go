@@ -55,6 +55,7 @@ func (w wish) manifest(namespace string) *unstructured.Unstructured {
 	if w.backupSecret != "" {
 		spec["backup"] = fields{
 			"schedule": w.schedule, "repositorySecret": fields{"name": w.backupSecret}, "restoreOnCreate": true,
+			"continuous": fields{},
 		}
 	}
 	if w.gateway {

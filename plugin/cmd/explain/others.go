@@ -53,6 +53,8 @@ func alerts() []finding.Entry {
 		entry("ChromaMemoryLimitTooLow", "All indexes together need more than 80 % of the memory limit. The server loads an index at its first query, which can then kill it.",
 			do("To raise spec.resources.limits.memory", "kubectl edit chroma NAME -n NAMESPACE")),
 		entry("ChromaBackupOverdue", overdue, cause, do("To start a backup after that", "kubectl chroma backup create NAME -n NAMESPACE --wait")),
+		entry("ChromaContinuousBackupDelayed",
+			"For 5 minutes, the continuous backup has not run, or was more than a minute and three intervals behind.", cause),
 		entry("ChromaBackupShrank",
 			"A backup has less than half the records of the one before, or an agent of Vald has become empty.", cause),
 		entry("ChromaRestoreNeedsAttention",

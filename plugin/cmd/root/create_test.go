@@ -61,15 +61,19 @@ func TestCreateApplies(t *testing.T) {
 }
 
 func TestCreateWarnsOfOlderDefinition(t *testing.T) {
-	server := fixture.Serve(t, fixture.Load(t, "ready")...)
-	server.Fault = func(http.ResponseWriter, *http.Request) bool {
-		if server.Has("Chroma", "team") { // The API server prunes an unknown field.
-			set("Chroma", "team", `{spec: {backup: {restoreOnCreate: null}}}`)(server)
+	for field, want := range map[string]string{
+		"restoreOnCreate": "this Chroma restores no backup", "continuous": "only scheduled backups",
+	} {
+		server := fixture.Serve(t, fixture.Load(t, "ready")...)
+		server.Fault = func(http.ResponseWriter, *http.Request) bool {
+			if server.Has("Chroma", "team") { // The API server prunes an unknown field.
+				set("Chroma", "team", `{spec: {backup: {`+field+`: null}}}`)(server)
+			}
+			return false
 		}
-		return false
-	}
-	got := fixture.Run(t, server, "", strings.Fields("create team --apply --backup-secret store")...)
-	if got.Code != exit.Fine || !strings.Contains(got.Err, "this Chroma restores no backup") {
-		t.Errorf("want a Chroma and a warning, got:\n%s", got)
+		got := fixture.Run(t, server, "", strings.Fields("create team --apply --backup-secret store")...)
+		if got.Code != exit.Fine || !strings.Contains(got.Err, want) {
+			t.Errorf("want a Chroma and a warning about %s, got:\n%s", field, got)
+		}
 	}
 }

@@ -46,8 +46,9 @@ func TestLostVolumeGetsSteps(t *testing.T) {
 	} {
 		server, uid := continuously(t, "pvc-lost")
 		installed(server)
-		r := &restoring{Running: &fixture.Running{Server: server}}
-		r.list.log = "[" + fullBackup + "," + withSteps("57e95000", uid) + "," + withSteps("eeee", "other") + "]"
+		r := &restoring{Running: &fixture.Running{Server: server}, list: ending{message: "3"}}
+		foreign := strings.Replace(withSteps("eeee", "other"), "1a2b", "dddd", 1) // Each cluster has its own full backup.
+		r.list.log = "[" + fullBackup + "," + withSteps("57e95000", uid) + "," + foreign + "]"
 		if server.Fault = r.serve; tc.unlisted {
 			r.list = ending{code: 1, message: "connection refused"}
 		}

@@ -326,6 +326,53 @@ tests:
               summary: "Chroma apps/demo has no recent backup: BackupIncomplete"
               description: "See the cause: kubectl chroma explain demo -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromabackupoverdue
+  - name: ChromaContinuousBackupDelayed
+    interval: 1m
+    input_series:
+      - series: 'chroma_continuous_backup_delay_seconds{namespace="apps", chroma="never-ran"}'
+        values: 0+60x10
+      - series: 'chroma_continuous_backup_interval_seconds{namespace="apps", chroma="never-ran"}'
+        values: 10x10
+      - series: 'chroma_continuous_backup_delay_seconds{namespace="apps", chroma="short-interval"}'
+        values: 50x10
+      - series: 'chroma_continuous_backup_interval_seconds{namespace="apps", chroma="short-interval"}'
+        values: 1x10
+      - series: 'chroma_continuous_backup_delay_seconds{namespace="apps", chroma="long-interval"}'
+        values: 700x10
+      - series: 'chroma_continuous_backup_interval_seconds{namespace="apps", chroma="long-interval"}'
+        values: 600x10
+      - series: 'chroma_continuous_backup_delay_seconds{namespace="apps", chroma="caught-up"}'
+        values: 0+60x5 4x4
+      - series: 'chroma_continuous_backup_interval_seconds{namespace="apps", chroma="caught-up"}'
+        values: 10x10
+      - series: 'chroma_continuous_backup_delay_seconds{namespace="apps", chroma="restoring"}'
+        values: 0+60x10
+      - series: 'chroma_continuous_backup_interval_seconds{namespace="apps", chroma="restoring"}'
+        values: 10x10
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="restoring",
+          type="ContinuousBackupReady", status="Unknown", reason="ContinuousPaused"}'
+        values: 0x10
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="no-metric",
+          type="ContinuousBackupReady", status="False", reason="ContinuousPodFailed"}'
+        values: _x2 0x2 stale
+      - series: 'kube_chroma_status_condition{namespace="apps", chroma="no-metric",
+          type="ContinuousBackupReady", status="False", reason="ContinuousDelayed"}'
+        values: _x5 0x5
+    alert_rule_test:
+      - {eval_time: 6m, alertname: ChromaContinuousBackupDelayed}
+      - eval_time: 7m
+        alertname: ChromaContinuousBackupDelayed
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: apps, chroma: never-ran}
+            exp_annotations:
+              summary: "The continuous backup of Chroma apps/never-ran is delayed"
+              description: "See the delay: kubectl chroma status never-ran -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromacontinuousbackupdelayed
+          - exp_labels: {severity: warning, namespace: apps, chroma: no-metric}
+            exp_annotations:
+              summary: "The continuous backup of Chroma apps/no-metric is delayed"
+              description: "See the delay: kubectl chroma status no-metric -n apps"
+              runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromacontinuousbackupdelayed
   - name: ChromaBackupShrank
     interval: 1m
     input_series:

@@ -1,0 +1,68 @@
+package root_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/fixture"
+)
+
+func TestStatusShowsDelayOfSteps(t *testing.T) {
+	until := fixture.Now().Add(time.Hour) // The clock of the user is behind.
+	for name, tc := range map[string]struct {
+		agent       *report.Continuous
+		fault       fixture.Fault
+		want, delay string
+	}{
+		"Current":     {&report.Continuous{Until: until, DelaySeconds: 3.2}, nil, "Backed up until 4 s ago", "3.2"},
+		"NoDelay":     {&report.Continuous{Until: until}, nil, "Backed up until 0 s ago", "0"},
+		"Delayed":     {&report.Continuous{Until: until, DelaySeconds: 900}, nil, "Backed up until 15m ago", "900"},
+		"Unconfirmed": {&report.Continuous{DelaySeconds: 4}, nil, "Nothing confirmed since the agent started 4 s ago", ""},
+		"OlderPod":    {nil, nil, "Not running", ""},
+		"NoAnswer":    {nil, fixture.Break("/proxy/"), "Unknown", ""},
+	} {
+		server, _ := continuously(t, "backup")
+		server.AddAgent("demo-1")
+		server.Agent, server.Fault = &report.Volume{Continuous: tc.agent}, tc.fault
+		if got := fixture.Run(t, server, "", "status", "demo"); !strings.Contains(got.Out, "Continuous   "+tc.want) {
+			t.Errorf("%s: want %q, got:\n%s", name, tc.want, got)
+		}
+		_, rest, _ := strings.Cut(fixture.Run(t, server, "", "status", "demo", "-o", "json").Out, `"delaySeconds": `)
+		if got, _, _ := strings.Cut(rest, ","); got != tc.delay {
+			t.Errorf("%s: want the delay %q in JSON, got %q", name, tc.delay, got)
+		}
+	}
+}
+
+func TestLintRefusesImpossibleSteps(t *testing.T) {
+	for _, tc := range []struct{ example, value, want string }{
+		{"team", "{interval: 0s}", "from 1s to 10m"},
+		{"team", "{interval: 11m}", "from 1s to 10m"},
+		{"team", "{interval: soon}", "from 1s to 10m"},
+		{"team", "{interval: 10}", "spec.backup.continuous.interval"},
+		{"team", "true", "spec.backup.continuous"},
+		{"distributed-sized", "{}", "single-node"},
+		{"vald-single", "{}", "single-node"},
+	} {
+		example, err := os.ReadFile("../../../examples/" + tc.example + ".yaml")
+		if err != nil {
+			t.Fatal(err)
+		}
+		edit := strings.NewReplacer("continuous: {}", "", "    schedule:", "    continuous: "+tc.value+"\n    schedule:")
+		got := fixture.Run(t, nil, edit.Replace(string(example)), "lint", "-f", "-")
+		if got.Code == exit.Fine || !strings.Contains(got.Out, tc.want) {
+			t.Errorf("%s with %s: want an error with %q, got %s", tc.example, tc.value, tc.want, got)
+		}
+	}
+}
+
+func TestHibernateWarnsOfLastWrites(t *testing.T) {
+	server, _ := continuously(t, "backup")
+	if got := fixture.Run(t, server, "", "hibernate", "demo"); !strings.Contains(got.Err, "after the last step") {
+		t.Errorf("want a note before the question, got:\n%s", got)
+	}
+}

@@ -1,0 +1,53 @@
+package status
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/duration"
+
+	"github.com/function-chroma/function-chroma/internal/report"
+	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
+	"github.com/function-chroma/function-chroma/plugin/live"
+)
+
+// continuousOf takes the delay from the agent, because the user's clock can be wrong by more than an interval.
+func continuousOf(v *live.View) *v1.ContinuousBackup {
+	all := live.BackupsOf(v.Object)
+	if !all.IsContinuous() {
+		return nil
+	}
+	out := &v1.ContinuousBackup{IntervalSeconds: all.Spec.Continuous.IntervalOrDefault().Seconds()}
+	switch {
+	case v.Volume == nil:
+		out.Message = "Unknown without an answer of the agent. backup list " + v.Name() + " shows the last step."
+	case v.Volume.Continuous == nil:
+		out.Message = "Not running: the server's Pod was started without it"
+	case v.Volume.Continuous.Until.IsZero():
+		out.Message = "Nothing confirmed since the agent started " + ago(v.Volume.Continuous.DelaySeconds)
+	default:
+		now := v.Volume.Continuous
+		out.Until, out.DelaySeconds = live.Timestamp(now.Until), &now.DelaySeconds
+		out.Message = "Backed up until " + ago(now.DelaySeconds)
+	}
+	return out
+}
+
+func ago(seconds float64) string {
+	if seconds < 2*time.Minute.Seconds() {
+		return fmt.Sprintf("%.0f s ago", math.Ceil(max(0, seconds)))
+	}
+	return duration.HumanDuration(time.Duration(seconds)*time.Second) + " ago"
+}
+
+func (p printer) continuous(of *v1.ContinuousBackup) {
+	if of == nil {
+		return
+	}
+	text, tolerated := of.Message, report.ToleratedDelay(time.Duration(of.IntervalSeconds)*time.Second)
+	if of.DelaySeconds == nil || *of.DelaySeconds > tolerated.Seconds() {
+		text = p.palette.Warn(text)
+	}
+	p.line("Continuous", text)
+}
