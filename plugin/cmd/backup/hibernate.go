@@ -18,8 +18,8 @@ func NewHibernate(f factory.Factory) *cobra.Command {
 	return o.Command(&cobra.Command{
 		Use:   "hibernate NAME",
 		Short: "Stop the server of a single-node Chroma, and keep its data",
-		Long: "Stop the server of a single-node Chroma. The volume, the Service and the version record stay. There are no backups meanwhile.\n" +
-			"A continuous backup can lack the last writes until the Chroma wakes.",
+		Long: "Stop the server of a single-node Chroma. The volume, the Service and the version record stay. " +
+			"There are no backups meanwhile.\nA continuous backup can lack the last writes until the Chroma wakes.",
 		Example: `  kubectl chroma hibernate demo
 
   # Start the server again

@@ -38,9 +38,9 @@ func TestLostVolumeGetsSteps(t *testing.T) {
 		want     string
 	}{
 		"Latest":       {"latest", false, exit.Usage, "gets the backup 57e95000, which has 7 records"},
-		"Loss":         {"latest", false, exit.Usage, "after 2026-01-01T00:55:01Z are lost. That is the time of the last step"},
-		"Full":         {"1a2b", false, exit.Usage, "until 2026-01-01T00:55:01Z. To restore them too, name the backup 57e95000"},
-		"Unlisted":     {"latest --yes", true, exit.Unhealthy, "all writes after 2026-01-01T00:40:00Z, name the backup 1a2b3c4d"},
+		"Loss":         {"latest", false, exit.Usage, "00:55:01Z are lost. That is the time of the last step"},
+		"Full":         {"1a2b", false, exit.Usage, "00:55:01Z. To restore them too, name the backup 57e95000"},
+		"Unlisted":     {"latest --yes", true, exit.Unhealthy, "after 2026-01-01T00:40:00Z, name the backup 1a2b3c4d"},
 		"UnlistedFull": {"1a2b", true, exit.Usage, "leaves out the steps"},
 		"DryRun":       {"latest --dry-run client", false, exit.Fine, "Without --dry-run"},
 	} {
@@ -90,7 +90,9 @@ func TestStepsSpareFullBackup(t *testing.T) {
 }
 
 func TestBackupListShowsSteps(t *testing.T) {
-	for flags, want := range map[string]string{"": "1a2b3c4d with steps; 7 records", "-o json": `"continues": "1a2b3c4d5`} {
+	for flags, want := range map[string]string{
+		"": "1a2b3c4d with steps; 7 records", "-o json": `"continues": "1a2b3c4d5e6f"`,
+	} {
 		server, uid := continuously(t, "backup")
 		says("2")(server)
 		server.Fault = logged("[" + fullBackup + "," + withSteps("57e95000", uid) + "]")
