@@ -15,7 +15,10 @@ import (
 // and that must stop no server and no backup. Restore needs all flags: without one, it could choose another backup.
 func withoutUnknownFlags(model *kong.Application, given []string) []string {
 	i := slices.IndexFunc(model.Children, func(command *kong.Node) bool { return len(given) > 0 && command.Name == given[0] })
-	if i < 0 || !slices.Contains([]string{arguments.CommandPrepare, arguments.CommandWatch, arguments.CommandBackup, arguments.CommandExport}, given[0]) {
+	if i < 0 || !slices.Contains([]string{
+		arguments.CommandPrepare, arguments.CommandWatch, arguments.CommandBackup, arguments.CommandExport,
+		arguments.CommandContinuous, arguments.CommandAnnounce,
+	}, given[0]) {
 		return given
 	}
 	flags := slices.Concat(model.Children[i].AllFlags(false)...)

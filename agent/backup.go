@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"crypto/hmac"
 	"crypto/tls"
@@ -16,6 +17,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/agent/continuous"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
@@ -71,7 +73,12 @@ func verifyCopy(ctx context.Context, folder string) (contents backup.Contents, s
 	}
 	contents = backup.Contents{
 		Format: strings.Join(found.Formats, "/"), Collections: found.Collections, Records: found.Records,
-		Incomplete: found.Incomplete, History: found.History,
+		Incomplete: found.Incomplete, History: found.History, Copied: found.Copied,
+	}
+	if len(found.Incomplete) == 0 {
+		if contents.Lineage, err = continuous.Mark(ctx, folder); err != nil {
+			return contents, 0, err
+		}
 	}
 	contents.Set, err = backup.ListCollections(folder, found.All)
 	return contents, found.Size, err
@@ -141,11 +148,33 @@ func (b Backup) request(ctx context.Context, method, path string) (*http.Respons
 	return b.RoundTrip(request)
 }
 
+// post a value to the agent, and return its answer.
+func (b Backup) post(ctx context.Context, path string, value any) (io.ReadCloser, error) {
+	text, err := json.Marshal(value)
+	request, failed := http.NewRequestWithContext(ctx, http.MethodPost, b.Agent+path, bytes.NewReader(text))
+	if err := errors.Join(err, failed); err != nil {
+		return nil, fmt.Errorf("cannot create the request: %w", err)
+	}
+	response, err := b.RoundTrip(request)
+	if err != nil {
+		return nil, err
+	}
+	if response.StatusCode != http.StatusOK {
+		defer response.Body.Close()
+		return nil, fmt.Errorf("the agent of the server refuses: %s", textOf(response))
+	}
+	return response.Body, nil
+}
+
 // RoundTrip sends a request to the agent, on a connection of its own. Both sides prove that they know the password.
 func (b Backup) RoundTrip(request *http.Request) (*http.Response, error) {
 	ctx := request.Context()
 	request = request.Clone(ctx)
 	dialer := tls.Dialer{Config: &tls.Config{MinVersion: tls.VersionTLS13, InsecureSkipVerify: true}} //nolint:gosec // The tokens replace the certificate.
+	// The server can start on another Node long before the kernel gives up the lost one.
+	dialer.NetDialer = &net.Dialer{
+		Timeout: 10 * time.Second, KeepAliveConfig: net.KeepAliveConfig{Enable: true, Interval: 5 * time.Second, Count: 4},
+	}
 	connection, err := dialer.DialContext(ctx, "tcp", request.URL.Host)
 	if err != nil {
 		return nil, fmt.Errorf("cannot reach the agent of the server, which is down or older than this backup: %w", err)
@@ -159,6 +188,9 @@ func (b Backup) RoundTrip(request *http.Request) (*http.Response, error) {
 	// A proxy in the Secret of the repository is only for restic.
 	transport := &http.Transport{
 		DisableKeepAlives: true, DialTLSContext: func(context.Context, string, string) (net.Conn, error) { return connection, nil },
+	}
+	if request.URL.Path == report.PathStep { // No keep-alive probe follows a request that the Node has not acknowledged.
+		transport.ResponseHeaderTimeout = time.Minute
 	}
 	response, err := transport.RoundTrip(request)
 	if err != nil {

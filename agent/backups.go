@@ -38,6 +38,10 @@ func (w Watch) forBackups() (http.Handler, *tls.Config, error) {
 	routes.HandleFunc("GET "+report.PathExport, w.export)
 	routes.HandleFunc("POST "+report.PathBackup, w.backedUp)
 	routes.HandleFunc("GET "+report.PathTenants, w.tenants)
+	if w.steps != nil {
+		routes.HandleFunc("POST "+report.PathStep, w.steps.answer)
+		routes.HandleFunc("POST "+report.PathContinuous, w.steps.hear)
+	}
 	server, err := url.Parse(w.Server)
 	if err != nil {
 		return nil, nil, fmt.Errorf("cannot read --server: %w", err)

@@ -87,11 +87,9 @@ func (r Restore) chooseOnce(ctx context.Context, restic backup.Restic, earlier s
 		if err != nil {
 			return backup.Snapshot{}, err
 		}
-		if chosen, err := backup.Choose(all, choiceOf(r.Of, earlier, r.Before)); err == nil {
-			return chosen, nil
-		}
-		if err := restic.CheckListed(ctx, all, earlier); err != nil {
-			return backup.Snapshot{}, err
+		same := choiceOf(r.Of, earlier, r.Before)
+		if _, err := backup.Choose(all, same); err == nil {
+			return choose(ctx, restic, same, false)
 		}
 	}
 	chosen, err := choose(ctx, restic, choiceOf(r.Of, r.Snapshot, r.Before), r.OnCreate)
@@ -106,10 +104,16 @@ func choose(ctx context.Context, restic backup.Restic, choice backup.Choice, isN
 	if isNew {
 		return restic.ChooseOwn(ctx, choice)
 	}
-	all, err := restic.Snapshots(ctx)
-	if err == nil && choice.Snapshot == backup.Latest {
-		err = restic.CheckListed(ctx, all, "")
+	if choice.Snapshot != backup.Latest {
+		all, err := restic.Snapshots(ctx)
+		if err != nil {
+			return backup.Snapshot{}, err
+		}
+		if chosen, err := backup.Choose(all, choice); chosen.Steps == nil { // Otherwise the ID means the latest step.
+			return chosen, err
+		}
 	}
+	all, err := restic.AllSnapshots(ctx)
 	if err != nil {
 		return backup.Snapshot{}, err
 	}

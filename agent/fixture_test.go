@@ -40,6 +40,8 @@ type fixture struct {
 	password string
 	// stop the server and the agent. Otherwise they end with the test.
 	stop func()
+	// continuous is the flag of the agent beside the server.
+	continuous bool
 }
 
 func start(t testing.TB, records int) fixture {
@@ -49,11 +51,22 @@ func start(t testing.TB, records int) fixture {
 
 func startVersion(t testing.TB, version string, records int) fixture {
 	t.Helper()
+	return newFixture(t, version).start(records)
+}
+
+func newFixture(t testing.TB, version string) fixture {
+	t.Helper()
 	program(t, "restic", "RESTIC")
 	f := fixture{TB: t, backups: server.FreeAddress(t), store: startStore(t), folder: t.TempDir(), password: filepath.Join(t.TempDir(), "password")}
 	f.version = version
 	f.knows(password)
 	f.store.create("demo")
+	return f
+}
+
+func (f fixture) start(records int) fixture {
+	t := f.TB
+	t.Helper()
 	f = f.serve()
 	collection, err := f.chroma.CreateCollection(t.Context(), client.Collection{Name: "documents"})
 	if err != nil {
@@ -67,10 +80,11 @@ func startVersion(t testing.TB, version string, records int) fixture {
 }
 
 // serve the volume as a Pod does.
-func (f fixture) serve() fixture {
+func (f fixture) serve(forPrepare ...string) fixture {
 	f.Helper()
-	prepare(f.TB, f.folder, f.version)
-	url, stop := watch(f.TB, f.folder, "--password="+f.password, "--backups="+f.backups)
+	prepare(f.TB, f.folder, f.version, forPrepare...)
+	url, stop := watch(f.TB, f.folder, "--password="+f.password, "--backups="+f.backups,
+		"--continuous="+strconv.FormatBool(f.continuous))
 	running := server.Start(f.TB, server.Require(f.TB, f.version), server.Options{Volume: f.folder})
 	f.agent, f.chroma = url, client.New(running.URL)
 	f.stop = func() {

@@ -31,6 +31,9 @@ type CLI struct {
 	Copy      Copy      `cmd:"" help:"Copy records from one Chroma to another. kubectl chroma copy --job runs this command."`
 	Tenants   Tenants   `cmd:"" help:"List the tenants in Postgres. kubectl chroma copy runs this command in a Job."`
 	Inspect   Inspect   `cmd:"" help:"Show the data format, the collections, and the state of their indexes and logs. No server may use the folder."`
+
+	Continuous Continuous `cmd:"" help:"Save the new writes of a running server in steps. A Deployment runs this command."`
+	Announce   Announce   `cmd:"" help:"Pass the events of a continuous backup to the function, from the same Pod."`
 }
 
 func main() {

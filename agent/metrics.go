@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"net/http"
 	"strconv"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
@@ -96,5 +98,14 @@ func (r requests) observe(seen access.Request) {
 func (w Watch) metrics() http.Handler {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(volumeMetrics{w.volume}, w.requests)
+	if w.steps != nil {
+		registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+			Name: "chroma_continuous_backup_delay_seconds", Help: "Age of the oldest write that a lost volume could lose.",
+		}, func() float64 { return w.steps.progress().DelaySeconds }), prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+			Name: "chroma_continuous_backup_interval_seconds", Help: "Time between two steps of the continuous backup.",
+		}, func() float64 {
+			return cmp.Or(w.steps.progress().IntervalSeconds, v1alpha1.DefaultContinuousInterval.Seconds())
+		}))
+	}
 	return promhttp.HandlerFor(registry, promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError, DisableCompression: true})
 }

@@ -44,8 +44,12 @@ func (r Relay) pass(folder string, log func(error)) (end bool) {
 	if !r.inPod() {
 		return false
 	}
-	last := r.last()
 	message, changed := volume.Changed(folder)
+	return r.passMessage(message, changed, log)
+}
+
+func (r Relay) passMessage(message []byte, changed bool, log func(error)) (end bool) {
+	last := r.last()
 	isNew := message != nil && string(message) != last.Message && (changed || last.Passed)
 	if isNew {
 		last = relayed{Message: string(message), Passed: true}

@@ -64,7 +64,15 @@ func (s Snapshots) Run(ctx context.Context, out io.Writer) error {
 			continue
 		}
 		status := statusOf(one.ID, one.Summary.Size, one.Contents())
-		status.Time = metav1.NewTime(one.Time)
+		status.Time, status.OwnerUID = metav1.NewTime(one.Time), one.UID()
+		switch {
+		case one.Steps == nil:
+		case one.Steps.Full == nil:
+			status.Continues, status.Message = one.Steps.FullID, "The repository has lost the full backup of these steps."
+		default:
+			status.Continues = one.Steps.Full.ID
+			_, status.Message = backup.LossesAt(all, one).Warning(one)
+		}
 		if one.ID == last.ID {
 			status.Loss, status.Message = backup.LossesAt(all, one).Warning(one)
 		}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/agent/continuous"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -50,15 +51,11 @@ func (r Restore) restore(ctx context.Context, folder string, out io.Writer) (str
 		return "", errors.New("spec.storage.source.backup has both at and before: remove one of them")
 	}
 	restic := backup.Restic{Program: r.Restic, Scratch: os.TempDir()}
-	all, err := restic.Snapshots(ctx)
-	if err != nil {
-		return "", err
-	}
 	choice := choiceOf(r.Of, r.Snapshot, r.Before)
 	if r.At != nil {
-		return r.restoreAt(ctx, restic, all, choice, folder, out)
+		return r.restoreAt(ctx, restic, choice, folder, out)
 	}
-	chosen, err := backup.Choose(all, choice)
+	chosen, err := choose(ctx, restic, choice, false)
 	if err != nil {
 		return "", err
 	}
@@ -72,6 +69,15 @@ func (r Restore) restore(ctx context.Context, folder string, out io.Writer) (str
 func restoreFiles(ctx context.Context, restic backup.Restic, chosen backup.Snapshot, folder string, out io.Writer) (
 	string, error,
 ) {
+	if chosen.Steps != nil {
+		done, err := continuous.Restore(ctx, restic, chosen, folder, volume.Moment{Progress: report.Log(out)})
+		if err != nil {
+			return "", err
+		}
+		return fmt.Sprintf("Restored the snapshot %s of %s from %s. It is the full backup %.8s with %d steps, and has %d records.",
+			chosen.ID, chosen.Of(), done.Time.Format("2006-01-02T15:04:05.000Z"), chosen.Steps.Full.ID,
+			done.Steps, done.Records) + done.Warning + chosen.Note, nil
+	}
 	message := restored(chosen)
 	if incomplete := chosen.Contents().Incomplete; len(incomplete) > 0 {
 		message += fmt.Sprintf(" It is incomplete: it lacks vectors of %s.", strings.Join(incomplete, ", "))
@@ -80,14 +86,28 @@ func restoreFiles(ctx context.Context, restic backup.Restic, chosen backup.Snaps
 }
 
 // restoreAt restores to a second, which only the backups of a volume can.
-func (r Restore) restoreAt(ctx context.Context, restic backup.Restic, all []backup.Snapshot, choice backup.Choice, folder string, out io.Writer) (string, error) {
+func (r Restore) restoreAt(
+	ctx context.Context, restic backup.Restic, choice backup.Choice, folder string, out io.Writer,
+) (string, error) {
+	all, err := restic.Snapshots(ctx)
+	if err != nil {
+		return "", err
+	}
 	ofVolumes := slices.DeleteFunc(slices.Clone(all), func(s backup.Snapshot) bool { return s.Contents().ThroughAPI() })
 	if chosen, err := backup.Choose(all, choice); err == nil && chosen.Contents().ThroughAPI() {
 		if _, err := backup.Choose(ofVolumes, choice); err != nil {
 			return "", fmt.Errorf("the backup %.8s was made through the API, and cannot restore to a second", chosen.ID)
 		}
 	}
-	result, err := restic.RestoreAt(ctx, ofVolumes, choice, volume.Moment{At: r.At.Truncate(time.Second), Progress: report.Log(out)}, folder)
+	download := func(ctx context.Context, from backup.Snapshot, folder string, to volume.Moment) (string, error) {
+		if from.Steps == nil {
+			return "", restic.RestoreFiles(ctx, from, folder, to.Progress)
+		}
+		done, err := continuous.Restore(ctx, restic, from, folder, to)
+		return done.Warning, err
+	}
+	moment := volume.Moment{At: r.At.Truncate(time.Second), Progress: report.Log(out)}
+	result, err := restic.RestoreAt(ctx, ofVolumes, choice, moment, folder, download)
 	if err != nil {
 		return "", err
 	}

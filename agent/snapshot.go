@@ -169,7 +169,7 @@ func (s snapshot) store(ctx context.Context, contents backup.Contents, size int6
 		status.Message = backup.PredecessorNote(all, draft)
 	}
 	if undeleted == nil {
-		undeleted = s.restic.Forget(ctx, s.source, contents, s.keep, losses)
+		undeleted = s.restic.Forget(ctx, s.source, all, draft, s.keep, losses)
 	}
 	if undeleted != nil {
 		status.Message = strings.TrimSpace(status.Message + " Old backups were not deleted: " + undeleted.Error())

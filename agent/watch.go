@@ -19,9 +19,11 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/continuous"
 	"github.com/function-chroma/function-chroma/agent/openfiles"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -45,6 +47,8 @@ type Watch struct {
 	volume   *described
 	// tokens is nil without the proxy.
 	tokens *access.Tokens
+	// steps is nil without a continuous backup.
+	steps *steps
 }
 
 // Run until the Pod ends. Other failures than of the proxy are only logged: a container that fails makes the Pod unready.
@@ -64,6 +68,13 @@ func (w Watch) Run(ctx context.Context, out io.Writer) error {
 	files := &openfiles.Raiser{Folder: w.Folder}
 	if w.inPod() {
 		go files.Run(ctx, log)
+	}
+	if w.Continuous {
+		w.steps = &steps{source: continuous.Source{Folder: w.Folder, State: w.state}, started: time.Now()}
+		defer w.steps.source.Close()
+		w.History = new(max(ptr.Deref(w.History, v1alpha1.DefaultHistory), continuous.LeastHistory))
+	} else if _, err := state.ChangeLineage(w.Folder, func(string) string { return "" }); err != nil {
+		log(err)
 	}
 	w.volume = &described{read: func() (report.Volume, error) {
 		found, err := volume.Describe(ctx, w.Folder)
@@ -155,6 +166,7 @@ func (w Watch) forPlugin() http.Handler {
 	routes := http.NewServeMux()
 	routes.HandleFunc("GET "+report.PathVolume, func(response http.ResponseWriter, request *http.Request) {
 		found, err := w.volume.get()
+		found.Continuous = w.steps.progress()
 		if w.tokens != nil && w.tokens.HidesNames(request.Header) {
 			if found = found.Totals(); err != nil {
 				err = errHidden

@@ -25,26 +25,43 @@ const (
 
 // ListCollections in a copy, so that a restore can read them without the database. It returns the value for Contents.Set.
 func ListCollections(folder string, all []chromadb.Collection) (set string, err error) {
+	return setOf(all), AddToState(folder, keyCollections, all)
+}
+
+// AddToState adds a key to the small file of a copy.
+func AddToState(folder, key string, value any) (err error) {
 	defer func() {
 		if err != nil {
-			err = fmt.Errorf("cannot add the list of collections to the copy: %w", err)
+			err = fmt.Errorf("cannot add the %s to the copy: %w", key, err)
 		}
 	}()
 	path, state := filepath.Join(folder, fileState), map[string]json.RawMessage{}
 	info, missing := os.Stat(path)
 	text, unread := os.ReadFile(path)
 	if err := errors.Join(missing, unread, json.Unmarshal(text, &state)); err != nil {
-		return "", err
+		return err
 	}
-	state[keyCollections], err = json.Marshal(all)
-	if err != nil {
-		return "", err
+	if state[key], err = json.Marshal(value); err != nil {
+		return err
 	}
 	if text, err = json.Marshal(state); err != nil {
-		return "", err
+		return err
 	}
 	// In the copy of an older agent, only the time of this file says when the copy began.
-	return setOf(all), errors.Join(os.WriteFile(path, text, 0o600), os.Chtimes(path, info.ModTime(), info.ModTime()))
+	return errors.Join(os.WriteFile(path, text, 0o600), os.Chtimes(path, info.ModTime(), info.ModTime()))
+}
+
+// ReadState reads what AddToState has added to a snapshot.
+func (r Restic) ReadState(ctx context.Context, id, key string, value any) error {
+	text, err := r.ReadFile(ctx, id, fileState)
+	if err != nil {
+		return err
+	}
+	state := map[string]json.RawMessage{}
+	if err := json.Unmarshal(text, &state); err != nil {
+		return err
+	}
+	return json.Unmarshal(state[key], value)
 }
 
 // setOf collections is a hash of their IDs.
@@ -63,15 +80,7 @@ func (r Restic) collections(ctx context.Context, of Snapshot) (all []chromadb.Co
 	if of.Contents().Set == "" {
 		return r.collectionsInDatabase(ctx, of.ID)
 	}
-	text, err := r.run(ctx, r.Scratch, "dump", "--no-lock", of.ID, "/"+fileState)
-	if err != nil {
-		return nil, err
-	}
-	state := map[string]json.RawMessage{}
-	if err := json.Unmarshal(text, &state); err != nil {
-		return nil, err
-	}
-	err = json.Unmarshal(state[keyCollections], &all)
+	err = r.ReadState(ctx, of.ID, keyCollections, &all)
 	return all, err
 }
 

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -41,20 +42,24 @@ type Losses []Loss
 // Draft returns the snapshot that Save would create. Its ID is empty.
 func Draft(of Source, contents Contents, now time.Time) Snapshot {
 	series := of.seriesFor(contents)
-	return Snapshot{Time: now, Host: series.host, Tags: append([]string{series.tag}, contents.tags()...)}
+	return Snapshot{Time: cmp.Or(contents.Copied, now), Host: series.host, Tags: append([]string{series.tag}, contents.tags()...)}
 }
 
 // LossesAt a snapshot of the repository, or at a draft. An incomplete one has none: it lacks records for other reasons.
 func LossesAt(all []Snapshot, at Snapshot) Losses {
-	if !at.counted() {
+	full := at.full()
+	if full == nil || !full.counted() {
 		return nil
 	}
 	earlier := slices.DeleteFunc(slices.Clone(all), func(s Snapshot) bool {
 		return s.Host != at.Host || !s.counted()
 	})
 	slices.SortStableFunc(earlier, byTime)
-	if i := slices.IndexFunc(earlier, func(s Snapshot) bool { return s.ID == at.ID }); i >= 0 {
+	if i := slices.IndexFunc(earlier, func(s Snapshot) bool { return s.ID == full.ID }); i >= 0 {
 		earlier = earlier[:i]
+	}
+	if at.Steps != nil {
+		earlier = append(earlier, *full)
 	}
 	return lossesAfter(all, earlier, at)
 }
@@ -69,20 +74,20 @@ func Last(all []Snapshot, host string) (last Snapshot) {
 	return last
 }
 
-// counted says that the tags have the number of all records.
-func (s Snapshot) counted() bool { return !s.incomplete() && s.uid() != "" }
+// counted says that it is a full backup whose tags have the number of all records.
+func (s Snapshot) counted() bool { return s.Steps == nil && !s.incomplete() && s.UID() != "" }
 
 // lossesAfter the earlier snapshots of a host. Those of older agents have no tags for them, so it compares these too.
 func lossesAfter(all, earlier []Snapshot, at Snapshot) Losses {
 	if tagged := at.Contents().Losses; len(tagged) > 0 {
 		return parseLosses(all, tagged)
 	}
-	i := previous(earlier, at)
+	i := previous(all, earlier, at)
 	if i < 0 {
 		return nil
 	}
-	before, left := earlier[i], at.Contents().Records
-	losses := lossesAfter(all, earlier[:i], before)
+	before, left := largestBefore(all, earlier[i], at), at.Contents().Records
+	losses := lossesAfter(all, earlier[:i], earlier[i])
 	if agent := emptiedAgent(before, at); agent != "" || 2*left < before.Contents().Records {
 		losses = append(losses, Loss{Before: before, Seen: at.Time, Left: left, Agent: agent, State: LossOpen})
 	}
@@ -92,7 +97,7 @@ func lossesAfter(all, earlier []Snapshot, at Snapshot) Losses {
 		}
 	}
 	return slices.DeleteFunc(losses, func(l Loss) bool {
-		if l.Before.uid() != at.uid() { // No retention deletes it, so it can be named for ever.
+		if l.Before.UID() != at.UID() { // No retention deletes it, so it can be named for ever.
 			return l.State == LossRefilled
 		}
 		return !at.Time.Before(l.until())
@@ -101,17 +106,25 @@ func lossesAfter(all, earlier []Snapshot, at Snapshot) Losses {
 
 // previous returns the index of the object's last backup, or -1. For a new object, it is what latest has restored, or
 // would have restored.
-func previous(earlier []Snapshot, at Snapshot) int {
+func previous(all, earlier []Snapshot, at Snapshot) int {
 	latest := -1
 	for i, s := range slices.Backward(earlier) {
-		if s.uid() == at.uid() {
+		if s.UID() == at.UID() {
 			return i
 		}
-		if latest < 0 && s.Contents().Records > 0 {
+		if latest < 0 && largestBefore(all, s, at).Contents().Records > 0 {
 			latest = i
 		}
 	}
 	return latest
+}
+
+// largestBefore returns a full backup with its steps, if they add records and end before another backup.
+func largestBefore(all []Snapshot, full, at Snapshot) Snapshot {
+	if s := continued(all, full); s.Time.Before(at.Time) && s.Contents().Records > full.Contents().Records {
+		return s
+	}
+	return full
 }
 
 // emptiedAgent has less than a tenth of its vectors: clients can have written some since it was empty. The agents of
@@ -119,7 +132,7 @@ func previous(earlier []Snapshot, at Snapshot) int {
 func emptiedAgent(before, at Snapshot) string {
 	had, has := before.Contents().Agents, at.Contents().Agents
 	for _, name := range slices.Sorted(maps.Keys(has)) {
-		if before.uid() == at.uid() && 10*has[name] < had[name] {
+		if before.UID() == at.UID() && 10*has[name] < had[name] {
 			return name
 		}
 	}
@@ -153,5 +166,7 @@ func (l Losses) Confirm(id string) (others Losses, confirmed string) {
 
 // keeps says whether retention must leave a snapshot.
 func (l Losses) keeps(s Snapshot) bool {
-	return slices.ContainsFunc(l, func(one Loss) bool { return one.Before.ID == s.ID })
+	return slices.ContainsFunc(l, func(one Loss) bool {
+		return one.Before.ID == s.ID || one.Before.Steps != nil && one.Before.Steps.FullID == s.firstID()
+	})
 }

@@ -48,7 +48,7 @@ func (r *nights) backUp(n night) (states []string) {
 	saved.ID, saved.Summary.Size = fmt.Sprintf("b%d.", r.number), int64(n.records)*1e4
 	r.number++
 	r.all = append(slices.DeleteFunc(r.all, func(s Snapshot) bool {
-		return !r.keepsAll && n.records > 0 && s.Host == saved.Host && s.uid() == of.UID && !losses.keeps(s)
+		return !r.keepsAll && n.records > 0 && s.Host == saved.Host && s.UID() == of.UID && !losses.keeps(s)
 	}), saved)
 	for _, loss := range LossesAt(r.all, saved) {
 		states = append(states, loss.Before.ID+string(loss.State))

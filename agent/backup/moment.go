@@ -19,7 +19,7 @@ func (e Examined) span(s Snapshot) (span log.Span, known bool) {
 		return span, true
 	}
 	span = s.Contents().History
-	return span, !span.Empty()
+	return span, !span.Empty() || s.Steps != nil
 }
 
 // mostTooLate is how many downloads may show a history that begins too late. Later snapshots hardly ever reach back further, and there can be
@@ -96,11 +96,11 @@ func sortOut(found []Snapshot, at time.Time, examined Examined) sorted {
 		case known:
 			s.gap = s.gap.With(span.From, span.To)
 			if _, downloaded := examined[one.ID]; downloaded && span.From.After(at) {
-				tooLate[one.uid()]++
+				tooLate[one.UID()]++
 			}
 		case !one.Time.After(at):
 			s.earlier = append(s.earlier, one)
-		case tooLate[one.uid()] >= mostTooLate:
+		case tooLate[one.UID()] >= mostTooLate:
 			s.skipped = append(s.skipped, one)
 		default:
 			s.candidates = append(s.candidates, one)
@@ -112,15 +112,15 @@ func sortOut(found []Snapshot, at time.Time, examined Examined) sorted {
 // ambiguity returns an error if the first candidate can be from the wrong one of two Chromas with the same name.
 func ambiguity(found []Snapshot, s sorted, at time.Time) error {
 	first := s.candidates[0]
-	alsoCovers := slices.ContainsFunc(s.covering, func(other Snapshot) bool { return other.uid() != s.covering[0].uid() })
+	alsoCovers := slices.ContainsFunc(s.covering, func(other Snapshot) bool { return other.UID() != s.covering[0].UID() })
 	if !alsoCovers && len(rivals(found, first)) == 0 {
 		return nil
 	}
 	var ids []string
 	seen := map[string]bool{}
 	for _, one := range s.candidates {
-		if !seen[one.uid()] {
-			seen[one.uid()], ids = true, append(ids, fmt.Sprintf("%.8s", one.ID))
+		if !seen[one.UID()] {
+			seen[one.UID()], ids = true, append(ids, fmt.Sprintf("%.8s", one.ID))
 		}
 	}
 	return fmt.Errorf("%w: several Chromas with the name %s use this repository, so name the ID of a snapshot. For %s, try %s",
@@ -132,14 +132,14 @@ func ambiguity(found []Snapshot, s sorted, at time.Time) error {
 func rivals(found []Snapshot, of Snapshot) []string {
 	first, last := map[string]int{}, map[string]int{}
 	for i, s := range found {
-		if _, seen := first[s.uid()]; !seen {
-			first[s.uid()] = i
+		if _, seen := first[s.UID()]; !seen {
+			first[s.UID()] = i
 		}
-		last[s.uid()] = i
+		last[s.UID()] = i
 	}
 	var others []string
 	for uid := range first {
-		if own := of.uid(); uid != own && first[uid] < last[own] && last[uid] > first[own] {
+		if own := of.UID(); uid != own && first[uid] < last[own] && last[uid] > first[own] {
 			others = append(others, uid)
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/function-chroma/function-chroma/internal/transfer"
 )
 
@@ -35,14 +37,11 @@ func (r Restic) ChooseOwn(ctx context.Context, choice Choice) (Snapshot, error) 
 	}
 	ctx, cancel := context.WithTimeout(ctx, longestSearch)
 	defer cancel()
-	all, err := r.Snapshots(ctx)
+	all, err := r.AllSnapshots(ctx)
 	if err != nil {
 		if err = r.createIfAbsent(ctx, choice.Of, err); err == nil {
-			all, err = r.Snapshots(ctx)
+			all, err = r.AllSnapshots(ctx)
 		}
-	}
-	if err == nil {
-		err = r.CheckListed(ctx, all, "")
 	}
 	if err != nil {
 		return Snapshot{}, err
@@ -81,20 +80,32 @@ func lacksBucket(err error) bool {
 	return ok && failure.noBucket
 }
 
-// CheckListed returns an error if a list lacks a snapshot whose ID has a prefix. restic leaves out those that it
-// cannot read, and still succeeds.
-func (r Restic) CheckListed(ctx context.Context, all []Snapshot, prefix string) error {
-	output, err := r.run(ctx, r.Scratch, "list", "snapshots", "--no-lock")
-	if err != nil {
-		return err
-	}
-	for _, id := range slices.Sorted(strings.FieldsSeq(string(output))) {
-		if strings.HasPrefix(id, prefix) && !slices.ContainsFunc(all, func(s Snapshot) bool { return s.ID == id }) {
-			return fmt.Errorf("restic cannot read the file snapshots/%s of the repository, which may be the latest backup. "+
-				"Bring that file back, move it out of the repository, or restore another backup by its ID", id)
+// AllSnapshots fails unless restic reads each snapshot. restic itself leaves out those that it cannot read, and still
+// succeeds. That includes those that a continuous backup has just replaced.
+func (r Restic) AllSnapshots(ctx context.Context) ([]Snapshot, error) {
+	ctx, cancel := context.WithTimeout(ctx, longestSearch)
+	defer cancel()
+	for unread := map[string]bool{}; ; {
+		output, err := r.run(ctx, r.Scratch, "list", "snapshots", "--no-lock")
+		if err != nil {
+			return nil, err
+		}
+		all, err := r.Snapshots(ctx)
+		missing := sets.New(strings.Fields(string(output))...)
+		for _, s := range all {
+			missing.Delete(s.ID)
+		}
+		if err != nil || len(missing) == 0 {
+			return all, err
+		}
+		for _, id := range sets.List(missing) {
+			if unread[id] {
+				return nil, fmt.Errorf("restic cannot read the file snapshots/%s of the repository, which may be the latest "+
+					"backup. Bring that file back, move it out of the repository, or restore another backup by its ID", id)
+			}
+			unread[id] = true
 		}
 	}
-	return nil
 }
 
 func chooseOwn(all []Snapshot, choice Choice) (Snapshot, error) {

@@ -19,11 +19,7 @@ const longestSearch = 2 * time.Minute
 
 // Prepare the repository for a backup, and say whether it is damaged. The first backup creates the repository.
 func (r Restic) Prepare(ctx context.Context, of Source) (damaged bool, err error) {
-	err = r.create(ctx, of.UID)
-	if failed(err, exitPassword) && r.finishCreation(ctx, of.complete().host) == nil { // ChooseOwn was interrupted.
-		err = nil
-	}
-	if err != nil {
+	if err := r.createFor(ctx, of); err != nil {
 		return false, err
 	}
 	// Without a result, the backup fails too: it could rely on data that the store has lost.
@@ -33,6 +29,14 @@ func (r Restic) Prepare(ctx context.Context, of Source) (damaged bool, err error
 	// restic never saves the same data twice. If the store has lost files, for example through a lifecycle rule, restic must know that first.
 	_, err = r.run(ctx, r.Scratch, "repair", "index", "--retry-lock=15m")
 	return true, err
+}
+
+func (r Restic) createFor(ctx context.Context, of Source) error {
+	err := r.create(ctx, of.UID)
+	if failed(err, exitPassword) && r.finishCreation(ctx, of.complete().host) == nil { // ChooseOwn was interrupted.
+		return nil
+	}
+	return err
 }
 
 // Check that the repository has all files that its snapshots need. It does not read their data. IsDamage tells damage from a
@@ -54,12 +58,15 @@ func IsDamage(err error) bool {
 
 // Save the copy in a folder as a snapshot in a prepared repository, and return its ID.
 func (r Restic) Save(ctx context.Context, folder string, of Source, contents Contents) (id string, err error) {
-	series := of.seriesFor(contents)
-	arguments := []string{"backup", "--retry-lock=15m", "--host=" + series.host}
-	for _, tag := range append([]string{series.tag}, contents.tags()...) {
+	return r.save(ctx, folder, of.seriesFor(contents), contents.tags(), append(contents.files(), "--retry-lock=15m"))
+}
+
+func (r Restic) save(ctx context.Context, folder string, in series, tags, more []string) (id string, err error) {
+	arguments := []string{"backup", "--host=" + in.host}
+	for _, tag := range append([]string{in.tag}, tags...) {
 		arguments = append(arguments, "--tag="+tag)
 	}
-	output, err := r.run(ctx, folder, append(arguments, contents.files()...)...)
+	output, err := r.run(ctx, folder, append(arguments, more...)...)
 	if err != nil {
 		return "", err
 	}
@@ -130,7 +137,18 @@ func (r Restic) Snapshots(ctx context.Context) ([]Snapshot, error) {
 	if err := json.Unmarshal(output, &all); err != nil {
 		return nil, fmt.Errorf("cannot read the snapshots: %w", err)
 	}
-	return all, nil
+	return withSteps(all), nil
+}
+
+// SnapshotsOrCreate creates a missing repository first.
+func (r Restic) SnapshotsOrCreate(ctx context.Context, of Source) ([]Snapshot, error) {
+	all, err := r.Snapshots(ctx)
+	if failed(err, exitAbsent) || failed(err, exitPassword) || lacksBucket(err) {
+		if err = r.createFor(ctx, of); err == nil {
+			return r.Snapshots(ctx)
+		}
+	}
+	return all, err
 }
 
 // Restore the files of a snapshot into a folder. It works while another program locks the repository.

@@ -20,6 +20,8 @@ type Result struct {
 	// Lacking collections are in earlier backups only.
 	Lacking    []Saved
 	Unsearched []Unsearched
+	// Warning is that of the Download.
+	Warning string
 }
 
 // Message for the termination log, of at most 2 KB. The kubelet shares 12 KB among all containers of a Pod.
@@ -47,7 +49,7 @@ func (r Result) Details() string {
 // text with a number of bytes for a list.
 func (r Result) text(room int) string {
 	lines := []string{fmt.Sprintf("Restored %s as it was at %s, from the snapshot %.8s of %s. Records that went back: %d.",
-		r.Snapshot.Of(), coverage.Text(r.At), r.Snapshot.ID, coverage.Text(r.Snapshot.Time), r.Rewound.Records)}
+		r.Snapshot.Of(), coverage.Text(r.At), r.Snapshot.ID, coverage.Text(r.Snapshot.Time), r.Rewound.Records) + r.Warning}
 	if r.Rewound.Misplaced > 0 {
 		lines = append(lines, fmt.Sprintf("Warning: the clock of the node has jumped, so check the data. "+
 			"The restore ends before the first write with a later time. Writes whose time contradicts this order: %d.", r.Rewound.Misplaced))

@@ -7,36 +7,71 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"time"
 )
 
-// Forget the old snapshots of this Chroma that a new one replaces, except those from before losses. Keep says how many
-// complete ones to keep, like daily: 7. While the repository is locked, the snapshots stay until the next backup.
-func (r Restic) Forget(ctx context.Context, of Source, saved Contents, keep map[string]int, losses Losses) (err error) {
-	if len(saved.Incomplete) > 0 {
+// Forget the earlier snapshots of this Chroma that a new one replaces, except those from before losses. Keep says how
+// many complete ones to keep, like daily: 7. While the repository is locked, the snapshots stay until the next backup.
+func (r Restic) Forget(
+	ctx context.Context, of Source, earlier []Snapshot, saved Snapshot, keep map[string]int, losses Losses,
+) error {
+	has := saved.Contents()
+	if saved.incomplete() {
 		keep = map[string]int{"last": 3, "daily": 7}
 	}
-	if len(keep) == 0 || saved.Records == 0 { // If the data was lost, only the old backups have it.
+	if len(keep) == 0 || has.Records == 0 { // If the data was lost, only the old backups have it.
 		return nil
 	}
-	selection := []string{"--group-by=", "--tag=" + of.seriesFor(saved).tag}
+	policy := []string{"--group-by=", "--tag=" + of.seriesFor(has).tag}
 	for _, period := range slices.Sorted(maps.Keys(keep)) {
-		selection = append(selection, "--keep-"+period+"="+strconv.Itoa(keep[period]))
+		policy = append(policy, "--keep-"+period+"="+strconv.Itoa(keep[period]))
 	}
-	if len(losses) > 0 {
-		if selection, err = r.expired(ctx, selection, losses); len(selection) == 0 {
-			return err
-		}
+	expired, err := r.expired(ctx, policy)
+	if err == nil {
+		err = r.forget(ctx, unneeded(of, earlier, saved, expired, losses), "--retry-lock=5m")
 	}
-	_, err = r.run(ctx, r.Scratch, append([]string{"forget", "--prune", "--retry-lock=5m"}, selection...)...)
-	if failed(err, exitLocked) {
+	if IsLocked(err) {
 		return nil
 	}
 	return err
 }
 
-// expired returns the IDs that neither a policy nor a loss keeps. restic itself can only keep a snapshot by a tag, and
-// a new tag would change the ID that users know.
-func (r Restic) expired(ctx context.Context, policy []string, losses Losses) (ids []string, err error) {
+// unneeded returns the IDs of the expired snapshots that nothing else keeps, and of their steps. Until a continuous
+// backup moves on to the new snapshot, the newest writes need the one before.
+func unneeded(of Source, earlier []Snapshot, saved Snapshot, expired []Snapshot, losses Losses) (ids []string) {
+	current, _ := NewestOfLineage(earlier, of, saved.Contents().Lineage)
+	for _, full := range expired {
+		if losses.keeps(full) || full.ID == current.ID || hasStepsAfter(earlier, full, saved.Time) {
+			continue
+		}
+		for _, s := range earlier {
+			if s.hasSteps() && s.value(tagContinues) == full.firstID() {
+				ids = append(ids, s.ID)
+			}
+		}
+		ids = append(ids, full.ID)
+	}
+	return ids
+}
+
+func hasStepsAfter(all []Snapshot, full Snapshot, t time.Time) bool {
+	s := continued(all, full)
+	return s.Steps != nil && s.Time.After(t)
+}
+
+// forget snapshots, and delete their data.
+func (r Restic) forget(ctx context.Context, ids []string, flags ...string) error {
+	for some := range slices.Chunk(ids, 10_000) { // A command line has a limit.
+		if _, err := r.run(ctx, r.Scratch, slices.Concat([]string{"forget", "--prune"}, flags, some)...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// expired returns the snapshots that a policy does not keep. restic itself can only keep others by a tag, and a new tag
+// would change the ID that users know.
+func (r Restic) expired(ctx context.Context, policy []string) (all []Snapshot, err error) {
 	output, err := r.run(ctx, r.Scratch, append([]string{"forget", "--dry-run", "--no-lock"}, policy...)...)
 	if err != nil {
 		return nil, err
@@ -48,9 +83,7 @@ func (r Restic) expired(ctx context.Context, policy []string, losses Losses) (id
 		return nil, fmt.Errorf("cannot read what restic would delete: %w", err)
 	}
 	for _, group := range groups {
-		for _, s := range slices.DeleteFunc(group.Remove, losses.keeps) {
-			ids = append(ids, s.ID)
-		}
+		all = append(all, group.Remove...)
 	}
-	return ids, nil
+	return all, nil
 }

@@ -21,8 +21,13 @@ import (
 // fileExamined in the scratch folder has the Examined snapshots. The kubelet repeats a refused restore for ever, and keeps this folder.
 const fileExamined = "examined.json"
 
+// A Download restores the files of a backup with all writes up to a moment. Its warning begins with a space.
+type Download func(ctx context.Context, from Snapshot, folder string, to volume.Moment) (warning string, err error)
+
 // RestoreAt restores the records of a time into a folder, from one of all snapshots. After an error, discard the folder.
-func (r Restic) RestoreAt(ctx context.Context, all []Snapshot, choice Choice, to volume.Moment, folder string) (Result, error) {
+func (r Restic) RestoreAt(
+	ctx context.Context, all []Snapshot, choice Choice, to volume.Moment, folder string, download Download,
+) (Result, error) {
 	examined, path := Examined{}, filepath.Join(r.Scratch, fileExamined)
 	if text, err := os.ReadFile(path); err != nil || json.Unmarshal(text, &examined) != nil {
 		examined = Examined{}
@@ -32,7 +37,7 @@ func (r Restic) RestoreAt(ctx context.Context, all []Snapshot, choice Choice, to
 		if err != nil {
 			return Result{}, err
 		}
-		result, err := r.rewind(ctx, all, chosen, to, folder)
+		result, err := r.rewind(ctx, all, chosen, to, folder, download)
 		refusal := log.NotCoveredError{}
 		if !errors.As(err, &refusal) && !errors.Is(err, repair.ErrIncompleteLog) && !errors.Is(err, chromadb.ErrUnknownFormat) {
 			return result, err
@@ -46,14 +51,16 @@ func (r Restic) RestoreAt(ctx context.Context, all []Snapshot, choice Choice, to
 }
 
 // rewind one snapshot. It searches the earlier ones meanwhile.
-func (r Restic) rewind(ctx context.Context, all []Snapshot, chosen Snapshot, to volume.Moment, folder string) (Result, error) {
+func (r Restic) rewind(
+	ctx context.Context, all []Snapshot, chosen Snapshot, to volume.Moment, folder string, download Download,
+) (_ Result, err error) {
 	result, searching := Result{Snapshot: chosen, At: to.At}, sync.WaitGroup{}
 	defer searching.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var saved []Saved
 	searching.Go(func() { saved, result.Unsearched = r.search(ctx, all, chosen) })
-	if err := r.RestoreFiles(ctx, chosen, folder, to.Progress); err != nil {
+	if result.Warning, err = download(ctx, chosen, folder, to); err != nil {
 		return Result{}, err
 	}
 	if info, err := os.Stat(filepath.Join(folder, fileState)); err == nil {

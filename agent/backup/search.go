@@ -42,7 +42,7 @@ func earlierThan(all []Snapshot, chosen Snapshot) []Snapshot {
 	var complete, incomplete []Snapshot
 	for _, s := range slices.Backward(named) {
 		switch {
-		case !s.Time.Before(chosen.Time), slices.Contains(others, s.uid()):
+		case s.Steps != nil, !s.Time.Before(chosen.Time), slices.Contains(others, s.UID()):
 		case s.incomplete():
 			incomplete = append(incomplete, s)
 		default:

@@ -59,6 +59,8 @@ const (
 	tagCoversFrom  = "covers-from"
 	tagCoversTo    = "covers-to"
 	tagSet         = "collection-set"
+	tagCopied      = "copied"
+	tagLineage     = "lineage"
 	// tagIncompleteUID takes the place of tagUID.
 	tagIncompleteUID = "incomplete-uid"
 	// tagIncomplete appears once for each incomplete collection.
@@ -83,6 +85,10 @@ type Contents struct {
 	Incomplete []string
 	// History are the times that the snapshot restores. Empty: only a download shows them.
 	History log.Span
+	// Copied is a time before which the snapshot has all writes. Zero: unknown.
+	Copied time.Time
+	// Lineage of the volume. Empty: no steps can follow the snapshot.
+	Lineage string
 	// Set is the same for snapshots with the same collections. Empty: the snapshot has no list of them.
 	Set string
 	// Agents of Vald with the numbers of their vectors.
@@ -126,6 +132,12 @@ func (c Contents) tags() []string {
 	if !c.History.Empty() {
 		tags = append(tags, tagCoversFrom+"="+coverage.Text(c.History.From), tagCoversTo+"="+coverage.Text(c.History.To))
 	}
+	if !c.Copied.IsZero() {
+		tags = append(tags, tagCopied+"="+c.Copied.UTC().Format(time.RFC3339Nano))
+	}
+	if c.Lineage != "" {
+		tags = append(tags, tagLineage+"="+c.Lineage)
+	}
 	if c.Set != "" {
 		tags = append(tags, tagSet+"="+c.Set)
 	}
@@ -141,7 +153,7 @@ func (c Contents) tags() []string {
 	return tags
 }
 
-// A Snapshot as restic reports it.
+// A Snapshot as restic reports it, or a full one with its steps. Its time is that of its data, if it says so.
 type Snapshot struct {
 	ID   string    `json:"id"`
 	Time time.Time `json:"time"`
@@ -155,6 +167,8 @@ type Snapshot struct {
 	} `json:"summary"`
 	// Note has the warnings of Choose, and begins with a space.
 	Note string `json:"-"`
+	// Steps is nil unless they are a part of this backup. restic then does not know its ID.
+	Steps *Steps `json:"-"`
 }
 
 // Of is the Chroma whose data is in the snapshot, as NAMESPACE/NAME.
@@ -165,8 +179,8 @@ func (s Snapshot) incomplete() bool { return s.Of() != s.Host }
 // empty is false for a snapshot without a count.
 func (s Snapshot) empty() bool { return slices.Contains(s.Tags, tagRecords+"=0") }
 
-// uid of the Chroma. Empty: a user made it with restic.
-func (s Snapshot) uid() string {
+// UID of the Chroma. Empty: a user made it with restic.
+func (s Snapshot) UID() string {
 	for _, tag := range s.Tags {
 		if name, value, _ := strings.Cut(tag, "="); name == tagUID || name == tagIncompleteUID {
 			return value
@@ -190,7 +204,9 @@ func (s Snapshot) Contents() Contents {
 	records, _ := strconv.Atoi(values[tagRecords])
 	from, _ := time.Parse(time.RFC3339, values[tagCoversFrom])
 	to, _ := time.Parse(time.RFC3339, values[tagCoversTo])
+	copied, _ := time.Parse(time.RFC3339, values[tagCopied])
 	return Contents{
+		Copied: copied, Lineage: values[tagLineage],
 		Image: values[tagImage], Product: values[tagProduct], Format: values[tagFormat], Collections: collections, Records: records,
 		Incomplete: incomplete, History: log.Span{From: from, To: to}, Set: values[tagSet],
 		Agents: parseAgents(s.values(tagAgent)), Losses: s.values(tagLoss),
@@ -300,9 +316,9 @@ func latest(found []Snapshot) (Snapshot, error) {
 	}
 	slices.SortStableFunc(found, byTime)
 	last := found[len(found)-1]
-	first := slices.IndexFunc(found, func(s Snapshot) bool { return s.uid() == last.uid() })
+	first := slices.IndexFunc(found, func(s Snapshot) bool { return s.UID() == last.UID() })
 	for _, other := range slices.Backward(found[first:]) {
-		if other.uid() != last.uid() {
+		if other.UID() != last.UID() {
 			return Snapshot{}, fmt.Errorf("%w: several Chromas with the name %s use this repository, so name the ID of a "+
 				"snapshot. Their last ones are %.8s with %d records, and %.8s with %d", ErrNoChoice, last.Host,
 				last.ID, last.Contents().Records, other.ID, other.Contents().Records)

@@ -48,7 +48,7 @@ func (l Loss) text(at Snapshot) string {
 	if l.Agent != "" {
 		text += fmt.Sprintf(" In between, the agent %s lost all or almost all its vectors.", l.Agent)
 	}
-	if l.Before.uid() != at.uid() {
+	if l.Before.UID() != at.UID() {
 		return fmt.Sprintf("%s An earlier object with the same name created %.8s.", text, l.Before.ID)
 	}
 	return fmt.Sprintf("%s Retention keeps %.8s until %s.", text, l.Before.ID, coverage.Text(l.until()))
@@ -77,8 +77,8 @@ func skippedNote(all []Snapshot, chosen Snapshot) string {
 // PredecessorNote names the larger backup of an earlier object, for the first backup of a new one. An object that has
 // started empty can have grown too fast for a loss. Empty: there is none.
 func PredecessorNote(all []Snapshot, draft Snapshot) string {
-	last := Last(all, draft.Host)
-	isFirst := !slices.ContainsFunc(all, func(s Snapshot) bool { return s.counted() && s.uid() == draft.uid() })
+	last := largestBefore(all, Last(all, draft.Host), draft)
+	isFirst := !slices.ContainsFunc(all, func(s Snapshot) bool { return s.counted() && s.UID() == draft.UID() })
 	if !isFirst || last.Contents().Records <= draft.Contents().Records {
 		return ""
 	}

@@ -58,6 +58,15 @@ func (o Options) whyUnprotected(last compatibility.Version) string {
 	return ""
 }
 
+// endLineage before the data changes in a way that the log does not show.
+func (o Options) endLineage(folder string, s *state.State) error {
+	if s.Lineage == "" || !s.IsCopy(o.Host) && !o.Erase.Pending(s.Erased) && s.Record.Running().Equal(o.Wanted) {
+		return nil
+	}
+	s.Lineage = ""
+	return state.Write(folder, *s)
+}
+
 // server says how the wanted version loads an index.
 func (o Options) server() hnsw.Server {
 	switch {
@@ -117,8 +126,13 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 		return opened.RefusedWrites(names), nil
 	}
 	next.Record, next.Unprotected = opened.Allow(options.Wanted), options.whyUnprotected(opened.Last)
+	if err := options.endLineage(folder, &before); err != nil {
+		return v1alpha1.VolumeStatus{}, err
+	}
 	edits, _ := chromadb.ReadEdits(ctx, v) // The check reports a damaged database.
 	status := protect(ctx, v, options, before, starts, &next)
+	left, _ := state.Read(folder) // Each repair of the log has ended the lineage there.
+	next.Lineage = left.Lineage
 	if before.IsCopy(options.Host) && !next.Log.HasHistory() { // Its history has yet to begin.
 		next.Copied = time.Now().UTC()
 	}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
@@ -33,6 +34,8 @@ type Contents struct {
 	All []chromadb.Collection
 	// History are the times that the copy restores. Empty: only Rewind can find them out.
 	History log.Span
+	// Copied is a time before which the copy has all writes. Zero: its agent was too old to say.
+	Copied time.Time
 }
 
 // Verify that a copy restores all records: the database is intact, and its log is complete.
@@ -70,6 +73,7 @@ func Verify(ctx context.Context, folder string) (found Contents, err error) {
 		return found, err
 	}
 	found = Contents{Size: info.Size(), Formats: inspection.Formats, Collections: len(inspection.Collections)}
+	found.Copied = s.Copied
 	for _, c := range inspection.Collections {
 		found.Records, found.All = found.Records+c.Records, append(found.All, c.Collection)
 		if complete, err := restores(ctx, v, c, edits); err != nil {

@@ -26,9 +26,6 @@ type Continuous struct {
 	DelaySeconds float64 `json:"delaySeconds"`
 	// IntervalSeconds is the time between two steps. 0: the agent has not heard from the continuous backup.
 	IntervalSeconds float64 `json:"intervalSeconds,omitempty"`
-	// CoversFrom and CoversTo are the seconds that the steps and their full backup restore. Zero: there is no step.
-	CoversFrom time.Time `json:"coversFrom,omitzero"`
-	CoversTo   time.Time `json:"coversTo,omitzero"`
 }
 
 // ContinuousEvents is the termination message of the container that reports for a continuous backup.

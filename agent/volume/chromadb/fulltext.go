@@ -2,6 +2,9 @@ package chromadb
 
 import (
 	"context"
+	"encoding/json"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
@@ -25,6 +28,41 @@ func unindexDocument(ctx context.Context, db sqlite.Writer, row int64) error {
 		return err
 	}
 	return db.Exec(ctx, `DELETE FROM embedding_fulltext_search WHERE rowid = ?`, row)
+}
+
+// indexingOnce updates the full-text index after many writes. SQLite writes a part of the index for each statement.
+func (t Tables) indexingOnce(ctx context.Context, write func(Tables) error) error {
+	t.unindexed = map[int64]bool{}
+	if err := write(t); err != nil {
+		return err
+	}
+	const among, hasNUL = ` IN (SELECT value FROM json_each(?1))`, `instr(CAST(string_value AS BLOB), x'00')`
+	const documents = ` key = '` + KeyDocument + `' AND m.id` + among
+	for rows := range slices.Chunk(slices.Sorted(maps.Keys(t.unindexed)), 20_000) {
+		list, _ := json.Marshal(rows) //nolint:errchkjson // Numbers always encode.
+		for _, statement := range []string{
+			`UPDATE embedding_fulltext_search_content SET c0 = substr(c0, 1, length(c0))
+				WHERE id` + among + ` AND instr(CAST(c0 AS BLOB), x'00')`,
+			`DELETE FROM embedding_fulltext_search WHERE rowid` + among,
+			`INSERT INTO embedding_fulltext_search (rowid, string_value) SELECT id, substr(string_value, 1, length(string_value))
+				FROM embedding_metadata m WHERE +string_value IS NOT NULL AND` + documents + ` ORDER BY id`,
+			`UPDATE embedding_fulltext_search_content AS c SET c0 = string_value FROM embedding_metadata m
+				WHERE c.id = m.id AND ` + hasNUL + ` AND` + documents,
+		} {
+			if err := t.Exec(ctx, statement, string(list)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// defers says whether indexingOnce will see to the document of a row.
+func (t Tables) defers(row int64) bool {
+	if t.unindexed != nil {
+		t.unindexed[row] = true
+	}
+	return t.unindexed != nil
 }
 
 // reindexBuffer is how many bytes of the index SQLite collects before it writes a part. With the usual megabyte, merging the parts takes

@@ -20,6 +20,8 @@ type Tables struct {
 	// Older formats have no lists, and the oldest no booleans.
 	hasLists, hasBooleans  bool
 	hasSparse, exactFloats bool
+	// unindexed are the rows whose document has changed, while the full-text index waits. Nil: it does not.
+	unindexed map[int64]bool
 }
 
 // OpenTables in the format that the database has.
@@ -81,6 +83,10 @@ func (t Tables) Write(ctx context.Context, row int64, wanted Metadata) error {
 	if err != nil {
 		return err
 	}
+	return t.replace(ctx, row, present, wanted)
+}
+
+func (t Tables) replace(ctx context.Context, row int64, present, wanted Metadata) error {
 	for key, text := range present {
 		if sameValue(text, wanted[key]) || sameValue(text, asStored(wanted[key])) {
 			continue
@@ -109,7 +115,7 @@ func (t Tables) remove(ctx context.Context, row int64, key string) error {
 	if err == nil && t.hasSparse {
 		err = t.removeSparse(ctx, row, key)
 	}
-	if err == nil && key == KeyDocument {
+	if err == nil && key == KeyDocument && !t.defers(row) {
 		err = unindexDocument(ctx, t, row)
 	}
 	return err
@@ -134,7 +140,7 @@ func (t Tables) insert(ctx context.Context, row int64, key string, text json.Raw
 		if err := t.Exec(ctx, fmt.Sprintf(`INSERT INTO %s (id, key, %s) VALUES (?, ?, ?)`, table, columnOf(item)), row, key, item); err != nil {
 			return err
 		}
-		if document, isText := item.(string); isText && key == KeyDocument {
+		if document, isText := item.(string); isText && key == KeyDocument && !t.defers(row) {
 			return indexDocument(ctx, t, row, document)
 		}
 	}

@@ -20,6 +20,9 @@ type stored struct {
 
 // Encode the state as the text of its file.
 func (s State) Encode() ([]byte, error) {
+	if !s.Log.HasHistory() {
+		s.Lineage = ""
+	}
 	text, err := json.Marshal(stored{State: s, storedLog: s.Log.stored()})
 	if err != nil {
 		return nil, fmt.Errorf("cannot encode the state: %w", err)
@@ -92,6 +95,8 @@ func (s *State) Announce(folder string, event Event) error {
 	if next == s.Log {
 		return nil
 	}
-	s.Log = next
+	if s.Log = next; !next.HasHistory() {
+		s.Lineage = ""
+	}
 	return Write(folder, *s)
 }

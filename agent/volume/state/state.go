@@ -34,6 +34,9 @@ type State struct {
 	Erased *v1alpha1.CompactResult `json:"erased,omitempty"`
 	// Copied is set in a copy of the database. The copy has all writes before this time.
 	Copied time.Time `json:"copied,omitzero"`
+	// Lineage is random, and stays while the log explains each change of the records. Steps continue only a full backup
+	// with the same lineage. Empty: no continuous backup has asked for one since.
+	Lineage string `json:"lineage,omitempty"`
 	// OnlyInLog says that an index could lack vectors that the log has. Then the server must not delete the log, even if the volume is full.
 	OnlyInLog bool `json:"onlyInLog,omitempty"`
 	// CheckAll says that the user wants the next start to compare every vector.

@@ -1,0 +1,112 @@
+package continuous
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/internal/report"
+)
+
+// A chain is a full backup with its steps, in a local folder. Each snapshot of that folder has all of them, so a restore
+// reads only one, and two writers cannot mix their steps.
+type chain struct {
+	full   backup.Snapshot
+	folder folder
+	cursor cursor
+	// last step in the folder, and the last one in the repository.
+	last, saved backup.LastStep
+	// snapshot has the saved steps. Empty: restic reads all files.
+	snapshot string
+	// size of the folder, and of the part that restic has yet to read.
+	size, unsavedSize int64
+}
+
+// errUnusable says that only a new full backup helps.
+var errUnusable = errors.New("cannot continue the last backup")
+
+// openChain continues a full backup, or one with steps.
+func openChain(ctx context.Context, restic backup.Restic, from backup.Snapshot, in folder) (*chain, error) {
+	c := &chain{full: from, folder: in}
+	if err := in.reset(); err != nil {
+		return nil, fmt.Errorf("cannot create a folder for the steps: %w", err)
+	}
+	if from.Steps != nil {
+		c.full, c.snapshot = *from.Steps.Full, from.Steps.Snapshot
+	}
+	if err := restic.ReadState(ctx, c.full.ID, keyCursor, &c.cursor); err != nil {
+		return nil, fmt.Errorf("%w: %w", errUnusable, err)
+	}
+	if from.Steps == nil {
+		return c, nil
+	}
+	if err := restic.Restore(ctx, c.snapshot, string(in), func(report.Progress) {}); err != nil {
+		return nil, fmt.Errorf("%w: %w", errUnusable, err)
+	}
+	files := in.open()
+	defer files.close()
+	for steps := newDecoder(files); c.last.Number < from.Steps.Count; {
+		s, err := steps.verify(c.cursor.Checksum)
+		if err != nil {
+			return nil, fmt.Errorf("%w: step %d: %w", errUnusable, c.last.Number+1, err)
+		}
+		c.advance(&s)
+	}
+	c.saved, c.size, c.unsavedSize = c.last, files.size, files.size
+	return c, nil
+}
+
+func (c *chain) advance(s *step) {
+	c.cursor.advance(s)
+	c.last = backup.LastStep{
+		Format: Version, Number: c.last.Number + 1, Time: s.Time, Collections: s.Collections, Records: s.Records,
+	}
+}
+
+// receive an answer of the agent. It becomes a step only if clients can see a change.
+func (c *chain) receive(answer io.Reader) (header, error) {
+	file, err := os.Create(c.folder.path("new"))
+	if err != nil {
+		return header{}, err
+	}
+	defer os.Remove(file.Name())
+	s, err := newDecoder(io.TeeReader(answer, file)).verify(c.cursor.Checksum)
+	size, unknown := file.Seek(0, io.SeekCurrent)
+	if err := cmp.Or(err, unknown, file.Close()); err != nil {
+		return header{}, err
+	}
+	if !s.isVisible() {
+		c.cursor.Time, c.cursor.Reading = s.Time, s.Reading
+		return s.header, nil
+	}
+	if err := os.Rename(file.Name(), c.folder.path(folderRecent, fmt.Sprintf("%010d", c.last.Number+1))); err != nil {
+		return header{}, err
+	}
+	c.advance(&s)
+	c.size, c.unsavedSize = c.size+size, c.unsavedSize+size
+	return s.header, nil
+}
+
+func (c *chain) isSaved() bool { return c.saved.Number == c.last.Number }
+
+// sizeLimit is where a new full backup pays off: a restore applies steps more slowly than it downloads a database.
+func (c *chain) sizeLimit() int64 { return max(c.full.Summary.Size/4, 128<<20) }
+
+// save the folder. restic would wait a quarter of an hour for a silent store, with long pauses.
+func (c *chain) save(ctx context.Context, restic backup.Restic, of backup.Source) error {
+	const slowest = 100 << 10 // Bytes in a second.
+	ctx, cancel := context.WithTimeout(ctx, time.Minute+time.Duration(c.unsavedSize/slowest)*time.Second)
+	defer cancel()
+	id, err := restic.SaveSteps(ctx, backup.StepFiles{
+		Folder: string(c.folder), Names: []string{folderEarlier, folderRecent}, Parent: c.snapshot,
+	}, of, c.full, c.last)
+	if err == nil {
+		c.snapshot, c.saved, c.unsavedSize = id, c.last, 0
+	}
+	return err
+}

@@ -1,0 +1,57 @@
+package continuous
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/function-chroma/function-chroma/agent/backup"
+)
+
+// A cleanup deletes the snapshots of steps that later ones have too.
+type cleanup struct {
+	due bool
+	// failure of the last one, since when they fail, and the time of the next try.
+	failure          error
+	failing, retryAt time.Time
+}
+
+// longestLock of a lost Pod. Full backups of large databases can lock the repository for as long.
+const longestLock = time.Hour
+
+// maintain keeps the steps and their restore fast. Its error delays no step yet.
+func (s *Shipper) maintain(ctx context.Context) error {
+	if c := &s.cleanup; c.due && s.full.running == nil && time.Now().After(c.retryAt) {
+		s.cleanUp(ctx)
+	}
+	if s.chain.size > s.chain.sizeLimit() {
+		_ = s.needFullBackup(ctx, s.chain.cursor.Lineage, errors.New("the steps have become large"))
+	}
+	return cmp.Or(s.full.failure, s.cleanup.failure)
+}
+
+func (s *Shipper) cleanUp(ctx context.Context) {
+	c := &s.cleanup
+	deleted, err := s.restic().ForgetSteps(ctx, s.Of, stepsPerCleanup/2)
+	if err == nil {
+		if c.due, c.failing = false, (time.Time{}); deleted {
+			c.failure = nil
+		}
+		return
+	}
+	c.failing = cmp.Or(c.failing, time.Now())
+	// Other Chromas lock a shared repository in the rhythm of their steps.
+	c.retryAt = time.Now().Add(wait.Jitter(min(time.Since(c.failing)+time.Second, 5*time.Minute), 1))
+	if ctx.Err() != nil || !backup.IsUndeleted(err) && time.Since(c.failing) < longestLock {
+		return
+	}
+	if c.failure == nil && backup.IsUndeleted(err) { // A full backup checks the repository, and needs no lost file.
+		_ = s.needFullBackup(ctx, s.chain.cursor.Lineage, err)
+	}
+	c.failure = fmt.Errorf("the snapshots of old steps were not deleted, so new steps get slower: %w", err)
+	s.logf("Warning: %v", c.failure)
+}

@@ -1,0 +1,126 @@
+package continuous
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
+)
+
+// A difference between a cursor and one transaction of the database.
+type difference struct {
+	db   sqlite.Reader
+	from *cursor
+	to   encoder
+	// reopened says that another file can have replaced the database since the cursor.
+	reopened bool
+}
+
+func (d difference) write(ctx context.Context, volume state.State) error {
+	if schema, err := hashOfSchema(ctx, d.db); err != nil {
+		return err
+	} else if schema != d.from.Schema {
+		return needsFullBackup("the tables of the database have changed")
+	}
+	if watched, err := isWatched(ctx, d.db, volume); err != nil {
+		return err
+	} else if !watched {
+		return needsFullBackup("another program has changed the log")
+	}
+	if err := d.writeCatalog(ctx); err != nil {
+		return err
+	}
+	if err := d.writeLogs(ctx); err != nil {
+		return err
+	}
+	found, err := readCounts(ctx, d.db)
+	if err != nil {
+		return err
+	}
+	return d.to.json(kindCounts, found)
+}
+
+func (d difference) writeCatalog(ctx context.Context) error {
+	catalog, err := readCatalog(ctx, d.db)
+	if err != nil {
+		return err
+	}
+	remains := make([]bool, len(d.from.Rows))
+	for _, t := range catalog {
+		if err := t.checkSize(ctx, d.db, "true"); err != nil {
+			return fmt.Errorf("cannot save a row of the table %s: %w", t.name, err)
+		}
+		if err := t.each(ctx, d.db, func(row []byte) error {
+			if i, found := slices.BinarySearchFunc(d.from.Rows, digestOf(row), digest.compare); found {
+				remains[i] = true
+				return nil
+			}
+			return d.to.frame(kindRow, row)
+		}, "true"); err != nil {
+			return err
+		}
+	}
+	for i := range remains {
+		if err == nil && !remains[i] {
+			err = d.to.frame(kindRowRemoved, d.from.Rows[i][:])
+		}
+	}
+	return err
+}
+
+func (d difference) writeLogs(ctx context.Context) error {
+	present, err := readPositions(ctx, d.db)
+	entries, unread := readLog(ctx, d.db)
+	err = errors.Join(err, unread)
+	for _, saved := range d.from.Logs {
+		if _, found := slices.BinarySearchFunc(present, saved, position.compare); err == nil && !found {
+			err = d.to.frame(kindLogRemoved, []byte(saved.Collection))
+		}
+	}
+	for _, now := range present {
+		if err == nil {
+			err = d.writeLog(ctx, entries, now)
+		}
+	}
+	return err
+}
+
+// writeLog of one collection. There is no position for the whole log, because Chroma uses the numbers of a deleted
+// collection again.
+func (d difference) writeLog(ctx context.Context, entries table, now position) (err error) {
+	saved := position{}
+	if i, found := slices.BinarySearchFunc(d.from.Logs, now, position.compare); found {
+		saved = d.from.Logs[i]
+	}
+	switch {
+	case now.Entry < saved.Entry:
+		return errDiverged
+	case now.merged > saved.Entry:
+		return needsFullBackup("the agent has merged writes that no step has")
+	case d.reopened && now.merged < saved.Entry:
+		if anchor, err := anchorOf(ctx, d.db, saved); err != nil || anchor != saved.Anchor {
+			return cmp.Or(err, errDiverged)
+		}
+	}
+	if now.Entry == saved.Entry {
+		return nil
+	}
+	const unsaved = `topic = ? AND seq_id > ? AND seq_id <= ?`
+	arguments := []any{topicOf(now.Collection), saved.Entry, now.Entry}
+	if err = entries.checkSize(ctx, d.db, unsaved, arguments...); errors.Is(err, errTooLarge) {
+		return needsFullBackup("a record has " + err.Error())
+	} else if err != nil {
+		return err
+	}
+	if now.Anchor, err = anchorOf(ctx, d.db, now); err != nil {
+		return err
+	}
+	if err := d.to.json(kindPosition, now); err != nil {
+		return err
+	}
+	return entries.each(ctx, d.db, func(row []byte) error { return d.to.frame(kindEntry, row) }, unsaved, arguments...)
+}

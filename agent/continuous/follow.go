@@ -1,0 +1,110 @@
+package continuous
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/internal/report"
+)
+
+// follow the newest backup of the volume, or start a full one.
+func (s *Shipper) follow(ctx context.Context) error {
+	if s.chain == nil && s.full.running != nil {
+		return cmp.Or(s.full.failure, errBusy)
+	}
+	lineage, err := s.lineage(ctx)
+	if err != nil {
+		return err
+	}
+	all, err := s.restic().SnapshotsOrCreate(ctx, s.Of)
+	if err != nil {
+		return err
+	}
+	s.listAt = time.Now().Add(untilListed)
+	full, newest := backup.NewestOfLineage(all, s.Of, lineage)
+	switch {
+	case full.ID == "":
+		if s.chain != nil { // The repository has lost it.
+			s.chain, s.progress = nil, report.Continuous{}
+		}
+		return s.needFullBackup(ctx, lineage, errors.New("the repository has no full backup that the log continues"))
+	case full.ID == s.ended.id:
+		s.chain = nil
+		return s.needFullBackup(ctx, lineage, s.ended.cause)
+	case s.chain != nil && full.ID == s.chain.full.ID:
+		s.chain.compare(newest)
+		return nil
+	}
+	s.chain, err = openChain(ctx, s.restic(), newest, folder(s.Folder))
+	if errors.Is(err, errUnusable) {
+		if _, unreachable := s.restic().Snapshots(ctx); unreachable == nil {
+			s.end(full, err)
+		}
+	} else if err == nil {
+		s.cleanup.due, s.full.failure = true, nil
+		s.logf("Continuing the full backup %.8s after step %d.", full.ID, s.chain.last.Number)
+	}
+	return err
+}
+
+// compare a chain with what the repository has of it. A user can have deleted snapshots, and so can a second Pod.
+func (c *chain) compare(stored backup.Snapshot) {
+	if stored.Time.Before(c.saved.Time) {
+		c.saved, c.unsavedSize = backup.LastStep{}, c.size
+	}
+	if c.snapshot = ""; stored.Steps != nil {
+		c.snapshot = stored.Steps.Snapshot
+	}
+}
+
+// lineage of the volume. If no steps are possible, it saves what it can with one full backup.
+func (s *Shipper) lineage(ctx context.Context) (string, error) {
+	if s.chain != nil {
+		return s.chain.cursor.Lineage, nil
+	}
+	answer, err := s.Post(ctx, report.PathStep, &cursor{})
+	if err != nil {
+		return "", err
+	}
+	defer answer.Close()
+	_, err = newDecoder(answer).verify("")
+	switch refused, ok := errors.AsType[*refusal](err); {
+	case !ok:
+		return "", fmt.Errorf("cannot read the answer of the agent: %w", err)
+	case refused.Lineage != "":
+		s.unwatched = time.Time{}
+		return refused.Lineage, nil
+	case refused.Remedy == remedyUser:
+		s.unwatched = cmp.Or(s.unwatched, time.Now())
+		// A new server needs a moment until the agent watches its log.
+		if tried := s.full.budget != nil && s.full.lineage == ""; !tried && time.Since(s.unwatched) > untilReported/2 {
+			_ = s.needFullBackup(ctx, "", refused)
+		}
+	}
+	return "", err
+}
+
+// needFullBackup returns errBusy, or why there is none.
+func (s *Shipper) needFullBackup(ctx context.Context, lineage string, cause error) error {
+	started, err := s.full.start(ctx, lineage, s.BackUp)
+	if started {
+		s.logf("Starting a full backup: %v.", cause)
+	}
+	if err != nil {
+		return fmt.Errorf("%w, and %w", cause, err)
+	}
+	return errBusy
+}
+
+func (s *Shipper) endFullBackup(result fullResult) {
+	s.full.end(result, min(s.Interval, time.Minute))
+	if s.listAt = (time.Time{}); result.err == nil {
+		s.Health.backedUp(result.status)
+		s.logf("Saved the full backup %.8s with %d records. %s",
+			result.status.Snapshot, result.status.Records, result.status.Warnings())
+	}
+}

@@ -1,0 +1,86 @@
+package continuous
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/internal/coverage"
+	"github.com/function-chroma/function-chroma/internal/report"
+)
+
+// Restored is what a copy has after its steps.
+type Restored struct {
+	Steps, Records int
+	// Time before which it has all writes.
+	Time time.Time
+	// Warning begins with a space.
+	Warning string
+}
+
+// Restore a backup with steps into a folder. With a moment, it ends with the step that has that second, for
+// volume.Rewind. After an error, discard the folder.
+func Restore(ctx context.Context, restic backup.Restic, from backup.Snapshot, into string, to volume.Moment) (
+	Restored, error,
+) {
+	if from.Steps.Full == nil {
+		return Restored{}, fmt.Errorf("the steps until %s continue the full backup %.8s, which the repository has lost. "+
+			"Bring it back, or restore an earlier backup by its ID", coverage.Text(from.Time), from.Steps.FullID)
+	}
+	steps := folder(filepath.Join(into, ".steps"))
+	// The steps before a damaged one are still good.
+	from, undownloaded := downloadNewest(ctx, restic, from, steps, to.Progress)
+	if err := restic.RestoreFiles(ctx, *from.Steps.Full, into, to.Progress); err != nil {
+		return Restored{}, err
+	}
+	files, end := steps.open(), time.Time{}
+	defer files.close()
+	if files.consumes = true; !to.At.IsZero() {
+		end = to.At.Add(time.Second)
+	}
+	done, err := replayInto(report.WithProgress(ctx, to.Progress), into, files, from.Steps.Count, end)
+	if bad, ok := errors.AsType[*stepError](err); ok {
+		if undownloaded != nil {
+			err = fmt.Errorf("%w (%w)", err, undownloaded)
+		}
+		return done, fmt.Errorf("the backup %.8s has %d steps, but the agent %w. %s",
+			from.ID, from.Steps.Count, err, whatWorks(from, bad))
+	}
+	return done, errors.Join(err, os.RemoveAll(string(steps)))
+}
+
+func whatWorks(in backup.Snapshot, bad *stepError) string {
+	text := fmt.Sprintf("To give up all steps, restore the full backup %.8s from %s",
+		in.Steps.Full.ID, coverage.Text(in.Steps.Full.Time))
+	if last := bad.until.Add(-time.Second); bad.good > 0 && in.Contents().History.Covers(last) {
+		text += fmt.Sprintf(". To keep the earlier steps: kubectl chroma restore %.8s --of %s --at %s --name NAME",
+			in.ID, in.Of(), coverage.Text(last))
+	}
+	return text
+}
+
+// downloadNewest steps of a backup. If its Chroma still runs, it can replace their snapshot at any time.
+func downloadNewest(
+	ctx context.Context, restic backup.Restic, of backup.Snapshot, into folder, progress func(report.Progress),
+) (backup.Snapshot, error) {
+	download := func() error {
+		return errors.Join(into.reset(), restic.Restore(ctx, of.Steps.Snapshot, string(into), progress))
+	}
+	err := download()
+	if err == nil {
+		return of, nil
+	}
+	all, _ := restic.Snapshots(ctx) // The first error says more.
+	for _, now := range all {
+		if now.ID == of.ID && now.Steps.Full != nil && !now.Time.Before(of.Time) {
+			of = now
+			return now, download()
+		}
+	}
+	return of, err
+}

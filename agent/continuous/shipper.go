@@ -1,0 +1,182 @@
+package continuous
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/coverage"
+	"github.com/function-chroma/function-chroma/internal/report"
+)
+
+const (
+	// stepsPerCleanup bounds the snapshots and index files in the repository, which restic reads for each step.
+	stepsPerCleanup = 100
+	// untilListed is how long a lost backup of an idle server can stay unnoticed.
+	untilListed = 10 * time.Minute
+	// untilUnreachable ends restic's retries for a store that is down. The next round is sooner than its next retry.
+	untilUnreachable = 2 * time.Second
+)
+
+// errBusy is no failure.
+var errBusy = errors.New("waiting for the full backup")
+
+// A Shipper fetches steps from the agent beside the server, and saves them.
+type Shipper struct {
+	Restic   backup.Restic
+	Of       backup.Source
+	Folder   string
+	Interval time.Duration
+	// Post a value to a path of the agent.
+	Post func(ctx context.Context, path string, value any) (io.ReadCloser, error)
+	// BackUp saves a full backup. It runs beside the steps.
+	BackUp func(context.Context) (*v1alpha1.BackupStatus, error)
+	Health *Health
+	Log    io.Writer
+
+	// chain is nil while there is no full backup to continue.
+	chain *chain
+	// ended is the last full backup that no step can follow, with the cause.
+	ended struct {
+		id    string
+		cause error
+	}
+	full fullBackups
+	// unwatched is when the agent first said that no steps are possible.
+	unwatched time.Time
+	// listAt is the next look for another full backup. It is due at once after the agent has heard of one.
+	listAt, backedUp time.Time
+	cleanup          cleanup
+	progress         report.Continuous
+}
+
+// Run until the context ends.
+func (s *Shipper) Run(ctx context.Context) {
+	pause, logged := time.Duration(0), ""
+	for ctx.Err() == nil {
+		began := time.Now()
+		err := s.round(ctx)
+		next, text := began.Add(s.Interval), "The repository has all writes."
+		if err == nil {
+			pause = 0
+		} else {
+			pause = min(max(2*pause, time.Second/2), s.Interval, 10*time.Second)
+			next, text = time.Now().Add(pause), "Delayed: "+err.Error()
+		}
+		if text != logged && ctx.Err() == nil {
+			s.logf("%s", text)
+			logged = text
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(time.Until(next)):
+		case result := <-s.full.running:
+			s.endFullBackup(result)
+		}
+	}
+	if s.full.running != nil {
+		<-s.full.running // restic removes its lock.
+	}
+}
+
+func (s *Shipper) logf(format string, arguments ...any) {
+	fmt.Fprintln(s.Log, coverage.Text(time.Now()), fmt.Sprintf(format, arguments...))
+}
+
+func (s *Shipper) restic() backup.Restic {
+	restic := s.Restic
+	restic.ConnectBy = time.Now().Add(untilUnreachable)
+	return restic
+}
+
+// round saves one step, and does what is due after it.
+func (s *Shipper) round(ctx context.Context) error {
+	began := time.Now()
+	err := s.step(ctx)
+	s.tellAgent(ctx)
+	switch {
+	case errors.Is(err, errBusy):
+		s.Health.work()
+	case err != nil:
+		s.Health.fail(began, time.Now(), err)
+	default:
+		s.Health.succeed(began)
+		s.Health.warn(s.maintain(ctx))
+	}
+	return err
+}
+
+// step also fetches while the store is away, and saves while the server is away.
+func (s *Shipper) step(ctx context.Context) error {
+	var unlisted error
+	if s.chain == nil || !time.Now().Before(s.listAt) {
+		if unlisted = s.follow(ctx); s.chain == nil {
+			return unlisted
+		}
+	}
+	unfetched := errors.New("the steps from an outage of the store are saved first")
+	if s.chain.isSaved() || s.chain.size < 2*s.chain.sizeLimit() {
+		unfetched = s.fetch(ctx)
+	}
+	if s.chain == nil || unlisted != nil {
+		return cmp.Or(unlisted, unfetched)
+	}
+	if !s.chain.isSaved() {
+		if err := s.chain.save(ctx, s.restic(), s.Of); err != nil {
+			s.listAt = time.Time{} // The repository can have lost what the step builds on.
+			return err
+		}
+	}
+	s.progress.Until = s.chain.cursor.Time
+	return unfetched
+}
+
+func (s *Shipper) fetch(ctx context.Context) error {
+	answer, err := s.Post(ctx, report.PathStep, &s.chain.cursor)
+	if err != nil {
+		return err
+	}
+	defer answer.Close()
+	before := s.chain.last.Number
+	h, err := s.chain.receive(answer)
+	if refused, ok := errors.AsType[*refusal](err); ok {
+		if refused.Remedy == remedyFullBackup {
+			s.end(s.chain.full, err)
+		}
+		return err
+	} else if err != nil {
+		return fmt.Errorf("cannot fetch a step: %w", err)
+	}
+	if !h.BackedUp.Equal(s.backedUp) {
+		s.backedUp, s.listAt = h.BackedUp, time.Time{}
+	}
+	if number := s.chain.last.Number; number != before && number%stepsPerCleanup == 0 {
+		s.cleanup.due, s.chain.unsavedSize = true, min(s.chain.size, s.chain.unsavedSize+stepsPerCleanup*smallFile)
+		if err = s.chain.folder.join(); err != nil {
+			s.chain = nil
+		}
+	}
+	return err
+}
+
+// end the steps of a full backup. Those that the store lacks can have data that a compaction has erased since.
+func (s *Shipper) end(full backup.Snapshot, cause error) {
+	s.chain, s.ended.id, s.ended.cause = nil, full.ID, cause
+	_ = os.RemoveAll(s.Folder) // The next chain reports a failure.
+}
+
+// tellAgent the progress, for the plugin and the metrics. Without it, they show a longer delay.
+func (s *Shipper) tellAgent(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	s.progress.IntervalSeconds = s.Interval.Seconds()
+	if answer, err := s.Post(ctx, report.PathContinuous, s.progress); err == nil {
+		_ = answer.Close()
+	}
+}
