@@ -68,7 +68,7 @@ linters:
           deny:
           - {pkg: github.com/function-chroma/function-chroma/test, desc: Only tests may use it.}
         features:
-          files: ['${base-path}/function/{access,backup,compaction,feature,gateway,nodes,restore,workload}/**', '!$test']
+          files: ['${base-path}/function/{access,backup,compaction,continuous,feature,gateway,nodes,restore,workload}/**', '!$test']
           deny:
           - {pkg: github.com/function-chroma/function-chroma/function/singlenode, desc: A feature gets what it needs as input.}
           - {pkg: github.com/function-chroma/function-chroma/function/distributed, desc: A feature gets what it needs as input.}

@@ -33,17 +33,25 @@ type Attempts struct {
 	Failure *chroma.BackupFailure
 }
 
-// attempts returns the remembered attempts, updated with those that the Pods and the CronJob show.
-func (b Backups) attempts(remembered Attempts, now time.Time) Attempts {
-	a := Attempts{Complete: remembered.Complete, Incomplete: remembered.Incomplete}
-	for _, pod := range b.pods {
-		switch saved := savedBy(pod); {
+// With returns the attempts after more backups, which can be nil.
+func (a Attempts) With(backups ...*chroma.BackupStatus) Attempts {
+	for _, saved := range backups {
+		switch {
 		case saved == nil:
 		case len(saved.IncompleteCollections()) > 0:
 			a.Incomplete = laterBackup(a.Incomplete, saved)
 		default:
 			a.Complete = laterBackup(a.Complete, saved)
 		}
+	}
+	return a
+}
+
+// attempts returns the remembered attempts, updated with those that the Pods and the CronJob show.
+func (b Backups) attempts(remembered Attempts, now time.Time) Attempts {
+	a := Attempts{Complete: remembered.Complete, Incomplete: remembered.Incomplete}
+	for _, pod := range b.pods {
+		a = a.With(savedBy(pod))
 	}
 	if laterBackup(a.Complete, a.Incomplete) != a.Incomplete {
 		a.Incomplete = nil

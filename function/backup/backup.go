@@ -81,7 +81,9 @@ type Server struct {
 func (b Backups) Observe(state protocol.State) (Backups, error) {
 	jobErr := reconcile.DecodeOptional(state.Observed[chroma.RoleBackup], &b.cronJob)
 	pods, podsErr := reconcile.DecodeAll[corev1.Pod](state.Names[askPods].Objects)
-	b.pods = slices.DeleteFunc(pods, func(pod corev1.Pod) bool { return holds(pod.Spec) }) // They are no attempts.
+	b.pods = slices.DeleteFunc(pods, func(pod corev1.Pod) bool {
+		return holds(pod.Spec) || pod.Labels[chroma.LabelContinuous] != "" // They are no attempts.
+	})
 	return b, errors.Join(jobErr, podsErr)
 }
 
@@ -209,15 +211,8 @@ func (b Backups) invalid() field.ErrorList {
 	)
 }
 
-// finding says whether the last backup succeeded, and whether the next one is possible. None: there never were
-// backups.
-func (b Backups) finding(in feature.Input, server Server, last Attempts) finding.Finding {
-	if b.Spec == nil {
-		if !in.Previous.Exists() {
-			return finding.Finding{}
-		}
-		return finding.New(finding.BackupDisabled, nil)
-	}
+// Obstacle says why the spec, which must exist, can have no backups.
+func (b Backups) Obstacle(in feature.Input, server Server) finding.Finding {
 	switch invalid := b.invalid(); {
 	case !server.Refusal.None():
 		return server.Refusal
@@ -227,8 +222,22 @@ func (b Backups) finding(in feature.Input, server Server, last Attempts) finding
 		return finding.New(finding.BackupNeedsSecret, finding.Facts{AskRepository: b.Spec.RepositorySecret.Name})
 	case b.Spec.ServiceAccountName != "" && in.Names[AskAccount].Absent():
 		return finding.New(finding.BackupNeedsAccount, finding.Facts{AskAccount: string(b.Spec.ServiceAccountName)})
-	case !server.Obstacle.None():
-		return server.Obstacle
+	}
+	return server.Obstacle
+}
+
+// finding says whether the last backup succeeded, and whether the next one is possible. None: there never were
+// backups.
+func (b Backups) finding(in feature.Input, server Server, last Attempts) finding.Finding {
+	if b.Spec == nil {
+		if !in.Previous.Exists() {
+			return finding.Finding{}
+		}
+		return finding.New(finding.BackupDisabled, nil)
+	}
+	switch obstacle := b.Obstacle(in, server); {
+	case !obstacle.None():
+		return obstacle
 	case (server.Restoring || b.isHeld()) && !server.Spec.Hibernate:
 		return finding.New(finding.BackupHeld, nil)
 	case b.cronJob != nil && ptr.Deref(b.cronJob.Spec.Suspend, false) && !server.Spec.Hibernate:

@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -96,13 +97,24 @@ func (b Backups) job(server Server) *applybatchv1.JobSpecApplyConfiguration {
 		b.export(job, server)
 		return job.Spec(TransferResources(), retries, timeout)
 	}
-	command := arguments.Backup{
-		Agent:  fmt.Sprintf("https://%s.%s.svc:%d", b.name(), b.Namespace, report.PortBackups),
-		Folder: workload.JobFolder, UID: string(b.UID), Namespace: b.Namespace, Name: b.Name,
-		Product: string(server.Product), Image: server.Image, Keep: b.keep(),
-	}
+	command := b.Command(server)
+	command.Keep = b.keep()
 	job.Container.WithArgs(arguments.Write(&command)...)
 	return job.Spec(defaultResources(ptr.Deref(server.Spec.Resources, chroma.Resources{})), retries, timeout)
+}
+
+// Command backs up a single node, and deletes no backups.
+func (b Backups) Command(server Server) arguments.Backup {
+	return arguments.Backup{
+		Agent:  fmt.Sprintf("https://%s.%s.svc:%d", b.name(), b.Namespace, report.PortBackups),
+		Folder: workload.JobFolder, UID: string(b.UID), Namespace: b.Namespace, Name: b.Name,
+		Product: string(server.Product), Image: server.Image,
+	}
+}
+
+// Template returns the Pod of a scheduled backup.
+func (b Backups) Template(server Server) corev1.PodTemplateSpec {
+	return *reconcile.Convert[corev1.PodTemplateSpec](b.job(server).Template)
 }
 
 func (b Backups) keep() map[string]int {

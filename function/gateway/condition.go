@@ -112,14 +112,9 @@ func (d decision) condition(found finding.Finding) []reconcile.Condition {
 // replicaFailure says why the API server refuses the Pods of a Deployment. None: it does not, or there is no
 // Deployment.
 func replicaFailure(deployment *appsv1.Deployment) finding.Finding {
-	failure := deploymentCondition(deployment, appsv1.DeploymentReplicaFailure)
-	if failure.Status != corev1.ConditionTrue {
+	message := workload.ReplicaFailure(deployment)
+	if message == "" {
 		return finding.Finding{}
-	}
-	// Each try has another name for the Pod, and a message that changes starts another reconciliation.
-	message := failure.Message
-	if _, cause, named := strings.Cut(message, " is forbidden: "); named {
-		message = cause
 	}
 	return finding.Finding{Reason: finding.GatewayPodsRefused, Detail: message}
 }

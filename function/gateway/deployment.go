@@ -8,7 +8,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/ptr"
@@ -138,7 +137,7 @@ func (g Gateway) invalid(server *corev1.Affinity) finding.Finding {
 		problem = fmt.Sprintf("spec.gateway.podMetadata: the key %q is reserved for the function and Crossplane", reserved[0])
 	case len(resources) > 0:
 		problem = resources.ToAggregate().Error()
-	case g.isAvoidedBy(server):
+	case workload.Avoids(server, g.Namespace, labels.Merge(spec.PodMetadata.OrEmpty().LabelSet(), Labels(g.Name))):
 		problem = "spec.affinity.podAntiAffinity also selects the Pods of the gateway, which could keep the server from " +
 			"its node: " +
 			"add app.kubernetes.io/component: server to its labelSelector"
@@ -146,19 +145,4 @@ func (g Gateway) invalid(server *corev1.Affinity) finding.Finding {
 		return finding.Finding{}
 	}
 	return finding.Finding{Reason: finding.GatewayInvalid, Detail: problem}
-}
-
-// isAvoidedBy says whether the scheduler must keep the server away from the Pods of its gateway.
-func (g Gateway) isAvoidedBy(server *corev1.Affinity) bool {
-	rules := ptr.Deref(ptr.Deref(server, corev1.Affinity{}).PodAntiAffinity, corev1.PodAntiAffinity{})
-	gateway := labels.Merge(g.Spec.PodMetadata.OrEmpty().LabelSet(), Labels(g.Name))
-	return slices.ContainsFunc(
-		rules.RequiredDuringSchedulingIgnoredDuringExecution,
-		func(term corev1.PodAffinityTerm) bool {
-			selector, err := metav1.LabelSelectorAsSelector(term.LabelSelector)
-			here := len(term.Namespaces) == 0 || term.NamespaceSelector != nil || slices.Contains(term.Namespaces, g.Namespace)
-			return err == nil && here && selector.Matches(gateway) &&
-				!slices.Contains(term.MatchLabelKeys, workload.LabelComponent)
-		},
-	)
 }

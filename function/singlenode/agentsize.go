@@ -6,7 +6,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/reconcile"
 )
 
 // The agent works better with more than it needs: more CPU for backups, and a container that reports beside the proxy.
@@ -34,7 +33,7 @@ func (w world) largerAgents(needed agentPlan) []agentPlan {
 	return out
 }
 
-// enlarged returns the best agent that the namespace affords, with room for the Pod of a backup.
+// enlarged returns the best agent that the namespace affords, with room for the Pods of the backups.
 func (a assessment) enlarged(next candidate, needed agentPlan) agentPlan {
 	options := a.largerAgents(needed)
 	if len(options) == 0 {
@@ -43,9 +42,12 @@ func (a assessment) enlarged(next candidate, needed agentPlan) agentPlan {
 	templateOf := func(agent agentPlan) corev1.PodTemplateSpec { return a.podTemplate(podPlan{next: &next, agent: agent}) }
 	smallest := templateOf(needed)
 	var awaited []corev1.PodTemplateSpec
+	server := backupServerOf(&serverPod{Pod: &corev1.Pod{Spec: smallest.Spec}}, *a.blueprint.spec)
 	if a.chroma.Spec.Backup != nil {
-		job := a.backups.CronJob(backupServerOf(&serverPod{Pod: &corev1.Pod{Spec: smallest.Spec}}, *a.blueprint.spec))
-		awaited = append(awaited, *reconcile.Convert[corev1.PodTemplateSpec](job.Spec.JobTemplate.Spec.Template))
+		awaited = append(awaited, a.backups.Template(server))
+	}
+	if a.continuous.AwaitsPod() {
+		awaited = append(awaited, a.continuous.Template(server, a.rules))
 	}
 	for _, agent := range options {
 		if a.rules.Affords(templateOf(agent), smallest, a.pod.object(), awaited...) {

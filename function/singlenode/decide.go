@@ -86,10 +86,14 @@ func (a assessment) result(d decision) (reconcile.Result, error) {
 	d.routing = routing
 	next := a.nextMemory(d)
 	ofServer, server := a.serverResult(d, next.refusals.agent)
-	ofBackups, attempts := a.backups.Decide(a.featureInput(finding.BackupReady), a.serverForBackups(d), a.memory.backups)
+	saved := a.memory.backups.With(a.continuous.Saved()...)
+	ofBackups, attempts := a.backups.Decide(a.featureInput(finding.BackupReady), a.serverForBackups(d), saved)
+	ofContinuous := a.continuous.Decide(a.featureInput(finding.ContinuousBackupReady), a.serverForContinuous(d))
 	ofHistory := history.Decide(a.featureInput(finding.HistoryKept), a.chroma.Spec, historyIn(d.volume))
 	ofCompaction, compactions := a.compaction.Decide(a.featureInput(finding.Compacted), d.pod.compaction)
-	merged := feature.Merge(ofServer, ofRestore, ofBackups, ofGateway, ofHistory, ofCompaction, a.retireFormerObjects())
+	merged := feature.Merge(
+		ofServer, ofRestore, ofBackups, ofContinuous, ofGateway, ofHistory, ofCompaction, a.retireFormerObjects(),
+	)
 
 	plan, err := a.Plan(restored.CloseServices(merged.Resources, chroma.RoleService))
 	if err != nil {

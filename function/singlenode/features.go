@@ -10,6 +10,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/function/compaction"
+	"github.com/function-chroma/function-chroma/function/continuous"
 	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/gateway"
 	"github.com/function-chroma/function-chroma/function/protocol"
@@ -81,6 +82,20 @@ func (a assessment) serverForBackups(d decision) backup.Server {
 	return server
 }
 
+func (a assessment) serverForContinuous(d decision) continuous.Server {
+	if !a.continuous.Wanted() {
+		return continuous.Server{}
+	}
+	server := continuous.Server{Server: a.serverForBackups(d), State: d.pod.server, Since: a.Now, Rules: a.rules}
+	if previous := a.memory.server(); previous.Reason == server.State.Reason {
+		server.Since = previous.Since
+	}
+	if a.pod != nil && a.pod.GetDeletionTimestamp() == nil && d.pod.policy != protocol.Delete {
+		server.ServesSteps = objects.ServesSteps(a.pod.Pod)
+	}
+	return server
+}
+
 // targetOfRestore has the function's own agent: that of a running Pod can be too old.
 func (a assessment) targetOfRestore(d decision) restore.Target {
 	server := backup.Server{
@@ -91,7 +106,8 @@ func (a assessment) targetOfRestore(d decision) restore.Target {
 	}
 	return restore.Target{
 		Server: server.WithAgent(a.settings.Agent, a.answers), Ready: d.pod.server.Reason == finding.PodReady,
-		Storage: string(a.volume.pinned), BackupsStopped: a.backups.Stopped(a.Now), Filling: d.pod.server,
+		Storage: string(a.volume.pinned), Filling: d.pod.server,
+		BackupsStopped: a.backups.Stopped(a.Now) && a.continuous.Stopped(a.Now),
 	}
 }
 

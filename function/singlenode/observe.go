@@ -12,6 +12,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/admission"
 	"github.com/function-chroma/function-chroma/function/backup"
+	"github.com/function-chroma/function-chroma/function/continuous"
 	"github.com/function-chroma/function-chroma/function/gateway"
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/protocol"
@@ -56,9 +57,10 @@ type world struct {
 	// rules are the quotas and LimitRanges of the namespace.
 	rules admission.Rules
 
-	gateway gateway.Gateway
-	backups backup.Backups
-	restore restore.Restore
+	gateway    gateway.Gateway
+	backups    backup.Backups
+	continuous continuous.Backup
+	restore    restore.Restore
 }
 
 func observe(request reconcile.Request) (world, error) {
@@ -90,6 +92,7 @@ func observe(request reconcile.Request) (world, error) {
 		Name: name, Namespace: namespace, UID: w.Owner.UID, Created: w.chroma.CreationTimestamp, Spec: spec.Backup,
 		Security: with.Security,
 	}
+	w.continuous = continuous.Backup{Full: w.backups, Agent: with.Agent}
 	if err := w.readRestore(request); err != nil {
 		return world{}, err
 	}
@@ -154,11 +157,12 @@ func (w *world) readFeatures() error {
 	if err := reconcile.DecodeOptional(w.Observed[chroma.RoleNetworkPolicy], &policy); err != nil {
 		return err
 	}
-	var gatewayErr, backupsErr error
+	var gatewayErr, backupsErr, continuousErr error
 	w.gateway.Access = w.servedAccess()
 	w.gateway, gatewayErr = w.gateway.Observe(w.State, w.service, policy)
 	w.backups, backupsErr = w.backups.Observe(w.State)
-	return errors.Join(backupsErr, gatewayErr)
+	w.continuous, continuousErr = w.continuous.Observe(w.State)
+	return errors.Join(backupsErr, continuousErr, gatewayErr)
 }
 
 // readPod also finds what the function sent when it created the Pod, and who has changed the image since.

@@ -295,6 +295,9 @@ func (a assessment) newPod(plan podPlan) *applycorev1.PodApplyConfiguration {
 		pod = objects.WithAccess(pod, *a.chroma.Spec.Access)
 	}
 	pod = objects.WithHistory(pod, a.blueprint.spec.Storage.HistoryOrDefault())
+	if a.continuous.Wanted() {
+		pod = objects.WithSteps(pod)
+	}
 	if plan.agent.report != nil {
 		pod = objects.WithReport(pod, *plan.agent.report)
 	}

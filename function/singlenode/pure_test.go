@@ -62,7 +62,7 @@ func impure(path string) bool {
 func TestDecisionIsPure(t *testing.T) {
 	for _, folder := range []string{
 		".", "../access", "../backup", "../compaction", "../feature", "../gateway", "../ledger", "../protocol", "../workload",
-		"../../internal/image", "../../internal/compatibility", "../../internal/finding",
+		"../continuous", "../../internal/image", "../../internal/compatibility", "../../internal/finding",
 	} {
 		for path, file := range sources(t, folder) {
 			if strings.Contains(path, "generate") {

@@ -31,6 +31,7 @@ func (w world) questions() map[string]reconcile.Requirement {
 	}
 	maps.Copy(questions, w.gateway.Questions(w.State))
 	maps.Copy(questions, w.backups.Questions(w.State))
+	maps.Copy(questions, w.continuous.Questions(w.State))
 	return questions
 }
 

@@ -20,7 +20,8 @@ import (
 func withAllFeatures(t *testing.T) (assessment, feature.Table) {
 	t.Helper()
 	xr := &unstructured.Unstructured{}
-	const text = `{kind: Chroma, spec: {storage: {size: 1Gi}, gateway: {}, backup: {schedule: "@daily"}, access: {allowFrom: [{podSelector: {}}]}}}`
+	const text = `{kind: Chroma, spec: {storage: {size: 1Gi}, gateway: {}, backup: {schedule: "@daily", continuous: {}},
+  access: {allowFrom: [{podSelector: {}}]}}}`
 	if err := yaml.Unmarshal([]byte(text), &xr.Object); err != nil {
 		t.Fatal(err)
 	}

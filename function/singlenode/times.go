@@ -42,12 +42,12 @@ func withoutUnreadableTimes(xr *unstructured.Unstructured) (readable *unstructur
 		return err //nolint:wrapcheck // Only nil counts.
 	}
 	remove(invalidHistory, parseDuration, "spec", "storage", "history")
-	// Only the gateway depends on this value, so it gets one that GatewayReady reports.
-	if hold, _, _ := unstructured.NestedFieldNoCopy(xr.Object, "spec", "gateway", "holdTimeout"); hold != nil {
-		text, _ := hold.(string)
-		if _, err := time.ParseDuration(text); err != nil {
+	// Only a feature depends on each of these values, so it gets one that its condition reports.
+	for _, path := range [][]string{{"spec", "gateway", "holdTimeout"}, {"spec", "backup", "continuous", "interval"}} {
+		value, _, _ := unstructured.NestedFieldNoCopy(xr.Object, path...)
+		if text, _ := value.(string); value != nil && parseDuration(text) != nil {
 			xr = xr.DeepCopy()
-			_ = unstructured.SetNestedField(xr.Object, "0s", "spec", "gateway", "holdTimeout") // The field exists.
+			_ = unstructured.SetNestedField(xr.Object, "0s", path...) // The field exists.
 		}
 	}
 	return xr, problem

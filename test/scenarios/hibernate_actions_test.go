@@ -13,9 +13,13 @@ func (r *run) switchHibernation(*choice) bool {
 	return r.applySpec()
 }
 
+// switchBackup adds continuous backups, leaves only the scheduled ones, or removes those.
 func (r *run) switchBackup(*choice) bool {
 	of := &chroma.Chroma{}
-	if r.spec.Spec.Backup == nil {
+	if backup := r.spec.Spec.Backup; backup == nil {
+		r.addSecret("demo-backup")
+		withContinuous(of)
+	} else if backup.Continuous != nil {
 		withBackup(of)
 	}
 	r.spec.Spec.Backup = of.Spec.Backup

@@ -723,6 +723,18 @@ func mutants() map[string]mutant {
 				}
 			},
 		},
+		"SaveStepsDuringRestore": {
+			reason: "A full backup of the empty server follows the good one.", breaks: ruleRestoreHolds, agent: true,
+			story: refillWithBackups,
+			answer: func(w *seen, a *reconcile.Result) {
+				restores := protocol.ConditionOf(w.XR, string(finding.ServerReady)).Reason == string(finding.Restoring)
+				for _, object := range a.Resources {
+					if manifest, ok := object.Manifest.(map[string]any); ok && restores && object.Role == chroma.RoleContinuous {
+						_ = unstructured.SetNestedField(manifest, int64(1), "spec", "replicas")
+					}
+				}
+			},
+		},
 		"ForgetTheVersionsOfABackup": {
 			reason: "The agent alone tells which versions opened the data before.", breaks: ruleRecorded, agent: true,
 			story: func(r *run) {

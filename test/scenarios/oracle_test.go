@@ -241,7 +241,11 @@ func (o *oracle) changed(c store.Change) {
 		o.notePVC(c)
 		o.pvcChanged(c)
 	case kindService.Kind, kindPolicy.Kind, kindDeployment.Kind:
-		o.gatewayChanged(c)
+		if c.Key.Name == chroma.ContinuousName("demo") {
+			o.checkRestoreHolds(c)
+		} else {
+			o.gatewayChanged(c)
+		}
 	case "Object":
 		o.objectChanged(c)
 	case kindChroma.Kind, kindXChroma.Kind:

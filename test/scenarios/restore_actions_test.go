@@ -91,6 +91,9 @@ func (o *oracle) checkRestoreHolds(c store.Change) {
 	if isReady(c.After) && !isReady(c.Before) {
 		o.violatef(ruleRestoreHolds, "%s became Ready during its restore", c.Key.GVK.Kind)
 	}
+	if c.Key.GVK == kindDeployment && c.Verb == store.VerbApply && store.At[int64](c.After, "spec", "replicas") > 0 {
+		o.violatef(ruleRestoreHolds, "the continuous backup runs during the restore")
+	}
 	if c.Key.GVK.Kind == "CronJob" && c.Verb == store.VerbApply && !store.At[bool](c.After, "spec", "suspend") {
 		o.violatef(ruleRestoreHolds, "the CronJob can back up during the restore")
 	}

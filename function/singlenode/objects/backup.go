@@ -1,9 +1,13 @@
 package objects
 
 import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 )
 
 const (
@@ -30,4 +34,27 @@ func WithBackup(
 		}
 	}
 	return pod
+}
+
+// WithSteps lets the container Watch serve a continuous backup.
+func WithSteps(pod *applycorev1.PodApplyConfiguration) *applycorev1.PodApplyConfiguration {
+	for i := range pod.Spec.Containers {
+		if container := &pod.Spec.Containers[i]; *container.Name == Watch {
+			watch, _ := arguments.Parse[arguments.Watch](container.Args) // This package wrote them.
+			watch.Continuous = true
+			container.Args = arguments.Write(&watch)
+		}
+	}
+	return pod
+}
+
+// ServesSteps says whether a Pod was created WithSteps.
+func ServesSteps(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Spec.Containers, func(container corev1.Container) bool {
+		if container.Name != Watch {
+			return false
+		}
+		watch, _ := arguments.Parse[arguments.Watch](container.Args) // This package wrote them.
+		return watch.Continuous
+	})
 }

@@ -28,6 +28,7 @@ type userSet struct {
 	ServiceAccount    chroma.ServiceAccountName `json:"serviceAccount,omitempty"`
 	PullSecrets       []chroma.SecretReference  `json:"pullSecrets,omitempty"`
 	LimitedTokens     *chroma.SecretReference   `json:"limitedTokens,omitempty"`
+	Continuous        bool                      `json:"continuous,omitempty"`
 }
 
 // UserHash of what a user set of the Pod. Only another hash replaces the Pod, not a newer version of the function.
@@ -55,7 +56,7 @@ func UserHash(spec *chroma.ChromaSpec, image string) string {
 		}
 	}
 	if spec.Backup != nil {
-		set.Repository = spec.Backup.RepositorySecret.Name
+		set.Repository, set.Continuous = spec.Backup.RepositorySecret.Name, spec.Backup.Continuous != nil
 	}
 	if spec.Resources != nil {
 		set.Requests, set.Limits = canonical(spec.Resources.Requests), canonical(spec.Resources.Limits)

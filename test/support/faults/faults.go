@@ -143,7 +143,7 @@ func (f *Faults) ThawCaches() {
 	f.cluster.ReconcileAll(simulator.ActorCrossplane, simulator.ActorClaims)
 }
 
-// SetStuck keeps a workload from getting ready, or a Job from finishing.
+// SetStuck keeps a workload from getting ready, a Job from finishing, or the status of a Pod from changing.
 func (f *Faults) SetStuck(kind schema.GroupVersionKind, namespace, name string, stuck bool) {
 	key := store.Key{GVK: kind, Namespace: namespace, Name: name}
 	f.stuck[key] = stuck

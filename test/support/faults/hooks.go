@@ -37,7 +37,7 @@ func (f hooks) Run(task simulator.Task, run func()) {
 			f.waiting[task.Key] = true
 			return
 		}
-	case simulator.ActorProvider, simulator.ActorWorkloads:
+	case simulator.ActorProvider, simulator.ActorWorkloads, simulator.ActorKubelet:
 		if f.stuck[task.Key] || (f.providerDown && task.Controller == simulator.ActorProvider) {
 			return
 		}

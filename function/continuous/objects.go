@@ -1,0 +1,83 @@
+package continuous
+
+import (
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	applyappsv1 "k8s.io/client-go/applyconfigurations/apps/v1"
+	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
+	applymetav1 "k8s.io/client-go/applyconfigurations/meta/v1"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/admission"
+	"github.com/function-chroma/function-chroma/function/backup"
+	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/workload"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/report"
+)
+
+// lostNodeSeconds replaces Kubernetes' five minutes. It is harmless if the old Pod still runs.
+const lostNodeSeconds int64 = 30
+
+func (b Backup) podLabels() map[string]string {
+	return labels.Merge(backup.Labels(b.Full.Name), b.selector())
+}
+
+// desiredDeployment does not use the strategy Recreate, which would wait for a Pod on a lost Node.
+func (b Backup) desiredDeployment(template corev1.PodTemplateSpec) *applyappsv1.DeploymentApplyConfiguration {
+	rollout := applyappsv1.RollingUpdateDeployment().
+		WithMaxSurge(intstr.FromInt(0)).WithMaxUnavailable(intstr.FromInt(1))
+	return applyappsv1.Deployment(b.name(), b.Full.Namespace).
+		WithLabels(workload.Labels(b.Full.Name)).
+		WithSpec(applyappsv1.DeploymentSpec().
+			WithReplicas(1).
+			WithRevisionHistoryLimit(0).
+			WithSelector(applymetav1.LabelSelector().WithMatchLabels(b.selector())).
+			WithStrategy(applyappsv1.DeploymentStrategy().
+				WithType(appsv1.RollingUpdateDeploymentStrategyType).WithRollingUpdate(rollout)).
+			WithTemplate(reconcile.Convert[applycorev1.PodTemplateSpecApplyConfiguration](template)))
+}
+
+// Template is that of a scheduled backup, with other commands.
+func (b Backup) Template(server backup.Server, rules admission.Rules) corev1.PodTemplateSpec {
+	template := b.Full.Template(server)
+	template.Labels = labels.Merge(template.Labels, b.podLabels())
+	pod := &template.Spec
+	pod.RestartPolicy, pod.Tolerations = corev1.RestartPolicyAlways, leavingLostNodes(pod.Tolerations)
+
+	steps := pod.Containers[0]
+	steps.Name = chroma.ContainerContinuous
+	steps.Args = arguments.Write(&arguments.Continuous{Backup: b.Full.Command(server), Interval: new(b.interval())})
+	steps.ReadinessProbe = &corev1.Probe{PeriodSeconds: 5, TimeoutSeconds: 5, FailureThreshold: 2}
+	steps.ReadinessProbe.HTTPGet = &corev1.HTTPGetAction{Path: report.PathCurrent, Port: intstr.FromInt(report.Port)}
+	pod.Containers = []corev1.Container{steps, {
+		Name: chroma.ContainerAnnounce, Image: steps.Image, Command: steps.Command, SecurityContext: steps.SecurityContext,
+		Args:         arguments.Write(&arguments.Announce{Folder: workload.JobFolder}),
+		VolumeMounts: []corev1.VolumeMount{{Name: workload.VolumeTmp, MountPath: workload.JobFolder}},
+		Resources:    b.Agent.ReportResources,
+	}}
+	// If a LimitRange refuses so small a container, it still allows one like the agent beside the server.
+	if (admission.Rules{Limits: rules.Limits}).Judge(template, nil).Message != "" {
+		pod.Containers[1].Resources = b.Agent.Resources
+	}
+	return template
+}
+
+// leavingLostNodes adds a toleration for each taint of a lost Node, unless the user has one.
+func leavingLostNodes(tolerations []corev1.Toleration) []corev1.Toleration {
+	for _, taint := range []string{corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable} {
+		if !slices.ContainsFunc(tolerations, func(own corev1.Toleration) bool {
+			return (own.Key == taint || own.Key == "") && (own.Effect == corev1.TaintEffectNoExecute || own.Effect == "")
+		}) {
+			tolerations = append(tolerations, corev1.Toleration{
+				Key: taint, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute,
+				TolerationSeconds: new(lostNodeSeconds),
+			})
+		}
+	}
+	return tolerations
+}
