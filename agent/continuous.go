@@ -64,7 +64,7 @@ func (c Continuous) Run(ctx context.Context, out io.Writer) error {
 	}()
 	(&continuous.Shipper{
 		Restic: restic, Of: backup.Source{UID: c.UID, Namespace: c.Namespace, Name: c.Name}, Folder: steps,
-		Interval: interval, Post: full.post, Health: health, Log: out,
+		Interval: interval, Post: full.post, Health: health, Out: out,
 		BackUp: func(ctx context.Context) (*v1alpha1.BackupStatus, error) {
 			defer debug.FreeOSMemory()
 			defer os.RemoveAll(full.Folder)

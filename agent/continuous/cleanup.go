@@ -20,6 +20,9 @@ type cleanup struct {
 	failing, retryAt time.Time
 }
 
+// fewSnapshots are not worth a cleanup after a restart.
+const fewSnapshots = 10
+
 // longestLock of a lost Pod. Full backups of large databases can lock the repository for as long.
 const longestLock = time.Hour
 
@@ -36,7 +39,7 @@ func (s *Shipper) maintain(ctx context.Context) error {
 
 func (s *Shipper) cleanUp(ctx context.Context) {
 	c := &s.cleanup
-	deleted, err := s.restic().ForgetSteps(ctx, s.Of, stepsPerCleanup/2)
+	deleted, err := s.restic().ForgetSteps(ctx, s.Of, fewSnapshots)
 	if err == nil {
 		if c.due, c.failing = false, (time.Time{}); deleted {
 			c.failure = nil

@@ -38,7 +38,7 @@ type Shipper struct {
 	// BackUp saves a full backup. It runs beside the steps.
 	BackUp func(context.Context) (*v1alpha1.BackupStatus, error)
 	Health *Health
-	Log    io.Writer
+	Out    io.Writer
 
 	// chain is nil while there is no full backup to continue.
 	chain *chain
@@ -86,7 +86,7 @@ func (s *Shipper) Run(ctx context.Context) {
 }
 
 func (s *Shipper) logf(format string, arguments ...any) {
-	fmt.Fprintln(s.Log, coverage.Text(time.Now()), fmt.Sprintf(format, arguments...))
+	fmt.Fprintln(s.Out, coverage.Text(time.Now()), fmt.Sprintf(format, arguments...))
 }
 
 func (s *Shipper) restic() backup.Restic {

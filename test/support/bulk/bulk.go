@@ -38,8 +38,8 @@ func Vector(record int) []float32 {
 	return vector
 }
 
-// document of a record, with about 200 characters.
-func document(record int) string {
+// Document of a record, with about 200 characters.
+func Document(record int) string {
 	random, words := rand.New(rand.NewPCG(uint64(record), 3)), make([]string, 30)
 	for i := range words {
 		words[i] = strconv.FormatInt(random.Int64N(2000)*7_654_321%(26*36*36*36*36)+10*36*36*36*36, 36)
@@ -50,7 +50,7 @@ func document(record int) string {
 // Collection with a number of records, whose IDs are their numbers. The server on the folder writes the first one. It does not know the
 // others, so only a restored copy serves them.
 func Collection(ctx context.Context, chroma *client.Client, folder, name string, records int) (id string, err error) {
-	return fill(ctx, chroma, folder, client.Collection{Name: name}, records, shape{id: strconv.Itoa, vector: Vector, document: document})
+	return fill(ctx, chroma, folder, client.Collection{Name: name}, records, shape{id: strconv.Itoa, vector: Vector, document: Document})
 }
 
 // SmallRecords is Collection with IDs of 36 characters, short vectors and documents, and an index that is quick to build.

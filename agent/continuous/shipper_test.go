@@ -1,0 +1,217 @@
+package continuous
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/bulk"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+)
+
+// A rig has a real server, a repository in a folder, and a shipper whose rounds the test starts.
+type rig struct {
+	testing.TB
+	*Shipper
+
+	volume, repository, collection string
+	chroma                         *client.Client
+	written, fullBackups           int
+}
+
+func newRig(t testing.TB, forInit ...string) *rig {
+	t.Helper()
+	program, err := filepath.Abs(cmp.Or(os.Getenv("RESTIC"), "../../.cache/bin/restic"))
+	if _, missing := os.Stat(program); err != nil || missing != nil {
+		skip.CannotRunf(t, "there is no restic: run make test")
+	}
+	r, ctx := &rig{TB: t, volume: t.TempDir(), repository: t.TempDir()}, t.Context()
+	t.Setenv("RESTIC_REPOSITORY", r.repository)
+	t.Setenv(backup.PasswordVariable, "correct-horse")
+	t.Setenv("GOGC", "") // restic chooses its own.
+	options := volume.Options{KeepLog: true}
+	must(t, options.Wanted.UnmarshalText([]byte("chroma=1.5.9")))
+	_, err = volume.Prepare(ctx, r.volume, options)
+	must(t, err, exec.CommandContext(ctx, program, append(forInit, "init")...).Run())
+	r.chroma = client.New(server.Start(t, server.Require(t, "1.5.9"), server.Options{Volume: r.volume}).URL)
+	must(t, volume.Keep(ctx, r.volume))
+	created, err := r.chroma.CreateCollection(ctx, client.Collection{Name: "documents"})
+	must(t, err)
+	source := &Source{Folder: r.volume, State: &sync.Mutex{}}
+	t.Cleanup(source.Close)
+	r.collection, r.Shipper = created.ID, &Shipper{
+		Restic: backup.Restic{Program: program, Scratch: t.TempDir()}, Folder: t.TempDir(), Out: io.Discard, BackUp: r.backUp,
+		Of:     backup.Source{UID: "u", Namespace: "apps", Name: "demo"},
+		Health: &Health{Publish: func(report.ContinuousEvents) {}},
+		Post: func(ctx context.Context, path string, value any) (io.ReadCloser, error) {
+			answer := &bytes.Buffer{}
+			request, err := json.Marshal(value)
+			if path == report.PathStep {
+				err = source.Answer(ctx, bytes.NewReader(request), answer)
+			}
+			return io.NopCloser(answer), err
+		},
+	}
+	r.catchUp()
+	return r
+}
+
+func (r *rig) backUp(ctx context.Context) (*v1alpha1.BackupStatus, error) {
+	r.fullBackups++
+	copied, archive := r.TempDir(), &bytes.Buffer{}
+	_, err := r.Restic.Prepare(ctx, r.Of)
+	err = errors.Join(err, volume.Export(ctx, r.volume, archive), volume.Import(copied, archive))
+	found, unverified := volume.Verify(ctx, copied)
+	lineage, unmarked := Mark(ctx, copied)
+	id, unsaved := r.Restic.Save(ctx, copied, r.Of,
+		backup.Contents{Records: found.Records, Copied: found.Copied, History: found.History, Lineage: lineage})
+	return &v1alpha1.BackupStatus{Snapshot: id}, errors.Join(err, unverified, unmarked, unsaved)
+}
+
+func (r *rig) catchUp() {
+	r.Helper()
+	var err error
+	for range 5 {
+		if err = r.round(r.Context()); r.full.running != nil {
+			r.endFullBackup(<-r.full.running)
+		} else if err == nil {
+			return
+		}
+	}
+	r.Fatal("cannot catch up: ", err)
+}
+
+func (r *rig) write(count int) {
+	records := client.Records{}
+	for range count {
+		r.written++
+		records.IDs = append(records.IDs, strconv.Itoa(r.written))
+		records.Embeddings = append(records.Embeddings, bulk.Vector(r.written)[:384])
+	}
+	must(r, r.chroma.Add(r.Context(), r.collection, records))
+}
+
+func (r *rig) files(pattern string) []string {
+	found, err := filepath.Glob(filepath.Join(r.repository, pattern))
+	must(r, err)
+	return found
+}
+
+func (r *rig) wantRestored(records, fullBackups int) {
+	r.Helper()
+	all, err := r.Restic.Snapshots(r.Context())
+	latest, unchosen := backup.Choose(all, backup.Choice{Of: "demo"})
+	must(r, err, unchosen)
+	got, err := Restore(r.Context(), r.Restic, latest, r.TempDir(), volume.Moment{Progress: func(report.Progress) {}})
+	if must(r, err); got.Records != records || got.Warning != "" || r.fullBackups != fullBackups {
+		r.Errorf("want %d records and %d full backups, got %+v and %d", records, fullBackups, got, r.fullBackups)
+	}
+}
+
+// stepTo a number. Only the last steps get a snapshot of their own.
+func (r *rig) stepTo(number, saved int) {
+	for left := number - r.chain.last.Number; left > 0; left-- {
+		if r.write(5); left > saved {
+			must(r, r.fetch(r.Context()))
+		} else {
+			r.catchUp()
+		}
+	}
+}
+
+func TestCleanupBoundsRepository(t *testing.T) {
+	skip.Slow(t)
+	r := newRig(t, "--insecure-kdf")
+	r.stepTo(stepsPerCleanup+1, fewSnapshots+2)
+	if snapshots, index, packs := r.files("snapshots/*"), r.files("index/*"), r.files("data/*/*"); len(snapshots) != 3 ||
+		len(index) != 2 || len(packs) > 7 {
+		t.Errorf("want few files, got %d snapshots, %d of the index, and %d packs", len(snapshots), len(index), len(packs))
+	}
+	r.chain = nil
+	r.write(1)
+	r.catchUp()
+	r.wantRestored(r.written, 1)
+}
+
+func TestCleanupNoticesLostFiles(t *testing.T) {
+	skip.Slow(t)
+	r := newRig(t, "--insecure-kdf")
+	for _, pack := range r.files("data/*/*") {
+		must(t, os.Remove(pack))
+	}
+	r.stepTo(stepsPerCleanup+1, fewSnapshots+2)
+	if r.wantRestored(r.written, 2); r.Health.events.Warning == "" {
+		t.Error("want a warning")
+	}
+}
+
+func TestMergedWritesNeedFullBackup(t *testing.T) {
+	skip.Slow(t)
+	r := newRig(t, "--insecure-kdf")
+	for deleted, saved := range []bool{true, false} {
+		r.write(5)
+		r.catchUp()
+		must(t, r.chroma.Delete(t.Context(), r.collection, client.Selection{IDs: []string{strconv.Itoa(r.written)}}))
+		if r.write(1100); saved {
+			r.catchUp()
+		}
+		keeper := volume.Keeper{Folder: r.volume}
+		_, err := keeper.Keep(t.Context())
+		must(t, err, keeper.Close())
+		before := len(r.files("snapshots/*"))
+		if r.catchUp(); saved && len(r.files("snapshots/*")) != before {
+			t.Error("want no step for a merge")
+		}
+		r.write(1)
+		r.catchUp()
+		r.wantRestored(r.written-deleted-1, 1+deleted)
+	}
+}
+
+// BenchmarkDayOfSteps compares the steps around 10 and 8,640, with a key as strong as that of users. In between, it
+// leaves out the snapshots that each cleanup would delete.
+func BenchmarkDayOfSteps(b *testing.B) {
+	r := newRig(b)
+	around := func(number int) float64 {
+		var seconds []float64
+		for r.stepTo(number-5, stepsPerCleanup); len(seconds) < 9; {
+			r.write(5)
+			began := time.Now()
+			r.catchUp()
+			seconds = append(seconds, time.Since(began).Seconds())
+		}
+		return slices.Sorted(slices.Values(seconds))[4]
+	}
+	first := around(10)
+	for number := stepsPerCleanup; number <= 8500; number += stepsPerCleanup {
+		r.stepTo(number, 1)
+	}
+	r.stepTo(8599, stepsPerCleanup)
+	began := time.Now()
+	r.stepTo(8600, 1)
+	b.ReportMetric(time.Since(began).Seconds(), "s-with-cleanup")
+	last, usage := around(8640), syscall.Rusage{}
+	must(b, syscall.Getrusage(syscall.RUSAGE_CHILDREN, &usage))
+	b.ReportMetric(first, "s-step-10")
+	b.ReportMetric(last, "s-step-8640")
+	b.ReportMetric(float64(usage.Maxrss)/1024, "MiB-restic")
+	r.wantRestored(r.written, 1)
+}
