@@ -280,6 +280,10 @@ bench-copy: $(CACHE)/applications/requirements.txt ## Compare a copy with a loop
 bench-backup: ## Measure a backup of 1 GB and its restore on a new, real cluster.
 	$(MAKE) e2e E2E_TAGS=bench RUN='^TestMeasureBackup$$$$'
 
+.PHONY: bench-continuous
+bench-continuous: ## Measure the delay and the cost of a continuous backup on a new, real cluster.
+	$(MAKE) e2e E2E_TAGS=bench RUN='^TestMeasureContinuous$$$$'
+
 .PHONY: clean
 clean: ## Remove all build results and cached tools.
 	rm -rf dist $(CACHE)

@@ -177,6 +177,13 @@ func (c *chromaVictim) dropCollection() {
 	delete(c.data, dataset.Default("plain"))
 }
 
+func (c *chromaVictim) losePVC() {
+	volume := c.pvc("demo").Spec.VolumeName
+	c.kubectl("delete", "pvc/demo-1", "pod/demo-1", "--wait=false")
+	c.waitReason("ServerReady", "PVCLost")
+	c.refill(volume)
+}
+
 // refill runs the command that the status prints for a lost volume.
 func (c *chromaVictim) refill(volume string) {
 	identity := func() string {

@@ -13,17 +13,17 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/dataset"
 )
 
-// TestDisaster loses the namespace of a single node, and then its PVC.
+// TestDisaster loses the namespace of a single node. Then it loses the PVC, with writes that only steps have.
 func TestDisaster(t *testing.T) {
 	overlap(t)
 	c := newSingleNodeVictim(t, "7071", 3, nil)
 	c.firstDay()
 	c.worstDay()
 
-	volume := c.pvc("demo").Spec.VolumeName
-	c.kubectl("delete", "pvc/demo-1", "pod/demo-1", "--wait=false")
-	c.waitReason("ServerReady", "PVCLost")
-	c.refill(volume)
+	c.backUpContinuously()
+	c.addRecords()
+	c.waitSaved("demo")
+	c.losePVC()
 }
 
 // TestDisasterWithKills disturbs the restore of a single node behind a gateway.

@@ -130,6 +130,22 @@ func TestContinuousBackupNamesCause(t *testing.T) {
 	}
 }
 
+// While the container announce restarts, the Deployment shows no change of the other container.
+func TestUnreadyContinuousPodIsPolled(t *testing.T) {
+	w := newContinuous(t)
+	w.Advance(10 * time.Minute)
+	w.SetStuck(kindDeployment, namespace, "demo-continuous", true)
+	unready := w.Get(kindDeployment, namespace, "demo-continuous").DeepCopy()
+	delete(store.At[map[string]any](unready, "status"), "readyReplicas")
+	_, err := w.Store().Update(unready, store.Options{Manager: "kube-controller-manager", Subresource: "status"})
+	w.must(err)
+	w.setContinuousPod(announced(true, "{}"))
+	w.wantContinuous("1 True ContinuousCurrent")
+	if got := w.reconciliations[len(w.reconciliations)-1].TTL; got > 10*time.Second {
+		t.Errorf("want the next reconciliation within 10s, got %s", got)
+	}
+}
+
 func TestEvictedContinuousPodIsNoAttempt(t *testing.T) {
 	w := newContinuous(t)
 	w.setContinuousPod("{phase: Failed, message: The node was low on ephemeral-storage.}")

@@ -1,0 +1,153 @@
+//go:build e2e && linux && bench
+
+package e2e
+
+import (
+	"crypto/rand"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/vald/values"
+	"github.com/function-chroma/function-chroma/test/support/sample"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+)
+
+// TestMeasureContinuous prints what a continuous backup loses and costs in Pods with the default limits.
+func TestMeasureContinuous(t *testing.T) {
+	if world.node == nil {
+		skip.CannotRunf(t, "make bench-continuous runs this measurement on its own node")
+	}
+	s := newScene(t, 2)
+	s.startStore()
+	s.createBackupSecret()
+	s.apply(values.Values(manifest("plain", "1.5.9", nil)).With("spec.backup", yearlyBackup()))
+	s.setInterval("10s")
+	s.waitReady("plain", "1.5.9")
+	s.measureThroughput(30 * time.Second)
+
+	began := time.Now()
+	s.measureAge("10s", func() bool { return time.Since(began) > 45*time.Second })
+
+	s.setInterval("2s")
+	s.chromaCommand(fine, "backup", "create", "demo", "--wait") // The steps begin again with the first one.
+	// The run ends some steps after the one that deletes the snapshots of a hundred others.
+	folder, most := "/run/"+s.namespace+"-store/buckets/backups/"+s.namespace+"/snapshots", 0
+	end, pruned := time.Now().Add(4*time.Minute), false
+	s.measureAge("2s", func() bool {
+		count := len(strings.Fields(s.inside("", "ls", folder)))
+		if most = max(most, count); !pruned && most-count > 80 {
+			end, pruned = time.Now().Add(15*time.Second), true
+		}
+		return time.Now().After(end)
+	})
+	if !pruned {
+		t.Errorf("the run has not passed step 100: the repository had at most %d snapshots", most)
+	}
+}
+
+func (s *scene) setInterval(interval string) {
+	s.apply(values.Values(manifest("demo", "1.5.9", nil)).
+		With("spec.backup", yearlyBackup()).With("spec.backup.continuous.interval", interval))
+	s.waitReady("demo", "1.5.9")
+	s.wait("the interval "+interval, patience, eachSecond(func() (string, bool) {
+		progress, err := s.continuousAt(s.pod("demo").Status.PodIP)
+		return fmt.Sprint(progress, err), fmt.Sprint(progress.IntervalSeconds, "s") == interval && !progress.Until.IsZero()
+	}))
+}
+
+// newWriter returns a function that adds records with 384 dimensions to a new collection.
+func (s *scene) newWriter(name string) func(records int) {
+	server, vector := s.server(name), sample.Embeddings(384)
+	collection, err := server.CreateCollection(s.Context(), client.Collection{Name: rand.Text()})
+	s.must(err)
+	return func(records int) {
+		var batch client.Records
+		for range records {
+			batch.IDs, batch.Embeddings = append(batch.IDs, rand.Text()), append(batch.Embeddings, vector())
+		}
+		s.must(server.Add(s.Context(), collection.ID, batch))
+	}
+}
+
+// measureThroughput alternates between two servers. Each round has a new collection: a larger index is slower.
+func (s *scene) measureThroughput(round time.Duration) {
+	defer s.measureMemory("at full speed")()
+	sums := map[string]float64{}
+	for _, name := range []string{"plain", "demo", "demo", "plain", "plain", "demo"} {
+		write, began, records := s.newWriter(name), time.Now(), 0
+		for ; time.Since(began) < round; records += 100 {
+			write(100)
+		}
+		rate := float64(records) / time.Since(began).Seconds()
+		s.logf("RESULT %s: %.0f records a second", name, rate)
+		if sums[name] += rate; name == "demo" {
+			s.waitSaved(name) // Its last step must not slow the other server.
+		}
+	}
+	s.logf("RESULT throughput with a continuous backup: %.1f %%", 100*sums["demo"]/sums["plain"])
+}
+
+// measureAge writes 200 records a second. A write counts as unsaved until a sample shows that it is saved.
+func (s *scene) measureAge(interval string, ended func() bool) {
+	defer s.measureMemory("with the interval " + interval)()
+	write, address := s.newWriter("demo"), s.pod("demo").Status.PodIP
+	began, records := time.Now(), 0
+	saved, worst := began, time.Duration(0)
+	stop := s.meanwhile(func() error {
+		progress, err := s.continuousAt(address)
+		if worst = max(worst, time.Since(saved)); progress.Until.After(saved) {
+			saved = progress.Until
+		}
+		return err
+	})
+	for ; records%1000 != 0 || !ended(); records += 20 {
+		time.Sleep(time.Until(began.Add(time.Duration(records) * time.Second / 200)))
+		write(20)
+	}
+	took := time.Since(began).Seconds()
+	stop()
+	s.logf("RESULT interval %s, %.0f records a second for %.0f s: the oldest unsaved write was at most %.1f s old",
+		interval, float64(records)/took, took, worst.Seconds())
+}
+
+// measureMemory of the agent and restic. The kernel's peak includes the page cache, so it also samples the rest.
+func (s *scene) measureMemory(when string) (stop func()) {
+	ids := s.kubectl("get", "pods", "-l", chroma.LabelContinuous+"=demo", "--sort-by=.metadata.creationTimestamp",
+		"-o", `jsonpath={.items[-1:].status.containerStatuses[?(@.name=="continuous")].containerID}`)
+	_, id, _ := strings.Cut(ids, "://")
+	var folder string
+	s.must(filepath.WalkDir("/sys/fs/cgroup", func(path string, _ fs.DirEntry, _ error) error {
+		if id != "" && strings.HasSuffix(path, id+"/memory.stat") {
+			folder = filepath.Dir(path)
+		}
+		return nil
+	}))
+	mebibytes := func(file string, number *regexp.Regexp) (size int) {
+		text, _ := os.ReadFile(filepath.Join(folder, file)) // The files differ between the versions of cgroups.
+		if found := number.FindSubmatch(text); found != nil {
+			size, _ = strconv.Atoi(string(found[1]))
+		}
+		return size >> 20
+	}
+	sampled, anonymous, whole := 0, regexp.MustCompile(`(?m)^(?:rss|anon) (\d+)`), regexp.MustCompile(`(\d+)`)
+	end := s.meanwhile(func() error {
+		sampled = max(sampled, mebibytes("memory.stat", anonymous))
+		return nil
+	})
+	return func() {
+		if end(); sampled == 0 {
+			s.Errorf("cannot read the memory of the container %q", ids)
+		}
+		s.logf("RESULT memory %s: %d MiB in samples, %d MiB with the page cache since the container's start", when, sampled,
+			max(mebibytes("memory.peak", whole), mebibytes("memory.max_usage_in_bytes", whole)))
+	}
+}
