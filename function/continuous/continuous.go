@@ -113,7 +113,9 @@ func (b Backup) Decide(in feature.Input, server Server) feature.Result {
 	result := feature.Result{Resources: in.Writable(resource), Questions: nodes.Questions(b.pods...)}
 	maps.Copy(result.Questions, admission.Questions(b.Full.Namespace))
 	found := finding.First(b.Table().WriteFinding(in.State, result.Resources), refusal, b.finding(in, server))
-	if found.Level() != finding.Good && !server.Spec.Hibernate { // Crossplane does not watch the Pods.
+	// Crossplane watches only the Deployment, whose status shows no change of a Pod that is already unready.
+	isSteady := found.Reason == finding.ContinuousCurrent && b.deployment.Status.ReadyReplicas > 0
+	if !isSteady && !server.Spec.Hibernate {
 		result.TTL = feature.TTLWaiting
 	}
 	result.Conditions = b.condition(in, found)
