@@ -17,7 +17,8 @@ func (r *run) switchHibernation(*choice) bool {
 func (r *run) switchBackup(*choice) bool {
 	of := &chroma.Chroma{}
 	if backup := r.spec.Spec.Backup; backup == nil {
-		r.addSecret("demo-backup")
+		secret := store.Key{GVK: kindSecret, Namespace: namespace, Name: "demo-backup"}
+		_ = r.Apply(secret.Object(map[string]any{})) // The namespace can be terminating.
 		withContinuous(of)
 	} else if backup.Continuous != nil {
 		withBackup(of)

@@ -127,7 +127,7 @@ func (h *history) loseAnnotations() {
 
 // copyToOtherPVC returns the history of a copy of the data and of the PVC's annotations.
 func (h *history) copyToOtherPVC() *history {
-	other := &history{}
+	other := &history{edits: slices.Clone(h.edits)}
 	for _, f := range h.facts {
 		other.add(new(*f))
 	}

@@ -361,6 +361,9 @@ func (r *run) end(c *choice) {
 func (r *run) rest(t fataler, c *choice) {
 	r.end(c)
 	r.getReady(t, c, r.agree)
+	if r.lacksSecret() { // A running server serves without it, but its gateway asks for it.
+		r.createSecret()
+	}
 	// Everything that comes with time comes once: the longest is the provider's look at its PVCs every ten minutes.
 	r.Advance(11 * time.Minute)
 	r.written = nil
