@@ -129,10 +129,24 @@ func (a *answers) addBackup(ctx context.Context, with agent, repository string, 
 	return err
 }
 
-func imageOf(version string) string { return "docker.io/chromadb/chroma:" + version }
+func productOf(version string) string {
+	if server.IsVecturaDB(version) {
+		return string(v1alpha1.ProductVecturaDB)
+	}
+	return string(v1alpha1.ProductChroma)
+}
+
+func imageOf(version string) string {
+	if server.IsVecturaDB(version) {
+		return "example.org/vecturadb:" + version
+	}
+	return "docker.io/chromadb/chroma:" + version
+}
 
 // serve the volume as a Pod does, while a function uses the server and the agent.
-func (d data) serve(ctx context.Context, with agent, version string, use func(*client.Client, watcher) error) (err error) {
+func (d data) serve(
+	ctx context.Context, with agent, version string, use func(*client.Client, watcher) error, forWatch ...string,
+) (err error) {
 	program, err := server.Install(ctx, version)
 	if err != nil {
 		return err
@@ -149,7 +163,7 @@ func (d data) serve(ctx context.Context, with agent, version string, use func(*c
 		return err
 	}
 	defer func() { err = errors.Join(err, running.Kill()) }()
-	watching, err := with.watch(ctx, d.volume(), running.URL)
+	watching, err := with.watch(ctx, d.volume(), running.URL, forWatch...)
 	if err != nil {
 		return err
 	}

@@ -229,6 +229,12 @@ func TestOldAndCurrentAgentWorkTogether(t *testing.T) {
 		old := tree{source: source, built: t.TempDir()}
 		Require(t, Unpack(t.Context(), release, source))
 		must(t, old.build(t.Context(), programAgent))
+		if slices.Contains([]string{B, C, D}, release) {
+			t.Run("StepsAreIgnored", func(t *testing.T) {
+				t.Parallel()
+				wantStepsIgnored(t, agentOf(t, old, restic))
+			})
+		}
 		for name, tc := range map[string]struct{ pod, job tree }{"OldPodOldJob": {old, old}, "OldPodNewJob": {old, now}, "NewPodOldJob": {now, old}} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()

@@ -73,7 +73,12 @@ func textOf(t *testing.T, release, file string) string {
 // dataOf a release, in a new folder.
 func dataOf(t *testing.T, release string) (data, answers) {
 	t.Helper()
-	stored, then, archive := data(t.TempDir()), answers{}, filepath.Join("testdata", release, fileData)
+	return dataIn(t, filepath.Join("testdata", release, fileData))
+}
+
+func dataIn(t *testing.T, archive string) (data, answers) {
+	t.Helper()
+	stored, then := data(t.TempDir()), answers{}
 	_, err := os.Stat(archive) // For the cache of go test.
 	must(t, err)
 	must(t, stored.unpack(t.Context(), archive))
