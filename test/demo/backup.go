@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -37,7 +38,25 @@ const repositoryPassword = "demo"
 // password is the file with the password of the repository.
 func (p *pod) password() string { return filepath.Join(p.folder, "password") }
 
-// backUp makes a real backup for a simulated Job, and reports the result in the status of its Pod.
+// withRepository is a command of the agent with the variables of the Secret.
+func (p *pod) withRepository(ctx context.Context, arguments []string) *exec.Cmd {
+	c := command(ctx, p.agent(), arguments...)
+	c.Env = append(os.Environ(),
+		"RESTIC_REPOSITORY="+filepath.Join(p.folder, "repository"), "RESTIC_PASSWORD="+repositoryPassword)
+	return c
+}
+
+// createRepository with a weak key. With a strong one, each command of restic takes half a second.
+func (p *pod) createRepository(ctx context.Context) error {
+	create := exec.CommandContext(ctx, p.restic.path, "init", "--insecure-kdf", "--no-cache",
+		"--password-file="+p.password(), "--repo="+filepath.Join(p.folder, "repository"))
+	if said, err := create.CombinedOutput(); err != nil {
+		return fmt.Errorf("cannot create the repository: %w: %s", err, said)
+	}
+	return nil
+}
+
+// backUp runs the real agent for a simulated Job, and reports the result in the status of its Pod.
 func (p *pod) backUp(ctx context.Context, job *unstructured.Unstructured) {
 	template, _, _ := unstructured.NestedMap(job.Object, "spec", "template")
 	made := &unstructured.Unstructured{Object: template}
@@ -50,10 +69,16 @@ func (p *pod) backUp(ctx context.Context, job *unstructured.Unstructured) {
 	message := ""
 	for container := range store.Items(made, "spec", "containers") {
 		arguments, _, _ := unstructured.NestedStringSlice(container, "args")
-		_, message = p.run(ctx, append(arguments, "--agent=https://"+p.backups), "/tmp", filepath.Join(p.folder, "scratch"))
+		if arguments[0] == "backup" {
+			arguments = append(arguments, "--agent=https://"+p.backups)
+		}
+		_, message = p.run(ctx, arguments, "/tmp", filepath.Join(p.folder, "scratch"))
 	}
 	p.lock.Lock()
 	defer p.lock.Unlock()
+	p.proxies["/"+made.GetName()+"/log"] = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = fmt.Fprintln(w, message)
+	})
 	if live, err := p.Store().Create(made, store.Options{Actor: simulator.ActorUser, Manager: "job-controller"}); err == nil {
 		live = live.DeepCopy()
 		live.Object["status"] = map[string]any{"phase": string(corev1.PodSucceeded), "containerStatuses": []any{map[string]any{

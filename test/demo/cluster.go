@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -115,7 +117,7 @@ func (c *cluster) serve(w http.ResponseWriter, r *http.Request) bool {
 	return false
 }
 
-// write a new object, or a server-side apply.
+// write a new object, annotations, or a server-side apply.
 func (c *cluster) write(r *http.Request) (*unstructured.Unstructured, error) {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
@@ -126,6 +128,13 @@ func (c *cluster) write(r *http.Request) (*unstructured.Unstructured, error) {
 		return nil, fmt.Errorf("cannot read the request: %w", err)
 	}
 	options := store.Options{Actor: simulator.ActorUser, Manager: r.URL.Query().Get("fieldManager")}
+	if r.Header.Get("Content-Type") == string(types.MergePatchType) {
+		live := c.Store().ByUID(object.GetUID())
+		for key, value := range object.GetAnnotations() {
+			err = errors.Join(err, c.Annotate(live.GroupVersionKind(), live.GetNamespace(), live.GetName(), key, value))
+		}
+		return c.Store().ByUID(object.GetUID()), err
+	}
 	if r.Method == http.MethodPatch {
 		return c.Store().Apply(object, options)
 	}

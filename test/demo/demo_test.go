@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -48,6 +49,12 @@ func TestDemo(t *testing.T) {
 	} {
 		if got := shown.of(command); !strings.Contains(got, want) {
 			t.Errorf("want %q from %s, got:\n%s", want, command, got)
+		}
+	}
+	afterLoss := strings.Join((*shown)[slices.Index(*shown, shown.of("chroma restore latest --into")):], "")
+	for _, want := range []string{"steps, and has 3000 records", "2 collections, 3,000 records", "Backed up until"} {
+		if !strings.Contains(afterLoss, want) {
+			t.Errorf("want %q after the lost disk, got:\n%s", want, afterLoss)
 		}
 	}
 	chosen := shown.of("chroma explain demo")

@@ -41,9 +41,11 @@ type pod struct {
 	program server.Program
 	restic  built
 	running *server.Server
-	// backups is the agent's address for backups.
-	backups string
-	watch   *exec.Cmd
+	// address of the agent for the plugin, and for backups.
+	address, backups string
+	// continuous is a flag of the agent.
+	continuous bool
+	watch      *exec.Cmd
 }
 
 // newPod downloads the server and builds the agent.
@@ -71,9 +73,9 @@ func (p *pod) start(ctx context.Context) (err error) {
 		return err
 	}
 	address := "127.0.0.1:" + strconv.Itoa(port)
-	p.backups = "127.0.0.2:" + strconv.Itoa(port)
+	p.address, p.backups = address, "127.0.0.2:"+strconv.Itoa(port)
 	p.watch = command(ctx, p.agent(), objects.Watch, "--folder="+p.volume(), "--address="+address, "--backups="+p.backups, "--server="+p.running.URL,
-		"--password="+p.password())
+		"--password="+p.password(), "--continuous="+strconv.FormatBool(p.continuous))
 	if err := p.watch.Start(); err != nil {
 		return fmt.Errorf("cannot start the agent: %w", err)
 	}
@@ -153,9 +155,7 @@ func (p *pod) run(ctx context.Context, arguments []string, folder, instead strin
 	} else {
 		local = append(local, "--restic="+p.restic.path)
 	}
-	c := command(ctx, p.agent(), append(local[1:], local[0])...)
-	c.Env = append(os.Environ(), "RESTIC_REPOSITORY="+filepath.Join(p.folder, "repository"), "RESTIC_PASSWORD="+repositoryPassword)
-	if err := c.Run(); err != nil {
+	if err := p.withRepository(ctx, append(local[1:], local[0])).Run(); err != nil {
 		return 1, err.Error()
 	}
 	message, err := os.ReadFile(p.termination())
@@ -177,10 +177,10 @@ func (p *pod) forward(path, to string) error {
 	return nil
 }
 
-// write records to the server.
-func (p *pod) write(ctx context.Context) error {
+// write records to a new collection.
+func (p *pod) write(ctx context.Context, name string) error {
 	chroma := client.New(p.running.URL)
-	collection, err := chroma.CreateCollection(ctx, client.Collection{Name: "documents"})
+	collection, err := chroma.CreateCollection(ctx, client.Collection{Name: name})
 	if err != nil {
 		return err
 	}

@@ -36,6 +36,7 @@ func steps() []step {
 		{"A downgrade is refused", downgrade},
 		{"The power fails, and the index is repaired", powerFailure},
 		{"A job deletes half of the records, and one command brings them back", restore},
+		{"The disk is lost, and a new one has the last writes", lostDisk},
 	}
 }
 
@@ -78,6 +79,17 @@ spec:
   storage: {size: 10Gi}
   backup: {schedule: "0 3 * * *", repositorySecret: {name: demo-backup}}
 `
+
+const withContinuous = `apiVersion: chroma.chromadotnet.org/v1alpha1
+kind: Chroma
+metadata: {name: demo, namespace: default}
+spec:
+  image: docker.io/chromadb/chroma:1.5.9
+  storage: {size: 10Gi}
+  backup: {schedule: "0 3 * * *", repositorySecret: {name: demo-backup}, continuous: {interval: 2s}}
+`
+
+const secret = `{apiVersion: v1, kind: Secret, metadata: {name: demo-backup, namespace: default}}`
 
 func start(ctx context.Context, d *demo) error {
 	d.command("cat chroma.yaml", manifest)
@@ -125,7 +137,7 @@ func powerFailure(ctx context.Context, d *demo) error {
 
 // survive a power failure.
 func (p *pod) survive(ctx context.Context, d *demo) error {
-	if err := errors.Join(p.restart(ctx), p.write(ctx)); err != nil {
+	if err := errors.Join(p.restart(ctx), p.write(ctx, "documents")); err != nil {
 		return err
 	}
 	d.say("This step runs a real Chroma server with 2,000 records. The demo kills the server, and empties the files that Chroma never\n" +
@@ -155,16 +167,22 @@ func restore(ctx context.Context, d *demo) error {
 		return demo.restic.err
 	}
 	d.say("The file now has the new version, and names a Secret with the address of a restic repository.")
-	d.command("cat chroma.yaml", withBackup)
-	demo.lock.Lock()
-	old := demo.live().GetUID()
-	demo.lock.Unlock()
+	_, err := d.cluster.apply(secret)
 	// The agent in the new Pod gets the password of the repository.
-	if err := errors.Join(demo.stop(), d.apply(withBackup), demo.follow(ctx, old)); err != nil {
+	if err := errors.Join(err, demo.createRepository(ctx), demo.replace(ctx, d, withBackup)); err != nil {
 		return err
 	}
 	d.runJob = func(job *unstructured.Unstructured) { demo.backUp(ctx, job) }
 	return demo.undoDeletion(ctx, d)
+}
+
+// replace the Pod with a manifest that needs a new one.
+func (p *pod) replace(ctx context.Context, d *demo, text string) error {
+	d.command("cat chroma.yaml", text)
+	p.lock.Lock()
+	old := p.live().GetUID()
+	p.lock.Unlock()
+	return errors.Join(p.stop(), d.apply(text), p.follow(ctx, old))
 }
 
 // undoDeletion with the command that history prints.
@@ -187,6 +205,40 @@ func (p *pod) undoDeletion(ctx context.Context, d *demo) error {
 	d.running = append(d.running, &restored)
 	d.kubectl(ctx, "chroma status demo-restored")
 	return nil
+}
+
+func lostDisk(ctx context.Context, d *demo) error {
+	if len(d.running) == 0 {
+		d.say("Skipped: this step also needs a real Chroma server.")
+		return nil
+	}
+	demo := d.running[0]
+	demo.continuous = true
+	d.say("The file now asks for a continuous backup.")
+	if err := demo.replace(ctx, d, withContinuous); err != nil {
+		return err
+	}
+	stop, err := demo.ship(ctx)
+	if err != nil {
+		return err
+	}
+	d.say("Chroma demo has 1,000 records. After its full backup, a client adds 2,000 more.\n" +
+		"Seconds later, the demo deletes the volume with all its files.")
+	err = errors.Join(demo.awaitSaved(ctx), demo.write(ctx, "news"), demo.awaitSaved(ctx), demo.loseDisk(ctx))
+	if stop(); err != nil {
+		return err
+	}
+	d.kubectl(ctx, "chroma restore latest --into demo --yes")
+	if err := demo.follow(ctx, ""); err != nil {
+		return err
+	}
+	if stop, err = demo.ship(ctx); err != nil {
+		return err
+	}
+	defer stop()
+	err = demo.awaitSaved(ctx)
+	d.kubectl(ctx, "chroma status demo")
+	return err
 }
 
 // apply a manifest.
