@@ -84,7 +84,7 @@ test-race: $(RESTIC) $(VERSITYGW) ## Run the tests under the race detector, exce
 
 # The compiler runs for a moment only: with garbage collection from 500 MiB on, it needs a seventh less CPU time.
 .PHONY: demo
-demo: ## Show an upgrade, a refused downgrade, a power failure and an undone deletion. You need no cluster.
+demo: ## Show an upgrade, a refused downgrade, a power failure, an undone deletion and a lost disk. You need no cluster.
 	@[ -e $(BIN)/demo ] || echo 'The first build takes one to two minutes.'
 	@GOGC=off GOMEMLIMIT=500MiB go build -ldflags='-s -w' -o $(BIN)/demo ./test/demo && $(BIN)/demo
 
@@ -248,9 +248,10 @@ trial-power: ## Cut the power of Chroma or VecturaDB on Linux as root: FAILURES=
 	  $(if $(POWER_SEED),-seed $(POWER_SEED))
 
 .PHONY: histories
-histories: ## Test repairs, compactions, erasures and restores on random data: HISTORIES=500 VECTURADB_HISTORIES=100 HISTORY_SEED=1.
+histories: $(RESTIC) $(VERSITYGW) ## Test repairs, erasures and restores on random data: HISTORIES=500 VECTURADB_HISTORIES=100 LOST_VOLUMES=200 HISTORY_SEED=1.
 	HISTORIES=$(or $(HISTORIES),500) VECTURADB_HISTORIES=$(or $(VECTURADB_HISTORIES),100) \
-		$(TEST) -count=1 -timeout 180m -run 'TestHistories|TestTimelines' ./test/history
+		LOST_VOLUMES=$(or $(LOST_VOLUMES),200) \
+		$(TEST) -count=1 -timeout 180m -run 'TestHistories|TestTimelines|TestLostVolumes' ./test/history
 
 OLD_CHROMAS := $(foreach version,0.4.24 0.5.23 0.6.3 1.0.21,$(CACHE)/old/$(version)/bin/chroma)
 

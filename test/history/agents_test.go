@@ -108,10 +108,15 @@ var earlierAgents = sync.OnceValue(func() map[string]func() (string, error) {
 })
 
 func buildAgent(release string) (string, error) {
-	source, program := filepath.Join(scratch, release), filepath.Join(scratch, release+"-agent")
+	source := filepath.Join(scratch, release)
 	if err := releases.Unpack(context.Background(), release, source); err != nil {
 		return "", err
 	}
+	return compileAgent(source, release)
+}
+
+func compileAgent(source, name string) (string, error) {
+	program := filepath.Join(scratch, name+"-agent")
 	command := exec.CommandContext(context.Background(), "go", "build", "-C", source, "-buildvcs=false", "-ldflags=-s -w", "-o", program, "./agent")
 	if output, err := command.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("%w: %s", err, output)

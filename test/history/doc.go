@@ -6,6 +6,8 @@
 //
 // A timeline adds compactions, erasures and restores to earlier times. A journal of the clients' requests says what the server must return.
 //
+// A disaster loses the volumes of a Chroma with a continuous backup. It runs the agent and restic as programs.
+//
 // The tests with VecturaDB add sparse vectors, forks and changes of the product in both directions.
 //
 // Chroma 0.4 to 0.6 wrote the folders in testdata. Their file vectors.json has the vectors that the clients wrote last. Chroma 0.x has lost

@@ -7,7 +7,9 @@ import (
 	"math"
 	"math/rand/v2"
 	"net/http"
+	"net/netip"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -67,6 +69,13 @@ func (s *served) stop() {
 		must(s.t, s.running.Kill())
 		s.running = nil
 	}
+}
+
+// restart a killed server on its port, as the kubelet restarts a container.
+func (s *served) restart() {
+	address, err := netip.ParseAddrPort(strings.TrimPrefix(s.running.URL, "http://"))
+	must(s.t, err)
+	s.running, s.spaces = server.Start(s.t, s.program, server.Options{Volume: s.folder, Port: int(address.Port())}), nil
 }
 
 // answered says whether a request succeeded.
