@@ -46,7 +46,8 @@ func (a agent) run(ctx context.Context, environment []string, arguments ...strin
 
 // prepare a volume for a version of the server. A refusal has a status and an error.
 func (a agent) prepare(ctx context.Context, volume, version string) (status v1alpha1.VolumeStatus, err error) {
-	message, err := a.run(ctx, nil, "prepare", "--folder="+volume, "--pvc=pvc-uid", "--version="+productOf(version)+"="+version)
+	message, err := a.run(ctx, nil, "prepare", "--folder="+volume, "--pvc=pvc-uid",
+		"--version="+productOf(version)+"="+version)
 	err = cmp.Or(err, json.Unmarshal(message, &status))
 	return status, err
 }

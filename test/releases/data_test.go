@@ -152,6 +152,9 @@ func TestBackupsRestoreWhole(t *testing.T) {
 			wantRestored(t, now, stored.repository(), then.Version, backup.Contents, "--of=apps/"+backup.Name, "--snapshot="+snapshot)
 		}
 		for name, want := range then.Listed {
+			for i := range want { // Earlier releases stored the UID, but did not list it.
+				want[i].OwnerUID = name + "-uid"
+			}
 			got, err := now.snapshots(t.Context(), stored.repository(), "apps/"+name)
 			must(t, err)
 			if diff := cmp.Diff(want, got); diff != "" {
