@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -33,6 +34,9 @@ type Backup struct {
 
 	// RetryTimeout is how long the server can be down, for example during an upgrade.
 	RetryTimeout time.Duration `default:"5m" help:"How long to wait for the agent." name:"patience"`
+
+	// unscheduled says that a continuous backup has started it.
+	unscheduled bool
 }
 
 // Run writes what the snapshot has, or why there is none.
@@ -47,6 +51,7 @@ func (b Backup) run(ctx context.Context, out io.Writer) (*v1alpha1.BackupStatus,
 		return nil, err
 	}
 	snapshot.image, snapshot.product, snapshot.confirmLoss = b.Image, b.Product, b.ConfirmLoss
+	snapshot.unscheduled = b.unscheduled
 	began, err := b.fetch(ctx, snapshot.folder)
 	var status *v1alpha1.BackupStatus
 	switch {
@@ -124,7 +129,7 @@ func (b Backup) fetch(ctx context.Context, folder string) (began time.Time, err 
 
 // try to fetch a copy, and say whether another try can help.
 func (b Backup) try(ctx context.Context, folder string) (again bool, err error) {
-	response, err := b.request(ctx, http.MethodGet, report.PathExport)
+	response, err := b.request(ctx, http.MethodGet, report.PathExport+"?unscheduled="+strconv.FormatBool(b.unscheduled))
 	if err != nil {
 		return true, err
 	}
@@ -161,6 +166,9 @@ func (b Backup) post(ctx context.Context, path string, value any) (io.ReadCloser
 	}
 	if response.StatusCode != http.StatusOK {
 		defer response.Body.Close()
+		if response.StatusCode == http.StatusUnauthorized {
+			return nil, errors.New("the Secret has no " + backup.PasswordVariable + ", or the server has yet to get it")
+		}
 		return nil, fmt.Errorf("the agent of the server refuses: %s", textOf(response))
 	}
 	return response.Body, nil

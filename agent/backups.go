@@ -73,6 +73,9 @@ func (w Watch) forBackups() (http.Handler, *tls.Config, error) {
 
 // backedUp remembers a successful backup for the metrics.
 func (w Watch) backedUp(response http.ResponseWriter, request *http.Request) {
+	if w.steps != nil {
+		w.steps.exports.Succeed()
+	}
 	if began, err := time.Parse(time.RFC3339, request.FormValue("began")); err != nil {
 		http.Error(response, err.Error(), http.StatusBadRequest)
 	} else if err := w.locked(func() error { return volume.BackedUp(w.Folder, began) }); err != nil {
@@ -85,6 +88,14 @@ func (w Watch) export(response http.ResponseWriter, request *http.Request) {
 	if volume.HasUnknownFormat(request.Context(), w.Folder) {
 		http.Error(response, errUnknownFormat.Error(), http.StatusNotImplemented)
 		return
+	}
+	if w.steps != nil && request.FormValue("unscheduled") == "true" {
+		began := time.Now()
+		if !w.steps.exports.Allows(began) {
+			http.Error(response, "its last copies gave no backup, so the next one waits", http.StatusConflict)
+			return
+		}
+		defer func() { w.steps.exports.Count(began, time.Now()) }()
 	}
 	// Each page is garbage at once. With the agent's small heap, the garbage collector would take more time than the copy.
 	ballast := make([]byte, 8<<20)

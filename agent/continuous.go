@@ -45,7 +45,7 @@ func (c Continuous) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	full := Backup{Repository: c.Repository, Backup: c.Backup, RetryTimeout: time.Minute}
+	full := Backup{Repository: c.Repository, Backup: c.Backup, RetryTimeout: time.Minute, unscheduled: true}
 	full.Folder, full.Keep = filepath.Join(c.Folder, "full"), nil
 	_ = os.RemoveAll(full.Folder) // A killed container leaves its copy.
 	health := c.health(interval, log)

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"os"
 	"os/exec"
@@ -21,6 +22,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -127,7 +129,7 @@ func (s *shipping) wantRestored(want map[string]any, flags ...string) (message s
 	s.Helper()
 	folder := s.TempDir()
 	message, succeeded := run(s, s.secret, append([]string{"restore", "--folder=" + folder, "--of=demo"}, flags...)...)
-	if !succeeded || strings.Contains(message, "the steps give") {
+	if !succeeded || strings.Contains(message, "but the server had") {
 		s.Fatal(message)
 	}
 	if status, _ := prepare(s, folder, s.version); !report.Protected(status.State) {
@@ -246,6 +248,19 @@ func TestStepsAfterEvents(t *testing.T) {
 			s.upsert("instead", 20, 30)
 			s.ship()
 		}},
+		"volume from before a collection": {want: "FSFS", event: func(s *shipping) {
+			snapshot := s.TempDir()
+			restart(s, func() { must(s, os.CopyFS(snapshot, os.DirFS(s.folder))) })
+			undone, err := s.chroma.CreateCollection(s.Context(), client.Collection{Name: "undone"})
+			must(s, err, s.chroma.Add(s.Context(), undone.ID, documents("undone", 0, 10)))
+			s.awaitSaved()
+			restart(s, func() { s.folder = snapshot })
+		}},
+		"deleted collection with large metadata": {want: "FS", event: func(s *shipping) {
+			large := client.Collection{Name: "large", Metadata: map[string]any{"text": strings.Repeat("x", 5<<20)}}
+			_, err := s.chroma.CreateCollection(s.Context(), large)
+			must(s, err, s.chroma.DeleteCollection(s.Context(), "large"))
+		}},
 		"record beyond the memory": {want: "FFS", event: func(s *shipping) {
 			endSecond()
 			large := client.Records{IDs: []string{"1"}, Metadatas: []map[string]any{{"text": strings.Repeat("x", 5<<20)}}}
@@ -332,6 +347,28 @@ func TestLostStepFailsRestore(t *testing.T) {
 	s.wantRestored(want, "--snapshot="+advice[1], "--at="+advice[2])
 	s.ship()
 	s.wantPresent()
+}
+
+func TestRestoreNamesWhatStepsLack(t *testing.T) {
+	skip.Slow(t)
+	s := startShipping(t, version)
+	s.upsert("new", 500, 100)
+	s.awaitSaved()
+	want := contentsOf(t, s.chroma)
+	endSecond()
+	s.awaitSaved()
+	must(t, s.chroma.DeleteCollection(t.Context(), "documents"))
+	s.awaitSaved()
+	s.kill()
+	_, at, _ := strings.Cut(s.wantRestored(map[string]any{}), "had 600 records until about ")
+	s.wantRestored(want, fmt.Sprintf("--at=%.20s", at))
+	wantEnd(t, s.secret, []string{"restore", "--folder=" + t.TempDir(), "--of=demo", "--at=" + coverage.Text(time.Now())},
+		1, s.wantBackups("FS")[1].Snapshot[:8]+" without a time")
+	unreadable := filepath.Join(s.store.folder, "buckets", "backups", "demo", "snapshots", strings.Repeat("a", 64))
+	must(t, os.WriteFile(unreadable, make([]byte, 100), 0o600))
+	if got := s.wantBackups("FS")[0].RepositoryDamage; !strings.Contains(got, "may be the latest") {
+		t.Errorf("want the list to name the unreadable snapshot, got %q", got)
+	}
 }
 
 func TestTwoClustersKeepTheirSteps(t *testing.T) {

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -56,7 +58,11 @@ func (s Snapshots) Run(ctx context.Context, out io.Writer) error {
 	// A user waits for the list, and no work is lost if it fails.
 	const connectTimeout = 7 * time.Second
 	restic := backup.Restic{Program: s.Restic, Scratch: os.TempDir(), ConnectBy: time.Now().Add(connectTimeout)}
-	all, err := restic.Snapshots(ctx)
+	all, err := restic.AllSnapshots(ctx)
+	damage := ""
+	if err != nil && slices.ContainsFunc(all, func(one backup.Snapshot) bool { return one.Of() == s.Of }) {
+		damage, err = err.Error(), nil // The user needs the other IDs.
+	}
 	list := []v1alpha1.BackupStatus{}
 	last := backup.Last(all, s.Of)
 	for _, one := range all {
@@ -64,14 +70,15 @@ func (s Snapshots) Run(ctx context.Context, out io.Writer) error {
 			continue
 		}
 		status := statusOf(one.ID, one.Summary.Size, one.Contents())
-		status.Time, status.OwnerUID = metav1.NewTime(one.Time), one.UID()
+		status.Time, status.OwnerUID, status.RepositoryDamage = metav1.NewTime(one.Time), one.UID(), damage
 		switch {
 		case one.Steps == nil:
 		case one.Steps.Full == nil:
 			status.Continues, status.Message = one.Steps.FullID, "The repository has lost the full backup of these steps."
 		default:
 			status.Continues = one.Steps.Full.ID
-			_, status.Message = backup.LossesAt(all, one).Warning(one)
+			_, loss := backup.LossesAt(all, one).Warning(one)
+			status.Message = strings.TrimSpace(loss + backup.PeakNote(one))
 		}
 		if one.ID == last.ID {
 			status.Loss, status.Message = backup.LossesAt(all, one).Warning(one)

@@ -59,6 +59,8 @@ type snapshot struct {
 	image, product string
 	// confirmLoss is the ID of the backup before a loss that the user accepts.
 	confirmLoss string
+	// unscheduled says that a continuous backup has started it.
+	unscheduled bool
 }
 
 // newSnapshot creates its folders below a temporary one.
@@ -154,6 +156,8 @@ func (s snapshot) save(ctx context.Context, began time.Time, fill func(ctx conte
 // the next backup finds them.
 func (s snapshot) store(ctx context.Context, contents backup.Contents, size int64) (v1alpha1.BackupStatus, error) {
 	all, undeleted := s.restic.Snapshots(ctx)
+	before, _ := backup.NewestOfLineage(all, s.source, contents.Lineage)
+	contents.Interim = s.unscheduled && before.ID != ""
 	draft := backup.Draft(s.source, contents, time.Now())
 	losses, confirmed := backup.LossesAt(all, draft).Confirm(s.confirmLoss)
 	if undeleted == nil {

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
-	"runtime"
 	"sync/atomic"
 	"time"
 
@@ -19,15 +18,13 @@ import (
 // steps is the part of a continuous backup that runs beside the server.
 type steps struct {
 	source  continuous.Source
+	exports continuous.Exports
 	started time.Time
 	// told is the last progress. It is not worth a write to the volume.
 	told atomic.Pointer[report.Continuous]
 }
 
 func (s *steps) answer(response http.ResponseWriter, request *http.Request) {
-	// Each entry is garbage at once, as each page of an export is.
-	ballast := make([]byte, 8<<20)
-	defer runtime.KeepAlive(ballast)
 	buffer := bufio.NewWriterSize(&sender{to: response}, 1<<16)
 	if s.source.Answer(request.Context(), request.Body, buffer) == nil {
 		_ = buffer.Flush() // The client sees that the checksum is missing.
@@ -40,7 +37,7 @@ func (s *steps) hear(response http.ResponseWriter, request *http.Request) {
 		http.Error(response, err.Error(), http.StatusBadRequest)
 		return
 	}
-	if last := s.told.Load(); last != nil && told.Until.IsZero() { // A new Pod has yet to read the repository.
+	if last := s.told.Load(); last != nil && told.Until.IsZero() && !told.Lost { // A new Pod has yet to read the repository.
 		told.Until = last.Until
 	}
 	s.told.Store(told)

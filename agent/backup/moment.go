@@ -88,6 +88,9 @@ type sorted struct {
 func sortOut(found []Snapshot, at time.Time, examined Examined) sorted {
 	s, tooLate := sorted{gap: coverage.Gap{At: at}}, map[string]int{}
 	for _, one := range found {
+		if one.Steps != nil {
+			s.gap = s.gap.WithSteps(one.ID, one.Time)
+		}
 		switch span, known := examined.span(one); {
 		case known && !span.Empty() && span.Covers(at):
 			s.candidates, s.covering = append(s.candidates, one), append(s.covering, one)

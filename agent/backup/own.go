@@ -81,7 +81,7 @@ func lacksBucket(err error) bool {
 }
 
 // AllSnapshots fails unless restic reads each snapshot. restic itself leaves out those that it cannot read, and still
-// succeeds. That includes those that a continuous backup has just replaced.
+// succeeds. That includes those that a continuous backup has just replaced. That error comes with the others.
 func (r Restic) AllSnapshots(ctx context.Context) ([]Snapshot, error) {
 	ctx, cancel := context.WithTimeout(ctx, longestSearch)
 	defer cancel()
@@ -100,7 +100,7 @@ func (r Restic) AllSnapshots(ctx context.Context) ([]Snapshot, error) {
 		}
 		for _, id := range sets.List(missing) {
 			if unread[id] {
-				return nil, fmt.Errorf("restic cannot read the file snapshots/%s of the repository, which may be the latest "+
+				return all, fmt.Errorf("restic cannot read the file snapshots/%s of the repository, which may be the latest "+
 					"backup. Bring that file back, move it out of the repository, or restore another backup by its ID", id)
 			}
 			unread[id] = true

@@ -148,6 +148,9 @@ func (r Restic) SnapshotsOrCreate(ctx context.Context, of Source) ([]Snapshot, e
 			return r.Snapshots(ctx)
 		}
 	}
+	if failed(err, exitPassword) {
+		err = fmt.Errorf("%w: correct %s in the Secret", err, PasswordVariable)
+	}
 	return all, err
 }
 

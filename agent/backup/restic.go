@@ -79,6 +79,9 @@ func (r Restic) stream(ctx context.Context, folder string, output io.Writer, arg
 	err = command.Run()
 	if ended := (*exec.ExitError)(nil); errors.As(err, &ended) {
 		text := cmp.Or(problems.hopeless, message(problems.all))
+		if errors.Is(ctx.Err(), context.DeadlineExceeded) && (text == "" || strings.Contains(text, "context canceled")) {
+			text = "the store did not answer in time"
+		}
 		return &Failure{
 			Command: arguments[0], Code: ended.ExitCode(), Message: withoutCredentials(text, os.Environ()),
 			noBucket: strings.Contains(withoutAddresses(text), "bucket does not exist"),

@@ -22,6 +22,10 @@ func (r Restic) Forget(
 	if len(keep) == 0 || has.Records == 0 { // If the data was lost, only the old backups have it.
 		return nil
 	}
+	keep = maps.Clone(keep)
+	if keep["last"] > 0 && !saved.incomplete() {
+		keep["last"] += interimAmongLast(earlier, of, keep["last"]-1)
+	}
 	policy := []string{"--group-by=", "--tag=" + of.seriesFor(has).tag}
 	for _, period := range slices.Sorted(maps.Keys(keep)) {
 		policy = append(policy, "--keep-"+period+"="+strconv.Itoa(keep[period]))
@@ -30,10 +34,24 @@ func (r Restic) Forget(
 	if err == nil {
 		err = r.forget(ctx, unneeded(of, earlier, saved, expired, losses), "--retry-lock=5m")
 	}
-	if IsLocked(err) {
+	if IsLocked(err) && has.Lineage == "" { // With steps, the next backup can meet a lock too.
 		return nil
 	}
 	return err
+}
+
+// interimAmongLast counts the interim backups that would take the places of some others.
+func interimAmongLast(all []Snapshot, of Source, others int) (count int) {
+	for _, s := range slices.Backward(all) {
+		switch {
+		case others == 0, !s.counted(), s.UID() != of.UID:
+		case s.Contents().Interim:
+			count++
+		default:
+			others--
+		}
+	}
+	return count
 }
 
 // unneeded returns the IDs of the expired snapshots that nothing else keeps, and of their steps. Until a continuous
@@ -44,12 +62,7 @@ func unneeded(of Source, earlier []Snapshot, saved Snapshot, expired []Snapshot,
 		if losses.keeps(full) || full.ID == current.ID || hasStepsAfter(earlier, full, saved.Time) {
 			continue
 		}
-		for _, s := range earlier {
-			if s.hasSteps() && s.value(tagContinues) == full.firstID() {
-				ids = append(ids, s.ID)
-			}
-		}
-		ids = append(ids, full.ID)
+		ids = append(append(ids, snapshotsOfSteps(earlier, full.firstID())...), full.ID)
 	}
 	return ids
 }

@@ -61,6 +61,7 @@ const (
 	tagSet         = "collection-set"
 	tagCopied      = "copied"
 	tagLineage     = "lineage"
+	tagInterim     = "interim"
 	// tagIncompleteUID takes the place of tagUID.
 	tagIncompleteUID = "incomplete-uid"
 	// tagIncomplete appears once for each incomplete collection.
@@ -89,6 +90,8 @@ type Contents struct {
 	Copied time.Time
 	// Lineage of the volume. Empty: no steps can follow the snapshot.
 	Lineage string
+	// Interim says that a continuous backup has made it in the place of steps. Like those, it stays until it is replaced.
+	Interim bool
 	// Set is the same for snapshots with the same collections. Empty: the snapshot has no list of them.
 	Set string
 	// Agents of Vald with the numbers of their vectors.
@@ -138,6 +141,9 @@ func (c Contents) tags() []string {
 	if c.Lineage != "" {
 		tags = append(tags, tagLineage+"="+c.Lineage)
 	}
+	if c.Interim {
+		tags = append(tags, tagInterim)
+	}
 	if c.Set != "" {
 		tags = append(tags, tagSet+"="+c.Set)
 	}
@@ -176,8 +182,10 @@ func (s Snapshot) Of() string { return strings.TrimSuffix(s.Host, incompleteHost
 
 func (s Snapshot) incomplete() bool { return s.Of() != s.Host }
 
-// empty is false for a snapshot without a count.
-func (s Snapshot) empty() bool { return slices.Contains(s.Tags, tagRecords+"=0") }
+// empty is false for a snapshot without a count. Steps cannot come from a new volume, so their deletions count.
+func (s Snapshot) empty() bool {
+	return slices.Contains(s.Tags, tagRecords+"=0") && (s.Steps == nil || s.Steps.Full == nil || s.Steps.Full.empty())
+}
 
 // UID of the Chroma. Empty: a user made it with restic.
 func (s Snapshot) UID() string {
@@ -206,7 +214,7 @@ func (s Snapshot) Contents() Contents {
 	to, _ := time.Parse(time.RFC3339, values[tagCoversTo])
 	copied, _ := time.Parse(time.RFC3339, values[tagCopied])
 	return Contents{
-		Copied: copied, Lineage: values[tagLineage],
+		Copied: copied, Lineage: values[tagLineage], Interim: slices.Contains(s.Tags, tagInterim),
 		Image: values[tagImage], Product: values[tagProduct], Format: values[tagFormat], Collections: collections, Records: records,
 		Incomplete: incomplete, History: log.Span{From: from, To: to}, Set: values[tagSet],
 		Agents: parseAgents(s.values(tagAgent)), Losses: s.values(tagLoss),
@@ -272,7 +280,7 @@ func Choose(all []Snapshot, choice Choice) (Snapshot, error) {
 	}
 	chosen, err := latest(found)
 	if err == nil {
-		chosen.Note = skippedNote(all, chosen) + LossNote(all, chosen)
+		chosen.Note = skippedNote(all, chosen) + PeakNote(chosen) + LossNote(all, chosen)
 	}
 	return chosen, err
 }
@@ -317,6 +325,9 @@ func latest(found []Snapshot) (Snapshot, error) {
 	slices.SortStableFunc(found, byTime)
 	last := found[len(found)-1]
 	first := slices.IndexFunc(found, func(s Snapshot) bool { return s.UID() == last.UID() })
+	if steps := found[first].Steps; steps != nil && steps.Full != nil { // They can have begun with an empty backup.
+		first = slices.IndexFunc(found, func(s Snapshot) bool { return !s.Time.Before(steps.Full.Time) })
+	}
 	for _, other := range slices.Backward(found[first:]) {
 		if other.UID() != last.UID() {
 			return Snapshot{}, fmt.Errorf("%w: several Chromas with the name %s use this repository, so name the ID of a "+

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/internal/coverage"
 )
 
 // stepsHost ends the host of the snapshots with steps. Like incomplete ones, they are no choice for older agents.
@@ -24,6 +26,7 @@ const (
 	tagStepsFormat = "steps-format"
 	tagSteps       = "steps"
 	tagContinues   = "continues"
+	tagPeak        = "peak"
 )
 
 func (s Source) steps() series {
@@ -38,6 +41,13 @@ type Steps struct {
 	// Snapshot is restic's ID of the newest snapshot, which has all steps.
 	Snapshot string
 	Count    int
+	Peak     Peak
+}
+
+// A Peak is the most records that some steps had, and when the server last had them.
+type Peak struct {
+	Records int
+	Until   time.Time
 }
 
 // The LastStep of a snapshot, with the state of the server after it.
@@ -45,6 +55,7 @@ type LastStep struct {
 	Format, Number       int
 	Time                 time.Time
 	Collections, Records int
+	Peak                 Peak
 }
 
 // StepFiles are the files or folders with all steps since a full backup.
@@ -70,6 +81,7 @@ func (l LastStep) tags(full Snapshot) []string {
 		tagStepsFormat + "=" + strconv.Itoa(l.Format), tagSteps + "=" + strconv.Itoa(l.Number),
 		tagContinues + "=" + full.firstID(), tagCopied + "=" + l.Time.UTC().Format(time.RFC3339Nano),
 		tagCollections + "=" + strconv.Itoa(l.Collections), tagRecords + "=" + strconv.Itoa(l.Records),
+		tagPeak + "=" + strconv.Itoa(l.Peak.Records) + "/" + coverage.Text(l.Peak.Until),
 	}
 }
 
@@ -84,10 +96,13 @@ func IsUndeleted(err error) bool {
 
 // unlockAfter removes the locks of dead programs, if a lock has caused an error.
 func (r Restic) unlockAfter(ctx context.Context, err error) error {
-	if IsLocked(err) {
-		_, _ = r.run(ctx, r.Scratch, "unlock") // The next try shows whether it has helped.
+	if !IsLocked(err) {
+		return err
 	}
-	return err
+	if _, failed := r.run(ctx, r.Scratch, "unlock"); failed != nil {
+		return failed
+	}
+	return fmt.Errorf("%w. The lock of a lost Pod ends after 30 minutes, or with: restic unlock --remove-all", err)
 }
 
 func (s Snapshot) value(of string) string { return strings.Join(s.values(of), ",") }
@@ -115,6 +130,9 @@ func withSteps(stored []Snapshot) []Snapshot {
 		last, full := newest[id], Snapshot{}
 		steps := &Steps{FullID: id, Snapshot: last.ID}
 		steps.Count, _ = strconv.Atoi(last.value(tagSteps))
+		records, until, _ := strings.Cut(last.value(tagPeak), "/")
+		steps.Peak.Records, _ = strconv.Atoi(records)
+		steps.Peak.Until, _ = time.Parse(time.RFC3339, until)
 		if i := slices.IndexFunc(stored, func(s Snapshot) bool { return s.firstID() == id }); i >= 0 {
 			full, steps.Full = stored[i], &stored[i]
 		}
@@ -155,57 +173,10 @@ func NewestOfLineage(all []Snapshot, of Source, lineage string) (full, newest Sn
 	return full, newest
 }
 
-// replacedSteps returns the IDs of an object's snapshots with steps that a newer one has too, and of those that no
-// restore needs any more.
-func replacedSteps(all []Snapshot, of Source) (repeated, obsolete []string) {
-	for _, one := range all {
-		if one.Steps == nil || one.UID() != of.UID {
-			continue
-		}
-		isObsolete := slices.ContainsFunc(all, func(later Snapshot) bool { return replaces(all, later, one) })
-		for _, s := range all {
-			switch {
-			case !s.hasSteps() || s.value(tagContinues) != one.Steps.FullID || s.value(tagStepsUID) != of.UID:
-			case isObsolete:
-				obsolete = append(obsolete, s.ID)
-			case s.ID != one.Steps.Snapshot:
-				repeated = append(repeated, s.ID)
-			}
-		}
-	}
-	return repeated, obsolete
-}
-
-// replaces says whether a later backup restores each second that some steps restore.
-func replaces(all []Snapshot, later, steps Snapshot) bool {
-	if later.Host != steps.Host || later.UID() != steps.UID() || !later.Time.After(steps.Time) {
-		return false
-	}
-	full, has := later.full(), later.Contents()
-	if full == nil || steps.Steps.Full == nil {
-		return full != nil
-	}
-	began := steps.Steps.Full.Time
-	return full.Time.After(began) && has.Lineage == steps.value(tagLineage) &&
-		!has.History.Empty() && !has.History.From.After(began) && !LossesAt(all, later).keeps(steps)
-}
-
 // full returns the full backup of any backup, or nil if it is lost.
 func (s Snapshot) full() *Snapshot {
 	if s.Steps != nil {
 		return s.Steps.Full
 	}
 	return &s
-}
-
-// ForgetSteps of an object that other backups replace, if a few are worth the lock on the whole repository. It rewrites
-// no data, so it is short.
-func (r Restic) ForgetSteps(ctx context.Context, of Source, few int) (deleted bool, _ error) {
-	all, err := r.Snapshots(ctx)
-	repeated, obsolete := replacedSteps(all, of)
-	if err != nil || len(obsolete) == 0 && len(repeated) < few {
-		return false, err
-	}
-	err = r.forget(ctx, slices.Concat(repeated, obsolete), "--max-repack-size=0")
-	return err == nil, r.unlockAfter(ctx, err)
 }

@@ -45,6 +45,10 @@ func TestBackupsWithSteps(t *testing.T) {
 		"covered in a copied repository": {[]Snapshot{copied, a3, b}, result{Latest: "b", Deleted: "a3"}},
 		"step during a full backup":      {[]Snapshot{a, a6, b}, result{Latest: "a6"}},
 		"moved on":                       {[]Snapshot{a, a6, b, stepAt("b7", 7, 900, b)}, result{Latest: "b7", Deleted: "a6"}},
+		"covered interim backup":         {[]Snapshot{interim(a), a3, b}, result{Latest: "b", Deleted: "a a3"}},
+		"interim with later steps":       {[]Snapshot{interim(a), a6, b}, result{Latest: "a6"}},
+		"current interim backup":         {[]Snapshot{interim(b), fullAt("c", 9, 0, 100, "u", "x")}, result{Latest: "c"}},
+		"all records deleted":            {[]Snapshot{b, stepAt("b7", 7, 0, b)}, result{Latest: "b7", Loss: "b"}},
 		"short history":                  {[]Snapshot{a, a3, fullAt("b", 5, 2, 100, "u", "x")}, result{Latest: "b"}},
 		"other volume":                   {[]Snapshot{a, a3, fullAt("b", 5, 0, 100, "u", "y")}, result{Latest: "b"}},
 		"loss after the steps":           {[]Snapshot{a, a3, fullAt("b", 5, 0, 1, "u", "x")}, result{Latest: "b", Loss: "a3"}},
@@ -56,7 +60,7 @@ func TestBackupsWithSteps(t *testing.T) {
 	} {
 		all := withSteps(test.stored)
 		latest, err := chooseOwn(all, Choice{Of: "apps/demo"})
-		repeated, obsolete := replacedSteps(all, demo("u"))
+		repeated, obsolete := replaced(all, demo("u"), "b")
 		got := result{Latest: name(latest), Deleted: strings.Join(slices.Concat(repeated, obsolete), " ")}
 		for _, loss := range LossesAt(all, latest) {
 			got.Loss += name(loss.Before)
@@ -64,7 +68,7 @@ func TestBackupsWithSteps(t *testing.T) {
 		if diff := cmp.Diff(test.want, got); diff != "" || err != nil {
 			t.Errorf("%s: %v, -want, +got:\n%s", title, err, diff)
 		}
-		if repeated, obsolete := replacedSteps(all, demo("v")); len(repeated)+len(obsolete) > 0 {
+		if repeated, obsolete := replaced(all, demo("v"), ""); len(repeated)+len(obsolete) > 0 {
 			t.Errorf("%s: another Chroma deletes %v and %v", title, repeated, obsolete)
 		}
 	}
@@ -86,6 +90,31 @@ func TestRetentionSparesNewestWrites(t *testing.T) {
 		saved := Draft(demo("u"), Contents{Records: 10, Lineage: test.lineage}, oclock(5))
 		if diff := cmp.Diff(test.want, unneeded(demo("u"), all, saved, []Snapshot{a, b}, LossesAt(all, saved))); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", title, diff)
+		}
+	}
+}
+
+func interim(s Snapshot) Snapshot {
+	s.Tags = append(slices.Clone(s.Tags), tagInterim)
+	return s
+}
+
+func TestInterimBackupsTakeNoPlace(t *testing.T) {
+	a := fullAt("a", 1, 0, 10, "u", "x")
+	for others, want := range []int{0, 2, 3, 3} {
+		if got := interimAmongLast([]Snapshot{a, interim(a), a, interim(a), interim(a)}, demo("u"), others); got != want {
+			t.Errorf("%d others: want %d, got %d", others, want, got)
+		}
+	}
+}
+
+func TestClustersThatBeganEmptyAreRivals(t *testing.T) {
+	a, b := fullAt("a", 1, 0, 0, "u", "x"), fullAt("b", 3, 0, 0, "v", "y")
+	for end, want := range map[int]bool{2: false, 4: true} {
+		all := withSteps([]Snapshot{a, b, stepAt("s", end, 1000, a), stepAt("t", 5, 7, b)})
+		_, err := chooseOwn(all, Choice{Of: "apps/demo"})
+		if warning := Rivalry(all, demo("v")); (err != nil) != want || (warning != nil) != want {
+			t.Errorf("the first one ends at %d: want errors: %t, got %v and %v", end, want, err, warning)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -83,4 +84,26 @@ func PredecessorNote(all []Snapshot, draft Snapshot) string {
 		return ""
 	}
 	return Loss{Before: last}.text(draft)
+}
+
+// PeakNote says that the steps of a backup have deleted most records, and begins with a space. Empty: they have not.
+func PeakNote(s Snapshot) string {
+	if s.Steps == nil || 2*s.Contents().Records >= s.Steps.Peak.Records {
+		return ""
+	}
+	return fmt.Sprintf(" Warning: the server had %d records until about %s. kubectl chroma restore --at brings them back.",
+		s.Steps.Peak.Records, coverage.Text(s.Steps.Peak.Until.Add(-time.Second)))
+}
+
+// Rivalry says that a new object would not get the data of this one, because another one has made backups meanwhile.
+func Rivalry(all []Snapshot, of Source) error {
+	named := slices.DeleteFunc(slices.Clone(all), func(s Snapshot) bool { return s.Host != of.complete().host })
+	first := slices.IndexFunc(named, func(s Snapshot) bool { return s.UID() == of.UID })
+	for i, other := range named {
+		if first >= 0 && i > first && other.UID() != of.UID && other.UID() != "" && !other.empty() {
+			return fmt.Errorf("another Chroma with this name has used the repository, so restoreOnCreate cannot tell them "+
+				"apart. If it was a trial: restic forget --unsafe-allow-remove-all --tag uid=%s --tag steps-uid=%[1]s", other.UID())
+		}
+	}
+	return nil
 }

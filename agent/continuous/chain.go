@@ -39,6 +39,8 @@ func openChain(ctx context.Context, restic backup.Restic, from backup.Snapshot, 
 	if from.Steps != nil {
 		c.full, c.snapshot = *from.Steps.Full, from.Steps.Snapshot
 	}
+	ctx, cancel := context.WithTimeout(ctx, timeFor(from.Summary.Size-c.full.Summary.Size))
+	defer cancel()
 	if err := restic.ReadState(ctx, c.full.ID, keyCursor, &c.cursor); err != nil {
 		return nil, fmt.Errorf("%w: %w", errUnusable, err)
 	}
@@ -63,7 +65,12 @@ func openChain(ctx context.Context, restic backup.Restic, from backup.Snapshot, 
 
 func (c *chain) advance(s *step) {
 	c.cursor.advance(s)
+	peak := c.last.Peak
+	if c.last.Records >= peak.Records {
+		peak = backup.Peak{Records: c.last.Records, Until: s.Unchanged}
+	}
 	c.last = backup.LastStep{
+		Peak:   peak,
 		Format: Version, Number: c.last.Number + 1, Time: s.Time, Collections: s.Collections, Records: s.Records,
 	}
 }
@@ -97,10 +104,14 @@ func (c *chain) isSaved() bool { return c.saved.Number == c.last.Number }
 // sizeLimit is where a new full backup pays off: a restore applies steps more slowly than it downloads a database.
 func (c *chain) sizeLimit() int64 { return max(c.full.Summary.Size/4, 128<<20) }
 
-// save the folder. restic would wait a quarter of an hour for a silent store, with long pauses.
-func (c *chain) save(ctx context.Context, restic backup.Restic, of backup.Source) error {
+// timeFor some bytes to reach or leave the store. restic would wait a quarter of an hour for a silent one.
+func timeFor(size int64) time.Duration {
 	const slowest = 100 << 10 // Bytes in a second.
-	ctx, cancel := context.WithTimeout(ctx, time.Minute+time.Duration(c.unsavedSize/slowest)*time.Second)
+	return time.Minute + time.Duration(size/slowest)*time.Second
+}
+
+func (c *chain) save(ctx context.Context, restic backup.Restic, of backup.Source) error {
+	ctx, cancel := context.WithTimeout(ctx, timeFor(c.unsavedSize))
 	defer cancel()
 	id, err := restic.SaveSteps(ctx, backup.StepFiles{
 		Folder: string(c.folder), Names: []string{folderEarlier, folderRecent}, Parent: c.snapshot,

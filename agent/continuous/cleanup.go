@@ -23,6 +23,9 @@ type cleanup struct {
 // fewSnapshots are not worth a cleanup after a restart.
 const fewSnapshots = 10
 
+// longestCleanup bounds the wait of the next step. The next cleanup continues the work.
+const longestCleanup = 3 * time.Minute
+
 // longestLock of a lost Pod. Full backups of large databases can lock the repository for as long.
 const longestLock = time.Hour
 
@@ -31,15 +34,17 @@ func (s *Shipper) maintain(ctx context.Context) error {
 	if c := &s.cleanup; c.due && s.full.running == nil && time.Now().After(c.retryAt) {
 		s.cleanUp(ctx)
 	}
-	if s.chain.size > s.chain.sizeLimit() {
+	if s.chain != nil && s.chain.size > s.chain.sizeLimit() {
 		_ = s.needFullBackup(ctx, s.chain.cursor.Lineage, errors.New("the steps have become large"))
 	}
-	return cmp.Or(s.full.failure, s.cleanup.failure)
+	return cmp.Or(s.full.failure, s.rivalry, s.cleanup.failure)
 }
 
 func (s *Shipper) cleanUp(ctx context.Context) {
 	c := &s.cleanup
-	deleted, err := s.restic().ForgetSteps(ctx, s.Of, fewSnapshots)
+	limited, cancel := context.WithTimeout(ctx, longestCleanup)
+	defer cancel()
+	deleted, err := s.restic().ForgetReplaced(limited, s.Of, s.chain.full, fewSnapshots)
 	if err == nil {
 		if c.due, c.failing = false, (time.Time{}); deleted {
 			c.failure = nil
@@ -52,8 +57,10 @@ func (s *Shipper) cleanUp(ctx context.Context) {
 	if ctx.Err() != nil || !backup.IsUndeleted(err) && time.Since(c.failing) < longestLock {
 		return
 	}
-	if c.failure == nil && backup.IsUndeleted(err) { // A full backup checks the repository, and needs no lost file.
-		_ = s.needFullBackup(ctx, s.chain.cursor.Lineage, err)
+	// Older backups can stay damaged, so only the first failure counts.
+	if c.failure == nil && backup.IsUndeleted(err) && backup.IsDamage(s.restic().Check(limited)) {
+		s.end(s.chain.full, errors.New("the store has lost files of the repository"))
+		s.lose(ctx)
 	}
 	c.failure = fmt.Errorf("the snapshots of old steps were not deleted, so new steps get slower: %w", err)
 	s.logf("Warning: %v", c.failure)

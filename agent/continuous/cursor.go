@@ -89,35 +89,33 @@ func (s *step) isVisible() bool {
 
 // advance past a step.
 func (c *cursor) advance(s *step) {
-	for _, removed := range s.removedRows {
-		c.Rows = without(c.Rows, removed, digest.compare)
-	}
-	for _, row := range s.rows {
-		c.Rows = with(c.Rows, digestOf(row), digest.compare)
+	added, gone := make([]digest, len(s.rows)), slices.Clone(s.positions)
+	for i, row := range s.rows {
+		added[i] = digestOf(row)
 	}
 	for _, id := range s.removedLogs {
-		c.Logs = without(c.Logs, position{Collection: id}, position.compare)
+		gone = append(gone, position{Collection: id})
 	}
-	for _, p := range s.positions {
-		c.Logs = with(c.Logs, p, position.compare)
-	}
+	c.Rows = changed(c.Rows, s.removedRows, added, digest.compare)
+	c.Logs = changed(c.Logs, gone, s.positions, position.compare)
 	c.Checksum, c.Time, c.Reading = s.checksum, s.Time, s.Reading
 }
 
-func with[T any](sorted []T, item T, compare func(a, b T) int) []T {
-	i, found := slices.BinarySearchFunc(sorted, item, compare)
-	if !found {
-		return slices.Insert(sorted, i, item)
+// changed returns a sorted list after some changes. Most steps have few, and some have 100,000.
+func changed[T any](sorted, removed, added []T, compare func(a, b T) int) []T {
+	kept := sorted[:0]
+	for _, item := range slices.SortedFunc(slices.Values(removed), compare) {
+		if i, found := slices.BinarySearchFunc(sorted, item, compare); found {
+			kept, sorted = append(kept, sorted[:i]...), sorted[i+1:]
+		}
 	}
-	sorted[i] = item
-	return sorted
-}
-
-func without[T any](sorted []T, item T, compare func(a, b T) int) []T {
-	if i, found := slices.BinarySearchFunc(sorted, item, compare); found {
-		return slices.Delete(sorted, i, i+1)
+	kept = append(kept, sorted...)
+	result := make([]T, 0, len(kept)+len(added))
+	for _, item := range slices.SortedFunc(slices.Values(added), compare) {
+		i, _ := slices.BinarySearchFunc(kept, item, compare)
+		result, kept = append(append(result, kept[:i]...), item), kept[i:]
 	}
-	return sorted
+	return append(result, kept...)
 }
 
 // Mark the verified copy of a database with its cursor, and return its lineage. Empty: no steps can follow it.

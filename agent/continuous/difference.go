@@ -31,10 +31,11 @@ func (d difference) write(ctx context.Context, volume state.State) error {
 	} else if !watched {
 		return needsFullBackup("another program has changed the log")
 	}
-	if err := d.writeCatalog(ctx); err != nil {
+	shrank, err := d.writeCatalog(ctx)
+	if err != nil {
 		return err
 	}
-	if err := d.writeLogs(ctx); err != nil {
+	if err := d.writeLogs(ctx, shrank); err != nil {
 		return err
 	}
 	found, err := readCounts(ctx, d.db)
@@ -44,15 +45,16 @@ func (d difference) write(ctx context.Context, volume state.State) error {
 	return d.to.json(kindCounts, found)
 }
 
-func (d difference) writeCatalog(ctx context.Context) error {
+// writeCatalog, and say whether a visible row is gone.
+func (d difference) writeCatalog(ctx context.Context) (shrank bool, _ error) {
 	catalog, err := readCatalog(ctx, d.db)
 	if err != nil {
-		return err
+		return false, err
 	}
 	remains := make([]bool, len(d.from.Rows))
 	for _, t := range catalog {
-		if err := t.checkSize(ctx, d.db, "true"); err != nil {
-			return fmt.Errorf("cannot save a row of the table %s: %w", t.name, err)
+		if err := d.checkSize(ctx, t); err != nil {
+			return false, err
 		}
 		if err := t.each(ctx, d.db, func(row []byte) error {
 			if i, found := slices.BinarySearchFunc(d.from.Rows, digestOf(row), digest.compare); found {
@@ -60,24 +62,40 @@ func (d difference) writeCatalog(ctx context.Context) error {
 				return nil
 			}
 			return d.to.frame(kindRow, row)
-		}, "true"); err != nil {
-			return err
+		}, t.fits()); err != nil {
+			return false, err
 		}
 	}
 	for i := range remains {
 		if err == nil && !remains[i] {
-			err = d.to.frame(kindRowRemoved, d.from.Rows[i][:])
+			shrank, err = shrank || d.from.Rows[i].visible(), d.to.frame(kindRowRemoved, d.from.Rows[i][:])
 		}
+	}
+	return shrank, err
+}
+
+// checkSize of the visible rows. A deleted collection must stop no steps, so they leave out its large rows.
+func (d difference) checkSize(ctx context.Context, t table) error {
+	if !slices.Contains(visibleTables(), t.name) {
+		return nil
+	}
+	id, err := t.tooLarge(ctx, d.db, t.columns[min(1, len(t.columns)-1)], "true")
+	if id != "" {
+		return fmt.Errorf("a step cannot hold more than %d MiB in a row of the table %s: "+
+			"shorten the metadata of the object with the ID %s, or delete it", largestRow>>20, t.name, id)
 	}
 	return err
 }
 
-func (d difference) writeLogs(ctx context.Context) error {
+func (d difference) writeLogs(ctx context.Context, shrank bool) error {
 	present, err := readPositions(ctx, d.db)
 	entries, unread := readLog(ctx, d.db)
 	err = errors.Join(err, unread)
 	for _, saved := range d.from.Logs {
 		if _, found := slices.BinarySearchFunc(present, saved, position.compare); err == nil && !found {
+			if d.reopened && shrank && saved.Entry > 0 { // A deletion would have left the log.
+				return errDiverged
+			}
 			err = d.to.frame(kindLogRemoved, []byte(saved.Collection))
 		}
 	}
@@ -111,8 +129,8 @@ func (d difference) writeLog(ctx context.Context, entries table, now position) (
 	}
 	const unsaved = `topic = ? AND seq_id > ? AND seq_id <= ?`
 	arguments := []any{topicOf(now.Collection), saved.Entry, now.Entry}
-	if err = entries.checkSize(ctx, d.db, unsaved, arguments...); errors.Is(err, errTooLarge) {
-		return needsFullBackup("a record has " + err.Error())
+	if found, err := entries.tooLarge(ctx, d.db, "seq_id", unsaved, arguments...); found != "" {
+		return needsFullBackup(fmt.Sprintf("a record of the collection %s exceeds %d MiB", now.Collection, largestRow>>20))
 	} else if err != nil {
 		return err
 	}

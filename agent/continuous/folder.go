@@ -26,7 +26,7 @@ func (f folder) reset() error {
 		os.MkdirAll(f.path(folderEarlier), 0o700), os.MkdirAll(f.path(folderRecent), 0o700))
 }
 
-// files in some of its folders, in their order. Whoever reads them notices a missing one.
+// files in some of its folders, in their order. The decoder notices a missing one.
 func (f folder) files(in ...string) (paths []string) {
 	for _, name := range in {
 		entries, _ := os.ReadDir(f.path(name))

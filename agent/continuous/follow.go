@@ -24,12 +24,12 @@ func (s *Shipper) follow(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.listAt = time.Now().Add(untilListed)
+	s.listAt, s.rivalry = time.Now().Add(untilListed), backup.Rivalry(all, s.Of)
 	full, newest := backup.NewestOfLineage(all, s.Of, lineage)
 	switch {
 	case full.ID == "":
-		if s.chain != nil { // The repository has lost it.
-			s.chain, s.progress = nil, report.Continuous{}
+		if s.chain != nil || s.progress.Until.IsZero() { // A new Pod can have another repository.
+			s.lose(ctx)
 		}
 		return s.needFullBackup(ctx, lineage, errors.New("the repository has no full backup that the log continues"))
 	case full.ID == s.ended.id:
@@ -43,6 +43,7 @@ func (s *Shipper) follow(ctx context.Context) error {
 	if errors.Is(err, errUnusable) {
 		if _, unreachable := s.restic().Snapshots(ctx); unreachable == nil {
 			s.end(full, err)
+			s.lose(ctx)
 		}
 	} else if err == nil {
 		s.cleanup.due, s.full.failure = true, nil
@@ -81,7 +82,7 @@ func (s *Shipper) lineage(ctx context.Context) (string, error) {
 	case refused.Remedy == remedyUser:
 		s.unwatched = cmp.Or(s.unwatched, time.Now())
 		// A new server needs a moment until the agent watches its log.
-		if tried := s.full.budget != nil && s.full.lineage == ""; !tried && time.Since(s.unwatched) > untilReported/2 {
+		if !s.full.hasSaved("") && time.Since(s.unwatched) > untilReported/2 {
 			_ = s.needFullBackup(ctx, "", refused)
 		}
 	}
@@ -106,5 +107,8 @@ func (s *Shipper) endFullBackup(result fullResult) {
 		s.Health.backedUp(result.status)
 		s.logf("Saved the full backup %.8s with %d records. %s",
 			result.status.Snapshot, result.status.Records, result.status.Warnings())
+	}
+	if s.full.failure != nil {
+		s.logf("Warning: %v", s.full.failure)
 	}
 }

@@ -11,6 +11,9 @@ import (
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+	"pgregory.net/rapid"
+
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
@@ -112,4 +115,18 @@ func TestJoinKeepsOrder(t *testing.T) {
 	if must(t, err); !bytes.Equal(want, got) || len(f.files(folderEarlier)) != 4 {
 		t.Errorf("want the same content with 4 earlier files, got %v", f.files(folderEarlier))
 	}
+}
+
+func TestChangedListEqualsSet(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		draw := func(name string) sets.Set[int] {
+			return sets.New(rapid.SliceOf(rapid.IntRange(0, 20)).Draw(t, name)...)
+		}
+		had, removed := draw("had"), draw("removed")
+		added := draw("added").Difference(had.Difference(removed))
+		got := changed(sets.List(had), removed.UnsortedList(), added.UnsortedList(), func(a, b int) int { return a - b })
+		if diff := cmp.Diff(sets.List(had.Difference(removed).Union(added)), got); diff != "" {
+			t.Errorf("-want, +got:\n%s", diff)
+		}
+	})
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -14,6 +15,8 @@ import (
 
 // After a few full backups of one lineage, the next ones are rare. A cause that repeats must not load the server.
 const fullBurst, fullPeriod = 5, 10 * time.Minute
+
+var errIncomplete = errors.New("the full backup is incomplete")
 
 // fullBackups run beside the steps, one at a time.
 type fullBackups struct {
@@ -54,14 +57,50 @@ func (f *fullBackups) start(
 	return true, f.failure
 }
 
+// hasSaved says whether the last one was of a lineage, and has saved what it could.
+func (f *fullBackups) hasSaved(lineage string) bool {
+	return f.budget != nil && f.lineage == lineage && (f.failure == nil || errors.Is(f.failure, errIncomplete))
+}
+
 func (f *fullBackups) end(result fullResult, pause time.Duration) {
 	f.running, f.failure = nil, nil
 	if result.err != nil {
 		f.failure = fmt.Errorf("the full backup failed: %w", result.err)
 	} else if len(result.status.IncompleteCollections()) > 0 {
-		f.failure = errors.New("the full backup is incomplete")
+		f.failure = errIncomplete
 	}
 	if f.failure != nil {
 		f.retryAt = time.Now().Add(pause)
 	}
+}
+
+// Exports spaces the copies that give no backup. It runs beside the server, because a Pod that is killed or evicted
+// during each full backup remembers nothing.
+type Exports struct {
+	mutex sync.Mutex
+	// unfinished since the last backup.
+	unfinished int
+	next       time.Time
+}
+
+// Allows says whether a copy may begin.
+func (e *Exports) Allows(now time.Time) bool {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	return !now.Before(e.next)
+}
+
+// Count a copy. The first retry is free.
+func (e *Exports) Count(began, ended time.Time) {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	e.next = ended.Add(min(time.Hour, time.Duration(10*e.unfinished)*ended.Sub(began)))
+	e.unfinished++
+}
+
+// Succeed after a backup.
+func (e *Exports) Succeed() {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	e.unfinished, e.next = 0, time.Time{}
 }

@@ -52,6 +52,8 @@ func (h *Health) fail(began, now time.Time, cause error) {
 	})
 }
 
+func (h *Health) lose() { h.change(func() { h.saved = time.Time{} }) }
+
 // work says that a full backup runs, and that nothing else is wrong.
 func (h *Health) work() { h.change(func() { h.failing, h.events.Problem = time.Time{}, "" }) }
 

@@ -52,3 +52,19 @@ func TestRepeatedFullBackupsAreRare(t *testing.T) {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 }
+
+func TestUnfinishedExportsGetRare(t *testing.T) {
+	exports, began := &Exports{}, []int64{}
+	for second := range int64(64) {
+		if second == 62 {
+			exports.Succeed()
+		}
+		if now := time.Unix(second, 0); exports.Allows(now) {
+			exports.Count(now, now.Add(time.Second))
+			began = append(began, second)
+		}
+	}
+	if diff := cmp.Diff([]int64{0, 1, 12, 33, 62, 63}, began); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}

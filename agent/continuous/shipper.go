@@ -53,7 +53,9 @@ type Shipper struct {
 	// listAt is the next look for another full backup. It is due at once after the agent has heard of one.
 	listAt, backedUp time.Time
 	cleanup          cleanup
-	progress         report.Continuous
+	// rivalry is from the last list.
+	rivalry  error
+	progress report.Continuous
 }
 
 // Run until the context ends.
@@ -120,7 +122,7 @@ func (s *Shipper) step(ctx context.Context) error {
 			return unlisted
 		}
 	}
-	unfetched := errors.New("the steps from an outage of the store are saved first")
+	unfetched := errors.New("the steps are catching up after an outage of the store")
 	if s.chain.isSaved() || s.chain.size < 2*s.chain.sizeLimit() {
 		unfetched = s.fetch(ctx)
 	}
@@ -133,7 +135,7 @@ func (s *Shipper) step(ctx context.Context) error {
 			return err
 		}
 	}
-	s.progress.Until = s.chain.cursor.Time
+	s.progress = report.Continuous{Until: s.chain.cursor.Time}
 	return unfetched
 }
 
@@ -169,6 +171,13 @@ func (s *Shipper) fetch(ctx context.Context) error {
 func (s *Shipper) end(full backup.Snapshot, cause error) {
 	s.chain, s.ended.id, s.ended.cause = nil, full.ID, cause
 	_ = os.RemoveAll(s.Folder) // The next chain reports a failure.
+}
+
+// lose the progress, because the repository no longer restores it.
+func (s *Shipper) lose(ctx context.Context) {
+	s.chain, s.progress = nil, report.Continuous{Lost: true}
+	s.Health.lose()
+	s.tellAgent(ctx)
 }
 
 // tellAgent the progress, for the plugin and the metrics. Without it, they show a longer delay.

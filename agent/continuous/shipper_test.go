@@ -157,7 +157,11 @@ func TestCleanupNoticesLostFiles(t *testing.T) {
 	for _, pack := range r.files("data/*/*") {
 		must(t, os.Remove(pack))
 	}
-	r.stepTo(stepsPerCleanup+1, fewSnapshots+2)
+	if r.stepTo(stepsPerCleanup, fewSnapshots+1); !r.progress.Until.IsZero() {
+		t.Errorf("want no claim about a damaged repository, got %+v", r.progress)
+	}
+	r.catchUp()
+	r.stepTo(1, 1)
 	if r.wantRestored(r.written, 2); r.Health.events.Warning == "" {
 		t.Error("want a warning")
 	}

@@ -22,8 +22,8 @@ import (
 // that is short of space still shortens it.
 const LeastHistory = time.Hour
 
-// largestCursor fits into the memory of the agent beside the server. It has about 25,000 collections.
-const largestCursor = 8 << 20
+// largestCursor fits into the memory of the agent beside the server. A collection takes about 300 bytes.
+const largestCursor = 6 << 20
 
 // A remedy for a refused step.
 type remedy string

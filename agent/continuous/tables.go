@@ -35,8 +35,6 @@ const logTable = "embeddings_queue"
 // largestRow fits into the memory of the agent beside the server, which needs three copies of it.
 const largestRow = 4 << 20
 
-var errTooLarge = fmt.Errorf("more than %d MiB", largestRow>>20)
-
 // A table whose rows a step copies as they are. Its first column is the rowid, if it has one that no column names.
 type table struct {
 	name    string
@@ -74,14 +72,20 @@ func readLog(ctx context.Context, db sqlite.Reader) (table, error) {
 	return found[0], nil
 }
 
-// checkSize of the rows that match a condition. SQLite reads only their headers for it.
-func (t table) checkSize(ctx context.Context, db sqlite.Reader, condition string, arguments ...any) error {
-	size := "coalesce(octet_length(" + strings.Join(t.columns, "), 0) + coalesce(octet_length(") + "), 0)"
-	largest, err := db.Number(ctx, "SELECT max("+size+") FROM "+t.name+" WHERE "+condition, arguments...)
-	if largest > largestRow {
-		return errTooLarge
-	}
-	return err
+// fits is the condition for rows up to largestRow. SQLite reads only their headers for it.
+func (t table) fits() string {
+	return fmt.Sprintf("(coalesce(octet_length(%s), 0) <= %d)",
+		strings.Join(t.columns, "), 0) + coalesce(octet_length("), largestRow)
+}
+
+// tooLarge returns the start of a column of one row that does not fit, among those that match. Empty: all fit.
+func (t table) tooLarge(ctx context.Context, db sqlite.Reader, column, condition string, arguments ...any) (
+	found string, err error,
+) {
+	err = db.Each(ctx, func(row sqlite.Scanner) error { return row.Scan(&found) },
+		"SELECT quote(substr("+column+", 1, 64)) FROM "+t.name+" WHERE NOT "+t.fits()+" AND "+condition+" LIMIT 1",
+		arguments...)
+	return found, err
 }
 
 // each row that matches a condition, after the name of its table. A row is valid until the next one.

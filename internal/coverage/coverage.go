@@ -15,6 +15,18 @@ type Gap struct {
 	At time.Time
 	// Before and After are zero if no backup covers such a time.
 	Before, After time.Time
+
+	// steps is the ID of the last backup whose steps end up to At, and stepsEnd their time.
+	steps    string
+	stepsEnd time.Time
+}
+
+// WithSteps notes where a backup with steps ends. An idle server saves no step, so that can be the desired state.
+func (g Gap) WithSteps(id string, end time.Time) Gap {
+	if end.Unix() <= g.At.Unix() && end.After(g.stepsEnd) {
+		g.steps, g.stepsEnd = id, end
+	}
+	return g
 }
 
 // With the times of one more backup, which does not cover At.
@@ -36,6 +48,9 @@ func (g Gap) Describe(of, id string) string {
 		problem = fmt.Sprintf("the backup %.8s of %s does not cover %s", id, of, Text(g.At))
 	}
 	switch {
+	case g.stepsEnd.After(g.Before):
+		return fmt.Sprintf("%s. The last step before is from %s: to get it, restore the backup %.8s without a time.",
+			problem, Text(g.stepsEnd), g.steps)
 	case g.Before.IsZero() && g.After.IsZero():
 		return problem + ", and no other time is known to work."
 	case g.After.IsZero():

@@ -22,6 +22,8 @@ func ToleratedDelay(interval time.Duration) time.Duration { return max(time.Minu
 type Continuous struct {
 	// Until this time, the repository has all writes. Zero: unknown.
 	Until time.Time `json:"until,omitzero"`
+	// Lost says that the repository no longer has what it had. Until is then zero.
+	Lost bool `json:"lost,omitempty"`
 	// DelaySeconds is the time since Until, or since the start of the agent if that is unknown.
 	DelaySeconds float64 `json:"delaySeconds"`
 	// IntervalSeconds is the time between two steps. 0: the agent has not heard from the continuous backup.

@@ -76,6 +76,9 @@ func refusal(all []chroma.BackupStatus, of, snapshot string, at time.Time) error
 	}
 	gap, earlier := coverage.Gap{At: at}, chroma.BackupStatus{}
 	for _, b := range all {
+		if b.Continues != "" {
+			gap = gap.WithSteps(b.Snapshot, b.Time.Time)
+		}
 		switch {
 		case covers(&b, at), !hasTimes(&b) && b.Time.After(at):
 			return nil

@@ -71,7 +71,7 @@ func consequences(v *live.View, lost *lostVolume, chosen *chosenBackup) string {
 	if chosen.Continues != "" {
 		text += fmt.Sprintf(" That is the time of the last step after the full backup %.8s.", chosen.Continues)
 		if matches(last, chosen.Continues) {
-			warnings = cmp.Or(last.Warnings(), warnings)
+			warnings = strings.TrimSpace(warnings + " " + last.Warnings())
 		}
 	} else if !matches(last, chosen.Snapshot) { // Older agents stored the time when the data was already read.
 		text += " Writes during that backup can be lost too."
@@ -105,6 +105,9 @@ func (o *restoreOptions) choose(
 	if ctx.Err() != nil {
 		return nil, cmp.Or(unlisted, ctx.Err())
 	}
+	if damage := damageIn(all); damage != "" && request.Snapshot == latest {
+		return nil, exit.Errorf(exit.Refused, "nothing was changed: %s", damage)
+	}
 	for _, known := range []*chroma.BackupStatus{v.Chroma.Status.Backup, v.Chroma.Status.IncompleteBackup} {
 		if known == nil || !isOwn(v, request) {
 			continue
@@ -133,6 +136,11 @@ func (o *restoreOptions) choose(
 		fmt.Fprintln(o.Streams.ErrOut, "note: the backup is from the status, not from the repository:", unlisted)
 	}
 	one := latestOf(all, v.Chroma.Status.Backup, ownerUID(v))
+	if fullOf(listed, one) == nil {
+		return nil, exit.Errorf(exit.Refused, "the repository has lost the full backup %.8s, which the steps in %.8s need, "+
+			"so nothing was changed. Bring it back, or name another ID from: kubectl chroma backup list %s",
+			one.Continues, one.Snapshot, change.Arguments(v.Object))
+	}
 	o.chosen = &chosenBackup{BackupStatus: one, isListed: unlisted == nil, aboutSteps: stepsLeftOut(listed, one)}
 	if missesSteps {
 		o.chosen.aboutSteps = "Without --dry-run, the command adds the steps of the continuous backup, and says their time."
@@ -151,7 +159,8 @@ func latestOf(all []chroma.BackupStatus, last *chroma.BackupStatus, uid string) 
 		}
 	}
 	for _, one := range slices.Backward(slices.Concat(all[:end], own)) {
-		if one.Records > 0 || one.Image == "" { // A user's own snapshot has no count.
+		full := cmp.Or(fullOf(all, &one), &one)
+		if one.Records+full.Records > 0 || one.Image == "" { // A user's own snapshot has no count.
 			return &one
 		}
 	}

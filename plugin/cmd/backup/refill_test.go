@@ -12,6 +12,7 @@ func TestLatestBackupForLostVolume(t *testing.T) {
 	other := chroma.BackupStatus{Snapshot: "other", Image: "chroma", Records: 1}
 	newer := chroma.BackupStatus{Snapshot: "newer", Image: "chroma", Records: 1, OwnerUID: "own"}
 	steps := chroma.BackupStatus{Snapshot: "steps", Image: "chroma", Records: 1, Continues: "empty"}
+	wiped := chroma.BackupStatus{Snapshot: "wiped", Image: "chroma", Continues: "full"}
 	for name, tc := range map[string]struct {
 		all  []chroma.BackupStatus
 		own  *chroma.BackupStatus
@@ -24,6 +25,7 @@ func TestLatestBackupForLostVolume(t *testing.T) {
 		"NoStatusYet":           {[]chroma.BackupStatus{newer, other}, nil, "newer"},
 		"OtherBeforeWipe":       {[]chroma.BackupStatus{newer, other, empty}, &empty, "newer"},
 		"StepsOfStatus":         {[]chroma.BackupStatus{full, empty, steps, other}, &empty, "steps"},
+		"WipedInSteps":          {[]chroma.BackupStatus{full, wiped}, &full, "wiped"},
 		"NoOwnBackup":           {[]chroma.BackupStatus{full, other}, nil, "other"},
 		"SnapshotOfUser":        {[]chroma.BackupStatus{full, {Snapshot: "manual"}}, nil, "manual"},
 	} {

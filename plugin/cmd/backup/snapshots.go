@@ -34,6 +34,9 @@ func printSnapshots(ctx context.Context, f factory.Factory, argument, output str
 	if err != nil {
 		return err
 	}
+	if damage := damageIn(found); damage != "" {
+		fmt.Fprintln(f.Streams.ErrOut, "warning:", damage)
+	}
 	for i := range found {
 		backups.WarnOfLoss(f.Streams.ErrOut, backups.OwnerOf(v.Object), &found[i])
 	}

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -8,6 +9,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
 // ownerUID of an object's backups in the repository. A claim has that of its composite.
@@ -37,4 +39,22 @@ func stepsNotes(original *unstructured.Unstructured, snapshot string) []string {
 	return []string{"the ID of a full backup leaves out the steps of the continuous backup. " +
 		"To restore them too, name latest, or the ID with steps from: kubectl chroma backup list " +
 		change.Arguments(original)}
+}
+
+// damageIn a list of the repository says that it lacks a backup. Each entry has the same text.
+func damageIn(list []chroma.BackupStatus) string {
+	if len(list) == 0 {
+		return ""
+	}
+	return terminal.Escape(list[0].RepositoryDamage)
+}
+
+// fullOf a backup in a list is the backup itself, unless it has steps. Nil: the repository has lost it.
+func fullOf(all []chroma.BackupStatus, one *chroma.BackupStatus) *chroma.BackupStatus {
+	for i := range all {
+		if all[i].Snapshot == cmp.Or(one.Continues, one.Snapshot) {
+			return &all[i]
+		}
+	}
+	return nil
 }
