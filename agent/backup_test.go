@@ -86,7 +86,7 @@ func TestRetentionKeepsOtherChromas(t *testing.T) {
 		t.Fatalf("want the snapshot of the other Chroma and the last two of this one, got %+v", all)
 	}
 	want := backup.Contents{Image: "docker.io/chromadb/chroma:1.5.9", Product: "chroma", Format: "C", Collections: 1, Records: 100}
-	want.Losses = []string{"none"}
+	want.Losses, want.Copied, last.OwnerUID = []string{"none"}, all[2].Time, "demo"
 	if diff := cmp.Diff(want, all[2].Contents(), cmpopts.IgnoreFields(want, "History", "Set")); diff != "" {
 		t.Errorf("the contents of the snapshot: -want, +got:\n%s", diff)
 	}
@@ -96,7 +96,7 @@ func TestRetentionKeepsOtherChromas(t *testing.T) {
 	if err := json.Unmarshal([]byte(message), &listed); err != nil || len(listed) != 3 {
 		t.Fatalf("want a list of the snapshots, got %s", message)
 	}
-	// restic adds the size of the version record, and its own time.
+	// restic adds the size of the version record. The time is that of the agent beside the server.
 	if diff := cmp.Diff(last, listed[2], cmpopts.IgnoreFields(last, "Size", "Time")); diff != "" || listed[2].Size < last.Size || listed[2].Time.Before(&last.Time) {
 		t.Errorf("the list: -want, +got:\n%s\n%+v", diff, listed[2])
 	}

@@ -163,8 +163,12 @@ func (s *Source) begin(ctx context.Context, volume state.State) error {
 		return err
 	}
 	watched, err := isWatched(ctx, s.db, volume)
-	if err != nil {
+	missing, failed := chromadb.MissingForDeleted(ctx, s.db)
+	if err := errors.Join(err, failed); err != nil {
 		return err
+	}
+	if len(volume.Record.Allowed) > 0 || watched && len(missing) > 0 { // A migration would end the steps at once.
+		return errors.New("the server is starting")
 	}
 	refused := needsFullBackup("no full backup can be continued")
 	if watched && volume.Log.HasVectors() {

@@ -2,6 +2,7 @@ package render
 
 import (
 	"cmp"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -27,10 +28,12 @@ func exposed(object manifest.Object) []manifest.Problem {
 
 // emptyProtections warns of a key without a value. The API server drops it, so the Chroma lacks what its author has asked for.
 func emptyProtections(object manifest.Object) (problems []manifest.Problem) {
-	for _, field := range []string{"access", "backup", "gateway"} {
-		if value, written, _ := unstructured.NestedFieldNoCopy(object.Object, "spec", field); written && value == nil {
+	for _, field := range []string{"access", "backup", "gateway", "backup.continuous", "backup.restoreOnCreate"} {
+		path := strings.Split("spec."+field, ".")
+		if value, written, _ := unstructured.NestedFieldNoCopy(object.Object, path...); written && value == nil {
 			problems = append(problems, manifest.Problem{
-				Field: "spec." + field, Warning: true, Message: "a key without a value has no effect. Add its fields, or {} for the defaults of a gateway.",
+				Field: "spec." + field, Warning: true,
+				Message: "a key without a value has no effect. Add its value, or {} for the defaults of gateway and continuous.",
 			})
 		}
 	}

@@ -317,7 +317,7 @@ func (d *disaster) loseVolume() {
 func (d *disaster) restore(flags ...string) (folder, message string) {
 	folder = d.t.TempDir()
 	message = d.pods.startJob(append([]string{"restore", "--of=apps/demo", "--folder=" + folder}, flags...)...)()
-	if strings.Contains(message, "the steps give") {
+	if strings.Contains(message, "but the server had") {
 		d.t.Error("want the number of records that the server had")
 	}
 	return folder, message

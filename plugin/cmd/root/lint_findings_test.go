@@ -60,6 +60,7 @@ func TestLintWarnsOfDangerousValues(t *testing.T) {
 		{sized + "service: {type: NodePort}", "Set spec.access.tokensSecret"},
 		{sized + "service: {type: LoadBalancer}, access: {tokensSecret: {name: a}}", ""},
 		{sized + "service: {type: ClusterIP}", ""},
+		{sized + "backup: {schedule: '@daily', repositorySecret: {name: a}, continuous: null}", "continuous: a key without"},
 		{sized + "access: null", "spec.access: a key without a value has no effect"},
 		{"storage: {size: 10}", "spec.storage.size: 10 means 10 bytes, too small for a volume. Use the unit Gi, like 10Gi"},
 		{"storage: {size: 10m}", "10m means 0.01 bytes, too small for a volume. Use the unit Gi, like 10Gi"},
