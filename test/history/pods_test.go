@@ -57,6 +57,13 @@ func (c *container) kill() {
 	if c.running != nil {
 		_ = syscall.Kill(-c.running.Process.Pid, syscall.SIGKILL)
 		_ = c.running.Wait() // It was killed.
+		// restic removes the lock of a killed child only after init has collected it. A backup would wait for minutes.
+		for range 100 {
+			if syscall.Kill(-c.running.Process.Pid, 0) != nil {
+				break
+			}
+			time.Sleep(50 * time.Millisecond)
+		}
 		c.running = nil
 	}
 }
