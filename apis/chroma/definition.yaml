@@ -65,9 +65,10 @@ spec:
         properties:
           spec:
             description: |-
-              ChromaSpec is the desired state. In mode distributed, the API server refuses affinity, hibernate, imagePullSecrets,
-              podMetadata, serviceAccountName, storage.history, storage.keepLog, storage.metadata and storage.source. The fields access, backup and gateway
-              work there, and telemetry works with a profile. The other fields of a single-node Chroma have no effect there, and the condition FieldsIgnored lists them.
+              ChromaSpec is the desired state. In mode distributed, the API server refuses affinity, hibernate, storage.history,
+              storage.keepLog, storage.metadata and storage.source. The fields access, backup, gateway, imagePullSecrets,
+              podMetadata and serviceAccountName work there, and telemetry works with a profile. The other fields of a single-node
+              Chroma have no effect there, and the condition FieldsIgnored lists them.
             properties:
               access:
                 description: Access lets only clients with a token reach the server.
@@ -966,8 +967,7 @@ spec:
                     description: CompactionService builds the indexes.
                     properties:
                       affinity:
-                        description: Affinity of the Pods. Not for frontend, sysdb
-                          and workQueue.
+                        description: Affinity of the Pods.
                         properties:
                           nodeAffinity:
                             properties:
@@ -1409,7 +1409,7 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: NodeSelector of the Pods. Not for workQueue.
+                        description: NodeSelector of the Pods.
                         type: object
                         x-kubernetes-map-type: atomic
                       replicas:
@@ -1420,9 +1420,9 @@ spec:
                         minimum: 0
                         type: integer
                       resources:
-                        description: Resources (cpu and memory). Missing values come
-                          from the chart. With the profile Production, the CPU has
-                          no default limit.
+                        description: |-
+                          Resources (cpu, memory and ephemeral-storage). Missing values come from the chart. With the profile Production,
+                          the CPU has no default limit, and the ephemeral-storage of a query service sizes its cache on disk.
                         properties:
                           limits:
                             additionalProperties:
@@ -1461,13 +1461,13 @@ spec:
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: 'a component has only cpu and memory: remove the
-                            other resources, because the chart ignores them'
+                        - message: 'a component has only cpu, memory and ephemeral-storage:
+                            remove the other resources'
                           rule: (!has(self.requests) || self.requests.all(name, name
-                            in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
-                            name in ['cpu', 'memory']))
+                            in ['cpu', 'memory', 'ephemeral-storage'])) && (!has(self.limits)
+                            || self.limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage']))
                       tolerations:
-                        description: Tolerations of the Pods. Not for workQueue.
+                        description: Tolerations of the Pods.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -1513,8 +1513,7 @@ spec:
                       refuses its replicas.
                     properties:
                       affinity:
-                        description: Affinity of the Pods. Not for frontend, sysdb
-                          and workQueue.
+                        description: Affinity of the Pods.
                         properties:
                           nodeAffinity:
                             properties:
@@ -1956,7 +1955,7 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: NodeSelector of the Pods. Not for workQueue.
+                        description: NodeSelector of the Pods.
                         type: object
                         x-kubernetes-map-type: atomic
                       replicas:
@@ -1967,9 +1966,9 @@ spec:
                         minimum: 0
                         type: integer
                       resources:
-                        description: Resources (cpu and memory). Missing values come
-                          from the chart. With the profile Production, the CPU has
-                          no default limit.
+                        description: |-
+                          Resources (cpu, memory and ephemeral-storage). Missing values come from the chart. With the profile Production,
+                          the CPU has no default limit, and the ephemeral-storage of a query service sizes its cache on disk.
                         properties:
                           limits:
                             additionalProperties:
@@ -2008,13 +2007,13 @@ spec:
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: 'a component has only cpu and memory: remove the
-                            other resources, because the chart ignores them'
+                        - message: 'a component has only cpu, memory and ephemeral-storage:
+                            remove the other resources'
                           rule: (!has(self.requests) || self.requests.all(name, name
-                            in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
-                            name in ['cpu', 'memory']))
+                            in ['cpu', 'memory', 'ephemeral-storage'])) && (!has(self.limits)
+                            || self.limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage']))
                       tolerations:
-                        description: Tolerations of the Pods. Not for workQueue.
+                        description: Tolerations of the Pods.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -2062,12 +2061,10 @@ spec:
                       reason: FieldValueForbidden
                       rule: '!has(self.replicas)'
                   frontend:
-                    description: Frontend serves the clients. The API server refuses
-                      its affinity.
+                    description: Frontend serves the clients.
                     properties:
                       affinity:
-                        description: Affinity of the Pods. Not for frontend, sysdb
-                          and workQueue.
+                        description: Affinity of the Pods.
                         properties:
                           nodeAffinity:
                             properties:
@@ -2522,7 +2519,7 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: NodeSelector of the Pods. Not for workQueue.
+                        description: NodeSelector of the Pods.
                         type: object
                         x-kubernetes-map-type: atomic
                       replicas:
@@ -2533,9 +2530,9 @@ spec:
                         minimum: 0
                         type: integer
                       resources:
-                        description: Resources (cpu and memory). Missing values come
-                          from the chart. With the profile Production, the CPU has
-                          no default limit.
+                        description: |-
+                          Resources (cpu, memory and ephemeral-storage). Missing values come from the chart. With the profile Production,
+                          the CPU has no default limit, and the ephemeral-storage of a query service sizes its cache on disk.
                         properties:
                           limits:
                             additionalProperties:
@@ -2574,13 +2571,13 @@ spec:
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: 'a component has only cpu and memory: remove the
-                            other resources, because the chart ignores them'
+                        - message: 'a component has only cpu, memory and ephemeral-storage:
+                            remove the other resources'
                           rule: (!has(self.requests) || self.requests.all(name, name
-                            in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
-                            name in ['cpu', 'memory']))
+                            in ['cpu', 'memory', 'ephemeral-storage'])) && (!has(self.limits)
+                            || self.limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage']))
                       tolerations:
-                        description: Tolerations of the Pods. Not for workQueue.
+                        description: Tolerations of the Pods.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -2621,19 +2618,12 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                     type: object
-                    x-kubernetes-validations:
-                    - fieldPath: .affinity
-                      message: 'the frontend has no affinity in any version: remove
-                        it, or use nodeSelector'
-                      reason: FieldValueForbidden
-                      rule: '!has(self.affinity)'
                   garbageCollector:
                     description: GarbageCollector deletes data that is no longer used.
                       The API server refuses its replicas.
                     properties:
                       affinity:
-                        description: Affinity of the Pods. Not for frontend, sysdb
-                          and workQueue.
+                        description: Affinity of the Pods.
                         properties:
                           nodeAffinity:
                             properties:
@@ -3075,7 +3065,7 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: NodeSelector of the Pods. Not for workQueue.
+                        description: NodeSelector of the Pods.
                         type: object
                         x-kubernetes-map-type: atomic
                       replicas:
@@ -3086,9 +3076,9 @@ spec:
                         minimum: 0
                         type: integer
                       resources:
-                        description: Resources (cpu and memory). Missing values come
-                          from the chart. With the profile Production, the CPU has
-                          no default limit.
+                        description: |-
+                          Resources (cpu, memory and ephemeral-storage). Missing values come from the chart. With the profile Production,
+                          the CPU has no default limit, and the ephemeral-storage of a query service sizes its cache on disk.
                         properties:
                           limits:
                             additionalProperties:
@@ -3127,13 +3117,13 @@ spec:
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: 'a component has only cpu and memory: remove the
-                            other resources, because the chart ignores them'
+                        - message: 'a component has only cpu, memory and ephemeral-storage:
+                            remove the other resources'
                           rule: (!has(self.requests) || self.requests.all(name, name
-                            in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
-                            name in ['cpu', 'memory']))
+                            in ['cpu', 'memory', 'ephemeral-storage'])) && (!has(self.limits)
+                            || self.limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage']))
                       tolerations:
-                        description: Tolerations of the Pods. Not for workQueue.
+                        description: Tolerations of the Pods.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -3194,8 +3184,7 @@ spec:
                     description: LogService accepts the writes.
                     properties:
                       affinity:
-                        description: Affinity of the Pods. Not for frontend, sysdb
-                          and workQueue.
+                        description: Affinity of the Pods.
                         properties:
                           nodeAffinity:
                             properties:
@@ -3637,7 +3626,7 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: NodeSelector of the Pods. Not for workQueue.
+                        description: NodeSelector of the Pods.
                         type: object
                         x-kubernetes-map-type: atomic
                       replicas:
@@ -3648,9 +3637,9 @@ spec:
                         minimum: 0
                         type: integer
                       resources:
-                        description: Resources (cpu and memory). Missing values come
-                          from the chart. With the profile Production, the CPU has
-                          no default limit.
+                        description: |-
+                          Resources (cpu, memory and ephemeral-storage). Missing values come from the chart. With the profile Production,
+                          the CPU has no default limit, and the ephemeral-storage of a query service sizes its cache on disk.
                         properties:
                           limits:
                             additionalProperties:
@@ -3689,13 +3678,13 @@ spec:
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: 'a component has only cpu and memory: remove the
-                            other resources, because the chart ignores them'
+                        - message: 'a component has only cpu, memory and ephemeral-storage:
+                            remove the other resources'
                           rule: (!has(self.requests) || self.requests.all(name, name
-                            in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
-                            name in ['cpu', 'memory']))
+                            in ['cpu', 'memory', 'ephemeral-storage'])) && (!has(self.limits)
+                            || self.limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage']))
                       tolerations:
-                        description: Tolerations of the Pods. Not for workQueue.
+                        description: Tolerations of the Pods.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -3754,9 +3743,25 @@ spec:
                                 like chroma-storage'
                               rule: self.matches(r'^[A-Za-z0-9][A-Za-z0-9._-]+[A-Za-z0-9]$')
                                 && !self.contains('..')
+                          caSecret:
+                            description: 'CASecret has the key ca.crt with the authorities
+                              of the store''s certificate. Empty: the public authorities.'
+                            properties:
+                              name:
+                                description: Name of the Secret.
+                                maxLength: 253
+                                type: string
+                                x-kubernetes-validations:
+                                - message: 'name must be the name of a Secret: lowercase
+                                    letters, digits, hyphens and dots'
+                                  rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                            required:
+                            - name
+                            type: object
                           credentialsSecret:
-                            description: CredentialsSecret has the keys accessKeyId
-                              and secretAccessKey. It is in the namespace of the Chroma.
+                            description: |-
+                              CredentialsSecret has the keys accessKeyId and secretAccessKey. It is in the namespace of the Chroma.
+                              Empty: the components use the workload identity of spec.serviceAccountName.
                             properties:
                               name:
                                 description: Name of the Secret.
@@ -3794,15 +3799,33 @@ spec:
                             - message: 'region must be the name of a region: letters,
                                 digits and hyphens, like us-east-1'
                               rule: self.matches(r'^[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?$')
-                        required:
-                        - credentialsSecret
                         type: object
+                        x-kubernetes-validations:
+                        - fieldPath: .endpoint
+                          message: 'caSecret needs TLS: let endpoint begin with https://'
+                          rule: '!has(self.caSecret) || !has(self.endpoint) || !self.endpoint.startsWith(''http://'')'
                     required:
                     - s3
                     type: object
                   postgres:
                     description: Postgres of the sysdb. It must exist.
                     properties:
+                      caSecret:
+                        description: |-
+                          CASecret has the key ca.crt with the authorities of the server's certificate. It needs the sslMode verify-ca or
+                          verify-full. Empty: the public authorities.
+                        properties:
+                          name:
+                            description: Name of the Secret.
+                            maxLength: 253
+                            type: string
+                            x-kubernetes-validations:
+                            - message: 'name must be the name of a Secret: lowercase
+                                letters, digits, hyphens and dots'
+                              rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                        required:
+                        - name
+                        type: object
                       credentialsSecret:
                         description: CredentialsSecret has the keys username and password.
                           It is in the namespace of the Chroma.
@@ -3863,6 +3886,12 @@ spec:
                     - credentialsSecret
                     - host
                     type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .sslMode
+                      message: 'caSecret needs a mode that verifies the certificate:
+                        set sslMode: verify-full'
+                      rule: '!has(self.caSecret) || self.sslMode in [''verify-ca'',
+                        ''verify-full'']'
                   profile:
                     description: |-
                       Profile Production closes the ports of the components, deletes old logs from the bucket, sizes the caches, and runs the Pods at the
@@ -3874,8 +3903,7 @@ spec:
                     description: QueryService answers queries.
                     properties:
                       affinity:
-                        description: Affinity of the Pods. Not for frontend, sysdb
-                          and workQueue.
+                        description: Affinity of the Pods.
                         properties:
                           nodeAffinity:
                             properties:
@@ -4317,7 +4345,7 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: NodeSelector of the Pods. Not for workQueue.
+                        description: NodeSelector of the Pods.
                         type: object
                         x-kubernetes-map-type: atomic
                       replicas:
@@ -4328,9 +4356,9 @@ spec:
                         minimum: 0
                         type: integer
                       resources:
-                        description: Resources (cpu and memory). Missing values come
-                          from the chart. With the profile Production, the CPU has
-                          no default limit.
+                        description: |-
+                          Resources (cpu, memory and ephemeral-storage). Missing values come from the chart. With the profile Production,
+                          the CPU has no default limit, and the ephemeral-storage of a query service sizes its cache on disk.
                         properties:
                           limits:
                             additionalProperties:
@@ -4369,13 +4397,13 @@ spec:
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: 'a component has only cpu and memory: remove the
-                            other resources, because the chart ignores them'
+                        - message: 'a component has only cpu, memory and ephemeral-storage:
+                            remove the other resources'
                           rule: (!has(self.requests) || self.requests.all(name, name
-                            in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
-                            name in ['cpu', 'memory']))
+                            in ['cpu', 'memory', 'ephemeral-storage'])) && (!has(self.limits)
+                            || self.limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage']))
                       tolerations:
-                        description: Tolerations of the Pods. Not for workQueue.
+                        description: Tolerations of the Pods.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -4418,12 +4446,11 @@ spec:
                     type: object
                   sysdb:
                     description: |-
-                      SysDB stores the list of collections in Postgres. The Job that migrates Postgres has the same nodeSelector and tolerations.
-                      The API server refuses its replicas and affinity.
+                      SysDB stores the list of collections in Postgres. The Job that migrates Postgres runs on the same Nodes.
+                      The API server refuses its replicas.
                     properties:
                       affinity:
-                        description: Affinity of the Pods. Not for frontend, sysdb
-                          and workQueue.
+                        description: Affinity of the Pods.
                         properties:
                           nodeAffinity:
                             properties:
@@ -4865,7 +4892,7 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: NodeSelector of the Pods. Not for workQueue.
+                        description: NodeSelector of the Pods.
                         type: object
                         x-kubernetes-map-type: atomic
                       replicas:
@@ -4876,9 +4903,9 @@ spec:
                         minimum: 0
                         type: integer
                       resources:
-                        description: Resources (cpu and memory). Missing values come
-                          from the chart. With the profile Production, the CPU has
-                          no default limit.
+                        description: |-
+                          Resources (cpu, memory and ephemeral-storage). Missing values come from the chart. With the profile Production,
+                          the CPU has no default limit, and the ephemeral-storage of a query service sizes its cache on disk.
                         properties:
                           limits:
                             additionalProperties:
@@ -4917,13 +4944,13 @@ spec:
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: 'a component has only cpu and memory: remove the
-                            other resources, because the chart ignores them'
+                        - message: 'a component has only cpu, memory and ephemeral-storage:
+                            remove the other resources'
                           rule: (!has(self.requests) || self.requests.all(name, name
-                            in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
-                            name in ['cpu', 'memory']))
+                            in ['cpu', 'memory', 'ephemeral-storage'])) && (!has(self.limits)
+                            || self.limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage']))
                       tolerations:
-                        description: Tolerations of the Pods. Not for workQueue.
+                        description: Tolerations of the Pods.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -4970,11 +4997,6 @@ spec:
                         replicas'
                       reason: FieldValueForbidden
                       rule: '!has(self.replicas)'
-                    - fieldPath: .affinity
-                      message: 'the sysdb has no affinity in any version: remove it,
-                        or use nodeSelector'
-                      reason: FieldValueForbidden
-                      rule: '!has(self.affinity)'
                   version:
                     description: |-
                       Version is a commit of Chroma: at least the first 7 characters of its hash. Put it in quotes, because YAML reads a version like
@@ -4987,11 +5009,10 @@ spec:
                       rule: self.matches(r'^[0-9a-f]{7,40}$')
                   workQueue:
                     description: WorkQueue gives work to the fnConsumer. The API server
-                      refuses all its fields except resources.
+                      refuses its replicas.
                     properties:
                       affinity:
-                        description: Affinity of the Pods. Not for frontend, sysdb
-                          and workQueue.
+                        description: Affinity of the Pods.
                         properties:
                           nodeAffinity:
                             properties:
@@ -5433,7 +5454,7 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: NodeSelector of the Pods. Not for workQueue.
+                        description: NodeSelector of the Pods.
                         type: object
                         x-kubernetes-map-type: atomic
                       replicas:
@@ -5444,9 +5465,9 @@ spec:
                         minimum: 0
                         type: integer
                       resources:
-                        description: Resources (cpu and memory). Missing values come
-                          from the chart. With the profile Production, the CPU has
-                          no default limit.
+                        description: |-
+                          Resources (cpu, memory and ephemeral-storage). Missing values come from the chart. With the profile Production,
+                          the CPU has no default limit, and the ephemeral-storage of a query service sizes its cache on disk.
                         properties:
                           limits:
                             additionalProperties:
@@ -5485,13 +5506,13 @@ spec:
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: 'a component has only cpu and memory: remove the
-                            other resources, because the chart ignores them'
+                        - message: 'a component has only cpu, memory and ephemeral-storage:
+                            remove the other resources'
                           rule: (!has(self.requests) || self.requests.all(name, name
-                            in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
-                            name in ['cpu', 'memory']))
+                            in ['cpu', 'memory', 'ephemeral-storage'])) && (!has(self.limits)
+                            || self.limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage']))
                       tolerations:
-                        description: Tolerations of the Pods. Not for workQueue.
+                        description: Tolerations of the Pods.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -5533,11 +5554,11 @@ spec:
                         x-kubernetes-list-type: atomic
                     type: object
                     x-kubernetes-validations:
-                    - message: 'the work queue has only resources in every version:
-                        remove replicas, nodeSelector, tolerations and affinity'
+                    - fieldPath: .replicas
+                      message: 'the work queue runs as one replica in every version:
+                        remove replicas'
                       reason: FieldValueForbidden
-                      rule: '!has(self.replicas) && !has(self.nodeSelector) && !has(self.tolerations)
-                        && !has(self.affinity)'
+                      rule: '!has(self.replicas)'
                 required:
                 - objectStorage
                 - postgres
@@ -5753,8 +5774,9 @@ spec:
                 type: object
                 x-kubernetes-map-type: atomic
               podMetadata:
-                description: PodMetadata has labels and annotations for the Pod of
-                  the server. A change restarts nothing.
+                description: |-
+                  PodMetadata has labels and annotations for the Pod of the server. A change restarts nothing.
+                  In mode distributed, they are for the migration and all components, which a change restarts.
                 properties:
                   annotations:
                     additionalProperties:
@@ -5898,8 +5920,9 @@ spec:
                     type: string
                 type: object
               serviceAccountName:
-                description: 'ServiceAccountName of the server''s Pod. The Pod gets
-                  no token for the API server. Empty: the ServiceAccount default.'
+                description: |-
+                  ServiceAccountName of the server's Pod. The Pod gets no token for the API server. Empty: the ServiceAccount default.
+                  In mode distributed, it is for the components that use the bucket, and gets their token and permissions.
                 maxLength: 253
                 type: string
                 x-kubernetes-validations:
@@ -6321,18 +6344,25 @@ spec:
               reason: FieldValueForbidden
               rule: self.mode != 'distributed' || !has(self.telemetry) || has(self.distributed)
                 && has(self.distributed.profile)
-            - fieldPath: .podMetadata
-              message: 'podMetadata is only for mode single-node: remove it'
+            - fieldPath: .podMetadata.labels
+              message: 'the components find each other by the labels app and member-type:
+                remove them'
               reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.podMetadata)
+              rule: self.mode != 'distributed' || !has(self.podMetadata) || !has(self.podMetadata.labels)
+                || !('app' in self.podMetadata.labels || 'member-type' in self.podMetadata.labels)
             - fieldPath: .serviceAccountName
-              message: 'serviceAccountName is only for mode single-node: remove it'
+              message: 'the ServiceAccount of the components may change their routing,
+                so it cannot be default: create one only for them'
               reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.serviceAccountName)
-            - fieldPath: .imagePullSecrets
-              message: 'imagePullSecrets is only for mode single-node: remove it'
-              reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.imagePullSecrets)
+              rule: self.mode != 'distributed' || !has(self.serviceAccountName) ||
+                self.serviceAccountName != 'default'
+            - fieldPath: .distributed.objectStorage.s3.credentialsSecret
+              message: 'the bucket needs credentials: set credentialsSecret, or spec.serviceAccountName
+                for workload identity'
+              reason: FieldValueRequired
+              rule: '!has(self.distributed) || has(self.distributed.objectStorage.s3.credentialsSecret)
+                || has(self.serviceAccountName) && size(self.serviceAccountName) >
+                0'
             - fieldPath: .affinity
               message: 'affinity is only for mode single-node: remove it, and set
                 the affinity of each component in distributed'

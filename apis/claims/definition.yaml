@@ -73,9 +73,10 @@ spec:
         properties:
           spec:
             description: |-
-              ChromaSpec is the desired state. In mode distributed, the API server refuses affinity, hibernate, imagePullSecrets,
-              podMetadata, serviceAccountName, storage.history, storage.keepLog, storage.metadata and storage.source. The fields access, backup and gateway
-              work there, and telemetry works with a profile. The other fields of a single-node Chroma have no effect there, and the condition FieldsIgnored lists them.
+              ChromaSpec is the desired state. In mode distributed, the API server refuses affinity, hibernate, storage.history,
+              storage.keepLog, storage.metadata and storage.source. The fields access, backup, gateway, imagePullSecrets,
+              podMetadata and serviceAccountName work there, and telemetry works with a profile. The other fields of a single-node
+              Chroma have no effect there, and the condition FieldsIgnored lists them.
             properties:
               access:
                 description: Access lets only clients with a token reach the server.
@@ -974,8 +975,7 @@ spec:
                     description: CompactionService builds the indexes.
                     properties:
                       affinity:
-                        description: Affinity of the Pods. Not for frontend, sysdb
-                          and workQueue.
+                        description: Affinity of the Pods.
                         properties:
                           nodeAffinity:
                             properties:
@@ -1417,7 +1417,7 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: NodeSelector of the Pods. Not for workQueue.
+                        description: NodeSelector of the Pods.
                         type: object
                         x-kubernetes-map-type: atomic
                       replicas:
@@ -1428,9 +1428,9 @@ spec:
                         minimum: 0
                         type: integer
                       resources:
-                        description: Resources (cpu and memory). Missing values come
-                          from the chart. With the profile Production, the CPU has
-                          no default limit.
+                        description: |-
+                          Resources (cpu, memory and ephemeral-storage). Missing values come from the chart. With the profile Production,
+                          the CPU has no default limit, and the ephemeral-storage of a query service sizes its cache on disk.
                         properties:
                           limits:
                             additionalProperties:
@@ -1469,13 +1469,13 @@ spec:
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: 'a component has only cpu and memory: remove the
-                            other resources, because the chart ignores them'
+                        - message: 'a component has only cpu, memory and ephemeral-storage:
+                            remove the other resources'
                           rule: (!has(self.requests) || self.requests.all(name, name
-                            in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
-                            name in ['cpu', 'memory']))
+                            in ['cpu', 'memory', 'ephemeral-storage'])) && (!has(self.limits)
+                            || self.limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage']))
                       tolerations:
-                        description: Tolerations of the Pods. Not for workQueue.
+                        description: Tolerations of the Pods.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -1521,8 +1521,7 @@ spec:
                       refuses its replicas.
                     properties:
                       affinity:
-                        description: Affinity of the Pods. Not for frontend, sysdb
-                          and workQueue.
+                        description: Affinity of the Pods.
                         properties:
                           nodeAffinity:
                             properties:
@@ -1964,7 +1963,7 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: NodeSelector of the Pods. Not for workQueue.
+                        description: NodeSelector of the Pods.
                         type: object
                         x-kubernetes-map-type: atomic
                       replicas:
@@ -1975,9 +1974,9 @@ spec:
                         minimum: 0
                         type: integer
                       resources:
-                        description: Resources (cpu and memory). Missing values come
-                          from the chart. With the profile Production, the CPU has
-                          no default limit.
+                        description: |-
+                          Resources (cpu, memory and ephemeral-storage). Missing values come from the chart. With the profile Production,
+                          the CPU has no default limit, and the ephemeral-storage of a query service sizes its cache on disk.
                         properties:
                           limits:
                             additionalProperties:
@@ -2016,13 +2015,13 @@ spec:
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: 'a component has only cpu and memory: remove the
-                            other resources, because the chart ignores them'
+                        - message: 'a component has only cpu, memory and ephemeral-storage:
+                            remove the other resources'
                           rule: (!has(self.requests) || self.requests.all(name, name
-                            in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
-                            name in ['cpu', 'memory']))
+                            in ['cpu', 'memory', 'ephemeral-storage'])) && (!has(self.limits)
+                            || self.limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage']))
                       tolerations:
-                        description: Tolerations of the Pods. Not for workQueue.
+                        description: Tolerations of the Pods.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -2070,12 +2069,10 @@ spec:
                       reason: FieldValueForbidden
                       rule: '!has(self.replicas)'
                   frontend:
-                    description: Frontend serves the clients. The API server refuses
-                      its affinity.
+                    description: Frontend serves the clients.
                     properties:
                       affinity:
-                        description: Affinity of the Pods. Not for frontend, sysdb
-                          and workQueue.
+                        description: Affinity of the Pods.
                         properties:
                           nodeAffinity:
                             properties:
@@ -2530,7 +2527,7 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: NodeSelector of the Pods. Not for workQueue.
+                        description: NodeSelector of the Pods.
                         type: object
                         x-kubernetes-map-type: atomic
                       replicas:
@@ -2541,9 +2538,9 @@ spec:
                         minimum: 0
                         type: integer
                       resources:
-                        description: Resources (cpu and memory). Missing values come
-                          from the chart. With the profile Production, the CPU has
-                          no default limit.
+                        description: |-
+                          Resources (cpu, memory and ephemeral-storage). Missing values come from the chart. With the profile Production,
+                          the CPU has no default limit, and the ephemeral-storage of a query service sizes its cache on disk.
                         properties:
                           limits:
                             additionalProperties:
@@ -2582,13 +2579,13 @@ spec:
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: 'a component has only cpu and memory: remove the
-                            other resources, because the chart ignores them'
+                        - message: 'a component has only cpu, memory and ephemeral-storage:
+                            remove the other resources'
                           rule: (!has(self.requests) || self.requests.all(name, name
-                            in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
-                            name in ['cpu', 'memory']))
+                            in ['cpu', 'memory', 'ephemeral-storage'])) && (!has(self.limits)
+                            || self.limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage']))
                       tolerations:
-                        description: Tolerations of the Pods. Not for workQueue.
+                        description: Tolerations of the Pods.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -2629,19 +2626,12 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                     type: object
-                    x-kubernetes-validations:
-                    - fieldPath: .affinity
-                      message: 'the frontend has no affinity in any version: remove
-                        it, or use nodeSelector'
-                      reason: FieldValueForbidden
-                      rule: '!has(self.affinity)'
                   garbageCollector:
                     description: GarbageCollector deletes data that is no longer used.
                       The API server refuses its replicas.
                     properties:
                       affinity:
-                        description: Affinity of the Pods. Not for frontend, sysdb
-                          and workQueue.
+                        description: Affinity of the Pods.
                         properties:
                           nodeAffinity:
                             properties:
@@ -3083,7 +3073,7 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: NodeSelector of the Pods. Not for workQueue.
+                        description: NodeSelector of the Pods.
                         type: object
                         x-kubernetes-map-type: atomic
                       replicas:
@@ -3094,9 +3084,9 @@ spec:
                         minimum: 0
                         type: integer
                       resources:
-                        description: Resources (cpu and memory). Missing values come
-                          from the chart. With the profile Production, the CPU has
-                          no default limit.
+                        description: |-
+                          Resources (cpu, memory and ephemeral-storage). Missing values come from the chart. With the profile Production,
+                          the CPU has no default limit, and the ephemeral-storage of a query service sizes its cache on disk.
                         properties:
                           limits:
                             additionalProperties:
@@ -3135,13 +3125,13 @@ spec:
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: 'a component has only cpu and memory: remove the
-                            other resources, because the chart ignores them'
+                        - message: 'a component has only cpu, memory and ephemeral-storage:
+                            remove the other resources'
                           rule: (!has(self.requests) || self.requests.all(name, name
-                            in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
-                            name in ['cpu', 'memory']))
+                            in ['cpu', 'memory', 'ephemeral-storage'])) && (!has(self.limits)
+                            || self.limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage']))
                       tolerations:
-                        description: Tolerations of the Pods. Not for workQueue.
+                        description: Tolerations of the Pods.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -3202,8 +3192,7 @@ spec:
                     description: LogService accepts the writes.
                     properties:
                       affinity:
-                        description: Affinity of the Pods. Not for frontend, sysdb
-                          and workQueue.
+                        description: Affinity of the Pods.
                         properties:
                           nodeAffinity:
                             properties:
@@ -3645,7 +3634,7 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: NodeSelector of the Pods. Not for workQueue.
+                        description: NodeSelector of the Pods.
                         type: object
                         x-kubernetes-map-type: atomic
                       replicas:
@@ -3656,9 +3645,9 @@ spec:
                         minimum: 0
                         type: integer
                       resources:
-                        description: Resources (cpu and memory). Missing values come
-                          from the chart. With the profile Production, the CPU has
-                          no default limit.
+                        description: |-
+                          Resources (cpu, memory and ephemeral-storage). Missing values come from the chart. With the profile Production,
+                          the CPU has no default limit, and the ephemeral-storage of a query service sizes its cache on disk.
                         properties:
                           limits:
                             additionalProperties:
@@ -3697,13 +3686,13 @@ spec:
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: 'a component has only cpu and memory: remove the
-                            other resources, because the chart ignores them'
+                        - message: 'a component has only cpu, memory and ephemeral-storage:
+                            remove the other resources'
                           rule: (!has(self.requests) || self.requests.all(name, name
-                            in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
-                            name in ['cpu', 'memory']))
+                            in ['cpu', 'memory', 'ephemeral-storage'])) && (!has(self.limits)
+                            || self.limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage']))
                       tolerations:
-                        description: Tolerations of the Pods. Not for workQueue.
+                        description: Tolerations of the Pods.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -3762,9 +3751,25 @@ spec:
                                 like chroma-storage'
                               rule: self.matches(r'^[A-Za-z0-9][A-Za-z0-9._-]+[A-Za-z0-9]$')
                                 && !self.contains('..')
+                          caSecret:
+                            description: 'CASecret has the key ca.crt with the authorities
+                              of the store''s certificate. Empty: the public authorities.'
+                            properties:
+                              name:
+                                description: Name of the Secret.
+                                maxLength: 253
+                                type: string
+                                x-kubernetes-validations:
+                                - message: 'name must be the name of a Secret: lowercase
+                                    letters, digits, hyphens and dots'
+                                  rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                            required:
+                            - name
+                            type: object
                           credentialsSecret:
-                            description: CredentialsSecret has the keys accessKeyId
-                              and secretAccessKey. It is in the namespace of the Chroma.
+                            description: |-
+                              CredentialsSecret has the keys accessKeyId and secretAccessKey. It is in the namespace of the Chroma.
+                              Empty: the components use the workload identity of spec.serviceAccountName.
                             properties:
                               name:
                                 description: Name of the Secret.
@@ -3802,15 +3807,33 @@ spec:
                             - message: 'region must be the name of a region: letters,
                                 digits and hyphens, like us-east-1'
                               rule: self.matches(r'^[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?$')
-                        required:
-                        - credentialsSecret
                         type: object
+                        x-kubernetes-validations:
+                        - fieldPath: .endpoint
+                          message: 'caSecret needs TLS: let endpoint begin with https://'
+                          rule: '!has(self.caSecret) || !has(self.endpoint) || !self.endpoint.startsWith(''http://'')'
                     required:
                     - s3
                     type: object
                   postgres:
                     description: Postgres of the sysdb. It must exist.
                     properties:
+                      caSecret:
+                        description: |-
+                          CASecret has the key ca.crt with the authorities of the server's certificate. It needs the sslMode verify-ca or
+                          verify-full. Empty: the public authorities.
+                        properties:
+                          name:
+                            description: Name of the Secret.
+                            maxLength: 253
+                            type: string
+                            x-kubernetes-validations:
+                            - message: 'name must be the name of a Secret: lowercase
+                                letters, digits, hyphens and dots'
+                              rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                        required:
+                        - name
+                        type: object
                       credentialsSecret:
                         description: CredentialsSecret has the keys username and password.
                           It is in the namespace of the Chroma.
@@ -3871,6 +3894,12 @@ spec:
                     - credentialsSecret
                     - host
                     type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .sslMode
+                      message: 'caSecret needs a mode that verifies the certificate:
+                        set sslMode: verify-full'
+                      rule: '!has(self.caSecret) || self.sslMode in [''verify-ca'',
+                        ''verify-full'']'
                   profile:
                     description: |-
                       Profile Production closes the ports of the components, deletes old logs from the bucket, sizes the caches, and runs the Pods at the
@@ -3882,8 +3911,7 @@ spec:
                     description: QueryService answers queries.
                     properties:
                       affinity:
-                        description: Affinity of the Pods. Not for frontend, sysdb
-                          and workQueue.
+                        description: Affinity of the Pods.
                         properties:
                           nodeAffinity:
                             properties:
@@ -4325,7 +4353,7 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: NodeSelector of the Pods. Not for workQueue.
+                        description: NodeSelector of the Pods.
                         type: object
                         x-kubernetes-map-type: atomic
                       replicas:
@@ -4336,9 +4364,9 @@ spec:
                         minimum: 0
                         type: integer
                       resources:
-                        description: Resources (cpu and memory). Missing values come
-                          from the chart. With the profile Production, the CPU has
-                          no default limit.
+                        description: |-
+                          Resources (cpu, memory and ephemeral-storage). Missing values come from the chart. With the profile Production,
+                          the CPU has no default limit, and the ephemeral-storage of a query service sizes its cache on disk.
                         properties:
                           limits:
                             additionalProperties:
@@ -4377,13 +4405,13 @@ spec:
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: 'a component has only cpu and memory: remove the
-                            other resources, because the chart ignores them'
+                        - message: 'a component has only cpu, memory and ephemeral-storage:
+                            remove the other resources'
                           rule: (!has(self.requests) || self.requests.all(name, name
-                            in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
-                            name in ['cpu', 'memory']))
+                            in ['cpu', 'memory', 'ephemeral-storage'])) && (!has(self.limits)
+                            || self.limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage']))
                       tolerations:
-                        description: Tolerations of the Pods. Not for workQueue.
+                        description: Tolerations of the Pods.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -4426,12 +4454,11 @@ spec:
                     type: object
                   sysdb:
                     description: |-
-                      SysDB stores the list of collections in Postgres. The Job that migrates Postgres has the same nodeSelector and tolerations.
-                      The API server refuses its replicas and affinity.
+                      SysDB stores the list of collections in Postgres. The Job that migrates Postgres runs on the same Nodes.
+                      The API server refuses its replicas.
                     properties:
                       affinity:
-                        description: Affinity of the Pods. Not for frontend, sysdb
-                          and workQueue.
+                        description: Affinity of the Pods.
                         properties:
                           nodeAffinity:
                             properties:
@@ -4873,7 +4900,7 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: NodeSelector of the Pods. Not for workQueue.
+                        description: NodeSelector of the Pods.
                         type: object
                         x-kubernetes-map-type: atomic
                       replicas:
@@ -4884,9 +4911,9 @@ spec:
                         minimum: 0
                         type: integer
                       resources:
-                        description: Resources (cpu and memory). Missing values come
-                          from the chart. With the profile Production, the CPU has
-                          no default limit.
+                        description: |-
+                          Resources (cpu, memory and ephemeral-storage). Missing values come from the chart. With the profile Production,
+                          the CPU has no default limit, and the ephemeral-storage of a query service sizes its cache on disk.
                         properties:
                           limits:
                             additionalProperties:
@@ -4925,13 +4952,13 @@ spec:
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: 'a component has only cpu and memory: remove the
-                            other resources, because the chart ignores them'
+                        - message: 'a component has only cpu, memory and ephemeral-storage:
+                            remove the other resources'
                           rule: (!has(self.requests) || self.requests.all(name, name
-                            in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
-                            name in ['cpu', 'memory']))
+                            in ['cpu', 'memory', 'ephemeral-storage'])) && (!has(self.limits)
+                            || self.limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage']))
                       tolerations:
-                        description: Tolerations of the Pods. Not for workQueue.
+                        description: Tolerations of the Pods.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -4978,11 +5005,6 @@ spec:
                         replicas'
                       reason: FieldValueForbidden
                       rule: '!has(self.replicas)'
-                    - fieldPath: .affinity
-                      message: 'the sysdb has no affinity in any version: remove it,
-                        or use nodeSelector'
-                      reason: FieldValueForbidden
-                      rule: '!has(self.affinity)'
                   version:
                     description: |-
                       Version is a commit of Chroma: at least the first 7 characters of its hash. Put it in quotes, because YAML reads a version like
@@ -4995,11 +5017,10 @@ spec:
                       rule: self.matches(r'^[0-9a-f]{7,40}$')
                   workQueue:
                     description: WorkQueue gives work to the fnConsumer. The API server
-                      refuses all its fields except resources.
+                      refuses its replicas.
                     properties:
                       affinity:
-                        description: Affinity of the Pods. Not for frontend, sysdb
-                          and workQueue.
+                        description: Affinity of the Pods.
                         properties:
                           nodeAffinity:
                             properties:
@@ -5441,7 +5462,7 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: NodeSelector of the Pods. Not for workQueue.
+                        description: NodeSelector of the Pods.
                         type: object
                         x-kubernetes-map-type: atomic
                       replicas:
@@ -5452,9 +5473,9 @@ spec:
                         minimum: 0
                         type: integer
                       resources:
-                        description: Resources (cpu and memory). Missing values come
-                          from the chart. With the profile Production, the CPU has
-                          no default limit.
+                        description: |-
+                          Resources (cpu, memory and ephemeral-storage). Missing values come from the chart. With the profile Production,
+                          the CPU has no default limit, and the ephemeral-storage of a query service sizes its cache on disk.
                         properties:
                           limits:
                             additionalProperties:
@@ -5493,13 +5514,13 @@ spec:
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: 'a component has only cpu and memory: remove the
-                            other resources, because the chart ignores them'
+                        - message: 'a component has only cpu, memory and ephemeral-storage:
+                            remove the other resources'
                           rule: (!has(self.requests) || self.requests.all(name, name
-                            in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name,
-                            name in ['cpu', 'memory']))
+                            in ['cpu', 'memory', 'ephemeral-storage'])) && (!has(self.limits)
+                            || self.limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage']))
                       tolerations:
-                        description: Tolerations of the Pods. Not for workQueue.
+                        description: Tolerations of the Pods.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -5541,11 +5562,11 @@ spec:
                         x-kubernetes-list-type: atomic
                     type: object
                     x-kubernetes-validations:
-                    - message: 'the work queue has only resources in every version:
-                        remove replicas, nodeSelector, tolerations and affinity'
+                    - fieldPath: .replicas
+                      message: 'the work queue runs as one replica in every version:
+                        remove replicas'
                       reason: FieldValueForbidden
-                      rule: '!has(self.replicas) && !has(self.nodeSelector) && !has(self.tolerations)
-                        && !has(self.affinity)'
+                      rule: '!has(self.replicas)'
                 required:
                 - objectStorage
                 - postgres
@@ -5761,8 +5782,9 @@ spec:
                 type: object
                 x-kubernetes-map-type: atomic
               podMetadata:
-                description: PodMetadata has labels and annotations for the Pod of
-                  the server. A change restarts nothing.
+                description: |-
+                  PodMetadata has labels and annotations for the Pod of the server. A change restarts nothing.
+                  In mode distributed, they are for the migration and all components, which a change restarts.
                 properties:
                   annotations:
                     additionalProperties:
@@ -5906,8 +5928,9 @@ spec:
                     type: string
                 type: object
               serviceAccountName:
-                description: 'ServiceAccountName of the server''s Pod. The Pod gets
-                  no token for the API server. Empty: the ServiceAccount default.'
+                description: |-
+                  ServiceAccountName of the server's Pod. The Pod gets no token for the API server. Empty: the ServiceAccount default.
+                  In mode distributed, it is for the components that use the bucket, and gets their token and permissions.
                 maxLength: 253
                 type: string
                 x-kubernetes-validations:
@@ -6329,18 +6352,25 @@ spec:
               reason: FieldValueForbidden
               rule: self.mode != 'distributed' || !has(self.telemetry) || has(self.distributed)
                 && has(self.distributed.profile)
-            - fieldPath: .podMetadata
-              message: 'podMetadata is only for mode single-node: remove it'
+            - fieldPath: .podMetadata.labels
+              message: 'the components find each other by the labels app and member-type:
+                remove them'
               reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.podMetadata)
+              rule: self.mode != 'distributed' || !has(self.podMetadata) || !has(self.podMetadata.labels)
+                || !('app' in self.podMetadata.labels || 'member-type' in self.podMetadata.labels)
             - fieldPath: .serviceAccountName
-              message: 'serviceAccountName is only for mode single-node: remove it'
+              message: 'the ServiceAccount of the components may change their routing,
+                so it cannot be default: create one only for them'
               reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.serviceAccountName)
-            - fieldPath: .imagePullSecrets
-              message: 'imagePullSecrets is only for mode single-node: remove it'
-              reason: FieldValueForbidden
-              rule: self.mode != 'distributed' || !has(self.imagePullSecrets)
+              rule: self.mode != 'distributed' || !has(self.serviceAccountName) ||
+                self.serviceAccountName != 'default'
+            - fieldPath: .distributed.objectStorage.s3.credentialsSecret
+              message: 'the bucket needs credentials: set credentialsSecret, or spec.serviceAccountName
+                for workload identity'
+              reason: FieldValueRequired
+              rule: '!has(self.distributed) || has(self.distributed.objectStorage.s3.credentialsSecret)
+                || has(self.serviceAccountName) && size(self.serviceAccountName) >
+                0'
             - fieldPath: .affinity
               message: 'affinity is only for mode single-node: remove it, and set
                 the affinity of each component in distributed'

@@ -16,6 +16,7 @@ func (c ConditionType) Meaning() string {
 		Migrated:             "Whether the wanted version of distributed Chroma has migrated Postgres.",
 		MembersReady:         "Whether the components of distributed Chroma find all Pods.",
 		ResetAllowed:         "Whether every client can delete all data with one request.",
+		RestartPending:       "Whether a restart would give components of distributed Chroma new settings.",
 		ChartVerified:        "Whether the objects of this version were compared with its own chart.",
 		Repaired:             "Which component the function last restarted because of a known failure of Chroma.",
 		Indexing:             "Whether the compactors of distributed Chroma index all collections.",

@@ -10,7 +10,7 @@ func Distributed() []Entry {
 	}
 	editSecret := do("To correct the Secret", "kubectl edit secret <secret> -n <namespace>")
 	checkNetwork := advise("Check the host, the port and the network policies.")
-	return []Entry{
+	return append([]Entry{
 		good(ComponentsReady, on(ServerReady), "All components are ready.",
 			do("If a Job still migrates Postgres to another version, you can stop it", "kubectl delete job <job> -n <namespace>")),
 		waiting(ComponentsStarting, on(ServerReady), "<object> is not ready yet. The next components wait for it.",
@@ -125,5 +125,5 @@ func Distributed() []Entry {
 		problem(DeveloperSettings, on(), "Without spec.distributed.profile, the components have the settings of Chroma's developers. "+
 			"Any Pod that reaches the sysdb can delete all collections, deleted text stays in the bucket, and the eleventh concurrent request fails.",
 			advise("Set spec.distributed.profile: Production.")),
-	}
+	}, componentSettings()...)
 }

@@ -66,18 +66,19 @@ type Chroma struct {
 	Status ChromaStatus `json:"status,omitempty"`
 }
 
-// ChromaSpec is the desired state. In mode distributed, the API server refuses affinity, hibernate, imagePullSecrets,
-// podMetadata, serviceAccountName, storage.history, storage.keepLog, storage.metadata and storage.source. The fields access, backup and gateway
-// work there, and telemetry works with a profile. The other fields of a single-node Chroma have no effect there, and the condition FieldsIgnored lists them.
+// ChromaSpec is the desired state. In mode distributed, the API server refuses affinity, hibernate, storage.history,
+// storage.keepLog, storage.metadata and storage.source. The fields access, backup, gateway, imagePullSecrets,
+// podMetadata and serviceAccountName work there, and telemetry works with a profile. The other fields of a single-node
+// Chroma have no effect there, and the condition FieldsIgnored lists them.
 //
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'single-node' || (has(self.storage) && has(self.storage.size))`,message="a single-node Chroma needs storage.size: set the size of its volume, for example storage: {size: 10Gi}",fieldPath=`.storage`,reason=FieldValueRequired
 // +kubebuilder:validation:XValidation:rule=`self.mode == 'distributed' || !has(self.distributed)`,message="distributed is only for mode distributed: remove it, or create another Chroma with mode: distributed",fieldPath=`.distributed`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || has(self.distributed)`,message="mode distributed needs distributed: set its version, postgres and objectStorage",fieldPath=`.distributed`,reason=FieldValueRequired
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.hibernate) || !self.hibernate`,message="hibernate is only for mode single-node: remove it",fieldPath=`.hibernate`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.telemetry) || has(self.distributed) && has(self.distributed.profile)`,message="in mode distributed, telemetry needs a profile: set distributed.profile: Production, or create a Service otel-collector in the namespace of this Chroma",fieldPath=`.telemetry`,reason=FieldValueForbidden
-// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.podMetadata)`,message="podMetadata is only for mode single-node: remove it",fieldPath=`.podMetadata`,reason=FieldValueForbidden
-// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.serviceAccountName)`,message="serviceAccountName is only for mode single-node: remove it",fieldPath=`.serviceAccountName`,reason=FieldValueForbidden
-// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.imagePullSecrets)`,message="imagePullSecrets is only for mode single-node: remove it",fieldPath=`.imagePullSecrets`,reason=FieldValueForbidden
+// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.podMetadata) || !has(self.podMetadata.labels) || !('app' in self.podMetadata.labels || 'member-type' in self.podMetadata.labels)`,message="the components find each other by the labels app and member-type: remove them",fieldPath=`.podMetadata.labels`,reason=FieldValueForbidden
+// +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.serviceAccountName) || self.serviceAccountName != 'default'`,message="the ServiceAccount of the components may change their routing, so it cannot be default: create one only for them",fieldPath=`.serviceAccountName`,reason=FieldValueForbidden
+// +kubebuilder:validation:XValidation:rule=`!has(self.distributed) || has(self.distributed.objectStorage.s3.credentialsSecret) || has(self.serviceAccountName) && size(self.serviceAccountName) > 0`,message="the bucket needs credentials: set credentialsSecret, or spec.serviceAccountName for workload identity",fieldPath=`.distributed.objectStorage.s3.credentialsSecret`,reason=FieldValueRequired
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.affinity)`,message="affinity is only for mode single-node: remove it, and set the affinity of each component in distributed",fieldPath=`.affinity`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.storage) || !has(self.storage.metadata)`,message="metadata is only for mode single-node: remove it",fieldPath=`.storage.metadata`,reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule=`self.mode != 'distributed' || !has(self.storage) || !has(self.storage.source)`,message="source is only for mode single-node: remove it",fieldPath=`.storage.source`,reason=FieldValueForbidden
@@ -148,10 +149,12 @@ type ChromaSpec struct {
 	Affinity *corev1.Affinity `json:"affinity,omitempty"`
 
 	// PodMetadata has labels and annotations for the Pod of the server. A change restarts nothing.
+	// In mode distributed, they are for the migration and all components, which a change restarts.
 	// +optional
 	PodMetadata *PodMetadata `json:"podMetadata,omitempty"`
 
 	// ServiceAccountName of the server's Pod. The Pod gets no token for the API server. Empty: the ServiceAccount default.
+	// In mode distributed, it is for the components that use the bucket, and gets their token and permissions.
 	// +optional
 	ServiceAccountName ServiceAccountName `json:"serviceAccountName,omitempty"`
 

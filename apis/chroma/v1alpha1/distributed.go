@@ -37,15 +37,13 @@ type Distributed struct {
 	// ObjectStorage that holds the data. The bucket must exist.
 	ObjectStorage ObjectStorage `json:"objectStorage"`
 
-	// Frontend serves the clients. The API server refuses its affinity.
+	// Frontend serves the clients.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule=`!has(self.affinity)`,message="the frontend has no affinity in any version: remove it, or use nodeSelector",fieldPath=`.affinity`,reason=FieldValueForbidden
 	Frontend *Frontend `json:"frontend,omitempty"`
-	// SysDB stores the list of collections in Postgres. The Job that migrates Postgres has the same nodeSelector and tolerations.
-	// The API server refuses its replicas and affinity.
+	// SysDB stores the list of collections in Postgres. The Job that migrates Postgres runs on the same Nodes.
+	// The API server refuses its replicas.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule=`!has(self.replicas)`,message="the sysdb runs as one replica in every version: remove replicas",fieldPath=`.replicas`,reason=FieldValueForbidden
-	// +kubebuilder:validation:XValidation:rule=`!has(self.affinity)`,message="the sysdb has no affinity in any version: remove it, or use nodeSelector",fieldPath=`.affinity`,reason=FieldValueForbidden
 	SysDB *Component `json:"sysdb,omitempty"`
 	// LogService accepts the writes.
 	// +optional
@@ -60,9 +58,9 @@ type Distributed struct {
 	// +optional
 	// +kubebuilder:validation:XValidation:rule=`!has(self.replicas)`,message="the garbage collector runs as one replica in every version: remove replicas",fieldPath=`.replicas`,reason=FieldValueForbidden
 	GarbageCollector *Component `json:"garbageCollector,omitempty"`
-	// WorkQueue gives work to the fnConsumer. The API server refuses all its fields except resources.
+	// WorkQueue gives work to the fnConsumer. The API server refuses its replicas.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule=`!has(self.replicas) && !has(self.nodeSelector) && !has(self.tolerations) && !has(self.affinity)`,message="the work queue has only resources in every version: remove replicas, nodeSelector, tolerations and affinity",reason=FieldValueForbidden
+	// +kubebuilder:validation:XValidation:rule=`!has(self.replicas)`,message="the work queue runs as one replica in every version: remove replicas",fieldPath=`.replicas`,reason=FieldValueForbidden
 	WorkQueue *Component `json:"workQueue,omitempty"`
 	// FnConsumer runs attached functions. The API server refuses its replicas.
 	// +optional
@@ -71,6 +69,8 @@ type Distributed struct {
 }
 
 // Postgres of the sysdb.
+//
+// +kubebuilder:validation:XValidation:rule=`!has(self.caSecret) || self.sslMode in ['verify-ca', 'verify-full']`,message="caSecret needs a mode that verifies the certificate: set sslMode: verify-full",fieldPath=`.sslMode`
 type Postgres struct {
 	// Host name or IPv4 address. IPv6 addresses do not work.
 	// +kubebuilder:validation:MaxLength=253
@@ -95,6 +95,10 @@ type Postgres struct {
 	SSLMode string `json:"sslMode,omitempty"`
 	// CredentialsSecret has the keys username and password. It is in the namespace of the Chroma.
 	CredentialsSecret SecretReference `json:"credentialsSecret"`
+	// CASecret has the key ca.crt with the authorities of the server's certificate. It needs the sslMode verify-ca or
+	// verify-full. Empty: the public authorities.
+	// +optional
+	CASecret *SecretReference `json:"caSecret,omitempty"`
 }
 
 // ObjectStorage that holds the data.
@@ -104,6 +108,8 @@ type ObjectStorage struct {
 }
 
 // S3 is a bucket in AWS S3, or in a compatible store.
+//
+// +kubebuilder:validation:XValidation:rule=`!has(self.caSecret) || !has(self.endpoint) || !self.endpoint.startsWith('http://')`,message="caSecret needs TLS: let endpoint begin with https://",fieldPath=`.endpoint`
 type S3 struct {
 	// Endpoint URL of the store, like https://s3.example.com, http://10.43.119.132:8333 or http://[fd00::5]:8333. Empty: AWS. For a
 	// store in the cluster, use the IP address of its Service. With a name, Chroma connects to <bucket>.<name>, which the cluster's
@@ -125,8 +131,16 @@ type S3 struct {
 	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?$')`,message="region must be the name of a region: letters, digits and hyphens, like us-east-1"
 	Region string `json:"region,omitempty"`
 	// CredentialsSecret has the keys accessKeyId and secretAccessKey. It is in the namespace of the Chroma.
-	CredentialsSecret SecretReference `json:"credentialsSecret"`
+	// Empty: the components use the workload identity of spec.serviceAccountName.
+	// +optional
+	CredentialsSecret SecretReference `json:"credentialsSecret,omitzero"`
+	// CASecret has the key ca.crt with the authorities of the store's certificate. Empty: the public authorities.
+	// +optional
+	CASecret *SecretReference `json:"caSecret,omitempty"`
 }
+
+// KeyCA is the key of the certificates in a caSecret.
+const KeyCA = "ca.crt"
 
 // SecretReference names a Secret in the namespace of the Chroma.
 type SecretReference struct {
@@ -158,19 +172,20 @@ type Component struct {
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	Replicas *int32 `json:"replicas,omitempty"`
-	// Resources (cpu and memory). Missing values come from the chart. With the profile Production, the CPU has no default limit.
+	// Resources (cpu, memory and ephemeral-storage). Missing values come from the chart. With the profile Production,
+	// the CPU has no default limit, and the ephemeral-storage of a query service sizes its cache on disk.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule=`(!has(self.requests) || self.requests.all(name, name in ['cpu', 'memory'])) && (!has(self.limits) || self.limits.all(name, name in ['cpu', 'memory']))`,message="a component has only cpu and memory: remove the other resources, because the chart ignores them"
+	// +kubebuilder:validation:XValidation:rule=`(!has(self.requests) || self.requests.all(name, name in ['cpu', 'memory', 'ephemeral-storage'])) && (!has(self.limits) || self.limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage']))`,message="a component has only cpu, memory and ephemeral-storage: remove the other resources"
 	Resources *Resources `json:"resources,omitempty"`
-	// NodeSelector of the Pods. Not for workQueue.
+	// NodeSelector of the Pods.
 	// +optional
 	// +mapType=atomic
 	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
-	// Tolerations of the Pods. Not for workQueue.
+	// Tolerations of the Pods.
 	// +optional
 	// +listType=atomic
 	Tolerations []corev1.Toleration `json:"tolerations,omitempty"`
-	// Affinity of the Pods. Not for frontend, sysdb and workQueue.
+	// Affinity of the Pods.
 	// +optional
 	Affinity *corev1.Affinity `json:"affinity,omitempty"`
 }

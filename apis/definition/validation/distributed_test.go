@@ -146,26 +146,43 @@ func TestComponents(t *testing.T) {
 		"Log":                {reason: "It has every field.", spec: all("logService")},
 		"Query":              {reason: "It has every field.", spec: all("queryService")},
 		"Compaction":         {reason: "It has every field.", spec: all("compactionService")},
-		"Frontend":           {reason: "All but affinity.", spec: distributed("frontend: {replicas: 2, " + placed + "}")},
-		"FrontendAffinity":   {reason: "The chart ignores it.", spec: all("frontend"), want: "the frontend has no affinity"},
-		"SysDB":              {reason: "All but replicas and affinity.", spec: distributed("sysdb: {" + placed + "}")},
+		"Frontend":           {reason: "It has every field.", spec: all("frontend")},
+		"SysDB":              {reason: "All but replicas.", spec: distributed("sysdb: {" + placed + ", " + affinity + "}")},
 		"SysDBReplicas":      {reason: "There is one.", spec: distributed("sysdb: {replicas: 2}"), want: "the sysdb runs as one replica"},
 		"SysDBOneReplica":    {reason: "The field is not there, whatever its value.", spec: distributed("sysdb: {replicas: 1}"), want: "remove replicas"},
-		"SysDBAffinity":      {reason: "The chart ignores it.", spec: distributed("sysdb: {" + affinity + "}"), want: "the sysdb has no affinity"},
 		"Collector":          {reason: "All but replicas.", spec: distributed("garbageCollector: {" + placed + ", " + affinity + "}")},
 		"CollectorReplicas":  {reason: "There is one.", spec: distributed("garbageCollector: {replicas: 2}"), want: "the garbage collector runs as one replica"},
-		"WorkQueue":          {reason: "Only resources.", spec: distributed("workQueue: {resources: {requests: {memory: 1Gi}}}")},
-		"WorkQueueReplicas":  {reason: "Two would overwrite each other's state.", spec: distributed("workQueue: {replicas: 2}"), want: "the work queue has only resources"},
-		"WorkQueueSelector":  {reason: "The chart ignores it.", spec: distributed("workQueue: {nodeSelector: {a: b}}"), want: "the work queue has only resources"},
-		"WorkQueueTolerate":  {reason: "The chart ignores it.", spec: distributed("workQueue: {tolerations: [{operator: Exists}]}"), want: "the work queue has only resources"},
-		"WorkQueueAffinity":  {reason: "The chart ignores it.", spec: distributed("workQueue: {" + affinity + "}"), want: "the work queue has only resources"},
+		"WorkQueue":          {reason: "It needs AVX-512.", spec: distributed("workQueue: {" + placed + ", " + affinity + "}")},
+		"WorkQueueReplicas":  {reason: "Two would overwrite each other's state.", spec: distributed("workQueue: {replicas: 2}"), want: "runs as one replica"},
 		"FnConsumer":         {reason: "Newer versions place it.", spec: distributed("fnConsumer: {" + placed + ", " + affinity + "}")},
 		"FnConsumerReplicas": {reason: "No version has them.", spec: distributed("fnConsumer: {replicas: 2}"), want: "the fn-consumer runs as one replica"},
 		"ZeroReplicas":       {reason: "It stops the component.", spec: distributed("queryService: {replicas: 0}")},
 		"NegativeReplicas":   {reason: "Nothing to run.", spec: distributed("queryService: {replicas: -1}"), want: "greater than or equal to 0"},
 		"AllowReset":         {reason: "The frontend has one more field.", spec: distributed("frontend: {allowReset: true}")},
-		"OtherResource":      {reason: "The chart would drop it.", spec: distributed("queryService: {resources: {requests: {ephemeral-storage: 1Gi}}}"), want: "only cpu and memory"},
-		"OtherLimit":         {reason: "The chart would drop it.", spec: distributed("sysdb: {resources: {limits: {example.com/gpu: 1}}}"), want: "only cpu and memory"},
+		"Disk":               {reason: "For the cache.", spec: distributed("queryService: {resources: {requests: {ephemeral-storage: 1Gi}}}")},
+		"OtherLimit":         {reason: "The chart would drop it.", spec: distributed("sysdb: {resources: {limits: {example.com/gpu: 1}}}"), want: "only cpu, memory"},
 		"NegativeRequest":    {reason: "The API refuses such a Pod.", spec: distributed("queryService: {resources: {requests: {cpu: -1}}}"), want: "must be a quantity of at least 0"},
+	})
+}
+
+func TestAuthoritiesAndIdentity(t *testing.T) {
+	const authority = "caSecret: {name: ca}"
+	postgres := func(mode string) string {
+		return distributedWith("52ce844", "postgres", authority+"\n    "+mode, "")
+	}
+	keyless := distributed("objectStorage: {s3: {}}")
+	labeled := func(key string) string { return distributed("") + "podMetadata: {labels: {" + key + ": a}}" }
+	checkRules(t, map[string]ruleCase{
+		"Verified":   {reason: "A private authority.", spec: postgres("sslMode: verify-full")},
+		"Unverified": {reason: "The default has no TLS.", spec: postgres(""), want: "set sslMode: verify-full"},
+		"Store":      {reason: "A private authority.", spec: s3(authority + `, endpoint: "https://a"`)},
+		"PlainStore": {reason: "It has no TLS.", spec: s3(authority + `, endpoint: "http://a"`), want: "needs TLS"},
+		"Identity":   {reason: "It needs no keys.", spec: keyless + "serviceAccountName: chroma"},
+		"NoIdentity": {reason: "The Pods would act as their Node.", spec: keyless, want: "needs credentials"},
+		"Empty":      {reason: "It names none.", spec: keyless + `serviceAccountName: ""`, want: "needs credentials"},
+		"Default":    {reason: "All Pods have it.", spec: keyless + "serviceAccountName: default", want: "routing"},
+		"Label":      {reason: "A label of the user.", spec: labeled("team")},
+		"App":        {reason: "Services select by it.", spec: labeled("app"), want: "find each other"},
+		"Member":     {reason: "The sysdb selects by it.", spec: labeled("member-type"), want: "find each other"},
 	})
 }

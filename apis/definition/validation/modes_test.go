@@ -59,7 +59,10 @@ func TestDistributedRefusesNewFields(t *testing.T) {
 		t.Fatal(err)
 	}
 	spec := crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"]
-	for _, effective := range []string{"mode", "distributed", "crossplane", "access", "backup", "gateway", "telemetry"} {
+	for _, effective := range []string{
+		"mode", "distributed", "crossplane", "access", "backup", "gateway", "telemetry",
+		"imagePullSecrets", "podMetadata", "serviceAccountName",
+	} {
 		delete(spec.Properties, effective)
 	}
 	var check func(path []string, node extv1.JSONSchemaProps)

@@ -52,6 +52,8 @@ type Postgres struct {
 	SSLMode  string
 	// Secret has the credentials.
 	Secret string
+	// CASecret has a private authority. Empty: none. The tag keeps the hashes of earlier releases.
+	CASecret string `json:",omitempty"`
 }
 
 // S3 bucket.
@@ -60,8 +62,10 @@ type S3 struct {
 	Endpoint string
 	Bucket   string
 	Region   string
-	// Secret has the credentials.
+	// Secret has the credentials. Empty: the Pods have a workload identity.
 	Secret string
+	// CASecret has a private authority. Empty: none. The tag keeps the hashes of earlier releases.
+	CASecret string `json:",omitempty"`
 }
 
 // Store is the URL of the store, also that of AWS.
