@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -104,18 +105,11 @@ func choose(ctx context.Context, restic backup.Restic, choice backup.Choice, isN
 	if isNew {
 		return restic.ChooseOwn(ctx, choice)
 	}
-	if choice.Snapshot != backup.Latest {
-		all, err := restic.Snapshots(ctx)
-		if err != nil {
-			return backup.Snapshot{}, err
-		}
-		if chosen, err := backup.Choose(all, choice); chosen.Steps == nil { // Otherwise the ID means the latest step.
-			return chosen, err
-		}
+	all, unlisted := restic.AllSnapshots(ctx)
+	chosen, err := backup.Choose(all, choice)
+	// The ID of a backup with steps means the latest step, so only that of a full backup needs no other snapshot.
+	if err == nil && choice.Snapshot != backup.Latest && chosen.Steps == nil {
+		return chosen, nil
 	}
-	all, err := restic.AllSnapshots(ctx)
-	if err != nil {
-		return backup.Snapshot{}, err
-	}
-	return backup.Choose(all, choice)
+	return chosen, cmp.Or(unlisted, err)
 }

@@ -53,14 +53,18 @@ func replaces(all []Snapshot, later, end, one Snapshot) bool {
 		!has.History.Empty() && !has.History.From.After(began) && !LossesAt(all, later).keeps(one)
 }
 
-// ForgetReplaced snapshots of a continuous backup. A few repeated ones are not worth the lock on the whole repository. It
-// rewrites no data, so it is short.
-func (r Restic) ForgetReplaced(ctx context.Context, of Source, current Snapshot, few int) (deleted bool, _ error) {
+// Replaced returns the IDs that a continuous backup can delete. A few repeated ones are not worth the lock on the whole
+// repository.
+func (r Restic) Replaced(ctx context.Context, of Source, current Snapshot, few int) ([]string, error) {
 	all, err := r.Snapshots(ctx)
 	repeated, obsolete := replaced(all, of, current.ID)
 	if err != nil || len(obsolete) == 0 && len(repeated) < few {
-		return false, err
+		return nil, err
 	}
-	err = r.forget(ctx, slices.Concat(repeated, obsolete), "--max-repack-size=0")
-	return err == nil, r.unlockAfter(ctx, err)
+	return slices.Concat(repeated, obsolete), nil
+}
+
+// ForgetQuickly rewrites no data, and waits for no lock.
+func (r Restic) ForgetQuickly(ctx context.Context, ids []string) error {
+	return r.unlockAfter(ctx, r.forget(ctx, ids, "--max-repack-size=0"))
 }

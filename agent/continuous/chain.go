@@ -102,7 +102,7 @@ func (c *chain) receive(answer io.Reader) (header, error) {
 func (c *chain) isSaved() bool { return c.saved.Number == c.last.Number }
 
 // sizeLimit is where a new full backup pays off: a restore applies steps more slowly than it downloads a database.
-func (c *chain) sizeLimit() int64 { return max(c.full.Summary.Size/4, 128<<20) }
+func (c *chain) sizeLimit() int64 { return max(c.full.Summary.Size/2, 256<<20) }
 
 // timeFor some bytes to reach or leave the store. restic would wait a quarter of an hour for a silent one.
 func timeFor(size int64) time.Duration {

@@ -15,6 +15,8 @@ import (
 // A cleanup deletes the snapshots of steps that later ones have too.
 type cleanup struct {
 	due bool
+	// replaced snapshots wait for the end of the next step, if this round has little time left.
+	replaced []string
 	// failure of the last one, since when they fail, and the time of the next try.
 	failure          error
 	failing, retryAt time.Time
@@ -30,9 +32,9 @@ const longestCleanup = 3 * time.Minute
 const longestLock = time.Hour
 
 // maintain keeps the steps and their restore fast. Its error delays no step yet.
-func (s *Shipper) maintain(ctx context.Context) error {
+func (s *Shipper) maintain(ctx context.Context, began time.Time) error {
 	if c := &s.cleanup; c.due && s.full.running == nil && time.Now().After(c.retryAt) {
-		s.cleanUp(ctx)
+		s.cleanUp(ctx, began)
 	}
 	if s.chain != nil && s.chain.size > s.chain.sizeLimit() {
 		_ = s.needFullBackup(ctx, s.chain.cursor.Lineage, errors.New("the steps have become large"))
@@ -40,15 +42,24 @@ func (s *Shipper) maintain(ctx context.Context) error {
 	return cmp.Or(s.full.failure, s.rivalry, s.cleanup.failure)
 }
 
-func (s *Shipper) cleanUp(ctx context.Context) {
+func (s *Shipper) cleanUp(ctx context.Context, began time.Time) {
 	c := &s.cleanup
 	limited, cancel := context.WithTimeout(ctx, longestCleanup)
 	defer cancel()
-	deleted, err := s.restic().ForgetReplaced(limited, s.Of, s.chain.full, fewSnapshots)
-	if err == nil {
-		if c.due, c.failing = false, (time.Time{}); deleted {
+	var err error
+	if c.replaced == nil {
+		c.replaced, err = s.restic().Replaced(limited, s.Of, s.chain.full, fewSnapshots)
+		if c.replaced != nil && time.Since(began) > s.Interval/2 {
+			return
+		}
+	}
+	if c.replaced != nil {
+		if err = s.restic().ForgetQuickly(limited, c.replaced); err == nil {
 			c.failure = nil
 		}
+	}
+	if c.replaced = nil; err == nil {
+		c.due, c.failing = false, time.Time{}
 		return
 	}
 	c.failing = cmp.Or(c.failing, time.Now())

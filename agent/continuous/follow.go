@@ -25,6 +25,7 @@ func (s *Shipper) follow(ctx context.Context) error {
 		return err
 	}
 	s.listAt, s.rivalry = time.Now().Add(untilListed), backup.Rivalry(all, s.Of)
+	s.cleanup.replaced = nil // The repository can have changed since.
 	full, newest := backup.NewestOfLineage(all, s.Of, lineage)
 	switch {
 	case full.ID == "":

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/backup"
@@ -33,9 +34,11 @@ func Restore(ctx context.Context, restic backup.Restic, from backup.Snapshot, in
 			"Bring it back, or restore an earlier backup by its ID", coverage.Text(from.Time), from.Steps.FullID)
 	}
 	steps := folder(filepath.Join(into, ".steps"))
-	// The steps before a damaged one are still good.
-	from, undownloaded := downloadNewest(ctx, restic, from, steps, to.Progress)
-	if err := restic.RestoreFiles(ctx, *from.Steps.Full, into, to.Progress); err != nil {
+	full, downloading := *from.Steps.Full, sync.WaitGroup{}
+	var undownloaded error // The steps before a damaged one are still good.
+	downloading.Go(func() { from, undownloaded = downloadNewest(ctx, restic, from, steps) })
+	err := restic.RestoreFiles(ctx, full, into, to.Progress)
+	if downloading.Wait(); err != nil {
 		return Restored{}, err
 	}
 	files, end := steps.open(), time.Time{}
@@ -66,10 +69,10 @@ func whatWorks(in backup.Snapshot, bad *stepError) string {
 
 // downloadNewest steps of a backup. If its Chroma still runs, it can replace their snapshot at any time.
 func downloadNewest(
-	ctx context.Context, restic backup.Restic, of backup.Snapshot, into folder, progress func(report.Progress),
+	ctx context.Context, restic backup.Restic, of backup.Snapshot, into folder,
 ) (backup.Snapshot, error) {
 	download := func() error {
-		return errors.Join(into.reset(), restic.Restore(ctx, of.Steps.Snapshot, string(into), progress))
+		return errors.Join(into.reset(), restic.Restore(ctx, of.Steps.Snapshot, string(into), func(report.Progress) {}))
 	}
 	err := download()
 	if err == nil {

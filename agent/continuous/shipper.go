@@ -109,7 +109,7 @@ func (s *Shipper) round(ctx context.Context) error {
 		s.Health.fail(began, time.Now(), err)
 	default:
 		s.Health.succeed(began)
-		s.Health.warn(s.maintain(ctx))
+		s.Health.warn(s.maintain(ctx, began))
 	}
 	return err
 }

@@ -59,8 +59,9 @@ func newRig(t testing.TB, forInit ...string) *rig {
 	t.Cleanup(source.Close)
 	r.collection, r.Shipper = created.ID, &Shipper{
 		Restic: backup.Restic{Program: program, Scratch: t.TempDir()}, Folder: t.TempDir(), Out: io.Discard, BackUp: r.backUp,
-		Of:     backup.Source{UID: "u", Namespace: "apps", Name: "demo"},
-		Health: &Health{Publish: func(report.ContinuousEvents) {}},
+		Of:       backup.Source{UID: "u", Namespace: "apps", Name: "demo"},
+		Interval: time.Hour,
+		Health:   &Health{Publish: func(report.ContinuousEvents) {}},
 		Post: func(ctx context.Context, path string, value any) (io.ReadCloser, error) {
 			answer := &bytes.Buffer{}
 			request, err := json.Marshal(value)

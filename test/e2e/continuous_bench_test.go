@@ -32,7 +32,7 @@ func TestMeasureContinuous(t *testing.T) {
 	s.apply(values.Values(manifest("plain", "1.5.9", nil)).With("spec.backup", yearlyBackup()))
 	s.setInterval("10s")
 	s.waitReady("plain", "1.5.9")
-	s.measureThroughput(30 * time.Second)
+	s.measureThroughput(20 * time.Second)
 
 	began := time.Now()
 	s.measureAge("10s", func() bool { return time.Since(began) > 45*time.Second })
@@ -79,12 +79,16 @@ func (s *scene) newWriter(name string) func(records int) {
 }
 
 // measureThroughput alternates between two servers. Each round has a new collection: a larger index is slower.
+// It counts after half an interval, so that two steps fall into it.
 func (s *scene) measureThroughput(round time.Duration) {
 	defer s.measureMemory("at full speed")()
 	sums := map[string]float64{}
-	for _, name := range []string{"plain", "demo", "demo", "plain", "plain", "demo"} {
+	for _, name := range []string{"plain", "demo", "demo", "plain", "plain", "demo", "demo", "plain"} {
 		write, began, records := s.newWriter(name), time.Now(), 0
-		for ; time.Since(began) < round; records += 100 {
+		for time.Since(began) < 5*time.Second {
+			write(100)
+		}
+		for began = time.Now(); time.Since(began) < round; records += 100 {
 			write(100)
 		}
 		rate := float64(records) / time.Since(began).Seconds()

@@ -37,7 +37,7 @@ func (t Tables) indexingOnce(ctx context.Context, write func(Tables) error) erro
 		return err
 	}
 	const among, hasNUL = ` IN (SELECT value FROM json_each(?1))`, `instr(CAST(string_value AS BLOB), x'00')`
-	const documents = ` key = '` + KeyDocument + `' AND m.id` + among
+	const documents = ` +key = '` + KeyDocument + `' AND m.id` + among
 	for rows := range slices.Chunk(slices.Sorted(maps.Keys(t.unindexed)), 20_000) {
 		list, _ := json.Marshal(rows) //nolint:errchkjson // Numbers always encode.
 		for _, statement := range []string{
