@@ -37,16 +37,25 @@ spec:
       maxConcurrentRequests: 1000
     logService:
       replicas: 3
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: rust-log-service}}}
       resources:
         limits:
           cpu: "1"
           memory: 2Gi
     queryService:
       replicas: 6
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: query-service}}}
       resources:
         requests:
           cpu: "2"
           memory: 8Gi
+          ephemeral-storage: 12Gi # For the cache. The default for this memory limit is 40Gi.
         limits:
           cpu: "4"
           memory: 16Gi
@@ -59,6 +68,10 @@ spec:
           effect: NoSchedule
     compactionService:
       replicas: 3
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: compaction-service}}}
       resources:
         limits:
           cpu: "2"

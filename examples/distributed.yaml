@@ -23,3 +23,22 @@ spec:
         bucket: chroma-storage
         credentialsSecret:
           name: chroma-storage
+    # Kubernetes does not replace these Pods on a lost Node, so each component needs two Nodes.
+    logService:
+      replicas: 2
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: rust-log-service}}}
+    queryService:
+      replicas: 2
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: query-service}}}
+    compactionService:
+      replicas: 2
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: compaction-service}}}

@@ -28,7 +28,7 @@ spec:
         endpoint: http://vectors.svc:7070
         bucket: chroma-storage
         credentialsSecret: {name: chroma-storage}
-    # With these requests, all fits on a node with two cores.
+    # With these requests, all fits on a node with two cores. It does not survive the loss of a Node, as lint says.
     queryService: {replicas: 2, resources: {requests: {cpu: 20m}}}
     compactionService: {replicas: 1, resources: {requests: {cpu: 20m}}}
     logService: {resources: {requests: {cpu: 20m}}}

@@ -41,6 +41,11 @@ func (s system) conditions(server, blocked, repaired finding.Finding) []reconcil
 		add(finding.Migrated, protocol.Status(migrated.Reason == finding.MigrationComplete), migrated)
 		add(finding.MembersReady, protocol.Status(members.Reason == finding.MembersListed), members)
 		add(finding.ResetAllowed, protocol.Status(s.values.AllowReset), reset)
+		restart := s.restartFinding()
+		pending := restart.Reason == finding.SettingsOutdated
+		if pending || s.writes.Condition(finding.RestartPending).Type != "" {
+			add(finding.RestartPending, protocol.Status(pending), restart)
+		}
 	}
 	if s.version.Commit != "" {
 		compared := finding.New(finding.Compared, finding.Facts{"version": s.version.Commit, "chart": s.version.Chart})

@@ -42,7 +42,7 @@ func TestDocumentationWorks(t *testing.T) {
 		c.pass()
 		c.settle()
 	}
-	if !c.last.Ready || len(c.observed) != 65 {
+	if !c.last.Ready || len(c.observed) != 63 {
 		t.Errorf("the example gets ready: %d objects, %+v", len(c.observed), c.last.Conditions)
 	}
 

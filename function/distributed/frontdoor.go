@@ -45,6 +45,7 @@ func observeFrontDoor(w world, state protocol.State) (frontDoor, error) {
 		allowFrom: ptr.Deref(spec.Access, v1alpha1.Access{}).AllowFrom, hasBackups: spec.Backup != nil,
 		placement: gateway.Placement{Spec: v1alpha1.ChromaSpec{
 			NodeSelector: frontend.NodeSelector, Tolerations: frontend.Tolerations, Resources: frontend.Resources,
+			Affinity: frontend.Affinity, ImagePullSecrets: spec.ImagePullSecrets,
 		}},
 	}
 	var service *corev1.Service

@@ -57,20 +57,27 @@ func TestWhatChangesRestart(t *testing.T) {
 	const policy = "networkpolicy-chroma-components"
 	budgets := []string{policy, "poddisruptionbudget-compaction-service", "poddisruptionbudget-query-service"}
 	ofGateway := []string{v1alpha1.RoleGateway, v1alpha1.RoleGatewayBudget, v1alpha1.RoleServerService}
+	const binding = "-service-memberlist-readerwriter-binding"
+	ofDefault := []string{
+		"rolebinding-compaction" + binding, "rolebinding-garbage-collection" + binding, "rolebinding-query" + binding,
+	}
 	type effect struct{ Restarted, Added, Deleted []string }
 	for name, tc := range map[string]struct {
 		before, change func(*cluster)
 		want           effect
 	}{
-		"Profile":           {nil, profile, effect{Restarted: all, Added: budgets}},
-		"ProfileRemoved":    {profile, func(c *cluster) { delete(c.spec(), "profile") }, effect{Restarted: all, Deleted: budgets}},
+		"Profile":           {nil, profile, effect{Restarted: all, Added: budgets, Deleted: ofDefault}},
+		"ProfileRemoved":    {profile, func(c *cluster) { delete(c.spec(), "profile") }, effect{Restarted: all, Added: ofDefault, Deleted: budgets}},
 		"RequestLimit":      {profile, set(int64(500), "spec", "distributed", "frontend", "maxConcurrentRequests"), effect{Restarted: frontend}},
-		"Access":            {nil, tokens, effect{Restarted: frontend, Added: []string{policy}}},
+		"Access":            {nil, tokens, effect{Restarted: frontend, Added: []string{policy}, Deleted: ofDefault}},
 		"AllowFrom":         {tokens, allowFrom, effect{Added: []string{v1alpha1.RoleNetworkPolicy}}},
 		"NewAgent":          {tokens, func(c *cluster) { c.with.Agent.Image = "agent:2" }, effect{}},
 		"AgentDisabled":     {tokens, func(c *cluster) { c.with.Agent.Disabled = true }, effect{}},
 		"Gateway":           {nil, withGateway, effect{Restarted: frontend, Added: ofGateway}},
 		"GatewayAndProfile": {profile, withGateway, effect{Added: ofGateway}},
+		"Account":           {nil, set("cloud", "spec", "serviceAccountName"), effect{Restarted: all[:7]}},
+		"Label":             {nil, set("b", "spec", "podMetadata", "labels", "a"), effect{Restarted: all}},
+		"EmptyMetadata":     {nil, set(map[string]any{}, "spec", "podMetadata"), effect{}},
 		"Restart":           {nil, restart, effect{Restarted: all}},
 		"RestartPruned":     {restart, set(map[string]any{}, "metadata", "annotations"), effect{}},
 	} {

@@ -98,6 +98,10 @@ func planOf(w world) plan {
 		return plan{version: version, refused: refused}
 	}
 	values.HasGateway, values.Restart = w.chroma.Spec.Gateway != nil, w.restart()
+	values.Identity = chart.IdentityOf(w.chroma.Spec)
+	for _, observed := range w.workloads {
+		values.RunningAccounts = append(values.RunningAccounts, observed.Spec.Template.Spec.ServiceAccountName)
+	}
 	if values.Production != nil {
 		values.Production.Security = w.Settings.Security
 		values.Production.Collector = ptr.Deref(w.chroma.Spec.Telemetry, v1alpha1.Telemetry{}).OTLPEndpoint

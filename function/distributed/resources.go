@@ -70,14 +70,14 @@ func (s system) policy(role string, c course) protocol.Policy {
 
 // needed says whether an object that the wanted version does not have is still in use: a Job until it has ended and the
 // wanted version is migrated, all others until every tier runs the wanted version. An object that no known version has
-// stays: a later release of this function has added it.
+// stays: a later release of this function has added it. No component uses the bindings of the account default.
 func (s system) needed(role string, c course) bool {
 	for commit, job := range s.jobs {
 		if role == chart.MigrationRole(commit) {
 			return !ended(job) || !s.data.migrated()
 		}
 	}
-	return !c.done() || !knownRoles()[role]
+	return !c.done() && !chart.BindsDefault(role) || !knownRoles()[role]
 }
 
 // configObserved says whether a component's ConfigMap is up to date. Crossplane applies objects in any order, and a Pod

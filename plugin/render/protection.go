@@ -9,10 +9,12 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	vald "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/image"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/render/nodeloss"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
@@ -50,7 +52,9 @@ func (s *scene) unprotected(object manifest.Object) []v1.Finding {
 		risk := finding.New(finding.DeveloperSettings, nil)
 		risk.Detail = "Set spec.distributed.profile: Production."
 		return []v1.Finding{findingFor(object, v1.LevelWarning, risk)}
-	case err != nil, object.GetKind() == vald.Kind, isDistributed(object):
+	case isDistributed(object):
+		return dependsOnOneNode(object)
+	case err != nil, object.GetKind() == vald.Kind:
 		return nil
 	}
 	release, _ := image.Resolve(cmp.Or(spec("image"), with.Images.Default), chroma.Product(spec("product")), with.Images.Allowed) // The function objects to it.
@@ -61,6 +65,17 @@ func (s *scene) unprotected(object manifest.Object) []v1.Finding {
 	warnings := []v1.Finding{findingFor(object, v1.LevelWarning, risk)}
 	if backup, _, _ := unstructured.NestedFieldNoCopy(object.Object, "spec", "backup"); backup != nil {
 		warnings = append(warnings, findingFor(object, v1.LevelWarning, finding.New(finding.BackupsAtRisk, risk.Facts)))
+	}
+	return warnings
+}
+
+func dependsOnOneNode(object manifest.Object) (warnings []v1.Finding) {
+	var typed chroma.Chroma
+	if reconcile.Decode(object.Unstructured, &typed) != nil {
+		return nil // The function objects to it.
+	}
+	for _, risk := range nodeloss.Findings(typed.Spec) {
+		warnings = append(warnings, findingFor(object, v1.LevelWarning, risk))
 	}
 	return warnings
 }

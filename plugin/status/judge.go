@@ -114,6 +114,7 @@ func rules() []rule {
 		{condition: finding.GarbageCollected, statuses: isFalse, serves: true},
 		{condition: finding.SwitchPending, statuses: isTrue, serves: true},
 		{condition: finding.FieldsIgnored, statuses: isTrue, serves: true},
+		{condition: finding.RestartPending, statuses: isTrue, serves: true},
 	}
 }
 

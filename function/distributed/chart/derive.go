@@ -51,6 +51,9 @@ func Derive(name, namespace string, spec v1alpha1.Distributed, version Version) 
 			component.Limits = profile.Limits(component.Limits)
 		}
 		derived, wrong := deriveComponent(component, wanted)
+		if wrong.None() && values.Production != nil && component.Name == QueryService {
+			wrong = requestDisk(&derived)
+		}
 		if !wrong.None() {
 			return Values{}, wrong
 		}

@@ -78,7 +78,7 @@ func TestDeriveRefused(t *testing.T) {
 			change: func(d *v1alpha1.Distributed) {
 				d.LogService = &v1alpha1.Component{Resources: &v1alpha1.Resources{Limits: corev1.ResourceList{"nvidia.com/gpu": resource.MustParse("1")}}}
 			},
-			want: finding.Finding{Reason: finding.InvalidSpec, Detail: "spec.distributed.logService.resources.limits.nvidia.com/gpu is not possible: Chroma's chart has cpu and memory only"},
+			want: finding.Finding{Reason: finding.InvalidSpec, Detail: "spec.distributed.logService.resources.limits.nvidia.com/gpu is not possible: use cpu, memory or ephemeral-storage"},
 		},
 		"Shell": {
 			reason:  "the host stands unquoted in a shell word of the sysdb",

@@ -127,12 +127,19 @@ func (v *Version) add(document string) {
 
 // Objects of the version for the values of a Chroma, tier by tier.
 func (v Version) Objects(values Values) []Object {
-	replacer := values.replacer()
+	replacer, accounts := values.replacer(), v.userAccounts(values)
 	objects := make([]Object, 0, len(v.templates)+len(v.Components))
 	for _, template := range v.templates {
+		if values.isProtected() && BindsDefault(template.Role) {
+			continue
+		}
 		object, text := template.Object, json.RawMessage(replacer.Replace(template.text))
 		if object.Tier < TierMigration {
-			object.Manifest = *reconcile.Convert[map[string]any](text)
+			manifest := *reconcile.Convert[map[string]any](text)
+			if object.Kind == KindRoleBinding && len(accounts) > 0 {
+				bind(manifest, accounts)
+			}
+			object.Manifest = manifest
 			objects = append(objects, object)
 			continue
 		}
@@ -159,5 +166,5 @@ func (v Version) config(of Component, values Values) string {
 	if values.Production == nil || of.Config == "" {
 		return of.Config
 	}
-	return values.Production.Config(v.configs()[of.Name], of.Section, values.Components[of.Name].memory())
+	return values.productionOf(of.Name).Config(v.configs()[of.Name], of.Section, values.Components[of.Name].memory())
 }

@@ -34,10 +34,19 @@ func PostgresOf(pod corev1.PodSpec) (Postgres, bool) {
 			if from := variable.ValueFrom; variable.Name == "POSTGRES_PASSWORD" && from != nil && from.SecretKeyRef != nil {
 				return Postgres{
 					Host: flags["--db-address"], Port: int32(port), Database: flags["--db-name"], SSLMode: flags["--ssl-mode"],
-					Secret: from.SecretKeyRef.Name,
+					Secret: from.SecretKeyRef.Name, CASecret: postgresCAOf(pod),
 				}, true
 			}
 		}
 	}
 	return Postgres{}, false
+}
+
+func postgresCAOf(pod corev1.PodSpec) string {
+	for _, volume := range pod.Volumes {
+		if volume.Name == volumePostgresCA && volume.Secret != nil {
+			return volume.Secret.SecretName
+		}
+	}
+	return ""
 }

@@ -26,7 +26,7 @@ func (v Version) protections(values Values) (objects []Object) {
 		})
 	}
 	// The ports of the components have no authentication, so they would also lead around the tokens.
-	if values.Production != nil || values.Proxy != nil {
+	if values.isProtected() {
 		policy := applynetworkingv1.NetworkPolicy(ComponentsPolicy, values.Namespace).WithLabels(labels)
 		add("networking.k8s.io/v1", "NetworkPolicy", ComponentsPolicy, policy.WithSpec(v.onlyComponents()))
 	}
@@ -72,6 +72,11 @@ func (v Version) Roles() (roles []string) {
 	}
 	for _, object := range v.Objects(values) {
 		roles = append(roles, object.Role)
+	}
+	for _, template := range v.templates {
+		if BindsDefault(template.Role) {
+			roles = append(roles, template.Role)
+		}
 	}
 	return roles
 }

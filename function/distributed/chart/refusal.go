@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/distributed/profile"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -19,6 +20,7 @@ func invalid(field, format string, args ...any) finding.Finding {
 // mergeResources over the chart's, leaf by leaf, as Helm merges values.
 func mergeResources(values *ComponentValues, component string, wanted v1alpha1.Resources) finding.Finding {
 	path := component + ".resources"
+	names := []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage}
 	for _, list := range []struct {
 		name   string
 		merged *corev1.ResourceList
@@ -28,15 +30,15 @@ func mergeResources(values *ComponentValues, component string, wanted v1alpha1.R
 		for _, name := range slices.Sorted(maps.Keys(list.wanted)) {
 			quantity, field := list.wanted[name], path+"."+list.name+"."+string(name)
 			switch {
-			case name != corev1.ResourceCPU && name != corev1.ResourceMemory:
-				return invalid(field, "is not possible: Chroma's chart has cpu and memory only")
+			case !slices.Contains(names, name):
+				return invalid(field, "is not possible: use cpu, memory or ephemeral-storage")
 			case quantity.Sign() < 0:
 				return invalid(field, "is %s, and must not be negative", quantity.String())
 			}
 			(*list.merged)[name] = quantity
 		}
 	}
-	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
+	for _, name := range names {
 		limit, limited := values.Limits[name]
 		if request := values.Requests[name]; limited && request.Cmp(limit) > 0 {
 			return finding.New(finding.RequestAboveLimit, finding.Facts{
@@ -44,5 +46,16 @@ func mergeResources(values *ComponentValues, component string, wanted v1alpha1.R
 			})
 		}
 	}
+	return finding.Finding{}
+}
+
+// requestDisk for the cache of a query service. The scheduler ignores the size of an emptyDir.
+func requestDisk(values *ComponentValues) finding.Finding {
+	request := profile.DiskRequest(values.Requests, values.Limits)
+	if request.CmpInt64(profile.LeastDisk) < 0 {
+		return invalid(QueryService+".resources", "has %s of ephemeral-storage: set at least 1Gi", request.String())
+	}
+	values.Requests = maps.Clone(values.Requests)
+	values.Requests[corev1.ResourceEphemeralStorage] = request
 	return finding.Finding{}
 }

@@ -42,6 +42,10 @@ type Values struct {
 	HasGateway bool
 	// Restart identifies the last restart that a user has asked for.
 	Restart string
+	// Identity of the Pods.
+	Identity Identity
+	// RunningAccounts are the ServiceAccounts of the observed workloads.
+	RunningAccounts []string
 }
 
 // Postgres of the sysdb.
@@ -136,6 +140,18 @@ func (v Values) replacer() *strings.Replacer {
 		texts[i] = string(quoted[1 : len(quoted)-1])
 	}
 	return strings.NewReplacer(texts...)
+}
+
+// isProtected says whether other Pods must be kept from the components and their routing.
+func (v Values) isProtected() bool { return v.Production != nil || v.Proxy != nil }
+
+// productionOf returns the profile with the disk of a component.
+func (v Values) productionOf(component string) profile.Production {
+	production, requests := *v.Production, v.Components[component].Requests
+	if component == QueryService {
+		production.Disk = requests.StorageEphemeral().Value()
+	}
+	return production
 }
 
 // memory returns the limit of a component's container.

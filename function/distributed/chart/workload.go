@@ -1,12 +1,14 @@
 package chart
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	applyappsv1 "k8s.io/client-go/applyconfigurations/apps/v1"
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
@@ -32,27 +34,16 @@ func (v Version) workload(from template, text json.RawMessage, config string, va
 	container.Env = slices.DeleteFunc(container.Env, func(variable applycorev1.EnvVarApplyConfiguration) bool {
 		return variable.Value != nil && *variable.Value == ""
 	})
-
-	// What the Pods do not read does not change them. Pods with the credentials of the bucket also read its name.
-	if !strings.Contains(from.text, "${postgresSecret}") {
-		values.Postgres, values.Checksums.Postgres = Postgres{}, ""
-	}
-	if !strings.Contains(from.text, "${s3Secret}") {
-		values.S3, values.Checksums.S3 = S3{}, ""
-	}
-	values.AllowReset = values.AllowReset && strings.Contains(from.text, "${allowReset}")
-	if object.Component != Frontend {
-		values = withoutFrontDoor(values)
-	}
-	if object.Kind == KindJob {
-		values.Restart = ""
+	if values.S3.Secret == "" {
+		removeKeys(container)
 	}
 
+	values = from.readPart(values)
 	wanted := values.Components[object.Component]
 	specified := wanted.Specified
 	if object.Kind == KindJob {
 		// The chart's own settings for the Job have no field in the API.
-		specified = placement(values.Components[SysDB].Specified)
+		specified = nodesOf(values.Components[SysDB].Specified)
 		object.Name, object.Role = MigrationPrefix+v.Commit, MigrationRole(v.Commit)
 		workload.WithName(object.Name)
 		if values.DatabaseIdentity != "" {
@@ -64,15 +55,21 @@ func (v Version) workload(from template, text json.RawMessage, config string, va
 	}
 	placed := reconcile.Convert[applycorev1.PodSpecApplyConfiguration](placement(specified)) // The fields have the same names.
 	template.Spec.NodeSelector, template.Spec.Tolerations, template.Spec.Affinity = placed.NodeSelector, placed.Tolerations, placed.Affinity
-	addTo(template, values, config)
 	if values.Production != nil {
-		values.Production.Apply(template.Spec, wanted.memory())
+		values.productionOf(object.Component).Apply(template.Spec, wanted.memory())
+		template.WithAnnotations(profile.Annotations())
+		if object.Kind == Deployment {
+			profile.LeaveLostNodes(template.Spec, cmp.Or(specified, &v1alpha1.Component{}).Tolerations)
+		}
 		if object.Kind != KindJob {
 			parts.SpreadOverNodes(template.Spec, workload.Spec.Selector.MatchLabels)
 			parts.SpreadOverZones(template.Spec, workload.Spec.Selector.MatchLabels)
 		}
 	}
-	if object.Component == Frontend && (values.Production != nil || values.Proxy != nil || values.HasGateway) {
+	values.Identity.addTo(template)
+	addTo(template, values, config)
+	addAuthorities(template.Spec, values)
+	if object.Component == Frontend && (values.isProtected() || values.HasGateway) {
 		asServer(template, values)
 	}
 
@@ -84,6 +81,28 @@ func (v Version) workload(from template, text json.RawMessage, config string, va
 	}
 	object.Manifest = workload
 	return object
+}
+
+// readPart returns the values without those that the Pods do not read, so that these do not change them.
+func (t template) readPart(values Values) Values {
+	if !strings.Contains(t.text, "${postgresSecret}") {
+		values.Postgres, values.Checksums.Postgres = Postgres{}, ""
+	}
+	// Pods with the credentials of the bucket also read its name.
+	if !strings.Contains(t.text, "${s3Secret}") {
+		values.S3, values.Identity.Account = S3{}, ""
+	}
+	if values.S3.Secret == "" {
+		values.Checksums.S3 = ""
+	}
+	values.AllowReset = values.AllowReset && strings.Contains(t.text, "${allowReset}")
+	if t.Component != Frontend {
+		values = withoutFrontDoor(values)
+	}
+	if t.Kind == KindJob {
+		values.Restart, values.Identity.Account, values.S3.CASecret = "", "", ""
+	}
+	return values
 }
 
 // withoutFrontDoor returns the values without those that only the frontend reads.
@@ -105,6 +124,15 @@ func placement(component *v1alpha1.Component) *v1alpha1.Component {
 	return &v1alpha1.Component{NodeSelector: component.NodeSelector, Tolerations: component.Tolerations, Affinity: component.Affinity}
 }
 
+// nodesOf returns the placement of a component without its rules about other Pods, which are not meant for a Job.
+func nodesOf(component *v1alpha1.Component) *v1alpha1.Component {
+	nodes := placement(component)
+	if nodes != nil && nodes.Affinity != nil {
+		nodes.Affinity = &corev1.Affinity{NodeAffinity: nodes.Affinity.NodeAffinity}
+	}
+	return nodes
+}
+
 // userHash of what the user decides about Pods, without the chart's defaults and our additions.
 func (v Version) userHash(values Values, specified *v1alpha1.Component) string {
 	if specified != nil {
@@ -123,12 +151,13 @@ func (v Version) userHash(values Values, specified *v1alpha1.Component) string {
 		Production                  *profile.Production `json:",omitempty"`
 		Access                      *v1alpha1.Access    `json:",omitempty"`
 		// With a profile or a proxy, a gateway changes no Pod.
-		OnlyGateway bool   `json:",omitempty"`
-		Restart     string `json:",omitempty"`
+		OnlyGateway bool     `json:",omitempty"`
+		Restart     string   `json:",omitempty"`
+		Identity    Identity `json:",omitzero"`
 	}{
 		v.Commit, values.Namespace, values.Registry, values.Postgres, values.Checksums.Postgres, values.S3, values.Checksums.S3,
 		specified, values.AllowReset, values.Production, values.Proxy.secrets(),
-		values.HasGateway && values.Production == nil && values.Proxy == nil, values.Restart,
+		values.HasGateway && !values.isProtected(), values.Restart, values.Identity,
 	})
 }
 

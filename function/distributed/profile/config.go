@@ -76,7 +76,7 @@ func (p Production) Config(chart Config, section Section, memory resource.Quanti
 		own.set(disk+"dir", cachePath+"blocks")
 		own.set(disk+"mem", share(25))
 		own.set(disk+"shards", shardsFor(share(25)))
-		own.set(disk+"disk", diskCache(memory))
+		own.set(disk+"disk", p.diskCache(memory))
 		own.set(disk+"file_size", 64)
 		own.set(disk+"buffer_pool", 64)
 		own.set("fragment_fetcher_cache.memory.capacity", share(5)*mebibyte)
@@ -120,9 +120,6 @@ func editIndexCaches(section tree, hnsw, usearch int64) {
 	section.setCache("hnsw_provider.hnsw_cache_config.memory", hnsw)
 	section.setCache("spann_provider.usearch_provider.cache_config.memory", usearch)
 }
-
-// diskCache returns the size of a query service's cache on disk, in MiB.
-func diskCache(memory resource.Quantity) int64 { return max(2*memory.Value()/mebibyte, 1024) }
 
 // shardsFor returns the number of shards for a cache with a size in MiB. Each shard gets an equal part, and keeps one
 // entry even if that is larger. So a part must be large enough for several blocks of 8 MiB.

@@ -24,6 +24,8 @@ type Production struct {
 	MaxRequests int32 `json:",omitempty"`
 	// Security is not part of the user's hash, because an administrator sets it.
 	Security settings.Security `json:"-"`
+	// Disk is the request for ephemeral-storage in bytes. The user's hash has it among the resources.
+	Disk int64 `json:"-"`
 }
 
 const (
@@ -47,10 +49,10 @@ func (p Production) Apply(pod *applycorev1.PodSpecApplyConfiguration, memory res
 	folder := applycorev1.EmptyDirVolumeSource()
 	if !memory.IsZero() {
 		// Beside the cache on disk, the folder has the files of the indexes that are being loaded.
-		folder.WithSizeLimit(*resource.NewQuantity(2*diskCache(memory)*mebibyte, resource.BinarySI))
+		folder.WithSizeLimit(*resource.NewQuantity(2*p.diskCache(memory)*mebibyte, resource.BinarySI))
 	}
-	pod.WithVolumes(applycorev1.Volume().WithName("cache").WithEmptyDir(folder))
-	container.WithVolumeMounts(applycorev1.VolumeMount().WithName("cache").WithMountPath(cachePath))
+	pod.WithVolumes(applycorev1.Volume().WithName(cacheVolume).WithEmptyDir(folder))
+	container.WithVolumeMounts(applycorev1.VolumeMount().WithName(cacheVolume).WithMountPath(cachePath))
 }
 
 func (p Production) setEnvironment(container *applycorev1.ContainerApplyConfiguration) {

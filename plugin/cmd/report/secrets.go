@@ -46,7 +46,9 @@ func (c *collector) secrets(ctx context.Context) secrets {
 	}
 	// The user name is no secret, and often an ordinary word.
 	add(spec.Postgres.CredentialsSecret.Name, "password")
-	add(spec.ObjectStorage.S3.CredentialsSecret.Name, "accessKeyId", "secretAccessKey")
+	if name := spec.ObjectStorage.S3.CredentialsSecret.Name; name != "" { // A workload identity has no keys.
+		add(name, "accessKeyId", "secretAccessKey")
+	}
 	slices.SortFunc(out.values, longestFirst)
 	return out
 }

@@ -53,7 +53,7 @@ func TestLintWarnsOfDangerousValues(t *testing.T) {
 	const (
 		sized  = "storage: {size: 1Gi}, "
 		spread = "mode: distributed, distributed: {version: 93652ec, profile: Production, postgres: {host: pg, credentialsSecret: {name: a}}, " +
-			"objectStorage: {s3: {endpoint: 'http://10.0.0.1', credentialsSecret: {name: b}}}, "
+			"objectStorage: {s3: {endpoint: 'http://10.0.0.1', credentialsSecret: {name: b}}}, " + onTwoNodes + ", "
 	)
 	wantFindings(t, exit.Fine, [][2]string{
 		{sized + "service: {type: LoadBalancer}", "spec.service.type: everyone who reaches this LoadBalancer"},
@@ -78,7 +78,7 @@ func TestLintWarnsOfDangerousValues(t *testing.T) {
 		{sized + "gateway: {resources: {requests: {memory: 64m}}}", "spec.gateway.resources.requests[memory]"},
 		{sized + "gateway: {resources: {limits: {memory: 256m}}}", "at least 256Mi"},
 		{sized + "backup: {schedule: '@hourly', repositorySecret: {name: a}, resources: {limits: {memory: 1k}}}", "spec.backup.resources.limits[memory]"},
-		{spread + "queryService: {resources: {requests: {memory: 4}}}}", "spec.distributed.queryService.resources.requests[memory]"},
+		{spread + "sysdb: {resources: {requests: {memory: 4}}}}", "spec.distributed.sysdb.resources.requests[memory]"},
 	})
 }
 

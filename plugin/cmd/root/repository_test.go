@@ -58,7 +58,7 @@ func TestLintRepository(t *testing.T) {
 		image   = "image: 'docker.io/chromadb/chroma:1.5.9', "
 		vald    = "---\n" + release + "gateway: {indexReplica: 1}}\n"
 		spread  = "spec: {mode: distributed, distributed: {version: 93652ec, profile: Production, postgres: {host: pg, credentialsSecret: {name: a}}, " +
-			"objectStorage: {s3: {endpoint: 'http://10.0.0.1', credentialsSecret: {name: b}}}}}\n"
+			"objectStorage: {s3: {endpoint: 'http://10.0.0.1', credentialsSecret: {name: b}}}, " + onTwoNodes + "}}\n"
 	)
 	demo, service := chromaNamed("demo", ""), coreObject("Service", "demo-rw", "spec: {ports: [{port: 80}]}")
 	quota := func(hard string) string { return coreObject("ResourceQuota", "q", "spec: {hard: {"+hard+"}}") }
@@ -101,7 +101,11 @@ func TestLintRepository(t *testing.T) {
 		},
 		"SameValdRelease": {files: fileTree{"a.yaml": vald + strings.Replace(vald, "name: demo", "name: b", 1)}, code: exit.Refused, want: []string{"error: belongs to ValdOperatorRelease default/demo"}},
 		"WithoutProfile":  {files: fileTree{"a.yaml": head + strings.Replace(spread, "profile: Production, ", "", 1)}, want: []string{"warning: DeveloperSettings"}},
-		"TwoDistributed":  {files: fileTree{"a.yaml": head + spread + "---\n" + strings.Replace(head, "demo", "b", 1) + spread}, code: exit.Refused, want: []string{"error: DistributedNamespaceTaken"}},
+		"OneLog": {
+			files: fileTree{"a.yaml": head + strings.Replace(spread, "replicas: 2", "replicas: 1", 1)},
+			want:  []string{"warning: DependsOnOneNode"},
+		},
+		"TwoDistributed": {files: fileTree{"a.yaml": head + spread + "---\n" + strings.Replace(head, "demo", "b", 1) + spread}, code: exit.Refused, want: []string{"error: DistributedNamespaceTaken"}},
 		"NameTakenForSecondDistributed": {
 			files: fileTree{"a.yaml": strings.Replace(head, "demo", "a, namespace: a", 1) + spread + "---\n" + head + spread + coreObject("Service", "sysdb", "spec: {ports: [{port: 80}]}")},
 			code:  exit.Refused, want: []string{"error: default/demo: NameConflict: Service sysdb"},
@@ -215,3 +219,10 @@ func TestRenderRepository(t *testing.T) {
 		})
 	}
 }
+
+// onTwoNodes are the fields with which a distributed Chroma survives a lost Node.
+const (
+	twoApart = "{replicas: 2, affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: " +
+		"[{topologyKey: kubernetes.io/hostname, labelSelector: {}}]}}}"
+	onTwoNodes = "logService: " + twoApart + ", queryService: " + twoApart + ", compactionService: " + twoApart
+)

@@ -16,6 +16,7 @@ object.kubernetes.m.crossplane.io/query-service-memberlist
 object.kubernetes.m.crossplane.io/rust-log-service-memberlist
 poddisruptionbudget.policy/compaction-service
 poddisruptionbudget.policy/query-service
+poddisruptionbudget.policy/rust-log-service
 role.rbac.authorization.k8s.io/compaction-service-memberlist-readerwriter
 role.rbac.authorization.k8s.io/garbage-collection-service-memberlist-readerwriter
 role.rbac.authorization.k8s.io/lease-watcher
@@ -23,14 +24,11 @@ role.rbac.authorization.k8s.io/pod-watcher
 role.rbac.authorization.k8s.io/query-service-memberlist-readerwriter
 role.rbac.authorization.k8s.io/rust-log-service-memberlist-readerwriter
 rolebinding.rbac.authorization.k8s.io/compaction-service-compaction-service-memberlist-binding
-rolebinding.rbac.authorization.k8s.io/compaction-service-memberlist-readerwriter-binding
 rolebinding.rbac.authorization.k8s.io/compaction-service-serviceaccount-rolebinding
 rolebinding.rbac.authorization.k8s.io/fn-consumer-rust-log-service-memberlist-binding
 rolebinding.rbac.authorization.k8s.io/fn-consumer-service-serviceaccount-rolebinding
 rolebinding.rbac.authorization.k8s.io/garbage-collection-service-garbage-collection-service-memberlist-binding
-rolebinding.rbac.authorization.k8s.io/garbage-collection-service-memberlist-readerwriter-binding
 rolebinding.rbac.authorization.k8s.io/garbage-collector-serviceaccount-rolebinding
-rolebinding.rbac.authorization.k8s.io/query-service-memberlist-readerwriter-binding
 rolebinding.rbac.authorization.k8s.io/query-service-query-service-memberlist-binding
 rolebinding.rbac.authorization.k8s.io/query-service-serviceaccount-rolebinding
 rolebinding.rbac.authorization.k8s.io/rust-frontend-service-query-service-memberlist-binding

@@ -118,6 +118,136 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   annotations:
+    crossplane.io/composition-resource-name: continuous
+  labels:
+    app.kubernetes.io/component: server
+    app.kubernetes.io/instance: team
+    app.kubernetes.io/managed-by: function-chroma
+    app.kubernetes.io/name: chroma
+    chroma.chromadotnet.org/chroma: team
+    crossplane.io/composite: team
+  name: team-continuous
+  namespace: default
+spec:
+  replicas: 1
+  revisionHistoryLimit: 0
+  selector:
+    matchLabels:
+      chroma.chromadotnet.org/continuous: team
+  strategy:
+    rollingUpdate:
+      maxSurge: 0
+      maxUnavailable: 1
+    type: RollingUpdate
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/instance: team
+        app.kubernetes.io/managed-by: function-chroma
+        app.kubernetes.io/name: chroma
+        chroma.chromadotnet.org/chroma: team
+        chroma.chromadotnet.org/continuous: team
+    spec:
+      automountServiceAccountToken: false
+      containers:
+      - args:
+        - continuous
+        - --agent=https://team-backup.default.svc:8003
+        - --folder=/tmp
+        - --uid=2e2ac0ea-0000-4000-8000-00000000000a
+        - --namespace=default
+        - --name=team
+        - --product=chroma
+        - --image=docker.io/chromadb/chroma:1.5.9
+        - --interval=10s
+        command:
+        - /agent
+        envFrom:
+        - secretRef:
+            name: team-backup
+            optional: true
+        image: ghcr.io/function-chroma/function-chroma:v0.1.0
+        name: continuous
+        readinessProbe:
+          failureThreshold: 2
+          httpGet:
+            path: /current
+            port: 8001
+          periodSeconds: 5
+          timeoutSeconds: 5
+        resources:
+          limits:
+            memory: 2Gi
+          requests:
+            cpu: 100m
+            memory: 128Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+        volumeMounts:
+        - mountPath: /tmp
+          name: tmp
+        - mountPath: /repository
+          name: repository
+          readOnly: true
+      - args:
+        - announce
+        - --folder=/tmp
+        command:
+        - /agent
+        image: ghcr.io/function-chroma/function-chroma:v0.1.0
+        name: announce
+        resources:
+          limits:
+            cpu: 50m
+            memory: 32Mi
+          requests:
+            cpu: 50m
+            memory: 32Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+        volumeMounts:
+        - mountPath: /tmp
+          name: tmp
+      enableServiceLinks: false
+      restartPolicy: Always
+      securityContext:
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/not-ready
+        operator: Exists
+        tolerationSeconds: 30
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 30
+      volumes:
+      - emptyDir: {}
+        name: tmp
+      - name: repository
+        secret:
+          optional: true
+          secretName: team-backup
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  annotations:
     crossplane.io/composition-resource-name: gateway
   labels:
     app.kubernetes.io/component: gateway
@@ -350,7 +480,7 @@ metadata:
       stdout_tracing: true
     chroma.chromadotnet.org/data-before: '{"dataRecord":"e3779b10-0000-4000-8000-000000000010/0","dataSchema":1}'
     chroma.chromadotnet.org/restore-id: on-create
-    chroma.chromadotnet.org/user-hash: d660add9956a9508
+    chroma.chromadotnet.org/user-hash: 67fbc103b245d3d0
     chroma.chromadotnet.org/wanted-image: docker.io/chromadb/chroma:1.5.9
     chroma.chromadotnet.org/wanted-product: chroma
     crossplane.io/composition-resource-name: pod
@@ -435,6 +565,7 @@ spec:
     - --tokens=/tokens
     - --certificate=/certificate
     - --limited-tokens=/limited-tokens
+    - --continuous
     command:
     - /agent
     image: ghcr.io/function-chroma/function-chroma:v0.1.0
