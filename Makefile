@@ -215,7 +215,7 @@ e2e-ci: ## Run the cluster tests that CI runs.
 .PHONY: e2e-distributed
 e2e-distributed: $(CACHE)/applications/requirements.txt ## Run the real servers of distributed Chroma. E2E_DISTRIBUTED_IMAGES names their images.
 	$(if $(E2E_DISTRIBUTED_IMAGES),,$(error Set E2E_DISTRIBUTED_IMAGES to a registry or a folder with the images))
-	PYTHON=$(CACHE)/applications/bin/python $(MAKE) e2e RUN='^TestDistributed(Servers|Example|Backup|Disaster)'
+	PYTHON=$(CACHE)/applications/bin/python $(MAKE) e2e RUN='^TestDistributed(Servers|Example|Backup|Disaster|Stores|Upgrade)'
 
 .PHONY: e2e-tutorial
 e2e-tutorial: ## Run make up without Docker, the commands of the tutorial, and make down.

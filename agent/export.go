@@ -45,5 +45,5 @@ func (e Export) run(ctx context.Context, out io.Writer) (*v1alpha1.BackupStatus,
 		return nil, err
 	}
 	forks := chromaapi.Forks{Server: server, Warn: func(err error) { fmt.Fprintln(out, err) }}
-	return snapshot.saveRecords(ctx, forks, time.Now(), out)
+	return snapshot.saveRecords(ctx, withFunctions{Forks: forks, postgres: e.Postgres}, time.Now(), out)
 }

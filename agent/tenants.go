@@ -3,25 +3,15 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"errors"
-	"fmt"
 	"io"
 	"net"
 	"net/http"
-	"os"
-	"time"
-
-	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/function-chroma/function-chroma/agent/access"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/report"
-	"github.com/function-chroma/function-chroma/internal/retry"
 )
-
-// admissionTimeout is for a network that refuses a new Pod until it has applied the NetworkPolicies to it.
-const admissionTimeout = 10 * time.Second
 
 // Tenants lists the tenants of a distributed Chroma.
 type Tenants struct{ arguments.Tenants }
@@ -39,31 +29,11 @@ func (e Export) tenants(ctx context.Context) ([]string, error) { return tenantsI
 
 // tenantsIn reads the table of the sysdb.
 func tenantsIn(ctx context.Context, postgres string) (names []string, err error) {
-	config, err := pgconn.ParseConfig(postgres)
-	if err != nil || postgres == "" {
-		return nil, errors.New("--postgres is no URL of a database")
-	}
-	config.User = os.Getenv(arguments.VariablePostgresUser)
-	config.Password = os.Getenv(arguments.VariablePostgresPassword)
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	var connection *pgconn.PgConn
-	err = retry.Policy{Timeout: admissionTimeout, Pause: time.Second}.Do(ctx, func() (transient bool, err error) {
-		connection, err = pgconn.ConnectConfig(ctx, config)
-		_, transient = errors.AsType[net.Error](err)
-		return transient, err //nolint:wrapcheck // It is replaced below.
-	})
-	if refusal, ok := errors.AsType[*pgconn.PgError](err); ok { // The texts of both errors have the user.
-		return nil, fmt.Errorf("the login to Postgres fails with SQLSTATE %s", refusal.Code)
-	} else if err != nil {
-		return nil, fmt.Errorf("cannot connect to Postgres at %s", config.Host)
-	}
-	defer connection.Close(ctx)
-	result := connection.ExecParams(ctx, `SELECT id FROM tenants WHERE is_deleted IS NOT TRUE`, nil, nil, nil, nil).Read()
-	for _, row := range result.Rows {
+	rows, err := queryPostgres(ctx, postgres, `SELECT id FROM tenants WHERE is_deleted IS NOT TRUE`)
+	for _, row := range rows {
 		names = append(names, string(row[0]))
 	}
-	return names, result.Err
+	return names, err
 }
 
 // tenants answers with all tenants, which the API of the server cannot list.

@@ -49,13 +49,14 @@ jobs:
       with: {go-version: '1.26', check-latest: true}
     - run: sudo env "PATH=$PATH" "NIGHT=$GITHUB_RUN_NUMBER" .ci/run make e2e RUN=TestVald E2E_VALD_IMAGES=docker.io E2E_VALD_CHECKOUT=.cache/original
 
-  # The official images of distributed Chroma, instead of the stand-in. Only some machines have AVX-512, so the same
-  # job has to look for it and to run the tests. A job cannot skip itself: the next job has the result.
+  # The official images of distributed Chroma, instead of the stand-in: the newest version, an upgrade to it, and the
+  # example. Only some machines have AVX-512, so the same job has to look for it and to run the tests.
+  # A job cannot skip itself: the next job has the result.
   try-distributed:
     outputs:
       tests: ${{ steps.tests.outcome }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 240
     steps:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with: {persist-credentials: false}
@@ -65,8 +66,6 @@ jobs:
       run: |
         if ! grep -qw avx512f /proc/cpuinfo; then
           echo '::warning::This machine lacks AVX-512, so the images of distributed Chroma did not run.'
-        elif skopeo inspect --raw docker://docker.io/chromadb/query-service:93652ec 2>&1 | grep 'manifest unknown'; then
-          echo '::warning::The registry lacks the images of distributed Chroma.'
         else
           echo ready=true >>"$GITHUB_OUTPUT"
         fi

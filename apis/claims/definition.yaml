@@ -6887,6 +6887,13 @@ spec:
                   LastReadySpec has the fields of the last spec whose Pod was ready, as JSON. If the API server refuses a new Pod, the
                   function starts the server with these fields.
                 type: string
+              lostCollections:
+                description: LostCollections are the IDs of up to five collections
+                  whose latest files the bucket lacks. Distributed only.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: atomic
               migratedDatabase:
                 description: MigratedDatabase is the database of versionHistory, as
                   <host>:<port>/<database>. Distributed only.

@@ -20,6 +20,8 @@ type API struct {
 	Access *chroma.Access
 	// Postgres is the URL of the database with the tenants. PostgresSecret has the keys username and password.
 	Postgres, PostgresSecret string
+	// PostgresCA is the Secret with a private authority. Empty: none.
+	PostgresCA string
 
 	Vald arguments.Vald
 }
@@ -49,7 +51,7 @@ func (b Backups) export(job workload.AgentJob, server Server) {
 	api := server.API
 	command := arguments.Export{
 		Chroma: ReachChroma(job.Pod, job.Container, "", api.Chroma, api.Access), Vald: api.Vald,
-		Postgres: api.ReachPostgres(job.Container),
+		Postgres: api.ReachPostgres(job),
 		Folder:   workload.JobFolder, UID: string(b.UID), Namespace: b.Namespace, Name: b.Name,
 		Product: string(server.Product), Image: server.Image, Keep: b.keep(),
 	}
@@ -60,14 +62,30 @@ func (b Backups) export(job workload.AgentJob, server Server) {
 }
 
 // ReachPostgres gives a container the credentials of the database with the tenants, and returns its URL.
-func (api API) ReachPostgres(container *applycorev1.ContainerApplyConfiguration) string {
+func (api API) ReachPostgres(job workload.AgentJob) string {
+	TrustPostgres(job, api.PostgresCA)
 	if secret := api.PostgresSecret; secret != "" {
-		container.WithEnv(
+		job.Container.WithEnv(
 			optionalKey(arguments.VariablePostgresUser, secret, "username"),
 			optionalKey(arguments.VariablePostgresPassword, secret, "password"),
 		)
 	}
 	return api.Postgres
+}
+
+// TrustPostgres mounts the authority in a Secret, if there is one, but not its private key. A variable would be too
+// small for the bundle of a cloud.
+func TrustPostgres(job workload.AgentJob, secret string) {
+	if secret == "" {
+		return
+	}
+	const volume = "postgres-ca"
+	job.Pod.WithVolumes(applycorev1.Volume().WithName(volume).WithSecret(
+		applycorev1.SecretVolumeSource().WithSecretName(secret).WithOptional(true).
+			WithItems(applycorev1.KeyToPath().WithKey(chroma.KeyCA).WithPath(chroma.KeyCA))))
+	job.Container.
+		WithVolumeMounts(applycorev1.VolumeMount().WithName(volume).WithMountPath("/" + volume).WithReadOnly(true)).
+		WithEnv(applycorev1.EnvVar().WithName(arguments.VariablePostgresCA).WithValue("/" + volume + "/" + chroma.KeyCA))
 }
 
 // optionalKey lets the Pod start without the Secret. Its backup is then incomplete, which is better than none.

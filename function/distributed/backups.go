@@ -1,6 +1,8 @@
 package distributed
 
 import (
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
@@ -33,6 +35,9 @@ func (s system) decideBackups(restored restore.Memory) (feature.Result, backup.A
 func (s system) serverForBackups() backup.Server {
 	server := backup.Server{Spec: parts.NodesOf(s.chroma.Spec), Product: v1alpha1.ProductChroma}.
 		WithAgent(s.Settings.Agent, s.Required)
+	for _, secret := range s.chroma.Spec.ImagePullSecrets {
+		server.PullSecrets = append(server.PullSecrets, corev1.LocalObjectReference{Name: secret.Name})
+	}
 	frontend, exists := s.workloads[chart.Frontend]
 	switch {
 	case !exists:
@@ -44,6 +49,7 @@ func (s system) serverForBackups() backup.Server {
 		server.API = &backup.API{
 			Chroma: s.endpoint(), Access: s.servedAccess(),
 			Postgres: s.values.Postgres.URL(), PostgresSecret: s.values.Postgres.Secret,
+			PostgresCA: s.values.Postgres.CASecret,
 		}
 	}
 	return server

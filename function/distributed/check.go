@@ -2,6 +2,7 @@ package distributed
 
 import (
 	"encoding/base64"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -25,6 +26,8 @@ type Checks struct {
 	SameBucket bool
 	// Catalog is nil if it was not read.
 	Catalog *Catalog
+	// CatalogUnread says that the last attempt to read it has failed.
+	CatalogUnread bool
 }
 
 // Targets of the checks. They have credentials: never print them.
@@ -32,7 +35,7 @@ type Targets struct {
 	// Postgres and ObjectStorage are nil when their credentials are missing or not valid.
 	Postgres      *PostgresTarget
 	ObjectStorage *BucketTarget
-	// Outdated are the IDs of the collections that the last check has found outdated. The next one looks at them again.
+	// Outdated are the IDs of the collections that the last check has found outdated or lost. The next one has them too.
 	Outdated []string
 }
 
@@ -41,11 +44,15 @@ type PostgresTarget struct {
 	Host                                  string
 	Port                                  int32
 	Database, SSLMode, Username, Password string
+	// CA has the only trusted certificates, as PEM. Empty: the public ones.
+	CA string
 }
 
 // BucketTarget is the bucket, as Chroma's components connect to it.
 type BucketTarget struct {
 	Endpoint, Bucket, Region, AccessKeyID, SecretAccessKey string
+	// CA has certificates that are trusted beside the public ones, as PEM.
+	CA string
 	// Recorded is the URL of the bucket that has the data, if the spec has another URL.
 	Recorded string
 }
@@ -60,15 +67,17 @@ func Ask(request reconcile.Request) (Targets, bool) {
 	if !plan.refused.None() {
 		return Targets{}, false
 	}
-	targets := Targets{Outdated: w.chroma.Status.OutdatedCollections}
+	targets := Targets{Outdated: slices.Concat(w.chroma.Status.OutdatedCollections, w.chroma.Status.LostCollections)}
 	postgres, bucket := w.services()
 	if keys := postgres.credentials; len(keys) > 0 {
 		of := plan.values.Postgres
 		targets.Postgres = &PostgresTarget{Host: of.Host, Port: of.Port, Database: of.Database, SSLMode: of.SSLMode, Username: keys[0], Password: keys[1]}
+		targets.Postgres.CA = postgres.authority
 	}
 	if keys := bucket.credentials; len(keys) > 0 {
 		of := plan.values.S3
 		targets.ObjectStorage = &BucketTarget{Endpoint: of.Endpoint, Bucket: of.Bucket, Region: of.Region, AccessKeyID: keys[0], SecretAccessKey: keys[1]}
+		targets.ObjectStorage.CA = bucket.authority
 		if recorded := w.chroma.Status.Bucket; recorded != of.URL() {
 			targets.ObjectStorage.Recorded = recorded
 		}
@@ -80,18 +89,24 @@ func Ask(request reconcile.Request) (Targets, bool) {
 type service struct {
 	// credentials in the order of their keys. None: the function cannot use them.
 	credentials []string
-	check       finding.Finding
+	// authority has the certificates of the caSecret.
+	authority string
+	check     finding.Finding
 }
 
 func (s service) works() bool {
-	return s.check.Reason == finding.CheckPassed || s.check.Reason == finding.CheckDisabled
+	return s.check.Reason == finding.CheckPassed || s.unchecked()
+}
+
+func (s service) unchecked() bool {
+	return s.check.Reason == finding.CheckDisabled || s.check.Reason == finding.BucketUnchecked
 }
 
 // pending checks have a result in a later reconciliation.
 func (s service) pending() bool { return s.check.Reason == finding.CheckPending }
 
 func (s service) status() metav1.ConditionStatus {
-	if s.check.Reason == finding.CheckDisabled || s.pending() {
+	if s.unchecked() || s.pending() {
 		return metav1.ConditionUnknown
 	}
 	return protocol.Status(s.works())
@@ -103,8 +118,16 @@ func (w world) services() (postgres, bucket service) {
 	if spec == nil {
 		return service{}, service{}
 	}
-	return w.service("Postgres", askPostgresSecret, spec.Postgres.CredentialsSecret.Name, chart.ValidCredential, w.checks.Postgres, "username", "password"),
-		w.service("The bucket", askBucketSecret, spec.ObjectStorage.S3.CredentialsSecret.Name, validHeader, w.checks.ObjectStorage, "accessKeyId", "secretAccessKey")
+	postgres = w.service("Postgres", askPostgresSecret, spec.Postgres.CredentialsSecret.Name,
+		chart.ValidCredential, w.checks.Postgres, "username", "password")
+	// Without keys there is no target: the function's own identity must not reach an endpoint that a user chooses.
+	bucket = service{check: finding.New(finding.BucketUnchecked, nil)}
+	if secret := spec.ObjectStorage.S3.CredentialsSecret.Name; secret != "" {
+		bucket = w.service("The bucket", askBucketSecret, secret,
+			validHeader, w.checks.ObjectStorage, "accessKeyId", "secretAccessKey")
+	}
+	return w.withAuthority(postgres, askPostgresCA, spec.Postgres.CASecret),
+		w.withAuthority(bucket, askBucketCA, spec.ObjectStorage.S3.CASecret)
 }
 
 // validHeader: Chroma sends the keys of a bucket in the header of a request.

@@ -58,22 +58,38 @@ func (d dataStores) sameBucket() bool {
 // dataFinding refuses another database or bucket until the user allows the change, because the old ones have the collections.
 func (d dataStores) dataFinding(failedCheck finding.Finding) finding.Finding {
 	var from, to []string
+	found := finding.New(finding.DataChange, finding.Facts{"pointer": "the spec"})
 	if !d.sameDatabase() {
 		before, after := d.status.MigratedDatabase, d.address
 		if before == after { // Another server has the address now.
 			before, after = d.status.DatabaseIdentity, d.checks.Database
+			found.Facts["pointer"], found.Detail = "its unchanged address now", d.newServer()
 		}
 		from, to = append(from, before), append(to, after)
 	}
 	if !d.sameBucket() {
 		from, to = append(from, d.status.Bucket), append(to, d.bucket)
+		found.Facts["pointer"] = "the spec"
 	}
 	before, after := strings.Join(from, ","), strings.Join(to, ",")
 	if len(from) == 0 || d.allowances[v1alpha1.AnnotationAllowDataChange] == v1alpha1.DataChange(before, after) {
 		return finding.Finding{}
 	}
 	// The checks show whether only the address is new.
-	return finding.First(failedCheck, finding.New(finding.DataChange, finding.Facts{"from": before, "to": after}))
+	return finding.First(failedCheck, found.With(finding.Facts{"from": before, "to": after}))
+}
+
+// newServer explains another identity at the same address.
+func (d dataStores) newServer() string {
+	if d.checks.Revision == "" {
+		return "That database is empty. To keep the collections, restore Postgres first."
+	}
+	return "That database has Chroma's tables. A major upgrade or a restored dump gives Postgres such a new identifier."
+}
+
+// inUse says whether the components connect to the desired database and bucket.
+func (d dataStores) inUse() bool {
+	return (d.sameDatabase() || d.address == d.status.MigratedDatabase) && d.sameBucket()
 }
 
 // recordData writes the database and the bucket of the data into the status.

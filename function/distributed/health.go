@@ -23,7 +23,9 @@ type Catalog struct {
 	HasGarbage bool
 	// Outdated are the IDs of a few collections whose log in the bucket is further than Postgres knows.
 	Outdated []string
-	// Compared says whether the bucket has answered. Otherwise, Outdated says nothing.
+	// Lost are the IDs of a few collections whose latest files the bucket lacks.
+	Lost []string
+	// Compared says whether the bucket has answered. Otherwise, Outdated and Lost say nothing.
 	Compared bool
 }
 
@@ -46,15 +48,19 @@ func (s system) outageFinding() finding.Finding {
 		}
 		return finding.Finding{}
 	}
-	var outdated finding.Finding
-	if ids := s.outdatedCollections(); len(ids) > 0 {
-		outdated = finding.New(finding.PostgresOutdated, finding.Facts{"collections": strings.Join(ids, ", ")})
-	}
+	outdated, lost := s.comparedCollections()
 	return finding.First(
 		outage(s.postgres, finding.PostgresReady, now.Postgres != "" && now.Postgres == passed.Postgres, finding.PostgresUnavailable),
 		outage(s.bucket, finding.ObjectStorageReady, now.ObjectStorage != "" && now.ObjectStorage == passed.ObjectStorage, finding.ObjectStorageUnavailable),
-		outdated,
+		collectionsFinding(finding.BucketOutdated, lost), collectionsFinding(finding.PostgresOutdated, outdated),
 	)
+}
+
+func collectionsFinding(reason finding.Reason, ids []string) finding.Finding {
+	if len(ids) == 0 {
+		return finding.Finding{}
+	}
+	return finding.New(reason, finding.Facts{"collections": strings.Join(ids, ", ")})
 }
 
 // fails says whether a check has failed. A host that the function may not connect to was not checked.
@@ -69,7 +75,7 @@ func (s system) currentChecks() v1alpha1.PassedChecks {
 		if !s.refused.None() || len(of.credentials) == 0 {
 			return ""
 		}
-		return chart.CredentialsChecksum(string(s.chroma.GetUID())+address, of.credentials...)
+		return chart.CredentialsChecksum(string(s.chroma.GetUID())+address, of.secrets()...)
 	}
 	return v1alpha1.PassedChecks{
 		Postgres:      checksum(s.postgres, database(s.values.Postgres)+"?"+s.values.Postgres.SSLMode),
@@ -94,7 +100,7 @@ func (s system) passedChecks() *v1alpha1.PassedChecks {
 
 // catalog returns that of the running system. Nil: it is unknown, or the spec points to other data.
 func (s system) catalog() *Catalog {
-	if !s.refused.None() || !s.data.sameDatabase() || !s.data.sameBucket() {
+	if !s.refused.None() || !s.data.inUse() {
 		return nil
 	}
 	return s.checks.Catalog
@@ -111,18 +117,18 @@ func (s system) stalledCollections() []v1alpha1.CollectionReference {
 	return s.chroma.Status.StalledCollections
 }
 
-// outdatedCollections stay in the status until a check has compared them again.
-func (s system) outdatedCollections() []string {
+// comparedCollections stay in the status until a check has compared them again, or none ever will.
+func (s system) comparedCollections() (outdated, lost []string) {
 	switch catalog := s.catalog(); {
-	case s.Settings.Checks.Disabled:
-		return nil
+	case s.Settings.Checks.Disabled, s.bucket.unchecked():
+		return nil, nil
 	case catalog != nil && catalog.Compared:
-		return catalog.Outdated
+		return catalog.Outdated, catalog.Lost
 	}
-	return s.chroma.Status.OutdatedCollections
+	return s.chroma.Status.OutdatedCollections, s.chroma.Status.LostCollections
 }
 
-// catalogConditions say whether indexing and garbage collection work. Without a catalog, they are unchanged.
+// catalogConditions say whether indexing and garbage collection work. Without a catalog, a known failure stays.
 func (s system) catalogConditions(repairs map[string]repair) (out []reconcile.Condition) {
 	add := func(kind finding.ConditionType, found finding.Finding) {
 		status := protocol.Status(found.Level() == finding.Good)
@@ -133,11 +139,18 @@ func (s system) catalogConditions(repairs map[string]repair) (out []reconcile.Co
 	}
 	switch catalog := s.catalog(); {
 	case catalog != nil:
-		add(finding.Indexing, indexingFinding(catalog.Stalled, s.workloads[chart.CompactionService]))
+		indexing := indexingFinding(catalog.Stalled, s.workloads[chart.CompactionService])
+		if s.values.Production == nil {
+			indexing = indexing.With(finding.Facts{"profile": "Production"})
+		}
+		add(finding.Indexing, indexing)
 		add(finding.GarbageCollected, garbageFinding(catalog.HasGarbage, repairs[chart.GarbageCollector].failed(s.Now)))
 	case s.Settings.Checks.Disabled && s.writes.Condition(finding.Indexing).Type != "":
 		add(finding.Indexing, finding.New(finding.CheckDisabled, nil))
 		add(finding.GarbageCollected, finding.New(finding.CheckDisabled, nil))
+	case (s.checks.CatalogUnread || s.postgres.fails()) && len(s.stalledCollections()) == 0 &&
+		s.writes.Condition(finding.Indexing).Type != "":
+		add(finding.Indexing, finding.New(finding.CatalogUnread, nil))
 	}
 	return out
 }

@@ -25,6 +25,7 @@ func TestReadyFollowsChecks(t *testing.T) {
 		c.checks.Catalog = &distributed.Catalog{Outdated: []string{collectionID}, Compared: true}
 	}
 	catalog := func(of distributed.Catalog) func(*cluster) { return func(c *cluster) { c.checks.Catalog = &of } }
+	lost := catalog(distributed.Catalog{Lost: []string{collectionID}, Compared: true})
 	for name, tc := range map[string]struct {
 		steps []func(*cluster)
 		want  finding.Reason
@@ -48,6 +49,9 @@ func TestReadyFollowsChecks(t *testing.T) {
 		}, lasts}, finding.ComponentsReady},
 		"Restored":            {[]func(*cluster){outdated}, finding.PostgresOutdated},
 		"RestoredNotCompared": {[]func(*cluster){outdated, catalog(distributed.Catalog{})}, finding.PostgresOutdated},
+		"Emptied":             {[]func(*cluster){lost}, finding.BucketOutdated},
+		"EmptiedNoResult":     {[]func(*cluster){lost, functionRestarts}, finding.BucketOutdated},
+		"Refilled":            {[]func(*cluster){lost, catalog(distributed.Catalog{Compared: true})}, finding.ComponentsReady},
 		"RestoredAgain":       {[]func(*cluster){outdated, catalog(distributed.Catalog{Compared: true})}, finding.ComponentsReady},
 	} {
 		t.Run(name, func(t *testing.T) {

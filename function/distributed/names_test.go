@@ -124,8 +124,8 @@ func TestExistingMemberListIsNotEmptied(t *testing.T) {
 		t.Errorf("the system is created, got %v", c.condition(finding.ServerReady))
 	}
 	object := c.observed["memberlist-query-service-memberlist"]
-	if diff := cmp.Diff([]any{"Observe", "Create", "Delete"}, object.Object["spec"].(map[string]any)["managementPolicies"]); diff != "" {
-		t.Errorf("with Update the provider would empty the list: -want, +got:\n%s", diff)
+	if diff := cmp.Diff([]any{"Observe", "Create"}, object.Object["spec"].(map[string]any)["managementPolicies"]); diff != "" {
+		t.Errorf("Update would empty the list, and Delete would hold the namespace: -want, +got:\n%s", diff)
 	}
 }
 

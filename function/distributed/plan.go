@@ -149,8 +149,8 @@ func (s system) checksums() chart.Checksums {
 }
 
 func (s system) checksum(of service, annotation string) string {
-	if len(of.credentials) > 0 {
-		return chart.CredentialsChecksum(string(s.chroma.GetUID()), of.credentials...)
+	if len(of.secrets()) > 0 {
+		return chart.CredentialsChecksum(string(s.chroma.GetUID()), of.secrets()...)
 	}
 	if sysdb, exists := s.workloads[chart.SysDB]; exists {
 		return sysdb.Spec.Template.Annotations[annotation]

@@ -5,6 +5,7 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/nodes"
 	"github.com/function-chroma/function-chroma/function/protocol"
@@ -43,8 +44,14 @@ func (s system) requirements() map[string]reconcile.Requirement {
 	ask := func(question, apiVersion, kind, name string, labels map[string]string) {
 		out[question] = reconcile.Requirement{APIVersion: apiVersion, Kind: kind, Namespace: s.Namespace, Name: name, Labels: labels}
 	}
-	ask(askPostgresSecret, "v1", "Secret", spec.Postgres.CredentialsSecret.Name, nil)
-	ask(askBucketSecret, "v1", "Secret", spec.ObjectStorage.S3.CredentialsSecret.Name, nil)
+	for question, secret := range map[string]*v1alpha1.SecretReference{
+		askPostgresSecret: &spec.Postgres.CredentialsSecret, askPostgresCA: spec.Postgres.CASecret,
+		askBucketSecret: &spec.ObjectStorage.S3.CredentialsSecret, askBucketCA: spec.ObjectStorage.S3.CASecret,
+	} {
+		if secret != nil && secret.Name != "" {
+			ask(question, "v1", "Secret", secret.Name, nil)
+		}
+	}
 	maps.Copy(out, nodes.Questions(s.unreadyPods()...))
 	maps.Copy(out, s.door.questions(s.writes))
 	maps.Copy(out, s.backups.Questions(s.writes))

@@ -160,10 +160,11 @@ const requestEvery = 10 * time.Second
 
 // memberListObject around a MemberList. The sysdb removes the annotation by which Crossplane knows a composed resource, so
 // that Crossplane cannot compose the list itself. Without the policy Update, the provider never empties the list.
+// With Delete, it would need a new ProviderConfigUsage, which a terminating namespace refuses: both would hang.
 func (s system) memberListObject(list chart.Object) protocol.Object {
 	object := protocol.Object{
 		Name: list.Name, Namespace: s.Namespace, Labels: map[string]string{v1alpha1.LabelChroma: s.Name},
-		Manifest: list.Manifest, Policies: []string{"Observe", "Create", "Delete"}, Config: s.Settings.PVCs.ProviderConfig,
+		Manifest: list.Manifest, Policies: []string{"Observe", "Create"}, Config: s.Settings.PVCs.ProviderConfig,
 	}
 	observed := s.Observed[list.Role]
 	if observed == nil {

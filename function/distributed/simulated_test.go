@@ -173,8 +173,8 @@ func TestSystemOnRealServerSideApply(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.settle()
-	if left := s.kinds(); len(left) > 0 {
-		t.Errorf("all goes with the Chroma, the MemberLists included, got %v", left)
+	if left := s.kinds(); len(left) != 1 || left["MemberList"] != 5 {
+		t.Errorf("only the MemberLists outlive the Chroma, got %v", left)
 	}
 }
 

@@ -20,16 +20,16 @@ func (w world) endpoint() string {
 // status of the Chroma. Crossplane removes what it leaves out.
 func (s system) status(server finding.Finding, repairs map[string]repair, retries []v1alpha1.Retry) *v1alpha1.ChromaStatus {
 	status := &v1alpha1.ChromaStatus{
-		Phase:               s.phase(server),
-		ObservedGeneration:  s.chroma.GetGeneration(),
-		Version:             s.runningVersion(),
-		Components:          s.components(),
-		Retries:             retries,
-		Restart:             s.restart(),
-		PassedChecks:        s.passedChecks(),
-		StalledCollections:  s.stalledCollections(),
-		OutdatedCollections: s.outdatedCollections(),
+		Phase:              s.phase(server),
+		ObservedGeneration: s.chroma.GetGeneration(),
+		Version:            s.runningVersion(),
+		Components:         s.components(),
+		Retries:            retries,
+		Restart:            s.restart(),
+		PassedChecks:       s.passedChecks(),
+		StalledCollections: s.stalledCollections(),
 	}
+	status.OutdatedCollections, status.LostCollections = s.comparedCollections()
 	if s.Namespace != "" {
 		status.Endpoint = s.endpoint()
 	}

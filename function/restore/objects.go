@@ -77,7 +77,7 @@ func (r Restore) template(target Target) *applycorev1.PodTemplateSpecApplyConfig
 		}
 		command.Chroma, command.Vald = backup.ReachChroma(job.Pod, job.Container, "", url, api.Access), api.Vald
 		if command.Created != nil {
-			command.Postgres = api.ReachPostgres(job.Container)
+			command.Postgres = api.ReachPostgres(job)
 		}
 	}
 	job.Run(&command)

@@ -40,7 +40,9 @@ type AgentJob struct {
 // NodesOf returns where the Jobs of a Chroma may run: like its server, or like its frontends.
 func NodesOf(spec chroma.ChromaSpec) chroma.ChromaSpec {
 	if of := spec.Distributed; of != nil && of.Frontend != nil {
-		return chroma.ChromaSpec{NodeSelector: of.Frontend.NodeSelector, Tolerations: of.Frontend.Tolerations}
+		return chroma.ChromaSpec{
+			NodeSelector: of.Frontend.NodeSelector, Tolerations: of.Frontend.Tolerations, Affinity: of.Frontend.Affinity,
+		}
 	}
 	return chroma.ChromaSpec{NodeSelector: spec.NodeSelector, Tolerations: spec.Tolerations, Affinity: spec.Affinity}
 }

@@ -15,6 +15,8 @@ const (
 const (
 	VariablePostgresUser     = "SYSDB_USERNAME"
 	VariablePostgresPassword = "SYSDB_PASSWORD"
+	// VariablePostgresCA names a file. The client of Postgres reads it itself, also in earlier agents.
+	VariablePostgresCA = "PGSSLROOTCERT"
 )
 
 // A Chroma is how a Job reaches a server.

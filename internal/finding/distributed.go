@@ -50,6 +50,13 @@ func Distributed() []Entry {
 		problem(PostgresOutdated, on(ServerReady), "Postgres has an earlier state than the bucket, at least of these collections: <collections>. Their reads fail or lack records.",
 			advise("Stop all writes, and restore Postgres to its latest state.")).
 			because("This happens when Postgres is restored to an earlier time. The garbage collector has then deleted files that the old state needs."),
+		problem(BucketOutdated, on(ServerReady), "The bucket was emptied, or has an earlier state than Postgres. "+
+			"It lacks files, at least of these collections: <collections>. Their requests or their indexing fail.",
+			do("Restore the latest state of the bucket. Otherwise delete the Chroma, and apply it with a new database, "+
+				"a new bucket and spec.backup.restoreOnCreate. First see whether it has a backup",
+				"kubectl chroma backup list <name> -n <namespace>"),
+			do("After you have restored the bucket, empty the caches", "kubectl chroma restart <name> -n <namespace>")).
+			because("If you no longer need these collections, you can delete them instead."),
 		problem(VersionNotKnown, on(ServerReady, UpgradeBlocked), "The function does not support version <version> of distributed Chroma. It supports <versions>.",
 			setVersion("To go back to the current version", "<current>"),
 			setVersion("To set a supported version", "VERSION"),
@@ -57,16 +64,24 @@ func Distributed() []Entry {
 		problem(PostgresNewer, on(UpgradeBlocked), "A newer Chroma migrated the database to <data>. <version> supports revisions up to <latest>.",
 			do("To allow the older version", "kubectl chroma allow downgrade <name> -n <namespace>"),
 			setVersion("To set the version that migrated the database, or a newer one", "VERSION")),
-		problem(DataChange, on(ServerReady, UpgradeBlocked), "The data of this Chroma is in <from>, but the spec points to <to>.",
+		problem(DataChange, on(ServerReady, UpgradeBlocked), "The data of this Chroma is in <from>, but <pointer> points to <to>.",
 			do("To allow this change", "kubectl chroma allow data-change <name> -n <namespace> --from <from> --to <to>"),
-			advise("To keep the data, restore the old values of spec.distributed.postgres and spec.distributed.objectStorage.")).
-			because("The function identifies a database by what Postgres reports, and a bucket by its name and objects. The collections of the old database and bucket are not in the new ones, unless you copied them."),
+			advise("If you have changed spec.distributed.postgres or objectStorage by mistake, restore the old values.")).
+			because("The function identifies a database by what Postgres reports, and a bucket by its name and objects. The collections of the old database and bucket are not in the new ones, unless you copied them. " +
+				"A major upgrade of Postgres keeps the collections, but also needs this permission."),
 		problem(RequestAboveLimit, on(ServerReady, UpgradeBlocked), "<resources>.requests.<resource> is <request>, which is more than the limit of <limit>.",
 			advise("Set both <resources>.requests.<resource> and <resources>.limits.<resource>.")).
 			because("Chroma's chart has a default for each value that you leave out."),
 		good(CheckPassed, on(PostgresReady, ObjectStorageReady), "<service> accepts the credentials."),
 		waiting(CheckPending, on(PostgresReady, ObjectStorageReady), "The check has no result yet."),
 		good(CheckDisabled, on(PostgresReady, ObjectStorageReady, Indexing, GarbageCollected), "An administrator disabled this check."),
+		good(BucketUnchecked, on(ObjectStorageReady), "Without a credentialsSecret, the function cannot read the bucket. "+
+			"It does not notice an outage of the bucket, an emptied or older bucket, or an older Postgres.",
+			do("To try a write", "kubectl chroma check <name> -n <namespace>")).
+			because("Only the components have their workload identity. The function never uses its own for your bucket."),
+		problem(InvalidCA, on(PostgresReady, ObjectStorageReady),
+			"Secret <secret> does not exist, or its key ca.crt has no certificate in the format PEM.",
+			do("To create it", "kubectl create secret generic <secret> -n <namespace> --from-file=ca.crt=FILE"), editSecret),
 		problem(SecretNotFound, on(PostgresReady, ObjectStorageReady), "Secret <secret> does not exist in namespace <namespace>.",
 			do("To create it", "kubectl create secret generic <secret> -n <namespace> --from-literal=<user>=VALUE --from-literal=<password>=VALUE")),
 		problem(KeyMissing, on(PostgresReady, ObjectStorageReady), "Secret <secret> has no value for the key <key>.", setKey("To set it")),
@@ -78,6 +93,11 @@ func Distributed() []Entry {
 		problem(AuthenticationFailed, on(PostgresReady, ObjectStorageReady), "<service> refused the credentials.", editSecret),
 		problem(DatabaseNotFound, on(PostgresReady), "<service> has no database <database>.",
 			advise("Create the database. Chroma and the function do not create it.")),
+		problem(DatabaseNotEmpty, on(PostgresReady), "Chroma's first migration refuses a database that is not empty. "+
+			"The database <database> has these schemas or tables: <contents>.",
+			do("Create an empty database, and set spec.distributed.postgres.database",
+				"createdb --template=template0 --owner=USER DATABASE")).
+			because("Some operators add schemas to each database. You can add them again after the first migration."),
 		problem(TLSFailed, on(PostgresReady, ObjectStorageReady), "The TLS connection to <service> failed.",
 			advise("Check postgres.sslMode or the endpoint's scheme, and the certificate of the server.")),
 		problem(BucketNotFound, on(ObjectStorageReady), "<service> does not exist.",
@@ -109,7 +129,12 @@ func Distributed() []Entry {
 			"The function restarted the frontends at <time>: they were connected to a sysdb on a lost Node."),
 		waiting(GarbageCollectorRestarted, on(Repaired), "The function restarted the garbage collector at <time>: it left old versions in the bucket, although Postgres and the bucket worked."),
 		good(IndexingWorks, on(Indexing), "No collection has repeated failures of indexing."),
+		waiting(CatalogUnread, on(Indexing), "The function cannot read the collections in Postgres, so it sees no failures.",
+			do("If this lasts, see the result of each check", "kubectl chroma check <name> -n <namespace>")),
 		problem(IndexingStalled, on(Indexing), "Indexing stands still, at least for these collections: <collections>. The compactors keep trying.",
+			do("Without a profile, unindexed records of more than 32 KB on average cause this, and reads fail too. "+
+				"The profile <profile> fixes that, and restarts all components",
+				"kubectl patch chroma <name> -n <namespace> --type=merge -p", `{"spec":{"distributed":{"profile":"Production"}}}`),
 			do("To see their names and backlogs", "kubectl chroma status <name> -n <namespace>"),
 			do("To find the cause", "kubectl logs -l app=compaction-service --prefix --tail=200 -n <namespace>"),
 			advise("If the log has \"Block must be non empty after split\", a record is too large. Delete that record.")).

@@ -232,6 +232,7 @@ const (
 	PostgresUnavailable       Reason = "PostgresUnavailable"
 	ObjectStorageUnavailable  Reason = "ObjectStorageUnavailable"
 	PostgresOutdated          Reason = "PostgresOutdated"
+	BucketOutdated            Reason = "BucketOutdated"
 )
 
 // Reasons of UpgradeBlocked of a distributed Chroma.
@@ -247,6 +248,7 @@ const (
 	CheckPassed              Reason = "CheckPassed"
 	CheckPending             Reason = "CheckPending"
 	CheckDisabled            Reason = "CheckDisabled"
+	BucketUnchecked          Reason = "BucketUnchecked"
 	SecretNotFound           Reason = "SecretNotFound"
 	KeyMissing               Reason = "KeyMissing"
 	InvalidCredentials       Reason = "InvalidCredentials"
@@ -254,7 +256,9 @@ const (
 	Timeout                  Reason = "Timeout"
 	AuthenticationFailed     Reason = "AuthenticationFailed"
 	DatabaseNotFound         Reason = "DatabaseNotFound"
+	DatabaseNotEmpty         Reason = "DatabaseNotEmpty"
 	TLSFailed                Reason = "TLSFailed"
+	InvalidCA                Reason = "InvalidCA"
 	BucketNotFound           Reason = "BucketNotFound"
 	AccessDenied             Reason = "AccessDenied"
 	VirtualHostNotResolvable Reason = "VirtualHostNotResolvable"
@@ -297,6 +301,7 @@ const Indexing ConditionType = "Indexing"
 // Reasons of Indexing.
 const (
 	IndexingWorks     Reason = "IndexingWorks"
+	CatalogUnread     Reason = "CatalogUnread"
 	IndexingStalled   Reason = "IndexingStalled"
 	IndexingAbandoned Reason = "IndexingAbandoned"
 )

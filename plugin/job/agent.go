@@ -41,6 +41,11 @@ func FindAgent(ctx context.Context, client *cluster.Client, image string, beside
 		for _, pod := range podsOf(v) {
 			agent = like(agent, pod, function == nil)
 		}
+		if v.Distributed() { // It can have no Pod with the agent.
+			for _, secret := range v.Chroma.Spec.ImagePullSecrets {
+				agent.PullSecrets = append(agent.PullSecrets, secret.Name)
+			}
+		}
 	}
 	if agent.Image == "" {
 		return workload.Agent{}, errors.Join(unread, errors.New("cannot find the image of the agent for the Job. It is the image of the function: name it with --agent-image"))

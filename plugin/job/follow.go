@@ -164,7 +164,7 @@ func Await(ctx context.Context, o *change.Options, object *unstructured.Unstruct
 		if last := len(now.attempts) - 1; last >= 0 && now.attempts[last].isLost() {
 			return now.attempts[last].lostState(), done, nil
 		}
-		return "waiting for " + what, done, nil
+		return "waiting for " + what + now.retryNote(), done, nil
 	})
 	return end, err
 }

@@ -113,7 +113,6 @@ func (d *disaster) loseNamespace() {
 	d.kubectl("delete", "namespace", d.namespace, "--wait=false")
 	d.waitState("the namespace gone", restorePatience, func() (string, bool) {
 		time.Sleep(3 * time.Second)
-		d.releaseMemberLists()
 		// Without a change, Kubernetes retries after half the longest grace period: 20 minutes for Vald.
 		change := fmt.Sprint("test=", time.Now().Unix())
 		output, _ := d.tryKubectl("annotate", "--overwrite", "namespace", d.namespace, change)
@@ -121,19 +120,6 @@ func (d *disaster) loseNamespace() {
 	})
 	d.loseServices()
 	d.kubectl("create", "namespace", d.namespace)
-}
-
-// releaseMemberLists does what the manual says if the namespace of a distributed Chroma hangs.
-func (d *disaster) releaseMemberLists() {
-	objects, err := d.client.Resource(kindObject.resource).Namespace(d.namespace).List(d.Context(), listAll)
-	d.must(err)
-	for _, object := range objects.Items {
-		_, _, message := conditionOf(&object, "Synced")
-		if strings.HasSuffix(object.GetName(), "memberlist") && strings.Contains(message, "cannot track ProviderConfig") {
-			command := d.documented("distributed.md", "A namespace that hangs")[0]
-			d.must(d.shell(strings.Replace(command, "NAMESPACE NAME", d.namespace+" "+object.GetName(), 1)))
-		}
-	}
 }
 
 // comesBack expects all data after an event, and never a part of it.

@@ -69,8 +69,8 @@ func TestPluginDistributed(t *testing.T) {
 	if s.chroma("demo") != nil {
 		t.Error("the Chroma still exists")
 	}
-	s.wait("workloads and MemberLists gone", 2*time.Minute, func() (string, bool) {
-		seen := s.kubectl("get", "deployments,statefulsets,jobs,memberlists,pods", "-o", "name")
+	s.wait("workloads gone", 2*time.Minute, func() (string, bool) {
+		seen := s.kubectl("get", "deployments,statefulsets,jobs,pods", "-o", "name")
 		return seen, strings.TrimSpace(seen) == ""
 	})
 	if revisions, err := s.query("sysdb", "SELECT version FROM atlas_schema_revisions.atlas_schema_revisions"); err != nil || len(revisions) == 0 {

@@ -65,7 +65,8 @@ func TestDistributedExample(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	in.pushChromaImages()
+	version, _ := distributed.Version(string(regexp.MustCompile(`version: "(\w+)"`).FindSubmatch(text)[1]))
+	in.copyImages(version.Images("chromadb")...)
 	for _, found := range regexp.MustCompile(`image: docker.io/(\S+)`).FindAllSubmatch(text, -1) {
 		in.copyImages(string(found[1]))
 	}
@@ -103,9 +104,13 @@ func requireChromaImages(t *testing.T) {
 	}
 }
 
-// pushChromaImages returns the version. Only the oldest has run so far.
+// pushChromaImages returns the newest version. The archives in a folder have no version, and count as the oldest.
 func (s *scene) pushChromaImages() chart.Version {
-	version := distributed.Versions()[0]
+	versions := distributed.Versions()
+	version := versions[len(versions)-1]
+	if filepath.IsAbs(os.Getenv("E2E_DISTRIBUTED_IMAGES")) {
+		version = versions[0]
+	}
 	s.copyImages(version.Images("chromadb")...)
 	return version
 }

@@ -116,8 +116,8 @@ func TestDistributed(t *testing.T) {
 
 	s.kubectl("delete", "chroma", "demo", "--wait=false")
 	s.waitGone("demo")
-	s.wait("workloads and MemberLists gone", 2*time.Minute, func() (string, bool) {
-		seen := s.kubectl("get", "deployments,statefulsets,jobs,memberlists,pods", "-o", "name")
+	s.wait("workloads gone", 2*time.Minute, func() (string, bool) {
+		seen := s.kubectl("get", "deployments,statefulsets,jobs,pods", "-o", "name")
 		return seen, strings.TrimSpace(seen) == ""
 	})
 }

@@ -191,6 +191,10 @@ type ChromaStatus struct {
 	// +optional
 	// +listType=atomic
 	OutdatedCollections []string `json:"outdatedCollections,omitempty"`
+	// LostCollections are the IDs of up to five collections whose latest files the bucket lacks. Distributed only.
+	// +optional
+	// +listType=atomic
+	LostCollections []string `json:"lostCollections,omitempty"`
 	// Restart is the last value of the annotation restart. Distributed only.
 	// +optional
 	Restart string `json:"restart,omitempty"`

@@ -428,6 +428,11 @@ func (in *ChromaStatus) DeepCopyInto(out *ChromaStatus) {
 		*out = make([]string, len(*in))
 		copy(*out, *in)
 	}
+	if in.LostCollections != nil {
+		in, out := &in.LostCollections, &out.LostCollections
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.Conditions != nil {
 		in, out := &in.Conditions, &out.Conditions
 		*out = make([]metav1.Condition, len(*in))

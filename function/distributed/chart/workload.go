@@ -92,7 +92,7 @@ func (t template) readPart(values Values) Values {
 	if !strings.Contains(t.text, "${s3Secret}") {
 		values.S3, values.Identity.Account = S3{}, ""
 	}
-	if values.S3.Secret == "" {
+	if values.S3.Secret == "" && values.S3.CASecret == "" {
 		values.Checksums.S3 = ""
 	}
 	values.AllowReset = values.AllowReset && strings.Contains(t.text, "${allowReset}")

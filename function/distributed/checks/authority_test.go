@@ -48,6 +48,10 @@ func (a authority) pool() *x509.CertPool {
 	return pool
 }
 
+func (a authority) text() string {
+	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: a.certificate.Raw}))
+}
+
 // issue a certificate and its key, as PEM.
 func (a authority) issue(t *testing.T, name string) (certificate, key string) {
 	t.Helper()

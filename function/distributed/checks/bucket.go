@@ -1,8 +1,10 @@
 package checks
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"net"
 	"net/http"
@@ -77,7 +79,7 @@ func (c *Checker) bucketClient(through dialer, target distributed.BucketTarget) 
 		HTTPClient: &http.Client{
 			Transport: &http.Transport{
 				DialContext:            through.DialContext,
-				TLSClientConfig:        &tls.Config{RootCAs: c.environment.Roots, MinVersion: tls.VersionTLS12},
+				TLSClientConfig:        &tls.Config{RootCAs: c.bucketRoots(target.CA), MinVersion: tls.VersionTLS12},
 				DisableKeepAlives:      true,
 				DisableCompression:     true,
 				MaxResponseHeaderBytes: maxAnswer,
@@ -89,6 +91,17 @@ func (c *Checker) bucketClient(through dialer, target distributed.BucketTarget) 
 		options.BaseEndpoint = &target.Endpoint
 	}
 	return s3.New(options)
+}
+
+// bucketRoots adds a private authority to a copy of the public ones.
+func (c *Checker) bucketRoots(private string) *x509.CertPool {
+	if private == "" {
+		return c.environment.Roots
+	}
+	system, _ := x509.SystemCertPool() // Without it, the private authority is enough.
+	roots := cmp.Or(c.environment.Roots, system, x509.NewCertPool()).Clone()
+	roots.AppendCertsFromPEM([]byte(private))
+	return roots
 }
 
 // storeRefusal by the store itself.

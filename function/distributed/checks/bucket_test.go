@@ -59,6 +59,9 @@ func TestBucket(t *testing.T) {
 		"TLS": {reason: "the authority is trusted", change: func(b *distributed.BucketTarget) {
 			b.Endpoint, b.Bucket = endpoint("https", "127.0.0.1", secure), "absent"
 		}, want: finding.AuthenticationFailed},
+		"PrivateCA": {reason: "the store answers, and lacks the user", change: func(b *distributed.BucketTarget) {
+			b.Endpoint, b.CA = endpoint("https", "127.0.0.1", secure), trusted.text()
+		}, untrusted: true, want: finding.AuthenticationFailed},
 		"TLSWrongName": {reason: "the certificate is for another name", change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("https", "s3.test", secure) }, want: finding.TLSFailed},
 		"TLSUntrusted": {reason: "the authority is not trusted", change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("https", "127.0.0.1", secure) }, untrusted: true, want: finding.TLSFailed},
 		"TLSToPlain":   {reason: "the store has no TLS", change: func(b *distributed.BucketTarget) { b.Endpoint = endpoint("https", "127.0.0.1", plain) }, want: finding.TLSFailed},

@@ -23,6 +23,9 @@ import (
 // mostNamed collections in a condition.
 const mostNamed = 5
 
+// sampleSize is the sum of the limits in sampleOfCollections.
+const sampleSize = 20
+
 const (
 	// hasCollections asks first, since a query of an absent table would leave an error in the log of Postgres each time.
 	hasCollections = `SELECT 1 WHERE to_regclass('collections') IS NOT NULL`
@@ -37,8 +40,11 @@ const (
 		AND oldest_version_ts < (now() AT TIME ZONE 'UTC') - interval '3 minutes'
 		AND (num_versions > 12 OR last_compaction_time_secs < extract(epoch FROM now()) - 180) LIMIT 1`
 
-	// The collections that were busy before a backup have most likely changed after it. Chance finds the others.
+	// An older Postgres or bucket most likely differs in the busy collections, or in the newest. An emptied bucket also
+	// lacks the oldest, however many were created since. Chance finds the others.
 	sampleOfCollections = `(SELECT id FROM collections WHERE NOT is_deleted ORDER BY last_compaction_time_secs DESC, id LIMIT 12)
+		UNION (SELECT id FROM collections WHERE NOT is_deleted ORDER BY created_at DESC, id LIMIT 3)
+		UNION (SELECT id FROM collections WHERE NOT is_deleted ORDER BY created_at, id LIMIT 1)
 		UNION (SELECT id FROM collections WHERE NOT is_deleted ORDER BY random() LIMIT 4)`
 
 	positionsInLog = `SELECT id, log_position FROM collections WHERE NOT is_deleted AND id = ANY(string_to_array($1, ','))`
@@ -54,22 +60,23 @@ var errNoCatalog = errors.New("there is no table of collections")
 
 // checkCatalog reads the symptoms of lasting failures. Without a bucket, it compares nothing with it.
 func (c *Checker) checkCatalog(ctx context.Context, through dialer, targets distributed.Targets) answer {
+	unread := answer{found: finding.New(finding.CatalogUnread, nil)}
 	config, err := c.postgresConfig(&attempt{target: *targets.Postgres}, through)
 	if err != nil {
-		return answer{}
+		return unread
 	}
 	conn, err := pgconn.ConnectConfig(ctx, config)
 	if err != nil {
-		return answer{}
+		return unread
 	}
 	defer conn.Close(ctx)
 	catalog, err := readCatalog(ctx, conn)
 	if err != nil {
-		return answer{}
+		return unread
 	}
 	if bucket := targets.ObjectStorage; bucket != nil {
-		logs := logsIn{client: c.bucketClient(through, *bucket), bucket: bucket.Bucket}
-		catalog.Outdated, err = findOutdated(ctx, conn, logs, targets.Outdated)
+		files := filesIn{client: c.bucketClient(through, *bucket), bucket: bucket.Bucket}
+		catalog.Outdated, catalog.Lost, err = compare(ctx, conn, files, targets.Outdated)
 		catalog.Compared = err == nil
 	}
 	return answer{found: finding.New(finding.CheckPassed, nil), catalog: catalog}
@@ -98,22 +105,32 @@ func readCatalog(ctx context.Context, conn *pgconn.PgConn) (*distributed.Catalog
 	return catalog, err
 }
 
-// findOutdated returns collections whose log has dropped records that Postgres does not know as indexed. A compactor
-// tells Postgres first and the log afterwards. So reading in the opposite order finds none in a working system.
-func findOutdated(ctx context.Context, conn *pgconn.PgConn, logs logsIn, before []string) ([]string, error) {
+// compare a sample of the collections, and those that differed before, with the bucket.
+func compare(
+	ctx context.Context, conn *pgconn.PgConn, bucket filesIn, before []string,
+) (outdated, lost []string, err error) {
 	sample, err := rows(ctx, conn, sampleOfCollections)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	ids := slices.Clone(before[:min(len(before), mostNamed)])
-	for _, row := range sample[:min(len(sample), 16)] {
+	ids := slices.Clone(before[:min(len(before), 2*mostNamed)])
+	for _, row := range sample[:min(len(sample), sampleSize)] {
 		if len(row) == 1 {
 			ids = append(ids, string(row[0]))
 		}
 	}
 	ids = slices.DeleteFunc(ids, func(id string) bool { return !idPattern.MatchString(id) })
 	ids = slices.Compact(slices.Sorted(slices.Values(ids)))
-	firstUnindexed, err := logs.cursors(ctx, ids)
+	if outdated, err = findOutdated(ctx, conn, bucket, ids); err == nil {
+		lost, err = findLost(ctx, conn, bucket, ids)
+	}
+	return outdated, lost, err
+}
+
+// findOutdated returns collections whose log has dropped records that Postgres does not know as indexed. A compactor
+// tells Postgres first and the log afterwards. So reading in the opposite order finds none in a working system.
+func findOutdated(ctx context.Context, conn *pgconn.PgConn, bucket filesIn, ids []string) ([]string, error) {
+	firstUnindexed, err := forEach(ctx, ids, bucket.cursor)
 	if err != nil {
 		return nil, err
 	}
@@ -132,30 +149,30 @@ func findOutdated(ctx context.Context, conn *pgconn.PgConn, logs logsIn, before 
 	return outdated[:min(len(outdated), mostNamed)], positions.Err
 }
 
-// logsIn a bucket.
-type logsIn struct {
+// filesIn a bucket.
+type filesIn struct {
 	client *s3.Client
 	bucket string
 }
 
-// cursors returns for each collection the offset of the first record that is not indexed. It is 0 before the first
-// compaction.
-func (l logsIn) cursors(ctx context.Context, ids []string) ([]int64, error) {
-	offsets := make([]int64, len(ids))
+// forEach reads something for each name, a few at a time.
+func forEach[T any](ctx context.Context, names []string, read func(context.Context, string) (T, error)) ([]T, error) {
+	results := make([]T, len(names))
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(4)
-	for i, id := range ids {
+	group.SetLimit(8)
+	for i, name := range names {
 		group.Go(func() (err error) {
-			offsets[i], err = l.cursor(ctx, id)
+			results[i], err = read(ctx, name)
 			return err
 		})
 	}
-	return offsets, group.Wait() //nolint:wrapcheck // It is an error of cursor.
+	return results, group.Wait() //nolint:wrapcheck // It is an error of read.
 }
 
-func (l logsIn) cursor(ctx context.Context, id string) (int64, error) {
+// cursor returns the offset of the first record that is not indexed. It is 0 before the first compaction.
+func (f filesIn) cursor(ctx context.Context, id string) (int64, error) {
 	key := "logs/" + id + "/cursor/compaction.json"
-	object, err := l.client.GetObject(ctx, &s3.GetObjectInput{Bucket: &l.bucket, Key: &key})
+	object, err := f.client.GetObject(ctx, &s3.GetObjectInput{Bucket: &f.bucket, Key: &key})
 	if _, missing := errors.AsType[*types.NoSuchKey](err); missing {
 		return 0, nil
 	}

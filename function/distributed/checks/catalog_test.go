@@ -20,7 +20,7 @@ CREATE TABLE databases (id text, tenant_id text, name text);
 INSERT INTO databases VALUES ('plain', 'acme', 'shop'), ('odd', E'a\nb', 'shop');
 CREATE TABLE collections (id text, database_id text DEFAULT 'plain', is_deleted boolean DEFAULT false, compaction_failure_count integer DEFAULT 0,
 	num_versions integer DEFAULT 2, oldest_version_ts timestamp DEFAULT '2020-01-01', last_compaction_time_secs bigint DEFAULT 0,
-	log_position bigint DEFAULT 20)`
+	log_position bigint DEFAULT 20, version_file_name text, created_at timestamp DEFAULT '2022-01-01')`
 
 func TestCatalog(t *testing.T) {
 	const id, other = "fb053487-7ba2-4a33-81c5-3339d662fd6e", "00000000-7ba2-4a33-81c5-3339d662fd6e"

@@ -1,7 +1,8 @@
 // Package checks connects to the Postgres and the bucket of a distributed Chroma. It only reads.
 //
 // No other part of the function connects to hosts that users choose. It repeats nothing that a host sends, except for a
-// revision of 14 digits, the identity of a database, and the IDs of collections with plain names of their tenants and databases.
+// revision of 14 digits, the identity of a database, the IDs of collections, and plain names of tenants, databases,
+// schemas and tables.
 package checks
 
 import (
@@ -112,7 +113,7 @@ func (c *Checker) Check(ctx context.Context, request reconcile.Request, targets 
 		})
 	}
 	return distributed.Checks{
-		Catalog:  catalog.catalog,
+		Catalog: catalog.catalog, CatalogUnread: catalog.found.Reason == finding.CatalogUnread,
 		Postgres: postgres.found, Revision: postgres.revision, Database: postgres.database,
 		ObjectStorage: bucket.found, SameBucket: bucket.sameBucket,
 	}

@@ -54,7 +54,8 @@ func tlsFailure(err error) finding.Finding {
 	)
 	switch {
 	case errors.As(err, &authority):
-		return failed(finding.TLSFailed, "The function does not trust the authority that signed its certificate.")
+		return failed(finding.TLSFailed, "The function does not trust the authority that signed its certificate. "+
+			"For a private one, set caSecret to a Secret with its ca.crt.")
 	case errors.As(err, &hostname):
 		return failed(finding.TLSFailed, "Its certificate is for another name.")
 	case errors.As(err, &invalid):

@@ -3,6 +3,7 @@ package checks
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"net"
@@ -40,7 +41,7 @@ var identityPattern = regexp.MustCompile(`^[0-9]{1,20}/[A-Za-z0-9_][A-Za-z0-9_.~
 func (c *Checker) checkPostgres(ctx context.Context, through dialer, target distributed.PostgresTarget) answer {
 	attempt := &attempt{target: target}
 	given, err := c.askPostgres(ctx, through, attempt)
-	given.found = finding.New(finding.CheckPassed, nil)
+	given.found = finding.First(given.found, finding.New(finding.CheckPassed, nil))
 	if err != nil {
 		given.found = attempt.failure(err)
 	}
@@ -65,6 +66,9 @@ func (c *Checker) askPostgres(ctx context.Context, through dialer, attempt *atte
 		return given, err
 	}
 	given.database = readIdentity(ctx, conn)
+	if given.revision == "" {
+		given.found = foreignFinding(ctx, conn)
+	}
 	return given, nil
 }
 
@@ -96,9 +100,14 @@ func (c *Checker) postgresConfig(attempt *attempt, through dialer) (*pgconn.Conf
 	if err != nil {
 		return nil, fmt.Errorf("cannot make the settings of a connection: %w", err)
 	}
+	roots := c.environment.Roots
+	if target.CA != "" {
+		roots = x509.NewCertPool()
+		roots.AppendCertsFromPEM([]byte(target.CA))
+	}
 	for _, secured := range append(config.Fallbacks, &pgconn.FallbackConfig{TLSConfig: config.TLSConfig}) {
 		if secured.TLSConfig != nil {
-			secured.TLSConfig.RootCAs = c.environment.Roots
+			secured.TLSConfig.RootCAs = roots
 		}
 	}
 	config.RuntimeParams = map[string]string{"application_name": "function-chroma"}

@@ -69,6 +69,12 @@ func TestPostgres(t *testing.T) {
 		"Allow":         {reason: "TLS comes second", change: func(p *distributed.PostgresTarget) { p.Database, p.SSLMode = "secured", "allow" }, untrusted: true, want: finding.CheckPassed},
 		"Prefer":        {reason: "TLS comes first", change: func(p *distributed.PostgresTarget) { p.Database, p.SSLMode = "secured", "prefer" }, untrusted: true, want: finding.CheckPassed},
 		"NotPostgres":   {reason: "a server that speaks something else", change: func(p *distributed.PostgresTarget) { p.Host, p.Port = listen(t, talk) }, want: finding.Unreachable},
+		"PrivateCA": {reason: "the caSecret has the authority", change: func(p *distributed.PostgresTarget) {
+			p.SSLMode, p.CA = "verify-full", other.text()+trusted.text()
+		}, untrusted: true, want: finding.CheckPassed},
+		"OtherCA": {reason: "the caSecret replaces the public authorities", change: func(p *distributed.PostgresTarget) {
+			p.SSLMode, p.CA = "verify-ca", other.text()
+		}, want: finding.TLSFailed},
 		"NotPostgresTLS": {reason: "nor does it speak TLS", change: func(p *distributed.PostgresTarget) {
 			p.Host, p.Port = listen(t, talk)
 			p.SSLMode = "verify-full"

@@ -24,8 +24,9 @@ func (s *Server) Examine(ctx context.Context, collection transfer.Collection) (t
 		// Clients of Chroma 1.x name an embedding function.
 		unmarked := collection.Dimension > 0 && described.mayBeLegacy() && described.EmbeddingFunction == nil
 		if collection.Distance = string(likely); likely != described.space() || unmarked {
-			collection.Warnings = []string{fmt.Sprintf("The collection is empty, so no search can show its distance. "+
-				"Its metadata suggests %s.", likely)}
+			collection.Warnings = append(collection.Warnings,
+				fmt.Sprintf("The collection is empty, so no search can show its distance. "+
+					"Its metadata suggests %s.", likely))
 		}
 		return collection, nil
 	}
@@ -38,13 +39,15 @@ func (s *Server) Examine(ctx context.Context, collection transfer.Collection) (t
 	})
 	fitting := spacesOf(measured, described.tolerance)
 	if len(fitting) == 0 {
-		collection.Warnings = []string{fmt.Sprintf("A search of the source does not show its distance: %v.",
-			cmp.Or(err, errors.New("its vectors do not explain the answer, so its index is probably damaged")))}
+		collection.Warnings = append(collection.Warnings,
+			fmt.Sprintf("A search of the source does not show its distance: %v.",
+				cmp.Or(err, errors.New("its vectors do not explain the answer, so its index is probably damaged"))))
 		return collection, ctx.Err()
 	}
 	if !slices.Contains(fitting, likely) {
 		if likely = fitting[0]; len(fitting) > 1 {
-			collection.Warnings = []string{fmt.Sprintf("Its vectors fit the distances %v alike. It gets %s.", fitting, likely)}
+			collection.Warnings = append(collection.Warnings,
+				fmt.Sprintf("Its vectors fit the distances %v alike. It gets %s.", fitting, likely))
 		}
 	}
 	collection.Distance = string(likely)

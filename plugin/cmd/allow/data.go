@@ -49,5 +49,9 @@ func (o *options) dataChange(v *live.View, from, to string) (change.Action, erro
 	}
 	action := o.write(v, "Use "+to+" for "+name+"?", map[string]any{chroma.AnnotationAllowDataChange: chroma.DataChange(from, to)})
 	action.Explanation = "The collections in " + from + " are not in " + to + ", unless you copied them. Nothing deletes the old data."
+	if from == v.Chroma.Status.DatabaseIdentity {
+		action.Explanation = "Postgres has the same address, so the components already use this database. " +
+			"After a major upgrade, it has all collections. The function then applies changes again."
+	}
 	return action, nil
 }

@@ -89,13 +89,18 @@ func (c *checker) conditions(v *live.View) {
 		case "False":
 			c.addf(string(kind), failed, "%s: %s", condition.Reason, condition.Message)
 		default:
-			c.addf(string(kind), skipped, "the function has not checked it yet")
+			why := "the function has not checked it yet"
+			if condition.Reason == string(finding.BucketUnchecked) {
+				why = finding.New(finding.BucketUnchecked, nil).Text()
+			}
+			c.addf(string(kind), skipped, "%s", why)
 		}
 	}
 	// A new collection works even if the others are stalled or outdated.
 	for _, kind := range []finding.ConditionType{finding.ServerReady, finding.Indexing, finding.GarbageCollected} {
 		condition := live.ConditionOf(v.XR, string(kind))
-		if condition.Status == "False" && (kind != finding.ServerReady || condition.Reason == string(finding.PostgresOutdated)) {
+		outdated := condition.Reason == string(finding.PostgresOutdated) || condition.Reason == string(finding.BucketOutdated)
+		if condition.Status == "False" && (kind != finding.ServerReady || outdated) {
 			c.addf(string(kind), failed, "%s: %s", condition.Reason, condition.Message)
 		}
 	}

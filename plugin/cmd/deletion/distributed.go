@@ -13,7 +13,7 @@ import (
 )
 
 // distributed deletes a Chroma whose data is elsewhere. With --wait it also waits for the Objects that hold the MemberLists:
-// provider-kubernetes cannot delete them any more once their namespace is being deleted.
+// provider-kubernetes cannot delete those of an earlier function once their namespace is being deleted.
 func (o *options) distributed(ctx context.Context, v *live.View) error {
 	if err := o.Delete(ctx, v.Object); err != nil || o.Dry() {
 		return err
@@ -44,7 +44,7 @@ func (o *options) distributed(ctx context.Context, v *live.View) error {
 		return len(left) == 0, nil
 	})
 	if err != nil {
-		return fmt.Errorf("%w\n%s is deleted, but not all of its Objects: %s. Do not delete the namespace before they are gone: it would hang in Terminating. "+
+		return fmt.Errorf("%w\n%s is deleted, but not all of its Objects: %s. Do not delete the namespace before they are gone: it can hang in Terminating. "+
 			"To list them: kubectl get objects.%s -n %s -l %s", err, change.Name(v.Object), strings.Join(left, ", "), cluster.Object().Group, v.Namespace(), selector)
 	}
 	return o.say("%s is deleted. The data in Postgres and the bucket is kept.", change.Name(v.Object))

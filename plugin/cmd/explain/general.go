@@ -64,7 +64,7 @@ func prose(text string) string {
 		"has <size> and cannot shrink to <wanted-size>", "cannot shrink", " to <wanted-size>", "", " at <time>", "", " from <time>", "",
 		"The last backup is from <time>. It has <content> (<size>).", "The last backup has succeeded.", " scheduled for <scheduled>", " on schedule",
 		" for up to <hold-timeout>", "", " It supports <versions>.", "", " <version> supports revisions up to <latest>.", "", " to <data>.", ".",
-		"is in <from>, but the spec points to <to>", "is in another place than the spec says", " from <image> to <rewritten>, which is", " to",
+		"is in <from>, but <pointer> points to <to>", "is in another place than the spec says", " from <image> to <rewritten>, which is", " to",
 		"spec.product is <product>, but <repository> contains <contains>", "spec.product names another product than the repository contains",
 		"spec.storage.history is <history>, but up to <gap> pass", "spec.storage.history is shorter than the time",
 		"Change to <first> first", "Change to the version in the message first", "only from <first>", "only from that version",
@@ -91,7 +91,7 @@ func prose(text string) string {
 		"<version>", "the wanted version", "<untested>", "the wanted version", "<new-version>", "this version", "<data>", "another version",
 		"<collections>", "some collections", "<repository>", "the repository", "<no-server>", "the Chroma", "<example>", "1.5.9",
 		"<indexing>", "regularly", "<saves>", "regularly", "<step>", "index or save", "<history>", "spec.storage.history", "<freed>", "some space",
-		"<running-backup>", "backup",
+		"<running-backup>", "backup", "<profile>", "Production",
 		"<lacking>", "some data", "<rule>", "the form that the message names", "<agent-mode>", "Enabled", "<agent-image>", "the image",
 	).Replace(text)
 	return sentenceStart.ReplaceAllStringFunc(text, func(match string) string {

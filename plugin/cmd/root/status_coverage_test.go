@@ -27,6 +27,7 @@ func unseen() map[finding.Reason]string {
 		finding.PostgresUnavailable:      "it takes a check that has passed, and is tested in function/distributed and with the real servers",
 		finding.ObjectStorageUnavailable: "it takes a check that has passed, like PostgresUnavailable",
 		finding.PostgresOutdated:         "it takes a Postgres that answers, like PostgresNewer",
+		finding.BucketOutdated:           "it takes a Postgres that answers, like PostgresNewer",
 		finding.PostgresNewer:            "it takes a Postgres that answers, and is tested where one runs: in function/distributed/checks",
 	}
 }

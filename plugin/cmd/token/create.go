@@ -218,12 +218,29 @@ func (c *creation) wait(ctx context.Context) error {
 		}
 		// A server without spec.access answers every token.
 		if server := slices.IndexFunc(pods, isServer); server < 0 || live.AccessOf(pods[server]).Tokens != c.access.Tokens {
-			return "waiting for a ready server that uses Secret " + c.access.Tokens, false, nil
+			return "waiting for a ready server that uses Secret " + c.access.Tokens + c.obstacle(ctx), false, nil
 		}
 		lagging, err := c.lagging(ctx, pods, true, c.client.Token)
 		reminder.remind(ctx, lagging)
 		return "waiting for the token to reach " + namesOf(lagging), err == nil && len(lagging) == 0, err
 	})
+}
+
+// obstacle is the end of a state: what keeps the server from starting. The wait goes on, because the new Secret or a
+// user can remove the cause.
+func (k keyring) obstacle(ctx context.Context) string {
+	of := k.view.Reported()
+	now, err := k.cluster.Get(ctx, of.GroupVersionKind(), of.GetNamespace(), of.GetName())
+	if err != nil {
+		return ""
+	}
+	for _, kind := range []finding.ConditionType{finding.UpgradeBlocked, finding.ServerReady} {
+		condition := live.ConditionOf(now, string(kind))
+		if condition.Reason != "" && finding.Lookup(finding.Reason(condition.Reason)).Level == finding.Problem {
+			return ". " + condition.Reason + ": " + condition.Message
+		}
+	}
+	return ""
 }
 
 func (c *creation) print() error {

@@ -460,3 +460,9 @@ func TestList(t *testing.T) {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 }
+
+func TestCreateNamesWhatBlocksTheServer(t *testing.T) {
+	blocked := map[string]any{"type": "UpgradeBlocked", "status": "True", "reason": "ImageNotAllowed", "message": "Why."}
+	s := serve(t, "tokens", without("Pod", "demo-1"), setField("Chroma", "demo", []any{blocked}, "status", "conditions"))
+	expect(t, run(t, s, "create app --timeout=2s"), exit.TimedOut, "ImageNotAllowed: Why.")
+}

@@ -12,6 +12,7 @@ import (
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/workload"
@@ -87,5 +88,6 @@ func newJob(of *live.View, sysdb sysDB, agent workload.Agent) *unstructured.Unst
 	}
 	t.Container.WithEnv(
 		variable(arguments.VariablePostgresUser, "username"), variable(arguments.VariablePostgresPassword, "password"))
+	backup.TrustPostgres(t.AgentJob, sysdb.postgres.CASecret)
 	return t.Object(&arguments.Tenants{Postgres: sysdb.postgres.URL()}, of.Now)
 }

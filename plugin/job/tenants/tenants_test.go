@@ -191,3 +191,24 @@ func TestJobReadsDatabaseInUseAndExpires(t *testing.T) {
 		t.Errorf("want one attempt, which ends with the timeout and is deleted, got %s", server.Writes()[0].Body)
 	}
 }
+
+func TestJobHasAuthorityAndPullSecrets(t *testing.T) {
+	server := distributed(t, answer, nil)
+	server.Edit("Chroma", "demo", func(object *unstructured.Unstructured) {
+		must(t, unstructured.SetNestedSlice(object.Object, []any{map[string]any{"name": "pull"}}, "spec", "imagePullSecrets"))
+	})
+	for _, pod := range fixture.Load(t, "distributed-ready") {
+		if pod.GetKind() == "Pod" && pod.GetLabels()["app"] == "sysdb" {
+			server.Edit("Pod", pod.GetName(), func(object *unstructured.Unstructured) {
+				volume := map[string]any{"name": "postgres-ca", "secret": map[string]any{"secretName": "ca"}}
+				must(t, unstructured.SetNestedSlice(object.Object, []any{volume}, "spec", "volumes"))
+			})
+		}
+	}
+	wantList(t, server, tenants.Options{AgentImage: "agent:1", Timeout: time.Minute}, "")
+	for _, want := range []string{`"imagePullSecrets":[{"name":"pull"}]`, `"secretName":"ca"`, "PGSSLROOTCERT"} {
+		if got := server.Writes()[0].Body; !strings.Contains(got, want) {
+			t.Errorf("want %s in %s", want, got)
+		}
+	}
+}

@@ -75,3 +75,12 @@ func TestDistributedBackupStartsDuringRefusedDowngrade(t *testing.T) {
 		t.Errorf("want the image that runs, got %s", got)
 	}
 }
+
+func TestDistributedBackupHasPullSecrets(t *testing.T) {
+	w := newWorld(t, distributed, withAgent)
+	w.set("spec.imagePullSecrets", "[{name: pull}]")
+	w.set("spec.backup", scheduled)
+	if got := w.pod().Spec.ImagePullSecrets; len(got) == 0 || got[len(got)-1].Name != "pull" {
+		t.Errorf("want the pull Secret of the spec, got %v", got)
+	}
+}

@@ -132,7 +132,6 @@ const (
 	downgrade       = "downgrade"
 	migrationFails  = "failed migration"
 	settingsChange  = "changed settings of Postgres"
-	deletion        = "deletion"
 	neverReady      = "work queue that is never ready"
 	leaderLostAgain = "leader that is lost again"
 	twoInOne        = "two in one namespace"
@@ -170,14 +169,6 @@ func stories() map[string]func(*system) {
 			s.spec["postgres"].(map[string]any)["sslMode"] = "require"
 			s.apply(name)
 			s.Advance(time.Minute)
-		},
-		deletion: func(s *system) {
-			s.create(newer)
-			s.delete(name)
-			s.Advance(5 * time.Minute)
-			if left := s.Store().List(kindMemberList(), namespace); len(left) > 0 {
-				s.oracle.t.Fatalf("%d MemberLists are left", len(left))
-			}
 		},
 		neverReady: func(s *system) {
 			s.SetImageFault(imageOf("work-queue-service", newer), simulator.ImageFault{NeverReady: true})
@@ -314,11 +305,6 @@ func mutants() map[string]mutant {
 				maps.Copy(object, manifest)
 			})},
 			story: upgrade, found: "does not get ready",
-		},
-		"MemberListNotDeleted": {
-			reason:  "It leaves Delete out of the policies.",
-			mistake: mistake{response: answered("memberlist-", set([]any{"Observe", "Create"}, "spec", "managementPolicies"))},
-			story:   deletion, found: "MemberLists are left",
 		},
 		"WorkQueueRestartedTwice": {
 			reason: "It forgets that it has restarted the work queue.",

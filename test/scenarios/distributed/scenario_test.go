@@ -49,8 +49,8 @@ func TestUpgradeAndDowngrade(t *testing.T) {
 	s.rest(older) // It has no objects of the later version.
 }
 
-// Even while the function is down.
-func TestDeletionRemovesMemberLists(t *testing.T) {
+// Even while the function is down. The next Chroma takes the lists over.
+func TestDeletionLeavesOnlyMemberLists(t *testing.T) {
 	s := start(t)
 	s.create(newer)
 	s.SetFunctionDown(true)
@@ -58,10 +58,13 @@ func TestDeletionRemovesMemberLists(t *testing.T) {
 	s.Advance(3 * time.Minute)
 	for _, of := range s.Objects() {
 		switch of.GetKind() {
-		case "MemberList", "Object", "Deployment", "StatefulSet", "Job", "Pod", "Service", "Role", "RoleBinding", "ConfigMap", "ServiceAccount":
+		case "Object", "Deployment", "StatefulSet", "Job", "Pod", "Service", "Role", "RoleBinding", "ConfigMap", "ServiceAccount":
 			t.Errorf("%s %s is still there", of.GetKind(), of.GetName())
 		}
 	}
+	s.SetFunctionDown(false)
+	s.create(newer)
+	s.rest(newer)
 }
 
 func TestTwoChromasWithOneNamespace(t *testing.T) {
