@@ -99,6 +99,7 @@ func (s snapshot) saveRecords(ctx context.Context, from transfer.Source, began t
 		}
 		if vald, is := from.(*valdstore.Store); is && len(saved.Incomplete) == 0 {
 			contents.Agents = vald.AgentCounts()
+			problems = append(problems, compareReplicas(ctx, vald, out)...)
 		}
 		return contents, saved.Size, err
 	})
@@ -110,6 +111,21 @@ func (s snapshot) saveRecords(ctx context.Context, from transfer.Source, began t
 		status.Message = strings.TrimSpace(first + " " + status.Message)
 	}
 	return status, err
+}
+
+// compareReplicas logs the IDs of the vectors whose replicas disagree, and returns a warning. The backup is good anyway.
+func compareReplicas(ctx context.Context, vald *valdstore.Store, out io.Writer) []string {
+	found, err := vald.Disagreement(ctx)
+	if err != nil {
+		return []string{fmt.Sprintf("The replicas were not compared: %v.", err)}
+	}
+	for _, id := range found.Outdated {
+		fmt.Fprintf(out, "outdated replica: %q\n", id)
+	}
+	for _, id := range found.TooFew {
+		fmt.Fprintf(out, "too few replicas: %q\n", id)
+	}
+	return found.Warnings()
 }
 
 // save the folder when fill has said what it restores, and delete the backups that it replaces.

@@ -2,6 +2,7 @@ package valdstore
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -17,6 +18,22 @@ type entry struct {
 	holder, last uint16
 	// copies counts the agents that have the ID, if each agent was listed once.
 	copies uint16
+	// digest is that of all these replicas, or mixed.
+	digest digest
+}
+
+// A digest of a vector is so short that an entry does not grow. It misses one difference in 65,535.
+type digest uint16
+
+const mixed digest = 0
+
+func digestOf(vector []float32) digest {
+	const prime = 1099511628211
+	var sum uint64
+	for _, value := range vector {
+		sum = (sum + uint64(math.Float32bits(value))) * prime
+	}
+	return digest(sum%math.MaxUint16) + 1
 }
 
 // A listing has an entry for each ID, in their order. A map would need twice the memory.
@@ -35,18 +52,30 @@ func (l *listing) find(id string) *entry {
 }
 
 // add notes a replica. Call merge before you add those of another agent.
-func (l *listing) add(agent uint16, id string, timestamp int64) {
+func (l *listing) add(agent uint16, id string, timestamp int64, sum digest) {
 	known := l.find(id)
 	if known == nil {
-		l.fresh = append(l.fresh, entry{id: id, timestamp: timestamp, holder: agent, last: agent, copies: 1})
+		l.fresh = append(l.fresh, entry{id: id, timestamp: timestamp, holder: agent, last: agent, copies: 1, digest: sum})
 		return
 	}
 	if timestamp > known.timestamp {
 		known.timestamp, known.holder = timestamp, agent
 	}
-	if known.last != agent {
+	if known.copies == 0 {
+		known.digest = sum
+	} else if known.digest != sum {
+		known.digest = mixed
+	}
+	if known.last != agent || known.copies == 0 {
 		known.last = agent
 		known.copies++
+	}
+}
+
+// recount prepares for another listing of all agents.
+func (l *listing) recount() {
+	for i := range l.entries {
+		l.entries[i].copies = 0
 	}
 }
 

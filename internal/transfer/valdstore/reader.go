@@ -89,6 +89,7 @@ func (r *reader) IDs(ctx context.Context, page func(ids []string) error) error {
 	r.list(ctx, all)
 	// An update can move a vector to an agent that was already listed.
 	if after := r.counts(ctx); !slices.Equal(before, after) || slices.ContainsFunc(after, func(c valdclient.Count) bool { return c.Indexing }) {
+		all.recount()
 		r.list(ctx, all)
 	}
 	if ctx.Err() != nil {
@@ -127,13 +128,13 @@ func (r *reader) list(ctx context.Context, into *listing) {
 			return m.client.EachObject(ctx,
 				func(vector valdclient.Vector) {
 					m.vectors.Add(1)
-					into.add(number, vector.ID, vector.Timestamp)
+					into.add(number, vector.ID, vector.Timestamp, digestOf(vector.Values))
 				},
 				func(cause valdclient.UnreadableError) {
 					if cause.ID == "" {
 						m.unnamed.Store(&cause)
 					} else {
-						into.add(number, cause.ID, 0) // Get finds another replica, or names the ID.
+						into.add(number, cause.ID, 0, mixed) // Get finds another replica, or names the ID.
 					}
 				})
 		})

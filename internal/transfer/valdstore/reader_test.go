@@ -267,7 +267,7 @@ func TestListingEqualsMap(t *testing.T) {
 			seen := map[string]bool{}
 			for _, id := range rapid.SliceOf(rapid.StringMatching("[a-d]{1,2}")).Draw(t, "ids") {
 				timestamp := rapid.Int64Range(1, 4).Draw(t, "timestamp")
-				got.add(agent, id, timestamp)
+				got.add(agent, id, timestamp, mixed)
 				e := want[id]
 				if e.id, e.last = id, agent; timestamp > e.timestamp {
 					e.timestamp, e.holder = timestamp, agent

@@ -129,15 +129,19 @@ func (s *Store) Catalog(ctx context.Context, of transfer.Selection) (transfer.Ca
 
 // Count estimates the number of vectors, for the progress of a backup. It leaves the errors of servers to the reader.
 func (s *Store) Count(ctx context.Context, _ transfer.Collection) (int, error) {
+	layout, _ := s.layout(ctx)
+	return int(layout.Copies / max(1, min(layout.Replicas, layout.Known))), nil
+}
+
+func (s *Store) layout(ctx context.Context) (valdclient.Layout, error) {
 	gateway, err := s.client(s.addresses.Gateway)
 	if err != nil {
-		return 0, err
+		return valdclient.Layout{}, err
 	}
 	const brief = 3 * time.Second // The gateway waits for an agent that is down.
 	ctx, cancel := context.WithTimeout(ctx, brief)
 	defer cancel()
-	layout, _ := gateway.Layout(ctx)
-	return int(layout.Copies / max(1, min(layout.Replicas, layout.Known))), nil
+	return gateway.Layout(ctx)
 }
 
 // Read reads the agents that the catalog has found. If one fails later, Close says so.
