@@ -1,5 +1,5 @@
 # An overlay sets fields of the ValdRelease that a ValdOperatorRelease does not have. Objects are merged, arrays are replaced, and
-# null removes a field.
+# null removes a field. With a null, use kubectl apply --server-side: a plain apply drops it. This file works with both.
 # Before you apply it, install the Vald Helm Operator, which creates the namespace, and label the Nodes: see docs/vald.md.
 apiVersion: vald.vdaas.org/v1
 kind: ValdOperatorRelease
@@ -53,10 +53,8 @@ spec:
             maxReplicas: 4
             ngt:
               bulk_insert_chunk_size: 100
-            # The agents can run on every node.
-            nodeSelector:
-              type: null
-              namespace: null
+            # This adds to the labels of the node pool. To run on every Node, write {type: null, namespace: null}.
+            nodeSelector: {kubernetes.io/arch: amd64}
             topologySpreadConstraints: []
           gateway:
             lb:

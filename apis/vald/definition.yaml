@@ -630,6 +630,7 @@ spec:
                         description: |-
                           Overlay sets fields of the ValdReleases that have no field here. It starts at the root of a ValdRelease, with spec. Objects
                           are merged, arrays are replaced, and null removes a field. Name, namespace, apiVersion and kind cannot change.
+                          Apply a null with kubectl apply --server-side: a plain apply drops it.
                         nullable: true
                         type: object
                         x-kubernetes-preserve-unknown-fields: true

@@ -30,9 +30,10 @@ func valuesOf(composed *unstructured.Unstructured) values.Values {
 
 // valdFindings judges the ValdReleases of an object. Its clusters share most values, so each problem appears once.
 func valdFindings(object manifest.Object, expected prediction) (findings []v1.Finding) {
-	overlay := store.At[map[string]any](object.Unstructured, "spec", "vectorEngine", "vald", "overlay", "spec")
+	overlay := store.At[map[string]any](object.Unstructured, "spec", "vectorEngine", "vald", "overlay")
+	findings = findingsOf(object, valdlint.Nulls(overlay))
 	for _, release := range expected.releases {
-		for _, found := range findingsOf(object, valdlint.Problems(release, overlay)) {
+		for _, found := range findingsOf(object, valdlint.Problems(release, values.Of(overlay))) {
 			if !slices.Contains(findings, found) {
 				findings = append(findings, found)
 			}

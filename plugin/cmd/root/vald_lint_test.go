@@ -34,6 +34,7 @@ func TestLintValdValues(t *testing.T) {
 		"InnerProduct":    {"768", "768, distanceType: ip", "warning agent.ngt.distanceType"},
 		"Sidecar":         {overlay, "spec: {agent: {sidecar: {enabled: true}}}", "error overlay.spec.agent.sidecar.enabled"},
 		"Annotation":      {overlay, "spec: {agent: {podAnnotations: {timeout: long}}}", ""},
+		"Null":            {overlay, "spec: {agent: {nodeSelector: {type: null, namespace: null}}}", "warning overlay"},
 		"DefaultEdges":    {", searchEdgeSize: 50", "", "warning agent.ngt.searchEdgeSize"},
 		"DefaultDuration": {"indexDuration: 1m", "", "warning indexer.indexDuration"},
 		"InMemory":        {"enabled: true", "enabled: false", "warning OnlyInMemory"},

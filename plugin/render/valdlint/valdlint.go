@@ -35,6 +35,28 @@ func Problems(release, overlay values.Values) []manifest.Problem {
 	return problems
 }
 
+// Nulls warns of the nulls in a whole overlay. Whether they reach the cluster depends on the tool that applies them.
+func Nulls(overlay map[string]any) []manifest.Problem {
+	paths := nulls(overlay, "")
+	if len(paths) == 0 {
+		return nil
+	}
+	return []manifest.Problem{warnf("spec.vectorEngine.vald.overlay",
+		"a plain kubectl apply drops the null of %s: use kubectl apply --server-side", strings.Join(paths, ", "))}
+}
+
+func nulls(object map[string]any, at string) (paths []string) {
+	for _, key := range slices.Sorted(maps.Keys(object)) {
+		switch value := object[key].(type) {
+		case nil:
+			paths = append(paths, at+key)
+		case map[string]any:
+			paths = append(paths, nulls(value, at+key+".")...)
+		}
+	}
+	return paths
+}
+
 func fieldOf(path string, overlay values.Values) string {
 	const prefix = "spec.vectorEngine.vald."
 	field, mapped := map[string]string{

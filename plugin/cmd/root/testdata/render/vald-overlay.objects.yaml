@@ -39,7 +39,10 @@ spec:
       index_path: /var/ngt/index
       object_type: float
       search_edge_size: 50
-    nodeSelector: {}
+    nodeSelector:
+      kubernetes.io/arch: amd64
+      namespace: vald
+      type: agent
     persistentVolume:
       accessMode: ReadWriteOnce
       enabled: true
