@@ -24,7 +24,13 @@ func valdPhases() []Entry {
 		problem(Failed, on(WaitingClusterCreate, WaitingCreateVrs, ValdCompleted), "The function cannot create or update all ValdReleases.", edit).
 			because("Existing ValdReleases stay unchanged until the cause is fixed. The function creates a deleted ValdRelease again."),
 		problem(ReleaseFailed, on(), "The Vald Helm Operator cannot deploy ValdRelease <vald-release>.",
-			do("A namespace can have only one Vald. If ValdRelease <other-release> no longer exists, delete what it has left in its cluster",
+			do("The old Vald still has the namespace. Revert the change, or let the function replace all old Valds. "+
+				"That interrupts requests, and keeps only vectors on volumes",
+				"kubectl annotate valdoperatorrelease <switching-vald> -n <namespace> --overwrite "+
+					valdv1.AnnotationSwitchImmediately+"=true"),
+			do("Another Vald has this object. Use another namespace, or delete the object if that Vald is gone. "+
+				"To find its Pods, in its cluster", "kubectl get pods -A -l app.kubernetes.io/instance=<running-release>"),
+			do("ValdRelease <other-release> has no Pods. If it no longer exists, delete what it has left",
 				"kubectl delete clusterrole,clusterrolebinding,priorityclass -l app.kubernetes.io/name=vald,app.kubernetes.io/instance=<other-release>"),
 			edit,
 			do("To see the ValdRelease, in its cluster", "kubectl get valdrelease <vald-release> -n <namespace> -o yaml")).

@@ -1,6 +1,10 @@
 package finding
 
-import valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+import (
+	"slices"
+
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+)
 
 // valdChanges is the part of the table for held changes. The message has the safe way, so that a condition has room for the command.
 // <vald-with-backups> is the name of a ValdOperatorRelease that has spec.backup, and keeps its dimension.
@@ -14,11 +18,12 @@ func valdChanges() []Entry {
 	allow := do("Until then, Vald is unchanged in cluster <clusters>. To apply the change anyway", "kubectl chroma allow change vor/<name> -n <namespace>")
 	annotate := do("To allow it without the plugin", annotateVald+valdv1.AnnotationAllowChange+"=<ids>")
 	dispose := do("If you can always insert the vectors again, allow all changes", annotateVald+valdv1.AnnotationDisposableData+"=true")
-	held := func(why Reason, message string) Entry {
-		return problem(why, on(UpgradeBlocked), message,
-			do("To back up the vectors", "kubectl chroma backup create vor/<vald-with-backups> -n <namespace> --wait"), allow,
-			do("To restore them after the change (if a later backup exists, replace latest with the ID)",
-				"kubectl chroma restore latest --into vor/<vald-with-backups> -n <namespace> --overwrite"), annotate, dispose)
+	save := do("To back up the vectors", "kubectl chroma backup create vor/<vald-with-backups> -n <namespace> --wait")
+	restore := do("To restore them after the change (if a later backup exists, replace latest with the ID)",
+		"kubectl chroma restore latest --into vor/<vald-with-backups> -n <namespace> --overwrite")
+	held := func(why Reason, message string, beforeRestore ...Fix) Entry {
+		fixes := slices.Concat([]Fix{save, allow}, beforeRestore, []Fix{restore, annotate, dispose})
+		return problem(why, on(UpgradeBlocked), message, fixes...)
 	}
 	otherIndex := held(PVCHasOtherIndex, "These PVCs have vectors that do not fit the index: <changes>. They would be lost or searched wrongly. "+
 		"To keep the vectors, use the earlier settings, or another namespace.").
@@ -29,7 +34,11 @@ func valdChanges() []Entry {
 	}
 	return []Entry{
 		held(IndexSettingsChange, "The stored vectors do not fit the changed index: <changes>. They would be lost or searched wrongly. "+
-			"For another dimension, or with the delivery Objects,"+newVald+" Otherwise,"+steps).
+			"For another dimension, or with the delivery Objects,"+newVald+" Otherwise,"+steps,
+			do("Only when the allowed change is deployed, delete the old index with all vectors, in its cluster",
+				"kubectl delete pvc,pod -l app=<agents> -n <namespace>"),
+			do("Before you write or restore, check that each agent has the new index",
+				"kubectl chroma check vor/<name> -n <namespace>")).
 			because("An agent reads these settings only when it starts. It then deletes each vector of another dimension, and saves the empty index. " +
 				"A saved index keeps its distance and its object type. So after you allow the change, delete the agents' PVCs and Pods."),
 		otherIndex,

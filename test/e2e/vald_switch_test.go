@@ -69,7 +69,7 @@ func TestValdSwitch(t *testing.T) {
 			s.waitFor("SwitchPending", "True", "SuccessorNotDeployed")
 			time.Sleep(time.Minute) // The Helm operator waits longer after each failure.
 			s.hasAllVectors()
-			s.kubectl("annotate", "vor", "small", valdv1.AnnotationSwitchImmediately+"=true")
+			s.runPrinted(s.chromaCommand(unhealthy, "status", "vor/small"), "kubectl annotate")
 		}
 		s.waitVald("small", valdv1.PhaseCompleted, s.namespace+"-"+name)
 		s.waitServing()

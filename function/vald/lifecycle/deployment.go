@@ -64,7 +64,7 @@ func (w world) deployment(wishes []wish) outcome {
 		case reported.deployed():
 			continue
 		case reported.status == metav1.ConditionFalse:
-			return outcome{state: finding.Failed, found: releaseFailure(wish, reported), ttl: ttlSettled}
+			return outcome{state: finding.Failed, found: w.releaseFailure(wishes, wish, reported), ttl: ttlSettled}
 		case silent.None() && !reported.begun && !created.IsZero() && w.Now.Sub(created.Time) > silence:
 			silent = finding.New(finding.NoHelmOperator, finding.Facts{"vald-release": name})
 		}

@@ -3,8 +3,10 @@ package lifecycle
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
+	"github.com/function-chroma/function-chroma/function/vald"
 	"github.com/function-chroma/function-chroma/function/vald/hold"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -13,7 +15,7 @@ import (
 var foreignObject = regexp.MustCompile(`exists and cannot be imported(?s:.*)release-name" must equal "[^"]*": current value is "([a-z0-9.-]+)"`)
 
 // releaseFailure names the cause of a failure that the Vald Helm Operator has reported.
-func releaseFailure(of wish, reported report) finding.Finding {
+func (w world) releaseFailure(wishes []wish, of wish, reported report) finding.Finding {
 	facts := finding.Facts{"vald-release": of.release.Name}
 	// The operator's message about a failed upgrade has no cause.
 	if set := of.existing.statefulSet; set != nil {
@@ -23,11 +25,29 @@ func releaseFailure(of wish, reported report) finding.Finding {
 	}
 	found := finding.Finding{Reason: finding.ReleaseFailed, Facts: facts, Detail: fmt.Sprintf("%s: %s", reported.reason, reported.message)}
 	if match := foreignObject.FindStringSubmatch(reported.message); match != nil {
-		facts["other-release"] = match[1]
+		found = found.With(w.rival(wishes, match[1], reported))
 	}
 	// For a moment, the admission plugin refuses any owner of a newly defined kind, whatever the permissions are.
 	if strings.Contains(reported.message, "cannot set blockOwnerDeletion") && !strings.Contains(reported.message, "RESTMapping") {
 		found.Reason = finding.HelmOperatorForbidden
 	}
 	return found
+}
+
+// rival chooses the advice about the ValdRelease whose object is in the way. Only one that is known to run nothing
+// gets the command that deletes its objects.
+func (w world) rival(wishes []wish, name string, reported report) finding.Facts {
+	if slices.ContainsFunc(wishes, func(of wish) bool { return of.release.Name == name }) {
+		return finding.Facts{"running-release": name}
+	}
+	for _, resource := range w.observed {
+		if vald.ReleaseName(w.vor.GetNamespace(), deliveryOf(resource).Cluster) == name {
+			return finding.Facts{"switching-vald": w.vor.GetName()}
+		}
+	}
+	unseen := w.Settings.Vald.DeliverObjects || strings.Contains(reported.message, `release-namespace" must equal`)
+	if unseen || len(ofRelease(w.Required[askPods], name))+len(ofRelease(w.Required[askStatefulSets], name)) > 0 {
+		return finding.Facts{"running-release": name}
+	}
+	return finding.Facts{"other-release": name}
 }

@@ -114,6 +114,9 @@ func heldFinding(wishes []wish) finding.Finding {
 		}
 		clusters, ids = append(clusters, wish.delivery.Cluster), append(ids, wish.held.id)
 		for _, risk := range wish.held.risks {
+			if risk.Reason == finding.IndexSettingsChange {
+				risk = risk.With(finding.Facts{"agents": wish.values().Agents().Name})
+			}
 			if !slices.ContainsFunc(risks, func(other finding.Finding) bool { return other.Text() == risk.Text() }) {
 				risks = append(risks, risk)
 			}
