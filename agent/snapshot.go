@@ -113,7 +113,7 @@ func (s snapshot) saveRecords(ctx context.Context, from transfer.Source, began t
 	return status, err
 }
 
-// compareReplicas logs the IDs of the vectors whose replicas disagree, and returns a warning. The backup is good anyway.
+// compareReplicas logs the vectors whose replicas disagree, and returns a warning. The backup is good anyway.
 func compareReplicas(ctx context.Context, vald *valdstore.Store, out io.Writer) []string {
 	found, err := vald.Disagreement(ctx)
 	if err != nil {

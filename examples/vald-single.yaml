@@ -30,8 +30,25 @@ spec:
       discoverer: {kind: Deployment}
       defaults: {logLevel: info}
       overlay:
-        # Otherwise, an agent with fewer than 100 new vectors waits up to an hour.
-        spec: {manager: {index: {indexer: {auto_index_length: 1}}}}
+        spec:
+          # All but auto_index_length is for a lost Node: see docs/vald-data.md.
+          agent:
+            tolerations: &tolerations # The last two repeat those of the node pools, which this list replaces.
+              # Writes fail until Kubernetes evicts a lost agent. By default, it waits five minutes.
+              - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 10}
+              - {key: namespace, operator: Exists, effect: NoSchedule}
+              - {key: type, operator: Exists}
+          manager:
+            index:
+              tolerations: *tolerations
+              indexer: {auto_index_length: 1} # Otherwise, an agent with fewer than 100 new vectors waits up to an hour.
+          discoverer: {minReplicas: 2}
+          defaults:
+            grpc:
+              client: # Searches stop waiting for a lost agent before its eviction.
+                call_option: {wait_for_ready: false}
+                backoff: {retry_count: 2}
+                dial_option: {backoff_max_delay: 5s}
   infrastructure:
     - clusters:
         - {name: shop, id: shop-1} # The ValdRelease is called vald-shop: the namespace and this name.

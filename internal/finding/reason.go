@@ -412,6 +412,7 @@ const (
 	MetricsAPIMissing     Reason = "MetricsAPIMissing"
 	MetricsAPIUnavailable Reason = "MetricsAPIUnavailable"
 	AgentHasOtherIndex    Reason = "AgentHasOtherIndex"
+	AgentLostIndex        Reason = "AgentLostIndex"
 )
 
 // ConfigWithoutMeaning is the reason of an event.

@@ -1,5 +1,7 @@
 package finding
 
+import valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+
 // valdProbes is the part of the table for what status and check find in a running Vald.
 func valdProbes() []Entry {
 	const (
@@ -16,5 +18,13 @@ func valdProbes() []Entry {
 		problem(AgentHasOtherIndex, on(), "The loaded index of an agent differs from the ValdRelease.",
 			advise("To keep the vectors, restore the earlier settings before an agent restarts. Otherwise, delete the agents' PVCs and Pods.")).
 			because("An agent reads these settings only when it starts. It then deletes each vector of another dimension."),
+		problem(AgentLostIndex, on(), "An agent has lost its index.",
+			do("To add the missing vectors and replicas, and also vectors that you removed after the backup",
+				"kubectl chroma restore <larger> --into vor/<name> -n <namespace> --only-missing"),
+			do("Restore an earlier backup with --only-missing. To find one",
+				"kubectl chroma backup list vor/<vald-with-backups> -n <namespace>"),
+			do("Without a backup, insert the vectors again, or run Vald's index correction if they have replicas. Then",
+				annotateVald+valdv1.AnnotationLossHandled+"=<lost-at>")).
+			because("An agent that cannot load its index starts empty or with an earlier save, and becomes ready."),
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -11,6 +12,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live/target"
 	"github.com/function-chroma/function-chroma/plugin/live/valdprobe"
@@ -82,4 +84,17 @@ func (v *View) LocalVald(ctx context.Context, client *cluster.Client) (found *va
 		})
 	}
 	return found, err
+}
+
+// LostIndex reports the agents of the local Vald that have lost their vectors.
+func (v *View) LostIndex(
+	ctx context.Context, client *cluster.Client, local *valdprobe.Vald, agents []valdprobe.Agent,
+) finding.Finding {
+	status, set := ValdStatus(v.Object.Object["status"]), local.Values.Agents()
+	past := valdprobe.Past{Name: v.Name(), Backup: status.Backup, Restore: status.Restore}
+	past.Handled, _ = time.Parse(time.RFC3339, v.Object.GetAnnotations()[valdv1.AnnotationLossHandled])
+	// The other signs of a loss work without the PVCs.
+	pvcs, _ := v.ask(ctx, client, cluster.PersistentVolumeClaim(), v.Namespace(), "", values.LabelApp+"="+set.Name)
+	past.Replaced = valdprobe.ReplacedPVCs(set, pvcs)
+	return past.LostIndex(agents).With(finding.Facts{"namespace": v.Namespace()})
 }

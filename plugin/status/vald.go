@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -28,7 +29,7 @@ func withVald(ctx context.Context, client *cluster.Client, v *live.View, out v1.
 	}
 	agents := local.Agents(ctx, client)
 	metrics, metricsErr := valdprobe.Metrics(ctx, client)
-	for _, err := range []error{podsErr, valdprobe.Unanswered(agents), metricsErr} {
+	for _, err := range []error{podsErr, valdprobe.Unanswered(agents), valdprobe.UnreadLog(agents), metricsErr} {
 		if err != nil && !slices.ContainsFunc(out.Notes, func(note string) bool { return strings.Contains(note, err.Error()) }) {
 			out.Notes = append(out.Notes, err.Error())
 		}
@@ -50,7 +51,21 @@ func withVald(ctx context.Context, client *cluster.Client, v *live.View, out v1.
 			out.Vald.Warnings = append(out.Vald.Warnings, warning)
 		}
 	}
+	if lost := v.LostIndex(ctx, client, local, agents); !lost.None() {
+		addLostIndex(&out, lost)
+	}
 	return out
+}
+
+// addLostIndex leaves the Vald healthy, so that no command that waits for it fails.
+func addLostIndex(out *v1.Status, lost finding.Finding) {
+	out.Attention = cmp.Or(out.Attention, string(lost.Reason))
+	out.Headline += " " + lost.Text()
+	for _, fix := range lost.Fixes() {
+		if !slices.ContainsFunc(out.NextSteps, func(step v1.NextStep) bool { return step.Command == fix.Line() }) {
+			out.NextSteps = append(out.NextSteps, v1.NextStep{Why: fix.Purpose, Command: fix.Line()})
+		}
+	}
 }
 
 func agentOf(agent valdprobe.Agent) v1.ValdAgent {

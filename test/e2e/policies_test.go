@@ -162,11 +162,7 @@ func deniedVald(t *testing.T) {
 	s.works("check vor/small")
 	s.kubectl("taint", "nodes", workers, "type=general:NoSchedule") // Jobs need the tolerations of the gateway now.
 
-	// The test itself connects from the network of the Nodes.
-	s.must(s.applyText(t.Context(), fmt.Appendf(nil, `apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata: {name: test, namespace: %s}
-spec: {podSelector: {}, ingress: [{from: [{ipBlock: {cidr: 10.89.0.0/16}}]}]}`, s.namespace)))
+	s.admitTest()
 	s.poll("an open agent", func() (string, bool) {
 		err := s.call(s.valdAgents()[0], func(ctx context.Context, agent *valdclient.Client) error {
 			_, err := agent.IndexInfo(ctx)
@@ -180,6 +176,15 @@ spec: {podSelector: {}, ingress: [{from: [{ipBlock: {cidr: 10.89.0.0/16}}]}]}`, 
 	s.eachAgent(func(ctx context.Context, agent *valdclient.Client) error { return agent.Remove(ctx, "saved-7") })
 	s.works("restore latest --into vor/small --timeout 3m")
 	s.hasExactly(saved)
+}
+
+// admitTest opens all Pods for the test itself, which connects from the network of the Nodes.
+func (s *valdScene) admitTest() {
+	s.Helper()
+	s.must(s.applyText(s.Context(), fmt.Appendf(nil, `apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: test, namespace: %s}
+spec: {podSelector: {}, ingress: [{from: [{ipBlock: {cidr: 10.89.0.0/16}}]}]}`, s.namespace)))
 }
 
 func (s *scene) denyByDefault() {

@@ -10,6 +10,8 @@ const (
 	AnnotationAllowChange = Group + "/allow-change"
 	// AnnotationDisposableData "true" applies all changes, even if they lose vectors.
 	AnnotationDisposableData = Group + "/disposable-data"
+	// AnnotationLossHandled "<time>" ends the reports of status and check about indexes that were lost until then.
+	AnnotationLossHandled = Group + "/loss-handled"
 )
 
 // Annotations that the function writes on the PVCs of Vald's agents.

@@ -33,7 +33,7 @@ func (d Disagreement) Warnings() []string {
 		bound = "at least "
 	}
 	return []string{fmt.Sprintf("Replicas disagree. Vectors with an outdated replica: %s%d. With too few replicas: %s%d. "+
-		"The log of the Job has the IDs. Those with too few can be removed vectors that have returned: remove these again. "+
+		"The log of the Job has the IDs. If you had removed some of them, they have returned: remove only those again. "+
 		"Then stop your writes, back up, and restore that backup with --overwrite.",
 		bound, len(d.Outdated), bound, len(d.TooFew))}
 }

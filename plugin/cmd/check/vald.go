@@ -43,7 +43,13 @@ func (c *checker) vald(ctx context.Context, argument string) error {
 		c.addf("Agents", skipped, "%v", err)
 		return nil
 	}
-	c.agents(local.Agents(ctx, client), local.Values.Index())
+	agents := local.Agents(ctx, client)
+	c.agents(agents, local.Values.Index())
+	if lost := v.LostIndex(ctx, client, local, agents); !lost.None() {
+		c.addf("Indexes", failed, "%s", lost.Message())
+	} else if err := valdprobe.UnreadLog(agents); err != nil {
+		c.addf("Indexes", skipped, "%v", err)
+	}
 	// An agent can lose vectors with its Pod, and its volume can tie it to its node.
 	c.spreadByLabel(ctx, local.Pods, values.LabelApp, func(app string) bool {
 		return app == local.Values.Gateway().Name || strings.HasSuffix(app, "discoverer")

@@ -45,8 +45,8 @@ func capitals(of string) string {
 		"IMAGE": "image running", "VERSION": "version current release", "CLAIMS": "claims", "SIZE": "size", "ROLE": "role", "LABELS": "backup-pods",
 		"ID":      "larger",
 		"CRONJOB": "cronjob", "JOB": "job", "DEPLOYMENT": "deployment gateway", "STATEFULSET": "agents", "FUNCTION": "function",
-		"VALDRELEASE": "vald-release other-release running-release", "OLD": "from", "NEW": "to", "IDS": "ids", "ANNOTATION": "unneeded",
-		"TIME": "lost-at",
+		"VALDRELEASE": "vald-release other-release running-release", "OLD": "from", "NEW": "to", "IDS": "ids",
+		"ANNOTATION": "unneeded", "TIME": "lost-at",
 	} {
 		if slices.Contains(strings.Fields(names), strings.Trim(of, "<>")) {
 			return word

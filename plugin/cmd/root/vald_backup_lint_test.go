@@ -20,7 +20,7 @@ func TestLintRefusesImpossibleValdBackup(t *testing.T) {
 			flags: []string{"--composition", "../../../examples/settings/vald-delivery.yaml"},
 		},
 		"TLS": {
-			example: "vald-single.yaml", old: "spec: {manager:", changed: "spec: {defaults: {server_config: {tls: {enabled: true}}}, manager:",
+			example: "vald-single.yaml", old: "grpc:", changed: "server_config: {tls: {enabled: true}}\n            grpc:",
 			want: "BackupCannotReachVald: A backup cannot read this Vald: it uses TLS",
 		},
 		"Schedule": {example: "vald-single.yaml", old: "0 3 * * *", changed: "0 25 * * *", want: "spec.backup.schedule"},

@@ -24,6 +24,7 @@ type Agent struct {
 	Name string
 	// Index is nil if the agent does not describe it.
 	Index *valdclient.Property
+	Start Start
 	Err   error
 }
 
@@ -64,6 +65,7 @@ func (v Vald) ask(ctx context.Context, client *cluster.Client, pod *unstructured
 	for _, property := range properties {
 		out.Index = &property
 	}
+	out.Start = v.startOf(ctx, client, pod)
 	return out
 }
 

@@ -56,7 +56,7 @@ status:
   progress:
     completed: 1
     total: 3
-  specHash: d51de4c05bccbcc65db4b7e30ff3d32f
+  specHash: d54c3875042a439b7a5dba735cafd03d
 ---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
@@ -106,7 +106,10 @@ spec:
       index_path: /var/ngt/index
       object_type: float
       search_edge_size: 50
-    nodeSelector: {}
+    nodeSelector:
+      kubernetes.io/arch: amd64
+      namespace: vald
+      type: agent
     persistentVolume:
       accessMode: ReadWriteOnce
       enabled: true

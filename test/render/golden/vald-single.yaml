@@ -72,7 +72,7 @@ status:
     phase: Choosing
     pod: my-vor-restore-dcae0309
     time: "2024-01-01T00:00:00Z"
-  specHash: 47af2606e361dc461976ce19f42af55c
+  specHash: ea261a69fd0c767d252785632c8983a1
 ---
 apiVersion: render.crossplane.io/v1beta1
 kind: Result

@@ -168,7 +168,7 @@ func Commands() []Command {
 		{"check", both(append(deciding(), forward(),
 			like("create", "authorization.k8s.io", "subjectaccessreviews"), like("list", "storage.k8s.io", "storageclasses"), like("list", "", "nodes"),
 			like("get", "", "services/proxy"), like("create", "", "services/proxy"), like("delete", "", "services/proxy"), like("get", "", "secrets"),
-			like("get", "", "pods/proxy"), like("list", "discovery.k8s.io", "endpointslices"),
+			like("get", "", "pods/proxy"), like("list", "discovery.k8s.io", "endpointslices"), like("get", "", "pods/log"),
 			like("get", groupCrossplane, "compositeresourcedefinitions"), like("patch", "apiextensions.k8s.io", "customresourcedefinitions"),
 			like("get", "apiextensions.k8s.io", "customresourcedefinitions"), like("list", "apps", "deployments"), like("get", groupProvider, "clusterproviderconfigs"),
 			like("list", groupPackages, "functions"), like("list", groupPackages, "configurations"), like("list", groupPackages, "providers"),

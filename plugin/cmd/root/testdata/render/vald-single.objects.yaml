@@ -168,13 +168,15 @@ spec:
       maxUnavailable: "1"
     terminationGracePeriodSeconds: 2400
     tolerations:
+    - effect: NoExecute
+      key: node.kubernetes.io/unreachable
+      operator: Exists
+      tolerationSeconds: 10
     - effect: NoSchedule
       key: namespace
-      operator: Equal
-      value: vald
+      operator: Exists
     - key: type
-      operator: Equal
-      value: agent
+      operator: Exists
     topologySpreadConstraints:
     - labelSelector:
         matchLabels:
@@ -183,6 +185,14 @@ spec:
       topologyKey: kubernetes.io/hostname
       whenUnsatisfiable: DoNotSchedule
   defaults:
+    grpc:
+      client:
+        backoff:
+          retry_count: 2
+        call_option:
+          wait_for_ready: false
+        dial_option:
+          backoff_max_delay: 5s
     image:
       tag: nightly
     logging:
@@ -218,6 +228,7 @@ spec:
       format: raw
       level: info
       logger: glg
+    minReplicas: 2
     nodeSelector:
       namespace: vald
       type: general
@@ -328,13 +339,15 @@ spec:
         image:
           pullPolicy: IfNotPresent
       tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 10
       - effect: NoSchedule
         key: namespace
-        operator: Equal
-        value: vald
+        operator: Exists
       - key: type
-        operator: Equal
-        value: general
+        operator: Exists
       topologySpreadConstraints:
       - labelSelector:
           matchLabels:
