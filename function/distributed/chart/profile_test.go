@@ -70,6 +70,11 @@ func TestProfileSettings(t *testing.T) {
 		{chart.CompactionService, "compaction_service.hnsw_provider.hnsw_cache_config.memory.capacity", "230"},
 		{chart.CompactionService, "compaction_service.memberlist_provider.custom_resource.kube_namespace", `"1234"`},
 		{chart.GarbageCollector, "garbage_collector.enable_log_gc_for_tenant_threshold", "\"\U0010FFFF\""},
+		{chart.GarbageCollector, "garbage_collector.filter_min_versions_if_alive", "3"},
+		{chart.LogService, "log_service.max_encoding_message_size", "4294967295"},
+		{chart.QueryService, "query_service.log.grpc.max_decoding_message_size", "4294967295"},
+		{chart.CompactionService, "compaction_service.log.grpc.max_decoding_message_size", "4294967295"},
+		{chart.FnConsumer, "fn_consumer_service.log.grpc.max_decoding_message_size", "4294967295"},
 		{chart.Frontend, "circuit_breaker.requests", "2000"},
 		{chart.Frontend, "scorecard", `[{"patterns":["op:read","collection:*"],"score":500},{"patterns":["op:write","collection:*"],"score":500}]`},
 	} {

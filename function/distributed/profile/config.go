@@ -66,11 +66,13 @@ func (p Production) Config(chart Config, section Section, memory resource.Quanti
 		file = own
 		p.editFrontend(own)
 	case Log:
+		own.set("max_encoding_message_size", largestPull)
 		own.set("opentelemetry.endpoint", collector)
 		own.set("opentelemetry.filters", nil)
 		own.set("cache.memory.capacity", share(15)*mebibyte)
 		own.set("grpc_shutdown_grace_period_seconds", shutdownSeconds)
 	case Query:
+		own.set("log.grpc.max_decoding_message_size", largestPull)
 		editIndexCaches(own, share(25), share(10))
 		const disk = "blockfile_provider.arrow.block_manager_config.block_cache_config.disk."
 		own.set(disk+"dir", cachePath+"blocks")
@@ -82,10 +84,11 @@ func (p Production) Config(chart Config, section Section, memory resource.Quanti
 		own.set("fragment_fetcher_cache.memory.capacity", share(5)*mebibyte)
 		own.set("grpc_shutdown_grace_period_seconds", shutdownSeconds)
 	case Compaction, FnConsumer:
+		own.set("log.grpc.max_decoding_message_size", largestPull)
 		editIndexCaches(own, share(15), share(10))
 		own.setCache("blockfile_provider.arrow.block_manager_config.block_cache_config.lru", share(15))
 	case GarbageCollector:
-		own.set("enable_log_gc_for_tenant_threshold", lastTenant)
+		editGarbageCollector(own)
 	case WorkQueue:
 	}
 	if own["otel_endpoint"] != nil {
