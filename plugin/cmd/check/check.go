@@ -72,7 +72,8 @@ With spec.gateway, these requests go directly to the server. The command also se
 and checks that the Service for clients leads only to these Pods.
 
 For a distributed Chroma, it checks the CPUs of the nodes, and prints what the function has found about Postgres and the bucket.
-Then it writes, reads and removes a record through a frontend, in a collection of its own.
+Then it writes, reads and removes a record through a frontend, in a collection of its own. With --deep, it searches each
+collection, and names the keys in a sample of 1,000 records whose values distributed Chroma filters wrongly.
 
 For a ValdOperatorRelease, it checks the deployment, the Pods and the metrics API. It compares the index of each agent with the
 ValdRelease. Then it inserts, reads and removes a vector through the gateway. It cannot reach a Vald in another cluster.
@@ -116,7 +117,7 @@ take one. It leaves out Vald's agents.`,
 	flags.StringVar(&c.namespace, "crossplane-namespace", "crossplane-system", "the namespace of Crossplane")
 	flags.StringVar(&c.account, "crossplane-account", "crossplane", "the ServiceAccount of Crossplane")
 	flags.BoolVar(&c.write, "write", true, "write test data and delete it; false only reads")
-	flags.BoolVar(&c.deep, "deep", false, "search each collection of a single-node server; this loads all indexes into its memory")
+	flags.BoolVar(&c.deep, "deep", false, "search each collection of a Chroma; this loads all indexes into its memory")
 	factory.OutputFlag(flags, &c.output)
 	return command
 }
@@ -146,9 +147,6 @@ func (c *checker) running(ctx context.Context, argument string) error {
 	v, err := live.Basis(ctx, client, object, c.factory.Now())
 	if err != nil {
 		return err
-	}
-	if c.deep && !v.SingleNode() {
-		return exit.Errorf(exit.Usage, "--deep is for single-node Chromas, and %s is distributed", argument)
 	}
 	c.definitions(ctx, nil)
 	c.function(ctx, v)

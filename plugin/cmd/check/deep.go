@@ -33,6 +33,9 @@ func (c *checker) collections(ctx context.Context, v *live.View) {
 		case ctx.Err() != nil:
 			c.addf(name, skipped, "interrupted")
 			return
+		case err == nil && v.Distributed():
+			c.filters(ctx, collection)
+			continue
 		case err == nil, isRefusal && refusal.Code == http.StatusNotFound: // Deleted in the meantime.
 			continue
 		case exit.CodeOf(err) == exit.TimedOut:
@@ -44,6 +47,11 @@ func (c *checker) collections(ctx context.Context, v *live.View) {
 		if !isRefusal {
 			break // A damaged index can stop the server.
 		}
+	}
+	if bad > 0 && v.Distributed() {
+		c.addf(name, failed, "%d of %d do not work. To see why: kubectl chroma status %s", bad, len(all),
+			change.Arguments(v.Object))
+		return
 	}
 	if bad > 0 {
 		c.addf(name, failed, "%d of %d do not work. To check and repair their indexes: kubectl chroma repair %s", bad, len(all), change.Arguments(v.Object))

@@ -19,7 +19,7 @@ import (
 // vald checks a running ValdOperatorRelease.
 func (c *checker) vald(ctx context.Context, argument string) error {
 	if c.deep {
-		return exit.Errorf(exit.Usage, "--deep is for single-node Chromas, and %s is a ValdOperatorRelease", argument)
+		return exit.Errorf(exit.Usage, "--deep is for Chromas, and %s is a ValdOperatorRelease", argument)
 	}
 	client, v, err := live.Vald(ctx, c.factory, argument)
 	if err != nil {

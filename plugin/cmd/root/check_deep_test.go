@@ -7,8 +7,11 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
@@ -22,7 +25,7 @@ func TestDeepCheckFindsDamagedIndex(t *testing.T) {
 	for _, name := range []string{"documents", "images"} {
 		fill(t, client.New(running.URL), name)
 	}
-	if got := deep(t, running.URL); got.Code != exit.Fine || !strings.Contains(got.Out, "searched 2 of 2 in tenant default_tenant") {
+	if got := deep(t, "ready", running.URL); got.Code != exit.Fine || !strings.Contains(got.Out, "searched 2 of 2 in tenant default_tenant") {
 		t.Errorf("want two collections that work, got:\n%s", got)
 	}
 
@@ -35,7 +38,7 @@ func TestDeepCheckFindsDamagedIndex(t *testing.T) {
 		t.Fatal(err)
 	}
 	running = server.Start(t, program, server.Options{Volume: folder})
-	got := deep(t, running.URL)
+	got := deep(t, "ready", running.URL)
 	for _, want := range []string{"1 of 2 do not work", "kubectl chroma repair -n default demo"} {
 		if flat := strings.Join(strings.Fields(got.Out), " "); got.Code != exit.Unhealthy || !strings.Contains(flat, want) {
 			t.Errorf("want %q, got:\n%s", want, got)
@@ -43,8 +46,28 @@ func TestDeepCheckFindsDamagedIndex(t *testing.T) {
 	}
 }
 
-// fill a new collection until the server writes its index.
-func fill(t *testing.T, chroma *client.Client, name string) {
+// A single node returns the same values as a frontend.
+func TestDeepCheckNamesWronglyFilteredKeys(t *testing.T) {
+	running := server.Start(t, server.Require(t, "1.5.9"), server.Options{Volume: t.TempDir()})
+	chroma := client.New(running.URL)
+	path := "/tenants/default_tenant/databases/default_database/collections/" + fill(t, chroma, "shop") + "/update"
+	body := map[string]any{
+		"ids":       []string{"0", "750", "1499"},
+		"metadatas": []map[string]any{{"price": 3, "stock": 7}, {"balance": -3}, {"price": 4.5}},
+	}
+	if err := chroma.Call(t.Context(), http.MethodPost, path, body, nil); err != nil {
+		t.Fatal(err)
+	}
+	for state, want := range map[string][]string{"ready": nil, "distributed-ready": {`key "balance"`, `key "price"`}} {
+		got := deep(t, state, running.URL)
+		if diff := cmp.Diff(want, regexp.MustCompile(`key "\w+"`).FindAllString(got.Out, -1)); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s\n%s", state, diff, got)
+		}
+	}
+}
+
+// fill a new collection until the server writes its index, and return its ID.
+func fill(t *testing.T, chroma *client.Client, name string) string {
 	t.Helper()
 	collection, err := chroma.CreateCollection(t.Context(), client.Collection{Name: name})
 	if err != nil {
@@ -57,10 +80,11 @@ func fill(t *testing.T, chroma *client.Client, name string) {
 	if err := chroma.Add(t.Context(), collection.ID, records); err != nil {
 		t.Fatal(err)
 	}
+	return collection.ID
 }
 
 // deep check of a server, which the fake API server forwards to.
-func deep(t *testing.T, address string) fixture.Result {
+func deep(t *testing.T, state, address string) fixture.Result {
 	t.Helper()
 	target, err := url.Parse(address)
 	if err != nil {
@@ -70,7 +94,7 @@ func deep(t *testing.T, address string) fixture.Result {
 		_, r.Out.URL.Path, _ = strings.Cut(r.In.URL.Path, "/proxy")
 		r.SetURL(target)
 	}}
-	api := fixture.Serve(t, fixture.Load(t, "ready")...)
+	api := fixture.Serve(t, fixture.Load(t, state)...)
 	api.RealTime = true
 	api.Fault = func(w http.ResponseWriter, r *http.Request) bool {
 		if !strings.Contains(r.URL.Path, "/proxy/") {
@@ -89,9 +113,8 @@ func TestDeepCheckNeedsRunningServer(t *testing.T) {
 		code  exit.Code
 		want  string
 	}{
-		"NoServer":    {state: "pvc-lost", args: []string{"demo"}, code: exit.Fine, want: "there is no ready server"},
-		"File":        {state: "ready", args: []string{"-f", "-"}, code: exit.Usage, want: "--deep needs a running server"},
-		"Distributed": {state: "distributed-ready", args: []string{"demo"}, code: exit.Usage, want: "--deep is for single-node Chromas"},
+		"NoServer": {state: "pvc-lost", args: []string{"demo"}, code: exit.Fine, want: "there is no ready server"},
+		"File":     {state: "ready", args: []string{"-f", "-"}, code: exit.Usage, want: "--deep needs a running server"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

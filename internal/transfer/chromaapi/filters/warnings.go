@@ -17,9 +17,9 @@ func (s *Survey) Warnings() (warnings []string) {
 	var integers, floats, lists []string
 	for _, key := range slices.Sorted(maps.Keys(s.keys)) {
 		v := s.keys[key]
-		switch found := slices.Concat(v.ofIntegers(key), v.ofFloats(key), v.ofTypes(key)); {
-		case len(found) > 0:
-			warnings = append(warnings, fmt.Sprintf("The key %q has %s", key, strings.Join(found, " It also has ")))
+		switch found := v.warning(key); {
+		case found != "":
+			warnings = append(warnings, found)
 		case v.single.integers.seen:
 			integers = append(integers, key)
 		case v.lists:
@@ -50,6 +50,26 @@ func (s *Survey) Warnings() (warnings []string) {
 			"the text after it. Remove the character, or use $regex.")
 	}
 	return warnings
+}
+
+// Affected returns only the warnings about keys whose values cause a difference.
+func (s *Survey) Affected() (warnings []string) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	for _, key := range slices.Sorted(maps.Keys(s.keys)) {
+		if found := s.keys[key].warning(key); found != "" {
+			warnings = append(warnings, found)
+		}
+	}
+	return warnings
+}
+
+func (v *values) warning(key string) string {
+	found := slices.Concat(v.ofIntegers(key), v.ofFloats(key), v.ofTypes(key))
+	if len(found) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("The key %q has %s", key, strings.Join(found, " It also has "))
 }
 
 func (v *values) ofIntegers(key string) (found []string) {
