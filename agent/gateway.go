@@ -29,6 +29,8 @@ type Gateway struct {
 	Proxy      string `default:":8000" help:"Address for clients."`
 	Address    string `default:":8001" help:"Address for the kubelet and Prometheus."`
 	Hibernated string `default:":8004" help:"Address that answers as a hibernated Chroma."`
+	// Backlog is a variable, which an older agent ignores.
+	Backlog int `env:"GATEWAY_BACKLOG" help:"Bytes of large records that may wait for the compactor in a collection."`
 }
 
 // Run until the Pod ends and its clients have left.
@@ -41,7 +43,7 @@ func (g Gateway) Run(ctx context.Context, out io.Writer) error {
 	logger := slog.New(slog.NewJSONHandler(out, nil))
 	log := func(err error) { fmt.Fprintln(out, err) }
 	options := gateway.Options{Server: server, HoldTimeout: ptr.Deref(g.HoldTimeout, v1alpha1.DefaultHoldTimeout), Certificate: g.Certificate, Log: logger}
-	options.Distributed = g.Distributed
+	options.Distributed, options.Backlog = g.Distributed, g.Backlog
 	if g.Tokens != "" {
 		options.Tokens = access.NewTokens(g.Tokens, g.LimitedTokens, log)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/gateway/intake"
 )
 
 // TestComponentErrors has a frontend that fails once, with the messages in Chroma's source.
@@ -47,7 +48,7 @@ func TestComponentErrors(t *testing.T) {
 		"TextOfUserIsNoReason": {"add", "{}", 400, noMember, want{400, 1}},
 		"Read":                 {"query", "{}", 503, broken, want{200, 2}},
 		"ReadWithOtherError":   {"query", "{}", 500, "Database error", want{500, 1}},
-		"LargestRecord":        {"add", record(largestRecord - 20), 200, "", want{200, 1}},
+		"LargestRecord":        {"add", record(intake.LargestRecord - 20), 200, "", want{200, 1}},
 		"LargeRecord":          {"upsert", record(9_000_000), 200, "", want{400, 0}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -55,7 +56,7 @@ func TestComponentErrors(t *testing.T) {
 			var attempts atomic.Int32
 			frontend := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
 				io.Copy(io.Discard, request.Body)
-				if request.URL.Path != access.Heartbeat && attempts.Add(1) == 1 {
+				if request.Method == http.MethodPost && attempts.Add(1) == 1 {
 					response.WriteHeader(tc.status)
 					json.NewEncoder(response).Encode(map[string]string{"message": tc.message})
 				}
@@ -89,26 +90,4 @@ func TestUncheckedWriteCountsAsFull(t *testing.T) {
 	if want := `chroma_gateway_hold_duration_seconds_count{result="full"} 1`; !strings.Contains(response.Body.String(), want) {
 		t.Errorf("want %s in:\n%s", want, response.Body)
 	}
-}
-
-func FuzzRecordSizes(f *testing.F) {
-	for _, seed := range []string{`{"ids": ["a", "b"], "embeddings": [[1], "AA=="], "uris": null, "documents": [null, "text"]}`, `{"a": {"b": [1]}}`, `{"ids": [`, "[]"} {
-		f.Add(seed)
-	}
-	f.Fuzz(func(t *testing.T, body string) {
-		total := 0
-		for _, size := range recordSizes(strings.NewReader(body)) {
-			total += size
-		}
-		var fields map[string][]json.RawMessage
-		least := 0
-		if json.Unmarshal([]byte(body), &fields) == nil {
-			for _, document := range fields["documents"] {
-				least += len(document)
-			}
-		}
-		if total < least || total > len(body) {
-			t.Errorf("want %d to %d bytes, got %d", least, len(body), total)
-		}
-	})
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/gateway/intake"
 )
 
 // The limits of one gateway. With them, it needs less than 256 MiB.
@@ -39,6 +40,8 @@ type Options struct {
 	Log         *slog.Logger
 	// Distributed says that the server is the frontend of a distributed Chroma.
 	Distributed bool
+	// Backlog is how many bytes of large records may wait for the compactor in one collection. Zero: no limit.
+	Backlog int
 }
 
 // A Gateway serves clients.
@@ -69,6 +72,7 @@ func New(ctx context.Context, options Options) *Gateway {
 		transport: requests, server: server, timeout: options.HoldTimeout, distributed: options.Distributed,
 		requests: budget{most: MostHeld}, bytes: budget{most: MostBytes}, sending: make(chan struct{}, mostToServer),
 	}
+	h.collections.Backlog = options.Backlog
 	h.metrics = newMetrics(h)
 	log := access.Log(options.Log)
 	// The server's agent logs the other requests.
@@ -84,10 +88,14 @@ func New(ctx context.Context, options Options) *Gateway {
 // refuse a request that got no answer from the server.
 func (h *holder) refuse(response http.ResponseWriter, err error) {
 	const notSent = " The request changed nothing. Try again later."
-	large, isLarge := errors.AsType[largeRecordError](err)
+	large, isLarge := errors.AsType[intake.Error](err)
 	switch {
 	case isLarge:
 		access.Refuse(response, http.StatusBadRequest, large.Error())
+	case errors.Is(err, intake.ErrBacklog):
+		access.Refuse(response, http.StatusTooManyRequests, fmt.Sprintf("More than %d MiB of this collection would wait "+
+			"for the compactor, which could run out of memory.%s If this lasts, run kubectl chroma status, "+
+			"or raise the memory limits in spec.distributed.", h.collections.Backlog>>20, notSent))
 	case errors.Is(err, errLargeBody):
 		access.Refuse(response, http.StatusRequestEntityTooLarge, fmt.Sprintf("The body has more than %d MiB. Nothing was written. Send fewer records at a time.", largestBody>>20))
 	case errors.Is(err, errTimeout):

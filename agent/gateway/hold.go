@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/gateway/intake"
 )
 
 // Why a request gets no answer from the server.
@@ -31,6 +32,7 @@ type holder struct {
 	timeout   time.Duration
 	// distributed says that the server is a frontend, with components behind it.
 	distributed bool
+	collections intake.Collections
 	// requests that are held, and the bytes of all bodies in memory.
 	requests, bytes budget
 	// sending has an element for each request that waits for the first line of its response.
@@ -45,15 +47,12 @@ func (h *holder) RoundTrip(request *http.Request) (response *http.Response, err 
 		return nil, err
 	}
 	e := &exchange{request: request, effect: access.EffectOf(request), body: content, arrived: time.Now()}
-	if h.distributed {
-		if err := checkRecords(e); err != nil {
-			h.metrics.observe(0, err) // A write that finds the memory full must reach the alert.
-			return nil, err
-		}
-	}
-	if e.effect == access.Deletes && content.rest == nil {
+	switch {
+	case e.effect == access.Deletes && content.rest == nil:
 		response, err = h.delete(e)
-	} else {
+	case h.distributed:
+		response, err = h.deliverChecked(e)
+	default:
 		response, err = h.deliver(e)
 	}
 	h.metrics.observe(e.held, err)
@@ -72,7 +71,7 @@ func (h *holder) deliver(e *exchange) (*http.Response, error) {
 		switch {
 		case result == answered && h.distributed && lacksComponent(e, response):
 			_ = response.Body.Close()
-			if err := h.awaitComponent(e); err != nil {
+			if err := h.await(e, untilComponentAttempt); err != nil {
 				return nil, err
 			}
 			continue

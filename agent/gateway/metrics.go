@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/gateway/intake"
 )
 
 // How the wait of a request ends.
@@ -58,7 +59,7 @@ func newMetrics(of *holder) metrics {
 func (m metrics) observe(held time.Duration, err error) {
 	result := resultSent
 	switch {
-	case errors.Is(err, errTimeout):
+	case errors.Is(err, errTimeout), errors.Is(err, intake.ErrBacklog):
 		result = resultTimeout
 	case errors.Is(err, errFull):
 		result = resultFull

@@ -70,6 +70,7 @@ func newSystem(w world) (system, error) {
 	var doorErr, backupsErr, restoreErr error
 	s.restore, restoreErr = observeRestore(w)
 	s.door, doorErr = observeFrontDoor(w, protocol.State{Input: in})
+	s.door.gateway.Backlog = s.door.backlog(s.plan)
 	s.backups, backupsErr = observeBackups(w, protocol.State{Input: in})
 	if in.Content != nil {
 		maps.Copy(in.Content, s.door.contents())

@@ -48,8 +48,8 @@ func admit(can abilities, desired transfer.Collection, existing *transfer.Collec
 		switch {
 		case can.distributed() && !wasDistributed && textSize(record) > largestWrite:
 			return "more than 4 MiB"
-		case can.distributed() && storedSize(record) > largestIndexed:
-			return tooLargeToIndex
+		case can.distributed() && unindexable(record) != "":
+			return unindexable(record)
 		}
 		return cannotHold(can, can.lists, record.Metadata)
 	}
@@ -63,8 +63,6 @@ func admit(can abilities, desired transfer.Collection, existing *transfer.Collec
 	}
 	return out
 }
-
-const tooLargeToIndex = "about 8 MiB or more (distributed Chroma would stop indexing its collection)"
 
 func changes(can abilities, want settings, existing *transfer.Collection) []string {
 	const newID = "The collection gets a new ID."

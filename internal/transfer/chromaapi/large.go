@@ -3,10 +3,12 @@ package chromaapi
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi/block"
 )
 
 const (
@@ -14,7 +16,7 @@ const (
 	largestWrite = 4 << 20
 	// largestIndexed is a little less than a block of distributed Chroma. It acknowledges a larger record, and then
 	// never indexes the collection again. Several writes can grow a record to this size.
-	largestIndexed = 8<<20 - 2<<10
+	largestIndexed = block.Largest
 )
 
 func textSize(record transfer.Record) (size int) {
@@ -31,13 +33,27 @@ func textSize(record transfer.Record) (size int) {
 
 // storedSize estimates a record in a block, where a text has no escapes and each key has some bytes around it.
 func storedSize(record transfer.Record) int {
-	size := textSize(record) + 4*len(record.Vector) + 16*len(record.Metadata)
+	size := textSize(record) + 4*len(record.Vector) + block.AroundValue*len(record.Metadata)
 	for _, value := range record.Metadata {
 		if text := ""; size > largestIndexed && json.Unmarshal(value, &text) == nil {
 			size -= len(value) - len(text)
 		}
 	}
 	return size
+}
+
+// unindexable says what a record has that distributed Chroma cannot index, or nothing.
+func unindexable(record transfer.Record) string {
+	const effect = " (distributed Chroma would stop indexing its collection)"
+	switch {
+	case storedSize(record) > largestIndexed:
+		return "about 8 MiB or more" + effect
+	case len(record.Vector) > block.MostDimensions:
+		return fmt.Sprint("more than ", block.MostDimensions, " dimensions", effect)
+	case record.Document != nil && block.Repetitive(*record.Document):
+		return "a document that repeats three characters two million times" + effect
+	}
+	return ""
 }
 
 // largestPart stays below largestWrite even if JSON needs six bytes for each character.

@@ -1,6 +1,7 @@
 package chromaapi
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"unicode/utf8"
@@ -30,8 +31,8 @@ type backupSurvey struct {
 
 func (s *backupSurvey) Add(record transfer.Record) {
 	what := refusedKeys(record.Metadata)
-	if s.distributed && storedSize(record) > largestIndexed {
-		what = tooLargeToIndex
+	if s.distributed {
+		what = cmp.Or(unindexable(record), what)
 	}
 	if what != "" && s.record == nil {
 		s.record = []string{fmt.Sprintf("A restore leaves out records like %.100q, which has %s.", record.ID, what)}
