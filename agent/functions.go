@@ -33,7 +33,8 @@ func (w withFunctions) Catalog(ctx context.Context, of transfer.Selection) (tran
 		at := slices.IndexFunc(catalog.Collections, func(c transfer.Collection) bool { return c.ID == string(row[0]) })
 		if at >= 0 {
 			catalog.Collections[at].Warnings = append(catalog.Collections[at].Warnings, fmt.Sprintf(
-				"The backup lacks its attached function %.100q, which fills %.100q. After a restore, call attach_function again.",
+				"The backup lacks its attached function %.100q, which fills %.100q. "+
+					"After a restore, call attach_function again.",
 				row[1], row[2]))
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/vald/values"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // newSmallInstallation returns the manifest of a Chroma with one Pod of each component.
@@ -136,7 +137,7 @@ func (in *installation) waitCount(collection string, want int) {
 }
 
 // TestDistributedUpgrade takes indexed and unindexed records from the oldest version to the newest. Then it rotates the
-// credentials as the guide says, and deletes the namespace.
+// credentials as the guide says.
 func TestDistributedUpgrade(t *testing.T) {
 	in, file := newSmallInstallation(t)
 	versions := distributed.Versions()
@@ -150,14 +151,6 @@ func TestDistributedUpgrade(t *testing.T) {
 	first := map[string]any{"ids": []string{"first"}}
 	in.must(in.admin().Call(t.Context(), http.MethodPost, recordsPath(collection, "delete"), first, nil))
 
-	// The Objects of earlier releases have this policy.
-	list := func() string {
-		return in.kubectl("get", "memberlist/query-service-memberlist", "-o", "jsonpath={.metadata.uid}")
-	}
-	before := list()
-	in.kubectl("patch", "objects.kubernetes.m.crossplane.io/query-service-memberlist", "--type=merge", "-p",
-		`{"spec": {"managementPolicies": ["Observe", "Create", "Delete"]}}`)
-
 	for i, change := range []func(){
 		func() { in.apply(file.With("spec.distributed.version", newest.Commit)) }, in.rotateCredentials,
 	} {
@@ -167,8 +160,35 @@ func TestDistributedUpgrade(t *testing.T) {
 		in.must(in.add(in.admin(), collection, ""))
 		in.waitIndexed(collection)
 	}
-	if got := in.chroma("demo").Status.Version; got != newest.Commit || list() != before {
-		t.Errorf("want version %s with the MemberList %s, got %s with %s", newest.Commit, before, got, list())
+	if got := in.chroma("demo").Status.Version; got != newest.Commit {
+		t.Errorf("want version %s, got %s", newest.Commit, got)
+	}
+}
+
+// TestDistributedNamespace deletes it after the function has corrected the policies of an earlier release.
+func TestDistributedNamespace(t *testing.T) {
+	in := &installation{scene: newScene(t, 0)}
+	if in.node == nil {
+		skip.CannotRunf(t, "Postgres and the S3 server need the node of the tests")
+	}
+	in.startPostgres()
+	in.startStore()
+	in.makeBucket()
+	in.pushComponents()
+	in.secret("postgres", map[string]any{"username": "chroma", "password": postgresPassword})
+	in.secret("bucket", map[string]any{"accessKeyId": storeKey, "secretAccessKey": storeSecret})
+	in.apply(in.distributedManifest(distributed.Versions()[0].Commit))
+	in.waitCondition("demo", "Migrated", "True", "MigrationComplete")
+	lists := func() string { return in.kubectl("get", "memberlists", "-o", "jsonpath={.items[*].metadata.uid}") }
+	before := lists()
+	const object = "objects.kubernetes.m.crossplane.io/query-service-memberlist"
+	in.kubectl("patch", object, "--type=merge", "-p", `{"spec": {"managementPolicies": ["Observe", "Create", "Delete"]}}`)
+	in.waitState("the corrected policies", time.Minute, func() (string, bool) {
+		policies := in.kubectl("get", object, "-o", "jsonpath={.spec.managementPolicies}")
+		return policies, !strings.Contains(policies, "Delete")
+	})
+	if after := lists(); after != before || before == "" {
+		t.Errorf("want the MemberLists %q, got %q", before, after)
 	}
 	in.deleteNamespace()
 }

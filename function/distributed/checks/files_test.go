@@ -26,10 +26,12 @@ func TestLostFilesAmongManyCollections(t *testing.T) {
 	const folder = "tenant/é +%/database/" + id + "/collection/" + id + "/versionfiles/"
 	const present, absent = "version_file_name = '" + folder + "0'", "version_file_name = '" + folder + "000001_flush'"
 	const busy = ", last_compaction_time_secs = 9"
-	postgres, store := startPostgres(t, newAuthority(t)), &url.URL{Scheme: "http", Host: address("127.0.0.1", startStore(t))}
+	postgres := startPostgres(t, newAuthority(t))
+	store := &url.URL{Scheme: "http", Host: address("127.0.0.1", startStore(t))}
 	putObject(t, store.String(), "chroma-storage", folder+"0")
 	postgres.exec(t, "sysdb", tables+`; INSERT INTO collections (id, last_compaction_time_secs, created_at)
-		SELECT md5(n::text)::uuid, 5, '2021-01-01'::date + n FROM generate_series(1, 3000) n; UPDATE collections SET `+present)
+		SELECT md5(n::text)::uuid, 5, '2021-01-01'::date + n FROM generate_series(1, 3000) n;
+		UPDATE collections SET `+present)
 	fine, lost := distributed.Catalog{Compared: true}, distributed.Catalog{Compared: true, Lost: []string{id}}
 	for name, tc := range map[string]struct {
 		// meanwhile is set between the reads of Postgres and the bucket.

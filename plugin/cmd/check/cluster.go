@@ -99,7 +99,8 @@ func (c *checker) conditions(v *live.View) {
 	// A new collection works even if the others are stalled or outdated.
 	for _, kind := range []finding.ConditionType{finding.ServerReady, finding.Indexing, finding.GarbageCollected} {
 		condition := live.ConditionOf(v.XR, string(kind))
-		outdated := condition.Reason == string(finding.PostgresOutdated) || condition.Reason == string(finding.BucketOutdated)
+		outdated := condition.Reason == string(finding.PostgresOutdated) ||
+			condition.Reason == string(finding.BucketOutdated)
 		if condition.Status == "False" && (kind != finding.ServerReady || outdated) {
 			c.addf(string(kind), failed, "%s: %s", condition.Reason, condition.Message)
 		}
