@@ -162,7 +162,7 @@ func (t *task) compareShared(ctx context.Context, source, target Reader, ids []s
 
 // outdated returns the IDs with a replica that differs, if the task may overwrite it.
 func (t *task) outdated(ctx context.Context, target Reader, desired []Record) ([]string, error) {
-	if replicas, has := target.(Replicated); has && t.options.Confirmed && !t.options.OnlyMissing {
+	if replicas, has := target.(Replicated); has && (t.options.Confirmed || t.options.Asks) && !t.options.OnlyMissing {
 		return replicas.Outdated(ctx, desired)
 	}
 	return nil, nil

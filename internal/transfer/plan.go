@@ -40,6 +40,8 @@ func Compare(ctx context.Context, from Source, to Target, options Options) (*Pla
 	if err := cmp.Or(unknownName(options.Selection, catalog), collision(catalog.Collections, options.Rename)); err != nil {
 		return nil, err
 	}
+	// What the source cannot list would look like surplus.
+	options.Delete = options.Delete && len(catalog.Gaps) == 0
 	p := &Plan{from: from, to: to, options: options, catalog: catalog, databases: desiredDatabases(catalog, options)}
 	var selection Selection
 	for _, database := range p.databases {

@@ -24,6 +24,8 @@ type Options struct {
 	Delete bool
 	// Confirmed allows all losses without a question, also those that appear after the comparison.
 	Confirmed bool
+	// Asks says that the user can still confirm losses after the comparison. Run sets it.
+	Asks bool
 	// DryRun lets Run or a restore end after the comparison.
 	DryRun bool
 	// Progress can be nil. It is called by one goroutine at a time.
@@ -46,6 +48,7 @@ type Confirmation func(found Report, losses Losses) error
 // Run compares two systems, and applies the plan unless the options ask for a dry run. Its error has the exit code of
 // the copy. The report has no list of collections if the comparison has failed.
 func Run(ctx context.Context, from Source, to Target, options Options, confirm Confirmation) (Report, error) {
+	options.Asks = true
 	plan, err := Compare(ctx, from, to, options)
 	switch {
 	case ctx.Err() != nil:
