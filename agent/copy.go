@@ -12,9 +12,10 @@ import (
 	"github.com/function-chroma/function-chroma/internal/sizing"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
+	"github.com/function-chroma/function-chroma/internal/transfer/valdstore"
 )
 
-// Copy records from one Chroma to another.
+// Copy records from one Chroma to another, or from one Vald to another.
 type Copy struct {
 	Reporting
 	Connecting
@@ -34,6 +35,9 @@ func (c Copy) Run(ctx context.Context, out io.Writer) error {
 }
 
 func (c Copy) run(ctx context.Context, out io.Writer) (transfer.Report, error) {
+	if c.SourceVald.Gateway != "" || c.TargetVald.Gateway != "" {
+		return c.runValds(ctx, out)
+	}
 	from, sourceErr := c.connect(c.Source, chromaapi.Config{Loading: func(collections int) error {
 		if warning := sizing.LoadingWarning(int64(collections), 0, 0); warning != "" {
 			fmt.Fprintln(out, "warning: "+warning)
@@ -41,8 +45,29 @@ func (c Copy) run(ctx context.Context, out io.Writer) (transfer.Report, error) {
 		return nil
 	}})
 	to, targetErr := c.connect(c.Target, chromaapi.Config{})
+	if err := errors.Join(sourceErr, targetErr); err != nil {
+		return transfer.Report{}, err
+	}
+	return c.transfer(ctx, from, to, out)
+}
+
+func (c Copy) runValds(ctx context.Context, out io.Writer) (transfer.Report, error) {
+	source, sourceErr := valdstore.Open(c.SourceVald)
+	target, targetErr := valdstore.Open(c.TargetVald)
+	if err := errors.Join(sourceErr, targetErr); err != nil {
+		return transfer.Report{}, err
+	}
+	defer source.Close()
+	defer target.Close()
+	from, to := valdstore.Sides(source, target)
+	return c.transfer(ctx, from, to, out)
+}
+
+func (c Copy) transfer(
+	ctx context.Context, from transfer.Source, to transfer.Target, out io.Writer,
+) (transfer.Report, error) {
 	options, err := transfer.OptionsOf(c.Choice)
-	if err := errors.Join(sourceErr, targetErr, err); err != nil {
+	if err != nil {
 		return transfer.Report{}, err
 	}
 	options.OnlyMissing, options.Delete, options.DryRun = c.OnlyMissing, c.Delete, c.DryRun

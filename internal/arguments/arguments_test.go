@@ -154,6 +154,7 @@ func TestRoundTrip(t *testing.T) {
 		roundTrip(t, Export{Chroma: chroma, Vald: vald, Postgres: maybe(), Keep: backup.Keep})
 		roundTrip(t, Import{Chroma: chroma, Vald: vald, Choice: choice, Snapshot: word(), Before: restore.Before})
 		roundTrip(t, Copy{Source: chroma, Target: Chroma{Server: word()}, Choice: choice, DeleteLast: true})
+		roundTrip(t, Copy{SourceVald: Vald{Gateway: word()}, TargetVald: Vald{Agents: []string{word(), word()}}})
 		roundTrip(t, Gateway{Server: word(), HoldTimeout: new(time.Duration(random.Int64())), Distributed: true})
 		roundTrip(t, Proxy{Server: word(), LimitedTokens: maybe()})
 	}

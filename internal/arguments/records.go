@@ -76,10 +76,12 @@ type Import struct {
 
 func (*Import) name() string { return CommandImport }
 
-// Copy records from one Chroma to another.
+// Copy records from one Chroma to another, or from one Vald to another.
 type Copy struct {
 	Source      Chroma `embed:"" prefix:"source-"`
 	Target      Chroma `embed:"" prefix:"target-"`
+	SourceVald  Vald   `embed:"" prefix:"source-"`
+	TargetVald  Vald   `embed:"" prefix:"target-"`
 	Choice      Choice `embed:""`
 	OnlyMissing bool   `help:"Overwrite no record."`
 	Delete      bool   `help:"Delete the records that only the target has."`

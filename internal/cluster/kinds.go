@@ -20,6 +20,9 @@ func XChroma() schema.GroupVersionKind { return chroma.GroupVersion().WithKind(c
 // ValdOperatorRelease of Vald.
 func ValdOperatorRelease() schema.GroupVersionKind { return vald.GroupVersionKind() }
 
+// ValdRelease is what the Vald Helm Operator installs.
+func ValdRelease() schema.GroupVersionKind { return vald.GroupVersion().WithKind(vald.KindValdRelease) }
+
 // Pod of Kubernetes.
 func Pod() schema.GroupVersionKind { return kind("", "v1", "Pod") }
 

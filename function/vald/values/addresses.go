@@ -28,7 +28,7 @@ func (v Values) Addresses(namespace string, agents int64) (arguments.Vald, error
 	// The headless Service has the name of the StatefulSet. Its names lead to the Pods themselves, so its own port does not count.
 	set := v.Agents().Name
 	for ordinal := range agents {
-		out.Agents = append(out.Agents, fmt.Sprintf("%s-%d.%s.%s.svc:%d", set, ordinal, set, namespace, v.grpcPort(agentServers, "port")))
+		out.Agents = append(out.Agents, fmt.Sprintf("%s-%d.%s.%s.svc:%d", set, ordinal, set, namespace, v.AgentPort()))
 	}
 	return out, nil
 }
@@ -57,6 +57,12 @@ func (v Values) unreachable() error {
 	}
 	return nil
 }
+
+// AgentPort returns the gRPC port of an agent's Pod.
+func (v Values) AgentPort() int { return int(v.grpcPort(agentServers, "port")) }
+
+// GatewayPort returns the gRPC port of a gateway's Pod.
+func (v Values) GatewayPort() int { return int(v.grpcPort(gatewayServers, "port")) }
 
 // grpcPort returns the port or the servicePort of a component.
 func (v Values) grpcPort(servers, field string) int64 {

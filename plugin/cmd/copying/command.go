@@ -25,15 +25,16 @@ type options struct {
 	onlyMissing, deleteSurplus, compareOnly, allTenants, asJob bool
 	agentImage, output                                         string
 
-	tenants knownTenants
+	choiceFlags []string
+	tenants     knownTenants
 }
 
 // New command.
 func New(f factory.Factory) *cobra.Command {
-	o := &options{Options: change.Options{Factory: f}, source: &side{role: "source"}, target: &side{role: "target"}}
+	o := &options{Options: change.Options{Factory: f}, source: &side{role: roleSource}, target: &side{role: "target"}}
 	command := &cobra.Command{
 		Use:   "copy SOURCE TARGET",
-		Short: "Copy records from one Chroma to another, and verify them",
+		Short: "Copy records between two Chromas or two Valds, and verify them",
 		Long: `Copy records from one Chroma to another, and verify them. Each side is the NAME or NAMESPACE/NAME of a Chroma
 in any mode, or the URL of any Chroma server. Two URLs need no cluster.
 
@@ -51,13 +52,19 @@ With --job, a Job in the current namespace does the work, and goes on if you lea
 and no Secret is copied. So a side in another namespace must be a URL, with a Secret for its token. The Job asks
 no question: to overwrite or delete, it needs --yes.
 
+Both sides can also be a Vald, as vor/NAME or NAMESPACE/vor/NAME. vrs/NAME is one ValdRelease. With delivery: Objects,
+--source-context and --target-context choose the clusters in which the Valds run. The command reads each agent, and
+lets the target index and save. Vald has no tenants, collections or tokens, so a Job also reaches other namespaces.
+
 The exit code is 3 if the target cannot hold a collection, and 4 if something is not verified.`,
 		Example: `  kubectl chroma copy demo big/demo --all-tenants
   kubectl chroma copy http://localhost:8000 demo --dry-run
-  kubectl chroma copy restored demo --collection orders --only-missing`,
+  kubectl chroma copy restored demo --collection orders --only-missing
+  kubectl chroma copy blue/vor/search green/vor/search
+  kubectl chroma copy vor/db vor/db --source-context old --target-context new`,
 		Args: factory.Arguments(2, 2, "a source and a target"),
 		RunE: func(command *cobra.Command, args []string) error {
-			if err := o.validate(command.Flags(), args); err != nil {
+			if err := o.validate(command.Context(), command.Flags(), args); err != nil {
 				return err
 			}
 			return o.run(command.Context())
@@ -75,7 +82,7 @@ The exit code is 3 if the target cannot hold a collection, and 4 if something is
 func (o *options) sides() []*side { return []*side{o.source, o.target} }
 
 func (o *options) addFlags(flags *pflag.FlagSet) {
-	o.choice.AddFlags(flags, "copy")
+	o.choiceFlags = o.choice.AddFlags(flags, "copy")
 	flags.BoolVar(&o.allTenants, "all-tenants", false, "copy each tenant of a named Chroma")
 	flags.BoolVar(&o.compareOnly, "dry-run", false, "only show the differences")
 	flags.BoolVar(&o.onlyMissing, "only-missing", false, "overwrite no record")
@@ -89,12 +96,17 @@ func (o *options) addFlags(flags *pflag.FlagSet) {
 	}
 }
 
-func (o *options) validate(flags *pflag.FlagSet, args []string) (err error) {
+func (o *options) validate(ctx context.Context, flags *pflag.FlagSet, args []string) (err error) {
 	if err := cmp.Or(job.RefuseEmpty(flags), o.choice.Validate()); err != nil {
 		return err
 	}
 	if o.agentImage != "" && !o.asJob && !o.allTenants {
 		return exit.Errorf(exit.Usage, "--agent-image is only for --job and --all-tenants")
+	}
+	o.source.parseVald(ctx, o.Factory, args[0])
+	o.target.parseVald(ctx, o.Factory, args[1])
+	if o.source.vald != nil || o.target.vald != nil {
+		return o.validateValds(flags)
 	}
 	for i, s := range o.sides() {
 		if err = s.parse(args[i]); err == nil && o.asJob {
@@ -119,6 +131,9 @@ func (o *options) engine() transfer.Options {
 }
 
 func (o *options) run(ctx context.Context) error {
+	if o.source.vald != nil {
+		return o.runValds(ctx)
+	}
 	for _, s := range o.sides() {
 		if err := s.find(ctx, o.Factory); err != nil {
 			return err

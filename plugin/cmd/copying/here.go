@@ -9,14 +9,19 @@ import (
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
 )
 
-// here runs the engine in this process.
-func (o *options) here(ctx context.Context) error {
+// sayer returns a function with which several goroutines can print lines.
+func (o *options) sayer() func(line string) {
 	var mutex sync.Mutex
-	say := func(line string) {
+	return func(line string) {
 		mutex.Lock()
 		defer mutex.Unlock()
 		fmt.Fprintln(o.Streams.ErrOut, line)
 	}
+}
+
+// here copies between two Chromas.
+func (o *options) here(ctx context.Context) error {
+	say := o.sayer()
 	loading := func(collections int) error { return o.warnOfMemory(ctx, collections) }
 	source, disconnectSource, err := o.source.connect(ctx, chromaapi.Config{Loading: loading}, o.Getenv, say)
 	if err != nil {
@@ -28,10 +33,14 @@ func (o *options) here(ctx context.Context) error {
 		return err
 	}
 	defer disconnectTarget()
+	return o.transfer(ctx, source, target, say)
+}
 
+// transfer runs the engine in this process.
+func (o *options) transfer(ctx context.Context, from transfer.Source, to transfer.Target, say func(string)) error {
 	engine := o.engine()
 	engine.Progress = transfer.ProgressLines(say)
-	report, err := transfer.Run(ctx, source, target, engine, func(found transfer.Report, losses transfer.Losses) error {
+	report, err := transfer.Run(ctx, from, to, engine, func(found transfer.Report, losses transfer.Losses) error {
 		fmt.Fprint(o.Streams.ErrOut, endangered(found, engine))
 		return o.Confirm(ctx, question(losses, o.target))
 	})

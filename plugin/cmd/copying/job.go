@@ -94,10 +94,25 @@ func (o *options) job(ctx context.Context, namespace string) (*unstructured.Unst
 	t := job.NewTransfer(container)
 	t.Namespace, t.Name = namespace, "chroma-copy"
 	t.Labels = workload.TransferSelector()
+	command := &arguments.Copy{
+		Choice: o.choice.Choice, OnlyMissing: o.onlyMissing, Delete: o.deleteSurplus, DryRun: o.compareOnly, Yes: o.Yes,
+		DeleteLast: o.deleteSurplus && o.Yes && !o.compareOnly,
+	}
+	reach := o.chromaJob
+	if o.source.vald != nil {
+		reach = o.valdJob
+	}
+	if err := reach(ctx, t, command); err != nil {
+		return nil, err
+	}
+	return t.Object(command, o.Now()), nil
+}
+
+func (o *options) chromaJob(ctx context.Context, t *job.Transfer, command *arguments.Copy) (err error) {
 	var views []*live.View
 	for _, s := range o.sides() {
 		if err := s.checkSecrets(ctx); err != nil {
-			return nil, err
+			return err
 		}
 		if v := s.view; v != nil { // The target comes last, so it names the Job.
 			v.ReadFrontend(ctx, o.Cluster)
@@ -106,17 +121,12 @@ func (o *options) job(ctx context.Context, namespace string) (*unstructured.Unst
 			t.Labels = workload.ComponentLabels(v.Name(), chroma.ComponentTransfer)
 		}
 	}
-	var err error
 	if t.Agent, err = job.FindAgent(ctx, o.Cluster, o.agentImage, views...); err != nil {
-		return nil, err
+		return err
 	}
-	source, target := o.source.mount(t), o.target.mount(t)
-	t.WarnOfPolicies(ctx, o.Cluster, o.Streams.ErrOut, source.Server, target.Server)
-	return t.Object(&arguments.Copy{
-		Source: source, Target: target,
-		Choice: o.choice.Choice, OnlyMissing: o.onlyMissing, Delete: o.deleteSurplus, DryRun: o.compareOnly, Yes: o.Yes,
-		DeleteLast: o.deleteSurplus && o.Yes && !o.compareOnly,
-	}, o.Now()), nil
+	command.Source, command.Target = o.source.mount(t), o.target.mount(t)
+	t.WarnOfPolicies(ctx, o.Cluster, o.Streams.ErrOut, command.Source.Server, command.Target.Server)
+	return nil
 }
 
 // checkSecrets that the user has named, because the Pod would wait for a missing one. The Job also works if the user cannot read them.

@@ -27,7 +27,9 @@ const (
 	flagCASecret    = "ca-secret"
 )
 
-// A side is the source or the target. It has either a name or a URL.
+const roleSource = "source"
+
+// A side is the source or the target. It has the name of a Chroma, a URL, or a Vald.
 type side struct {
 	role string
 
@@ -36,6 +38,7 @@ type side struct {
 
 	url             *url.URL
 	namespace, name string
+	vald            *vald
 
 	// cluster is nil if the side needs none, and view is nil for a URL.
 	cluster *cluster.Client
@@ -83,7 +86,8 @@ func (s *side) parseAddress(argument string) error {
 			namespace, name = "", argument
 		}
 		if len(validation.IsDNS1123Subdomain(name)) > 0 || qualified && len(validation.IsDNS1123Label(namespace)) > 0 {
-			return exit.Errorf(exit.Usage, "the %s must be NAME, NAMESPACE/NAME, or a URL like http://localhost:8000", s.role)
+			return exit.Errorf(exit.Usage,
+				"the %s must be NAME, NAMESPACE/NAME, vor/NAME, NAMESPACE/vor/NAME, or a URL like http://localhost:8000", s.role)
 		}
 		s.namespace, s.name = namespace, name
 		return nil
@@ -128,13 +132,24 @@ func (s *side) find(ctx context.Context, f factory.Factory) error {
 		return exit.Errorf(exit.Refused, "the server of the %s %s is stopped. To start it: %s", s.role, s, s.command("wake"))
 	}
 	if s.view.Restore().LacksData() {
-		return exit.Errorf(exit.Refused, "the %s %s lacks records, because its restore is not finished. To see why: %s\n"+
-			"To copy all the same, first end the restore with kubectl chroma restore --cancel", s.role, s, s.command("status"))
+		return s.unrestored(s.command("status"))
 	}
 	return nil
 }
 
+func (s *side) unrestored(status string) error {
+	return exit.Errorf(exit.Refused, "the %s %s lacks records, because its restore is not finished. To see why: %s\n"+
+		"To copy all the same, first end the restore with kubectl chroma restore --cancel", s.role, s, status)
+}
+
 func (s *side) String() string {
+	if s.vald != nil {
+		name := s.namespace + "/" + s.vald.name.String()
+		if s.context != "" { // During a switch, both sides have the same name.
+			name += " (context " + s.context + ")"
+		}
+		return name
+	}
 	if s.url != nil {
 		return s.url.String()
 	}

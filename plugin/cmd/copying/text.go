@@ -113,7 +113,9 @@ func coverage(report transfer.Report, chosen transfer.Selection, known knownTena
 		tenants = "the " + english.PluralWord(len(report.Tenants), "tenant", "") + " " + printable(strings.Join(report.Tenants, ", "))
 	}
 	line := fmt.Sprintf("Covered %s in %s of %s.", number(report.Total().Records, "record"), number(len(report.Collections), "collection"), tenants)
-	if report.AllTenants && len(report.Tenants) >= len(known.all) {
+	if len(report.Tenants) == 0 && len(report.Collections) > 0 { // Only Vald has records without a tenant.
+		line = fmt.Sprintf("Covered %s.", number(report.Total().Records, "record"))
+	} else if report.AllTenants && len(report.Tenants) >= len(known.all) {
 		line += " The source has no other tenants."
 	}
 	lines := []string{line}

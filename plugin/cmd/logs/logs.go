@@ -1,4 +1,4 @@
-// Package logs is kubectl chroma logs: what the containers of a Chroma have printed.
+// Package logs is kubectl chroma logs: what the containers of a Chroma or a Vald have printed.
 package logs
 
 import (
@@ -21,6 +21,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/live/release"
 )
 
 type options struct {
@@ -34,18 +35,22 @@ type options struct {
 func New(f factory.Factory) *cobra.Command {
 	o := &options{factory: f}
 	command := &cobra.Command{
-		Use:   "logs NAME",
+		Use:   "logs NAME | vor/NAME",
 		Short: "Print the logs of the server and its agent",
-		Long: `Print the log of the server, or those of the components of a distributed Chroma. If there are several logs,
-each line begins with its source. The command exits with 4 if there is no Pod.
+		Long: `Print the log of the server, or those of the components of a distributed Chroma or a Vald. If there are
+several logs, each line begins with its source. The command exits with 4 if there is no Pod.
 
 The server runs in the container chroma. The agent restores a backup in restore, checks the data in prepare, and runs beside the
-server in watch. With spec.access, watch has the log of the requests, and report says what the agent has found.`,
+server in watch. With spec.access, watch has the log of the requests, and report says what the agent has found.
+
+The components of a Vald are agent, gateway, discoverer and indexer. With delivery: Objects, name the ValdRelease as
+vrs/NAME, and its cluster with --context.`,
 		Example: `  kubectl chroma logs demo
   kubectl chroma logs demo --all-containers
   kubectl chroma logs demo -c watch -f  # follow the requests of clients
   kubectl chroma logs demo --previous   # after a crash
-  kubectl chroma logs vectors --component queryService`,
+  kubectl chroma logs vectors --component queryService
+  kubectl chroma logs vor/search --component agent`,
 		Args: factory.Arguments(1, 1, "a name"),
 		RunE: func(command *cobra.Command, args []string) error { return o.run(command.Context(), args[0]) },
 	}
@@ -59,8 +64,10 @@ server in watch. With spec.access, watch has the log of the requests, and report
 	return command
 }
 
-// run reads all logs at once, so that one that hangs delays no other. Without --follow, it prints them one after the other.
 func (o *options) run(ctx context.Context, argument string) error {
+	if name, isVald := release.Parse(argument); isVald {
+		return o.runVald(ctx, name)
+	}
 	client, object, err := live.Object(ctx, o.factory, argument)
 	if err != nil {
 		return err
@@ -72,6 +79,11 @@ func (o *options) run(ctx context.Context, argument string) error {
 	if len(pods) == 0 {
 		return exit.Errorf(exit.Unhealthy, "%s has no such Pod at the moment. To see why: kubectl chroma status %s", change.Name(object), change.Arguments(object))
 	}
+	return o.print(ctx, client, pods)
+}
+
+// print reads all logs at once, so that one that hangs delays no other. Without --follow, it does not mix their lines.
+func (o *options) print(ctx context.Context, client *cluster.Client, pods []*unstructured.Unstructured) error {
 	sources, err := sourcesOf(pods, o.log, o.all)
 	if err != nil {
 		return err

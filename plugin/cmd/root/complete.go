@@ -45,7 +45,7 @@ func complete(root *cobra.Command, f factory.Factory) {
 			_ = command.RegisterFlagCompletionFunc("of", either)
 			_ = command.RegisterFlagCompletionFunc("into", either)
 		case strings.HasSuffix(use, "SOURCE TARGET"):
-			argument, arguments = chromas, 2
+			argument, arguments = either, 2
 		case strings.Contains(use, "PVC"):
 			argument = objects(f, cluster.PersistentVolumeClaim(), name)
 		case strings.Contains(use, "NAME") && command.Parent().Name() == "incident":

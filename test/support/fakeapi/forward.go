@@ -17,14 +17,14 @@ import (
 // forward serves a port-forward to a Pod of Vald or of Chroma, as the API server and the kubelet do.
 func (s *Server) forward(w http.ResponseWriter, r *http.Request) bool {
 	pod := path.Base(path.Dir(r.URL.Path))
+	dial := func(address string) (net.Conn, error) {
+		return (&net.Dialer{}).DialContext(r.Context(), "tcp", address)
+	}
 	switch isVald := strings.Contains(pod, "vald-"); {
 	case path.Base(r.URL.Path) != "portforward":
 		return false
 	case !isVald && (s.Chroma != nil || s.AgentAddress != ""):
 		open := ports{}
-		dial := func(address string) (net.Conn, error) {
-			return (&net.Dialer{}).DialContext(r.Context(), "tcp", address)
-		}
 		if s.Chroma != nil {
 			open["8000"] = func() (net.Conn, error) { return dial(s.Chroma(pod)) }
 		}
@@ -32,6 +32,8 @@ func (s *Server) forward(w http.ResponseWriter, r *http.Request) bool {
 			open["8001"] = func() (net.Conn, error) { return dial(s.AgentAddress) }
 		}
 		forwardTo(w, r, open)
+	case isVald && s.ValdAddress != nil:
+		forwardTo(w, r, ports{"8081": func() (net.Conn, error) { return dial(s.ValdAddress(pod)) }})
 	case !isVald, s.Vald == nil:
 		Fail(w, apierrors.NewServiceUnavailable("error dialing backend"))
 	default:

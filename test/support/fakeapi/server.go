@@ -42,6 +42,8 @@ type Server struct {
 	Agent *report.Volume
 	// Vald answers on the forwarded ports of Vald's Pods, and needs RealTime. Nil: the kubelet cannot be reached.
 	Vald *Vald
+	// ValdAddress replaces Vald with the address of a server for each Pod.
+	ValdAddress func(pod string) string
 	// Chroma returns the address of the server behind the forwarded port of a Pod, and needs RealTime. Nil: no port is forwarded.
 	Chroma func(pod string) string
 	// AgentAddress is like Chroma, for the port of the agent in all Pods. Empty: this port is not forwarded.

@@ -95,6 +95,14 @@ func release() []Rule {
 	return []Rule{like("get", groupVald, "valdoperatorreleases"), like("get", groupVald, "valdreleases"), like("list", groupVald, "valdreleases")}
 }
 
+// orVald adds what finds the ValdRelease of an argument.
+func orVald(rules ...Rule) []Rule {
+	return both(rules, []Rule{
+		like("get", groupVald, "valdoperatorreleases"), like("get", groupVald, "valdreleases"),
+		like("get", groupProvider, "objects"),
+	})
+}
+
 // transferring records in a Job.
 func transferring() []Rule {
 	return []Rule{
@@ -178,7 +186,8 @@ func Commands() []Command {
 			like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"), like("list", "", "persistentvolumeclaims"), like("list", "", "namespaces"),
 			like("get", groupChroma, "chromas"), like("get", "", "secrets"),
 		}},
-		{"copy", both(append(reading(), forward(), like("get", "", "secrets"), like("get", "", "pods/proxy")), transferring())},
+		{"copy", both(append(reading(), forward(), like("get", "", "secrets"), like("get", "", "pods/proxy"),
+			like("get", "apps", "statefulsets")), orVald(transferring()...))},
 		{"create", []Rule{need("get", groupChroma, "chromas"), need("create", groupChroma, "chromas"), like("get", "", "persistentvolumeclaims"), like("get", "", "secrets")}},
 		{"delete", firm(append(reading(), patch, need("delete", groupChroma, "chromas"), like("list", groupProvider, "objects")), getPVCs, getXChromas)},
 		{"explain", both(view(), parts())},
@@ -189,9 +198,11 @@ func Commands() []Command {
 		{"incident show", reading()},
 		{"install", install()},
 		{"lint", nil},
-		{"logs", []Rule{need("get", groupChroma, "chromas"), need("get", "", "pods"), need("list", "", "pods"), need("get", "", "pods/log")}},
+		{"logs", orVald(need("get", groupChroma, "chromas"), need("get", "", "pods"), need("list", "", "pods"),
+			need("get", "", "pods/log"))},
 		{"options", nil},
-		{"port-forward", []Rule{need("get", groupChroma, "chromas"), need("list", "", "pods"), need("create", "", "pods/portforward")}},
+		{"port-forward", orVald(need("get", groupChroma, "chromas"), need("list", "", "pods"),
+			need("create", "", "pods/portforward"))},
 		{"render", nil},
 		{"report", both(append(view(), forward(), like("get", "", "pods/log"), like("get", groupPackages, "deploymentruntimeconfigs"), like("get", "", "secrets"), like("get", "", "pods/proxy")), parts())},
 		{"repair", append(restarting(), forward(), like("get", "", "secrets"), need("get", "", "pods/proxy"), need("create", "", "pods/proxy"))},

@@ -1,0 +1,199 @@
+package copying
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/workload"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/internal/transfer/valdstore"
+	"github.com/function-chroma/function-chroma/plugin/factory"
+	"github.com/function-chroma/function-chroma/plugin/job"
+	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/live/release"
+)
+
+// A vald has only its name until it is found.
+type vald struct {
+	*release.Vald
+
+	name      release.Name
+	addresses arguments.Vald
+}
+
+// parseVald takes an argument like vor/NAME or NAMESPACE/vor/NAME, and ignores others.
+func (s *side) parseVald(ctx context.Context, f factory.Factory, argument string) {
+	first, rest, _ := strings.Cut(argument, "/")
+	namespace := ""
+	if strings.Contains(rest, "/") && len(validation.IsDNS1123Label(first)) == 0 {
+		namespace, argument = first, rest
+		first, rest, _ = strings.Cut(argument, "/")
+	}
+	name, isVald := release.Parse(argument)
+	if !isVald || len(validation.IsDNS1123Subdomain(rest)) > 0 {
+		return
+	}
+	// A Chroma in a namespace called vor keeps its spelling.
+	if client, err := f.InContext(s.context).Client(); err == nil && namespace == "" {
+		if found, _ := client.Find(ctx, cluster.Chroma(), first, rest); found != nil {
+			return
+		}
+	}
+	s.namespace, s.vald = namespace, &vald{name: name}
+}
+
+func (o *options) validateValds(flags *pflag.FlagSet) error {
+	forChroma := append(slices.Clone(o.choiceFlags), "all-tenants")
+	for _, s := range o.sides() {
+		switch {
+		case s.vald == nil:
+			return exit.Errorf(exit.Usage, "copy takes two Chromas or two Valds. "+
+				"Give the %s as vor/NAME or NAMESPACE/vor/NAME too", s.role)
+		case o.asJob && s.context != "":
+			return exit.Errorf(exit.Usage, "--job cannot use --%s, because a Job reaches only the agents of its own "+
+				"cluster. Choose that cluster with --context, or omit --job", s.flag(flagContext))
+		}
+		forChroma = append(forChroma,
+			s.flag(flagTokenFile), s.flag(flagTokenSecret), s.flag(flagCAFile), s.flag(flagCASecret))
+	}
+	if i := slices.IndexFunc(forChroma, flags.Changed); i >= 0 {
+		return exit.Errorf(exit.Usage, "--%s is only for Chroma. Omit it for a Vald", forChroma[i])
+	}
+	return nil
+}
+
+func (o *options) runValds(ctx context.Context) error {
+	for _, s := range o.sides() {
+		if err := s.findVald(ctx, o.Factory); err != nil {
+			return err
+		}
+	}
+	if o.source.vald.Release.GetUID() == o.target.vald.Release.GetUID() {
+		return exit.Errorf(exit.Refused, "the source and the target are the same Vald. "+
+			"Name another one, or choose its cluster with --source-context or --target-context")
+	}
+	if o.asJob {
+		return o.inCluster(ctx)
+	}
+	say := o.sayer()
+	source, err := o.source.openVald(ctx, say)
+	if err != nil {
+		return err
+	}
+	defer source.Close()
+	target, err := o.target.openVald(ctx, say)
+	if err != nil {
+		return err
+	}
+	defer target.Close()
+	from, to := valdstore.Sides(source, target)
+	return o.transfer(ctx, from, to, say)
+}
+
+func (s *side) findVald(ctx context.Context, f factory.Factory) (err error) {
+	v, at := s.vald, release.Place{Namespace: s.namespace, Context: s.context, Flag: s.flag(flagContext)}
+	if v.Vald, err = release.Find(ctx, f, v.name, at); err != nil {
+		return fmt.Errorf("cannot find the %s: %w", s.role, err)
+	}
+	s.namespace = v.Release.GetNamespace()
+	if v.Owner != nil && live.RestoreOf(v.Owner).LacksData() {
+		return s.unrestored(v.Status())
+	}
+	if v.addresses, err = v.Addresses(ctx); err != nil {
+		return fmt.Errorf("cannot reach the %s %s: %w", s.role, s, err)
+	}
+	return nil
+}
+
+// openVald says once for each server that the copy waits for it.
+func (s *side) openVald(ctx context.Context, say func(string)) (*valdstore.Store, error) {
+	if err := s.tryVald(ctx); err != nil {
+		return nil, fmt.Errorf("cannot reach the %s %s: %w", s.role, s, err)
+	}
+	store, err := valdstore.Open(s.vald.addresses)
+	if err != nil {
+		return nil, err
+	}
+	var away sync.Map
+	store.Through(func(ctx context.Context, address string) (net.Conn, error) {
+		connection, err := s.vald.Dial(ctx, address)
+		if err == nil {
+			away.Delete(address)
+		} else if _, wasAway := away.Swap(address, true); !wasAway && ctx.Err() == nil {
+			say(fmt.Sprintf("waiting for the %s: %v", s.role, err))
+		}
+		return connection, err
+	}, s.vald.LookupAgents)
+	return store, nil
+}
+
+// tryVald fails at once where the engine would try for minutes. A target needs all servers, and a source one agent.
+func (s *side) tryVald(ctx context.Context) error {
+	needed := append([]string{s.vald.addresses.Gateway}, s.vald.addresses.Agents...)
+	if s.role == roleSource {
+		agents, err := s.vald.ReadyPods(ctx, s.vald.Values().Agents())
+		if err != nil {
+			return err
+		}
+		needed = []string{agents[0].GetName()}
+	}
+	for _, address := range needed {
+		connection, err := s.vald.Dial(ctx, address)
+		if err != nil {
+			return err
+		}
+		_ = connection.Close()
+	}
+	return nil
+}
+
+// valdJob needs no Secret, so it also reaches other namespaces.
+func (o *options) valdJob(ctx context.Context, t *job.Transfer, command *arguments.Copy) (err error) {
+	var views []*live.View
+	for _, s := range o.sides() {
+		if s.namespace != t.Namespace {
+			continue
+		}
+		t.Nodes.NodeSelector, t.Nodes.Tolerations = s.vald.Values().GatewayNodes()
+		if owner := s.vald.Owner; owner != nil {
+			view, err := live.Basis(ctx, o.Cluster, owner, o.Now())
+			if err != nil {
+				return err
+			}
+			views, t.Name = append(views, view), chroma.CronJobName(owner.GetName(), "-copy")
+			t.Labels = workload.ValdLabels(owner.GetName(), chroma.ComponentTransfer)
+		}
+	}
+	if t.Agent, err = job.FindAgent(ctx, o.Cluster, o.agentImage, views...); err != nil {
+		return err
+	}
+	from, to := o.source.vald.addresses, o.target.vald.addresses
+	command.SourceVald, command.TargetVald = from, to
+	first := func(agents []string) []string { return agents[:min(1, len(agents))] }
+	t.WarnOfPolicies(ctx, o.Cluster, o.Streams.ErrOut,
+		slices.Concat(first(from.Agents), first(to.Agents), []string{to.Gateway})...)
+	return nil
+}
+
+// judge adds what only the plugin knows about a target to the result of the engine.
+func (v *vald) judge(report *transfer.Report, failure error) error {
+	if report.Refused() {
+		return exit.Errorf(exit.Refused, "the target cannot hold the vectors, so nothing was written")
+	}
+	if !v.Values().Volume().Exists() && len(report.Collections) > 0 {
+		report.Collections[0].Warnings = append(report.Collections[0].Warnings,
+			"The agents of the target have no volumes, so a restart loses the vectors.")
+	}
+	return failure
+}

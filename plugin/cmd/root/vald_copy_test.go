@@ -1,0 +1,236 @@
+package root_test
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/valdclient"
+	"github.com/function-chroma/function-chroma/test/e2e/vald/standin"
+	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+)
+
+// addGreen adds the Vald of vald-saved in the namespace green.
+func addGreen(t *testing.T, server *fixture.Server) {
+	for _, object := range fixture.Load(t, "vald-saved") {
+		if object.GetNamespace() == "default" {
+			object.SetNamespace("green")
+			object.SetUID("green-" + object.GetUID())
+			server.Add(object)
+		}
+	}
+}
+
+func TestValdArguments(t *testing.T) {
+	const saved, toGreen, fromGreen = "vald-saved", "copy vor/demo green/vor/demo", "copy green/vor/demo vor/demo"
+	restores := setField("ValdOperatorRelease", "demo", "New", "status", "restore", "data")
+	withTLS := setField("ValdRelease", "default-blue", true, "spec", "defaults", "server_config", "tls", "enabled")
+	elsewhere := inTurn(setField("ValdRelease", "default-blue", "a", "metadata", "uid"),
+		setField("ValdRelease", "default-red", "b", "metadata", "uid"))
+	forbids := func(s *fixture.Server) { s.Fault = fixture.Forbid("/portforward") }
+	inVor := setField("Chroma", "demo", "vor", "metadata", "namespace")
+	otherAgents := setField("StatefulSet", "vald-agent", "old", "metadata", "labels", "app.kubernetes.io/instance")
+	cases := map[string]struct {
+		state, args string
+		before      func(*fixture.Server)
+		code        exit.Code
+		want        string
+	}{
+		"IntoChroma":   {saved, "copy vor/demo demo", nil, exit.Usage, "Give the target as vor/NAME"},
+		"FromURL":      {saved, "copy http://a.invalid vor/demo", nil, exit.Usage, "Give the source as vor/NAME"},
+		"Collection":   {saved, toGreen + " --collection a", nil, exit.Usage, "--collection is only for Chroma"},
+		"Tenants":      {saved, toGreen + " --all-tenants", nil, exit.Usage, "--all-tenants is only for Chroma"},
+		"Token":        {saved, toGreen + " --target-token-file a", nil, exit.Usage, "file is only for Chroma"},
+		"JobElsewhere": {saved, toGreen + " --job --target-context a", nil, exit.Usage, "omit --job"},
+		"Itself":       {saved, "copy vor/demo default/vrs/default-blue", nil, exit.Refused, "the same Vald"},
+		"Typo":         {saved, "copy vor/demo vor/typo", nil, exit.Error, "cannot find the target"},
+		"Restore":      {saved, toGreen, restores, exit.Refused, "restore is not finished"},
+		"RestoreOfVrs": {saved, "copy green/vor/demo vrs/default-blue", restores, exit.Refused, "restore is not"},
+		"TLS":          {saved, fromGreen, withTLS, exit.Refused, "it uses TLS"},
+		"OtherAgents":  {saved, fromGreen, otherAgents, exit.Refused, "belong to vrs/old"},
+		"Forbidden":    {saved, toGreen, forbids, exit.Error, "cannot reach the source default/vor/demo"},
+		"NoAgent":      {"vald-no-class", toGreen, nil, exit.Unhealthy, "kubectl chroma status vor/demo -n default"},
+		"NoRelease":    {"vald-waiting", toGreen, nil, exit.Unhealthy, "has no ValdRelease yet"},
+		"Elsewhere":    {"vald-delivered", toGreen, elsewhere, exit.Usage, "--source-context: vrs/default-blue (Prov"},
+		"NamespaceVor": {"ready", "copy vor/demo vor/demo", inVor, exit.Refused, "the same server"},
+
+		"Logs":          {saved, "logs vor/demo", nil, exit.Fine, "vald-agent-0 of vald-agent vald-agent-1 of"},
+		"LogsOfGateway": {saved, "logs vrs/default-blue --component gateway", nil, exit.Fine, "of vald-lb-gateway"},
+		"LogsOfNoPod":   {saved, "logs vor/demo --component indexer", nil, exit.Unhealthy, "has no such Pod"},
+		"LogsOfSysDB":   {saved, "logs vor/demo --component sysdb", nil, exit.Usage, "agent, gateway, discoverer"},
+		"LogsElsewhere": {"vald-delivered", "logs vor/demo", elsewhere, exit.Usage, "with --context"},
+		"Forward":       {saved, "port-forward vor/demo --port 0", forbids, exit.Error, "to Pod vald-lb-gateway"},
+		"NoGateway":     {"vald-starting", "port-forward vor/demo --port 0", nil, exit.Unhealthy, "no Pod of vald-lb"},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			server, args := fixture.Serve(t, fixture.Load(t, tc.state)...), strings.Fields(tc.args+" -n default")
+			server.RealTime = true
+			server.Fault = func(w http.ResponseWriter, r *http.Request) bool {
+				if container := r.URL.Query().Get("container"); container != "" {
+					fmt.Fprintln(w, "of", container)
+				}
+				return r.URL.Query().Has("container")
+			}
+			if tc.before != nil {
+				tc.before(server)
+			}
+			addGreen(t, server)
+			wantWords(t, fixture.Run(t, server, "", args...), tc.code, tc.want)
+			for _, request := range beyond(t, args[0], server.Requests()) {
+				t.Errorf("the table of permissions lacks %q", request)
+			}
+		})
+	}
+}
+
+func TestValdCopyJob(t *testing.T) {
+	jobCase{fixture.Change{
+		Reason: "The Job reaches each agent. An older agent does not know Vald.", State: "vald-saved", Writes: 1,
+		Before: func(s *fixture.Server) { addGreen(t, s) }, Want: "is too old", Code: exit.Error,
+		Args: strings.Fields("copy green/vor/demo vor/demo --job --agent-image example.org/agent"),
+	}, &ending{code: 80}}.Test(t)
+}
+
+// A valdCluster has one delivered Vald with two agents, and no ValdOperatorRelease.
+type valdCluster struct {
+	*fixture.Server
+
+	agents []*valdclient.Client
+}
+
+func newValdCluster(t *testing.T, name string, dimension int64, ids ...string) valdCluster {
+	must := func(err error) {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	serve := func(answer standin.Answer) string {
+		listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
+		must(err)
+		go standin.Serve(t.Context(), listener, answer)
+		return listener.Addr().String()
+	}
+	c := valdCluster{Server: fixture.Serve(t, deliveredTo(t, name)...)}
+	var agents []string
+	for i := range 2 {
+		config := standin.Config{Dimension: dimension, DistanceType: "l2", ObjectType: "float", IndexPath: t.TempDir()}
+		agent, err := standin.NewAgent(fmt.Sprint("vald-agent-", i), config)
+		must(err)
+		agents = append(agents, serve(agent.Answer))
+		client, err := valdclient.New(agents[i])
+		must(err)
+		t.Cleanup(client.Close)
+		c.agents = append(c.agents, client)
+	}
+	for i, id := range ids {
+		_, err := c.agents[i%2].Insert(t.Context(), valdclient.Vector{ID: id, Values: []float32{float32(i), 1}})
+		must(err)
+	}
+	discover := func(context.Context) ([]string, error) { return agents, nil }
+	gateway := serve(standin.Gateway{Replicas: 1, Discover: discover}.Answer)
+	c.ValdAddress = func(pod string) string {
+		if ordinal, isAgent := strings.CutPrefix(pod, "vald-agent-"); isAgent {
+			return agents[ordinal[0]-'0']
+		}
+		return gateway
+	}
+	return c
+}
+
+// deliveredTo returns what one of the clusters of vald-delivered has.
+func deliveredTo(t *testing.T, name string) (objects []*unstructured.Unstructured) {
+	for _, object := range fixture.Load(t, "vald-delivered") {
+		if object.GetKind() == "ValdRelease" && object.GetName() == "default-"+name {
+			objects = append(objects, object)
+		}
+	}
+	for _, object := range fixture.Load(t, "vald-saved") {
+		if labels := object.GetLabels(); object.GetKind() == "Pod" || object.GetKind() == "StatefulSet" {
+			labels["app.kubernetes.io/instance"] = "default-" + name
+			object.SetLabels(labels)
+			objects = append(objects, object)
+		}
+	}
+	return objects
+}
+
+// firstNumbers of all vectors, by their IDs.
+func (c valdCluster) firstNumbers(t *testing.T) map[string]float32 {
+	numbers := map[string]float32{}
+	for _, agent := range c.agents {
+		vectors, err := agent.ListObjects(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, vector := range vectors {
+			numbers[vector.ID] = vector.Values[0]
+		}
+	}
+	return numbers
+}
+
+func TestValdCopyBetweenClusters(t *testing.T) {
+	type numbers = map[string]float32
+	unchanged := numbers{"b": 0, "x": 1}
+	cases := map[string]struct {
+		args   string
+		before func(*fixture.Server)
+		code   exit.Code
+		want   string
+		has    numbers
+	}{
+		"Delete":      {"--delete --yes", nil, exit.Fine, "The copy is verified.", numbers{"a": 0, "b": 1}},
+		"OnlyMissing": {"--only-missing", nil, exit.Fine, "The copy is verified.", numbers{"a": 0, "b": 0, "x": 1}},
+		"Asks":        {"", nil, exit.Usage, `to overwrite in vectors: "b"`, unchanged},
+		"DryRun":      {"--dry-run", nil, exit.Fine, "Covered 2 records.\n", unchanged},
+		"Dimension":   {"--target-context wide", nil, exit.Refused, "cannot hold the vectors", unchanged},
+		"OneCluster":  {"--target-context blue", nil, exit.Refused, "the same Vald", unchanged},
+		"Stranger": {
+			"--yes", setField("ValdRelease", "default-red", "other", "metadata", "uid"),
+			exit.Usage, "no Vald in the chosen cluster", unchanged,
+		},
+		"MissingAgent": {
+			"--yes", setField("StatefulSet", "vald-agent", int64(3), "spec", "replicas"),
+			exit.Unhealthy, "vald-agent-2 is not ready. To see why: kubectl get pods -n default --context red", unchanged,
+		},
+		"NoVolumes": {
+			"--dry-run", setField("ValdRelease", "default-red", false, "spec", "agent", "persistentVolume", "enabled"),
+			exit.Fine, "a restart loses the vectors", unchanged,
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			if !cmp.Equal(tc.has, unchanged) {
+				skip.Slow(t) // Each save waits.
+			}
+			t.Parallel()
+			red := newValdCluster(t, "red", 2, "b", "x")
+			if tc.before != nil {
+				tc.before(red.Server)
+			}
+			var clusters, contexts strings.Builder
+			for name, url := range map[string]string{
+				"home": fixture.Serve(t, fixture.Load(t, "vald-delivered")...).URL, "red": red.URL,
+				"blue": newValdCluster(t, "blue", 2, "a", "b").URL, "wide": newValdCluster(t, "red", 3).URL,
+			} {
+				fmt.Fprintf(&clusters, "{name: %s, cluster: {server: %q}},", name, url)
+				fmt.Fprintf(&contexts, "{name: %s, context: {cluster: %[1]s}},", name)
+			}
+			config := fmt.Sprintf("{current-context: home, clusters: [%s], contexts: [%s]}", &clusters, &contexts)
+			args := strings.Fields("vor/demo vor/demo --source-context blue --target-context red " + tc.args)
+			endsWith(t, copyWith(t.Context(), nil, append(args, "--kubeconfig", fileWith(t, config))...), tc.code, tc.want)
+			if diff := cmp.Diff(tc.has, red.firstNumbers(t)); diff != "" {
+				t.Errorf("the target: -want, +got:\n%s", diff)
+			}
+		})
+	}
+}
