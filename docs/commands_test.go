@@ -39,7 +39,7 @@ func pages(t *testing.T) map[string]string {
 // TestPluginCommandsRun runs each command of the pages against a Chroma that is ready. Some are refused then, but none is a wrong command.
 func TestPluginCommandsRun(t *testing.T) {
 	t.Chdir("..")
-	command := regexp.MustCompile("(?m)(?:^ *|`)kubectl chroma ([^`|>#\n]*)")
+	command := regexp.MustCompile("(?m)(?:^ *|`)kubectl chroma ([^`|>#&\n]*)")
 	examples := strings.NewReplacer("NAMESPACE", "default", "NAME", "demo", "REASON", "PodReady", "COMMAND", "status", "chroma.yaml", "examples/single-node.yaml",
 		"$REGISTRY", "registry.example.com/chroma", "$GOOD", "10m", "settings.yaml", "package/chart/values.yaml")
 	// Some pages only name a command, and there is no terminal to confirm a change.

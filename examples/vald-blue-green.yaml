@@ -1,5 +1,6 @@
-# Blue and green are separate objects, each with its own cluster and host. Change the idle one, test it, and then move the clients. Apply
-# settings/vald-delivery.yaml first.
+# Blue and green are separate objects, each with its own cluster and host. Apply settings/vald-delivery.yaml first.
+# Change the idle one, copy the vectors, and then move the clients:
+#   kubectl chroma copy vor/blue vor/green -n vald --source-context eks-blue --target-context eks-green --delete
 apiVersion: vald.vdaas.org/v1
 kind: ValdOperatorRelease
 metadata:

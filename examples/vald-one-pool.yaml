@@ -1,5 +1,5 @@
 # A first Vald, which fits on one Node with 2 cores. The agents run in the same node pool as the other components.
-# Before you apply it, install the Vald Helm Operator, which creates the namespace, and label the Node: see docs/vald.md.
+# Before you apply it, install the Vald Helm Operator, create the namespace, and label the Node: see docs/vald.md.
 apiVersion: vald.vdaas.org/v1
 kind: ValdOperatorRelease
 metadata:
@@ -45,6 +45,7 @@ spec:
           # The small CPU requests leave room for Kubernetes, Crossplane and the Vald Helm Operator.
           agent:
             resources: {requests: {cpu: 50m}}
+            terminationGracePeriodSeconds: 120 # The time for the last save. A large index needs the default, 2400.
           discoverer:
             resources: {requests: {cpu: 20m}}
           gateway:

@@ -14,7 +14,7 @@ func Vald() []Entry {
 // valdPhases is the part of the table for phases, switches and ignored fields. The phases have the messages of the Vald Operator instead.
 func valdPhases() []Entry {
 	edit := do("To change the spec", editVald)
-	operator := "vald-helm-operator-release vald-helm-operator --repo https://vald.vdaas.org/charts -n vald --set namespaced=false"
+	operator := "vald-helm-operator-release vald-helm-operator --repo https://vald.vdaas.org/charts --set namespaced=false"
 	return []Entry{
 		waiting(Progressing, on(WaitingCreateVrs, ValdCompleted), "The function creates the ValdReleases, and the Vald Helm Operator deploys them.",
 			do("If this lasts and the setting delivery is Objects, check provider-kubernetes", "kubectl get objects.kubernetes.m.crossplane.io -n <namespace>")),
@@ -40,10 +40,14 @@ func valdPhases() []Entry {
 				`[{"op":"add","path":"/rules/-","value":{"apiGroups":["vald.vdaas.org"],"resources":["valdreleases/finalizers"],"verbs":["update"]}}]`)).
 			because("With the admission plugin OwnerReferencesPermissionEnforcement, as on OpenShift, the operator must update valdreleases/finalizers."),
 		problem(NoHelmOperator, on(), "No Vald Helm Operator seems to run in the cluster of ValdRelease <vald-release>. It has reported nothing.",
-			do("To install the operator in that cluster", "helm install "+operator+" --create-namespace"),
-			do("If it is installed, but watches only its own namespace", "helm upgrade "+operator+" --reuse-values --version VERSION")),
+			do("To install the operator in that cluster", "helm install "+operator+" -n vald-operator --create-namespace"),
+			do("If it is installed, but watches only its own namespace",
+				"helm upgrade "+operator+" -n NAMESPACE --reuse-values --version VERSION")),
 		problem(SwitchUnconfirmed, on(SwitchPending), "The new Valds may not have the whole index yet. These old Valds still run: <clusters>.",
-			do("When no client uses the old Valds, delete them", annotateVald+valdv1.AnnotationConfirmSwitch+"=<ids>")).
+			do("When a copy has verified the new Valds, and no client uses the old ones, delete them",
+				annotateVald+valdv1.AnnotationConfirmSwitch+"=<ids>"),
+			do("To copy and verify the vectors before that",
+				"kubectl chroma copy vor/<name> vor/<name> -n <namespace> --source-context OLD --target-context NEW")).
 			because("An old Vald stays until you confirm the switch, because the function cannot see whether the new Vald has all vectors."),
 		waiting(SuccessorNotDeployed, on(SwitchPending), "These old Valds stay until the new ones are ready: <clusters>.",
 			do("To delete the old Valds now, even if clients use them", annotateVald+valdv1.AnnotationSwitchImmediately+"=true")).

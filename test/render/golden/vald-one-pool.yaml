@@ -56,7 +56,7 @@ status:
   progress:
     completed: 1
     total: 3
-  specHash: d2ce4804bb47fc4ca7027b60422d3abc
+  specHash: e6e9517c89dbd743633069f7aa835cb2
 ---
 apiVersion: vald.vdaas.org/v1
 kind: ValdRelease
@@ -123,7 +123,7 @@ spec:
     rollingUpdate:
       maxSurge: "1"
       maxUnavailable: "1"
-    terminationGracePeriodSeconds: 2400
+    terminationGracePeriodSeconds: 120
     tolerations:
     - effect: NoSchedule
       key: namespace

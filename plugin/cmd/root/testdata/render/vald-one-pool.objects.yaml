@@ -56,7 +56,7 @@ spec:
     rollingUpdate:
       maxSurge: "1"
       maxUnavailable: "1"
-    terminationGracePeriodSeconds: 2400
+    terminationGracePeriodSeconds: 120
     tolerations:
     - effect: NoSchedule
       key: namespace
