@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"strings"
 	"testing"
 
@@ -44,8 +45,12 @@ func TestValdBlueGreen(t *testing.T) {
 	maps.Copy(saved, blue.insertForwarded("late", 100))
 	delete(saved, "early-1")
 	saved["early-2"] = randomVector("early-2")
+	update := saved["early-2"]
+	if os.Getenv("E2E_VALD_IMAGES") == "" { // With a timestamp, Vald hides the update, but the stand-in drops it.
+		update.Timestamp = 0
+	}
 	blue.mustCall(forwardedGateway(), func(ctx context.Context, gateway *valdclient.Client) error {
-		_, err := gateway.Upsert(ctx, saved["early-2"])
+		_, err := gateway.Upsert(ctx, update)
 		return errors.Join(err, gateway.Remove(ctx, "early-1"))
 	})
 	source := blue.namespace + "/vor/small"

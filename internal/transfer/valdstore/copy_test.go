@@ -2,11 +2,13 @@ package valdstore
 
 import (
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/internal/valdclient"
 )
 
 func TestCopy(t *testing.T) {
@@ -54,4 +56,23 @@ func TestCopy(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestCopyIndexesSource(t *testing.T) {
+	t.Parallel()
+	from, to, all := newVald(t, 1, 1, plain), newVald(t, 1, 1, plain), vectors(3)
+	from.insert(from.gateway, all...)
+	update := valdclient.Vector{ID: all[0].ID, Values: []float32{1, 2, 3}}
+	if from.real { // The stand-in would drop such an update, which Vald only hides.
+		update.Timestamp = time.Now().UnixNano()
+	}
+	_, err := from.gateway.Upsert(t.Context(), update)
+	from.must(err)
+	source, target := Sides(from.store(), to.store())
+	report, err := transfer.Run(t.Context(), source, target, transfer.Options{}, nil)
+	from.must(err)
+	if got := report.Collections[0].Searches; got != transfer.SearchesSame {
+		t.Errorf("the searches are %s", got)
+	}
+	to.hasSaved(all, 1)
 }

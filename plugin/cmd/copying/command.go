@@ -53,8 +53,9 @@ and no Secret is copied. So a side in another namespace must be a URL, with a Se
 no question: to overwrite or delete, it needs --yes.
 
 Both sides can also be a Vald, as vor/NAME or NAMESPACE/vor/NAME. vrs/NAME is one ValdRelease. With delivery: Objects,
---source-context and --target-context choose the clusters in which the Valds run. The command reads each agent, and
-lets the target index and save. Vald has no tenants, collections or tokens, so a Job also reaches other namespaces.
+--source-context and --target-context choose the clusters in which the Valds run. The agents of the source first index
+their new vectors, one at a time and also in a dry run. The target indexes and saves. Vald has no tenants, collections
+or tokens, so a Job also reaches other namespaces.
 
 The exit code is 3 if the target cannot hold a collection, and 4 if something is not verified.`,
 		Example: `  kubectl chroma copy demo big/demo --all-tenants
