@@ -181,10 +181,7 @@ func deniedVald(t *testing.T) {
 // admitTest opens all Pods for the test itself, which connects from the network of the Nodes.
 func (s *valdScene) admitTest() {
 	s.Helper()
-	s.must(s.applyText(s.Context(), fmt.Appendf(nil, `apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata: {name: test, namespace: %s}
-spec: {podSelector: {}, ingress: [{from: [{ipBlock: {cidr: 10.89.0.0/16}}]}]}`, s.namespace)))
+	s.admit("test", "ingress: [{from: [{ipBlock: {cidr: 10.89.0.0/16}}]}]")
 }
 
 func (s *scene) denyByDefault() {

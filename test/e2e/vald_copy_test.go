@@ -68,8 +68,8 @@ func TestValdBlueGreen(t *testing.T) {
 	if left := blue.kubectl("get", "clusterroles,clusterrolebindings", ofBlue, "-o", "name"); left != "" {
 		t.Errorf("the old Vald has left %s", left)
 	}
-	green.admit("test", fromNodes)
-	delivered.admit("test", fromNodes)
+	green.admitTest()
+	delivered.admitTest()
 	delivered.deliver()
 	green.kill(green.valdAgents()...)
 	green.hasExactly(saved, "early-2")
@@ -89,11 +89,7 @@ func TestValdBlueGreen(t *testing.T) {
 	})
 }
 
-const (
-	transferPods = "{matchLabels: {app.kubernetes.io/component: transfer}}"
-	// The test itself connects from the network of the Nodes.
-	fromNodes = "ingress: [{from: [{ipBlock: {cidr: 10.89.0.0/16}}]}]"
-)
+const transferPods = "{matchLabels: {app.kubernetes.io/component: transfer}}"
 
 // admit adds a NetworkPolicy for all Pods.
 func (s *valdScene) admit(name, rules string) {

@@ -12,7 +12,7 @@ import (
 // conclude prints a report, and returns the error of the command. The failure can be nil.
 func (o *options) conclude(report transfer.Report, failure error) (err error) {
 	if o.target.vald != nil {
-		failure = o.target.vald.judge(&report, failure)
+		failure = o.judgeValds(report, failure)
 	}
 	result := resultOf(report, failure)
 	report.AllTenants = report.AllTenants || o.tenants.all != nil && len(o.tenants.leftOut(o.choice.Tenants, report)) == 0

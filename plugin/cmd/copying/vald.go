@@ -16,12 +16,14 @@ import (
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/transfer/valdstore"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/job"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/live/release"
+	"github.com/function-chroma/function-chroma/plugin/live/valdprobe"
 )
 
 // A vald has only its name until it is found.
@@ -30,6 +32,10 @@ type vald struct {
 
 	name      release.Name
 	addresses arguments.Vald
+	// view is that of the Owner, if there is one.
+	view *live.View
+	// lost says that agents of the source have lost their index.
+	lost finding.Finding
 }
 
 // parseVald takes an argument like vor/NAME or NAMESPACE/vor/NAME, and ignores others.
@@ -83,6 +89,13 @@ func (o *options) runValds(ctx context.Context) error {
 		return exit.Errorf(exit.Refused, "the source and the target are the same Vald. "+
 			"Name another one, or choose its cluster with --source-context or --target-context")
 	}
+	if err := o.source.vald.findLoss(ctx); err != nil {
+		return err
+	}
+	if lost := o.source.vald.lost; !lost.None() && o.deleteSurplus {
+		return exit.Errorf(exit.Refused, "--delete could remove the last copy of vectors that the source has lost. "+
+			"Omit it, or repair the source. %s", lost.Message())
+	}
 	if o.asJob {
 		return o.inCluster(ctx)
 	}
@@ -113,7 +126,19 @@ func (s *side) findVald(ctx context.Context, f factory.Factory) (err error) {
 	if v.addresses, err = v.Addresses(ctx); err != nil {
 		return fmt.Errorf("cannot reach the %s %s: %w", s.role, s, err)
 	}
-	return nil
+	if v.Owner != nil {
+		v.view, err = live.Basis(ctx, v.Client, v.Owner, f.Now())
+	}
+	return err
+}
+
+// findLoss asks the agents as status does. To the engine, an agent without its index is just empty.
+func (v *vald) findLoss(ctx context.Context) (err error) {
+	running := &valdprobe.Vald{Values: v.Values()}
+	if running.Pods, err = v.Pods(ctx); err == nil && v.view != nil {
+		v.lost = v.view.LostIndex(ctx, v.Client, running, running.Agents(ctx, v.Client))
+	}
+	return err
 }
 
 // openVald says once for each server that the copy waits for it.
@@ -166,13 +191,9 @@ func (o *options) valdJob(ctx context.Context, t *job.Transfer, command *argumen
 			continue
 		}
 		t.Nodes.NodeSelector, t.Nodes.Tolerations = s.vald.Values().GatewayNodes()
-		if owner := s.vald.Owner; owner != nil {
-			view, err := live.Basis(ctx, o.Cluster, owner, o.Now())
-			if err != nil {
-				return err
-			}
-			views, t.Name = append(views, view), chroma.CronJobName(owner.GetName(), "-copy")
-			t.Labels = workload.ValdLabels(owner.GetName(), chroma.ComponentTransfer)
+		if view := s.vald.view; view != nil {
+			views, t.Name = append(views, view), chroma.CronJobName(view.Name(), "-copy")
+			t.Labels = workload.ValdLabels(view.Name(), chroma.ComponentTransfer)
 		}
 	}
 	if t.Agent, err = job.FindAgent(ctx, o.Cluster, o.agentImage, views...); err != nil {
@@ -186,14 +207,19 @@ func (o *options) valdJob(ctx context.Context, t *job.Transfer, command *argumen
 	return nil
 }
 
-// judge adds what only the plugin knows about a target to the result of the engine.
-func (v *vald) judge(report *transfer.Report, failure error) error {
+// judgeValds adds what only the plugin knows to the result of the engine.
+func (o *options) judgeValds(report transfer.Report, failure error) error {
 	if report.Refused() {
 		return exit.Errorf(exit.Refused, "the target cannot hold the vectors, so nothing was written")
 	}
-	if !v.Values().Volume().Exists() && len(report.Collections) > 0 {
-		report.Collections[0].Warnings = append(report.Collections[0].Warnings,
-			"The agents of the target have no volumes, so a restart loses the vectors.")
+	for i := range report.Collections {
+		warnings := &report.Collections[i].Warnings
+		if lost := o.source.vald.lost; !lost.None() {
+			*warnings = append(*warnings, "The source may lack vectors. "+lost.Text())
+		}
+		if !o.target.vald.Values().Volume().Exists() {
+			*warnings = append(*warnings, "The agents of the target have no volumes, so a restart loses the vectors.")
+		}
 	}
 	return failure
 }

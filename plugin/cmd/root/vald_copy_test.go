@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 	"github.com/function-chroma/function-chroma/test/e2e/vald/standin"
+	"github.com/function-chroma/function-chroma/test/support/fakeapi"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -38,6 +39,14 @@ func TestValdArguments(t *testing.T) {
 	forbids := func(s *fixture.Server) { s.Fault = fixture.Forbid("/portforward") }
 	inVor := setField("Chroma", "demo", "vor", "metadata", "namespace")
 	otherAgents := setField("StatefulSet", "vald-agent", "old", "metadata", "labels", "app.kubernetes.io/instance")
+	shrank := inTurn(func(s *fixture.Server) { s.Vald = &fakeapi.Vald{} },
+		setField("ValdRelease", "default-blue", true, "spec", "agent", "ngt", "enable_in_memory_mode"),
+		setField("ValdOperatorRelease", "demo", map[string]any{
+			"time": "2025-01-01T00:00:00Z", "agents": map[string]any{"vald-agent-0": int64(90000)},
+		}, "status", "backup"),
+		setField("Pod", "vald-agent-0", []any{map[string]any{
+			"name": "vald-agent", "state": map[string]any{"running": map[string]any{"startedAt": "2026-01-01T00:00:00Z"}},
+		}}, "status", "containerStatuses"))
 	cases := map[string]struct {
 		state, args string
 		before      func(*fixture.Server)
@@ -56,6 +65,7 @@ func TestValdArguments(t *testing.T) {
 		"RestoreOfVrs": {saved, "copy green/vor/demo vrs/default-blue", restores, exit.Refused, "restore is not"},
 		"TLS":          {saved, fromGreen, withTLS, exit.Refused, "it uses TLS"},
 		"OtherAgents":  {saved, fromGreen, otherAgents, exit.Refused, "belong to vrs/old"},
+		"LostIndex":    {saved, toGreen + " --delete --yes", shrank, exit.Refused, "lost its index: vald-agent-0"},
 		"Forbidden":    {saved, toGreen, forbids, exit.Error, "cannot reach the source default/vor/demo"},
 		"NoAgent":      {"vald-no-class", toGreen, nil, exit.Unhealthy, "kubectl chroma status vor/demo -n default"},
 		"NoRelease":    {"vald-waiting", toGreen, nil, exit.Unhealthy, "has no ValdRelease yet"},
