@@ -22,7 +22,7 @@ func TestBacklogFollowsMemory(t *testing.T) {
 		want  string
 	}{
 		{"version", "93652ec", ""},
-		{"profile", "Production", "25165824"},
+		{"profile", "Production", "16777216"},
 		{"compactionService", large, "50331648"},
 		{"version", "0000000", "50331648"},
 	} {

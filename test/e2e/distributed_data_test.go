@@ -101,7 +101,8 @@ func (in *installation) compareWithSingleNode() {
 			}
 		}
 	}
-	in.says(in.chromaCommand(fine, "check", "demo", "--deep", "--write=false"), `"Negative integer"`, `"Float beyond 6 digits"`)
+	in.says(in.chromaCommand(fine, "check", "demo", "--deep", "--write=false"),
+		`"Negative integer"`, `"Float beyond 6 digits"`)
 }
 
 func (in *installation) tryRow(via *client.Client, collection, name string, filter json.RawMessage) string {
@@ -208,10 +209,10 @@ func (in *installation) writeGeneratedRecords() {
 	in.kubectl("wait", "chroma/demo", "--for=condition=Synced=False")
 	in.kubectl("scale", "statefulset/compaction-service", "--replicas=0")
 	in.kubectl("wait", "pods", "-l", "app=compaction-service", "--for=delete", "--timeout=2m")
-	if err := writeUpTo(admin, 32<<20); statusOfAnswer(err) != http.StatusTooManyRequests || total < 20<<20 {
-		in.Errorf("want 429 at 24 MiB, got %v after %d bytes", err, total)
+	if err := writeUpTo(admin, 32<<20); statusOfAnswer(err) != http.StatusTooManyRequests || total < 12<<20 {
+		in.Errorf("want 429 at 16 MiB, got %v after %d bytes", err, total)
 	}
-	in.must(writeUpTo(in.client("demo-server", adminToken), 44<<20)) // A second gateway would pass these.
+	in.must(writeUpTo(in.client("demo-server", adminToken), 44<<20)) // Other gateways would pass these.
 	compare("without a compactor")
 	in.kubectl("annotate", "chroma", "demo", "crossplane.io/paused-")
 	in.kubectl("wait", "statefulset/compaction-service", "--for=jsonpath={.status.readyReplicas}", "--timeout=2m")

@@ -25,7 +25,8 @@ func TestDeepCheckFindsDamagedIndex(t *testing.T) {
 	for _, name := range []string{"documents", "images"} {
 		fill(t, client.New(running.URL), name)
 	}
-	if got := deep(t, "ready", running.URL); got.Code != exit.Fine || !strings.Contains(got.Out, "searched 2 of 2 in tenant default_tenant") {
+	if got := deep(t, "ready", running.URL); got.Code != exit.Fine ||
+		!strings.Contains(got.Out, "searched 2 of 2 in tenant default_tenant") {
 		t.Errorf("want two collections that work, got:\n%s", got)
 	}
 

@@ -18,7 +18,7 @@ func Repetitive(document string) bool {
 	if len(document) <= MostRepeats {
 		return false
 	}
-	// Counting each trigram could take 100 MB. So a first pass counts groups, and the second only the full groups.
+	// Counting each trigram could take 100 MB. So one loop counts groups, and another only the full groups.
 	const groupBits, multiplier = 12, 0x9E3779B97F4A7C15
 	var groups [1 << groupBits]int
 	group := func(trigram uint64) *int { return &groups[trigram*multiplier>>(64-groupBits)] }
