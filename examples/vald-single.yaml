@@ -1,5 +1,5 @@
 # A product search in one cluster. The agents have their own node pool and keep their indexes on volumes. Clients use an Ingress.
-# Before you apply it, install the Vald Helm Operator, which creates the namespace, and label the Nodes: see docs/vald.md.
+# Before you apply it, install the Vald Helm Operator, create the namespace, and label the Nodes: see docs/vald.md.
 apiVersion: vald.vdaas.org/v1
 kind: ValdOperatorRelease
 metadata:

@@ -15,6 +15,8 @@ const (
 	leastCompacted, mostCompacted = 10, 10_000
 	// describeAfter is how long the gateway misses the indexed keys that have come another way.
 	describeAfter = time.Minute
+	// nudgeAfter is how long all large writes wait. After a log was lost, only a new write can start a compaction.
+	nudgeAfter = 90 * time.Second
 	// forgetAfter is how long the gateway remembers a collection without writes.
 	forgetAfter = time.Hour
 )
@@ -166,7 +168,13 @@ func (c *Collections) fitsText(one *collection, text int, frontend Frontend) boo
 	}
 	asked := time.Now()
 	progress := unlocked(&c.mutex, frontend.Progress)
-	return progress == nil || one.settle(*progress, asked) < leastCompacted || fits()
+	return progress == nil || one.settle(*progress, asked) < leastCompacted || fits() ||
+		one.isStalled() && one.text() <= c.Backlog
+}
+
+// isStalled says that the last large write was long ago.
+func (c *collection) isStalled() bool {
+	return c.sending.text == 0 && len(c.waiting) > 0 && time.Since(c.waiting[len(c.waiting)-1].answered) > nudgeAfter
 }
 
 func (c *collection) text() int {

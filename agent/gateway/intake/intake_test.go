@@ -6,8 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -172,4 +175,20 @@ func TestKeysAddUp(t *testing.T) {
 			done(tc.outcome)
 		}
 	}
+}
+
+func TestOneWriteWakesStalledCollection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		all, chroma, passed := Collections{Backlog: 1 << 20}, &log{sizes: make([]int, 20)}, []int{}
+		for minute := range 10 {
+			if done, err := all.Admit("id", Write{records: 20, text: 1 << 20}, chroma); err == nil {
+				done(Stored)
+				passed = append(passed, minute)
+			}
+			time.Sleep(time.Minute)
+		}
+		if !slices.Equal(passed, []int{0, 2}) {
+			t.Errorf("want writes in the minutes 0 and 2, got %v", passed)
+		}
+	})
 }

@@ -7,11 +7,13 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/cluster"
@@ -94,7 +96,7 @@ func (o *options) runValds(ctx context.Context) error {
 	}
 	if lost := o.source.vald.lost; !lost.None() && o.deleteSurplus {
 		return exit.Errorf(exit.Refused, "--delete could remove the last copy of vectors that the source has lost. "+
-			"Omit it, or repair the source. %s", lost.Message())
+			"Omit it, or repair the source. %s", o.source.vald.lossMessage())
 	}
 	if o.asJob {
 		return o.inCluster(ctx)
@@ -135,10 +137,27 @@ func (s *side) findVald(ctx context.Context, f factory.Factory) (err error) {
 // findLoss asks the agents as status does. To the engine, an agent without its index is just empty.
 func (v *vald) findLoss(ctx context.Context) (err error) {
 	running := &valdprobe.Vald{Values: v.Values()}
-	if running.Pods, err = v.Pods(ctx); err == nil && v.view != nil {
-		v.lost = v.view.LostIndex(ctx, v.Client, running, running.Agents(ctx, v.Client))
+	if running.Pods, err = v.Pods(ctx); err != nil {
+		return err
 	}
-	return err
+	agents := running.Agents(ctx, v.Client)
+	if v.view != nil {
+		v.lost = v.view.LostIndex(ctx, v.Client, running, agents)
+		return nil
+	}
+	// The owner is elsewhere, or there is none. The logs of the agents still show a damaged index.
+	handled, _ := time.Parse(time.RFC3339, v.Release.GetAnnotations()[valdv1.AnnotationLossHandled])
+	v.lost = valdprobe.Past{Handled: handled}.LostIndex(agents)
+	return nil
+}
+
+// lossMessage says how to repair or accept the loss.
+func (v *vald) lossMessage() string {
+	if v.view != nil {
+		return v.lost.Message()
+	}
+	return fmt.Sprintf("%s To accept that, in its cluster: kubectl annotate valdrelease %s -n %s --overwrite %s=%s",
+		v.lost.Text(), v.Release.GetName(), v.Release.GetNamespace(), valdv1.AnnotationLossHandled, v.lost.Facts["lost-at"])
 }
 
 // openVald says once for each server that the copy waits for it.
@@ -214,12 +233,12 @@ func (o *options) judgeValds(report transfer.Report, failure error) error {
 	}
 	for i := range report.Collections {
 		warnings := &report.Collections[i].Warnings
-		if lost := o.source.vald.lost; !lost.None() {
-			*warnings = append(*warnings, "The source may lack vectors. "+lost.Text())
-		}
 		if !o.target.vald.Values().Volume().Exists() {
 			*warnings = append(*warnings, "The agents of the target have no volumes, so a restart loses the vectors.")
 		}
+	}
+	if failure == nil && !o.source.vald.lost.None() { // After a success, users delete the source.
+		return exit.Errorf(exit.Unhealthy, "the source may lack vectors. %s", o.source.vald.lossMessage())
 	}
 	return failure
 }

@@ -191,6 +191,21 @@ func (c valdCluster) firstNumbers(t *testing.T) map[string]float32 {
 func TestValdCopyBetweenClusters(t *testing.T) {
 	type numbers = map[string]float32
 	unchanged := numbers{"b": 0, "x": 1}
+	const fromRed = "--source-context red --target-context blue "
+	damaged := inTurn(
+		setField("ValdRelease", "default-red", map[string]any{"enable_copy_on_write": true, "enable_in_memory_mode": false,
+			"index_path": "/var/ngt/index"}, "spec", "agent", "ngt"),
+		setField("Pod", "vald-agent-0", []any{map[string]any{
+			"name": "vald-agent", "state": map[string]any{"running": map[string]any{"startedAt": "2026-01-01T00:00:00Z"}},
+		}}, "status", "containerStatuses"),
+		func(s *fixture.Server) {
+			s.Fault = func(w http.ResponseWriter, r *http.Request) bool {
+				if r.URL.Query().Has("container") {
+					fmt.Fprintln(w, "failed to load vald primary index: unexpected EOF")
+				}
+				return r.URL.Query().Has("container")
+			}
+		})
 	cases := map[string]struct {
 		args   string
 		before func(*fixture.Server)
@@ -212,6 +227,8 @@ func TestValdCopyBetweenClusters(t *testing.T) {
 			"--yes", setField("StatefulSet", "vald-agent", int64(3), "spec", "replicas"),
 			exit.Unhealthy, "vald-agent-2 is not ready. To see why: kubectl get pods -n default --context red", unchanged,
 		},
+		"DamagedSource":      {fromRed + "--delete --yes", damaged, exit.Refused, "annotate valdrelease default-red", unchanged},
+		"NoSuccessAfterLoss": {fromRed + "--dry-run", damaged, exit.Unhealthy, "the source may lack vectors", unchanged},
 		"NoVolumes": {
 			"--dry-run", setField("ValdRelease", "default-red", false, "spec", "agent", "persistentVolume", "enabled"),
 			exit.Fine, "a restart loses the vectors", unchanged,
