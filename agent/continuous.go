@@ -111,7 +111,7 @@ type Announce struct {
 }
 
 // Run until there are new events.
-func (a Announce) Run(ctx context.Context, out io.Writer) error {
+func (a Announce) Run(ctx context.Context, out io.Writer) error { //nolint:unparam // kong needs the error.
 	relay := Relay{TerminationLog: a.TerminationLog, Relayed: filepath.Join(a.Folder, "announced.json")}
 	_ = wait.PollUntilContextCancel(ctx, untilReported, true, func(context.Context) (bool, error) {
 		message, _ := os.ReadFile(filepath.Join(a.Folder, fileEvents)) // It is missing until the first event.

@@ -201,7 +201,7 @@ func TestIdleServerWritesNothingToStore(t *testing.T) {
 	}
 }
 
-func TestStepsAfterEvents(t *testing.T) {
+func TestStepsAfterEvents(t *testing.T) { //nolint:tparallel // Its servers need the machine.
 	skip.Slow(t)
 	restart := func(s *shipping, between func(), flags ...string) {
 		s.stop()

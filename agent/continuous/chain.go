@@ -13,8 +13,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
-// A chain is a full backup with its steps, in a local folder. Each snapshot of that folder has all of them, so a restore
-// reads only one, and two writers cannot mix their steps.
+// A chain is a full backup with its steps, in a local folder. Each snapshot of that folder has all of them, so a
+// restore reads only one, and two writers cannot mix their steps.
 type chain struct {
 	full   backup.Snapshot
 	folder folder

@@ -39,8 +39,8 @@ func (f folder) files(in ...string) (paths []string) {
 
 func (f folder) open() *joinedFiles { return &joinedFiles{paths: f.files(folderEarlier, folderRecent)} }
 
-// join the recent files, so that neither a step nor a restore gets slower with their number. After an error, discard the
-// folder.
+// join the recent files, so that neither a step nor a restore gets slower with their number. After an error, discard
+// the folder.
 func (f folder) join() error {
 	target := ""
 	for _, path := range f.files(folderRecent) {

@@ -91,11 +91,11 @@ func TestRowsKeepTheirValues(t *testing.T) {
 	must(t, db.Exec(ctx, `CREATE TABLE tenants (value, at TIMESTAMP DEFAULT '2026-01-02 03:04:05');
 		INSERT INTO tenants (rowid, value) VALUES (2, NULL), (3, ''), (5, x''), (7, CAST(x'ff0061' AS TEXT)), (8, x'00'),
 			(9, 1.0), (10, 1), (11, 9e999), (12, -9223372036854775807), (13, 0.1 + 0.2);
-		CREATE TABLE original AS SELECT rowid AS id, typeof(value), value, at FROM tenants`))
+		CREATE TABLE original AS SELECT rowid AS id, value, at FROM tenants`))
 	rows, catalog, err := readRows(ctx, db)
 	must(t, err, (&replay{db: db, rows: rows, catalog: catalog}).writeCatalog(ctx))
-	changed, err := db.Number(ctx, `SELECT * FROM (SELECT id FROM (SELECT * FROM original
-		EXCEPT SELECT rowid, typeof(value), value, at FROM tenants))`)
+	changed, err := db.Number(ctx, `SELECT id FROM (SELECT id, typeof(value), value, at FROM original
+		EXCEPT SELECT rowid, typeof(value), value, at FROM tenants)`)
 	if must(t, err); changed != 0 || len(rows) != 10 {
 		t.Errorf("row %d of %d has changed", changed, len(rows))
 	}

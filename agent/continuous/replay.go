@@ -41,7 +41,9 @@ func (e *stepError) Error() string {
 
 // replayInto a copy at most a number of steps, and only as many as it needs to have all writes before a time. That time
 // can be zero. After an error, discard the copy.
-func replayInto(ctx context.Context, copied string, from io.Reader, most int, end time.Time) (done Restored, err error) {
+func replayInto(ctx context.Context, copied string, from io.Reader, most int, end time.Time) (
+	done Restored, err error,
+) {
 	volume, err := state.Read(copied)
 	if err != nil {
 		return done, err

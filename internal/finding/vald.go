@@ -47,7 +47,7 @@ func valdPhases() []Entry {
 			do("When a copy has verified the new Valds, and no client uses the old ones, delete them",
 				annotateVald+valdv1.AnnotationConfirmSwitch+"=<ids>"),
 			do("To copy and verify the vectors before that",
-				"kubectl chroma copy vor/<name> vor/<name> -n <namespace> --source-context OLD --target-context NEW")).
+				"kubectl chroma copy vor/<name> vor/<name> -n <namespace> --source-context OLD --target-context NEW")). //nolint:dupword // Both sides.
 			because("An old Vald stays until you confirm the switch, because the function cannot see whether the new Vald has all vectors."),
 		waiting(SuccessorNotDeployed, on(SwitchPending), "These old Valds stay until the new ones are ready: <clusters>.",
 			do("To delete the old Valds now, even if clients use them", annotateVald+valdv1.AnnotationSwitchImmediately+"=true")).

@@ -103,7 +103,7 @@ func (in *installation) forkWhileReady(collection string) (records int) {
 	return records
 }
 
-const emptyBucket = `rm -r "$0"/*/`
+const emptyBucket = `rm -rf "$0"/*/`
 
 // changeBucket runs a script on the folder of the bucket, while the store is stopped.
 func (in *installation) changeBucket(script string) {

@@ -28,7 +28,7 @@ func stepsFile(format int, product string) string {
 
 // Each version of the steps has a recorded repository for each product. UPDATE=1 records a missing one, and replaces
 // none.
-func TestStepsRestoreWhole(t *testing.T) {
+func TestStepsRestoreWhole(t *testing.T) { //nolint:tparallel // Its servers need the machine.
 	skip.Slow(t)
 	for format := 1; format <= continuous.Version; format++ {
 		for _, version := range []string{chromaVersion, server.VecturaDB} {
@@ -118,10 +118,10 @@ func recordSteps(t *testing.T, with agent, version, file string) {
 		must(t, err)
 		shipper := exec.CommandContext(ctx, with.program, "continuous", "--agent="+watching.backups, "--folder="+t.TempDir(),
 			"--uid=demo-uid", "--namespace=apps", "--name=demo", "--product="+productOf(version), "--image="+imageOf(version),
-			"--restic="+with.restic, "--address="+server.FreeAddress(t), "--interval=50ms")
+			"--restic="+with.restic, "--address="+server.FreeAddress(t), "--interval=50ms") //nolint:contextcheck // It is that of the test.
 		shipper.Env = append(os.Environ(), secretOf(stored.repository())...)
 		must(t, shipper.Start())
-		writeSteps(t, chroma, &then, func(errs ...error) {
+		writeSteps(t, chroma, &then, func(errs ...error) { //nolint:contextcheck // It is that of the test.
 			must(t, errors.Join(errs...))
 			for now := time.Now(); !describe(t, watching).Continuous.Until.After(now); time.Sleep(50 * time.Millisecond) {
 				if time.Since(now) > time.Minute {

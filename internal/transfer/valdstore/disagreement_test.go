@@ -73,7 +73,8 @@ func TestDisagreementUnderWrites(t *testing.T) {
 	t.Parallel()
 	v := newVald(t, 3, 2, plain)
 	v.insert(v.agents[0], transfer.Record{ID: "alone", Vector: []float32{1, 2, 3}})
-	writing, stop := context.WithCancel(t.Context())
+	ctx := t.Context()
+	writing, stop := context.WithCancel(ctx)
 	var clients sync.WaitGroup
 	defer clients.Wait()
 	defer stop()
@@ -81,9 +82,9 @@ func TestDisagreementUnderWrites(t *testing.T) {
 		clients.Go(func() {
 			for i := 0; writing.Err() == nil; i++ {
 				vector := valdclient.Vector{ID: fmt.Sprint(client, "/", i%50), Values: []float32{1, 2, float32(i)}}
-				_, err := v.gateway.Upsert(t.Context(), vector)
+				_, err := v.gateway.Upsert(ctx, vector)
 				if err == nil && i%3 == 0 {
-					err = v.gateway.Remove(t.Context(), vector.ID)
+					err = v.gateway.Remove(ctx, vector.ID)
 				}
 				if err != nil {
 					t.Error(err)

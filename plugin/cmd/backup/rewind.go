@@ -87,16 +87,15 @@ func (r *rewind) cover(ctx context.Context) error {
 		return nil
 	}
 	last, advice := v.Chroma.Status.Backup, ""
-	if r.snapshot == latest && !reaches(last, r.at) && !backups.ThroughAPI(last) {
-		if runs(v) {
-			if r.stepsCover(ctx, v) {
-				return nil
-			}
-			if last, err = r.backUp(ctx, v); err != nil {
-				return fmt.Errorf("%s was not created: %w", change.Name(r.object), err)
-			}
-		} else {
-			advice = fmt.Sprintf(" For a new backup, the server of %s must run.", change.Name(v.Object))
+	switch {
+	case r.snapshot != latest, reaches(last, r.at), backups.ThroughAPI(last):
+	case !runs(v):
+		advice = fmt.Sprintf(" For a new backup, the server of %s must run.", change.Name(v.Object))
+	case r.stepsCover(ctx, v):
+		return nil
+	default:
+		if last, err = r.backUp(ctx, v); err != nil {
+			return fmt.Errorf("%s was not created: %w", change.Name(r.object), err)
 		}
 	}
 	if r.Dry() || !near || r.snapshot == latest && covers(last, r.at) {

@@ -62,7 +62,7 @@ The exit code is 3 if the target cannot hold a collection, and 4 if something is
   kubectl chroma copy http://localhost:8000 demo --dry-run
   kubectl chroma copy restored demo --collection orders --only-missing
   kubectl chroma copy blue/vor/search green/vor/search
-  kubectl chroma copy vor/db vor/db --source-context old --target-context new`,
+  kubectl chroma copy vor/old vor/new --source-context a --target-context b`,
 		Args: factory.Arguments(2, 2, "a source and a target"),
 		RunE: func(command *cobra.Command, args []string) error {
 			if err := o.validate(command.Context(), command.Flags(), args); err != nil {

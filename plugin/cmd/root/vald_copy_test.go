@@ -70,7 +70,7 @@ func TestValdArguments(t *testing.T) {
 		"NoAgent":      {"vald-no-class", toGreen, nil, exit.Unhealthy, "kubectl chroma status vor/demo -n default"},
 		"NoRelease":    {"vald-waiting", toGreen, nil, exit.Unhealthy, "has no ValdRelease yet"},
 		"Elsewhere":    {"vald-delivered", toGreen, elsewhere, exit.Usage, "--source-context: vrs/default-blue (Prov"},
-		"NamespaceVor": {"ready", "copy vor/demo vor/demo", inVor, exit.Refused, "the same server"},
+		"NamespaceVor": {"ready", "copy vor/demo vor/demo", inVor, exit.Refused, "the same server"}, //nolint:dupword // Both sides.
 
 		"Logs":          {saved, "logs vor/demo", nil, exit.Fine, "vald-agent-0 of vald-agent vald-agent-1 of"},
 		"LogsOfGateway": {saved, "logs vrs/default-blue --component gateway", nil, exit.Fine, "of vald-lb-gateway"},
@@ -253,7 +253,7 @@ func TestValdCopyBetweenClusters(t *testing.T) {
 				fmt.Fprintf(&contexts, "{name: %s, context: {cluster: %[1]s}},", name)
 			}
 			config := fmt.Sprintf("{current-context: home, clusters: [%s], contexts: [%s]}", &clusters, &contexts)
-			args := strings.Fields("vor/demo vor/demo --source-context blue --target-context red " + tc.args)
+			args := strings.Fields("vor/demo vor/demo --source-context blue --target-context red " + tc.args) //nolint:dupword // Both sides.
 			endsWith(t, copyWith(t.Context(), nil, append(args, "--kubeconfig", fileWith(t, config))...), tc.code, tc.want)
 			if diff := cmp.Diff(tc.has, red.firstNumbers(t)); diff != "" {
 				t.Errorf("the target: -want, +got:\n%s", diff)

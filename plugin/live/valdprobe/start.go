@@ -69,7 +69,7 @@ func readLoading(ctx context.Context, client *cluster.Client, of cluster.Log) (l
 	defer log.Close()
 	head, err := io.ReadAll(io.LimitReader(log, logHead))
 	if err != nil {
-		return unknown, err
+		return unknown, fmt.Errorf("cannot read the log: %w", err)
 	}
 	return loadingIn(string(head)), nil
 }
