@@ -51,6 +51,12 @@ status:
     status: "False"
     type: BackupReady
   - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: The continuous backup is paused. No backup runs until the restore is
+      verified.
+    reason: ContinuousPaused
+    status: Unknown
+    type: ContinuousBackupReady
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
     message: 'New Pods of the gateway cannot start: Secret team-tokens in spec.access
       does not exist. To create Secret team-tokens with a token for a client: kubectl
       chroma token create team CLIENT -n default'
