@@ -72,7 +72,7 @@ func TestStepsSpareFullBackup(t *testing.T) {
 		"AfterLastStep": {args: "--at 2m", creates: []string{list, "backup", at + "58:00Z"}},
 		"OtherCluster":  {args: "--at 10m", otherUID: "x", creates: []string{list, "backup", at + "50:00Z"}},
 		"Dead":          {args: "--at 10m", dead: true, creates: []string{list, at + "50:00Z"}},
-		"DeadTooLate":   {args: "--at 2m", dead: true, creates: []string{list}, want: "00:55:00Z"},
+		"DeadTooLate":   {args: "--at 2m", dead: true, creates: []string{list}, want: "57e95000 without a time"},
 		"DryRun":        {args: "--at 10m --dry-run client", want: "does not look for steps"},
 		"FullByID":      {args: "1a2b", creates: []string{"at "}, want: "leaves out the steps"},
 	} {
