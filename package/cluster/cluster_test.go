@@ -194,6 +194,10 @@ func TestClusterRole(t *testing.T) {
 func TestObjectsRole(t *testing.T) {
 	want := permissions{}
 	exercise(t, permissions{}, want)
+	// The Objects of earlier releases have the policy Delete until the function rewrites them.
+	want.grant(rbacv1.PolicyRule{
+		APIGroups: []string{"chroma.cluster"}, Resources: []string{"memberlists"}, Verbs: []string{"delete"},
+	})
 	role := &rbacv1.ClusterRole{}
 	convert(t, manifests(t)["ClusterRole function-chroma:objects"], role)
 	got := permissions{}
