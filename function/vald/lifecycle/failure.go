@@ -34,8 +34,8 @@ func (w world) releaseFailure(wishes []wish, of wish, reported report) finding.F
 	return found
 }
 
-// rival chooses the advice about the ValdRelease whose object is in the way. Only one that is known to run nothing
-// gets the command that deletes its objects.
+// rival chooses the advice about the ValdRelease whose object is in the way. It advises a deletion only if that
+// ValdRelease has no Pods and no StatefulSet.
 func (w world) rival(wishes []wish, name string, reported report) finding.Facts {
 	if slices.ContainsFunc(wishes, func(of wish) bool { return of.release.Name == name }) {
 		return finding.Facts{"running-release": name}
