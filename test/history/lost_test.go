@@ -300,7 +300,7 @@ func (d *disaster) loseVolume() {
 	d.folder, d.version = folder, possible[0].version
 	d.server = d.open(folder)
 	possible.deletePartialFork(d.server)
-	got := d.server.catalog(d.tenants)
+	got := d.server.appliedCatalog(d.tenants)
 	found, err := possible.find(d.server, got)
 	must(d.t, err)
 	if found.until.Before(d.confirmed) { // That is right only if the requests since then have changed nothing.
@@ -351,7 +351,7 @@ func (d *disaster) restoreEarlier(last time.Time) {
 	folder, _ := d.restore("--at=" + end.Add(-time.Second).UTC().Format(time.RFC3339))
 	s, since := d.open(folder), d.stages.between(end, last.Add(untilRead))
 	defer s.stop()
-	got := s.catalog(d.tenants)
+	got := s.appliedCatalog(d.tenants)
 	must(d.t, since[0].compareRecords(s, got))
 	must(d.t, since.compareDefinitions(got))
 }

@@ -61,6 +61,15 @@ func (s *served) catalog(tenants []string) catalog {
 	return c
 }
 
+// appliedCatalog is the catalog after a read of each collection. A write that was under way is only in the log until
+// then, and brings its record and the keys for the schema together.
+func (s *served) appliedCatalog(tenants []string) catalog {
+	for id, p := range s.catalog(tenants).Places {
+		must(s.t, s.client().Call(s.t.Context(), http.MethodGet, p.path(id)+"/count", nil, nil))
+	}
+	return s.catalog(tenants)
+}
+
 // stages of a Chroma on all its volumes, the oldest first.
 type stages []stage
 
