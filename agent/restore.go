@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/function-chroma/function-chroma/agent/backup"
 	"github.com/function-chroma/function-chroma/agent/continuous"
 	"github.com/function-chroma/function-chroma/agent/volume"
@@ -74,9 +76,9 @@ func restoreFiles(ctx context.Context, restic backup.Restic, chosen backup.Snaps
 		if err != nil {
 			return "", err
 		}
-		return fmt.Sprintf("Restored the snapshot %s of %s from %s. It is the full backup %.8s with %d steps, and has %d records.",
+		return fmt.Sprintf("Restored the snapshot %s of %s from %s. It is the full backup %.8s with %s, and has %s.",
 			chosen.ID, chosen.Of(), done.Time.Format("2006-01-02T15:04:05.000Z"), chosen.Steps.Full.ID,
-			done.Steps, done.Records) + done.Warning + chosen.Note, nil
+			english.Plural(done.Steps, "step", ""), english.Plural(done.Records, "record", "")) + done.Warning + chosen.Note, nil
 	}
 	message := restored(chosen)
 	if incomplete := chosen.Contents().Incomplete; len(incomplete) > 0 {
