@@ -149,13 +149,15 @@ spec:
   - name: parts
     expression: >-
       variables.objects.map(o, [dyn(o.spec), o.spec.?backup.orValue({}), o.spec.?storage.?source.?backup.orValue({}), o.spec.?gateway.orValue({})])
-  # Their terms of anti-affinity that can select Pods of other namespaces.
+  # Their terms of anti-affinity that can select Pods of other namespaces: those of the server, and of each component.
   - name: terms
     expression: >-
-      variables.objects.map(o, o.spec.?affinity.?podAntiAffinity.orValue({})).map(anti,
+      variables.objects.map(o, ([dyn(o.spec)] + ['frontend', 'sysdb', 'logService', 'queryService', 'compactionService',
+      'garbageCollector', 'workQueue', 'fnConsumer'].map(name, o.spec.?distributed[?name].orValue({})))
+      .map(part, part.?affinity.?podAntiAffinity.orValue({})).map(anti,
       (anti.?requiredDuringSchedulingIgnoredDuringExecution.orValue([])
       + anti.?preferredDuringSchedulingIgnoredDuringExecution.orValue([]).map(weighted, weighted.podAffinityTerm))
-      .filter(term, has(term.namespaceSelector) || size(term.?namespaces.orValue([])) > 0))
+      .filter(term, has(term.namespaceSelector) || size(term.?namespaces.orValue([])) > 0)))
   # The function falls back to this spec, which can have all of these fields.
   - name: fallbacks
     expression: >-
@@ -183,10 +185,11 @@ spec:
     reason: Forbidden
     messageExpression: >-
       'To set serviceAccountName or podMetadata' + variables.advice
-  - expression: variables.terms[0].all(term, term in variables.terms[1]) || variables.permitted
+  - expression: >-
+      [0, 1, 2, 3, 4, 5, 6, 7, 8].all(i, variables.terms[0][i].all(term, term in variables.terms[1][i])) || variables.permitted
     reason: Forbidden
     messageExpression: >-
-      'To set namespaces or namespaceSelector in spec.affinity.podAntiAffinity' + variables.advice
+      'To set namespaces or namespaceSelector in a podAntiAffinity' + variables.advice
   - expression: variables.fallbacks[0] == '' || variables.fallbacks[0] == variables.fallbacks[1] || variables.permitted
     reason: Forbidden
     messageExpression: >-

@@ -123,6 +123,11 @@ func TestPoliciesForSettings(t *testing.T) {
 	required := func(kind, term string) string {
 		return "storage: {size: 1Gi}, affinity: {" + kind + ": {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone, " + term + "}]}}"
 	}
+	component := func(name, term string) string {
+		return `mode: distributed, distributed: {version: "93652ec", postgres: {host: a, credentialsSecret: {name: a}}, ` +
+			"objectStorage: {s3: {credentialsSecret: {name: a}}}, " + name + ": {" +
+			strings.TrimPrefix(required("podAntiAffinity", term), "storage: {size: 1Gi}, ") + "}}"
+	}
 	const preferred = "{preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, podAffinityTerm: {topologyKey: zone, namespaces: [a]}}]}"
 	for _, tc := range []struct{ name, user, spec, refusal string }{
 		{"Account", "tenant", "storage: {size: 1Gi}, serviceAccountName: a", needsPods},
@@ -135,6 +140,9 @@ func TestPoliciesForSettings(t *testing.T) {
 		{"AllNamespaces", "tenant", required("podAntiAffinity", "namespaceSelector: {}"), needsPods},
 		{"Preferred", "tenant", "storage: {size: 1Gi}, affinity: {podAntiAffinity: " + preferred + "}", needsPods},
 		{"OwnNamespace", "tenant", required("podAntiAffinity", "namespaces: []"), ""},
+		{"FirstComponent", "tenant", component("frontend", "namespaces: [a]"), needsPods},
+		{"LastComponent", "tenant", component("fnConsumer", "namespaceSelector: {}"), needsPods},
+		{"ComponentInOwnNamespace", "tenant", component("logService", "namespaces: []"), ""},
 		{"Affinity", "tenant", required("podAffinity", "namespaces: [a]"), ""},
 		{"NamespacesWithPods", "developer", required("podAntiAffinity", "namespaces: [a]"), ""},
 		{"OtherSettings", "tenant", "storage: {size: 1Gi, metadata: {labels: {a: b}}}, imagePullSecrets: [{name: a}]", ""},
