@@ -1,8 +1,6 @@
 package continuous
 
 import (
-	"slices"
-
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -47,7 +45,8 @@ func (b Backup) Template(server backup.Server, rules admission.Rules) corev1.Pod
 	template := b.Full.Template(server)
 	template.Labels = labels.Merge(template.Labels, b.podLabels())
 	pod := &template.Spec
-	pod.RestartPolicy, pod.Tolerations = corev1.RestartPolicyAlways, leavingLostNodes(pod.Tolerations)
+	pod.RestartPolicy = corev1.RestartPolicyAlways
+	pod.Tolerations = append(pod.Tolerations, workload.LeavingLostNodes(lostNodeSeconds, pod.Tolerations)...)
 
 	steps := pod.Containers[0]
 	steps.Name = chroma.ContainerContinuous
@@ -65,19 +64,4 @@ func (b Backup) Template(server backup.Server, rules admission.Rules) corev1.Pod
 		pod.Containers[1].Resources = b.Agent.Resources
 	}
 	return template
-}
-
-// leavingLostNodes adds a toleration for each taint of a lost Node, unless the user has one.
-func leavingLostNodes(tolerations []corev1.Toleration) []corev1.Toleration {
-	for _, taint := range []string{corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable} {
-		if !slices.ContainsFunc(tolerations, func(own corev1.Toleration) bool {
-			return (own.Key == taint || own.Key == "") && (own.Effect == corev1.TaintEffectNoExecute || own.Effect == "")
-		}) {
-			tolerations = append(tolerations, corev1.Toleration{
-				Key: taint, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute,
-				TolerationSeconds: new(lostNodeSeconds),
-			})
-		}
-	}
-	return tolerations
 }

@@ -13,7 +13,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
-	"github.com/function-chroma/function-chroma/function/distributed/profile"
+	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -55,7 +55,7 @@ func risks(component chart.Component, desired chart.ComponentValues) (found []st
 	}
 	switch {
 	case component.Kind == chart.Deployment:
-		at := profile.TolerationOf(corev1.TaintNodeUnreachable, own.Tolerations)
+		at := workload.TolerationOf(corev1.TaintNodeUnreachable, own.Tolerations)
 		if at >= 0 && ptr.Deref(own.Tolerations[at].TolerationSeconds, longestToleration+1) > longestToleration {
 			found = append(found, fmt.Sprintf("tolerations[%d] keeps a Pod on a lost Node: name only your own taints.", at))
 		}
