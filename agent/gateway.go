@@ -29,8 +29,7 @@ type Gateway struct {
 	Proxy      string `default:":8000" help:"Address for clients."`
 	Address    string `default:":8001" help:"Address for the kubelet and Prometheus."`
 	Hibernated string `default:":8004" help:"Address that answers as a hibernated Chroma."`
-	// Backlog is a variable, which an older agent ignores.
-	Backlog int `env:"GATEWAY_BACKLOG" help:"Bytes of large records that may wait for the compactor in a collection."`
+	Backlog    int    `env:"COMPACTOR_BACKLOG" help:"Bytes of large records that may wait for the compactor in a collection."`
 }
 
 // Run until the Pod ends and its clients have left.

@@ -21,6 +21,7 @@ import (
 // Connecting is a command that uses the API of a Chroma.
 type Connecting struct {
 	RetryTimeout time.Duration `default:"5m" help:"How long to wait for a server that does not answer." name:"patience"`
+	Backlog      int           `env:"COMPACTOR_BACKLOG" help:"Bytes of large records that may wait for the compactor in a collection."`
 }
 
 // connect to a Chroma with the token and the certificate in its folders.
@@ -29,6 +30,7 @@ func (c Connecting) connect(to arguments.Chroma, config chromaapi.Config) (*chro
 		return nil, errors.New("the URL of a server is missing")
 	}
 	config.URL, config.RetryTimeout, config.FirstContact = to.Server, c.RetryTimeout, c.RetryTimeout
+	config.Backlog = c.Backlog
 	config.Waiting = func(cause error) { fmt.Fprintf(os.Stderr, "waiting for %s: %v\n", to.Server, cause) }
 	if to.Tokens != "" {
 		files, err := access.ReadSecret(to.Tokens)

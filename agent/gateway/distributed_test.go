@@ -16,7 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/gateway/intake"
+	"github.com/function-chroma/function-chroma/internal/intake"
 )
 
 // TestComponentErrors has a frontend that fails once, with the messages in Chroma's source.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/gateway/intake"
+	"github.com/function-chroma/function-chroma/internal/intake"
 )
 
 // The limits of one gateway. With them, it needs less than 256 MiB.

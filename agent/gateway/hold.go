@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/gateway/intake"
+	"github.com/function-chroma/function-chroma/internal/intake"
 )
 
 // Why a request gets no answer from the server.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/gateway/intake"
+	"github.com/function-chroma/function-chroma/internal/intake"
 )
 
 const (
@@ -77,25 +77,31 @@ type frontend struct {
 	id     string
 }
 
-func (f frontend) Progress() *intake.Progress { return ask[intake.Progress](f, "../indexing_status") }
+func (f frontend) Progress() (intake.Progress, error) {
+	return ask[intake.Progress](f, "../indexing_status")
+}
 
-func (f frontend) Description() *intake.Description {
+func (f frontend) Description() (intake.Description, error) {
 	return ask[intake.Description](f, "../../by-id/"+url.PathEscape(f.id))
 }
 
-func ask[T any](f frontend, relative string) (answer *T) {
+func ask[T any](f frontend, relative string) (answer T, _ error) {
 	write := f.write
 	get := &exchange{request: write.request.Clone(write.request.Context()), effect: access.Reads, arrived: write.arrived}
 	get.request.Method, get.request.URL = http.MethodGet, write.request.URL.JoinPath(relative)
 	get.request.Header.Del("Accept-Encoding")
 	response, err := f.holder.deliver(get)
 	if write.held += get.held; err != nil {
-		return nil
+		return answer, err
 	}
 	defer response.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(response.Body, 2*intake.LargestDescription))
-	if err != nil || response.StatusCode != http.StatusOK || json.Unmarshal(text, &answer) != nil {
-		return nil
+	switch response.StatusCode {
+	case http.StatusOK:
+	case http.StatusNotFound:
+		return answer, intake.ErrGone
+	default:
+		return answer, errors.New(response.Status)
 	}
-	return answer
+	err = json.NewDecoder(io.LimitReader(response.Body, 2*intake.LargestDescription)).Decode(&answer)
+	return answer, err
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/gateway/intake"
+	"github.com/function-chroma/function-chroma/internal/intake"
 )
 
 // How the wait of a request ends.

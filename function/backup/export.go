@@ -22,6 +22,8 @@ type API struct {
 	Postgres, PostgresSecret string
 	// PostgresCA is the Secret with a private authority. Empty: none.
 	PostgresCA string
+	// Backlog is how many bytes of large records a restore lets wait for the compactor. Zero: no limit.
+	Backlog int
 
 	Vald arguments.Vald
 }

@@ -33,7 +33,7 @@ func TestBacklogFollowsMemory(t *testing.T) {
 		for _, variable := range pod.Containers[0].Env {
 			got[variable.Name] = variable.Value
 		}
-		if diff := cmp.Diff(step.want, got["GATEWAY_BACKLOG"]); diff != "" {
+		if diff := cmp.Diff(step.want, got["COMPACTOR_BACKLOG"]); diff != "" {
 			t.Errorf("%s %v: -want, +got:\n%s", step.field, step.value, diff)
 		}
 	}

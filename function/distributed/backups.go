@@ -49,7 +49,7 @@ func (s system) serverForBackups() backup.Server {
 		server.API = &backup.API{
 			Chroma: s.endpoint(), Access: s.servedAccess(),
 			Postgres: s.values.Postgres.URL(), PostgresSecret: s.values.Postgres.Secret,
-			PostgresCA: s.values.Postgres.CASecret,
+			PostgresCA: s.values.Postgres.CASecret, Backlog: backlogOf(s.values),
 		}
 	}
 	return server

@@ -2,21 +2,21 @@ package gateway
 
 import (
 	"cmp"
+	"strconv"
 
 	appsv1 "k8s.io/api/apps/v1"
+
+	"github.com/function-chroma/function-chroma/internal/arguments"
 )
 
-// variableBacklog is no flag, which an older agent would refuse.
-const variableBacklog = "GATEWAY_BACKLOG"
-
 // RunningBacklog returns the Backlog of the observed Deployment.
-func (g Gateway) RunningBacklog() string {
+func (g Gateway) RunningBacklog() (bytes int) {
 	for _, container := range cmp.Or(g.observed.liveDeployment, &appsv1.Deployment{}).Spec.Template.Spec.Containers {
 		for _, variable := range container.Env {
-			if variable.Name == variableBacklog {
-				return variable.Value
+			if variable.Name == arguments.VariableBacklog {
+				bytes, _ = strconv.Atoi(variable.Value) // The function wrote it.
 			}
 		}
 	}
-	return ""
+	return bytes
 }

@@ -41,8 +41,8 @@ type Gateway struct {
 	Service, ServiceRole string
 	// Distributed says that the server is the frontend of a distributed Chroma.
 	Distributed bool
-	// Backlog is how many bytes of large records each Pod lets wait for the compactor. Empty: no limit.
-	Backlog string
+	// Backlog is how many bytes of large records each Pod lets wait for the compactor. Zero: no limit.
+	Backlog int
 	// Spec is nil if the user wants no gateway.
 	Spec *chroma.Gateway
 	// Access is what the running server checks. Nil: it is open to everyone.

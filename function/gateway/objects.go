@@ -56,8 +56,8 @@ type Deployment struct {
 	Security settings.Security
 	// Distributed says that the server is the frontend of a distributed Chroma.
 	Distributed bool
-	// Backlog is how many bytes of large records each Pod lets wait for the compactor. Empty: no limit.
-	Backlog string
+	// Backlog is how many bytes of large records each Pod lets wait for the compactor. Zero: no limit.
+	Backlog int
 	// ignoresZones keeps the template of an earlier release.
 	ignoresZones bool
 }
@@ -118,9 +118,7 @@ func (d Deployment) Template() *applycorev1.PodTemplateSpecApplyConfiguration {
 		Server: server, HoldTimeout: &hold, Distributed: d.Distributed,
 		Tokens: folders.Tokens, LimitedTokens: folders.LimitedTokens, Certificate: folders.Certificate,
 	})...)
-	if d.Backlog != "" {
-		container.WithEnv(applycorev1.EnvVar().WithName(variableBacklog).WithValue(d.Backlog))
-	}
+	workload.LimitBacklog(container, d.Backlog)
 	metadata := d.Spec.PodMetadata.OrEmpty()
 	return applycorev1.PodTemplateSpec().
 		WithLabels(metadata.LabelSet()).

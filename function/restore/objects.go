@@ -76,6 +76,7 @@ func (r Restore) template(target Target) *applycorev1.PodTemplateSpecApplyConfig
 			url = access.URL("http://"+host, api.Access)
 		}
 		command.Chroma, command.Vald = backup.ReachChroma(job.Pod, job.Container, "", url, api.Access), api.Vald
+		workload.LimitBacklog(job.Container, api.Backlog)
 		if command.Created != nil {
 			command.Postgres = api.ReachPostgres(job)
 		}

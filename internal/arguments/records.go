@@ -19,6 +19,10 @@ const (
 	VariablePostgresCA = "PGSSLROOTCERT"
 )
 
+// VariableBacklog has how many bytes of large records may wait for the compactor in a collection of distributed Chroma.
+// It is no flag, which an older agent would refuse.
+const VariableBacklog = "COMPACTOR_BACKLOG"
+
 // A Chroma is how a Job reaches a server.
 type Chroma struct {
 	Server      string `help:"URL of the server."`

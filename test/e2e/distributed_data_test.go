@@ -18,7 +18,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/gateway/intake"
+	"github.com/function-chroma/function-chroma/internal/intake"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi/block"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -224,6 +224,9 @@ func (in *installation) writeGeneratedRecords() {
 	in.must(in.postTo(admin, collection, "delete", map[string]any{"ids": batch("")["ids"]}, nil))
 	in.waitIndexed(collection)
 	compare("after the compaction")
+	// The plugin writes to a frontend, past the gateway.
+	in.says(in.chromaCommand(fine, "copy", "demo", "demo", "--collection=generated", "--to-collection=copied"),
+		intake.ErrBacklog.Error())
 	if states := in.kubectl("get", "pods", "-o", "jsonpath={..lastState}"); strings.Contains(states, "OOMKilled") {
 		in.Errorf("a component ran out of memory: %s", states)
 	}

@@ -165,6 +165,11 @@ func (r records) write(ctx context.Context, verb string, all []transfer.Record) 
 	case len(parts) > r.can.MaxBatchSize:
 		return fmt.Errorf("the batch is %w", transfer.ErrTooLarge)
 	}
-	_, err := r.call(ctx, post(r.path+verb, encodeRecords(parts, r.can.Base64)))
+	done, err := r.awaitCompactor(ctx, parts)
+	if err != nil {
+		return err
+	}
+	_, err = r.call(ctx, post(r.path+verb, encodeRecords(parts, r.can.Base64)))
+	done(err)
 	return err
 }

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/function-chroma/function-chroma/internal/intake"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 )
 
@@ -33,12 +34,17 @@ type Config struct {
 	Loading func(collections int) error
 	// FirstContact is the timeout before the first answer, when the address can be wrong. 0: five seconds.
 	FirstContact time.Duration
+	// Backlog is how many bytes of large records may wait for the compactor in one collection. 0: no limit.
+	Backlog int
 }
 
 // A Server is a Chroma in any mode, or a VecturaDB.
 type Server struct {
-	config Config
-	client *http.Client
+	config   Config
+	client   *http.Client
+	backlogs intake.Collections
+	// admitting is locked while a write waits for the compactor, so that no later write overtakes it for minutes.
+	admitting sync.Mutex
 
 	mutex sync.Mutex
 	known *abilities
@@ -55,7 +61,10 @@ func New(config Config) *Server {
 	config.FirstContact = cmp.Or(config.FirstContact, 5*time.Second)
 	// A redirect would take the token to another server.
 	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	return &Server{config: config, client: &http.Client{Transport: config.Transport, CheckRedirect: stay}}
+	return &Server{
+		config: config, client: &http.Client{Transport: config.Transport, CheckRedirect: stay},
+		backlogs: intake.Collections{Backlog: config.Backlog},
+	}
 }
 
 // abilities are what a server says about itself.

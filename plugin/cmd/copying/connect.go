@@ -14,6 +14,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
@@ -78,6 +79,7 @@ func (s *side) toPod(ctx context.Context, config *chromaapi.Config, transport *h
 	}
 	_ = connection.Close()
 	access := live.AccessOf(pod)
+	config.Backlog = distributed.Backlog(s.view.Chroma.Spec)
 	if config.Token == "" && access.Tokens != "" {
 		if _, config.Token, err = live.Token(ctx, s.cluster, pod); err != nil {
 			return fmt.Errorf("%w. You can also give a token with --%s or %s", err, s.flag(flagTokenFile), s.variable())

@@ -11,6 +11,7 @@ import (
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/exit"
@@ -125,6 +126,9 @@ func (o *options) chromaJob(ctx context.Context, t *job.Transfer, command *argum
 		return err
 	}
 	command.Source, command.Target = o.source.mount(t), o.target.mount(t)
+	if v := o.target.view; v != nil {
+		workload.LimitBacklog(t.Container, distributed.Backlog(v.Chroma.Spec))
+	}
 	t.WarnOfPolicies(ctx, o.Cluster, o.Streams.ErrOut, command.Source.Server, command.Target.Server)
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -13,6 +14,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/workload"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
@@ -82,5 +84,30 @@ func TestDistributedBackupHasPullSecrets(t *testing.T) {
 	w.set("spec.backup", scheduled)
 	if got := w.pod().Spec.ImagePullSecrets; len(got) == 0 || got[len(got)-1].Name != "pull" {
 		t.Errorf("want the pull Secret of the spec, got %v", got)
+	}
+}
+
+func TestDistributedRestoreLimitsBacklog(t *testing.T) {
+	w := emptyWorld(t, distributed, withAgent)
+	w.useRepository(&repository{latest: "aaaa", lacksData: true, isNew: true})
+	var got string
+	w.Watch(func(change store.Change) {
+		pod := w.Get(change.Key.GVK, namespace, change.Key.Name)
+		if change.Key.GVK.Kind != "Pod" || pod == nil || pod.GetName() != w.restore("pod") {
+			return
+		}
+		for _, variable := range reconcile.Convert[corev1.Pod](pod.Object).Spec.Containers[0].Env {
+			if variable.Name == arguments.VariableBacklog {
+				got = variable.Value
+			}
+		}
+	})
+	w.file = w.file.With("spec", w.parse(distributed.spec+"\nbackup: "+onCreate)).
+		With("spec.distributed.profile", "Production")
+	w.send()
+	w.wait()
+	w.expect(finding.DataRestored, "True Restored")
+	if diff := cmp.Diff("16777216", got); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
 	}
 }

@@ -82,10 +82,29 @@ type log struct {
 	sizes       []int
 	indexed     int
 	description Description
+	err         error
 }
 
-func (l *log) Progress() *Progress       { return &Progress{Indexed: l.indexed, Total: len(l.sizes)} }
-func (l *log) Description() *Description { return &l.description }
+func (l *log) Progress() (Progress, error) {
+	return Progress{Indexed: l.indexed, Total: len(l.sizes)}, l.err
+}
+
+func (l *log) Description() (Description, error) { return l.description, l.err }
+
+func TestUnknownBacklogHoldsWrites(t *testing.T) {
+	t.Parallel()
+	for cause, want := range map[error]error{errors.New("no sysdb"): ErrBacklog, ErrGone: nil} {
+		all, chroma := Collections{Backlog: 1 << 20}, &log{err: cause}
+		done, err := all.Admit("id", WriteOf(20, 1<<20), chroma)
+		if err != nil {
+			t.Fatalf("%v: the first write: %v", cause, err)
+		}
+		done(Stored)
+		if _, err := all.Admit("id", WriteOf(20, 1<<20), chroma); !errors.Is(err, want) {
+			t.Errorf("%v: want %v, got %v", cause, want, err)
+		}
+	}
+}
 
 func TestBacklogIsBoundedAndDrains(t *testing.T) {
 	t.Parallel()

@@ -24,6 +24,9 @@ const (
 // ErrBacklog says that a write must wait for earlier ones.
 var ErrBacklog = errors.New("the collection has too much text that is not indexed")
 
+// ErrGone says that Chroma does not have a collection.
+var ErrGone = errors.New("the collection does not exist")
+
 // Progress is Chroma's answer to indexing_status.
 type Progress struct {
 	Indexed int `json:"num_indexed_ops"`
@@ -38,13 +41,13 @@ type Description struct {
 	} `json:"schema"`
 }
 
-// A Frontend answers about one collection, or returns nil.
+// A Frontend answers about one collection.
 type Frontend interface {
-	Progress() *Progress
-	Description() *Description
+	Progress() (Progress, error)
+	Description() (Description, error)
 }
 
-// Collections remembers what this gateway has passed on, because harmless writes can add up.
+// Collections remembers what one gateway or one copy has written, because harmless writes can add up.
 type Collections struct {
 	// Backlog is how many bytes of large records may wait in a collection. Each read and each compaction has them all
 	// in memory, and Chroma limits only their number. Zero: no limit.
@@ -83,8 +86,7 @@ const (
 	Stored
 )
 
-// Admit a write to a collection. Without an error, the caller must call done. If the frontend does not answer, the
-// write passes, and gets Chroma's own error.
+// Admit a write to a collection. Without an error, the caller must call done.
 func (c *Collections) Admit(id string, write Write, frontend Frontend) (done func(Outcome), err error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -143,7 +145,7 @@ func (c *Collections) release(id string, one *collection) {
 }
 
 // unlocked lets other writes continue during a request.
-func unlocked[T any](mutex *sync.Mutex, ask func() T) T {
+func unlocked[T any](mutex *sync.Mutex, ask func() (T, error)) (T, error) {
 	mutex.Unlock()
 	defer mutex.Lock()
 	return ask()
@@ -152,7 +154,7 @@ func unlocked[T any](mutex *sync.Mutex, ask func() T) T {
 // describe reads the indexed keys if a write has a new one.
 func (c *Collections) describe(one *collection, written keys, frontend Frontend) {
 	if one.keys.growth(written) > 0 && time.Since(one.described) > describeAfter {
-		if description := unlocked(&c.mutex, frontend.Description); description != nil {
+		if description, err := unlocked(&c.mutex, frontend.Description); err == nil {
 			one.described, one.metadata = time.Now(), len(description.Metadata)
 			for key := range description.Schema.Keys {
 				one.keys.add(key)
@@ -167,9 +169,11 @@ func (c *Collections) fitsText(one *collection, text int, frontend Frontend) boo
 		return true
 	}
 	asked := time.Now()
-	progress := unlocked(&c.mutex, frontend.Progress)
-	return progress == nil || one.settle(*progress, asked) < leastCompacted || fits() ||
-		one.isStalled() && one.text() <= c.Backlog
+	progress, err := unlocked(&c.mutex, frontend.Progress)
+	if err != nil { // The log can still take writes while nothing indexes them.
+		return errors.Is(err, ErrGone)
+	}
+	return one.settle(progress, asked) < leastCompacted || fits() || one.isStalled() && one.text() <= c.Backlog
 }
 
 // isStalled says that the last large write was long ago.

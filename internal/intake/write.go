@@ -37,6 +37,9 @@ type Write struct {
 	keys          keys
 }
 
+// WriteOf some records whose size without vectors is known. Nothing limits their keys.
+func WriteOf(records, text int) Write { return Write{records: records, text: text} }
+
 // A part of a record is what a body has at one index.
 type part struct {
 	id                                 uint64

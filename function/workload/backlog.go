@@ -1,0 +1,16 @@
+package workload
+
+import (
+	"strconv"
+
+	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
+
+	"github.com/function-chroma/function-chroma/internal/arguments"
+)
+
+// LimitBacklog tells an agent how many bytes of large records may wait for a compactor. Zero is no limit.
+func LimitBacklog(container *applycorev1.ContainerApplyConfiguration, bytes int) {
+	if bytes > 0 {
+		container.WithEnv(applycorev1.EnvVar().WithName(arguments.VariableBacklog).WithValue(strconv.Itoa(bytes)))
+	}
+}

@@ -1,0 +1,63 @@
+package chromaapi
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/function-chroma/function-chroma/internal/intake"
+	"github.com/function-chroma/function-chroma/internal/transfer"
+)
+
+func TestLargeRecordsWaitForCompactor(t *testing.T) {
+	t.Parallel()
+	const batch = 20
+	for name, tc := range map[string]struct {
+		backlog, size int
+		// indexed is the answer to each question about the progress. The last one stays.
+		indexed []int
+		want    []string
+		wantErr error
+	}{
+		"NoLimit":      {0, 40_000, nil, []string{"add", "add"}, nil},
+		"SmallRecords": {1 << 20, 100, nil, []string{"add", "add"}, nil},
+		"Indexed":      {1 << 20, 40_000, []int{0, batch}, []string{"add", "indexing_status", "add"}, nil},
+		"NoCompactor":  {1 << 20, 40_000, []int{0}, []string{"add", "indexing_status"}, intake.ErrBacklog},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var mutex sync.Mutex
+			var got []string
+			frontend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				mutex.Lock()
+				defer mutex.Unlock()
+				if got = append(got, path.Base(r.URL.Path)); r.Method == http.MethodGet {
+					fmt.Fprintf(w, `{"num_indexed_ops": %d, "total_ops": %d}`, tc.indexed[0], batch)
+					tc.indexed = tc.indexed[min(1, len(tc.indexed)-1):]
+				}
+			}))
+			server := New(Config{URL: frontend.URL, Backlog: tc.backlog, RetryTimeout: 500 * time.Millisecond})
+			to := records{server: server, path: "/collection", can: abilities{MaxBatchSize: 1000}}
+			all := slices.Repeat([]transfer.Record{{ID: "a", Document: new(strings.Repeat("x", tc.size))}}, batch)
+			err := errors.Join(to.Add(t.Context(), all), to.Add(t.Context(), all))
+			frontend.Close()
+			if !errors.Is(err, tc.wantErr) {
+				t.Errorf("want %v, got %v", tc.wantErr, err)
+			}
+			// The number of questions depends on the clock.
+			got = slices.CompactFunc(got, func(a, b string) bool { return a == b && a != "add" })
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("requests: -want, +got:\n%s", diff)
+			}
+		})
+	}
+}
