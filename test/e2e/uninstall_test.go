@@ -113,6 +113,16 @@ spec: {package: %q}
 	}
 }
 
+// waitNoComposites of earlier tests, whose namespaces are still being deleted. For some seconds after Crossplane has
+// started, a definition has no finalizer. If it is deleted then, Crossplane loses its permission to finish them.
+func (s *scene) waitNoComposites() {
+	s.Helper()
+	s.waitState("composites of earlier tests gone", 2*time.Minute, func() (string, bool) {
+		left := s.kubectl("get", "chromas,valdoperatorreleases", "-A", "-o", "name")
+		return left, strings.TrimSpace(left) == ""
+	})
+}
+
 // replaceConfiguration removes a Configuration and installs another one.
 func (s *scene) replaceConfiguration(before, after string) {
 	s.Helper()

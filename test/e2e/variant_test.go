@@ -87,6 +87,7 @@ func upgradeClaimVariant(t *testing.T, name string) {
 // then: the tests with claims are the last ones.
 func (s *scene) useClaims() {
 	s.Helper()
+	s.waitNoComposites()
 	s.Cleanup(func() { s.replaceConfiguration("configuration-chroma-claims", "configuration-chroma") })
 	s.replaceConfiguration("configuration-chroma", "configuration-chroma-claims")
 }
