@@ -39,35 +39,33 @@ func NewRestore(f factory.Factory) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "restore [SNAPSHOT | --at TIME] {--name|--into} NAME",
 		Short: "Restore a backup as a new Chroma, or into a Chroma or Vald",
-		Long: `Restore a backup as a new single-node Chroma, or into a Chroma or Vald. The function runs the restore, so it
-goes on if you leave. Without --of, the backup is one of an object with the name in --name or --into.
+		Long: `kubectl chroma restore latest --of demo --name demo-copy restores the latest backup of demo as the new Chroma
+demo-copy. The function runs the restore, so it goes on if you leave. With --wait, the command shows the progress, and
+ends with the result when the new Chroma is ready.
 
-If the Chroma of the backup is still in the namespace, the new Chroma gets its settings, except for
-spec.service and spec.backup, and both accept the same tokens. The restore has the ServiceAccount, the labels
-and the annotations of its backups. Otherwise the new Chroma gets the defaults, without spec.access.
+Which backup: name its ID, or latest. Without --of, it is a backup of the object in --name or --into. latest and --at
+use the steps of a continuous backup. The ID of a full backup leaves them out.
 
-latest and --at use the steps of a continuous backup. The ID of a full backup leaves them out.
+As a new Chroma: --name creates a single node. If the original is still in the namespace, the new Chroma gets its
+settings, except for spec.service and spec.backup, and both accept the same tokens. The restore then has the
+ServiceAccount, the labels and the annotations of its backups. Otherwise the new Chroma gets the defaults, without
+spec.access. To go back after an upgrade, name a backup from before the upgrade, and the old version with --image.
+A version alone keeps the repository of the image.
 
-With --at, the new Chroma gets the records as they were at the end of that second. If the time is newer than
-the last backup or step, the command backs up the running Chroma first. It never restores another time.
+To a second: with --at, the new Chroma gets the records as they were at the end of that second. If the time is newer
+than the last backup or step, the command backs up the running Chroma first. It never restores another time.
 
-To go back after an upgrade, name a backup from before the upgrade, and the old version with --image. A version
-alone keeps the repository of the image.
+Into a running server: --into takes a Chroma of any mode, or a ValdOperatorRelease as vor/NAME, and always waits. It
+refuses a target with other records, unless you add --only-missing or --overwrite. It deletes no record. Run the
+command again to follow a restore, or to continue a failed one. --cancel ends a restore: the object then serves and
+backs up the data that it has.
 
-With --wait, the command shows the progress, and ends with the result when the new Chroma is ready.
+After a lost disk: if the PVC of a single node is lost, or the Node of its volume is gone, --into fills a new volume.
+It first says which writes are lost, and asks. It deletes the old PVC, but keeps its PersistentVolume.
 
-A backup with the method API has records instead of files: that of a distributed Chroma, of a Vald, or of a
-single node with an unknown data format. It cannot restore to a second. If the original shows this method, the
-command waits without --wait. Of a distributed Chroma, the new Chroma gets only spec.access and the placement.
-
---into takes a Chroma of any mode, or a ValdOperatorRelease as vor/NAME, and always waits. It refuses a target
-with other records, unless you add --only-missing or --overwrite. It deletes no record. It can choose and rename
-collections, with the flags of copy. Run the command again to follow a restore, or to continue a failed one.
-
-If the PVC of a single node is lost, or the Node of its volume is gone, --into fills a new volume. It first says
-which writes are lost, and asks. It deletes the old PVC, but keeps its PersistentVolume.
-
---cancel ends a restore. The object then serves and backs up the data that it has.`,
+Backups with the method API have records instead of files: those of a distributed Chroma, of a Vald, or of a single
+node with an unknown data format. They cannot restore to a second. If the original shows this method, the command
+waits without --wait. Of a distributed Chroma, a new Chroma gets only spec.access and the placement.`,
 		Example: `  kubectl chroma restore latest --of demo --name demo-copy --wait
   kubectl chroma restore --of demo --at 2025-12-18T09:41:07Z --name good --wait
   kubectl chroma restore 1a2b3c4d --of demo --name before --image 1.4.1
@@ -135,12 +133,19 @@ func (o *restoreOptions) addFlags(command *cobra.Command) {
 	command.MarkFlagsMutuallyExclusive("name", "into")
 	command.MarkFlagsMutuallyExclusive("size", "into")
 	command.MarkFlagsMutuallyExclusive("image", "into")
-	for _, name := range o.choice.AddFlags(flags, "restore") {
+	choice := o.choice.AddFlags(flags, "restore")
+	for _, name := range choice {
 		command.MarkFlagsMutuallyExclusive("name", name)
 		command.MarkFlagsMutuallyExclusive("cancel", name)
 	}
 	o.AddFollowFlags(flags)
 	o.AddFlags(flags)
+	factory.Arrange(flags,
+		factory.Section{Title: "Which backup", Flags: []string{"of", "at", "secret", "service-account"}},
+		factory.Section{Title: "As a new Chroma", Flags: []string{"name", "size", "image"}},
+		factory.Section{Title: "Into a Chroma or Vald", Flags: []string{"into", "only-missing", "overwrite", "cancel"}},
+		factory.Section{Title: "With --into, choose and rename collections", Flags: choice},
+	)
 }
 
 func (o *restoreOptions) restore(ctx context.Context, snapshot string) error {

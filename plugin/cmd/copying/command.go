@@ -35,31 +35,31 @@ func New(f factory.Factory) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "copy SOURCE TARGET",
 		Short: "Copy records between two Chromas or two Valds, and verify them",
-		Long: `Copy records from one Chroma to another, and verify them. Each side is the NAME or NAMESPACE/NAME of a Chroma
-in any mode, or the URL of any Chroma server. Two URLs need no cluster.
+		Long: `kubectl chroma copy old new copies the records of the Chroma old into the Chroma new, and verifies them.
+It writes only what differs, so a second run continues an interrupted one. It asks before it overwrites or
+deletes anything. It never deletes a collection, nor a record of a collection with a failure.
 
-The command compares both sides, writes what differs, reads the result back, and compares some searches. So a
-second run continues an interrupted one. It asks before it overwrites or deletes anything. It never deletes a
-collection, nor a record of a collection with a failure.
+Sides: each is the NAME or NAMESPACE/NAME of a Chroma in any mode, or the URL of any Chroma server. Two URLs need
+no cluster.
 
-Without --all-tenants or --tenant, the command copies default_tenant, or the tenant of a limited token. Only a
-named Chroma can list its tenants. For a distributed one, a short Job does that.
+Tenants: without --all-tenants or --tenant, the command copies default_tenant, or the tenant of a limited token.
+Only a named Chroma can list its tenants. For a distributed one, a short Job does that.
 
-A named Chroma is reached through a forwarded port, with a token from its own Secret. Other tokens come from
+Tokens: a named Chroma is reached through a forwarded port, with a token from its own Secret. Other tokens come from
 --source-token-file, --source-token-secret or the variable CHROMA_SOURCE_TOKEN, and likewise for the target.
 
-With --job, a Job in the current namespace does the work, and goes on if you leave. The Job has no permissions,
-and no Secret is copied. So a side in another namespace must be a URL, with a Secret for its token. The Job asks
-no question: to overwrite or delete, it needs --yes.
+In the cluster: with --job, a Job in the current namespace does the work, and goes on if you leave. The Job has no
+permissions, and no Secret is copied. So a side in another namespace must be a URL, with a Secret for its token.
+The Job asks no question: to overwrite or delete, it needs --yes.
 
-Both sides can also be a Vald, as vor/NAME or NAMESPACE/vor/NAME. vrs/NAME is one ValdRelease. With delivery: Objects,
+Vald: both sides can be a Vald, as vor/NAME or NAMESPACE/vor/NAME. vrs/NAME is one ValdRelease. With delivery: Objects,
 --source-context and --target-context choose the clusters in which the Valds run. The agents of the source first index
 their new vectors, one at a time and also in a dry run. The target indexes and saves. Vald has no tenants, collections
 or tokens, so a Job also reaches other namespaces.
 
 The exit code is 3 if the target cannot hold a collection, and 4 if something is not verified.`,
-		Example: `  kubectl chroma copy demo big/demo --all-tenants
-  kubectl chroma copy http://localhost:8000 demo --dry-run
+		Example: `  kubectl chroma copy old new --all-tenants
+  kubectl chroma copy http://localhost:8000 big/demo --dry-run
   kubectl chroma copy restored demo --collection orders --only-missing
   kubectl chroma copy blue/vor/search green/vor/search
   kubectl chroma copy vor/old vor/new --source-context a --target-context b`,
@@ -92,9 +92,13 @@ func (o *options) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&o.asJob, "job", false, "run in the cluster")
 	flags.StringVar(&o.agentImage, "agent-image", "", job.ImageUsage)
 	factory.OutputFlag(flags, &o.output)
-	for _, s := range o.sides() {
-		s.addFlags(flags)
-	}
+	factory.Arrange(flags,
+		factory.Section{Title: "What to copy", Flags: append([]string{"all-tenants"}, o.choiceFlags...)},
+		factory.Section{Title: "Records that the target has", Flags: []string{"only-missing", "delete", "yes"}},
+		factory.Section{Title: "In the cluster", Flags: []string{"job", "agent-image"}},
+		factory.Section{Title: "Reach the source", Flags: o.source.addFlags(flags)},
+		factory.Section{Title: "Reach the target", Flags: o.target.addFlags(flags)},
+	)
 }
 
 func (o *options) validate(ctx context.Context, flags *pflag.FlagSet, args []string) (err error) {

@@ -50,16 +50,19 @@ func (s *side) flag(name string) string { return s.role + "-" + name }
 // variable with the token.
 func (s *side) variable() string { return "CHROMA_" + strings.ToUpper(s.role) + "_TOKEN" }
 
-func (s *side) addFlags(flags *pflag.FlagSet) {
+// addFlags returns their names.
+func (s *side) addFlags(flags *pflag.FlagSet) (names []string) {
 	s.token.key, s.authority.key = "CHROMA_TOKEN", "ca.crt" // As token create --secret writes them.
 	add := func(to *string, name, usage string) {
 		flags.StringVar(to, s.flag(name), "", fmt.Sprintf(usage, s.role))
+		names = append(names, s.flag(name))
 	}
 	add(&s.context, flagContext, "`name` of the kubeconfig's context with the %s")
 	add(&s.token.file, flagTokenFile, "`file` with the token for the %s")
 	add(&s.token.secret, flagTokenSecret, "Secret with the token for the %s, as `NAME[:KEY]` (default key CHROMA_TOKEN)")
 	add(&s.authority.file, flagCAFile, "`file` with the CA of the %s's URL")
 	add(&s.authority.secret, flagCASecret, "Secret with the CA of the %s's URL, as `NAME[:KEY]` (default key ca.crt)")
+	return names
 }
 
 // parse the argument. No error repeats it, because a wrong one can have a password.

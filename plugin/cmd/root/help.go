@@ -10,6 +10,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/cmd/deprecated"
+	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
@@ -68,14 +69,13 @@ func help(of *cobra.Command) string {
 		parts = append(parts, "Examples:\n"+of.Example)
 	}
 	parts = append(parts, commandsOf(of)...)
-	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
-	of.LocalNonPersistentFlags().VisitAll(func(flag *pflag.Flag) {
-		if flag.Name != "help" {
-			flags.AddFlag(flag)
+	own := of.LocalNonPersistentFlags()
+	for _, section := range factory.Sections(own) {
+		flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+		for _, name := range section.Flags {
+			flags.AddFlag(own.Lookup(name))
 		}
-	})
-	if flags.HasAvailableFlags() {
-		parts = append(parts, "Flags:\n"+strings.TrimRight(flags.FlagUsagesWrapped(screen), "\n"))
+		parts = append(parts, section.Title+":\n"+strings.TrimRight(flags.FlagUsagesWrapped(screen), "\n"))
 	}
 	usage := of.CommandPath() + strings.TrimPrefix(of.Use, of.Name())
 	if !of.HasParent() {

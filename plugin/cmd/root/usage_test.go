@@ -1,6 +1,7 @@
 package root_test
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -93,6 +94,28 @@ func TestHelpIsComplete(t *testing.T) {
 		}
 		if !of.HasSubCommands() && strings.Index(got.Out, "Examples:") > strings.Index(got.Out+"Flags:", "Flags:") {
 			t.Errorf("%s --help: want examples before flags, got:\n%s", of.CommandPath(), got)
+		}
+	}
+}
+
+func TestLongListsOfFlagsHaveSections(t *testing.T) {
+	heading := regexp.MustCompile(`(?m)^(\S.*):\n +(?:-\w, )?--([a-z-]+)`)
+	for command, want := range map[string][]string{
+		"copy": {
+			"Flags: dry-run", "What to copy: all-tenants", "Records that the target has: delete", "In the cluster: agent-image",
+			"Reach the source: source-ca-file", "Reach the target: target-ca-file",
+		},
+		"restore": {
+			"Flags: dry-run", "Which backup: at", "As a new Chroma: image", "Into a Chroma or Vald: cancel",
+			"With --into, choose and rename collections: collection",
+		},
+	} {
+		var got []string
+		for _, match := range heading.FindAllStringSubmatch(fixture.Run(t, nil, "", command, "--help").Out, -1) {
+			got = append(got, match[1]+": "+match[2])
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("%s: each section with its first flag: -want, +got:\n%s", command, diff)
 		}
 	}
 }
