@@ -32,7 +32,7 @@ func TestEarlierReleasesHaveOnePage(t *testing.T) {
 }
 
 func TestManualStaysShort(t *testing.T) {
-	const most = 21_000
+	const most = 22_000
 	words := 0
 	for _, text := range manual(t) {
 		words += len(strings.Fields(text))

@@ -17,7 +17,7 @@ import (
 
 const backupPassword = "Rest1c.s3cret~41d"
 
-// TestBackup saves the data during a drain and an upgrade, and restores it with the commands of docs/backup.md: after the namespace was lost,
+// TestBackup saves the data during a drain and an upgrade, and restores it with the commands of docs/restore.md: after the namespace was lost,
 // under another name, and without Kubernetes.
 func TestBackup(t *testing.T) {
 	s := newSceneIn(t, "apps", 3)
@@ -91,7 +91,7 @@ func TestBackup(t *testing.T) {
 	}
 
 	s.kubectl("delete", "namespace", s.namespace, "--timeout=3m")
-	began, restore := time.Now(), s.documented("backup.md", "Restore")
+	began, restore := time.Now(), s.documented("restore.md", "Restore as a new Chroma")
 	if commands := strings.Count(restore[0], "\n"); commands != 3 {
 		t.Errorf("want three commands after the namespace was lost, got %d", commands)
 	}
@@ -103,7 +103,7 @@ func TestBackup(t *testing.T) {
 	}
 	shell(strings.Replace(restore[1], "1a2b3c4d", "latest", 1))
 
-	plain, run, _ := strings.Cut(s.documented("backup.md", "Restore without Kubernetes")[0], "chroma run --path ")
+	plain, run, _ := strings.Cut(s.documented("restore.md", "Restore without Kubernetes")[0], "chroma run --path ")
 	shell(plain)
 	running := server.Start(t, server.Require(t, "1.5.9"), server.Options{Volume: filepath.Join(folder, strings.TrimSpace(run))})
 	s.searches("chroma run", client.New(running.URL), saved)
