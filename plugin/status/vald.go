@@ -1,7 +1,6 @@
 package status
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -59,7 +58,10 @@ func withVald(ctx context.Context, client *cluster.Client, v *live.View, out v1.
 
 // addLostIndex leaves the Vald healthy, so that no command that waits for it fails.
 func addLostIndex(out *v1.Status, lost finding.Finding) {
-	out.Attention = cmp.Or(out.Attention, string(lost.Reason))
+	// The agents have said it themselves, so it is true also while the conditions are outdated.
+	if out.Attention == "" || out.Attention == string(finding.NotReconciled) {
+		out.Attention = string(lost.Reason)
+	}
 	out.Headline += " " + lost.Text()
 	for _, fix := range lost.Fixes() {
 		if !slices.ContainsFunc(out.NextSteps, func(step v1.NextStep) bool { return step.Command == fix.Line() }) {
