@@ -1,23 +1,26 @@
 package distributed
 
 import (
+	"cmp"
+
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/distributed/profile"
 )
 
-// Backlog returns how many bytes of large records a writer lets wait for the compactor in one collection. Only a valid
+// defaultBacklog is that of the chart's memory limits.
+const defaultBacklog = 16 << 20
+
+// Backlog returns how many bytes of large records a writer lets wait for the compactor in one collection. Only a
 // distributed Chroma with the profile has such a limit.
 func Backlog(spec v1alpha1.ChromaSpec) int {
-	if spec.Distributed == nil {
+	if spec.Distributed == nil || spec.Distributed.Profile == "" {
 		return 0
 	}
+	// The components still run while the function refuses the spec, and a plugin can be older than their version.
 	version, _ := Version(spec.Distributed.Version)
-	values, wrong := chart.Derive("", "", *spec.Distributed, version)
-	if !wrong.None() {
-		return 0
-	}
-	return backlogOf(values)
+	values, _ := chart.Derive("", "", *spec.Distributed, version)
+	return cmp.Or(backlogOf(values), defaultBacklog)
 }
 
 func backlogOf(values chart.Values) int {

@@ -7,6 +7,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 )
 
@@ -19,12 +20,14 @@ func TestBacklogFollowsMemory(t *testing.T) {
 	for _, step := range []struct {
 		field string
 		value any
-		want  string
+		// want is the limit of the gateway.
+		want    string
+		forCopy int
 	}{
-		{"version", "93652ec", ""},
-		{"profile", "Production", "16777216"},
-		{"compactionService", large, "50331648"},
-		{"version", "0000000", "50331648"},
+		{"version", "93652ec", "", 0},
+		{"profile", "Production", "16777216", 16 << 20},
+		{"compactionService", large, "50331648", 48 << 20},
+		{"version", "0000000", "50331648", 16 << 20},
 	} {
 		spec["distributed"].(map[string]any)[step.field] = step.value
 		c.converge()
@@ -35,6 +38,9 @@ func TestBacklogFollowsMemory(t *testing.T) {
 		}
 		if diff := cmp.Diff(step.want, got["COMPACTOR_BACKLOG"]); diff != "" {
 			t.Errorf("%s %v: -want, +got:\n%s", step.field, step.value, diff)
+		}
+		if got := distributed.Backlog(*reconcile.Convert[v1alpha1.ChromaSpec](spec)); got != step.forCopy {
+			t.Errorf("%s %v: want %d bytes for a copy, got %d", step.field, step.value, step.forCopy, got)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -100,9 +101,10 @@ func (c *Collections) Admit(id string, write Write, frontend Frontend) (done fun
 	var large entry
 	// A whole compaction of smaller records has no more text than two gateways let wait.
 	if c.Backlog > 0 && write.text > write.records*(2*c.Backlog/mostCompacted) {
-		if large = (entry{records: write.records, text: write.text}); !c.fitsText(one, write.text, frontend) {
-			return nil, ErrBacklog
+		if err := c.admitText(one, write.text, frontend); err != nil {
+			return nil, err
 		}
+		large = entry{records: write.records, text: write.text}
 	}
 	growth := one.keys.growth(write.keys)
 	switch room := LargestDescription - one.metadata - one.keys.total; {
@@ -163,17 +165,21 @@ func (c *Collections) describe(one *collection, written keys, frontend Frontend)
 	}
 }
 
-func (c *Collections) fitsText(one *collection, text int, frontend Frontend) bool {
+func (c *Collections) admitText(one *collection, text int, frontend Frontend) error {
 	fits := func() bool { return one.text() == 0 || one.text()+text <= c.Backlog }
 	if fits() {
-		return true
+		return nil
 	}
 	asked := time.Now()
-	progress, err := unlocked(&c.mutex, frontend.Progress)
-	if err != nil { // The log can still take writes while nothing indexes them.
-		return errors.Is(err, ErrGone)
+	switch progress, err := unlocked(&c.mutex, frontend.Progress); {
+	case errors.Is(err, ErrGone): // The write gets Chroma's own error.
+		return nil
+	case err != nil: // The log can still take writes while nothing indexes them.
+		return fmt.Errorf("%w, and its progress is unknown: %s", ErrBacklog, err.Error())
+	case one.settle(progress, asked) < leastCompacted, fits(), one.isStalled() && one.text() <= c.Backlog:
+		return nil
 	}
-	return one.settle(progress, asked) < leastCompacted || fits() || one.isStalled() && one.text() <= c.Backlog
+	return ErrBacklog
 }
 
 // isStalled says that the last large write was long ago.

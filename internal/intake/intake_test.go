@@ -100,8 +100,9 @@ func TestUnknownBacklogHoldsWrites(t *testing.T) {
 			t.Fatalf("%v: the first write: %v", cause, err)
 		}
 		done(Stored)
-		if _, err := all.Admit("id", WriteOf(20, 1<<20), chroma); !errors.Is(err, want) {
-			t.Errorf("%v: want %v, got %v", cause, want, err)
+		if _, err := all.Admit("id", WriteOf(20, 1<<20), chroma); !errors.Is(err, want) ||
+			err != nil && !strings.Contains(err.Error(), cause.Error()) {
+			t.Errorf("%v: want %v with its cause, got %v", cause, want, err)
 		}
 	}
 }

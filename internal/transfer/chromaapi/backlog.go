@@ -4,51 +4,53 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 
 	"github.com/function-chroma/function-chroma/internal/intake"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 )
 
-// awaitCompactor holds a write of large records as the gateway does, because a copy or a restore can bypass it. Without
-// an error, the caller must call done with the result of the write.
-func (r records) awaitCompactor(ctx context.Context, all []transfer.Record) (done func(error), err error) {
+// afterCompactor holds a write of large records as the gateway does, because a copy or a restore can bypass it.
+func (r records) afterCompactor(ctx context.Context, all []transfer.Record, write func() error) error {
+	done, err := r.admit(ctx, all)
+	if errors.Is(err, intake.ErrBacklog) {
+		return fmt.Errorf("%w. To see why, run kubectl chroma status", err)
+	} else if err != nil {
+		return err
+	}
+	outcome := intake.Stored
+	switch err = write(); {
+	case errors.Is(err, transfer.ErrTooLarge):
+		outcome = intake.Refused
+	case err != nil:
+		outcome = intake.Unknown
+	}
+	done(outcome)
+	return err
+}
+
+func (r records) admit(ctx context.Context, all []transfer.Record) (done func(intake.Outcome), err error) {
 	text := 0
 	for _, record := range all {
 		text += textSize(record)
 	}
 	r.server.admitting.Lock()
 	defer r.server.admitting.Unlock()
-	var finish func(intake.Outcome)
-	if err := r.server.retry(ctx, r.server.config.RetryTimeout, func() (transient bool, err error) {
-		finish, err = r.server.backlogs.Admit(r.path, intake.WriteOf(len(all), text), indexing{ctx, r})
+	err = r.server.retry(ctx, r.server.config.RetryTimeout, func() (transient bool, err error) {
+		done, err = r.server.backlogs.Admit(r.path, intake.WriteOf(len(all), text), progressReader{ctx, r})
 		return true, err
-	}); errors.Is(err, intake.ErrBacklog) {
-		return nil, fmt.Errorf("%w. To see why the compactor does not index it, run kubectl chroma status", err)
-	} else if err != nil {
-		return nil, err
-	}
-	return func(failure error) {
-		switch status := statusOf(failure); {
-		case failure == nil:
-			finish(intake.Stored)
-		case status > 0 && status < http.StatusInternalServerError:
-			finish(intake.Refused)
-		default:
-			finish(intake.Unknown)
-		}
-	}, nil
+	})
+	return done, err
 }
 
-// indexing answers about the collection of one write.
-type indexing struct {
-	ctx context.Context //nolint:containedctx // It lives for one call.
-	of  records
+// A progressReader answers about the collection of one write.
+type progressReader struct {
+	ctx     context.Context //nolint:containedctx // It lives for one call.
+	records records
 }
 
-func (i indexing) Progress() (progress intake.Progress, _ error) {
-	ask := get(i.of.path + "/indexing_status")
-	answer, err := i.of.server.send(i.ctx, ask)
+func (p progressReader) Progress() (progress intake.Progress, _ error) {
+	ask := get(p.records.path + "/indexing_status")
+	answer, err := p.records.server.send(p.ctx, ask)
 	switch {
 	case isAbsent(err):
 		return progress, intake.ErrGone
@@ -59,6 +61,6 @@ func (i indexing) Progress() (progress intake.Progress, _ error) {
 }
 
 // Description is only for writes with keys.
-func (indexing) Description() (intake.Description, error) {
+func (progressReader) Description() (intake.Description, error) {
 	return intake.Description{}, errors.ErrUnsupported
 }

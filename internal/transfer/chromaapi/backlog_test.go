@@ -1,6 +1,7 @@
 package chromaapi
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -21,17 +22,29 @@ import (
 func TestLargeRecordsWaitForCompactor(t *testing.T) {
 	t.Parallel()
 	const batch = 20
+	addTwice := func(ctx context.Context, to records, all []transfer.Record) error {
+		return errors.Join(to.Add(ctx, all), to.Add(ctx, all))
+	}
+	removeURIs := func(ctx context.Context, to records, all []transfer.Record) error {
+		change := transfer.Change{Old: transfer.Record{URI: new("old")}, New: all[0]}
+		return to.Replace(ctx, slices.Repeat([]transfer.Change{change}, len(all)))
+	}
+	const ask = "indexing_status"
 	for name, tc := range map[string]struct {
+		write         func(context.Context, records, []transfer.Record) error
 		backlog, size int
 		// indexed is the answer to each question about the progress. The last one stays.
 		indexed []int
 		want    []string
 		wantErr error
 	}{
-		"NoLimit":      {0, 40_000, nil, []string{"add", "add"}, nil},
-		"SmallRecords": {1 << 20, 100, nil, []string{"add", "add"}, nil},
-		"Indexed":      {1 << 20, 40_000, []int{0, batch}, []string{"add", "indexing_status", "add"}, nil},
-		"NoCompactor":  {1 << 20, 40_000, []int{0}, []string{"add", "indexing_status"}, intake.ErrBacklog},
+		"NoLimit":      {addTwice, 0, 40_000, nil, []string{"add", "add"}, nil},
+		"SmallRecords": {addTwice, 1 << 20, 100, nil, []string{"add", "add"}, nil},
+		"Indexed":      {addTwice, 1 << 20, 40_000, []int{0, batch}, []string{"add", ask, "add"}, nil},
+		"NoCompactor":  {addTwice, 1 << 20, 40_000, []int{0}, []string{"add", ask}, intake.ErrBacklog},
+		// A record must not be missing during the wait.
+		"Replaced":    {removeURIs, 1 << 20, 40_000, []int{0, batch}, []string{"upsert", ask, "delete", "upsert"}, nil},
+		"NotReplaced": {removeURIs, 1 << 20, 40_000, []int{0}, []string{"upsert", ask}, intake.ErrBacklog},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -48,13 +61,13 @@ func TestLargeRecordsWaitForCompactor(t *testing.T) {
 			server := New(Config{URL: frontend.URL, Backlog: tc.backlog, RetryTimeout: 500 * time.Millisecond})
 			to := records{server: server, path: "/collection", can: abilities{MaxBatchSize: 1000}}
 			all := slices.Repeat([]transfer.Record{{ID: "a", Document: new(strings.Repeat("x", tc.size))}}, batch)
-			err := errors.Join(to.Add(t.Context(), all), to.Add(t.Context(), all))
+			err := tc.write(t.Context(), to, all)
 			frontend.Close()
 			if !errors.Is(err, tc.wantErr) {
 				t.Errorf("want %v, got %v", tc.wantErr, err)
 			}
 			// The number of questions depends on the clock.
-			got = slices.CompactFunc(got, func(a, b string) bool { return a == b && a != "add" })
+			got = slices.CompactFunc(got, func(a, b string) bool { return a == ask && b == ask })
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("requests: -want, +got:\n%s", diff)
 			}

@@ -122,24 +122,27 @@ func (r records) Add(ctx context.Context, all []transfer.Record) error {
 
 func (r records) Replace(ctx context.Context, changes []transfer.Change) error {
 	all := make([]transfer.Record, len(changes))
-	var shrinking []string
+	var shrinking []transfer.Record
+	var ids []string
 	for i, change := range changes {
 		all[i] = change.New
 		all[i].Metadata = withRemovals(change.Old.Metadata, change.New.Metadata)
 		if change.Old.Document != nil && change.New.Document == nil || change.Old.URI != nil && change.New.URI == nil {
-			shrinking = append(shrinking, change.New.ID)
+			shrinking, ids = append(shrinking, all[i]), append(ids, change.New.ID)
 		}
 	}
 	// Only a deletion removes a document or a URI. The first write shows that the server accepts the new records.
 	if err := r.write(ctx, "/upsert", all); err != nil || len(shrinking) == 0 {
 		return err
 	}
-	// An interruption between the next two requests would leave these records missing.
-	ctx = context.WithoutCancel(ctx)
-	if err := r.Delete(ctx, shrinking); err != nil {
-		return err
-	}
-	return r.write(ctx, "/upsert", all)
+	return r.afterCompactor(ctx, shrinking, func() error {
+		// An interruption or a wait between these two requests would leave the records missing.
+		ctx := context.WithoutCancel(ctx)
+		if err := r.Delete(ctx, ids); err != nil {
+			return err
+		}
+		return r.writeNow(ctx, "/upsert", shrinking)
+	})
 }
 
 func (r records) Delete(ctx context.Context, ids []string) error {
@@ -151,6 +154,10 @@ func (r records) Delete(ctx context.Context, ids []string) error {
 }
 
 func (r records) write(ctx context.Context, verb string, all []transfer.Record) error {
+	return r.afterCompactor(ctx, all, func() error { return r.writeNow(ctx, verb, all) })
+}
+
+func (r records) writeNow(ctx context.Context, verb string, all []transfer.Record) error {
 	var parts []transfer.Record
 	for _, record := range all {
 		if r.isLarge(record) {
@@ -165,11 +172,6 @@ func (r records) write(ctx context.Context, verb string, all []transfer.Record) 
 	case len(parts) > r.can.MaxBatchSize:
 		return fmt.Errorf("the batch is %w", transfer.ErrTooLarge)
 	}
-	done, err := r.awaitCompactor(ctx, parts)
-	if err != nil {
-		return err
-	}
-	_, err = r.call(ctx, post(r.path+verb, encodeRecords(parts, r.can.Base64)))
-	done(err)
+	_, err := r.call(ctx, post(r.path+verb, encodeRecords(parts, r.can.Base64)))
 	return err
 }
