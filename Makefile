@@ -57,7 +57,7 @@ help: ## Show all commands.
 PACKAGES := ./test/history ./agent/... ./test/scenarios/... ./plugin/cmd/root ./...
 
 .PHONY: test
-test: $(RESTIC) $(VERSITYGW) ## Run the quick tests, and one case of each guarantee with the real server.
+test: $(RESTIC) $(VERSITYGW) ## Run the quick tests, and one case of each guarantee.
 	$(TEST) -short -p 4 $(PACKAGES)
 
 .PHONY: test-all

@@ -56,8 +56,9 @@ To a second: with --at, the new Chroma gets the records as they were at the end 
 than the last backup or step, the command backs up the running Chroma first. It never restores another time.
 
 Into a running server: --into takes a Chroma of any mode, or a ValdOperatorRelease as vor/NAME, and always waits. It
-refuses a target with other records, unless you add --only-missing or --overwrite. It deletes no record. Run the
-command again to follow a restore, or to continue a failed one. --cancel ends a restore: the object then serves and
+refuses a target with other records, unless you add --only-missing or --overwrite. With --tenant or --collection
+alone, it refuses only records that differ. It deletes no record. Run the command
+again to follow a restore, or to continue a failed one. --cancel ends a restore: the object then serves and
 backs up the data that it has.
 
 After a lost disk: if the PVC of a single node is lost, or the Node of its volume is gone, --into fills a new volume.

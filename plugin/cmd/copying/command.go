@@ -35,9 +35,9 @@ func New(f factory.Factory) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "copy SOURCE TARGET",
 		Short: "Copy records between two Chromas or two Valds, and verify them",
-		Long: `kubectl chroma copy old new copies the records of the Chroma old into the Chroma new, and verifies them.
-It writes only what differs, so a second run continues an interrupted one. It asks before it overwrites or
-deletes anything. It never deletes a collection, nor a record of a collection with a failure.
+		Long: `kubectl chroma copy old new copies the records of the Chroma old into the Chroma new. It reads them back, and
+compares some searches. It writes only what differs, so a second run continues an interrupted one. It asks before it
+overwrites or deletes anything. It never deletes a collection. If a record fails, it deletes nothing in that collection.
 
 Sides: each is the NAME or NAMESPACE/NAME of a Chroma in any mode, or the URL of any Chroma server. Two URLs need
 no cluster.
