@@ -103,7 +103,8 @@ func (in *installation) forkWhileReady(collection string) (records int) {
 	return records
 }
 
-const emptyBucket = `rm -rf "$0"/*/`
+// emptyBucket also removes what the store knows of the objects. Otherwise it would refuse to create them again.
+const emptyBucket = `rm -rf "$0"/*/; cd "$0/../../sidecar/${0##*/}"; ls | grep -vx meta | xargs rm -rf`
 
 // changeBucket runs a script on the folder of the bucket, while the store is stopped.
 func (in *installation) changeBucket(script string) {
