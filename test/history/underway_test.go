@@ -18,10 +18,7 @@ import (
 func TestWriteUnderWayIsRestoredWhole(t *testing.T) {
 	t.Parallel()
 	skip.Slow(t)
-	type state struct {
-		Records string
-		HasKey  bool
-	}
+	type state struct{ HasRecord, HasKey bool }
 	for _, version := range []string{"1.5.9", server.VecturaDB} {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()
@@ -36,8 +33,8 @@ func TestWriteUnderWayIsRestoredWhole(t *testing.T) {
 			}
 			stateOf := func(folder string, c catalog) state {
 				return state{
-					Records: strings.TrimSpace(sqlite3(t, folder, `SELECT count(*) FROM embeddings`)),
-					HasKey:  strings.Contains(fmt.Sprint(c.definitions[created.ID]["schema"]), "late-key"),
+					HasRecord: strings.Contains(sqlite3(t, folder, `SELECT embedding_id FROM embeddings`), "late-key"),
+					HasKey:    strings.Contains(fmt.Sprint(c.definitions[created.ID]["schema"]), "late-key"),
 				}
 			}
 			must(t, add("first-key"))
@@ -53,7 +50,7 @@ func TestWriteUnderWayIsRestoredWhole(t *testing.T) {
 			h.prepare(restored)
 			s = h.serveWithAgent(restored)
 			got := []state{stateOf(restored, s.catalog(tenants)), stateOf(restored, s.appliedCatalog(tenants))}
-			if diff := cmp.Diff([]state{{"1", false}, {"2", true}}, got); diff != "" {
+			if diff := cmp.Diff([]state{{false, false}, {true, true}}, got); diff != "" {
 				t.Errorf("before and after the first read: -want, +got:\n%s", diff)
 			}
 		})
