@@ -98,6 +98,9 @@ func (o *options) runValds(ctx context.Context) error {
 		return exit.Errorf(exit.Refused, "--delete could remove the last copy of vectors that the source has lost. "+
 			"Omit it, or repair the source. %s", o.source.vald.lossMessage())
 	}
+	if err := o.target.refuseOtherIndex(ctx); err != nil {
+		return err
+	}
 	if o.asJob {
 		return o.inCluster(ctx)
 	}
@@ -134,13 +137,31 @@ func (s *side) findVald(ctx context.Context, f factory.Factory) (err error) {
 	return err
 }
 
-// findLoss asks the agents as status does. To the engine, an agent without its index is just empty.
-func (v *vald) findLoss(ctx context.Context) (err error) {
-	running := &valdprobe.Vald{Values: v.Values()}
+// probe asks the agents as status does.
+func (v *vald) probe(ctx context.Context) (running *valdprobe.Vald, _ []valdprobe.Agent, err error) {
+	running = &valdprobe.Vald{Values: v.Values()}
 	if running.Pods, err = v.Pods(ctx); err != nil {
+		return nil, nil, err
+	}
+	return running, running.Agents(ctx, v.Client), nil
+}
+
+// refuseOtherIndex of a target. The engine sees only the loaded index, so it would verify vectors that a restart loses.
+func (s *side) refuseOtherIndex(ctx context.Context) error {
+	_, agents, err := s.vald.probe(ctx)
+	if other := valdprobe.OtherIndex(agents, s.vald.Values().Index()); !other.None() {
+		return exit.Errorf(exit.Refused, "the %s %s could lose the vectors at its next start, so nothing was written. %s",
+			s.role, s, other.Message())
+	}
+	return err
+}
+
+// findLoss is needed because, to the engine, an agent without its index is just empty.
+func (v *vald) findLoss(ctx context.Context) error {
+	running, agents, err := v.probe(ctx)
+	if err != nil {
 		return err
 	}
-	agents := running.Agents(ctx, v.Client)
 	if v.view != nil {
 		v.lost = v.view.LostIndex(ctx, v.Client, running, agents)
 		return nil

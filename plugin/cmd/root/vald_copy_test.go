@@ -130,6 +130,7 @@ func newValdCluster(t *testing.T, name string, dimension int64, ids ...string) v
 		return listener.Addr().String()
 	}
 	c := valdCluster{Server: fixture.Serve(t, deliveredTo(t, name)...)}
+	setField("ValdRelease", "default-"+name, dimension, "spec", "agent", "ngt", "dimension")(c.Server)
 	var agents []string
 	for i := range 2 {
 		config := standin.Config{Dimension: dimension, DistanceType: "l2", ObjectType: "float", IndexPath: t.TempDir()}
@@ -194,7 +195,7 @@ func TestValdCopyBetweenClusters(t *testing.T) {
 	const fromRed = "--source-context red --target-context blue "
 	damaged := inTurn(
 		setField("ValdRelease", "default-red", map[string]any{"enable_copy_on_write": true, "enable_in_memory_mode": false,
-			"index_path": "/var/ngt/index"}, "spec", "agent", "ngt"),
+			"index_path": "/var/ngt/index", "dimension": int64(2)}, "spec", "agent", "ngt"),
 		setField("Pod", "vald-agent-0", []any{map[string]any{
 			"name": "vald-agent", "state": map[string]any{"running": map[string]any{"startedAt": "2026-01-01T00:00:00Z"}},
 		}}, "status", "containerStatuses"),
@@ -222,6 +223,10 @@ func TestValdCopyBetweenClusters(t *testing.T) {
 		"Stranger": {
 			"--yes", setField("ValdRelease", "default-red", "other", "metadata", "uid"),
 			exit.Usage, "no Vald in the chosen cluster", unchanged,
+		},
+		"PendingDimension": {
+			"--yes", setField("ValdRelease", "default-red", int64(3), "spec", "agent", "ngt", "dimension"),
+			exit.Refused, "vald-agent-0 has dimension 2 instead of 3", unchanged,
 		},
 		"MissingAgent": {
 			"--yes", setField("StatefulSet", "vald-agent", int64(3), "spec", "replicas"),
