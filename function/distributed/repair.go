@@ -44,16 +44,17 @@ func (r repair) failed(now time.Time) bool { return r.spent() && now.Sub(r.Resta
 // reasonOf a repair, by component.
 func reasonOf(component string) finding.Reason {
 	return map[string]finding.Reason{
-		chart.WorkQueue:        finding.WorkQueueRestarted,
-		chart.SysDB:            finding.SysdbLeaderLost,
-		chart.GarbageCollector: finding.GarbageCollectorRestarted,
-		chart.Frontend:         finding.FrontendRestarted,
+		chart.WorkQueue:         finding.WorkQueueRestarted,
+		chart.SysDB:             finding.SysdbLeaderLost,
+		chart.GarbageCollector:  finding.GarbageCollectorRestarted,
+		chart.Frontend:          finding.FrontendRestarted,
+		chart.CompactionService: finding.CompactorRestarted,
 	}[component]
 }
 
 // repairs by component.
 func (s system) repairs() map[string]repair {
-	out := map[string]repair{chart.Frontend: s.frontendRepair()}
+	out := map[string]repair{chart.Frontend: s.frontendRepair(), chart.CompactionService: s.compactorRepair()}
 	for name, seen := range map[string]symptom{
 		chart.WorkQueue: s.workQueueSymptom(), chart.SysDB: s.sysdbSymptom(), chart.GarbageCollector: s.collectorSymptom(),
 	} {
@@ -83,6 +84,22 @@ func (s system) frontendRepair() repair {
 		return s.restartNow(chart.Frontend, next)
 	}
 	next.UnreadySince = nil
+	return next
+}
+
+// untilDisconnected is how long Linux keeps a connection whose other end has vanished.
+const untilDisconnected = 16 * time.Minute
+
+// compactorRepair follows that of the frontends, because the compactors have the same dead connections. It waits until
+// all can start again: a StatefulSet stops at a Pod on a lost Node, and a compactor needs the work queue.
+func (s system) compactorRepair() repair {
+	next, cause := s.lastRepair(chart.CompactionService), s.lastRepair(chart.Frontend).Restarted
+	next.UnreadySince = nil
+	switch {
+	case cause == nil, s.Now.Sub(cause.Time) > untilDisconnected, next.Restarted != nil && !next.Restarted.Before(cause):
+	case s.workloads[chart.CompactionService].rolledOut() && s.workloads[chart.WorkQueue].rolledOut():
+		return s.restartNow(chart.CompactionService, next)
+	}
 	return next
 }
 
@@ -188,7 +205,7 @@ func (s system) restarted(resource protocol.Resource, component chart.Component,
 	}
 	manifest := *reconcile.Convert[map[string]any](resource.Manifest)
 	resource.Manifest = manifest
-	if component.Name != chart.Frontend { // The user chooses its replicas.
+	if !component.Scales { // Otherwise the user chooses its replicas.
 		if err := unstructured.SetNestedField(manifest, int64(replicas), "spec", "replicas"); err != nil {
 			return resource, err
 		}

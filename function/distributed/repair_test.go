@@ -404,11 +404,7 @@ func TestFrontendsRestartAfterLostSysDB(t *testing.T) {
 		c.settle()
 		sysdb, frontend := workloadRole(chart.SysDB), workloadRole(chart.Frontend)
 		want := []int{int(c.observed[frontend].GetGeneration()), 3}
-		c.unready(sysdb, "Pod/sysdb-0")
-		_ = unstructured.SetNestedSlice(c.others["Pod/sysdb-0"].Object, []any{
-			map[string]any{"type": "Ready", "status": "False", "lastTransitionTime": c.now.Format(time.RFC3339)},
-			map[string]any{"type": "ContainersReady", "status": "True"},
-		}, "status", "conditions")
+		c.loseSysDB()
 		c.after(10 * time.Minute)
 		c.rollOut(c.observed[sysdb])
 		created := c.now.Add(-time.Hour)
@@ -424,6 +420,43 @@ func TestFrontendsRestartAfterLostSysDB(t *testing.T) {
 		c.settle()
 		if diff := cmp.Diff(want, []int{int(c.observed[frontend].GetGeneration()), c.replicas(frontend)}); diff != "" {
 			t.Errorf("a new sysdb: %t, generation and replicas of the frontends: -want, +got:\n%s", replaced, diff)
+		}
+	}
+}
+
+// loseSysDB marks its Pod as Kubernetes does on a lost Node.
+func (c *cluster) loseSysDB() {
+	c.unready(workloadRole(chart.SysDB), "Pod/sysdb-0")
+	_ = unstructured.SetNestedSlice(c.others["Pod/sysdb-0"].Object, []any{
+		map[string]any{"type": "Ready", "status": "False", "lastTransitionTime": c.now.Format(time.RFC3339)},
+		map[string]any{"type": "ContainersReady", "status": "True"},
+	}, "status", "conditions")
+}
+
+func TestCompactorsRestartWhenTheyCanStartAgain(t *testing.T) {
+	for away, restarts := range map[time.Duration]int{time.Minute: 1, 20 * time.Minute: 0} {
+		c := running(t, "52ce844")
+		c.spec()["compactionService"] = map[string]any{"replicas": float64(3)}
+		c.pass()
+		c.settle()
+		sysdb, compactors := workloadRole(chart.SysDB), workloadRole(chart.CompactionService)
+		before := c.observed[compactors].GetGeneration()
+		since := func() int { return int(c.observed[compactors].GetGeneration() - before) }
+		c.loseSysDB()
+		c.unready(compactors, "Pod/compaction-service-0")
+		c.after(time.Minute)
+		c.rollOut(c.observed[sysdb])
+		c.others["Pod/sysdb-0"].SetCreationTimestamp(metav1.NewTime(c.now))
+		c.pass()
+		c.after(away)
+		got := []int{since()}
+		c.rollOut(c.observed[compactors])
+		for range 2 {
+			c.after(time.Minute)
+			c.settle()
+		}
+		if diff := cmp.Diff([]int{0, restarts, 3}, append(got, since(), c.replicas(compactors))); diff != "" {
+			t.Errorf("after %s: restarts without and with the Node, and replicas: -want, +got:\n%s", away, diff)
 		}
 	}
 }

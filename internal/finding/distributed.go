@@ -127,6 +127,8 @@ func Distributed() []Entry {
 		waiting(SysdbLeaderLost, on(Repaired), "The function restarted the sysdb at <time>: a MemberList lacked ready Pods for three minutes, although the sysdb was ready."),
 		waiting(FrontendRestarted, on(Repaired),
 			"The function restarted the frontends at <time>: they were connected to a sysdb on a lost Node."),
+		waiting(CompactorRestarted, on(Repaired),
+			"The function restarted the compactors at <time>: like the frontends, they were connected to a lost sysdb."),
 		waiting(GarbageCollectorRestarted, on(Repaired), "The function restarted the garbage collector at <time>: it left old versions in the bucket, although Postgres and the bucket worked."),
 		good(IndexingWorks, on(Indexing), "No collection has repeated failures of indexing."),
 		waiting(CatalogUnread, on(Indexing), "The function cannot read the collections in Postgres, so it sees no failures.",

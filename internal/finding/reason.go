@@ -293,6 +293,7 @@ const (
 	SysdbLeaderLost           Reason = "SysdbLeaderLost"
 	GarbageCollectorRestarted Reason = "GarbageCollectorRestarted"
 	FrontendRestarted         Reason = "FrontendRestarted"
+	CompactorRestarted        Reason = "CompactorRestarted"
 )
 
 // Indexing says whether the compactors of a distributed Chroma index all collections.

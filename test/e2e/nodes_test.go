@@ -228,7 +228,7 @@ func TestDistributedServersLoseSysDB(t *testing.T) {
 	s.must(s.node.CutPower(t.Context(), node))
 	s.waitNodeLost(kindChroma, "demo", node, untilNodeLost)
 	s.taint(node)
-	s.waitCondition("demo", "Repaired", "True", "FrontendRestarted")
+	s.waitCondition("demo", "Repaired", "True", "CompactorRestarted") // They follow the frontends.
 	in.waitSettled(3 * time.Minute)
 	s.must(in.add(in.admin(), books, ""))
 	if count, err := in.admin().Count(t.Context(), books); err != nil || count != 20 {
