@@ -59,7 +59,9 @@ func interimAmongLast(all []Snapshot, of Source, others int) (count int) {
 func unneeded(of Source, earlier []Snapshot, saved Snapshot, expired []Snapshot, losses Losses) (ids []string) {
 	current, _ := NewestOfLineage(earlier, of, saved.Contents().Lineage)
 	for _, full := range expired {
-		if losses.keeps(full) || full.ID == current.ID || hasStepsAfter(earlier, full, saved.Time) {
+		// A backup that has ended during this one can have steps that the list lacks too.
+		isListed := slices.ContainsFunc(earlier, func(s Snapshot) bool { return s.ID == full.ID })
+		if !isListed || losses.keeps(full) || full.ID == current.ID || hasStepsAfter(earlier, full, saved.Time) {
 			continue
 		}
 		ids = append(append(ids, snapshotsOfSteps(earlier, full.firstID())...), full.ID)

@@ -94,6 +94,14 @@ func TestRetentionSparesNewestWrites(t *testing.T) {
 	}
 }
 
+func TestRetentionSparesBackupThatEndedMeanwhile(t *testing.T) {
+	a, b := fullAt("a", 1, 0, 10, "u", "y"), fullAt("b", 3, 0, 10, "u", "x")
+	saved := Draft(demo("u"), Contents{Records: 10, Lineage: "x"}, oclock(5))
+	if diff := cmp.Diff([]string{"a"}, unneeded(demo("u"), []Snapshot{a}, saved, []Snapshot{a, b}, nil)); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}
+
 func interim(s Snapshot) Snapshot {
 	s.Tags = append(slices.Clone(s.Tags), tagInterim)
 	return s
