@@ -76,9 +76,11 @@ func restoreFiles(ctx context.Context, restic backup.Restic, chosen backup.Snaps
 		if err != nil {
 			return "", err
 		}
-		return fmt.Sprintf("Restored the snapshot %s of %s from %s. It is the full backup %.8s with %s, and has %s.",
+		return fmt.Sprintf("Restored the snapshot %s of %s from %s. It is the full backup %.8s with %d %s, and has %d %s.",
 			chosen.ID, chosen.Of(), done.Time.Format("2006-01-02T15:04:05.000Z"), chosen.Steps.Full.ID,
-			english.Plural(done.Steps, "step", ""), english.Plural(done.Records, "record", "")) + done.Warning + chosen.Note, nil
+			done.Steps, english.PluralWord(done.Steps, "step", ""),
+			done.Records, english.PluralWord(done.Records, "record", ""),
+		) + done.Warning + chosen.Note, nil
 	}
 	message := restored(chosen)
 	if incomplete := chosen.Contents().Incomplete; len(incomplete) > 0 {

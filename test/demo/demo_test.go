@@ -52,7 +52,9 @@ func TestDemo(t *testing.T) {
 		}
 	}
 	afterLoss := strings.Join((*shown)[slices.Index(*shown, shown.of("chroma restore latest --into")):], "")
-	for _, want := range []string{"steps, and has 3000 records", "2 collections, 3,000 records", "Backed up until"} {
+	for _, want := range []string{
+		"It is the full backup", ", and has 3000 records", "2 collections, 3,000 records", "Backed up until",
+	} {
 		if !strings.Contains(afterLoss, want) {
 			t.Errorf("want %q after the lost disk, got:\n%s", want, afterLoss)
 		}
