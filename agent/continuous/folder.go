@@ -39,6 +39,15 @@ func (f folder) files(in ...string) (paths []string) {
 
 func (f folder) open() *joinedFiles { return &joinedFiles{paths: f.files(folderEarlier, folderRecent)} }
 
+func (f folder) recentSize() (size int64) {
+	for _, path := range f.files(folderRecent) {
+		if info, err := os.Stat(path); err == nil { // A join reports the error.
+			size += info.Size()
+		}
+	}
+	return size
+}
+
 // join the recent files, so that neither a step nor a restore gets slower with their number. After an error, discard
 // the folder.
 func (f folder) join() error {

@@ -18,6 +18,8 @@ import (
 const (
 	// stepsPerCleanup bounds the snapshots and index files in the repository, which restic reads for each step.
 	stepsPerCleanup = 100
+	// sizePerJoin bounds the delay of a step that joins files, because restic reads all of them again.
+	sizePerJoin = 4 << 20
 	// untilListed is how long a lost backup of an idle server can stay unnoticed.
 	untilListed = 10 * time.Minute
 	// untilUnreachable ends restic's retries for a store that is down. The next round is sooner than its next retry.
@@ -158,8 +160,13 @@ func (s *Shipper) fetch(ctx context.Context) error {
 	if !h.BackedUp.Equal(s.backedUp) {
 		s.backedUp, s.listAt = h.BackedUp, time.Time{}
 	}
-	if number := s.chain.last.Number; number != before && number%stepsPerCleanup == 0 {
-		s.cleanup.due, s.chain.unsavedSize = true, min(s.chain.size, s.chain.unsavedSize+stepsPerCleanup*smallFile)
+	if s.chain.last.Number == before {
+		return nil
+	}
+	cleansUp := s.chain.last.Number%stepsPerCleanup == 0
+	s.cleanup.due = s.cleanup.due || cleansUp
+	if moved := s.chain.folder.recentSize(); cleansUp || moved >= sizePerJoin {
+		s.chain.unsavedSize = min(s.chain.size, s.chain.unsavedSize+moved)
 		if err = s.chain.folder.join(); err != nil {
 			s.chain = nil
 		}

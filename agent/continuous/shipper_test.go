@@ -152,6 +152,18 @@ func TestCleanupBoundsRepository(t *testing.T) {
 	r.wantRestored(r.written, 1)
 }
 
+func TestNoStepSavesMuchAgain(t *testing.T) {
+	skip.Slow(t)
+	r := newRig(t, "--insecure-kdf")
+	for r.chain.size < sizePerJoin+smallFile {
+		r.write(500)
+		if r.catchUp(); r.chain.folder.recentSize() >= sizePerJoin {
+			t.Fatalf("step %d leaves %d bytes for one join", r.chain.last.Number, r.chain.folder.recentSize())
+		}
+	}
+	r.wantRestored(r.written, 1)
+}
+
 func TestCleanupNoticesLostFiles(t *testing.T) {
 	skip.Slow(t)
 	r := newRig(t, "--insecure-kdf")
