@@ -57,7 +57,7 @@ func Data() []Entry {
 			advise("Update function-chroma, or take snapshots of the volume.")).
 			because("They continue if the server keeps the tables and files that the agent knows. The condition DataIntact says so once the server runs."),
 		problem(BackupsAtRisk, on(), "If <version> has changed the data format, backups read the records through the API. "+
-			"They then cannot restore to a second, and you restore them with kubectl chroma restore --into.",
+			"They then cannot restore to a second.",
 			do("To try a backup once the server runs", "kubectl chroma backup create <name> -n <namespace>")),
 		problem(DataVersionUnknown, on(UpgradeBlocked), "It is unknown which version opened this data (incident <incident>). Until you declare the version, the function does not start or replace the server.",
 			do("The last known product is <other-product>. To find and declare a version of <other-product>", "kubectl chroma incident show <name> -n <namespace>"),

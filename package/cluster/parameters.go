@@ -61,10 +61,15 @@ func ConfigurationName(claims bool) string {
 	return "configuration-chroma"
 }
 
-func (p Parameters) blanks() (Blanks, error) {
+func (p Parameters) withDefaults() Parameters {
 	p.Namespace, p.Registry = cmp.Or(p.Namespace, DefaultNamespace), cmp.Or(p.Registry, DefaultRegistry)
 	p.ProviderRepository = cmp.Or(p.ProviderRepository, DefaultProviderRepository)
-	if err := p.validate(); err != nil {
+	return p
+}
+
+func (p Parameters) blanks() (Blanks, error) {
+	p = p.withDefaults()
+	if err := p.Validate(); err != nil {
 		return Blanks{}, err
 	}
 	secrets := []map[string]string{}
@@ -72,7 +77,7 @@ func (p Parameters) blanks() (Blanks, error) {
 		secrets = append(secrets, map[string]string{"name": name})
 	}
 	pullSecrets, secretsErr := json.Marshal(secrets)
-	content, inputErr := json.Marshal(p.input())
+	content, inputErr := json.Marshal(p.Settings())
 	namespace, namespaceErr := yaml.Marshal(p.Namespace) // A name like 123 needs quotes.
 	if err := errors.Join(secretsErr, inputErr, namespaceErr); err != nil {
 		return Blanks{}, fmt.Errorf("cannot encode the parameters: %w", err)
@@ -92,8 +97,9 @@ func (p Parameters) blanks() (Blanks, error) {
 	return out, nil
 }
 
-// validate refuses a text that would change the meaning of the manifests, and settings with which the function would not start.
-func (p Parameters) validate() error {
+// Validate refuses a text that would change the meaning of the manifests, and settings with which the function would not start.
+func (p Parameters) Validate() error {
+	p = p.withDefaults()
 	if problems := validation.IsDNS1123Label(p.Namespace); len(problems) > 0 {
 		return fmt.Errorf("cannot install into namespace %q: %s", p.Namespace, strings.Join(problems, ", "))
 	}
@@ -113,20 +119,14 @@ func (p Parameters) validate() error {
 			return fmt.Errorf("pull secret %d is not the name of a Secret: use lowercase letters, digits, hyphens and dots", i+1)
 		}
 	}
-	_, err := p.Settings()
-	return err
-}
-
-// Settings returns the Input that the function of this installation gets, or says why it cannot be installed.
-func (p Parameters) Settings() (map[string]any, error) {
 	if _, err := settings.Parse(p.Input, settings.Environment{}); err != nil {
-		return nil, err
+		return err
 	}
-	parsed, err := settings.Parse(p.input(), settings.Environment{})
+	parsed, err := settings.Parse(p.Settings(), settings.Environment{})
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return p.input(), validateSettings(parsed)
+	return validateSettings(parsed)
 }
 
 // validateSettings refuses settings with which the function would run, but new Pods would lack their agent or their image.
@@ -148,8 +148,8 @@ func validateSettings(parsed settings.Settings) error {
 	return nil
 }
 
-// input of the function, with the setting that OpenShift needs.
-func (p Parameters) input() map[string]any {
+// Settings returns the Input that the function of this installation gets, with the setting that OpenShift needs.
+func (p Parameters) Settings() map[string]any {
 	out := map[string]any{}
 	maps.Copy(out, p.Input)
 	if p.OpenShift {

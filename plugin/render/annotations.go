@@ -60,7 +60,7 @@ func ignoredAnnotations(object manifest.Object) []manifest.Problem {
 		switch form, value := formOf(key), annotations[key]; {
 		case key == chroma.AnnotationRestore && value != "":
 			message = "a request to restore takes effect once, and a sync can undo the next one: remove it. " +
-				"Use kubectl chroma restore --into, or spec.backup.restoreOnCreate"
+				"For a new Chroma, set spec.backup.restoreOnCreate"
 		case !isChroma:
 			continue
 		case strings.HasPrefix(key, chroma.Group+"/") && !slices.Contains(chroma.UserAnnotations(), key):

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -23,6 +24,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/manifest/inputfile"
 	"github.com/function-chroma/function-chroma/plugin/manifest/pipeline"
 	"github.com/function-chroma/function-chroma/plugin/preview"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
@@ -39,6 +41,8 @@ type Files struct {
 	Stdin io.Reader
 	// Namespace of objects that name none.
 	Namespace string
+	// Generated is a manifest to read instead of files with composites.
+	Generated []byte
 
 	composites, compositions, previous []string
 	// required and observed are only for render.
@@ -51,8 +55,13 @@ type Files struct {
 // AddFlags to a command.
 func (f *Files) AddFlags(command *cobra.Command) {
 	f.AddSourceFlags(command.Flags(), "Chromas and ValdOperatorReleases")
-	command.Flags().StringVar(&f.input, "input", "", "a `file` with the settings of the installation, or the chart's values")
+	f.AddInputFlag(command.Flags())
 	command.Flags().BoolVar(&f.claims, "claims", false, "treat a Chroma as the claim of an XChroma")
+}
+
+// AddInputFlag adds the flag for the settings of the installation.
+func (f *Files) AddInputFlag(flags *pflag.FlagSet) {
+	flags.StringVar(&f.input, "input", "", inputfile.FlagHelp)
 }
 
 // AddExistingFlags adds the flags for objects that exist already.
@@ -131,6 +140,9 @@ func (f *Files) scene() (*scene, error) {
 	}
 	if err := s.readInput(f); err != nil {
 		return nil, err
+	}
+	if f.Generated != nil {
+		f.Stdin, f.composites = bytes.NewReader(f.Generated), []string{"-"}
 	}
 	var given, compositions, required []manifest.Object
 	var errs [5]error

@@ -29,15 +29,17 @@ func messageInFile(c reconcile.Condition) string {
 	return manifest.MaskCredentials(text)
 }
 
-// fixInFile is a fix without a command that needs the objects in a cluster. It is empty if no advice remains.
+// fixInFile is a fix without its command, which needs a cluster. It is empty if no advice remains.
 func fixInFile(fix finding.Fix) string {
 	words := strings.Join(fix.Command, " ") + " "
 	starts := func(commands ...string) bool {
 		return slices.ContainsFunc(commands, func(command string) bool { return strings.HasPrefix(words, command+" ") })
 	}
 	switch {
-	case len(fix.Command) == 0, starts("helm", "kubectl create", "kubectl chroma install", "kubectl get storageclass", "kubectl get nodes"):
+	case len(fix.Command) == 0:
 		return fix.String()
+	case starts("kubectl create", "kubectl get storageclass") && !strings.Contains(fix.Purpose, "To "):
+		return fix.Purpose + "."
 	case fix.InFile() != fix.String():
 		return fix.InFile()
 	case starts("kubectl chroma allow") && annotationThatAllows(fix.Command[3]) != "":

@@ -2,6 +2,7 @@ package render
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,7 +17,7 @@ func TestFixInFile(t *testing.T) {
 		"kubectl annotate chroma a b=c":                "Act. To fix it, set the annotation b=c in the file.",
 		"kubectl annotate chroma a b-":                 "Act. To fix it, remove b from the file.",
 		"kubectl describe pod a":                       "Act.",
-		"kubectl create serviceaccount a -n namespace": "Act. To fix it: kubectl create serviceaccount a -n namespace",
+		"kubectl create serviceaccount a -n namespace": "Act.",
 	} {
 		if got := fixInFile(finding.Fix{Purpose: "Act. To fix it", Command: strings.Fields(command)}); got != want {
 			t.Errorf("%s: want %q, got %q", command, want, got)
@@ -24,13 +25,19 @@ func TestFixInFile(t *testing.T) {
 	}
 }
 
-func TestNoFixInFileNamesAnExistingObject(t *testing.T) {
-	onObject := regexp.MustCompile(`kubectl .*<(name|target|pod|type/name)>`)
+func TestNoAdviceForFileHasCommand(t *testing.T) {
+	command := regexp.MustCompile(`(kubectl|helm) [a-z]`)
 	for _, entry := range finding.Table() {
+		if slices.Contains(entry.Conditions, finding.DataRestored) {
+			continue // Neither lint nor render shows this condition.
+		}
 		for _, fix := range entry.Fixes {
-			if got := fixInFile(fix); onObject.MatchString(got) {
+			if got := fixInFile(fix); command.MatchString(got) {
 				t.Errorf("%s: %s", entry.Reason, got)
 			}
+		}
+		if command.MatchString(entry.Message) {
+			t.Errorf("%s: %s", entry.Reason, entry.Message)
 		}
 	}
 }

@@ -19,12 +19,14 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/live"
+	"github.com/function-chroma/function-chroma/plugin/render"
 )
 
 type options struct {
 	change.Options
 	wish  wish
 	apply bool
+	files render.Files
 }
 
 // New command.
@@ -34,7 +36,8 @@ func New(f factory.Factory) *cobra.Command {
 		Use:   "create NAME",
 		Short: "Print or apply the manifest of a new Chroma",
 		Long: `Print the manifest of a single-node Chroma. With --apply, the command creates the Chroma, and prints the next commands.
-It never changes an existing Chroma.
+It never changes an existing Chroma. It refuses a manifest that lint would refuse. Without --input, an image from
+a mirror only gets a warning, because the settings of your installation can allow it.
 
 With --vectors and --dimension, the command estimates the memory and the size of the volume. Otherwise the Chroma gets 2Gi of
 memory and a volume of 10Gi. Add --collections if you have more than a few: each one needs memory, however small it is.
@@ -58,13 +61,7 @@ fields, upgrade function-chroma or remove the line.`,
 			if err := o.validate(command.Flags()); err != nil {
 				return exit.With(exit.Usage, err)
 			}
-			for _, note := range o.wish.notes() {
-				_, _ = fmt.Fprintln(f.Streams.ErrOut, "note: "+note)
-			}
-			if o.apply {
-				return o.Run(command.Context(), o.decide)
-			}
-			return o.print()
+			return o.run(command.Context(), command.Flags().Changed("input"))
 		},
 	}
 	flags, w := command.Flags(), &o.wish
@@ -82,6 +79,7 @@ fields, upgrade function-chroma or remove the line.`,
 	flags.Int64Var(&w.data.dimension, "dimension", 0, "`number` of dimensions of a vector")
 	flags.Int64Var(&w.data.documentBytes, "document-bytes", 500, "average `number` of bytes in a document")
 	command.MarkFlagsRequiredTogether("vectors", "dimension")
+	o.files.AddInputFlag(flags)
 	o.AddFlags(flags)
 	return command
 }
@@ -110,11 +108,20 @@ func (o *options) validate(flags *pflag.FlagSet) error {
 	return errors.Join(problems...)
 }
 
-// print needs no cluster, so the manifest has only the namespace of the flag.
-func (o *options) print() error {
+func (o *options) run(ctx context.Context, hasInput bool) error {
+	// Printing needs no cluster, so the manifest has only the namespace of the flag.
 	text, err := yaml.Marshal(o.wish.manifest(o.NamespaceFlag()).Object)
 	if err != nil {
 		return fmt.Errorf("cannot encode the manifest: %w", err)
+	}
+	if err := o.lint(ctx, text, hasInput); err != nil {
+		return err
+	}
+	for _, note := range o.wish.notes() {
+		_, _ = fmt.Fprintln(o.Streams.ErrOut, "note: "+note)
+	}
+	if o.apply {
+		return o.Run(ctx, o.decide)
 	}
 	_, err = o.Streams.Out.Write(text)
 	return err

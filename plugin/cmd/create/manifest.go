@@ -4,14 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"strings"
 
-	"github.com/robfig/cron/v3"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/plugin/change"
 )
@@ -68,29 +65,19 @@ func (w wish) manifest(namespace string) *unstructured.Unstructured {
 	return object
 }
 
-// validate the flags here, because a printed manifest reaches no API server.
+// validate what lint cannot: a flag that the manifest would lack, and a text that its finding must not repeat.
 func (w wish) validate() error {
 	var problems []error
-	refuse := func(wrong bool, format string, arguments ...any) {
-		if wrong {
-			problems = append(problems, fmt.Errorf(format, arguments...))
-		}
-	}
-	refuse(len(validation.IsDNS1035Label(w.name))+len(validation.IsDNS1035Label(chroma.ServiceName(w.name))) > 0,
-		"%q cannot be the name of a Chroma: use at most 60 lowercase letters, digits and hyphens, and begin with a letter", w.name)
-	for _, flag := range [][2]string{{"--size", w.size}, {"--memory", w.memory}} {
-		quantity, err := resource.ParseQuantity(flag[1])
-		refuse(flag[1] != "" && (err != nil || quantity.CmpInt64(128*mebibyte) < 0), "%s is %q: write at least 128Mi, with the unit Mi or Gi, like 4Gi", flag[0], flag[1])
-	}
 	for _, flag := range [][2]string{{"--tls-secret", w.tlsSecret}, {"--backup-secret", w.backupSecret}} {
 		// The text can be the content of the Secret.
-		refuse(flag[1] != "" && len(validation.IsDNS1123Subdomain(flag[1])) > 0, "%s is not the name of a Secret: use lowercase letters, digits, hyphens and dots", flag[0])
+		if flag[1] != "" && len(validation.IsDNS1123Subdomain(flag[1])) > 0 {
+			problems = append(problems,
+				fmt.Errorf("%s is not the name of a Secret: use lowercase letters, digits, hyphens and dots", flag[0]))
+		}
 	}
-	refuse(w.tlsSecret != "" && !w.tokens, "--tls-secret needs --tokens: the same proxy checks tokens and serves TLS")
-	// The parser also takes time zones and intervals, which the API server refuses.
-	isPlain := !strings.Contains(w.schedule, "=") && !strings.HasPrefix(w.schedule, "@every")
-	refuse(!isPlain || !isCron(w.schedule),
-		`--schedule is %q: write the five fields of cron, like "0 3 * * *", or a word like @daily`, w.schedule)
+	if w.tlsSecret != "" && !w.tokens {
+		problems = append(problems, errors.New("--tls-secret needs --tokens: the same proxy checks tokens and serves TLS"))
+	}
 	return errors.Join(problems...)
 }
 
@@ -122,9 +109,4 @@ func (w wish) notes() (notes []string) {
 			"If it has backups with this namespace and name, the Chroma restores the latest one")
 	}
 	return notes
-}
-
-func isCron(schedule string) bool {
-	_, err := cron.ParseStandard(schedule)
-	return err == nil
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -18,7 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/package/setup"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
-	"github.com/function-chroma/function-chroma/plugin/manifest"
+	"github.com/function-chroma/function-chroma/plugin/manifest/inputfile"
 	"github.com/function-chroma/function-chroma/plugin/terminal"
 )
 
@@ -41,7 +42,10 @@ configuration. With --version, the command also prints the function and the Conf
 
 With --apply, the command applies them, and overwrites the changes of other users in these objects. With --version, it then waits
 until you can create a Chroma, and fails if the API server refuses a definition. An existing provider-kubernetes keeps its settings,
-and an existing MemberList definition is unchanged. Repeat your flags for each upgrade.`,
+and an existing MemberList definition is unchanged. Repeat your flags for each upgrade.
+
+--input takes the same files as in lint. If it has the values of the Helm chart, they are the defaults of the flags.
+The command ignores monitoring and hooks, which only the chart has.`,
 		Example: `  # In a clone, push the packages to a registry that the cluster can read
   make package push REGISTRY=$REGISTRY VERSION=v0.1.0
 
@@ -51,13 +55,18 @@ and an existing MemberList definition is unchanged. Repeat your flags for each u
   # Apply them, and wait
   kubectl chroma install --registry $REGISTRY --version v0.1.0 --apply`,
 		Args: factory.Arguments(0, 0, "no arguments"),
-		RunE: func(command *cobra.Command, _ []string) error { return o.run(command.Context()) },
+		RunE: func(command *cobra.Command, _ []string) error {
+			if err := o.readInput(command.Flags()); err != nil {
+				return err
+			}
+			return o.run(command.Context())
+		},
 	}
 	flags := command.Flags()
 	flags.BoolVar(&o.apply, "apply", false, "apply the manifests instead of printing them")
 	flags.BoolVar(&o.with.Claims, "claims", false, "install the packages that use claims")
 	flags.StringVar(&o.with.Namespace, "crossplane-namespace", cluster.DefaultNamespace, "the namespace of Crossplane")
-	flags.StringVar(&o.inputFile, "input", "", "a YAML `file` with the function's settings, or -")
+	flags.StringVar(&o.inputFile, "input", "", inputfile.FlagHelp)
 	flags.BoolVar(&o.with.KeepDefault, "keep-default", false, "add the provider's objects of earlier releases, so that GitOps tools do not prune them")
 	flags.BoolVar(&o.with.OpenShift, "openshift", false, "let OpenShift assign the servers' user IDs")
 	flags.BoolVar(&o.with.OpenShiftProvider, "openshift-provider", false, "replace the runtime settings of provider-kubernetes with those for OpenShift")
@@ -72,9 +81,6 @@ and an existing MemberList definition is unchanged. Repeat your flags for each u
 }
 
 func (o *options) run(ctx context.Context) error {
-	if err := o.readInput(); err != nil {
-		return exit.With(exit.Usage, err)
-	}
 	manifests, err := cluster.Render(o.with)
 	switch {
 	case err != nil:
@@ -88,18 +94,30 @@ func (o *options) run(ctx context.Context) error {
 	return err
 }
 
-func (o *options) readInput() error {
+// readInput takes the parameters from the file of --input. A flag wins over a value of the chart.
+func (o *options) readInput(flags *pflag.FlagSet) error {
 	if o.inputFile == "" {
 		return nil
 	}
-	text, err := manifest.ReadText(o.Streams.In, o.inputFile)
-	if err == nil {
-		o.with.Input, err = manifest.DecodeSettings(text)
+	file, err := inputfile.Read(o.Streams.In, o.inputFile)
+	with := &o.with
+	with.Input, with.ProviderRepository = file.Input, file.ProviderRepository
+	setDefault(flags, "claims", &with.Claims, file.Claims)
+	setDefault(flags, "crossplane-namespace", &with.Namespace, file.Namespace)
+	setDefault(flags, "keep-default", &with.KeepDefault, file.KeepDefault)
+	setDefault(flags, "openshift", &with.OpenShift, file.OpenShift)
+	setDefault(flags, "openshift-provider", &with.OpenShiftProvider, file.OpenShiftProvider)
+	setDefault(flags, "pull-secret", &with.PullSecrets, file.PullSecrets)
+	setDefault(flags, "registry", &with.Registry, file.Registry)
+	setDefault(flags, "skip-provider", &with.SkipProvider, file.SkipProvider)
+	setDefault(flags, "version", &with.Version, file.Version)
+	return err
+}
+
+func setDefault[T any](flags *pflag.FlagSet, name string, variable *T, value T) {
+	if !flags.Changed(name) {
+		*variable = value
 	}
-	if err != nil {
-		return fmt.Errorf("cannot read --input %s: %w", o.inputFile, err)
-	}
-	return nil
 }
 
 func (o *options) action(ctx context.Context, manifests cluster.Manifests) (change.Action, error) {

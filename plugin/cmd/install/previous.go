@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	manifests "github.com/function-chroma/function-chroma/package/cluster"
+	"github.com/function-chroma/function-chroma/plugin/manifest/inputfile"
 )
 
 // Helm's annotations on each object of a release.
@@ -38,7 +39,7 @@ func (o *options) checkPrevious(ctx context.Context) error {
 	if o.inputFile != "" {
 		return nil
 	}
-	installed, err := settings.DecodeInput(inputOf(config))
+	installed, err := settings.DecodeInput(inputfile.EncodedInput(config))
 	if o.with.OpenShift {
 		if security, _ := installed["security"].(map[string]any); len(security) == 1 {
 			delete(installed, "security") // The flag sets it again.
@@ -80,20 +81,4 @@ func hasOurPullSecrets(of *unstructured.Unstructured) bool {
 	return len(secrets) > 0 && slices.ContainsFunc(of.GetManagedFields(), func(entry metav1.ManagedFieldsEntry) bool {
 		return entry.Manager == cluster.Manager && entry.FieldsV1 != nil && bytes.Contains(entry.FieldsV1.Raw, []byte(`"f:packagePullSecrets"`))
 	})
-}
-
-// inputOf the function in its DeploymentRuntimeConfig.
-func inputOf(config *unstructured.Unstructured) string {
-	containers, _, _ := unstructured.NestedSlice(config.Object, "spec", "deploymentTemplate", "spec", "template", "spec", "containers")
-	for _, container := range containers {
-		fields, _ := container.(map[string]any)
-		variables, _ := fields["env"].([]any)
-		for _, variable := range variables {
-			if fields, _ := variable.(map[string]any); fields["name"] == "CHROMA_INPUT" {
-				value, _ := fields["value"].(string)
-				return value
-			}
-		}
-	}
-	return ""
 }

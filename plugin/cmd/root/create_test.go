@@ -2,6 +2,9 @@ package root_test
 
 import (
 	"net/http"
+	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -30,8 +33,9 @@ func TestCreatedManifestPassesLint(t *testing.T) {
 
 func TestCreateRefusesFlags(t *testing.T) {
 	for args, want := range map[string]string{
-		"Team": "cannot be the name", "1st": "cannot be the name", strings.Repeat("a", 61): "cannot be the name",
-		"a --size 10": "--size", "a --memory 2m": "--memory", "a --memory much": "--memory", "a --image u:SECRET@@x": "--image",
+		"Team": "NAME: ", "1st": "begin with a letter", strings.Repeat("a", 61): "at most 60", "a -n A_B": "--namespace",
+		"a --image latest": "exact version", "a --image 0.6.3": "only Chroma 1.x", "a --size 0": "--size",
+		"a --memory much": "--memory", "a --image u:SECRET@@x": "--image",
 		"a --tls-secret tls": "needs --tokens", "a --tokens --tls-secret=": "is empty", "a --backup-secret KEY=SECRET": "not the name of a Secret",
 		"a --schedule @daily": "needs --backup-secret", "a --backup-secret b --schedule nightly": "--schedule", "a --backup-secret b --schedule TZ=UTC": "--schedule",
 		"a --vectors 5": "dimension", "a --vectors 0 --dimension 2": "--vectors is 0", "a --vectors 5 --dimension -1": "--dimension is -1",
@@ -42,6 +46,48 @@ func TestCreateRefusesFlags(t *testing.T) {
 		if got.Code != exit.Usage || got.Out != "" || !strings.Contains(got.Err, want) || strings.Contains(got.Err, "SECRET") {
 			t.Errorf("create %s: want a usage error with %q, got:\n%s", args, want, got)
 		}
+	}
+}
+
+// A lint of the same manifest, with the value written into it, gives the same verdict.
+func TestCreateAcceptsWhatLintAccepts(t *testing.T) {
+	const mirror = "registry.example.com/chroma:1.5.9"
+	folder := fileTree{
+		"none.yaml":   "",
+		"mirror.yaml": "images: {allowed: [registry.example.com/*], products: {registry.example.com/chroma: chroma}}",
+	}.write(t)
+	usual := map[string]string{
+		"--image": "docker.io/chromadb/chroma:1.5.8", "--size": "11Gi", "--memory": "3Gi", "--schedule": "1 2 * * *",
+	}
+	flags := []string{"create", "a", "--backup-secret=b"}
+	for flag, value := range usual {
+		flags = append(flags, flag, value)
+	}
+	manifest, verdicts := fixture.Run(t, nil, "", flags...).Out, map[bool]int{}
+	for flag, values := range map[string][]string{
+		"--image":    {mirror, "chromadb/chroma:latest", "chromadb/chroma:0.6.3", "chromadb/chroma:9.9.9"},
+		"--size":     {"100Mi", "10", "0", "1e30", "many"},
+		"--memory":   {"64Mi", "2m", "-1Gi"},
+		"--schedule": {"@daily", "@every 1h", "61 * * * *", "TZ=UTC 0 3 * * *"},
+	} {
+		for _, value := range values {
+			for _, input := range []string{"none.yaml", "mirror.yaml"} {
+				input = "--input=" + filepath.Join(folder, input)
+				created := fixture.Run(t, nil, "", slices.Concat(flags, []string{flag, value, input})...)
+				linted := fixture.Run(t, nil, strings.ReplaceAll(manifest, usual[flag], strconv.Quote(value)), "lint", "-", input)
+				if verdicts[linted.Code == exit.Fine]++; (created.Code == exit.Fine) != (linted.Code == exit.Fine) ||
+					strings.Contains(created.Err, "warning") != strings.Contains(linted.Out, "warning") {
+					t.Errorf("%s %s %s: want the same verdict, got:\n%s\n%s", flag, value, input, created, linted)
+				}
+			}
+		}
+	}
+	if verdicts[true] == 0 || verdicts[false] == 0 {
+		t.Errorf("want both verdicts, got %v", verdicts)
+	}
+	got := fixture.Run(t, nil, "", "create", "a", "--image", mirror)
+	if got.Code != exit.Fine || !strings.Contains(got.Err, "--input") {
+		t.Errorf("an unknown installation can allow a mirror: want a manifest and a warning, got:\n%s", got)
 	}
 }
 

@@ -2,10 +2,12 @@ package root_test
 
 import (
 	"net/http"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -16,6 +18,41 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/fakeapi"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 )
+
+func TestInstallTakesInputOfLint(t *testing.T) {
+	const images = "images: {allowed: [docker.io/chromadb/*]}"
+	const values = "claims: true\nversion: v1\nregistry: example.com/a\npullSecrets: [one]\ncrossplaneNamespace: x\n" +
+		"skipProvider: true\nkeepDefault: true\nopenshift: true\nopenshiftProvider: true\nhooks: {}\ninput: {" + images + "}"
+	const flags = "--claims --registry example.com/a --crossplane-namespace x --skip-provider --keep-default " +
+		"--openshift --openshift-provider "
+	install := func(input, flags string) fixture.Result {
+		return fixture.Run(t, nil, input, strings.Fields("install --input - "+flags)...)
+	}
+	manifest := filepath.Join(fileTree{"a.yaml": chromaNamed("a", "")}.write(t), "a.yaml")
+	for name, tc := range map[string]struct {
+		input, flags string
+		// sameAs are the flags that give the same output with only the settings.
+		sameAs string
+		code   exit.Code
+	}{
+		"Values":      {input: values, sameAs: flags + "--version v1 --pull-secret one"},
+		"FlagsWin":    {input: values, flags: "--version v2 --pull-secret two", sameAs: flags + "--version v2 --pull-secret two"},
+		"Output":      {input: install(images, "").Out},
+		"BadRegistry": {input: "registry: https://example.com", code: exit.Usage},
+		"WrongLevel":  {input: "openshift: true\n" + images, code: exit.Usage},
+		"Composition": {input: "kind: Composition", code: exit.Usage},
+	} {
+		t.Run(name, func(t *testing.T) {
+			got, linted := install(tc.input, tc.flags), fixture.Run(t, nil, tc.input, "lint", manifest, "--input", "-")
+			if got.Code != tc.code || linted.Code != tc.code {
+				t.Fatalf("want exit code %d twice, got:\n%s\n%s", tc.code, got, linted)
+			}
+			if diff := cmp.Diff(install(images, tc.sameAs).Out, got.Out); tc.code == exit.Fine && diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
+			}
+		})
+	}
+}
 
 func TestInstallPrints(t *testing.T) {
 	cases := map[string]struct {
