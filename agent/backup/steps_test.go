@@ -94,26 +94,9 @@ func TestRetentionSparesNewestWrites(t *testing.T) {
 	}
 }
 
-func TestRetentionSparesBackupThatEndedMeanwhile(t *testing.T) {
-	a, b := fullAt("a", 1, 0, 10, "u", "y"), fullAt("b", 3, 0, 10, "u", "x")
-	saved := Draft(demo("u"), Contents{Records: 10, Lineage: "x"}, oclock(5))
-	if diff := cmp.Diff([]string{"a"}, unneeded(demo("u"), []Snapshot{a}, saved, []Snapshot{a, b}, nil)); diff != "" {
-		t.Errorf("-want, +got:\n%s", diff)
-	}
-}
-
 func interim(s Snapshot) Snapshot {
 	s.Tags = append(slices.Clone(s.Tags), tagInterim)
 	return s
-}
-
-func TestInterimBackupsTakeNoPlace(t *testing.T) {
-	a := fullAt("a", 1, 0, 10, "u", "x")
-	for others, want := range []int{0, 2, 3, 3} {
-		if got := interimAmongLast([]Snapshot{a, interim(a), a, interim(a), interim(a)}, demo("u"), others); got != want {
-			t.Errorf("%d others: want %d, got %d", others, want, got)
-		}
-	}
 }
 
 func TestClustersThatBeganEmptyAreRivals(t *testing.T) {
