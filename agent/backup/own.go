@@ -61,9 +61,8 @@ func (r Restic) createIfAbsent(ctx context.Context, of string, cause error) erro
 			"its creation may have been interrupted: then name a new one in RESTIC_REPOSITORY", cause, PasswordVariable)
 	case !failed(cause, exitAbsent) && !lacksBucket(cause):
 		return cause
-	case strings.HasSuffix(cause.Error(), "no such file or directory"):
-		return errors.New("RESTIC_REPOSITORY is a path inside the container, where no backup can be. " +
-			"Set it to the address of a store, like s3:https://HOST/BUCKET")
+	case lacksFolder(cause):
+		return errInsideContainer
 	}
 	err := r.create(ctx, of)
 	if failed(err, exitAbsent) {
@@ -73,6 +72,13 @@ func (r Restic) createIfAbsent(ctx context.Context, of string, cause error) erro
 		return fmt.Errorf("the store shows no repository, but cannot create one either. Check RESTIC_REPOSITORY: %w", err)
 	}
 	return nil
+}
+
+var errInsideContainer = errors.New("RESTIC_REPOSITORY is a path inside the container, where no backup can be. " +
+	"Set it to the address of a store, like s3:https://HOST/BUCKET")
+
+func lacksFolder(err error) bool {
+	return failed(err, exitAbsent) && strings.HasSuffix(err.Error(), "no such file or directory")
 }
 
 func lacksBucket(err error) bool {

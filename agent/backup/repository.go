@@ -143,6 +143,9 @@ func (r Restic) Snapshots(ctx context.Context) ([]Snapshot, error) {
 // SnapshotsOrCreate creates a missing repository first.
 func (r Restic) SnapshotsOrCreate(ctx context.Context, of Source) ([]Snapshot, error) {
 	all, err := r.Snapshots(ctx)
+	if lacksFolder(err) {
+		return nil, errInsideContainer
+	}
 	if failed(err, exitAbsent) || failed(err, exitPassword) || lacksBucket(err) {
 		if err = r.createFor(ctx, of); err == nil {
 			return r.Snapshots(ctx)

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"syscall"
 	"testing"
@@ -162,6 +163,16 @@ func TestNoStepSavesMuchAgain(t *testing.T) {
 		}
 	}
 	r.wantRestored(r.written, 1)
+}
+
+func TestNoRepositoryInsideContainer(t *testing.T) {
+	skip.Slow(t)
+	r := newRig(t, "--insecure-kdf")
+	t.Setenv("RESTIC_REPOSITORY", filepath.Join(t.TempDir(), "backups"))
+	r.chain = nil
+	if err := r.round(t.Context()); err == nil || !strings.Contains(err.Error(), "a path inside the container") {
+		t.Errorf("want a refusal of the path, got %v", err)
+	}
 }
 
 func TestCleanupNoticesLostFiles(t *testing.T) {
