@@ -36,6 +36,8 @@ type Restic struct {
 
 	// password instead of the one in the environment.
 	password string
+	// compression of new data. Empty: the fastest one.
+	compression string
 	// allCPUs may be used, because no server runs.
 	allCPUs bool
 	// ConnectBy is the time of the last retry if the store is unreachable. Zero: restic decides.
@@ -100,7 +102,7 @@ func (r Restic) secret() string {
 
 func (r Restic) environment() ([]string, error) {
 	// The Secret can override these. With vectors, the fastest compression saves 15 % of the time, and needs 3 % more space.
-	environment := []string{"RESTIC_COMPRESSION=fastest", "RESTIC_PROGRESS_FPS=1"}
+	environment := []string{"RESTIC_COMPRESSION=" + cmp.Or(r.compression, "fastest"), "RESTIC_PROGRESS_FPS=1"}
 	if !r.allCPUs {
 		// With two CPUs, restic is hardly faster, but on a small node a write of the server waits up to 0.8 s for it instead of 0.3 s.
 		environment = append(environment, "GOMAXPROCS=1")

@@ -68,6 +68,8 @@ type StepFiles struct {
 
 // SaveSteps returns the ID of the new snapshot. It does not wait for a lock, because restic's pauses are long.
 func (r Restic) SaveSteps(ctx context.Context, files StepFiles, of Source, full Snapshot, last LastStep) (string, error) {
+	// Steps are mostly vectors, which hardly shrink. Compressing them takes a third of restic's CPU time.
+	r.compression = "off"
 	parent := "--force"
 	if files.Parent != "" {
 		parent = "--parent=" + files.Parent
