@@ -59,14 +59,14 @@ func (b Backup) finding(in feature.Input, server Server) finding.Finding {
 // the Deployment answers.
 func (b Backup) isCurrent(pod corev1.Pod) bool {
 	return b.isScaledUp() &&
-		(statusOf(pod, chroma.ContainerContinuous).Ready || len(b.pods) == 0 && b.deployment.Status.ReadyReplicas > 0)
+		(protocol.ContainerStatus(pod, chroma.ContainerContinuous).Ready || len(b.pods) == 0 && b.deployment.Status.ReadyReplicas > 0)
 }
 
 // delay tells a start from a delay. The Pod is empty if there is none.
 func (b Backup) delay(in feature.Input, server Server, pod corev1.Pod) finding.Finding {
 	events, reported := eventsOf(pod)
 	isRecent := func(at time.Time) bool { return in.Now.Sub(at) < report.ToleratedDelay(b.interval()) }
-	running := statusOf(pod, chroma.ContainerContinuous).State.Running
+	running := protocol.ContainerStatus(pod, chroma.ContainerContinuous).State.Running
 	hasStarted := running != nil && !isRecent(running.StartedAt.Time) && in.Previous.Reason == finding.ContinuousCurrent
 	switch {
 	case server.State.Level() == finding.Waiting && (!b.isScaledUp() || isRecent(server.Since)):

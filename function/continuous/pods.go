@@ -14,12 +14,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
-const (
-	// crashMemory is how long a crash or an eviction explains a delay. A full backup can take minutes to crash again.
-	crashMemory = 15 * time.Minute
-	// codeOfParser is the exit code of an agent that does not know the command.
-	codeOfParser = 80
-)
+// crashMemory is how long a crash or an eviction explains a delay. A full backup can take minutes to crash again.
+const crashMemory = 15 * time.Minute
 
 // Saved returns the full backups that the Pods have reported.
 func (b Backup) Saved() (saved []*chroma.BackupStatus) {
@@ -56,18 +52,9 @@ func (b Backup) activePod() (active *corev1.Pod) {
 	return active
 }
 
-func statusOf(pod corev1.Pod, container string) corev1.ContainerStatus {
-	for _, status := range pod.Status.ContainerStatuses {
-		if status.Name == container {
-			return status
-		}
-	}
-	return corev1.ContainerStatus{}
-}
-
 // eventsOf returns the last report of a Pod with its time.
 func eventsOf(pod corev1.Pod) (events report.ContinuousEvents, at time.Time) {
-	ended := protocol.Terminated(statusOf(pod, chroma.ContainerAnnounce))
+	ended := protocol.Terminated(protocol.ContainerStatus(pod, chroma.ContainerAnnounce))
 	if ended == nil || json.Unmarshal([]byte(ended.Message), &events) != nil {
 		return report.ContinuousEvents{}, at
 	}
@@ -76,7 +63,7 @@ func eventsOf(pod corev1.Pod) (events report.ContinuousEvents, at time.Time) {
 
 // failureOf says why the container with the steps does not run. Empty: it runs or starts.
 func failureOf(pod corev1.Pod, now time.Time) string {
-	status := statusOf(pod, chroma.ContainerContinuous)
+	status := protocol.ContainerStatus(pod, chroma.ContainerContinuous)
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{status}
 	found, ended := protocol.PodFinding(pod), protocol.Terminated(status)
 	switch code := found.Facts["exit-code"]; {
@@ -88,7 +75,7 @@ func failureOf(pod corev1.Pod, now time.Time) string {
 		return ""
 	case found.Reason == finding.OOMKilled:
 		return "It reached its memory limit. Raise spec.backup.resources.limits.memory."
-	case ended.ExitCode == codeOfParser:
+	case ended.ExitCode == arguments.CodeOfParser:
 		return "The agent is too old. Correct agent.image in the installation's settings, and restart the server."
 	default:
 		return "The agent ended with exit code " + code + "."

@@ -98,3 +98,13 @@ func Terminated(status corev1.ContainerStatus) *corev1.ContainerStateTerminated 
 func Ended(pod *corev1.Pod) bool {
 	return pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 }
+
+// ContainerStatus returns the status of a container. It is empty until the kubelet reports it.
+func ContainerStatus(pod corev1.Pod, container string) corev1.ContainerStatus {
+	for _, status := range pod.Status.ContainerStatuses {
+		if status.Name == container {
+			return status
+		}
+	}
+	return corev1.ContainerStatus{}
+}

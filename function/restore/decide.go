@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/nodes"
 	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -29,8 +30,6 @@ const (
 	logLifetime = time.Minute
 	// ttlStep lets the next reconciliation read a step from the status.
 	ttlStep = time.Second
-	// codeOfParser is the exit code of an agent that does not know a flag.
-	codeOfParser = 80
 )
 
 // A Target is all that a restore knows about the server that gets the records.
@@ -189,12 +188,7 @@ func (r Restore) afterFailure(code exit.Code, cause string) Restore {
 
 // endOf returns how the agent has ended, or nil. The sidecar of a service mesh can keep its Pod running.
 func endOf(pod corev1.Pod) *corev1.ContainerStateTerminated {
-	for _, status := range pod.Status.ContainerStatuses {
-		if status.Name == chroma.ContainerRestore {
-			return status.State.Terminated
-		}
-	}
-	return nil
+	return protocol.ContainerStatus(pod, chroma.ContainerRestore).State.Terminated
 }
 
 func succeeded(pod corev1.Pod) bool { return endOf(pod) != nil && endOf(pod).ExitCode == 0 }
@@ -206,7 +200,7 @@ func failureOf(pod corev1.Pod) (exit.Code, string) {
 		return exit.Error, cmp.Or(pod.Status.Message, "Its Pod has ended without a result.")
 	case end.Reason == string(finding.OOMKilled):
 		return exit.Error, "Its Pod reached its memory limit. Raise spec.backup.resources.limits.memory."
-	case end.ExitCode == codeOfParser:
+	case end.ExitCode == arguments.CodeOfParser:
 		return exit.Error, "The agent is older than the function. Correct agent.image in the installation's settings."
 	default:
 		return exit.Code(end.ExitCode), cmp.Or(end.Message, fmt.Sprintf("The agent ended with exit code %d.", end.ExitCode))

@@ -135,3 +135,6 @@ type Snapshots struct {
 }
 
 func (*Snapshots) name() string { return CommandSnapshots }
+
+// CodeOfParser is the exit code of an agent that does not know a command or a flag, because it is too old.
+const CodeOfParser = 80

@@ -56,7 +56,7 @@ func failurePolicy(container string) *applybatchv1.PodFailurePolicyApplyConfigur
 		WithType(corev1.DisruptionTarget).WithStatus(corev1.ConditionTrue)
 	verdict := applybatchv1.PodFailurePolicyOnExitCodesRequirement().WithContainerName(container).
 		WithOperator(batchv1.PodFailurePolicyOnExitCodesOpIn).
-		WithValues(int32(exit.Usage), int32(exit.Refused), int32(exit.Unhealthy), codeOfParser)
+		WithValues(int32(exit.Usage), int32(exit.Refused), int32(exit.Unhealthy), arguments.CodeOfParser)
 	return applybatchv1.PodFailurePolicy().WithRules(
 		applybatchv1.PodFailurePolicyRule().WithAction(batchv1.PodFailurePolicyActionIgnore).WithOnPodConditions(drained),
 		applybatchv1.PodFailurePolicyRule().WithAction(batchv1.PodFailurePolicyActionFailJob).WithOnExitCodes(verdict),

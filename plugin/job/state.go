@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/nodes"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -32,9 +33,6 @@ type End struct {
 	// UnknownFlag says that the agent could not parse its arguments, so it is older than the plugin.
 	UnknownFlag bool
 }
-
-// codeOfParser is the exit code of kong for wrong arguments.
-const codeOfParser = 80
 
 // The state of a Job at one moment.
 type state struct {
@@ -89,7 +87,7 @@ func (s state) end() (End, bool) {
 		if protocol.Lingers(one.pod, one.container) {
 			end.Succeeded, done = protocol.PhaseWithoutSidecars(one.pod, one.container) == corev1.PodSucceeded, true
 		}
-		end.Code, end.UnknownFlag = exit.Error, one.endedWith(codeOfParser)
+		end.Code, end.UnknownFlag = exit.Error, one.endedWith(arguments.CodeOfParser)
 		if one.endedWith(exit.Refused) || one.endedWith(exit.Unhealthy) {
 			end.Code = exit.Code(one.ended().ExitCode)
 		}
