@@ -61,7 +61,7 @@ fields, upgrade function-chroma or remove the line.`,
 			if err := o.validate(command.Flags()); err != nil {
 				return exit.With(exit.Usage, err)
 			}
-			return o.run(command.Context(), command.Flags().Changed("input"))
+			return o.run(command.Context(), command.Flag("input").Value.String() != "")
 		},
 	}
 	flags, w := command.Flags(), &o.wish

@@ -45,7 +45,8 @@ until you can create a Chroma, and fails if the API server refuses a definition.
 and an existing MemberList definition is unchanged. Repeat your flags for each upgrade.
 
 --input takes the same files as in lint. If it has the values of the Helm chart, they are the defaults of the flags.
-The command ignores monitoring and hooks, which only the chart has.`,
+The command ignores monitoring and hooks, which only the chart has. Of an earlier output, it takes only the
+settings, so repeat --registry and the other flags.`,
 		Example: `  # In a clone, push the packages to a registry that the cluster can read
   make package push REGISTRY=$REGISTRY VERSION=v0.1.0
 
@@ -107,10 +108,12 @@ func (o *options) readInput(flags *pflag.FlagSet) error {
 	setDefault(flags, "keep-default", &with.KeepDefault, file.KeepDefault)
 	setDefault(flags, "openshift", &with.OpenShift, file.OpenShift)
 	setDefault(flags, "openshift-provider", &with.OpenShiftProvider, file.OpenShiftProvider)
-	setDefault(flags, "pull-secret", &with.PullSecrets, file.PullSecrets)
 	setDefault(flags, "registry", &with.Registry, file.Registry)
 	setDefault(flags, "skip-provider", &with.SkipProvider, file.SkipProvider)
 	setDefault(flags, "version", &with.Version, file.Version)
+	if len(file.PullSecrets) > 0 { // The chart's empty default must not remove the secrets of an installation.
+		setDefault(flags, "pull-secret", &with.PullSecrets, file.PullSecrets)
+	}
 	return err
 }
 

@@ -34,7 +34,7 @@ func TestCreatedManifestPassesLint(t *testing.T) {
 func TestCreateRefusesFlags(t *testing.T) {
 	for args, want := range map[string]string{
 		"Team": "NAME: ", "1st": "begin with a letter", strings.Repeat("a", 61): "at most 60", "a -n A_B": "--namespace",
-		"a --image latest": "exact version", "a --image 0.6.3": "only Chroma 1.x", "a --size 0": "--size",
+		"a --image example.com/a:latest": "exact version", "a --image 0.6.3": "only Chroma 1.x", "a --size 0": "--size",
 		"a --memory much": "--memory", "a --image u:SECRET@@x": "--image",
 		"a --tls-secret tls": "needs --tokens", "a --tokens --tls-secret=": "is empty", "a --backup-secret KEY=SECRET": "not the name of a Secret",
 		"a --schedule @daily": "needs --backup-secret", "a --backup-secret b --schedule nightly": "--schedule", "a --backup-secret b --schedule TZ=UTC": "--schedule",
