@@ -5,11 +5,7 @@ package e2e
 import (
 	"crypto/rand"
 	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
-	"regexp"
-	"strconv"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -21,20 +17,30 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-// TestMeasureContinuous prints what a continuous backup loses and costs in Pods with the default limits.
-func TestMeasureContinuous(t *testing.T) {
+// newContinuousScene has the Chroma demo with steps, in Pods with the default limits.
+func newContinuousScene(t *testing.T) *scene {
+	t.Helper()
 	if world.node == nil {
 		skip.CannotRunf(t, "make bench-continuous runs this measurement on its own node")
 	}
 	s := newScene(t, 2)
 	s.startStore()
 	s.createBackupSecret()
-	s.apply(values.Values(manifest("plain", "1.5.9", nil)).With("spec.backup", yearlyBackup()))
 	s.setInterval("10s")
-	s.waitReady("plain", "1.5.9")
-	s.measureThroughput(20 * time.Second)
+	return s
+}
 
-	began := time.Now()
+// TestMeasureContinuousCost prints how much a continuous backup slows the writes.
+func TestMeasureContinuousCost(t *testing.T) {
+	s := newContinuousScene(t)
+	s.apply(createdManifest("plain"))
+	s.waitReady("plain", "1.5.9")
+	s.measureThroughput(10 * time.Second)
+}
+
+// TestMeasureContinuousLoss prints how old a write can be that a continuous backup lacks.
+func TestMeasureContinuousLoss(t *testing.T) {
+	s, began := newContinuousScene(t), time.Now()
 	s.measureAge("10s", func() bool { return time.Since(began) > 45*time.Second })
 
 	s.setInterval("2s")
@@ -54,9 +60,15 @@ func TestMeasureContinuous(t *testing.T) {
 	}
 }
 
+// createdManifest has the resources that create gives. The requests decide who gets a busy CPU.
+func createdManifest(name string) values.Values {
+	return values.Values(manifest(name, "1.5.9", nil)).With("spec.backup", yearlyBackup()).
+		With("spec.resources.requests.cpu", "250m").With("spec.resources.requests.memory", "2Gi").
+		With("spec.resources.limits.memory", "2Gi")
+}
+
 func (s *scene) setInterval(interval string) {
-	s.apply(values.Values(manifest("demo", "1.5.9", nil)).
-		With("spec.backup", yearlyBackup()).With("spec.backup.continuous.interval", interval))
+	s.apply(createdManifest("demo").With("spec.backup.continuous.interval", interval))
 	s.waitReady("demo", "1.5.9")
 	s.wait("the interval "+interval, patience, eachSecond(func() (string, bool) {
 		progress, err := s.continuousAt(s.pod("demo").Status.PodIP)
@@ -79,11 +91,12 @@ func (s *scene) newWriter(name string) func(records int) {
 }
 
 // measureThroughput alternates between two servers. Each round has a new collection: a larger index is slower.
-// It counts after half an interval, so that two steps fall into it.
+// It counts for one interval, after half of one, so that an average step falls into it. The speed of a shared machine
+// drifts, so there are many short rounds.
 func (s *scene) measureThroughput(round time.Duration) {
 	defer s.measureMemory("at full speed")()
 	sums := map[string]float64{}
-	for _, name := range []string{"plain", "demo", "demo", "plain", "plain", "demo", "demo", "plain"} {
+	for _, name := range slices.Repeat([]string{"plain", "demo", "demo", "plain"}, 5) {
 		write, began, records := s.newWriter(name), time.Now(), 0
 		for time.Since(began) < 5*time.Second {
 			write(100)
@@ -123,35 +136,14 @@ func (s *scene) measureAge(interval string, ended func() bool) {
 		interval, float64(records)/took, took, worst.Seconds())
 }
 
-// measureMemory of the agent and restic. The kernel's peak includes the page cache, so it also samples the rest.
+// measureMemory of the agent and restic.
 func (s *scene) measureMemory(when string) (stop func()) {
 	ids := s.kubectl("get", "pods", "-l", chroma.LabelContinuous+"=demo", "--sort-by=.metadata.creationTimestamp",
 		"-o", `jsonpath={.items[-1:].status.containerStatuses[?(@.name=="continuous")].containerID}`)
-	_, id, _ := strings.Cut(ids, "://")
-	var folder string
-	s.must(filepath.WalkDir("/sys/fs/cgroup", func(path string, _ fs.DirEntry, _ error) error {
-		if id != "" && strings.HasSuffix(path, id+"/memory.stat") {
-			folder = filepath.Dir(path)
-		}
-		return nil
-	}))
-	mebibytes := func(file string, number *regexp.Regexp) (size int) {
-		text, _ := os.ReadFile(filepath.Join(folder, file)) // The files differ between the versions of cgroups.
-		if found := number.FindSubmatch(text); found != nil {
-			size, _ = strconv.Atoi(string(found[1]))
-		}
-		return size >> 20
-	}
-	sampled, anonymous, whole := 0, regexp.MustCompile(`(?m)^(?:rss|anon) (\d+)`), regexp.MustCompile(`(\d+)`)
-	end := s.meanwhile(func() error {
-		sampled = max(sampled, mebibytes("memory.stat", anonymous))
-		return nil
-	})
+	end := s.sampleMemory(ids)
 	return func() {
-		if end(); sampled == 0 {
-			s.Errorf("cannot read the memory of the container %q", ids)
-		}
-		s.logf("RESULT memory %s: %d MiB in samples, %d MiB with the page cache since the container's start", when, sampled,
-			max(mebibytes("memory.peak", whole), mebibytes("memory.max_usage_in_bytes", whole)))
+		sampled, withCache := end()
+		s.logf("RESULT memory %s: %d MiB in samples, %d MiB with the page cache since the container's start",
+			when, sampled, withCache)
 	}
 }
