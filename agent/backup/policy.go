@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// expired returns the snapshots that a policy like daily: 7 does not keep. An interim backup can soon be replaced, so it
-// takes the place of no other one. restic's own policy cannot leave out a tag.
+// expired returns the snapshots that a policy like daily: 7 does not keep. An interim backup can soon be replaced, so
+// it takes the place of no other one. restic's own policy cannot leave out a tag.
 func expired(series []Snapshot, keep map[string]int) []Snapshot {
 	isInterim := func(s Snapshot) bool { return s.Contents().Interim }
 	ofAll, ofLasting := kept(series, keep), kept(slices.DeleteFunc(slices.Clone(series), isInterim), keep)

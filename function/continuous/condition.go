@@ -59,7 +59,8 @@ func (b Backup) finding(in feature.Input, server Server) finding.Finding {
 // the Deployment answers.
 func (b Backup) isCurrent(pod corev1.Pod) bool {
 	return b.isScaledUp() &&
-		(protocol.ContainerStatus(pod, chroma.ContainerContinuous).Ready || len(b.pods) == 0 && b.deployment.Status.ReadyReplicas > 0)
+		(protocol.ContainerStatus(pod, chroma.ContainerContinuous).Ready ||
+			len(b.pods) == 0 && b.deployment.Status.ReadyReplicas > 0)
 }
 
 // delay tells a start from a delay. The Pod is empty if there is none.

@@ -61,15 +61,10 @@ func ConfigurationName(claims bool) string {
 	return "configuration-chroma"
 }
 
-func (p Parameters) withDefaults() Parameters {
+func (p Parameters) blanks() (Blanks, error) {
 	p.Namespace, p.Registry = cmp.Or(p.Namespace, DefaultNamespace), cmp.Or(p.Registry, DefaultRegistry)
 	p.ProviderRepository = cmp.Or(p.ProviderRepository, DefaultProviderRepository)
-	return p
-}
-
-func (p Parameters) blanks() (Blanks, error) {
-	p = p.withDefaults()
-	if err := p.Validate(); err != nil {
+	if err := p.validate(); err != nil {
 		return Blanks{}, err
 	}
 	secrets := []map[string]string{}
@@ -97,9 +92,8 @@ func (p Parameters) blanks() (Blanks, error) {
 	return out, nil
 }
 
-// Validate refuses a text that would change the meaning of the manifests, and settings with which the function would not start.
-func (p Parameters) Validate() error {
-	p = p.withDefaults()
+// validate refuses a text that would change the meaning of the manifests, and settings with which the function would not start.
+func (p Parameters) validate() error {
 	if problems := validation.IsDNS1123Label(p.Namespace); len(problems) > 0 {
 		return fmt.Errorf("cannot install into namespace %q: %s", p.Namespace, strings.Join(problems, ", "))
 	}
@@ -119,6 +113,11 @@ func (p Parameters) Validate() error {
 			return fmt.Errorf("pull secret %d is not the name of a Secret: use lowercase letters, digits, hyphens and dots", i+1)
 		}
 	}
+	return p.CheckInput()
+}
+
+// CheckInput says why the settings cannot be installed.
+func (p Parameters) CheckInput() error {
 	if _, err := settings.Parse(p.Input, settings.Environment{}); err != nil {
 		return err
 	}

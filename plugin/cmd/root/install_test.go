@@ -38,7 +38,8 @@ func TestInstallTakesInputOfLint(t *testing.T) {
 		"Values":      {input: values, sameAs: flags + "--version v1 --pull-secret one"},
 		"FlagsWin":    {input: values, flags: "--version v2 --pull-secret two", sameAs: flags + "--version v2 --pull-secret two"},
 		"Output":      {input: install(images, "").Out},
-		"BadRegistry": {input: "registry: https://example.com", code: exit.Usage},
+		"BadSetting":  {input: "input: {agent: {mode: Maybe}}", code: exit.Usage},
+		"Placeholder": {input: "registry: none://\ninput: {" + images + "}", flags: "--registry a.b/c", sameAs: "--registry a.b/c"},
 		"WrongLevel":  {input: "openshift: true\n" + images, code: exit.Usage},
 		"Composition": {input: "kind: Composition", code: exit.Usage},
 	} {

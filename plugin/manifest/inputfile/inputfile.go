@@ -24,14 +24,15 @@ import (
 // FlagHelp describes --input in the list of flags.
 const FlagHelp = "a `file` with the settings of the installation, or the chart's values"
 
-// Read a file, or standard input for the name "-". It refuses what cannot be installed.
+// Read a file, or standard input for the name "-". It refuses settings that cannot be installed. Flags can
+// still replace the other values.
 func Read(stdin io.Reader, name string) (with cluster.Parameters, _ error) {
 	text, err := manifest.ReadText(stdin, name)
 	if err == nil {
 		with, err = parametersIn(text)
 	}
 	if err == nil {
-		err = with.Validate()
+		err = with.CheckInput()
 	}
 	if err != nil {
 		return with, exit.Errorf(exit.Usage, "cannot read --input %s: %s", name, manifest.MaskCredentials(err.Error()))
