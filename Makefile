@@ -283,7 +283,11 @@ bench-backup: ## Measure a backup of 1 GB and its restore on a new, real cluster
 
 .PHONY: bench-continuous
 bench-continuous: ## Measure the delay and the cost of a continuous backup on a new, real cluster.
-	$(MAKE) e2e E2E_TAGS=bench RUN='^TestMeasureContinuous$$$$'
+	$(MAKE) e2e E2E_TAGS=bench RUN='^TestMeasureContinuous'
+
+.PHONY: bench-sizes
+bench-sizes: ## Measure a Chroma with RECORDS='100000 1000000' on a new, real cluster. LOADED=<folder> keeps the volumes for later runs.
+	$(MAKE) e2e E2E_TAGS=bench RUN='^TestMeasureSizes$$$$'
 
 .PHONY: clean
 clean: ## Remove all build results and cached tools.

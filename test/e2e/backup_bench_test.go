@@ -5,9 +5,11 @@ package e2e
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/test/support/bulk"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -49,6 +51,8 @@ func TestMeasureBackup(t *testing.T) {
 		t.Fatalf("want a backup of 1 GB with %d records, got %+v", bulk.Gigabyte, saved)
 	}
 
+	s.compareWithRestic()
+
 	began := time.Now()
 	s.chromaCommand(0, "restore", "latest", "--of=demo", "--as=copy")
 	s.wait("first search", 30*time.Minute, func() (string, bool) {
@@ -62,4 +66,40 @@ func TestMeasureBackup(t *testing.T) {
 			s.logf("RESULT of it in the container %s: %s", container.Name, ended.FinishedAt.Sub(ended.StartedAt.Time))
 		}
 	}
+}
+
+// compareWithRestic makes first backups in turn with plain restic, which reads the same file. Each Pod may use one CPU.
+func (s *scene) compareWithRestic() {
+	limit := `{"limits":{"cpu":"1"},"requests":{"cpu":"20m"}}`
+	s.kubectl("patch", "chroma", "demo", "--type=merge", "-p", `{"spec":{"backup":{"resources":`+limit+`}}}`)
+	ofJob := func(field string) string {
+		return s.kubectl("get", "cronjob", chroma.BackupName("demo"),
+			"-o", "jsonpath={.spec.jobTemplate.spec.template.spec."+field+"}")
+	}
+	s.wait("the limit", patience, func() (string, bool) { return "none", ofJob("containers[0].resources.limits.cpu") == "1" })
+	container := func(arguments string) string {
+		return fmt.Sprintf(`[{name: %s, image: %q, command: [/restic, --cache-dir=/tmp, %s], resources: %s,
+    envFrom: [{secretRef: {name: demo-backup}}],
+    volumeMounts: [{name: data, mountPath: /data}, {name: tmp, mountPath: /tmp}]}]`,
+			strings.Split(arguments, ",")[0], ofJob("containers[0].image"), arguments, limit)
+	}
+	pod := fmt.Sprintf(`restartPolicy: Never, securityContext: %s, initContainers: %s, containers: %s,
+    volumes: [{name: data, persistentVolumeClaim: {claimName: %s}}, {name: tmp, emptyDir: {}}]`,
+		ofJob("securityContext"), container("init"), container("backup, /data/chroma.sqlite3"), chroma.PVCName("demo"))
+	seconds := map[string]float64{}
+	for round, who := range []string{"restic", "agent", "restic", "agent"} {
+		s.kubectl("patch", "secret", "demo-backup", "-p",
+			fmt.Sprintf(`{"stringData":{"RESTIC_REPOSITORY":"s3:%s/backups/round-%d"}}`, storeEndpoint, round))
+		began, name := time.Now(), fmt.Sprint("restic-", round)
+		if who == "agent" {
+			s.chromaCommand(0, "backup", "create", "demo", "--wait", "--timeout=10m")
+		} else {
+			s.must(s.applyText(s.Context(), fmt.Appendf(nil,
+				"apiVersion: v1\nkind: Pod\nmetadata: {name: %s, namespace: %s}\nspec: {%s}", name, s.namespace, pod)))
+			s.kubectl("wait", "pod/"+name, "--for=jsonpath={.status.phase}=Succeeded", "--timeout=10m")
+		}
+		seconds[who] += time.Since(began).Seconds()
+		s.logf("RESULT first backup with one CPU, by %s: %.1f s", who, time.Since(began).Seconds())
+	}
+	s.logf("RESULT first backup against plain restic: %.2f", seconds["agent"]/seconds["restic"])
 }
