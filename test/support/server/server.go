@@ -6,9 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
-	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -161,30 +159,6 @@ func cleanEnvironment(environment []string) []string {
 		name, _, _ := strings.Cut(variable, "=")
 		return strings.HasPrefix(name, "CHROMA_") || slices.Contains([]string{"TMPDIR", "SQLITE_TMPDIR"}, name)
 	})
-}
-
-// FreePort on localhost. It ends a connection on the port, which then stays in TIME_WAIT: for a minute, the system gives it to no program
-// that asks for any port, but a server may still ask for this one. Otherwise a test could talk to the server of another test.
-func FreePort(ctx context.Context) (int, error) {
-	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
-	if err != nil {
-		return 0, fmt.Errorf("cannot find a free port: %w", err)
-	}
-	defer listener.Close()
-	address, err := netip.ParseAddrPort(listener.Addr().String())
-	if err != nil {
-		return 0, fmt.Errorf("cannot read the free port: %w", err)
-	}
-	caller, err := (&net.Dialer{}).DialContext(ctx, "tcp", address.String())
-	if err != nil {
-		return 0, fmt.Errorf("cannot reserve the free port: %w", err)
-	}
-	defer caller.Close()
-	accepted, err := listener.Accept()
-	if err != nil {
-		return 0, fmt.Errorf("cannot reserve the free port: %w", err)
-	}
-	return int(address.Port()), accepted.Close()
 }
 
 // Stop asks the server to end, with the signal that the kubelet sends first, and returns its exit code.
