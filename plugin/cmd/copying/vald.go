@@ -146,14 +146,12 @@ func (v *vald) probe(ctx context.Context) (running *valdprobe.Vald, _ []valdprob
 	return running, running.Agents(ctx, v.Client), nil
 }
 
-// refuseOtherIndex of a target. The engine sees only the loaded index, so it would verify vectors that a restart loses.
 func (s *side) refuseOtherIndex(ctx context.Context) error {
-	_, agents, err := s.vald.probe(ctx)
-	if other := valdprobe.OtherIndex(agents, s.vald.Values().Index()); !other.None() {
-		return exit.Errorf(exit.Refused, "the %s %s could lose the vectors at its next start, so nothing was written. %s",
-			s.role, s, other.Message())
+	running, agents, err := s.vald.probe(ctx)
+	if err != nil {
+		return err
 	}
-	return err
+	return running.RefuseOtherIndex(agents, fmt.Sprintf("the %s %s", s.role, s))
 }
 
 // findLoss is needed because, to the engine, an agent without its index is just empty.

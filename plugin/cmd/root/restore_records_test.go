@@ -85,6 +85,8 @@ func TestRestoreRecords(t *testing.T) {
 			"aaaa --of apps/big --into demo --service-account saver --dry-run client", "big-backup", exit.Fine, 0, nil),
 		"OtherVald": of("A name in --of is that of a Vald.", "vald-completed", vald,
 			"latest --of apps/old --into vor/demo --secret other --dry-run client", "apps/vald:old", exit.Fine, 0, nil),
+		"OtherIndex": of("The next start would lose the restored vectors.", "vald-saved", inTurn(vald, loadsOtherIndex),
+			"latest --into vor/demo", "could lose the vectors at its next start", exit.Refused, 0, nil),
 		"AgentImage": of("The flag stays.", "tokens", nil,
 			"latest --into demo --agent-image a --dry-run client", "has no effect", exit.Fine, 0, nil),
 		"ChoiceOfFiles": of("A volume is restored whole.", "tokens", nil,

@@ -16,6 +16,12 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
+func loadsOtherIndex(s *fixture.Server) {
+	s.Vald = &fakeapi.Vald{Indexes: map[string]fakeapi.ValdIndex{
+		"vald-agent-1": {Dimension: 384, DistanceType: "Cosine", ObjectType: "HalfFloat"},
+	}}
+}
+
 func TestValdProbes(t *testing.T) {
 	skip.Slow(t)
 	fails := func(method string) func(*fixture.Server) {
@@ -39,9 +45,6 @@ func TestValdProbes(t *testing.T) {
 			return nil
 		}
 	}
-	differs := func(s *fixture.Server) {
-		s.Vald.Indexes = map[string]fakeapi.ValdIndex{"vald-agent-1": {Dimension: 384, DistanceType: "Cosine", ObjectType: "HalfFloat"}}
-	}
 	forbids := func(s *fixture.Server) { s.Fault = fixture.Forbid("/portforward") }
 	metrics := func(code int) func(*fixture.Server) { return func(s *fixture.Server) { s.MetricsStatus = code } }
 	const saved = "vald-saved"
@@ -57,7 +60,7 @@ func TestValdProbes(t *testing.T) {
 		"StatusForbidden": {saved, "status", forbids, exit.Fine, "create pods/portforward"},
 		"StatusHangs":     {saved, "status --request-timeout 1s", hangs, exit.Fine, "cannot ask vald-agent-0, vald-agent-1"},
 		"StatusMetrics":   {saved, "status", metrics(http.StatusNotFound), exit.Fine, "MetricsAPIMissing"},
-		"StatusIndex":     {saved, "status", differs, exit.Fine, "AgentHasOtherIndex"},
+		"StatusIndex":     {saved, "status", loadsOtherIndex, exit.Fine, "AgentHasOtherIndex"},
 		"Check":           {saved, "check", nil, exit.Fine, "inserted, read and removed"},
 		"OnlyReads":       {saved, "check --write=false", fails("Insert"), exit.Fine, "each agent has dimension 768"},
 		"InMemory":        {"vald-completed", "check", nil, exit.Fine, "warning Saves"},
@@ -73,7 +76,7 @@ func TestValdProbes(t *testing.T) {
 		"Operator":        {"vald-operator-forbidden", "check", nil, exit.Unhealthy, "valdreleases/finalizers"},
 		"Manager":         {"vald-manager-crashes", "check", nil, exit.Unhealthy, "failed Pods"},
 		"OtherIndex": {
-			saved, "check", differs, exit.Unhealthy,
+			saved, "check", loadsOtherIndex, exit.Unhealthy,
 			"vald-agent-1 has dimension 384 instead of 768 and another distanceType than l2 and objectType float16 instead of float",
 		},
 	}

@@ -13,6 +13,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/internal/cluster"
+	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 )
@@ -94,6 +95,16 @@ func OtherIndex(agents []Agent, wanted valdv1.Index) finding.Finding {
 		return finding.Finding{}
 	}
 	return finding.Finding{Reason: finding.AgentHasOtherIndex, Detail: finding.Few(others)}
+}
+
+// RefuseOtherIndex in the target of a copy or a restore. Both see only the loaded index, so they would verify vectors
+// that a restart loses.
+func (v Vald) RefuseOtherIndex(agents []Agent, target string) error {
+	if other := OtherIndex(agents, v.Values.Index()); !other.None() {
+		return exit.Errorf(exit.Refused, "%s could lose the vectors at its next start, so nothing was written. %s",
+			target, other.Message())
+	}
+	return nil
 }
 
 // Unanswered names the agents without an answer, and the first cause. Nil: all have answered.
