@@ -11,13 +11,18 @@ import (
 	"time"
 
 	"github.com/prometheus/procfs"
+	"k8s.io/apimachinery/pkg/util/wait"
 
+	"github.com/function-chroma/function-chroma/agent/openfiles"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 // untilServerEnded is how often watch looks for the sockets of a server that is stopping.
 const untilServerEnded = 50 * time.Millisecond
+
+// The next Pod waits while the server exits and the agent syncs.
+const longestExit, longestSync = 3 * time.Second, 5 * time.Second
 
 // lockVolume for an init container.
 func lockVolume(ctx context.Context, folder string, out io.Writer) (unlock func(), err error) {
@@ -35,6 +40,19 @@ func (w Watch) outliveServer() {
 	}
 	for hasSocket(server.Port()) {
 		time.Sleep(untilServerEnded)
+	}
+}
+
+// syncIndexes once no process can write them. Without that, the next start is only slower.
+func (w Watch) syncIndexes(ctx context.Context, files *openfiles.Raiser, log func(error)) {
+	ended := func(context.Context) (bool, error) { return files.Unused(), nil }
+	if files.Limit() == 0 || wait.PollUntilContextTimeout(ctx, untilServerEnded, longestExit, true, ended) != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, longestSync)
+	defer cancel()
+	if err := w.locked(func() error { return volume.SyncIndexes(ctx, w.Folder) }); err != nil {
+		log(err)
 	}
 }
 

@@ -59,13 +59,14 @@ func (w Watch) Run(ctx context.Context, out io.Writer) error {
 		return nil
 	}
 	defer volume.Occupy(w.Folder)()
+	w.state, w.requests = &sync.Mutex{}, newRequests()
+	files := &openfiles.Raiser{Folder: w.Folder}
 	defer func() {
 		if ctx.Err() != nil && w.inPod() {
 			w.outliveServer()
+			w.syncIndexes(context.WithoutCancel(ctx), files, log)
 		}
 	}()
-	w.state, w.requests = &sync.Mutex{}, newRequests()
-	files := &openfiles.Raiser{Folder: w.Folder}
 	if w.inPod() {
 		go files.Run(ctx, log)
 	}

@@ -35,6 +35,14 @@ type Raiser struct {
 // Limit returns how many files the server may open. 0: the agent has not seen the process of a server.
 func (r *Raiser) Limit() int64 { return r.limit.Load() }
 
+// Unused says whether no process that the agent can see uses the volume. A Limit shows that it can see the server's.
+func (r *Raiser) Unused() bool {
+	all, err := procfs.AllProcs()
+	return err == nil && !slices.ContainsFunc(all, func(process procfs.Proc) bool {
+		return process.PID != os.Getpid() && r.usesVolume(process)
+	})
+}
+
 // Run until the context ends, because the kubelet can restart the server alone.
 func (r *Raiser) Run(ctx context.Context, log func(error)) {
 	// The mode of the program does the same from the start, but a repacked image can lose it.

@@ -249,7 +249,7 @@ func otherFile(folder string) string {
 	return ""
 }
 
-// prepare data of a known format. If the page cache can be trusted, the sizes of the files are enough.
+// prepare data of a known format. If the indexes can be trusted, the sizes of the files are enough.
 func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before state.State, starts int) (*repair.Report, error) {
 	if before.CheckAll {
 		if err := sqlite.CheckDatabase(ctx, db); err != nil {
@@ -310,7 +310,7 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 	logged := !found.Kept || before.Log.HasVectors() && edits.Watched
 	// Only the full check knows all rules by which a stricter server refuses an index.
 	stricter := next.NeedsIndex && !before.Record.After(starts).Last.Format().NeedsIndex
-	if !logged || stricter || !before.Trusted(options.Host, starts) || !passQuickCheck(ctx, db, collections, found) {
+	if !logged || stricter || !isTrusted(db.Folder(), before, options.Host, starts) || !passQuickCheck(ctx, db, collections, found) {
 		if err := repair.Collections(ctx, db, collections, options.Host, found); err != nil {
 			return nil, err
 		}

@@ -13,7 +13,7 @@ import (
 )
 
 func TestPageCacheIsTrusted(t *testing.T) {
-	here := state.Host{Boot: "a", PVC: "1"}
+	here, there := state.Host{Boot: "a", PVC: "1"}, state.Host{Boot: "b", PVC: "1"}
 	good := func(change func(*state.State)) state.State {
 		s := state.State{Host: here, Record: versions.Record{Starts: 2}, Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact}}
 		change(&s)
@@ -25,7 +25,11 @@ func TestPageCacheIsTrusted(t *testing.T) {
 		want  bool
 	}{
 		"SameNode":         {good(func(*state.State) {}), here, true},
-		"AfterReboot":      {good(func(*state.State) {}), state.Host{Boot: "b", PVC: "1"}, false},
+		"AfterReboot":      {good(func(*state.State) {}), there, false},
+		"Synced":           {good(func(s *state.State) { s.Synced = "files" }), there, true},
+		"SyncedOtherFiles": {good(func(s *state.State) { s.Synced = "earlier" }), there, false},
+		"SyncedClone":      {good(func(s *state.State) { s.Synced = "files" }), state.Host{Boot: "b", PVC: "2"}, false},
+		"SyncedButAsked":   {good(func(s *state.State) { s.Synced, s.CheckAll = "files", true }), there, false},
 		"RestoredVolume":   {good(func(*state.State) {}), state.Host{Boot: "a", PVC: "2"}, false},
 		"UnknownNode":      {good(func(s *state.State) { s.Host.Boot = "" }), state.Host{PVC: "1"}, false},
 		"ServerWithoutUs":  {good(func(s *state.State) { s.Record.Starts = 1 }), here, false},
@@ -36,7 +40,7 @@ func TestPageCacheIsTrusted(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if got := tc.state.Trusted(tc.host, 2); got != tc.want {
+			if got := tc.state.Trusted(tc.host, 2, "files"); got != tc.want {
 				t.Errorf("trusted(%+v): want %t, got %t", tc.host, tc.want, got)
 			}
 		})

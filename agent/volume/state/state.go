@@ -24,6 +24,8 @@ type State struct {
 	Suspicion
 
 	Host Host `json:"host"`
+	// Synced is a digest of the index files, which the agent has synced after the last server had ended.
+	Synced string `json:"synced,omitempty"`
 	// KeepLog says that the server should keep the log, if the format of the data is known.
 	KeepLog bool `json:"keepLog"`
 	// Log is what the agent vouches for. The file has it as the fields of storedLog.
@@ -95,10 +97,11 @@ func (s State) StillOnlyInLog() bool {
 	return s.OnlyInLog && !unknownVersion
 }
 
-// Trusted says whether the page cache still has all writes to intact indexes. The last server must have run on this host, and the agent must
-// have counted all its starts.
-func (s State) Trusted(host Host, starts int) bool {
-	if host.Boot == "" || s.Host != host || s.Record.Starts != starts || s.CheckAll || s.Prepared == nil {
+// Trusted says whether intact indexes still have all writes: in the page cache of this host, or in the synced files with this digest.
+// The agent must have counted all starts of the server.
+func (s State) Trusted(host Host, starts int, digest string) bool {
+	cached, synced := host.Boot != "" && s.Host.Boot == host.Boot, digest != "" && s.Synced == digest
+	if !cached && !synced || s.Host.PVC != host.PVC || s.Record.Starts != starts || s.CheckAll || s.Prepared == nil {
 		return false
 	}
 	return s.protected() || s.Prepared.State == v1alpha1.VolumeLogIncomplete

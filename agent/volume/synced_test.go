@@ -1,0 +1,63 @@
+package volume
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+)
+
+// Each case changes vectors, but not the time of their file. So only a full check builds the index again.
+func TestAnotherNodeTrustsSyncedIndexes(t *testing.T) {
+	skip.Slow(t)
+	t.Parallel()
+	program := server.Require(t, testVersion)
+	const quick, full = v1alpha1.VolumeIntact, v1alpha1.VolumeIndexRebuilt
+	for name, tc := range map[string]struct {
+		afterSync func(t *testing.T, folder, index string)
+		want      v1alpha1.VolumeState
+	}{
+		"Drain": {func(*testing.T, string, string) {}, quick},
+		"LaterWrite": {func(t *testing.T, _, index string) {
+			t.Helper()
+			must(t, os.Chtimes(filepath.Join(index, "index_metadata.pickle"), time.Time{}, time.Now()))
+		}, full},
+		"LaterServer": {func(t *testing.T, folder, _ string) {
+			t.Helper()
+			server.StopClean(t, server.Start(t, program, server.Options{Volume: folder}))
+			must(t, Keep(t.Context(), folder))
+		}, full},
+		"LaterPod": {func(t *testing.T, folder, _ string) {
+			t.Helper()
+			_, err := Prepare(t.Context(), folder, options())
+			must(t, err)
+		}, full},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			folder, _, _ := writeData(t, program, false, []string{"first"})
+			o := options()
+			_, err := Prepare(t.Context(), folder, o)
+			must(t, err)
+			headers, err := filepath.Glob(filepath.Join(folder, "*", "header.bin"))
+			must(t, err)
+			must(t, SyncIndexes(t.Context(), folder))
+			tc.afterSync(t, folder, filepath.Dir(headers[0]))
+			changeVectors(t, filepath.Dir(headers[0]), 0)
+
+			o.Host = state.Host{Boot: "other", PVC: o.Host.PVC}
+			status, err := Prepare(t.Context(), folder, o)
+			must(t, err)
+			if diff := cmp.Diff(tc.want, status.State); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
+			}
+		})
+	}
+}
