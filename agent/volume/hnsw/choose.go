@@ -70,13 +70,13 @@ func (s *searcher) choose(element uint32, candidates []candidate, level, most in
 	return s.chosen
 }
 
-// newLinks is the most links that a new element chooses. With a small m, it uses the space that level 0 has for later links: so few links
-// would leave the recall to chance.
+// newLinks is the most links that a new element chooses. It uses some of the space that level 0 has for later links, which gains more
+// recall than a longer search for candidates. With a small m, it uses all: so few links would leave the recall to chance.
 func (g *graph) newLinks(level int) int {
 	if level > 0 {
 		return g.m
 	}
-	return max(g.m, min(2*g.m, 16))
+	return max(g.m+g.m/4, min(2*g.m, 16))
 }
 
 // leastLinks of an element, even if they lead in the same direction. From a short vector, all that have a large product lie in one.

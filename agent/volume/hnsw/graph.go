@@ -29,10 +29,11 @@ type graph struct {
 // leastEF is the least number of candidates for links. With fewer, the recall is a matter of luck, and the build is hardly faster.
 const leastEF = 40
 
-// newGraph returns a graph that has only its entry, and the levels of all elements.
+// newGraph returns a graph that has only its entry, and the levels of all elements. It has more links than the server would
+// choose, so it reaches the same recall with fewer candidates.
 func newGraph(p *points, m, ef int) *graph {
 	g := &graph{
-		points: p, groups: findGroups(p), m: m, ef: max(2*m, ef, leastEF),
+		points: p, groups: findGroups(p), m: m, ef: max(2*m, ef-ef/4, leastEF),
 		links: onHugePages[uint32](len(p.sizes) * (1 + 2*m)), upper: map[uint32][][]uint32{}, linked: make([]bool, len(p.sizes)),
 	}
 	random := rand.New(rand.NewPCG(0, 0)) //nolint:gosec // The levels are no secret.
