@@ -67,6 +67,15 @@ test-all: test-slow test-race ## Run all tests that need no API server. Some nee
 test-slow: $(RESTIC) $(VERSITYGW) ## Run the quick and the slow tests, without the race detector.
 	$(TEST) -p 4 -timeout 60m $(PACKAGES)
 
+# The slow tests of these packages take four fifths of the time of all.
+SLOWEST := ./agent/volume ./internal/transfer ./plugin/cmd/root ./test/history ./test/scenarios/... ./test/trial
+
+.PHONY: test-ci
+test-ci: $(RESTIC) $(VERSITYGW) ## Run the packages that have slow tests, except those in SLOWEST.
+	except=$$(go list $(SLOWEST)); \
+	  slow=$$(grep -rlE 'skip\.Slow|testing\.Short' --include='*_test.go' --exclude-dir=e2e --exclude-dir=.cache . | xargs -n1 dirname | sort -u); \
+	  $(TEST) -p 4 -timeout 30m $$(go list $$slow | grep -vxF "$$except")
+
 # The race detector runs on all packages except these.
 # It would mostly slow down SQLite. The tests of agent run the same code with the race detector.
 NO_RACE := ./agent/volume

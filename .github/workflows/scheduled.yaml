@@ -20,6 +20,7 @@ jobs:
         - trial-power
         - applications-test
         - e2e-tutorial
+        - up-test-oldest
         # With the newest Kubernetes, which conda-forge lacks.
         - plugin-apiserver PACKAGED= HELM_VERSION=4.2.0
         # All cluster tests: both lines of Crossplane, and both ends of Kubernetes and Helm.
