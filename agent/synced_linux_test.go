@@ -20,6 +20,7 @@ import (
 
 func TestWatchSyncsOnlyUnusedIndexes(t *testing.T) {
 	skip.Slow(t)
+	t.Parallel()
 	for name, staysOpen := range map[string]bool{"Unused": false, "StillOpen": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -31,8 +32,8 @@ func TestWatchSyncsOnlyUnusedIndexes(t *testing.T) {
 			chroma := client.New(running.URL)
 			collection, err := chroma.CreateCollection(t.Context(), client.Collection{Name: "documents"})
 			must(t, err, chroma.Add(t.Context(), collection.ID, documents("text", 0, 1)))
-			seesServer := func(ctx context.Context) (bool, error) {
-				connection, err := (&net.Dialer{}).DialContext(ctx, "tcp", strings.TrimPrefix(url, "http://"))
+			seesServer := func(context.Context) (bool, error) { //nolint:contextcheck // The test has the context.
+				connection, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", strings.TrimPrefix(url, "http://"))
 				return err == nil && connection.Close() == nil && describe(t, url).OpenFilesLimit != 0, nil
 			}
 			must(t, wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, time.Minute, true, seesServer))

@@ -28,7 +28,7 @@ func SyncIndexes(ctx context.Context, folder string) error {
 		return errors.Join(file.Sync(), file.Close(), ctx.Err())
 	})
 	if err != nil {
-		return fmt.Errorf("cannot sync the indexes, so another Node will compare every vector: %w", err)
+		return fmt.Errorf("another Node will compare every vector: %w", err)
 	}
 	return state.Write(folder, s)
 }
@@ -55,13 +55,14 @@ func digestIndexes(folder string, starts int, visit func(path string) error) (st
 			return err
 		}
 		info, err := entry.Info()
-		if err == nil {
-			fmt.Fprintf(digest, "%q %d %d\n", name, info.Size(), info.ModTime().UnixNano())
+		if err != nil {
+			return fmt.Errorf("cannot read the size: %w", err)
 		}
-		return err
+		fmt.Fprintf(digest, "%q %d %d\n", name, info.Size(), info.ModTime().UnixNano())
+		return nil
 	})
 	if err != nil {
-		return "", err
+		return "", fmt.Errorf("cannot go through the indexes: %w", err)
 	}
 	return hex.EncodeToString(digest.Sum(nil)), nil
 }

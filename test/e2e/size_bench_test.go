@@ -49,7 +49,9 @@ func TestMeasureSizes(t *testing.T) {
 			kills := func() int { return numberIn("/proc/vmstat", `oom_kill (\d+)`) }
 			before := kills()
 			s.fill()
-			s.measureStart()
+			s.measureStart("a drain", func(*state.State) {})
+			s.measureStart("a lost Node", func(noted *state.State) { noted.Synced = "" })
+			s.measureSearches()
 			s.measureBackupAndRestore()
 			s.measureCopies()
 			s.measureCompact()
@@ -201,13 +203,13 @@ func (s *sizedScene) waitSearch(name string) {
 
 // measureStart on another Node. All Nodes of a test share a kernel, so it changes the boot ID that the agent has noted,
 // and empties the volume's page cache.
-func (s *sizedScene) measureStart() {
+func (s *sizedScene) measureStart(after string, change func(*state.State)) {
 	s.measure("the stop", s.stopServer)
 	folder, size := s.folderOf("demo"), int64(0)
-	s.inside("", "sed", "--in-place", `s/"boot":"/&other-/`, filepath.Join(folder, state.File))
-	if noted, err := state.Read(folder); err != nil || !strings.HasPrefix(noted.Host.Boot, "other-") {
-		s.Fatalf("cannot change the boot ID %q: %v", noted.Host.Boot, err)
-	}
+	s.must(state.Update(folder, func(noted *state.State) {
+		noted.Host.Boot = "other"
+		change(noted)
+	}))
 	s.must(filepath.Walk(folder, func(path string, info fs.FileInfo, err error) error {
 		if err != nil || !info.Mode().IsRegular() {
 			return err
@@ -220,10 +222,13 @@ func (s *sizedScene) measureStart() {
 		return errors.Join(file.Sync(), unix.Fadvise(int(file.Fd()), 0, 0, unix.FADV_DONTNEED), file.Close())
 	}))
 	s.resultf("the volume has %d MB", size/1e6)
-	s.measure("the start on another Node, until the first search", func() {
+	s.measure("the start on another Node after "+after+", until the first search", func() {
 		s.kubectl("uncordon", cluster.NodeName)
 		s.waitSearch("demo")
 	})
+}
+
+func (s *sizedScene) measureSearches() {
 	defer s.sampleServer("during searches")()
 	s.measure("1,000 searches, one at a time", func() {
 		for range 1000 {
