@@ -87,11 +87,6 @@ func (o *restoreOptions) decideInto(ctx context.Context, v *live.View, snapshot 
 	if err != nil {
 		return action, err
 	}
-	if vald, _ := v.LocalVald(ctx, o.Cluster); vald != nil { // Without its Pods, nothing shows another index.
-		if err := vald.RefuseOtherIndex(vald.Agents(ctx, o.Cluster), name); err != nil {
-			return action, err
-		}
-	}
 	lost, err := o.lostVolume(ctx, v)
 	if err != nil {
 		return action, err
@@ -139,6 +134,11 @@ func (o *restoreOptions) runInto(
 		return err
 	}
 	if !isSent {
+		if vald, _ := v.LocalVald(ctx, o.Cluster); vald != nil { // Without its Pods, nothing shows another index.
+			if err := vald.RefuseOtherIndex(vald.Agents(ctx, o.Cluster), change.Name(v.Object)); err != nil {
+				return err
+			}
+		}
 		o.warnOfPolicies(ctx, v, request)
 		if err := o.send(ctx, v, request); err != nil {
 			return err

@@ -133,7 +133,7 @@ same permissions as the real change.
 - With ` + "`spec.access`, `check` and `history`" + ` read a token from its Secret. Without this permission, ` + "`history`" + ` fails.
 - ` + "`status`, `check` and `report`" + ` read the Secrets with the tokens to find invalid entries. Where limited tokens exist, the agent shows only totals without a token.
 - For a ValdOperatorRelease, a command needs its verbs on ` + "`valdoperatorreleases` instead of `chromas`" + `.
-  ` + "`status` and `check` reach Vald through `pods/portforward`. `upgrade plan -f`" + ` fails unless it can read what the function reads.
+  ` + "`status`, `check` and `restore` reach Vald through `pods/portforward`. `upgrade plan -f`" + ` fails unless it can read what the function reads.
 - ` + "`token create` and `token revoke`" + ` ask each Pod whether it accepts the token.
   They patch an annotation of the Pods, so that the kubelet updates the tokens at once.
   They list the Chromas to name those with the same Secret.

@@ -210,7 +210,7 @@ func Commands() []Command {
 		{"restart", append(restarting(), like("patch", groupChroma, "chromas"))},
 		{"restore", firm(both(both(append(reading(), need("create", groupChroma, "chromas"), patch,
 			like("patch", groupVald, "valdoperatorreleases"), like("get", "", "persistentvolumes"), like("list", "", "nodes"),
-			like("patch", "", "persistentvolumes"), like("delete", "", "persistentvolumeclaims"),
+			like("patch", "", "persistentvolumes"), like("delete", "", "persistentvolumeclaims"), forward(),
 		), transferring()), release()), getPVCs)},
 		{"status", both(append(view(), forward(), like("get", "", "secrets"), like("get", "", "pods/proxy"), like("get", "", "pods/log"),
 			like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases")), parts())},
