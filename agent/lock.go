@@ -51,7 +51,7 @@ func (w Watch) syncIndexes(ctx context.Context, files *openfiles.Raiser, log fun
 	}
 	ctx, cancel := context.WithTimeout(ctx, longestSync)
 	defer cancel()
-	if err := w.locked(func() error { return volume.SyncIndexes(ctx, w.Folder) }); err != nil {
+	if err := w.locked(func() error { return volume.SyncIndexes(ctx, w.Folder, bootID()) }); err != nil {
 		log(err)
 	}
 }

@@ -54,13 +54,12 @@ func (p Prepare) prepare(ctx context.Context, out io.Writer) (status v1alpha1.Vo
 			err = fmt.Errorf("cannot prepare the volume: %v", reason)
 		}
 	}()
-	boot, _ := os.ReadFile("/proc/sys/kernel/random/boot_id") // Without it, the volume is checked completely.
 	return volume.Prepare(ctx, p.Folder, volume.Options{
 		Request:  p.Request(),
 		KeepLog:  p.KeepLog,
 		Erase:    erase.Erasure{Request: p.Compact, RemoveFolders: p.RemoveFolders},
 		Progress: report.Log(out),
-		Host:     state.Host{Boot: strings.TrimSpace(string(boot)), PVC: p.PVC},
+		Host:     state.Host{Boot: bootID(), PVC: p.PVC},
 	})
 }
 
@@ -74,4 +73,10 @@ func (p Prepare) report(out io.Writer, status v1alpha1.VolumeStatus) error {
 		return errRefused
 	}
 	return nil
+}
+
+// bootID of the Node. If it is empty, the volume is checked completely.
+func bootID() string {
+	id, _ := os.ReadFile("/proc/sys/kernel/random/boot_id")
+	return strings.TrimSpace(string(id))
 }

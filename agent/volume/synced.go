@@ -15,9 +15,10 @@ import (
 
 // SyncIndexes of a server that has ended, and note that in the state. Another Node can then trust them as this one does,
 // and need not read all vectors twice before its server starts.
-func SyncIndexes(ctx context.Context, folder string) error {
+func SyncIndexes(ctx context.Context, folder, boot string) error {
 	s, err := state.Read(folder)
-	if err != nil || s.Prepared == nil {
+	// If prepare has failed, the state is from another boot, and nobody has checked what its end did to the indexes.
+	if err != nil || boot == "" || s.Host.Boot != boot {
 		return err
 	}
 	s.Synced, err = digestIndexes(folder, s.Record.Starts, func(path string) error {

@@ -21,20 +21,23 @@ func TestAnotherNodeTrustsSyncedIndexes(t *testing.T) {
 	program := server.Require(t, testVersion)
 	const quick, full = v1alpha1.VolumeIntact, v1alpha1.VolumeIndexRebuilt
 	for name, tc := range map[string]struct {
+		// boot of the Node on which the last server ran. Only a has prepared the volume.
+		boot      string
 		afterSync func(t *testing.T, folder, index string)
 		want      v1alpha1.VolumeState
 	}{
-		"Drain": {func(*testing.T, string, string) {}, quick},
-		"LaterWrite": {func(t *testing.T, _, index string) {
+		"Drain":         {"a", func(*testing.T, string, string) {}, quick},
+		"FailedPrepare": {"b", func(*testing.T, string, string) {}, full},
+		"LaterWrite": {"a", func(t *testing.T, _, index string) {
 			t.Helper()
 			must(t, os.Chtimes(filepath.Join(index, "index_metadata.pickle"), time.Time{}, time.Now()))
 		}, full},
-		"LaterServer": {func(t *testing.T, folder, _ string) {
+		"LaterServer": {"a", func(t *testing.T, folder, _ string) {
 			t.Helper()
 			server.StopClean(t, server.Start(t, program, server.Options{Volume: folder}))
 			must(t, Keep(t.Context(), folder))
 		}, full},
-		"LaterPod": {func(t *testing.T, folder, _ string) {
+		"LaterPod": {"a", func(t *testing.T, folder, _ string) {
 			t.Helper()
 			_, err := Prepare(t.Context(), folder, options())
 			must(t, err)
@@ -48,7 +51,7 @@ func TestAnotherNodeTrustsSyncedIndexes(t *testing.T) {
 			must(t, err)
 			headers, err := filepath.Glob(filepath.Join(folder, "*", "header.bin"))
 			must(t, err)
-			must(t, SyncIndexes(t.Context(), folder))
+			must(t, SyncIndexes(t.Context(), folder, tc.boot))
 			tc.afterSync(t, folder, filepath.Dir(headers[0]))
 			changeVectors(t, filepath.Dir(headers[0]), 0)
 
