@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"net"
 	"os"
 	"path/filepath"
@@ -10,7 +9,6 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/test/support/server"
@@ -32,11 +30,15 @@ func TestWatchSyncsOnlyUnusedIndexes(t *testing.T) {
 			chroma := client.New(running.URL)
 			collection, err := chroma.CreateCollection(t.Context(), client.Collection{Name: "documents"})
 			must(t, err, chroma.Add(t.Context(), collection.ID, documents("text", 0, 1)))
-			seesServer := func(context.Context) (bool, error) { //nolint:contextcheck // The test has the context.
+			seesServer := func() bool {
 				connection, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", strings.TrimPrefix(url, "http://"))
-				return err == nil && connection.Close() == nil && describe(t, url).OpenFilesLimit != 0, nil
+				return err == nil && connection.Close() == nil && describe(t, url).OpenFilesLimit != 0
 			}
-			must(t, wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, time.Minute, true, seesServer))
+			for deadline := time.Now().Add(time.Minute); !seesServer(); time.Sleep(50 * time.Millisecond) {
+				if time.Now().After(deadline) {
+					t.Fatal("the agent does not see the server")
+				}
+			}
 			if staysOpen {
 				headers, err := filepath.Glob(filepath.Join(folder, "*", "header.bin"))
 				must(t, err)
