@@ -21,7 +21,7 @@ func TestAnotherNodeTrustsSyncedIndexes(t *testing.T) {
 	program := server.Require(t, testVersion)
 	const quick, full = v1alpha1.VolumeIntact, v1alpha1.VolumeIndexRebuilt
 	for name, tc := range map[string]struct {
-		// boot of the Node on which the last server ran. Only a has prepared the volume.
+		// boot of the Node on which the last server ran. The volume was prepared during the boot "a".
 		boot      string
 		afterSync func(t *testing.T, folder, index string)
 		want      v1alpha1.VolumeState
