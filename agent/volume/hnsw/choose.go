@@ -76,7 +76,7 @@ func (g *graph) newLinks(level int) int {
 	if level > 0 {
 		return g.m
 	}
-	return max(g.m+g.m/4, min(2*g.m, 16))
+	return max(g.m+g.m/2, min(2*g.m, 16))
 }
 
 // leastLinks of an element, even if they lead in the same direction. From a short vector, all that have a large product lie in one.

@@ -33,7 +33,7 @@ const leastEF = 40
 // choose, so it reaches the same recall with fewer candidates.
 func newGraph(p *points, m, ef int) *graph {
 	g := &graph{
-		points: p, groups: findGroups(p), m: m, ef: max(2*m, ef-ef/4, leastEF),
+		points: p, groups: findGroups(p), m: m, ef: max(2*m, ef*3/5, leastEF),
 		links: onHugePages[uint32](len(p.sizes) * (1 + 2*m)), upper: map[uint32][][]uint32{}, linked: make([]bool, len(p.sizes)),
 	}
 	random := rand.New(rand.NewPCG(0, 0)) //nolint:gosec // The levels are no secret.

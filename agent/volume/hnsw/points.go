@@ -117,6 +117,7 @@ func (p *points) distance(a, b uint32) float32 {
 
 // distancesTo several points. The slice products is scratch space.
 func (p *points) distancesTo(distances []float32, products []int32, from uint32, others []uint32) {
+	prefetch(p.sizes, 1, others)
 	multiply(products, p.of(from), p.values, others)
 	own, sizes := p.sizes[from], p.sizes
 	for i, other := range others {
