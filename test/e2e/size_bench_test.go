@@ -256,6 +256,7 @@ func (s *sizedScene) measureBackupAndRestore() {
 
 // measureCopies into the restored Chroma, which has what a first copy would have written.
 func (s *sizedScene) measureCopies() {
+	defer s.sampleServer("during the copies")()
 	s.measure("a second copy without changes, in a Job", func() { s.chromaCommand(fine, "copy", "demo", "copy", "--job") })
 	s.add(s.records, s.records+1000)
 	s.measure("the pause of a live move, with 1,000 new records", func() {

@@ -59,13 +59,15 @@ func (s *Server) Read(ctx context.Context, collection transfer.Collection) (tran
 
 func (records) Close(context.Context) error { return nil }
 
+// idsOfPage is an eighth of a large collection. A single node sorts all earlier records for each page, so few pages are faster.
+// But it needs 1 kB for each ID of a page, and its threads keep some of that. With larger pages, this would exceed its reserve.
+func idsOfPage(count int) int { return max(1<<14, count/8) }
+
 func (r records) IDs(ctx context.Context, page func([]string) error) error {
-	// A single node sorts all earlier records for each page, so the pages are as large as the memory of both sides allows.
-	// Distributed Chroma seeks, but reads whole records.
 	ids := paging.List[string]{
-		Size: 1 << 19, ID: func(id string) string { return id }, Count: func() (int, error) { return r.count(ctx) },
+		Size: 1 << 19, Fit: idsOfPage, ID: func(id string) string { return id }, Count: func() (int, error) { return r.count(ctx) },
 	}
-	if r.can.distributed() {
+	if r.can.distributed() { // It seeks, but reads whole records.
 		ids.Size = 10_000
 	}
 	ids.Fetch = func(offset, limit int) ([]string, error) {

@@ -16,7 +16,9 @@ const mostAttempts = 30
 // returns to its place, or goes to the end.
 type List[T any] struct {
 	// Size is the largest page, and at least 2.
-	Size  int
+	Size int
+	// Fit gives a smaller Size for a list with this count. It can be nil.
+	Fit   func(count int) int
 	Fetch func(offset, limit int) ([]T, error)
 	ID    func(T) string
 	// Count tells the last page from one that the server has cut. Nil: a short page is the last.
@@ -51,6 +53,9 @@ func (r *reading[T]) run() (unproven error) {
 		return err
 	}
 	initial := r.counted
+	if r.Fit != nil {
+		r.Size = min(r.Size, r.Fit(initial))
+	}
 	offset, lowest, attempts := r.before(initial), initial, 0
 	for {
 		items, err := r.Fetch(offset, r.Size)

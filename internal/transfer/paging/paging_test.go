@@ -68,3 +68,22 @@ func TestWrongCount(t *testing.T) {
 		}
 	}
 }
+
+func TestPagesFitTheCount(t *testing.T) {
+	for count, want := range map[int]int{10: 4, 400: 40, 2000: 100} {
+		items, largest := make([]int, count), 0
+		for i := range items {
+			items[i] = i
+		}
+		pages, err := List[int]{
+			Size: 100, Fit: func(count int) int { return max(4, count/10) }, ID: strconv.Itoa, Count: func() (int, error) { return count, nil },
+			Fetch: func(offset, limit int) ([]int, error) {
+				largest = max(largest, limit)
+				return slices.Clone(items[offset:min(offset+limit, count)]), nil
+			},
+		}.Pages()
+		if diff := cmp.Diff(items, slices.Concat(pages...)); diff != "" || err != nil || largest != want {
+			t.Errorf("%d items: want pages of %d, got %d, %v: -want, +got:\n%s", count, want, largest, err, diff)
+		}
+	}
+}
