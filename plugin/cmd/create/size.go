@@ -12,8 +12,8 @@ type data struct {
 	vectors, dimension, documentBytes, collections int64
 }
 
-// memoryOfBatches is what the first load of the data needs, because it writes in large batches.
-const memoryOfBatches = 100_000_000
+// memoryOfBatches is what the first load of the data needs, because it writes in large batches. TestMeasureSizes measures it.
+const memoryOfBatches = 200_000_000
 
 // A vector is on the disk twice, in the log and in the index. A document is also in the index for full-text search.
 // BenchmarkSize in agent measures this.

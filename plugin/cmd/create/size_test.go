@@ -11,10 +11,10 @@ func TestSizes(t *testing.T) {
 		data data
 		want [2]string
 	}{
-		"One":        {data{1, 2, 0, 1}, [2]string{"256Mi", "1Gi"}},
-		"Small":      {data{100_000, 384, 500, 1}, [2]string{"512Mi", "2Gi"}},
-		"WholeGi":    {data{300_000, 384, 500, 1}, [2]string{"1Gi", "6Gi"}},
-		"BetweenGi":  {data{500_000, 384, 500, 1}, [2]string{"1536Mi", "10Gi"}},
+		"One":        {data{1, 2, 0, 1}, [2]string{"512Mi", "1Gi"}},
+		"Small":      {data{100_000, 384, 500, 1}, [2]string{"768Mi", "2Gi"}},
+		"WholeGi":    {data{200_000, 384, 500, 1}, [2]string{"1Gi", "4Gi"}},
+		"BetweenGi":  {data{500_000, 384, 500, 1}, [2]string{"1792Mi", "10Gi"}},
 		"Million":    {data{1_000_000, 768, 500, 1}, [2]string{"5Gi", "25Gi"}},
 		"Documents":  {data{1_000_000, 768, 4000, 1}, [2]string{"5Gi", "96Gi"}},
 		"Many":       {data{750, 384, 500, 150}, [2]string{"1Gi", "1Gi"}},
