@@ -134,8 +134,8 @@ func (o *restoreOptions) runInto(
 		return err
 	}
 	if !isSent {
-		if vald, _ := v.LocalVald(ctx, o.Cluster); vald != nil { // Without its Pods, nothing shows another index.
-			if err := vald.RefuseOtherIndex(vald.Agents(ctx, o.Cluster), change.Name(v.Object)); err != nil {
+		if vald, _ := v.LocalVald(ctx, o.Cluster); vald != nil { // Without its Pods, the user gets a warning.
+			if err := vald.RefuseOtherIndex(o.Streams.ErrOut, vald.Agents(ctx, o.Cluster), change.Name(v.Object)); err != nil {
 				return err
 			}
 		}

@@ -3,6 +3,7 @@ package copying
 import (
 	"context"
 	"fmt"
+	"io"
 	"net"
 	"slices"
 	"strings"
@@ -98,7 +99,7 @@ func (o *options) runValds(ctx context.Context) error {
 		return exit.Errorf(exit.Refused, "--delete could remove the last copy of vectors that the source has lost. "+
 			"Omit it, or repair the source. %s", o.source.vald.lossMessage())
 	}
-	if err := o.target.refuseOtherIndex(ctx); err != nil {
+	if err := o.target.refuseOtherIndex(ctx, o.Streams.ErrOut); err != nil {
 		return err
 	}
 	if o.asJob {
@@ -146,12 +147,12 @@ func (v *vald) probe(ctx context.Context) (running *valdprobe.Vald, _ []valdprob
 	return running, running.Agents(ctx, v.Client), nil
 }
 
-func (s *side) refuseOtherIndex(ctx context.Context) error {
+func (s *side) refuseOtherIndex(ctx context.Context, warnings io.Writer) error {
 	running, agents, err := s.vald.probe(ctx)
 	if err != nil {
 		return err
 	}
-	return running.RefuseOtherIndex(agents, fmt.Sprintf("the %s %s", s.role, s))
+	return running.RefuseOtherIndex(warnings, agents, fmt.Sprintf("the %s %s", s.role, s))
 }
 
 // findLoss is needed because, to the engine, an agent without its index is just empty.

@@ -1,6 +1,8 @@
 package root_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -71,6 +73,9 @@ func TestRestoreRecords(t *testing.T) {
 	protected := inTurn(distributed, set("Chroma", "demo", `{spec: {access: {tokensSecret: {name: tokens}, tlsSecret: {name: tls}}}}`))
 	unknownFormat := inTurn(installed, set("Chroma", "demo", `{status: {backup: `+apiBackup+`}}`))
 	older := set("Chroma", "demo", `{status: {nextRestoreID: null}}`)
+	silent := func(s *fixture.Server) {
+		s.Vald.Fault = func(context.Context, string, string) error { return errors.New("broken") }
+	}
 	of := func(reason, state string, before func(*fixture.Server), args, want string, code exit.Code, writes int, end *ending) jobCase {
 		return jobCase{fixture.Change{Reason: reason, State: state, Before: before, Args: strings.Fields("restore " + args), Want: want, Code: code, Writes: writes}, end}
 	}
@@ -87,6 +92,8 @@ func TestRestoreRecords(t *testing.T) {
 			"latest --of apps/old --into vor/demo --secret other --dry-run client", "apps/vald:old", exit.Fine, 0, nil),
 		"OtherIndex": of("The next start would lose the restored vectors.", "vald-saved", inTurn(vald, loadsOtherIndex),
 			"latest --into vor/demo", "could lose the vectors at its next start", exit.Refused, 0, nil),
+		"UnknownIndex": of("A restore needs no answer from the Pods.", "vald-saved", inTurn(vald, loadsOtherIndex, silent),
+			"latest --into vor/demo --dry-run client", "is unknown: cannot ask vald-agent-0", exit.Fine, 0, nil),
 		"AgentImage": of("The flag stays.", "tokens", nil,
 			"latest --into demo --agent-image a --dry-run client", "has no effect", exit.Fine, 0, nil),
 		"ChoiceOfFiles": of("A volume is restored whole.", "tokens", nil,

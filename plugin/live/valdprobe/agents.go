@@ -3,7 +3,10 @@ package valdprobe
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,6 +20,8 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 )
+
+var errUndescribed = errors.New("not every agent has described it")
 
 // An Agent is the answer of one agent.
 type Agent struct {
@@ -98,11 +103,16 @@ func OtherIndex(agents []Agent, wanted valdv1.Index) finding.Finding {
 }
 
 // RefuseOtherIndex in the target of a copy or a restore. Both see only the loaded index, so they would verify vectors
-// that a restart loses.
-func (v Vald) RefuseOtherIndex(agents []Agent, target string) error {
+// that a restart loses. Both can work without the permission to ask the agents, so an unknown index is only a warning.
+func (v Vald) RefuseOtherIndex(warnings io.Writer, agents []Agent, target string) error {
 	if other := OtherIndex(agents, v.Values.Index()); !other.None() {
 		return exit.Errorf(exit.Refused, "%s could lose the vectors at its next start, so nothing was written. %s",
 			target, other.Message())
+	}
+	if len(agents) == 0 || slices.ContainsFunc(agents, func(agent Agent) bool { return agent.Index == nil }) {
+		fmt.Fprintf(warnings, "Warning: the loaded index of %s is unknown: %v. If it has other settings than the manifest, "+
+			"the next start loses the vectors. kubectl chroma check compares them.\n",
+			target, cmp.Or(Unanswered(agents), errUndescribed))
 	}
 	return nil
 }
