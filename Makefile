@@ -75,6 +75,7 @@ test-ci: $(RESTIC) $(VERSITYGW) ## Run the packages that have slow tests, except
 	except=$$(go list $(SLOWEST)); \
 	  slow=$$(grep -rlE 'skip\.Slow|testing\.Short' --include='*_test.go' --exclude-dir=e2e --exclude-dir=.cache . | xargs -n1 dirname | sort -u); \
 	  $(TEST) -p 4 -timeout 30m $$(go list $$slow | grep -vxF "$$except")
+	$(TEST) -run TestAnotherNodeTrustsSyncedIndexes ./agent/volume
 
 # The race detector runs on all packages except these.
 # It would mostly slow down SQLite. The tests of agent run the same code with the race detector.

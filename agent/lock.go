@@ -21,8 +21,8 @@ import (
 // untilServerEnded is how often watch looks for the sockets of a server that is stopping.
 const untilServerEnded = 50 * time.Millisecond
 
-// The next Pod waits while the server exits and the agent syncs.
-const longestExit, longestSync = 3 * time.Second, 5 * time.Second
+// The next Pod waits while the server exits and the agent syncs. The sync of one file cannot be interrupted.
+const longestExit, longestSync = 3 * time.Second, 15 * time.Second
 
 // lockVolume for an init container.
 func lockVolume(ctx context.Context, folder string, out io.Writer) (unlock func(), err error) {

@@ -22,11 +22,14 @@ func SyncIndexes(ctx context.Context, folder, boot string) error {
 		return err
 	}
 	s.Synced, err = digestIndexes(folder, s.Record.Starts, func(path string) error {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
 		file, err := os.Open(path)
 		if err != nil {
 			return err
 		}
-		return errors.Join(file.Sync(), file.Close(), ctx.Err())
+		return errors.Join(file.Sync(), file.Close())
 	})
 	if err != nil {
 		return fmt.Errorf("another Node will compare every vector: %w", err)
