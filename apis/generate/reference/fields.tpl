@@ -14,13 +14,11 @@ the rules between fields. See also the [annotations](annotations.md).
 
 {{ $kind.Doc | splitList "\n\n" | first }}
 
-| Field | Type | Default | Rules | Description |
-|---|---|---|---|---|
 {{ template "fields" dict "type" $kind "path" "" "seen" dict }}
 {{- end }}{{ end }}
 {{- end -}}
 
-{{- /* A row for each field of .type, and for the fields below it. .seen has the path at which each type with several fields was listed. */ -}}
+{{- /* An item for each field of .type, and for the fields below it. .seen has the path at which each type with several fields was listed. */ -}}
 {{- define "fields" -}}
 {{- range .type.Members -}}
   {{- $path := print $.path .Name -}}
@@ -36,7 +34,8 @@ the rules between fields. See also the [annotations](annotations.md).
   {{- range without .Validation "Optional: {}" "Required: {}" "Schemaless: {}" "Type: object" }}{{ $rules = append $rules (replace "[ " `["" ` .) }}{{ end -}}
   {{- $text := .Doc | default $inner.Doc -}}
   {{- if and $nested $earlier }}{{ $text = printf "%s It has the fields of `%s`." $text $earlier }}{{ end -}}
-| `{{ $path }}` | {{ template "type" .Type }} | {{ with .Default }}`{{ replace "{  }" "{}" . }}`{{ end }} | {{ join ", " $rules }} | {{ template "text" $text }} |
+- **`{{ $path }}`**: {{ template "type" .Type }}{{ with .Default }}; default `{{ replace "{  }" "{}" . }}`{{ end }}{{ with $rules }}; {{ join ", " . }}{{ end }}{{ with $text }}<br>
+  {{ template "text" . }}{{ end }}
 {{ if and $nested (not $earlier) -}}
     {{- if gt (len $inner.Members) 1 }}{{ $_ := set $.seen $inner.UID $below }}{{ end -}}
     {{- template "fields" dict "type" $inner "path" (print $below ".") "seen" $.seen -}}
@@ -59,5 +58,5 @@ the rules between fields. See also the [annotations](annotations.md).
 {{- end -}}
 
 {{- define "text" -}}
-{{ regexReplaceAll `\s+` (trim .) " " | replace "<" `\<` | replace "*" `\*` | replace "|" `\|` }}
+{{ regexReplaceAll `\s+` (trim .) " " | replace "<" `\<` | replace "*" `\*` }}
 {{- end -}}

@@ -203,7 +203,7 @@ func reasons() string {
 
 What the reasons of conditions and events mean, and how to fix them. ` + "`kubectl chroma explain REASON`" + ` prints the same.
 `)
-	for _, table := range []struct {
+	for _, group := range []struct {
 		about   string
 		entries []finding.Entry
 	}{
@@ -219,34 +219,37 @@ What the reasons of conditions and events mean, and how to fix them. ` + "`kubec
 		{"CompositeResourceDefinition", finding.Definition()},
 		{"Crossplane, in `kubectl chroma status`", finding.Crossplane()},
 	} {
-		fmt.Fprintf(&out, "\n## %s\n\n| Reason | Conditions | Meaning | Fixes |\n|---|---|---|---|\n", table.about)
-		for _, entry := range table.entries {
-			entry = explain.InGeneral(entry)
-			conditions := make([]string, 0, len(entry.Conditions))
-			for _, condition := range entry.Conditions {
-				conditions = append(conditions, string(condition))
-			}
-			meaning := strings.TrimSpace(entry.Message + " " + entry.Background)
-			fmt.Fprintf(&out, "| `%s` | %s | %s | %s |\n", entry.Reason, strings.Join(conditions, ", "), cell(meaning), cell(advice(entry.Fixes)))
+		fmt.Fprintf(&out, "\n## %s\n", group.about)
+		for _, entry := range group.entries {
+			out.WriteString(reasonSection(explain.InGeneral(entry)))
 		}
 	}
 	return out.String()
 }
 
-// advice is all fixes, one a line.
-func advice(fixes []finding.Fix) string {
-	if len(fixes) == 0 {
-		return "Nothing needs to be done."
+// reasonSection has the conditions, the meaning, and a list of the fixes.
+func reasonSection(entry finding.Entry) string {
+	text := strings.NewReplacer("<", "&lt;").Replace
+	paragraphs := []string{fmt.Sprintf("### `%s`", entry.Reason), text(entry.Message), text(entry.Background)}
+	var conditions, fixes []string
+	for _, condition := range entry.Conditions {
+		conditions = append(conditions, string(condition))
 	}
-	lines := make([]string, 0, len(fixes))
-	for _, fix := range fixes {
-		text := fix.Purpose
+	if len(conditions) > 0 {
+		paragraphs = slices.Insert(paragraphs, 1, "*In "+strings.Join(conditions, ", ")+".*")
+	}
+	for _, fix := range entry.Fixes {
+		line := "- " + text(fix.Purpose)
 		if len(fix.Command) > 0 {
-			text += ": " + fix.Line()
+			line += ": `" + fix.Line() + "`"
 		}
-		lines = append(lines, text)
+		fixes = append(fixes, line)
 	}
-	return strings.Join(lines, "\n")
+	if len(fixes) == 0 {
+		fixes = []string{"Nothing needs to be done."}
+	}
+	paragraphs = append(paragraphs, strings.Join(fixes, "\n"))
+	return "\n" + strings.Join(slices.DeleteFunc(paragraphs, func(p string) bool { return p == "" }), "\n\n") + "\n"
 }
 
 // cell of a Markdown table. Without escapes, <placeholders> would be taken for HTML.
