@@ -290,7 +290,7 @@ func (s *scene) heldChange(object manifest.Object) []v1.Finding {
 	}
 	found, earlier := findingIn(object, v1.LevelError, held), s.previous[store.KeyOf(object.Unstructured)].GetAnnotations()
 	// kubectl chroma allow change works only after the change is applied.
-	found.Message = held.Finding.Text() + " To get the annotation that allows the change: kubectl chroma upgrade plan -f FILE"
+	found.Message = held.Finding.Text() + " Only the cluster knows the annotation that allows the change. See: kubectl chroma upgrade plan --help"
 	if ids := object.GetAnnotations()[valdv1.AnnotationAllowChange]; ids != "" && ids != earlier[valdv1.AnnotationAllowChange] {
 		found.Level, found.Message = v1.LevelWarning, "The file has a new permission, which only a cluster can verify. "+found.Message
 	}

@@ -168,7 +168,7 @@ func TestValdConfigurationInFiles(t *testing.T) {
 			}
 			verdict := map[exit.Code]string{exit.Fine: "can be applied", exit.Refused: " held "}[tc.want]
 			wantWords(t, fixture.Run(t, nil, tc.after, "upgrade", "plan", "-f", "-", "--previous", previous), tc.want, verdict)
-			advice := map[exit.Code]string{exit.Refused: "kubectl chroma upgrade plan -f FILE"}[tc.want]
+			advice := map[exit.Code]string{exit.Refused: "kubectl chroma upgrade plan --help"}[tc.want]
 			wantWords(t, fixture.Run(t, nil, tc.after, "lint", "-f", "-", "--previous", previous), tc.want, advice)
 		})
 	}
