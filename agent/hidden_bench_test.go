@@ -57,6 +57,10 @@ func measureHidden(b *testing.B, collections, records, threads int) {
 	b.ReportMetric(countHidden(b, chroma, vectors), "hidden")
 
 	server.StopClean(b, running)
+	running = server.Start(b, server.Require(b, version), options)
+	b.ReportMetric(countHidden(b, client.New(running.URL), vectors), "hidden-after-restart")
+
+	server.StopClean(b, running)
 	prepare(b, options.Volume, version, "--compact=1")
 	chroma = client.New(server.Start(b, server.Require(b, version), options).URL)
 	b.ReportMetric(countHidden(b, chroma, vectors), "hidden-after-compact")

@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -49,7 +50,11 @@ func TestMeasureSizes(t *testing.T) {
 			kills := func() int { return numberIn("/proc/vmstat", `oom_kill (\d+)`) }
 			before := kills()
 			s.fill()
-			s.measureStart("a drain", func(*state.State) {})
+			s.measureStart("a drain", func(noted *state.State) {
+				if noted.Synced == "" {
+					t.Error("the agent has not synced the indexes")
+				}
+			})
 			s.measureStart("a lost Node", func(noted *state.State) { noted.Synced = "" })
 			s.measureSearches()
 			s.measureBackupAndRestore()
@@ -93,8 +98,8 @@ func sizedID(record int) string {
 	return fmt.Sprintf("%016x-%019d", rand.NewPCG(uint64(record), 4).Uint64(), record)
 }
 
-// add records in batches of about the largest size that Chroma takes.
-func (s *sizedScene) add(from, to int) {
+// write records in batches of about the largest size that Chroma takes.
+func (s *sizedScene) write(verb func(*client.Client, context.Context, string, client.Records) error, from, to int) {
 	server, began := s.direct("demo"), time.Now()
 	for record := from; record < to; {
 		var batch client.Records
@@ -103,7 +108,7 @@ func (s *sizedScene) add(from, to int) {
 			batch.Documents = append(batch.Documents, new(bulk.Document(record)[:sizedDocumentBytes]))
 			batch.Metadatas = append(batch.Metadatas, map[string]any{"page": record})
 		}
-		if s.must(server.Add(s.Context(), s.collection, batch)); record%50_000 == 0 {
+		if s.must(verb(server, s.Context(), s.collection, batch)); record%50_000 == 0 {
 			s.logf("%d records after %.0f s", record, time.Since(began).Seconds())
 		}
 	}
@@ -140,7 +145,7 @@ func (s *sizedScene) fill() {
 	s.must(err)
 	s.collection = created.ID
 	stop := s.sampleServer("during the load")
-	s.measure("the load", func() { s.add(0, s.records) })
+	s.measure("the load", func() { s.write((*client.Client).Add, 0, s.records) })
 	stop()
 	if os.Getenv("LOADED") != "" {
 		s.stopServer()
@@ -204,7 +209,10 @@ func (s *sizedScene) waitSearch(name string) {
 // measureStart on another Node. All Nodes of a test share a kernel, so it changes the boot ID that the agent has noted,
 // and empties the volume's page cache.
 func (s *sizedScene) measureStart(after string, change func(*state.State)) {
-	s.measure("the stop", s.stopServer)
+	s.measure("2,000 upserts and the stop", func() { // The agent must have something to sync.
+		s.write((*client.Client).Upsert, s.records/2, s.records/2+2000)
+		s.stopServer()
+	})
 	folder, size := s.folderOf("demo"), int64(0)
 	s.must(state.Update(folder, func(noted *state.State) {
 		noted.Host.Boot = "other"
@@ -258,7 +266,7 @@ func (s *sizedScene) measureBackupAndRestore() {
 func (s *sizedScene) measureCopies() {
 	defer s.sampleServer("during the copies")()
 	s.measure("a second copy without changes, in a Job", func() { s.chromaCommand(fine, "copy", "demo", "copy", "--job") })
-	s.add(s.records, s.records+1000)
+	s.write((*client.Client).Add, s.records, s.records+1000)
 	s.measure("the pause of a live move, with 1,000 new records", func() {
 		s.chromaCommand(fine, "copy", "demo", "copy", "--all-tenants", "--delete", "--yes")
 	})
