@@ -95,7 +95,7 @@ test-race: $(RESTIC) $(VERSITYGW) ## Run the tests under the race detector, exce
 # The compiler runs for a moment only: with garbage collection from 500 MiB on, it needs a seventh less CPU time.
 .PHONY: demo
 demo: ## Show an upgrade, a refused downgrade, a power failure, an undone deletion and a lost disk. You need no cluster.
-	@[ -e $(BIN)/demo ] || echo 'The first build takes one to two minutes.'
+	@[ -e $(BIN)/demo ] || echo 'The first build takes some minutes.'
 	@GOGC=off GOMEMLIMIT=500MiB go build -ldflags='-s -w' -o $(BIN)/demo ./test/demo && $(BIN)/demo
 
 .PHONY: render
