@@ -78,7 +78,8 @@ func longestGap(schedule string) time.Duration {
 	days.Hour, days.Minute = 1, 1
 	// Eight years have each date on almost each weekday. Most schedules repeat after a week.
 	period := 8 * 366 * day
-	if fields := strings.Fields(schedule); len(fields) == 5 && fields[2] == "*" && fields[3] == "*" {
+	const eachDay, eachMonth = 1<<32 - 2, 1<<13 - 2 // Their bits begin at 1.
+	if runs.Dom&eachDay == eachDay && runs.Month&eachMonth == eachMonth {
 		period = 15 * day
 	}
 	betweenTimes, firstToLast := gapWithin(&times, day)

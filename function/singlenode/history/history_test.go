@@ -16,6 +16,7 @@ func TestLongestGap(t *testing.T) {
 		"* * * * *": time.Minute, "*/25 * * * *": 25 * time.Minute, "@hourly": time.Hour, "0 3 * * *": day, "0 1,22 * * *": 21 * time.Hour,
 		"0 9-17 * * 1-5": 64 * time.Hour, "@weekly": 7 * day, "0 3 * * mon": 7 * day, "@monthly": 31 * day, "0 0 31 * *": 61 * day,
 		"0 0 1 * 0": 7 * day, "* * * 1-11 *": 31*day + time.Minute, "@yearly": 366 * day, "0 0 29 2 *": 1461 * day,
+		"@daily": day, "0 0 1-31 * 0": day, "0 0 2-31 * *": 2 * day, "0 0 1-30 * *": 2 * day, "0 0 * 2-12 *": 32 * day,
 		"0 0 30 2 *": 0, "61 * * * *": 0, "TZ=UTC": 0, "": 0,
 	} {
 		if got := longestGap(schedule); got != want {
