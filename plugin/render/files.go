@@ -18,7 +18,6 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/apis/definition"
-	"github.com/function-chroma/function-chroma/apis/definition/validation"
 	vald "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -125,7 +124,6 @@ type scene struct {
 	// storage that the composites so far request, by namespace.
 	storage map[string]corev1.ResourceList
 
-	validators map[definition.Kind]*validation.Validator
 	// fields of the kinds in which a field was unknown.
 	fields   map[definition.Kind]manifest.Fields
 	defaults definition.Defaults
@@ -135,8 +133,8 @@ type scene struct {
 func (f *Files) scene() (*scene, error) {
 	s := &scene{
 		claims: f.claims, others: preview.Pool{}, byNamespace: map[string][]manifest.Object{}, running: map[string]bool{},
-		compositions: map[schema.GroupVersionKind][]composition{}, validators: map[definition.Kind]*validation.Validator{},
-		storage: map[string]corev1.ResourceList{}, fields: map[definition.Kind]manifest.Fields{}, named: map[string]bool{},
+		compositions: map[schema.GroupVersionKind][]composition{},
+		storage:      map[string]corev1.ResourceList{}, fields: map[definition.Kind]manifest.Fields{}, named: map[string]bool{},
 	}
 	if err := s.readInput(f); err != nil {
 		return nil, err

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -66,6 +67,15 @@ func hasErrors(findings []v1.Finding) bool {
 	return slices.ContainsFunc(findings, func(f v1.Finding) bool { return f.Level == v1.LevelError })
 }
 
+// validators compile the rules of their kind once in a process.
+var validators = func() map[definition.Kind]func() (*validation.Validator, error) { //nolint:gochecknoglobals // They never change.
+	all := map[definition.Kind]func() (*validation.Validator, error){}
+	for _, kind := range definition.Kinds() {
+		all[kind] = sync.OnceValues(func() (*validation.Validator, error) { return validation.New(kind) })
+	}
+	return all
+}()
+
 // problemsOfComposite by the API server's own code.
 func (s *scene) problemsOfComposite(object manifest.Object) ([]manifest.Problem, error) {
 	if of := object.GroupVersionKind(); of.Version != chroma.Version && of.Group == chroma.Group {
@@ -79,13 +89,11 @@ func (s *scene) problemsOfComposite(object manifest.Object) ([]manifest.Problem,
 		return []manifest.Problem{{Message: "the object is larger than 1.5 MiB, which etcd does not store: remove the largest values"}}, nil
 	}
 	kind := s.definition(object)
-	if s.validators[kind] == nil {
-		s.validators[kind], err = validation.New(kind)
-		if err != nil {
-			return nil, err
-		}
+	validator, err := validators[kind]()
+	if err != nil {
+		return nil, err
 	}
-	unknown, err := s.validators[kind].UnknownFields(object.Object)
+	unknown, err := validator.UnknownFields(object.Object)
 	if err != nil {
 		return nil, err
 	}
@@ -104,11 +112,11 @@ func (s *scene) problemsOfComposite(object manifest.Object) ([]manifest.Problem,
 	if object.GetKind() == chroma.KindXChroma {
 		sent.SetNamespace("") // kubectl removes it from a cluster-scoped object.
 	}
-	for _, problem := range causes(s.validators[kind].Validate(sent.Object, nil)) {
+	for _, problem := range causes(validator.Validate(sent.Object, nil)) {
 		if !named(problem) {
 			problem.Field = ""
 		}
-		for _, place := range placesOf(problem, sent, s.validators[kind]) {
+		for _, place := range placesOf(problem, sent, validator) {
 			out = append(out, manifest.Problem{Field: place, Message: messageOf(problem)})
 		}
 	}
