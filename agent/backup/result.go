@@ -48,8 +48,12 @@ func (r Result) Details() string {
 
 // text with a number of bytes for a list.
 func (r Result) text(room int) string {
-	lines := []string{fmt.Sprintf("Restored %s as it was at %s, from the snapshot %.8s of %s. Records that went back: %d.",
-		r.Snapshot.Of(), coverage.Text(r.At), r.Snapshot.ID, coverage.Text(r.Snapshot.Time), r.Rewound.Records) + r.Warning}
+	summary := fmt.Sprintf("Restored %s as it was at %s, from the snapshot %.8s of %s.",
+		r.Snapshot.Of(), coverage.Text(r.At), r.Snapshot.ID, coverage.Text(r.Snapshot.Time))
+	if r.Rewound.Records > 0 { // With steps, the backup ends at that second, and a 0 would read like a failure.
+		summary += fmt.Sprintf(" Records that went back: %d.", r.Rewound.Records)
+	}
+	lines := []string{summary + r.Warning}
 	if r.Rewound.Misplaced > 0 {
 		lines = append(lines, fmt.Sprintf("Warning: the clock of the node has jumped, so check the data. "+
 			"The restore ends before the first write with a later time. Writes whose time contradicts this order: %d.", r.Rewound.Misplaced))
