@@ -67,8 +67,8 @@ test-all: test-slow test-race ## Run all tests that need no API server. Some nee
 test-slow: $(RESTIC) $(VERSITYGW) ## Run the quick and the slow tests, without the race detector.
 	$(TEST) -p 4 -timeout 60m $(PACKAGES)
 
-# The slow tests of these packages take four fifths of the time of all.
-SLOWEST := ./agent/volume ./internal/transfer ./plugin/cmd/root ./test/history ./test/scenarios/... ./test/trial
+# The slow tests of these packages take two thirds of the time of all.
+SLOWEST := ./agent/volume ./test/history ./test/scenarios ./test/scenarios/distributed ./test/trial
 
 .PHONY: test-ci
 test-ci: $(RESTIC) $(VERSITYGW) ## Run the packages that have slow tests, except those in SLOWEST.

@@ -52,6 +52,7 @@ func TestServerMakesNoCheckpointDuringWrite(t *testing.T) {
 
 // TestWriteKeepsLocksOfBackup, which reads in the same process.
 func TestWriteKeepsLocksOfBackup(t *testing.T) {
+	skip.Slow(t)
 	t.Parallel()
 	folder := t.TempDir()
 	_, err := Prepare(t.Context(), folder, options())

@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // migrate as a later Chroma does: it counts its start, and then runs and records the script in one transaction.
@@ -111,6 +112,7 @@ func keepWhile(t *testing.T, folder string, answers bool) {
 
 // TestAdditionsStopNoMigration compares each change of a column or a table with the same change in a database that only Chroma has written.
 func TestAdditionsStopNoMigration(t *testing.T) {
+	skip.Slow(t)
 	t.Parallel()
 	alone := t.TempDir()
 	server.StopClean(t, server.Start(t, server.Require(t, testVersion), server.Options{Volume: alone}))

@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // withoutWAL starts the server again in the journal mode of a network volume.
@@ -203,6 +204,7 @@ func TestWriteLeavesLockOfOwnReader(t *testing.T) {
 }
 
 func TestCompactionWaitsForReaderUnlessVolumeIsFull(t *testing.T) {
+	skip.Slow(t)
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		deleted bool

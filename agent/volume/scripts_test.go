@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // withSHA256 unpacks what the PersistentClient of a release wrote with migrations_hash_algorithm="sha256": a collection
@@ -27,6 +28,7 @@ func withSHA256(t *testing.T, version string) string {
 }
 
 func TestOtherFormOfMigrationsIsServed(t *testing.T) {
+	skip.Slow(t)
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	for name, tc := range map[string]struct{ writer, edit string }{

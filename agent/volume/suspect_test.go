@@ -11,6 +11,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func warns(t *testing.T, folder string, with Options) bool {
@@ -21,6 +22,7 @@ func warns(t *testing.T, folder string, with Options) bool {
 }
 
 func TestWarningLastsUntilServerStarts(t *testing.T) {
+	skip.Slow(t)
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	data, _ := documents(t, program, false)

@@ -9,9 +9,11 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestBacklogFollowsMemory(t *testing.T) {
+	skip.Slow(t)
 	c := running(t, "93652ec")
 	c.with.Agent.Image = "agent:1"
 	spec := c.xr["spec"].(map[string]any)

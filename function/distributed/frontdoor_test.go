@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/function/gateway"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // converge returns the components whose Pod templates change on the way, in the order of their tiers.
@@ -39,6 +40,7 @@ func (c *cluster) converge() (restarted []string) {
 }
 
 func TestWhatChangesRestart(t *testing.T) {
+	skip.Slow(t)
 	all := []string{
 		chart.SysDB, chart.LogService, chart.QueryService, chart.CompactionService, chart.GarbageCollector, chart.WorkQueue, chart.FnConsumer,
 		chart.Frontend,

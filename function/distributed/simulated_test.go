@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // simulated is a cluster with Crossplane, provider-kubernetes and the whole function in it, and real server-side apply.
@@ -123,6 +124,7 @@ func (s *simulated) ready(name string) string {
 }
 
 func TestSystemOnRealServerSideApply(t *testing.T) {
+	skip.Slow(t)
 	s := simulate(t)
 	s.create("demo", "93652ec")
 	s.settle()

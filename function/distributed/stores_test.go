@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func withoutKeys(c *cluster) {
@@ -60,6 +61,7 @@ func TestConditionsNameTheCause(t *testing.T) {
 }
 
 func TestRenewedAuthorityRestartsComponents(t *testing.T) {
+	skip.Slow(t)
 	server := httptest.NewTLSServer(nil)
 	server.Close()
 	authority := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))

@@ -66,6 +66,7 @@ func TestLargeRecordsArrive(t *testing.T) {
 }
 
 func TestFailedRecordIsNamed(t *testing.T) {
+	skip.Slow(t)
 	docs := dataset.Default("docs")
 	good := dataset.Generator{Rand: rand.New(rand.NewPCG(6, 0))}.Records(1100, 2)
 	with := func(records map[string]dataset.Record) dataset.Data {

@@ -15,6 +15,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // The API server refuses each server-side apply to a stored object that contradicts its schema, and drops unknown fields.
@@ -128,6 +129,7 @@ func TestRetainTakesEffectAfterUpgrade(t *testing.T) {
 }
 
 func TestLostPVCStaysLostAfterUpgrade(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string]struct {
 		withoutStatus bool
 		deletedRoles  []string
@@ -186,6 +188,7 @@ func TestLostPVCStaysLostAfterUpgrade(t *testing.T) {
 }
 
 func TestLostPodReturnsAfterUpgrade(t *testing.T) {
+	skip.Slow(t)
 	forEachStored(t, func(t *testing.T, objects stored) {
 		r := objects.without(func(o *unstructured.Unstructured) bool { return o.GetKind() == "Pod" && o.GetName() == "single-1" }).restore(t, "single")
 		r.settle()
@@ -217,6 +220,7 @@ func TestDeliveredValdLosesFieldAfterUpgrade(t *testing.T) {
 
 // Today's function is the older one here: a later release has added a resource, and the user goes back.
 func TestRollbackKeepsResourcesOfLaterRelease(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string]map[string]any{
 		"single": {chroma.LabelChroma: "single"},
 		"demo":   {chroma.LabelChroma: "demo"},

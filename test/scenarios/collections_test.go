@@ -36,6 +36,7 @@ func (w *world) wantChromaAgain() {
 }
 
 func TestChromaStartsAgainAfterRefusedSettings(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image159)
 	volume := w.exceedLimits()
 	began := w.Now()
@@ -85,6 +86,7 @@ func TestRevertEndsRefusalOfSettings(t *testing.T) {
 // TestChromaStartsAgainAfterRefusedPodVanished before the function saw its report, or after that. The record can keep
 // VecturaDB then, as after any Pod whose end nobody saw.
 func TestChromaStartsAgainAfterRefusedPodVanished(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string]func(*world) bool{
 		"Unseen": func(w *world) bool { return slices.Contains(w.exceedLimits().Answers, chroma.VolumeRefused) },
 		"Seen":   func(w *world) bool { return len(w.chroma("demo").Status.Retries) > 0 },
@@ -106,6 +108,7 @@ func TestChromaStartsAgainAfterRefusedPodVanished(t *testing.T) {
 }
 
 func TestCloneWithRefusedSettingsNeedsChroma(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image159)
 	w.exceedLimits()
 	w.cloneVolume()

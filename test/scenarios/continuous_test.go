@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func withContinuous(c *chroma.Chroma) {
@@ -103,6 +104,7 @@ func TestContinuousBackupFollowsServer(t *testing.T) {
 }
 
 func TestContinuousBackupNamesCause(t *testing.T) {
+	skip.Slow(t)
 	const failed = "False ContinuousPodFailed"
 	ended := func(how string) string {
 		return "containerStatuses: [{name: continuous, lastState: {terminated: {finishedAt: NOW, " + how + "}}}]"
@@ -132,6 +134,7 @@ func TestContinuousBackupNamesCause(t *testing.T) {
 
 // While the container announce restarts, the Deployment shows no change of the other container.
 func TestUnreadyContinuousPodIsPolled(t *testing.T) {
+	skip.Slow(t)
 	w := newContinuous(t)
 	w.Advance(10 * time.Minute)
 	w.SetStuck(kindDeployment, namespace, "demo-continuous", true)
@@ -147,6 +150,7 @@ func TestUnreadyContinuousPodIsPolled(t *testing.T) {
 }
 
 func TestEvictedContinuousPodIsNoAttempt(t *testing.T) {
+	skip.Slow(t)
 	w := newContinuous(t)
 	w.setContinuousPod("{phase: Failed, message: The node was low on ephemeral-storage.}")
 	w.says(finding.ContinuousBackupReady, "ephemeral-storage")
@@ -154,6 +158,7 @@ func TestEvictedContinuousPodIsNoAttempt(t *testing.T) {
 }
 
 func TestContinuousBackupReportsFullBackups(t *testing.T) {
+	skip.Slow(t)
 	w := newContinuous(t)
 	w.setContinuousPod(announced(false, `{"backup":{"snapshot":"aaaa","time":"NOW","incomplete":["notes"]}}`))
 	w.want("demo", finding.BackupReady, metav1.ConditionFalse, finding.BackupIncomplete)
@@ -168,6 +173,7 @@ func TestContinuousBackupReportsFullBackups(t *testing.T) {
 }
 
 func TestRestoreWaitsForContinuousPod(t *testing.T) {
+	skip.Slow(t)
 	w := newContinuous(t)
 	w.SetNodeLost("node-2", true)
 	w.setContinuousPod(announced(true, "{}"))
@@ -198,6 +204,7 @@ func TestContinuousBackupNeedsSecretAndAgent(t *testing.T) {
 }
 
 func TestContinuousBackupLeavesRoom(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, nil)
 	w.addSecret("demo-backup")
 	w.apply(memoryQuota("3Gi"))
@@ -227,6 +234,7 @@ func TestContinuousBackupLeavesRoom(t *testing.T) {
 }
 
 func TestContinuousPodFitsNodesAndLimits(t *testing.T) {
+	skip.Slow(t)
 	w, limits := newContinuous(t), memoryRange("")
 	least := map[string]any{"type": "Container", "min": map[string]any{"memory": "64Mi"}}
 	limits.Object["spec"] = map[string]any{"limits": []any{least}}

@@ -150,6 +150,7 @@ func TestRestoredClusterFollowsVolume(t *testing.T) {
 
 // TestDowngradeInRestoredCluster: a user allows a downgrade from the version that only the volume knew.
 func TestDowngradeInRestoredCluster(t *testing.T) {
+	skip.Slow(t)
 	const preview2 = "ghcr.io/vecturadb/vecturadb:1.0.0-preview.2"
 	r := newRun(t, 1, realFunction)
 	r.create(image158)

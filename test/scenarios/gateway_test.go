@@ -488,6 +488,7 @@ func TestDeletedChromaLeavesNoGateway(t *testing.T) {
 }
 
 func TestNewGatewayPodsGetClientsWithoutServer(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, nil)
 	w.settleWith(image159, withGateway)
 	w.SetImageFault(image159, simulator.ImageFault{NeverReady: true})

@@ -40,6 +40,7 @@ func asleep(c *chroma.Chroma) { c.Spec.Hibernate = true }
 
 // Reading all Pods of a namespace costs more with each Chroma.
 func TestAllPodsAreReadOnlyWhenNeeded(t *testing.T) {
+	skip.Slow(t)
 	restart := func(w *world) {
 		w.must(w.Delete(kindPod, namespace, "demo-1", metav1.DeletePropagationBackground))
 		w.settle()

@@ -184,6 +184,7 @@ func TestEachExcuseIsNeeded(t *testing.T) {
 
 // TestUncertainHistoryAllowsNothing plays stories in which the function cannot know what has run. It refuses, and names the next step.
 func TestUncertainHistoryAllowsNothing(t *testing.T) {
+	skip.Slow(t)
 	for name, tc := range map[string]struct {
 		story func(*run)
 		want  finding.Reason

@@ -44,6 +44,7 @@ func (w *world) wantRepaired(pods int) {
 }
 
 func TestStalledServerRestartsOnce(t *testing.T) {
+	skip.Slow(t)
 	for name, tc := range map[string]struct {
 		image  string
 		change func(*chroma.Chroma)

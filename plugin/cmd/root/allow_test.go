@@ -75,6 +75,7 @@ func TestAllow(t *testing.T) {
 }
 
 func TestAllowUntestedUpgrade(t *testing.T) {
+	skip.Slow(t)
 	args := func(more ...string) []string { return append([]string{"allow", "untested-upgrade", "demo"}, more...) }
 	const blocked, preview = "blocked-upgrade-not-known", "ghcr.io/vecturadb/vecturadb:1.0.0-preview.10"
 	backup := args("--image", preview, "--backup", "--yes")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 	"github.com/function-chroma/function-chroma/test/support/permission"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // asked of the API server by a request: verb, group and resource.
@@ -85,6 +86,7 @@ func beyond(t *testing.T, command string, requests []string) []string {
 }
 
 func TestCommandsNeedOnlyTheirPermissions(t *testing.T) {
+	skip.Slow(t)
 	cases := invocations()
 	// These Chromas are composed of more kinds.
 	for _, state := range []string{"access", "backup"} {

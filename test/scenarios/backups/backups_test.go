@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/faults"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestBackupsFromFirstToLast(t *testing.T) {
@@ -90,6 +91,7 @@ func TestBackupsLeaveOtherCronJobAlone(t *testing.T) {
 }
 
 func TestObstaclesCreateNoCronJob(t *testing.T) {
+	skip.Slow(t)
 	const disabled = "agent: {mode: Disabled}"
 	for obstacle, tc := range map[string]struct {
 		system
@@ -118,6 +120,7 @@ func TestObstaclesCreateNoCronJob(t *testing.T) {
 }
 
 func TestBackupOnLostNodeIsNamed(t *testing.T) {
+	skip.Slow(t)
 	for _, of := range []system{distributed, vald} {
 		w := newWorld(t, of, withAgent)
 		w.set("spec.backup", scheduled)

@@ -17,9 +17,11 @@ import (
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestDistributedBackupPassesAccess(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, distributed, withAgent)
 	w.set("spec.access", "{tokensSecret: {name: tokens}, tlsSecret: {name: tls}, allowFrom: [{podSelector: {matchLabels: {app: api}}}]}")
 	w.set("spec.backup", scheduled)
@@ -59,6 +61,7 @@ func TestDistributedBackupPassesAccess(t *testing.T) {
 }
 
 func TestDistributedBackupKeepsDatabaseOfRefusedChange(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, distributed, withAgent)
 	w.set("spec.backup", scheduled)
 	before := w.command()
@@ -70,6 +73,7 @@ func TestDistributedBackupKeepsDatabaseOfRefusedChange(t *testing.T) {
 }
 
 func TestDistributedBackupStartsDuringRefusedDowngrade(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, distributed, withAgent)
 	w.set("spec.distributed.version", "93652ec")
 	w.set("spec.backup", scheduled)
@@ -79,6 +83,7 @@ func TestDistributedBackupStartsDuringRefusedDowngrade(t *testing.T) {
 }
 
 func TestDistributedBackupHasPullSecrets(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, distributed, withAgent)
 	w.set("spec.imagePullSecrets", "[{name: pull}]")
 	w.set("spec.backup", scheduled)

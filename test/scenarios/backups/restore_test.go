@@ -100,6 +100,7 @@ func TestRestoreOnCreate(t *testing.T) {
 }
 
 func TestNewObjectWaitsOnDoubt(t *testing.T) {
+	skip.Slow(t)
 	for way, tc := range map[string]struct {
 		correct func(w *world, r *repository)
 		want    string
@@ -138,6 +139,7 @@ func TestNewObjectWaitsOnDoubt(t *testing.T) {
 }
 
 func TestRestoreOnCreateLeavesRunningObject(t *testing.T) {
+	skip.Slow(t)
 	forEachSystem(t, func(t *testing.T, of system) {
 		t.Helper()
 		w := createWith(t, of, scheduled, &repository{latest: "aaaa"})
@@ -162,6 +164,7 @@ func (w *world) loseStatus() {
 }
 
 func TestSourceComesBeforeRestoreOnCreate(t *testing.T) {
+	skip.Slow(t)
 	r := &repository{latest: "aaaa", lacksData: true, isNew: true}
 	of := singleNode
 	of.spec = "storage: {size: 1Gi, source: {backup: {of: other, snapshot: bbbb, repositorySecret: {name: repository}}}}"
@@ -202,6 +205,7 @@ func TestInterruptedRestoreContinuesItsBackup(t *testing.T) {
 }
 
 func TestRestoreIntoServerInUse(t *testing.T) {
+	skip.Slow(t)
 	forEachSystem(t, func(t *testing.T, of system) {
 		t.Helper()
 		r := &repository{latest: "aaaa", hasOtherData: true}
