@@ -4,7 +4,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -106,8 +108,8 @@ func flags(values chart.Values) map[string]any {
 		"db-port":              values.Postgres.Port,
 		"db-name":              values.Postgres.Database,
 		"ssl-mode":             values.Postgres.SSLMode,
-		"username":             "$(POSTGRES_USERNAME)",
-		"password":             "$(POSTGRES_PASSWORD)",
+		"username":             `"$POSTGRES_USERNAME"`,
+		"password":             `"$POSTGRES_PASSWORD"`,
 		"bucket-name":          values.S3.Bucket,
 		"s3-endpoint":          values.S3.Endpoint,
 		"s3-region":            values.S3.Region,
@@ -140,6 +142,9 @@ func (u upstream) environment(fields map[string]any, component string, values ch
 	case chart.SysDB:
 		return setList(fields, defaults, values, slices.Concat(credentials("POSTGRES_USERNAME", values.Postgres.Secret, "username"),
 			credentials("POSTGRES_PASSWORD", values.Postgres.Secret, "password"), s3Credentials(values)))
+	case chart.CompactionService:
+		failures := variable{chart.VariableMaxFailures, map[string]any{"value": strconv.Itoa(math.MaxInt32)}}
+		return setList(fields, defaults, values, append(s3Client(values), failures))
 	}
 	return setList(fields, defaults, values, s3Client(values))
 }
