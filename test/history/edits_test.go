@@ -3,6 +3,8 @@ package history
 import (
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -86,6 +88,52 @@ func TestEditedLogIsCompleted(t *testing.T) {
 			must(t, err)
 			l.prepare(restored)
 			l.serve(restored).want("after a restore", l.writer.journal.contents())
+		})
+	}
+}
+
+// TestEditBeforeFirstStart: no trigger has noted that the log has lost the newer vectors, and only the index has them.
+func TestEditBeforeFirstStart(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		deleted         string
+		broken, keepLog bool
+	}{
+		"Whole":        {"seq_id BETWEEN 11 AND 20", false, true},
+		"Broken":       {"seq_id BETWEEN 11 AND 20", true, true},
+		"UnkeptLog":    {"seq_id BETWEEN 11 AND 20", true, false},
+		"AlsoCreation": {"seq_id <= 5 OR seq_id BETWEEN 11 AND 20", true, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			if name != "Broken" {
+				skip.Slow(t)
+			}
+			l := newLeak(t, "1.5.9", tc.keepLog)
+			s := l.serve(l.folder)
+			l.writer.chroma = s.client()
+			send, ids := l.create(docs, "l2", 25), []string{"a", "b", "c", "d", "e"}
+			send(l.secrets.request(docs, "add", public, ids, true))
+			send(l.secrets.request(docs, "update", public, ids, true))
+			send(l.secrets.request(docs, "update", public, ids, true))
+			send(l.secrets.request(docs, "add", public, []string{"f", "g", "h", "i", "j"}, true))
+			s.stop()
+			// Chroma deletes the entries that it has written to the index, unless a user has told it not to.
+			sqlite3(t, l.folder, `UPDATE embeddings_queue_config SET config_json_str = json_set(config_json_str, '$.automatically_purge', json('false'))`)
+			s = l.serve(l.folder)
+			l.writer.chroma = s.client()
+			withoutVectors := l.secrets.request(docs, "update", public, ids, true)
+			withoutVectors.vectors = nil
+			send(withoutVectors)
+			s.stop()
+			if deleted := sqlite3(t, l.folder, `DELETE FROM embeddings_queue WHERE (`+tc.deleted+`) AND `+inIndex+`; SELECT changes();`); deleted == "0" {
+				t.Fatal("the script has found no entries that the index has")
+			}
+			if tc.broken {
+				must(t, os.Truncate(filepath.Join(l.folder, l.segments()[docs], "link_lists.bin"), 1))
+			}
+			l.prepare(l.folder)
+			l.serve(l.folder).want("after the first start", l.writer.journal.contents())
 		})
 	}
 }

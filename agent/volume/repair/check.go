@@ -66,6 +66,8 @@ type Check struct {
 	stale int
 	// hasEarlier says that a record has only sourceEarlier.
 	hasEarlier bool
+	// hasOutdated says that the index has overruled the log. An index that a power failure has left old looks the same.
+	hasOutdated bool
 }
 
 // Rebuildable says whether the index can be built again from the log.
@@ -81,7 +83,7 @@ func (c *Check) Unusable() bool { return c.index == nil || c.index.Torn() }
 
 // suspect says whether vectors that the log lacks come from a damaged index, and could be old or torn.
 func (c *Check) suspect() bool {
-	return c.index != nil && c.broken || c.stale > 0 || c.behind || c.hasEarlier ||
+	return c.index != nil && c.broken || c.stale > 0 || c.behind || c.hasEarlier || c.hasOutdated ||
 		slices.ContainsFunc(c.aside, func(old asideIndex) bool { return old.broken })
 }
 

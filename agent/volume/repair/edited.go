@@ -31,6 +31,8 @@ func (c *Check) correctionOf(r *record, highest int64) correction {
 	switch {
 	case r.stored == 0 && r.log.last != 0:
 		return correctionDeleted
+	case r.outdated, c.hasLostVector(r, highest):
+		return correctionOutdated
 	case r.stored == 0, c.broken, c.behind, c.index == nil && c.Indexed != 0:
 		return correctionNone
 	case r.index.vector > max(c.Indexed, 1):
@@ -41,6 +43,29 @@ func (c *Check) correctionOf(r *record, highest int64) correction {
 		return correctionOutdated
 	}
 	return correctionNone
+}
+
+// hasLostVector says whether the index has a vector of a record that the log can have lost, if it has lost entries up to the highest one.
+// The whole vectors of a broken index count too.
+func (c *Check) hasLostVector(r *record, highest int64) bool {
+	logged := max(r.log.vector, r.updated)
+	return r.stale && r.inIndex && !c.foreignIDs && !c.behind && logged < r.stored && logged < highest && logged <= c.Indexed
+}
+
+// discardOutdated vectors of the log, so that a repair takes those of the index. It needs no trigger, so it also finds edits from before
+// the agent's first start: Chroma deletes the oldest entries first, and the agent keeps the last write of each record.
+func (c *Check) discardOutdated() {
+	highest := int64(0)
+	for _, r := range c.records {
+		if !r.hasLastWrite {
+			highest = max(highest, r.stored)
+		}
+	}
+	for _, r := range c.records {
+		if c.hasLostVector(r, highest) {
+			r.log.vector, r.updated, r.stale, r.outdated, c.hasOutdated = 0, 0, false, true, true
+		}
+	}
 }
 
 // Edited corrects the log of each collection that another program has edited. It changes the positions of these collections.

@@ -53,6 +53,10 @@ type record struct {
 	addedAgain bool
 	// stale says that the index on disk has an older vector than the log.
 	stale bool
+	// outdated says that the log has an older vector than the index on disk, because it has lost entries.
+	outdated bool
+	// hasLastWrite says that the log has the entry with the number in stored.
+	hasLastWrite bool
 }
 
 // A recordSet has all records that a collection has now or had in its log.
@@ -107,6 +111,7 @@ func readRecords(ctx context.Context, db sqlite.Reader, c *Check) error {
 	if c.records.missing() == 0 {
 		return nil
 	}
+	c.discardOutdated()
 	return openAside(ctx, db, c)
 }
 
@@ -140,6 +145,7 @@ func readTables(ctx context.Context, db sqlite.Reader, c *Check) error {
 // replay an entry of the log.
 func (c *Check) replay(e *entry) {
 	r, hasVector := c.records.of(e.id), len(e.vector) > 0 && len(e.vector) == 4*c.Dimension
+	r.hasLastWrite = r.hasLastWrite || e.number == r.stored
 	switch {
 	case e.number > c.Applied: // The server applies this write at the next request. An update creates no record.
 		r.exists = e.operation != chromadb.OpDelete && (r.exists || e.operation != chromadb.OpUpdate)
