@@ -9,14 +9,16 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 // TestKubectlCommandsOfDocs runs the commands of kubectl in the pages. Changes are only tried. Objects may be missing, but no command, field or
 // kind is wrong.
 func TestKubectlCommandsOfDocs(t *testing.T) {
 	t.Parallel()
-	kubectl, cache := program(t, "kubectl"), t.TempDir()
 	s := start(t)
+	shell := s.shell(t, "../..")
 	s.load(t, "ready")
 	s.defineKindsOfInstallation(t)
 	pages, err := filepath.Glob("../../docs/*.md")
@@ -28,7 +30,8 @@ func TestKubectlCommandsOfDocs(t *testing.T) {
 	// The kinds belong to the Prometheus Operator and the snapshot controller. A dry run creates no namespace for the next command.
 	expected := regexp.MustCompile(`(?i)podmonitor|prometheusrule|"VolumeSnapshot"|NotFound|namespaces "apps" not found`)
 	examples, ran := strings.NewReplacer("NAMESPACE", namespace, "NAME", "demo", "SIZE", "20Gi", "VERSION", "v0.1.0", "backup.env", "/dev/null", "token.txt", "/dev/null",
-		"--namespace big", "--namespace "+namespace), 0
+		"--namespace big", "--namespace "+namespace, "secrets.yaml", "examples/tutorial/store.yaml",
+		"--namespace apps -f demo.yaml", "-f examples/single-node.yaml"), 0
 	for _, page := range append(pages, "../../README.md") {
 		text, err := os.ReadFile(page)
 		if err != nil {
@@ -40,10 +43,7 @@ func TestKubectlCommandsOfDocs(t *testing.T) {
 				line += " --dry-run=server"
 			}
 			line += strings.ReplaceAll("\n"+input, "\n    ", "\n")
-			shell := exec.CommandContext(t.Context(), "sh", "-c", strings.ReplaceAll(line, " -w", ""))
-			shell.Dir = "../.."
-			shell.Env = append(os.Environ(), "KUBECACHEDIR="+cache, "KUBECONFIG="+s.kubeconfig, "PATH="+filepath.Dir(kubectl)+":"+os.Getenv("PATH"))
-			if output, err := shell.CombinedOutput(); (err != nil && !expected.Match(output)) || strings.Contains(string(output), "unknown field") {
+			if output, err := shell(strings.ReplaceAll(line, " -w", "")); (err != nil && !expected.MatchString(output)) || strings.Contains(output, "unknown field") {
 				t.Errorf("%s: %s\n%s", page, line, output)
 			}
 			ran++
@@ -51,5 +51,50 @@ func TestKubectlCommandsOfDocs(t *testing.T) {
 	}
 	if ran < 10 {
 		t.Errorf("only %d commands were found", ran)
+	}
+}
+
+// TestExportedSecretsReturn follows the page on disasters with its own commands: it exports from one cluster, and applies in a new one.
+func TestExportedSecretsReturn(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile("../../docs/disasters.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	folder := t.TempDir()
+	lost, next := start(t).shell(t, folder), start(t).shell(t, folder)
+	run := func(shell func(string) (string, error), script string) string {
+		output, err := shell(script)
+		if err != nil {
+			t.Fatalf("%s: %v\n%s", script, err, output)
+		}
+		return output
+	}
+	printed := func(pattern string) string {
+		return strings.Join(regexp.MustCompile(`(?m)^    kubectl `+pattern+`$`).FindAllString(string(page), -1), "\n")
+	}
+	run(lost, `kubectl create namespace apps
+		for name in backup tokens limited-tokens tls; do kubectl create secret generic demo-$name --namespace apps --from-literal key=$name; done
+		kubectl create secret generic other --namespace apps
+		echo '{"apiVersion": "chroma.chromadotnet.org/v1alpha1", "kind": "Chroma", "metadata": {"name": "demo"}, "spec": {"storage": {"size": "1Gi"}}}' >demo.yaml`)
+	run(lost, printed(`get secret .*`))
+	run(next, printed(`(create|apply) .*`))
+
+	const list = `kubectl get --namespace apps -o custom-columns=:metadata.name,:data `
+	if diff := cmp.Diff(run(lost, list+"secrets --field-selector metadata.name!=other"), run(next, list+"secrets")); diff != "" {
+		t.Errorf("Secrets: -want, +got:\n%s", diff)
+	}
+	run(next, list+"chroma/demo")
+}
+
+// shell returns a function that runs a script in a folder, with kubectl for this server. The script ends at its first error.
+func (s *server) shell(t *testing.T, folder string) func(script string) (string, error) {
+	t.Helper()
+	environment := append(os.Environ(), "KUBECACHEDIR="+t.TempDir(), "KUBECONFIG="+s.kubeconfig, "PATH="+filepath.Dir(program(t, "kubectl"))+":"+os.Getenv("PATH"))
+	return func(script string) (string, error) {
+		shell := exec.CommandContext(t.Context(), "sh", "-ec", script)
+		shell.Dir, shell.Env = folder, environment
+		output, err := shell.CombinedOutput()
+		return string(output), err
 	}
 }
