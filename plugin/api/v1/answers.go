@@ -76,8 +76,7 @@ type LintResult struct {
 type Finding struct {
 	// The file.
 	Source string `json:"source"`
-	// The line of the field, from 1. If the file lacks the field, the line of its nearest parent, or of the object. Absent if the
-	// problem concerns the whole file.
+	// The line of the field or its nearest parent, from 1. Absent if the problem concerns the whole file.
 	Line int `json:"line,omitempty"`
 	// The kind, namespace and name of the object.
 	Object string `json:"object"`
