@@ -217,9 +217,3 @@ func (v volume) obstacle() finding.Finding {
 func neverBound(pvc *corev1.PersistentVolumeClaim) bool {
 	return pvc.Spec.VolumeName == "" && pvc.Status.Phase != corev1.ClaimBound && pvc.Status.Phase != corev1.ClaimLost
 }
-
-// isStranded says whether the volume of a PVC is gone, or the scheduler finds no Node that reaches it.
-func isStranded(pvc *corev1.PersistentVolumeClaim, server finding.Finding) bool {
-	return pvc.Status.Phase == corev1.ClaimLost || strings.Contains(server.Detail, "volume node affinity conflict") ||
-		strings.Contains(server.Detail, "PersistentVolume's node affinity")
-}
