@@ -42,7 +42,8 @@ func containerFinding(status corev1.ContainerStatus) finding.Finding {
 		}
 	}
 	ended := Terminated(status)
-	if ended == nil {
+	// After a reboot of the Node, the runtime or the kubelet makes up an exit code. That is no crash.
+	if ended == nil || ended.Reason == "Unknown" || ended.Reason == "ContainerStatusUnknown" {
 		return finding.Finding{}
 	}
 	facts := finding.Facts{"exit-code": strconv.Itoa(int(ended.ExitCode))}

@@ -125,4 +125,8 @@ func TestNodeRestart(t *testing.T) {
 		return seen, ready && pod != nil && len(pod.Status.ContainerStatuses) > 0 && pod.Status.ContainerStatuses[0].RestartCount > 0
 	})
 	s.verify("demo")
+	if events := s.kubectl("get", "events", "--field-selector=reason=CrashLoopBackOff", "-o", "jsonpath={..message}"); events != "" {
+		t.Errorf("a reboot is no crash, got: %s", events)
+	}
+	s.says(s.kubectl("get", "pod", "demo-1", "-o", "jsonpath={.status.containerStatuses[0].lastState.terminated.reason}"), "Unknown")
 }
