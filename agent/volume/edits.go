@@ -19,6 +19,15 @@ func noticeEdits(ctx context.Context, db sqlite.Reader, s *state.State) (chromad
 	return edits, s.Announce(db.Folder(), state.EntriesLost)
 }
 
+// noticeEarlierEdits before the agent's first check. Later, a record that only the log has can be the last copy of a lost one.
+func noticeEarlierEdits(ctx context.Context, db sqlite.Reader, s *state.State) (chromadb.Edits, error) {
+	edits, err := chromadb.LostDeletions(ctx, db)
+	if err != nil || !edits.Any() {
+		return edits, err
+	}
+	return edits, s.Announce(db.Folder(), state.EntriesLost)
+}
+
 // watchEdits after the agent's last write before a start. Edits stay noted until the history has begun again.
 func watchEdits(ctx context.Context, db sqlite.Writer, before chromadb.Edits, next state.State) error {
 	switch {

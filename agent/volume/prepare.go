@@ -343,6 +343,9 @@ func noticeLosses(ctx context.Context, db sqlite.Writer, before *state.State) (c
 		return chromadb.Edits{}, err
 	}
 	edits, err := noticeEdits(ctx, db, before)
+	if err == nil && !edits.Watched && before.Checked.IsZero() {
+		edits, err = noticeEarlierEdits(ctx, db, before)
+	}
 	if err == nil && edits.Blocking {
 		err = chromadb.UnblockLog(ctx, db)
 	}

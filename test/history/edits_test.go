@@ -137,3 +137,31 @@ func TestEditBeforeFirstStart(t *testing.T) {
 		})
 	}
 }
+
+// TestLostDeletionBeforeFirstStart: the log still creates records that a client has deleted.
+func TestLostDeletionBeforeFirstStart(t *testing.T) {
+	t.Parallel()
+	l := newLeak(t, "1.5.9", true)
+	s := l.serve(l.folder)
+	l.writer.chroma = s.client()
+	send := l.create(docs, "l2", 1000)
+	send(l.secrets.request(docs, "add", public, []string{"a", "b", "c"}, true))
+	send(request{place: docs, verb: "delete", ids: []string{"a", "b"}})
+	send(l.secrets.request(docs, "add", public, []string{"d"}, true))
+	s.stop()
+	sqlite3(t, l.folder, `DELETE FROM embeddings_queue WHERE operation = 3`)
+
+	if status := l.prepare(l.folder); !promises(status) {
+		t.Fatalf("want protected data, got %+v", status)
+	}
+	s = l.serveWithAgent(l.folder)
+	l.writer.chroma = s.client()
+	_, collection, err := docs.open(t, s.client())
+	must(t, err)
+	must(t, l.writer.send(l.secrets.request(docs, "add", public, []string{"a"}, true), collection.ID))
+	restored := backUp(t, l.folder).unpack(t)
+	_, err = volume.Verify(t.Context(), restored)
+	must(t, err)
+	l.prepare(restored)
+	l.serve(restored).want("after a restore", l.writer.journal.contents())
+}

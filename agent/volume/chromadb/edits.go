@@ -89,6 +89,23 @@ func highestEdits(ctx context.Context, db sqlite.Reader) (map[string]int64, erro
 	return all, err
 }
 
+// LostDeletions returns the edits of a log without triggers that show in its records: the log creates a record that the tables lack, and
+// does not delete it. No entry is known to have changed, so the highest one of each collection is 0.
+func LostDeletions(ctx context.Context, db sqlite.Reader) (Edits, error) {
+	found, id := Edits{Highest: map[string]int64{}}, ""
+	// SQLite takes the operation from the row with the maximum.
+	err := db.Each(ctx, func(row sqlite.Scanner) error {
+		err := row.Scan(&id)
+		found.Highest[id] = 0
+		return err
+	}, `SELECT DISTINCT collection FROM (SELECT s.collection, q.operation, max(q.seq_id) FROM embeddings_queue q
+		JOIN segments s ON s.collection = substr(q.topic, ?) AND s.scope = 'METADATA'
+		JOIN max_seq_id m ON m.segment_id = s.id AND typeof(m.seq_id) = 'integer' AND q.seq_id <= m.seq_id
+		WHERE q.operation != ? AND NOT EXISTS (SELECT 1 FROM embeddings WHERE segment_id = s.id AND embedding_id = q.id)
+		GROUP BY s.id, q.id) WHERE operation != ?`, len((&Collection{}).Topic())+1, OpUpdate, OpDelete)
+	return found, err
+}
+
 // WatchEdits from now on, and forget the earlier ones.
 func WatchEdits(ctx context.Context, db sqlite.Writer) error {
 	if edits, err := ReadEdits(ctx, db); err != nil {
