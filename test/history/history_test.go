@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -134,9 +135,12 @@ func (h *history) copyOf(folder string) string {
 	return to
 }
 
+// finishedWrites is the only message that warns of nothing.
+var finishedWrites = regexp.MustCompile(`^The agent finished the last writes to .*, because this server cannot write their sparse vectors\.`)
+
 // promises says whether a status tells users that no record is lost, and that none can be.
 func promises(status v1alpha1.VolumeStatus) bool {
-	return status.Message == "" && slices.Contains([]v1alpha1.VolumeState{v1alpha1.VolumeEmpty, v1alpha1.VolumeIntact, v1alpha1.VolumeIndexRebuilt}, status.State)
+	return finishedWrites.ReplaceAllString(status.Message, "") == "" && slices.Contains([]v1alpha1.VolumeState{v1alpha1.VolumeEmpty, v1alpha1.VolumeIntact, v1alpha1.VolumeIndexRebuilt}, status.State)
 }
 
 // adopt begins with a folder of Chroma 0.x.
