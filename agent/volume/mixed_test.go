@@ -119,6 +119,9 @@ func TestForeignIndexFeedsNoLog(t *testing.T) {
 			t.Fatalf("want a damaged index and no new entry, got %+v and %v", status, logged)
 		}
 	}
+	if kept, _ := filepath.Glob(filepath.Join(s.folder, "*.foreign-*", fileIDs)); len(kept) != 1 {
+		t.Errorf("want the files of the foreign index, got %v", kept)
+	}
 }
 
 type vectorsByID map[string][]float32

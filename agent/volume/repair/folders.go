@@ -67,6 +67,16 @@ func parseIndexName(name string) (_ indexName, own bool) {
 
 func (n indexName) aside() bool { return strings.HasPrefix(n.suffix, ".damaged") }
 
+// keepUnread an index whose IDs can lead to the vectors of other records. Its new name is none of indexNames, so the agent neither reads
+// nor removes it.
+func keepUnread(folder string) error {
+	for i := 1; ; i++ {
+		if err := os.Rename(folder, fmt.Sprintf("%s.foreign-%d", folder, i)); !errors.Is(err, fs.ErrExist) {
+			return err
+		}
+	}
+}
+
 // KeepIndexes of a lost database, because only they have its vectors. Under their own names, clean would remove them.
 func KeepIndexes(folder string) error {
 	found, err := filepath.Glob(filepath.Join(folder, UUID+"*"))

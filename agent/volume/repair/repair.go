@@ -82,13 +82,19 @@ func settlePosition(ctx context.Context, db sqlite.Writer, c *Check, result outc
 		// by which watch finds that index.
 		return ForgetIndex(ctx, db, c)
 	case refused && c.Index != IndexUnknown:
-		// Vectors are lost. Without the position, the server still serves the records and their documents.
-		if err := errors.Join(hnsw.SetAside(folder), filesystem.Sync(db.Folder())); err != nil {
-			return err
-		}
-		return chromadb.SetPosition(ctx, db, c.VectorSegment, 0)
+		return beginAgain(ctx, db, c, hnsw.SetAside)
+	case strict && c.foreignIDs && c.WithoutVector > 0:
+		return beginAgain(ctx, db, c, keepUnread)
 	}
 	return nil
+}
+
+// beginAgain with an index whose vectors are lost. Without its files and its position, a strict server still serves the records.
+func beginAgain(ctx context.Context, db sqlite.Writer, c *Check, move func(folder string) error) error {
+	if err := errors.Join(move(chromadb.IndexFolder(db, &c.Collection)), filesystem.Sync(db.Folder())); err != nil {
+		return err
+	}
+	return chromadb.SetPosition(ctx, db, c.VectorSegment, 0)
 }
 
 // rescue the vectors that the log lacks. Afterwards the log looks complete, so an interruption must not lose the warning about suspect ones,
