@@ -19,7 +19,7 @@ func noticeEdits(ctx context.Context, db sqlite.Reader, s *state.State) (chromad
 	return edits, s.Announce(db.Folder(), state.EntriesLost)
 }
 
-// noticeEarlierEdits before the agent's first check. Later, a record that only the log has can be the last copy of a lost one.
+// noticeEarlierEdits before the agent's first start. Later, a record that only the log has can be the last copy of a lost one.
 func noticeEarlierEdits(ctx context.Context, db sqlite.Reader, s *state.State) (chromadb.Edits, error) {
 	edits, err := chromadb.LostDeletions(ctx, db)
 	if err != nil || !edits.Any() {

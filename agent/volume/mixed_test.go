@@ -122,6 +122,13 @@ func TestForeignIndexFeedsNoLog(t *testing.T) {
 	if kept, _ := filepath.Glob(filepath.Join(s.folder, "*.foreign-*", fileIDs)); len(kept) != 1 {
 		t.Errorf("want the files of the foreign index, got %v", kept)
 	}
+	s.running = server.Start(t, server.Require(t, server.VecturaDB), server.Options{Volume: s.folder})
+	s.chroma = client.New(s.running.URL)
+	found, err := s.chroma.Get(t.Context(), s.id("mixed"), client.Selection{Include: []string{"documents"}})
+	must(t, err)
+	if len(found.IDs) != 10 {
+		t.Errorf("want all 10 records, got %v", found.IDs)
+	}
 }
 
 type vectorsByID map[string][]float32

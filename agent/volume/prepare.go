@@ -343,7 +343,7 @@ func noticeLosses(ctx context.Context, db sqlite.Writer, before *state.State) (c
 		return chromadb.Edits{}, err
 	}
 	edits, err := noticeEdits(ctx, db, before)
-	if err == nil && !edits.Watched && before.Checked.IsZero() {
+	if err == nil && !edits.Watched && before.Checked.IsZero() && before.Prepared == nil {
 		edits, err = noticeEarlierEdits(ctx, db, before)
 	}
 	if err == nil && edits.Blocking {

@@ -18,7 +18,8 @@ var (
 	rejections = regexp.MustCompile(`0/(\d+) nodes are available:( \d+ .*?|)(?: preemption:|$)`)
 )
 
-// isStranded says whether the volume of a PVC is gone, or the scheduler finds no Node that reaches it.
+// isStranded says whether the volume of a PVC is gone, or keeps the Pod from the Nodes that could run it. Its own Node
+// can still exist, and be full or cordoned.
 func isStranded(pvc *corev1.PersistentVolumeClaim, server finding.Finding) bool {
 	return pvc.Status.Phase == corev1.ClaimLost || volumeConflict.MatchString(server.Detail) || omitsNodes(server.Detail)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -132,7 +133,9 @@ func TestEditBeforeFirstStart(t *testing.T) {
 			if tc.broken {
 				must(t, os.Truncate(filepath.Join(l.folder, l.segments()[docs], "link_lists.bin"), 1))
 			}
-			l.prepare(l.folder)
+			if status := l.prepare(l.folder); !strings.Contains(status.Message, "can be old") {
+				t.Errorf("want a warning, because the index could be the older one, got %+v", status)
+			}
 			l.serve(l.folder).want("after the first start", l.writer.journal.contents())
 		})
 	}

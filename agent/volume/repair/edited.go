@@ -49,7 +49,10 @@ func (c *Check) correctionOf(r *record, highest int64) correction {
 // The whole vectors of a broken index count too.
 func (c *Check) hasLostVector(r *record, highest int64) bool {
 	logged := max(r.log.vector, r.updated)
-	return r.stale && r.inIndex && !c.foreignIDs && !c.behind && logged < r.stored && logged < highest && logged <= c.Indexed
+	unknown := r.stale && r.inIndex && !r.indexLogged
+	// The IDs of a broken index can be foreign too, and no check has said so.
+	current := c.index != nil && c.index.At(c.Indexed) && !c.behind
+	return unknown && current && logged < r.stored && logged < highest && logged <= c.Indexed
 }
 
 // discardOutdated vectors of the log, so that a repair takes those of the index. It needs no trigger, so it also finds edits from before

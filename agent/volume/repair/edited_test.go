@@ -12,21 +12,37 @@ import (
 // A program has deleted entries up to 50. The log has the vector of entry 10, and the index has another one.
 func TestIndexCorrectsEditedLog(t *testing.T) {
 	for name, tc := range map[string]struct {
-		check     Check
-		lastWrite int64
-		want      correction
+		check       Check
+		checkpoint  int64
+		lastWrite   int64
+		indexLogged bool
+		want        correction
 	}{
-		"Whole":               {Check{}, 30, correctionOutdated},
-		"Truncated":           {Check{broken: true}, 30, correctionOutdated},
-		"TruncatedAndNoLater": {Check{broken: true}, 10, correctionNone},
-		"OtherIDs":            {Check{broken: true, foreignIDs: true}, 30, correctionNone},
-		"OlderFiles":          {Check{behind: true}, 30, correctionNone},
+		"Whole":                {lastWrite: 30, want: correctionOutdated},
+		"Broken":               {check: Check{broken: true}, lastWrite: 30, want: correctionOutdated},
+		"BrokenAndNoLater":     {check: Check{broken: true}, lastWrite: 10},
+		"BrokenWithOtherIDs":   {check: Check{broken: true}, checkpoint: 7, lastWrite: 30},
+		"BrokenWithAnEarlier":  {check: Check{broken: true}, lastWrite: 30, indexLogged: true},
+		"OlderThanItsPosition": {check: Check{behind: true}, lastWrite: 30},
 	} {
 		c := tc.check
 		c.Collection, c.index = chromadb.Collection{Indexed: 100}, &hnsw.Index{}
-		r := &record{stored: tc.lastWrite, log: write{tc.lastWrite, 10}, index: write{1, 1}, inIndex: true, stale: true}
+		c.index.Checkpoint = tc.checkpoint
+		r := &record{stored: tc.lastWrite, log: write{tc.lastWrite, 10}, index: write{1, 1}, inIndex: true, stale: true, indexLogged: tc.indexLogged}
 		if diff := cmp.Diff(tc.want, c.correctionOf(r, 50)); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", name, diff)
 		}
+	}
+}
+
+// After an interruption, a filled gap would no longer show that the log has an old vector of another record.
+func TestOutdatedVectorIsReplacedBeforeGapsAreFilled(t *testing.T) {
+	c := &Check{Collection: chromadb.Collection{Indexed: 100}, index: &hnsw.Index{}, records: recordSet{
+		"gap":      {stored: 20, inIndex: true},
+		"outdated": {stored: 90, log: write{90, 5}, hasLastWrite: true, inIndex: true, stale: true},
+	}}
+	c.discardOutdated()
+	if gap, outdated := c.records["gap"], c.records["outdated"]; outdated.logged() || outdated.turn() >= gap.turn() || !c.suspect() {
+		t.Errorf("want a warning, and the outdated vector first, got %+v and %+v", outdated, gap)
 	}
 }

@@ -53,6 +53,8 @@ type record struct {
 	addedAgain bool
 	// stale says that the index on disk has an older vector than the log.
 	stale bool
+	// indexLogged says that the log has the vector of the index on disk, even if not as the last one.
+	indexLogged bool
 	// outdated says that the log has an older vector than the index on disk, because it has lost entries.
 	outdated bool
 	// hasLastWrite says that the log has the entry with the number in stored.
@@ -172,6 +174,7 @@ func (c *Check) replay(e *entry) {
 			r.inIndex, r.index = true, write{last: 1, vector: 1}
 		}
 		r.stale = r.element != 0 && !c.vectors.Equal(r.element, e.vector) && !(c.WasCosine && c.index.Vectors(true).Equal(r.element, e.vector))
+		r.indexLogged = r.indexLogged || r.element != 0 && !r.stale
 	}
 }
 

@@ -69,6 +69,14 @@ func (c *Check) asideWith(id string, r *record) (found *asideIndex) {
 	return found
 }
 
+// turn of a record to get its vector back. Only the gaps of other records show that a vector is outdated, so it comes before they are filled.
+func (r *record) turn() int64 {
+	if r.outdated && r.hasLastWrite {
+		return 0
+	}
+	return r.stored
+}
+
 // unlogged calls add with each vector that the log alone does not restore, and that has another source.
 func unlogged(ctx context.Context, db sqlite.Reader, c *Check, add func(id string, vector []byte) error) error {
 	var ids []string
@@ -78,7 +86,7 @@ func unlogged(ctx context.Context, db sqlite.Reader, c *Check, add func(id strin
 		}
 	}
 	// In the order of the log, new entries fill their pages.
-	slices.SortFunc(ids, func(a, b string) int { return cmp.Compare(c.records[a].stored, c.records[b].stored) })
+	slices.SortFunc(ids, func(a, b string) int { return cmp.Compare(c.records[a].turn(), c.records[b].turn()) })
 	for _, id := range ids {
 		r := c.records[id]
 		var vector []byte
