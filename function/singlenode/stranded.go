@@ -11,7 +11,7 @@ import (
 )
 
 var (
-	// volumeConflict has the words of the scheduler from 1.33 on, until 1.32, and for local volumes in 1.30.0.
+	// volumeConflict matches the scheduler's reason, whose words differ between versions of Kubernetes.
 	volumeConflict = regexp.MustCompile(
 		`PersistentVolume's node affinity|volume node affinity conflict|filtered out by the prefilter result`)
 	// rejections has the number of Nodes, and the list of their reasons, which can be empty.

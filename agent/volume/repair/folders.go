@@ -67,8 +67,8 @@ func parseIndexName(name string) (_ indexName, own bool) {
 
 func (n indexName) aside() bool { return strings.HasPrefix(n.suffix, ".damaged") }
 
-// keepUnread an index whose IDs can lead to the vectors of other records. Its new name is none of indexNames, so the agent neither reads
-// nor removes it.
+// keepUnread renames an index whose IDs can lead to the vectors of other records. The new name does not match indexNames, so the agent
+// neither reads nor removes it.
 func keepUnread(folder string) error {
 	for i := 1; ; i++ {
 		if err := os.Rename(folder, fmt.Sprintf("%s.foreign-%d", folder, i)); !errors.Is(err, fs.ErrExist) {

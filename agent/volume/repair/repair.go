@@ -89,7 +89,7 @@ func settlePosition(ctx context.Context, db sqlite.Writer, c *Check, result outc
 	return nil
 }
 
-// beginAgain with an index whose vectors are lost. Without its files and its position, a strict server still serves the records.
+// beginAgain moves an index whose vectors are lost, and resets its position. A strict server then still serves the records.
 func beginAgain(ctx context.Context, db sqlite.Writer, c *Check, move func(folder string) error) error {
 	if err := errors.Join(move(chromadb.IndexFolder(db, &c.Collection)), filesystem.Sync(db.Folder())); err != nil {
 		return err

@@ -69,7 +69,8 @@ func (c *Check) asideWith(id string, r *record) (found *asideIndex) {
 	return found
 }
 
-// turn of a record to get its vector back. Only the gaps of other records show that a vector is outdated, so it comes before they are filled.
+// turn orders the records whose vectors return to the log. Outdated vectors come first: only the gaps in the log reveal them, and an
+// interrupted repair would have filled those.
 func (r *record) turn() int64 {
 	if r.outdated && r.hasLastWrite {
 		return 0
