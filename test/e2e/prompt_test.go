@@ -25,6 +25,7 @@ func TestPrompt(t *testing.T) {
 // opens and drops watch events for five minutes. With the limit that docs/install.md recommends, it stays closed.
 func (s *scene) changeFiveTimes(composite kind) {
 	s.Helper()
+	s.pull(image("1.5.9"))
 	updates := s.countUpdates(composite)
 	version, spec := "1.5.0", map[string]any{}
 	s.apply(manifest("demo", version, nil))
@@ -75,6 +76,21 @@ func (s *scene) changeFiveTimes(composite kind) {
 			s.Name(), change.name, took.Seconds(), gap.Seconds(), late.Seconds(), updates(), composite.name)
 		time.Sleep(time.Until(next))
 	}
+}
+
+// pull an image to the Node. Otherwise the time without a server would depend on whether an earlier test has used the image.
+func (s *scene) pull(reference string) {
+	s.Helper()
+	s.apply(map[string]any{"apiVersion": "v1", "kind": "Pod", "metadata": map[string]any{"name": "pull"}, "spec": map[string]any{
+		"restartPolicy":   "Never",
+		"securityContext": map[string]any{"runAsNonRoot": true, "runAsUser": 1000, "seccompProfile": map[string]any{"type": "RuntimeDefault"}},
+		"containers": []any{map[string]any{
+			"name": "pull", "image": reference, "args": []any{"--version"},
+			"securityContext": map[string]any{"allowPrivilegeEscalation": false, "capabilities": map[string]any{"drop": []any{"ALL"}}},
+		}},
+	}})
+	s.kubectl("wait", "pod/pull", "--for=jsonpath={.status.phase}=Succeeded", "--timeout="+patience.String())
+	s.kubectl("delete", "pod/pull")
 }
 
 // countUpdates of a composite resource. The returned function returns their number since its last call. The test fails if
