@@ -82,12 +82,8 @@ func (s *scene) changeFiveTimes(composite kind) {
 func (s *scene) pull(reference string) {
 	s.Helper()
 	s.apply(map[string]any{"apiVersion": "v1", "kind": "Pod", "metadata": map[string]any{"name": "pull"}, "spec": map[string]any{
-		"restartPolicy":   "Never",
-		"securityContext": map[string]any{"runAsNonRoot": true, "runAsUser": 1000, "seccompProfile": map[string]any{"type": "RuntimeDefault"}},
-		"containers": []any{map[string]any{
-			"name": "pull", "image": reference, "args": []any{"--version"},
-			"securityContext": map[string]any{"allowPrivilegeEscalation": false, "capabilities": map[string]any{"drop": []any{"ALL"}}},
-		}},
+		"restartPolicy": "Never",
+		"containers":    []any{map[string]any{"name": "pull", "image": reference, "args": []any{"--version"}}},
 	}})
 	s.kubectl("wait", "pod/pull", "--for=jsonpath={.status.phase}=Succeeded", "--timeout="+patience.String())
 	s.kubectl("delete", "pod/pull")
