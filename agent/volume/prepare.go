@@ -279,6 +279,11 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 		}
 		before.Suspicion = state.Suspicion{SuspectVectors: found.SuspectVectors} // Announce writes the whole state.
 	}
+	if !edits.Watched {
+		if err := repair.RestoreEnds(ctx, db); err != nil {
+			return nil, err
+		}
+	}
 	if disk.Full() {
 		repair.MakeRoom(ctx, db, found)
 		if disk, err = sqlite.Space(ctx, db); err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -167,4 +168,110 @@ func TestLostDeletionBeforeFirstStart(t *testing.T) {
 	must(t, err)
 	l.prepare(restored)
 	l.serve(restored).want("after a restore", l.writer.journal.contents())
+}
+
+// TestLostEndOfUnwatchedLog: SQLite would give the numbers of the lost entries to the next writes, and the server would skip those.
+func TestLostEndOfUnwatchedLog(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		script              string
+		keepLog, laterStart bool
+	}{
+		"All":        {script: `DELETE FROM embeddings_queue`, keepLog: true},
+		"Deletions":  {script: `DELETE FROM embeddings_queue WHERE operation = 3`, keepLog: true},
+		"UnkeptLog":  {script: `DELETE FROM embeddings_queue`},
+		"LaterStart": {script: `DELETE FROM embeddings_queue`, laterStart: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			if name != "All" {
+				skip.Slow(t)
+			}
+			l := newLeak(t, "1.5.9", tc.keepLog)
+			s := l.serve(l.folder)
+			l.writer.chroma = s.client()
+			send := l.create(docs, "l2", 3)
+			send(l.secrets.request(docs, "add", public, []string{"a", "b", "c", "d", "e", "f"}, true))
+			send(request{place: docs, verb: "delete", ids: []string{"a", "b", "c"}})
+			s.stop()
+			if tc.laterStart {
+				l.prepare(l.folder)
+			}
+			sqlite3(t, l.folder, tc.script)
+
+			if status := l.prepare(l.folder); tc.keepLog && !promises(status) {
+				t.Fatalf("want protected data, got %+v", status)
+			}
+			s = l.serve(l.folder)
+			l.writer.chroma = s.client()
+			_, collection, err := docs.open(t, s.client())
+			must(t, err)
+			must(t, l.writer.send(l.secrets.request(docs, "add", public, []string{"later"}, true), collection.ID))
+			s.want("after the next write", l.writer.journal.contents())
+		})
+	}
+}
+
+// TestLostEndOfPythonLog: Chroma 0.x has written its positions as bytes, and the server has yet to migrate them.
+func TestLostEndOfPythonLog(t *testing.T) {
+	skip.Slow(t)
+	t.Parallel()
+	for _, archive := range []string{"0.4.8-mixed", "0.5.3-mixed", "0.6.3-mixed"} {
+		h := adopt(t, "testdata/"+archive+".tar.gz")
+		h.keepLog = false // Otherwise the agent would write the last vectors back, under the same numbers.
+		sqlite3(t, h.folder, `DELETE FROM embeddings_queue`)
+		h.prepare(h.folder)
+		s := h.serve(h.folder)
+		for p, records := range h.model {
+			chroma, collection, err := p.open(t, s.client())
+			must(t, err)
+			for _, vector := range records {
+				must(t, chroma.Add(t.Context(), collection.ID, client.Records{IDs: []string{"later"}, Embeddings: [][]float32{vector}}))
+				found, err := chroma.Get(t.Context(), collection.ID, client.Selection{IDs: []string{"later"}})
+				if err != nil || len(found.IDs) != 1 {
+					t.Errorf("%s, %s: want the new record, got %v: %v", archive, p, found.IDs, err)
+				}
+				break
+			}
+		}
+		s.stop()
+	}
+}
+
+// TestLostUnindexedWriteWarns: the index has the vector from before an update that only the log had.
+func TestLostUnindexedWriteWarns(t *testing.T) {
+	skip.Slow(t)
+	t.Parallel()
+	l := newLeak(t, "1.5.9", true)
+	s := l.serve(l.folder)
+	l.writer.chroma = s.client()
+	send := l.create(docs, "l2", 3)
+	send(l.secrets.request(docs, "add", public, []string{"a", "b", "c"}, true))
+	send(l.secrets.request(docs, "update", public, []string{"a"}, true))
+	s.stop()
+	sqlite3(t, l.folder, `DELETE FROM embeddings_queue`)
+	if status := l.prepare(l.folder); !strings.Contains(status.Message, "can be old") {
+		t.Errorf("want a warning, got %+v", status)
+	}
+}
+
+// TestVectorsOutliveMissingFile: the log is purged, so only the index has the first vectors.
+func TestVectorsOutliveMissingFile(t *testing.T) {
+	skip.Slow(t)
+	t.Parallel()
+	for _, file := range []string{"link_lists.bin", "length.bin"} {
+		l := newLeak(t, "1.5.9", true)
+		s := l.serve(l.folder)
+		l.writer.chroma = s.client()
+		send := l.create(docs, "l2", 3)
+		send(l.secrets.request(docs, "add", public, []string{"a", "b", "c"}, true))
+		send(l.secrets.request(docs, "add", public, []string{"d", "e", "f"}, true))
+		s.stop()
+		sqlite3(t, l.folder, `DELETE FROM embeddings_queue WHERE seq_id < 6`)
+		must(t, os.Remove(filepath.Join(l.folder, l.segments()[docs], file)))
+		if status := l.prepare(l.folder); status.State != v1alpha1.VolumeIndexRebuilt {
+			t.Errorf("without %s, want a new index, got %+v", file, status)
+		}
+		l.serve(l.folder).want("without "+file, l.writer.journal.contents())
+	}
 }

@@ -47,7 +47,7 @@ func missing(folder, file string, err error) error {
 	return damaged("%s is missing", file)
 }
 
-// An Index that the server can load. It can still be damaged.
+// An Index whose vectors can be read. It can still be damaged.
 type Index struct {
 	// Labels of the records, by their IDs. A label names an element. Labels rise with the time of creation, and Chroma 0.x leaves gaps.
 	Labels map[string]uint32
@@ -71,6 +71,8 @@ type Index struct {
 	total uint64
 	// cut says that a file ends in the wrong place, and interrupted that the server was killed while it wrote them.
 	cut, interrupted bool
+	// lacksFile is the Damage of an index that has only its vectors and IDs.
+	lacksFile error
 	// items is the number of labels in the file.
 	items uint64
 
@@ -86,7 +88,7 @@ type Index struct {
 	links []uint32
 }
 
-// Open reads the IDs and the header. That takes milliseconds. Damage says that the server cannot load the index.
+// Open reads the IDs and the header. That takes milliseconds. Damage says that nothing can read the index.
 // written says whether the server has ever written this index. Before that, the folder has no IDs.
 func Open(folder string, dimension int, written bool) (*Index, error) {
 	return ServerUnknown.Open(folder, dimension, written)
@@ -133,7 +135,13 @@ func (s Server) load(folder string, dimension int, written bool, wanted ids) (*I
 	for _, file := range slices.Backward(files()) {
 		info, err := os.Stat(filepath.Join(folder, file))
 		if err != nil {
-			return nil, missing(folder, file, err)
+			err = missing(folder, file, err)
+			// The vectors are in another file, and can still be read.
+			if _, isDamage := errors.AsType[Damage](err); isDamage && (file == fileLinks || file == fileLengths) {
+				x.cut, x.lacksFile = true, err
+				continue
+			}
+			return nil, err
 		}
 		if file == fileIDs {
 			x.Written = info.ModTime()
@@ -188,6 +196,9 @@ func (x *Index) PadLengths() error {
 // mapFile into memory. The kernel reads only the pages that are used, and can free them again.
 func (x *Index) mapFile(name string) ([]byte, error) {
 	file, err := os.Open(filepath.Join(x.folder, name))
+	if x.lacksFile != nil && errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot read %s: %w", name, err)
 	}

@@ -64,7 +64,7 @@ type Check struct {
 	onlySearchable int
 	// stale counts the records whose vectors are older in the index than in the log.
 	stale int
-	// hasEarlier says that a record has only sourceEarlier.
+	// hasEarlier says that the only vector of a record is from before a write that the log has lost.
 	hasEarlier bool
 	// hasOutdated says that the index has overruled the log. An index that a power failure has left old looks the same.
 	hasOutdated bool
@@ -174,7 +174,7 @@ func (c *Check) compare() string {
 		if !available {
 			c.WithoutVector++
 		}
-		c.hasEarlier = c.hasEarlier || !r.logged() && c.sourceOf(id, r) == sourceEarlier
+		c.hasEarlier = c.hasEarlier || !r.logged() && c.isEarlier(id, r)
 		switch {
 		case r.stored == 0 && r.index.last != 0:
 			deleted++

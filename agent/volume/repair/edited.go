@@ -77,10 +77,7 @@ func Edited(ctx context.Context, db *sqlite.Stopped, edits chromadb.Edits, found
 	if err != nil {
 		return err
 	}
-	last := int64(0)
-	for i := range collections {
-		last = max(last, collections[i].Applied, collections[i].Indexed)
-	}
+	last := lastPosition(collections)
 	for _, collection := range collections {
 		highest, edited := edits.Of(collection.ID)
 		if !edited {
@@ -91,23 +88,6 @@ func Edited(ctx context.Context, db *sqlite.Stopped, edits chromadb.Edits, found
 		}
 	}
 	return nil
-}
-
-// endLog with an entry without an effect, above the last position of all segments. If the newest entries are gone, SQLite would give their
-// numbers away again, and the server would skip those writes.
-func endLog(ctx context.Context, db sqlite.Writer, c *chromadb.Collection, last int64) error {
-	if newest, err := chromadb.NewestEntry(ctx, db, c); err != nil || newest > c.Applied || c.Applied == 0 {
-		return err
-	}
-	return db.Transaction(ctx, func() error {
-		end, err := db.Number(ctx, `INSERT INTO embeddings_queue (seq_id, operation, topic, id, metadata)
-			SELECT max(coalesce(max(seq_id), 0), ?) + 1, ?, ?, lower(hex(randomblob(16))), '{}' FROM embeddings_queue RETURNING seq_id`,
-			last, chromadb.OpDelete, c.Topic())
-		if err != nil {
-			return err
-		}
-		return chromadb.SetPosition(ctx, db, c.MetadataSegment, end)
-	})
 }
 
 func correct(ctx context.Context, db *sqlite.Stopped, collection chromadb.Collection, highest int64, found *Report) error {

@@ -59,6 +59,12 @@ func (c *Check) sourceOf(id string, r *record) source {
 	return sourceNone
 }
 
+// isEarlier says whether the source of a record's vector is older than its last write, which the log has lost.
+func (c *Check) isEarlier(id string, r *record) bool {
+	from := c.sourceOf(id, r)
+	return from == sourceEarlier || from == sourceIndex && !r.hasLastWrite && r.stored > max(c.Indexed, c.index.Position)
+}
+
 // asideWith returns the latest index that was set aside with the vector of a record.
 func (c *Check) asideWith(id string, r *record) (found *asideIndex) {
 	for i := range c.aside {
