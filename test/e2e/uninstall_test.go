@@ -4,7 +4,6 @@ package e2e
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -23,7 +22,7 @@ func TestConfigurationRemoved(t *testing.T) {
 	s.waitReady("demo", "1.5.9")
 	s.write("demo")
 	pod := s.pod("demo").UID
-	source := s.removeConfiguration(t.Context(), name)
+	configuration := s.removeConfiguration(t.Context(), name)
 	installed := false
 	t.Cleanup(func() {
 		if installed {
@@ -35,7 +34,7 @@ func TestConfigurationRemoved(t *testing.T) {
 			t.Error(err)
 		}
 		s.waitNoDefinitions(ctx, name)
-		s.installConfiguration(ctx, name, source)
+		s.installConfiguration(ctx, name, configuration)
 	})
 
 	s.waitCondition("demo", "Synced", "False", "ReconcileError")
@@ -53,7 +52,7 @@ func TestConfigurationRemoved(t *testing.T) {
 	pvc := s.pvc("demo").UID
 	s.says(s.chromaCommand(fine, "delete", "demo", "--keep-data", "--wait", "--yes"), "PVC "+chroma.PVCName("demo")+" was kept")
 	s.waitNoDefinitions(t.Context(), name)
-	s.installConfiguration(t.Context(), name, source)
+	s.installConfiguration(t.Context(), name, configuration)
 	installed = true
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
@@ -63,8 +62,8 @@ func TestConfigurationRemoved(t *testing.T) {
 	}
 }
 
-// removeConfiguration and return its package.
-func (s *scene) removeConfiguration(ctx context.Context, name string) (source string) {
+// removeConfiguration and return its manifest. Without its labels and annotations, Helm would not know it again in later tests.
+func (s *scene) removeConfiguration(ctx context.Context, name string) string {
 	s.Helper()
 	object, err := s.get(ctx, kindConfiguration, "", name)
 	if err != nil || object == nil {
@@ -73,7 +72,13 @@ func (s *scene) removeConfiguration(ctx context.Context, name string) (source st
 	if _, err := s.run(ctx, nil, "kubectl", "delete", "configuration", name, "--timeout=2m"); err != nil {
 		s.Fatal(err)
 	}
-	return object.Object["spec"].(map[string]any)["package"].(string)
+	object.Object["metadata"] = map[string]any{"name": name, "labels": object.GetLabels(), "annotations": object.GetAnnotations()}
+	delete(object.Object, "status")
+	text, err := object.MarshalJSON()
+	if err != nil {
+		s.Fatal(err)
+	}
+	return string(text)
 }
 
 // waitNoDefinitions until Kubernetes has deleted the definitions of a removed Configuration. Crossplane first waits until no object of these
@@ -91,14 +96,9 @@ func (s *scene) waitNoDefinitions(ctx context.Context, of string) {
 }
 
 // installConfiguration and wait until the API server serves Chromas.
-func (s *scene) installConfiguration(ctx context.Context, name, source string) {
+func (s *scene) installConfiguration(ctx context.Context, name, configuration string) {
 	s.Helper()
-	if err := s.applyText(ctx, fmt.Appendf(nil, `
-apiVersion: pkg.crossplane.io/v1
-kind: Configuration
-metadata: {name: %s}
-spec: {package: %q}
-`, name, source)); err != nil {
+	if err := s.applyText(ctx, []byte(configuration)); err != nil {
 		s.Fatal(err)
 	}
 	if err := s.untilHealthy(ctx, kindConfiguration); err != nil {
@@ -128,9 +128,9 @@ func (s *scene) replaceConfiguration(before, after string) {
 	s.Helper()
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.Context()), 5*time.Minute)
 	defer cancel()
-	source := s.removeConfiguration(ctx, before)
+	configuration := s.removeConfiguration(ctx, before)
 	s.waitNoDefinitions(ctx, before)
-	s.installConfiguration(ctx, after, strings.Replace(source, before, after, 1))
+	s.installConfiguration(ctx, after, strings.ReplaceAll(configuration, before, after))
 }
 
 // TestPluginUninstalls leaves an installation by Helm alone. It removes its own installation, but only after the last Chroma.
