@@ -32,6 +32,7 @@ func run() error {
 	flag.Parse()
 	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer cancel()
+	log.Print("starting ", flag.Arg(0)) // Like Vald, it has a log from its start on.
 	gateway := standin.Gateway{Replicas: *replicas, Discover: func(ctx context.Context) ([]string, error) { return discover(ctx, *agents) }}
 	switch flag.Arg(0) {
 	case "agent":
