@@ -141,15 +141,13 @@ func (s *valdScene) hold(spec valdSpec, reason string) string {
 	s.Helper()
 	before := s.running()
 	s.propose(spec)
-	held := s.condition("UpgradeBlocked")
-	if held.Status != metav1.ConditionTrue || held.Reason != reason {
-		s.Fatalf("the change is not held for the reason %s: %v", reason, held)
-	}
+	// If the reconciliation before has already given Synced this generation, the conditions can follow a moment later.
+	message := s.waitFor("UpgradeBlocked", metav1.ConditionTrue, reason)
 	// Crossplane writes the status after the ValdRelease.
 	if diff := cmp.Diff(before, s.running()); diff != "" {
 		s.Fatalf("a held change has changed Vald: -before, +after:\n%s", diff)
 	}
-	return held.Message
+	return message
 }
 
 // allow applies a spec that must be held, and then runs the command in the message.
@@ -261,13 +259,15 @@ func listed[T any](s *scene, of kind, selector string) []T {
 
 func (s *scene) valdAgents() []corev1.Pod { return listed[corev1.Pod](s, kindPod, "app=vald-agent") }
 
-// agentProcesses differs after each restart of an agent.
+// agentProcesses differs after each restart of an agent, unless the agent keeps crashing by itself.
 func (s *valdScene) agentProcesses() map[string]string {
 	out := map[string]string{}
 	for _, pod := range s.valdAgents() {
 		out[pod.Name] = fmt.Sprint(pod.UID, pod.DeletionTimestamp)
 		for _, container := range pod.Status.ContainerStatuses {
-			out[pod.Name] += container.ContainerID
+			if container.Ready {
+				out[pod.Name] += container.ContainerID
+			}
 		}
 	}
 	return out
