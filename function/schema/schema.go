@@ -6,6 +6,7 @@ package schema
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -32,11 +33,14 @@ func Fit(request reconcile.Request, result reconcile.Result) (reconcile.Result, 
 	if !older && !needsSchema(request, result) {
 		return result, nil
 	}
-	result.AskSchema = true
-	if request.Schema == nil {
+	requirements := map[string]reconcile.Requirement{askDefinition: definitionOf(request.XR)}
+	maps.Copy(requirements, result.Requirements)
+	result.AskSchema, result.Requirements = true, requirements
+	inEffect := schemaInEffect(request)
+	if inEffect == nil {
 		return result, nil
 	}
-	found := fit(status, request.Schema)
+	found := fit(status, inEffect)
 	if declared := found.Level() == finding.Good; older || !declared {
 		result.Conditions = append(slices.Clone(result.Conditions), protocol.Condition(finding.DefinitionCurrent, protocol.Status(declared), found))
 	}

@@ -134,6 +134,9 @@ func TestFit(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			if tc.want.AskSchema {
+				tc.want.Requirements = map[string]reconcile.Requirement{askDefinition: definitionOf(xr)}
+			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("\n%s\nFit(...): -want, +got:\n%s", tc.reason, diff)
 			}
@@ -217,7 +220,7 @@ func TestListIsLeftOutOfMap(t *testing.T) {
 	}
 	lacks := finding.New(finding.DefinitionOlder, finding.Facts{"fields": "status.components"})
 	want := reconcile.Result{
-		Status: map[string]any{"phase": "Ready"}, AskSchema: true,
+		Status: map[string]any{"phase": "Ready"}, AskSchema: true, Requirements: map[string]reconcile.Requirement{askDefinition: definitionOf(xr)},
 		Conditions: []reconcile.Condition{protocol.Condition(finding.DefinitionCurrent, metav1.ConditionFalse, lacks)},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
