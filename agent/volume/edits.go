@@ -28,6 +28,20 @@ func noticeEarlierEdits(ctx context.Context, db sqlite.Reader, s *state.State) (
 	return edits, s.Announce(db.Folder(), state.EntriesLost)
 }
 
+// correctEdits that were noticed, and the end of a log that no trigger has watched.
+func correctEdits(ctx context.Context, db *sqlite.Stopped, edits chromadb.Edits, s *state.State, found *repair.Report) error {
+	if edits.Any() {
+		if err := repair.Edited(ctx, db, edits, found); err != nil {
+			return err
+		}
+		s.Suspicion = state.Suspicion{SuspectVectors: found.SuspectVectors} // Announce writes the whole state.
+	}
+	if edits.Watched {
+		return nil
+	}
+	return repair.RestoreEnds(ctx, db)
+}
+
 // watchEdits after the agent's last write before a start. Edits stay noted until the history has begun again.
 func watchEdits(ctx context.Context, db sqlite.Writer, before chromadb.Edits, next state.State) error {
 	switch {

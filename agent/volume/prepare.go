@@ -273,16 +273,9 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 		Log: before.Log, MayCompact: options.KeepLog && options.Wanted.Known(), Server: options.server(),
 		SuspectVectors: before.Warns(starts),
 	}
-	if edits.Any() { // Nothing may merge, or add to, a log that has wrong entries or has lost its last number.
-		if err := repair.Edited(ctx, db, edits, found); err != nil {
-			return nil, err
-		}
-		before.Suspicion = state.Suspicion{SuspectVectors: found.SuspectVectors} // Announce writes the whole state.
-	}
-	if !edits.Watched {
-		if err := repair.RestoreEnds(ctx, db); err != nil {
-			return nil, err
-		}
+	// Nothing may merge, or add to, a log that has wrong entries or has lost its last number.
+	if err := correctEdits(ctx, db, edits, &before, found); err != nil {
+		return nil, err
 	}
 	if disk.Full() {
 		repair.MakeRoom(ctx, db, found)

@@ -71,7 +71,7 @@ type Index struct {
 	total uint64
 	// cut says that a file ends in the wrong place, and interrupted that the server was killed while it wrote them.
 	cut, interrupted bool
-	// lacksFile is the Damage of an index that has only its vectors and IDs.
+	// lacksFile is the Damage of an index without its file of links or of lengths.
 	lacksFile error
 	// items is the number of labels in the file.
 	items uint64
