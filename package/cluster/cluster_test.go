@@ -48,6 +48,9 @@ func (r permissions) compose(kind schema.GroupVersionKind) {
 }
 
 func (r permissions) require(kind schema.GroupVersionKind) {
+	if kind.Kind == "CompositeResourceDefinition" { // Crossplane watches its own definitions anyway.
+		return
+	}
 	resource, _ := meta.UnsafeGuessKindToResource(kind)
 	r.add(kind.Group, resource.Resource, "get", "list", "watch")
 }
