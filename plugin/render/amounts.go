@@ -80,6 +80,8 @@ func doubtAbout(name, text string) string {
 		return ""
 	case name == "size" && amount < leastVolume:
 		return fmt.Sprintf("%s, too small for a volume. Use the unit Gi, like %s", inBytes(text, amount), withUnit("Gi", "10Gi"))
+	case name != "size" && amount < leastMemory && text == parts[1]+"Mi":
+		return fmt.Sprintf("%s is too little for a container. Did you mean %s?", text, withUnit("Gi", "2Gi"))
 	case name != "size" && amount < leastMemory:
 		example := withUnit("Gi", "2Gi")
 		if number > mostGi {

@@ -69,6 +69,7 @@ func TestLintWarnsOfDangerousValues(t *testing.T) {
 		{"storage: {size: 5Pi}", "Check the unit, like 5Gi"},
 		{"storage: {size: 100Mi}", ""},
 		{"storage: {size: 10737418240}", ""},
+		{sized + "resources: {limits: {memory: 8Mi}}", "spec.resources.limits[memory]: 8Mi is too little for a container. Did you mean 8Gi?"},
 		{sized + "resources: {limits: {memory: 2m}}", "spec.resources.limits[memory]: 2m means 0.002 bytes, too little for a container. Use the unit Mi or Gi, like 2Gi"},
 		{sized + "resources: {requests: {memory: 512}}", "like 512Mi"},
 		{sized + "resources: {requests: {memory: 512Ti}}", "Check the unit"},
