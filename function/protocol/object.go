@@ -67,9 +67,12 @@ func ReconcileRequest(object *unstructured.Unstructured, target metav1.Object, d
 }
 
 // Current says whether the provider has seen the manifest that an Object has.
-func Current(object *unstructured.Unstructured) bool {
+func Current(object *unstructured.Unstructured) bool { return HasCurrentCondition(object, "Synced") }
+
+// HasCurrentCondition says whether a condition of an object is about its present generation.
+func HasCurrentCondition(object *unstructured.Unstructured, kind string) bool {
 	generation, _, _ := unstructured.NestedFieldNoCopy(object.Object, "metadata", "generation")
-	return conditionIn(object, "Synced")["observedGeneration"] == generation
+	return conditionIn(object, kind)["observedGeneration"] == generation
 }
 
 // Manifest returns the one in an observed Object. It is empty if the Object is nil or has none.

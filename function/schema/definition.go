@@ -3,8 +3,10 @@ package schema
 import (
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 )
 
@@ -28,7 +30,10 @@ func schemaInEffect(request reconcile.Request) map[string]any {
 	if definition == nil || !isEstablished(definition) {
 		return request.Schema
 	}
-	for _, version := range itemsOf(definition, "spec", "versions") {
+	field, _, _ := unstructured.NestedFieldNoCopy(definition.Object, "spec", "versions")
+	versions, _ := field.([]any)
+	for _, item := range versions {
+		version, _ := item.(map[string]any)
 		found, _, _ := unstructured.NestedFieldNoCopy(version, "schema", "openAPIV3Schema")
 		if schema, ok := found.(map[string]any); ok && version["name"] == request.XR.GroupVersionKind().Version {
 			return schema
@@ -39,22 +44,6 @@ func schemaInEffect(request reconcile.Request) map[string]any {
 
 // isEstablished says whether Crossplane has applied the CRD for this generation of a definition.
 func isEstablished(definition *unstructured.Unstructured) bool {
-	generation, _, _ := unstructured.NestedFieldNoCopy(definition.Object, "metadata", "generation")
-	for _, condition := range itemsOf(definition, "status", "conditions") {
-		if condition["type"] == "Established" {
-			return condition["status"] == "True" && condition["observedGeneration"] == generation
-		}
-	}
-	return false
-}
-
-func itemsOf(object *unstructured.Unstructured, path ...string) (items []map[string]any) {
-	found, _, _ := unstructured.NestedFieldNoCopy(object.Object, path...)
-	list, _ := found.([]any)
-	for _, item := range list {
-		if fields, ok := item.(map[string]any); ok {
-			items = append(items, fields)
-		}
-	}
-	return items
+	const kind = "Established"
+	return protocol.ConditionOf(definition, kind).Status == metav1.ConditionTrue && protocol.HasCurrentCondition(definition, kind)
 }
