@@ -25,10 +25,12 @@ func TestValdReady(t *testing.T) {
 	s.kubectl("label", "node", cluster.NodeName, s.namespace+"=yes")
 	s.isDown("NoSuchStorageClass", class)
 	s.makeClass(class, "2Gi", 2)
+	s.agentsCrash = true
 	s.isDown("ValdPodFailing", "kubectl logs vald-agent-")
 	s.allow(good, "IndexSettingsChange")
 	s.poll("the new dimension", func() (string, bool) { return "not deployed", s.deployedAgents() != nil })
 	s.restart(s.valdAgents()...)
+	s.agentsCrash = false
 
 	t.Log("A rolling update")
 	s.fill()

@@ -48,6 +48,8 @@ type valdScene struct {
 	*scene
 	// spec is the last one that was meant to take effect.
 	spec valdSpec
+	// agentsCrash is set while a test makes the agents fail at each start.
+	agentsCrash bool
 	// vectors must not be lost.
 	vectors map[string][]float32
 }
@@ -259,13 +261,13 @@ func listed[T any](s *scene, of kind, selector string) []T {
 
 func (s *scene) valdAgents() []corev1.Pod { return listed[corev1.Pod](s, kindPod, "app=vald-agent") }
 
-// agentProcesses differs after each restart of an agent, unless the agent keeps crashing by itself.
+// agentProcesses differs after each restart of an agent. While agents crash, it differs only when their Pods are replaced.
 func (s *valdScene) agentProcesses() map[string]string {
 	out := map[string]string{}
 	for _, pod := range s.valdAgents() {
 		out[pod.Name] = fmt.Sprint(pod.UID, pod.DeletionTimestamp)
 		for _, container := range pod.Status.ContainerStatuses {
-			if container.Ready {
+			if !s.agentsCrash {
 				out[pod.Name] += container.ContainerID
 			}
 		}
