@@ -28,16 +28,13 @@ func noticeEarlierEdits(ctx context.Context, db sqlite.Reader, s *state.State) (
 	return edits, s.Announce(db.Folder(), state.EntriesLost)
 }
 
-// correctEdits that were noticed, and the end of a log that no trigger has watched.
-func correctEdits(ctx context.Context, db *sqlite.Stopped, edits chromadb.Edits, s *state.State, found *repair.Report) error {
+// correctEdits that were noticed, and say whether a log has lost its end without a note. That can be older than the triggers.
+func correctEdits(ctx context.Context, db *sqlite.Stopped, edits chromadb.Edits, s *state.State, found *repair.Report) (lostEnd bool, err error) {
 	if edits.Any() {
 		if err := repair.Edited(ctx, db, edits, found); err != nil {
-			return err
+			return false, err
 		}
 		s.Suspicion = state.Suspicion{SuspectVectors: found.SuspectVectors} // Announce writes the whole state.
-	}
-	if edits.Watched {
-		return nil
 	}
 	return repair.RestoreEnds(ctx, db)
 }

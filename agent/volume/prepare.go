@@ -274,7 +274,8 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 		SuspectVectors: before.Warns(starts),
 	}
 	// Nothing may merge, or add to, a log that has wrong entries or has lost its last number.
-	if err := correctEdits(ctx, db, edits, &before, found); err != nil {
+	lostEnd, err := correctEdits(ctx, db, edits, &before, found)
+	if err != nil {
 		return nil, err
 	}
 	if disk.Full() {
@@ -305,7 +306,7 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 	if err := errors.Join(err, failed); err != nil {
 		return nil, err
 	}
-	logged := !found.Kept || before.Log.HasVectors() && edits.Watched
+	logged := !lostEnd && (!found.Kept || before.Log.HasVectors() && edits.Watched)
 	// Only the full check knows all rules by which a stricter server refuses an index.
 	stricter := next.NeedsIndex && !before.Record.After(starts).Last.Format().NeedsIndex
 	if !logged || stricter || !isTrusted(db.Folder(), before, options.Host, starts) || !passQuickCheck(ctx, db, collections, found) {

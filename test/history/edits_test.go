@@ -181,6 +181,8 @@ func TestLostEndOfUnwatchedLog(t *testing.T) {
 		"Deletions":  {script: `DELETE FROM embeddings_queue WHERE operation = 3`, keepLog: true},
 		"UnkeptLog":  {script: `DELETE FROM embeddings_queue`},
 		"LaterStart": {script: `DELETE FROM embeddings_queue`, laterStart: true},
+		// An agent of e7d5cfa4 adds its triggers to such a log, and leaves it without an end.
+		"LaterTriggers": {script: `DELETE FROM embeddings_queue WHERE seq_id > 6; DELETE FROM function_chroma_edits`, keepLog: true, laterStart: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -238,20 +240,57 @@ func TestLostEndOfPythonLog(t *testing.T) {
 	}
 }
 
-// TestLostUnindexedWriteWarns: the index has the vector from before an update that only the log had.
+// TestLostUnindexedWriteWarns: only the log had the last update of a record, so each vector that is left is an earlier one.
 func TestLostUnindexedWriteWarns(t *testing.T) {
 	skip.Slow(t)
 	t.Parallel()
-	l := newLeak(t, "1.5.9", true)
+	for name, tc := range map[string]struct {
+		deleted             string
+		keepLog, laterStart bool
+	}{
+		"FromIndex":  {deleted: "true", keepLog: true},
+		"FromUpdate": {deleted: "seq_id != 4", keepLog: true},
+		"UnkeptLog":  {deleted: "true"},
+		"LaterStart": {deleted: "true", laterStart: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := newLeak(t, "1.5.9", tc.keepLog)
+			s := l.serve(l.folder)
+			l.writer.chroma = s.client()
+			send := l.create(docs, "l2", 3)
+			send(l.secrets.request(docs, "add", public, []string{"a", "b", "c"}, true))
+			send(l.secrets.request(docs, "update", public, []string{"a"}, true))
+			send(l.secrets.request(docs, "update", public, []string{"a"}, true))
+			s.stop()
+			if tc.laterStart {
+				if status := l.prepare(l.folder); strings.Contains(status.Message, "can be old") {
+					t.Errorf("want no warning before the script, got %+v", status)
+				}
+				l.boots-- // On the same node, the check is quick.
+			}
+			sqlite3(t, l.folder, `DELETE FROM embeddings_queue WHERE `+tc.deleted)
+			if status := l.prepare(l.folder); !strings.Contains(status.Message, "can be old") {
+				t.Errorf("want a warning, got %+v", status)
+			}
+		})
+	}
+}
+
+// TestLostUnkeptLogIsDamage: a small collection has no index on disk, so the quick check has no file to miss.
+func TestLostUnkeptLogIsDamage(t *testing.T) {
+	skip.Slow(t)
+	t.Parallel()
+	l := newLeak(t, "1.5.9", false)
 	s := l.serve(l.folder)
 	l.writer.chroma = s.client()
-	send := l.create(docs, "l2", 3)
-	send(l.secrets.request(docs, "add", public, []string{"a", "b", "c"}, true))
-	send(l.secrets.request(docs, "update", public, []string{"a"}, true))
+	l.create(docs, "l2", 1000)(l.secrets.request(docs, "add", public, []string{"a", "b", "c"}, true))
 	s.stop()
+	l.prepare(l.folder)
+	l.boots-- // On the same node, the check is quick.
 	sqlite3(t, l.folder, `DELETE FROM embeddings_queue`)
-	if status := l.prepare(l.folder); !strings.Contains(status.Message, "can be old") {
-		t.Errorf("want a warning, got %+v", status)
+	if status := l.prepare(l.folder); status.State != v1alpha1.VolumeIndexDamaged {
+		t.Errorf("want the loss of the vectors reported, got %+v", status)
 	}
 }
 
@@ -259,19 +298,29 @@ func TestLostUnindexedWriteWarns(t *testing.T) {
 func TestVectorsOutliveMissingFile(t *testing.T) {
 	skip.Slow(t)
 	t.Parallel()
-	for _, file := range []string{"link_lists.bin", "length.bin"} {
+	for _, tc := range []struct {
+		file, space string
+		want        v1alpha1.VolumeState
+	}{
+		{"link_lists.bin", "l2", v1alpha1.VolumeIndexRebuilt},
+		{"link_lists.bin", "cosine", v1alpha1.VolumeIndexRebuilt},
+		{"length.bin", "l2", v1alpha1.VolumeIndexRebuilt},
+		{"length.bin", "cosine", v1alpha1.VolumeIndexDamaged}, // The other file has only the directions of these vectors.
+	} {
 		l := newLeak(t, "1.5.9", true)
 		s := l.serve(l.folder)
 		l.writer.chroma = s.client()
-		send := l.create(docs, "l2", 3)
+		send := l.create(docs, tc.space, 3)
 		send(l.secrets.request(docs, "add", public, []string{"a", "b", "c"}, true))
 		send(l.secrets.request(docs, "add", public, []string{"d", "e", "f"}, true))
 		s.stop()
 		sqlite3(t, l.folder, `DELETE FROM embeddings_queue WHERE seq_id < 6`)
-		must(t, os.Remove(filepath.Join(l.folder, l.segments()[docs], file)))
-		if status := l.prepare(l.folder); status.State != v1alpha1.VolumeIndexRebuilt {
-			t.Errorf("without %s, want a new index, got %+v", file, status)
+		must(t, os.Remove(filepath.Join(l.folder, l.segments()[docs], tc.file)))
+		if status := l.prepare(l.folder); status.State != tc.want {
+			t.Errorf("%s without %s: want %s, got %+v", tc.space, tc.file, tc.want, status)
 		}
-		l.serve(l.folder).want("without "+file, l.writer.journal.contents())
+		if tc.want == v1alpha1.VolumeIndexRebuilt {
+			l.serve(l.folder).want(tc.space+" without "+tc.file, l.writer.journal.contents())
+		}
 	}
 }

@@ -71,8 +71,8 @@ type Index struct {
 	total uint64
 	// cut says that a file ends in the wrong place, and interrupted that the server was killed while it wrote them.
 	cut, interrupted bool
-	// lacksFile is the Damage of an index without its file of links or of lengths.
-	lacksFile error
+	// missingFile is the Damage of an index without its file of links or of lengths.
+	missingFile error
 	// items is the number of labels in the file.
 	items uint64
 
@@ -136,9 +136,9 @@ func (s Server) load(folder string, dimension int, written bool, wanted ids) (*I
 		info, err := os.Stat(filepath.Join(folder, file))
 		if err != nil {
 			err = missing(folder, file, err)
-			// The vectors are in another file, and can still be read.
+			// The vectors are in another file. Only normalized ones need their lengths.
 			if _, isDamage := errors.AsType[Damage](err); isDamage && (file == fileLinks || file == fileLengths) {
-				x.cut, x.lacksFile = true, err
+				x.cut, x.missingFile = true, err
 				continue
 			}
 			return nil, err
@@ -196,7 +196,7 @@ func (x *Index) PadLengths() error {
 // mapFile into memory. The kernel reads only the pages that are used, and can free them again.
 func (x *Index) mapFile(name string) ([]byte, error) {
 	file, err := os.Open(filepath.Join(x.folder, name))
-	if x.lacksFile != nil && errors.Is(err, fs.ErrNotExist) {
+	if x.missingFile != nil && errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	if err != nil {

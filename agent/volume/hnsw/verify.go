@@ -23,7 +23,7 @@ func (x *Index) Verify() error {
 	if err := errors.Join(errs[:]...); err != nil {
 		return err
 	}
-	graph := cmp.Or(x.lacksFile, x.verifyElements(), x.verifyUpperLevels(upper))
+	graph := cmp.Or(x.missingFile, x.verifyElements(), x.verifyUpperLevels(upper))
 	x.torn = graph != nil
 	return cmp.Or(graph, x.verifyLabels())
 }

@@ -41,7 +41,7 @@ type Check struct {
 	MissingInLog int `json:"missingInLog"`
 
 	records recordSet
-	// index is nil if the server cannot load one.
+	// index is nil if there is none, or if its IDs or vectors cannot be opened.
 	index   *hnsw.Index
 	vectors hnsw.Vectors
 	// aside are the indexes that were set aside. They are read only if the log and the index lack vectors.

@@ -70,7 +70,7 @@ type Report struct {
 	// Unknown collections have an index that this package does not understand. WhyUnknown says why, for one of them.
 	Unknown    []string
 	WhyUnknown string
-	// SuspectVectors says that the log lacked vectors, and that they were taken from a damaged index.
+	// SuspectVectors says that the log lacked vectors, and that those from a damaged index or from earlier writes replace them.
 	SuspectVectors bool
 	// Failure says why an index could not be built.
 	Failure string
@@ -101,7 +101,7 @@ type Report struct {
 // add a collection after its remedy.
 func (r *Report) add(c *Check, result outcome) {
 	r.OnlyInLog = r.OnlyInLog || result != outcomeBuilt && c.onlyInLog()
-	r.SuspectVectors = r.SuspectVectors || result == outcomeBuilt && c.takesSuspectVectors()
+	r.SuspectVectors = r.SuspectVectors || c.hasEarlier || result == outcomeBuilt && c.takesSuspectVectors()
 	switch {
 	case c.Index == IndexUnknown:
 		r.Unknown, r.WhyUnknown = append(r.Unknown, c.Name), c.Damage

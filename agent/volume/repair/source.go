@@ -61,8 +61,16 @@ func (c *Check) sourceOf(id string, r *record) source {
 
 // isEarlier says whether the source of a record's vector is older than its last write, which the log has lost.
 func (c *Check) isEarlier(id string, r *record) bool {
-	from := c.sourceOf(id, r)
-	return from == sourceEarlier || from == sourceIndex && !r.hasLastWrite && r.stored > max(c.Indexed, c.index.Position)
+	switch c.sourceOf(id, r) {
+	case sourceEarlier:
+		return true
+	case sourceUpdate:
+		return !r.hasLastWrite
+	case sourceIndex:
+		return !r.hasLastWrite && r.stored > max(c.Indexed, c.index.Position)
+	case sourceNone, sourceAside:
+	}
+	return false
 }
 
 // asideWith returns the latest index that was set aside with the vector of a record.
