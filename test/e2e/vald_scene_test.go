@@ -131,11 +131,11 @@ func (s *valdScene) propose(spec valdSpec) {
 func (s *valdScene) change(spec valdSpec) {
 	s.Helper()
 	s.propose(spec)
+	s.spec = spec
+	s.waitServing() // The old Vald serves during a hold too. The condition can follow the other fields, so it is read last.
 	if held := s.condition("UpgradeBlocked"); held.Status == metav1.ConditionTrue {
 		s.Fatalf("a safe change is held: %s", held.Message)
 	}
-	s.spec = spec
-	s.waitServing()
 }
 
 // hold applies a spec that must be held. It returns the message, and leaves the spec applied.
