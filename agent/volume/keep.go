@@ -57,6 +57,8 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 		!next.Migration.Version.IsZero() && before.Migration.Version.IsZero()
 	changed, unknown := next.Record.Starts != before.Record.Starts || noted, chromadb.CheckMigrations(ctx, v)
 	switch {
+	case sqlite.IsBusy(unknown): // A lock says nothing about the format.
+		return unknown
 	case unknown != nil:
 		err = releaseLog(ctx, v, &next, errors.Is(unknown, chromadb.ErrUnknownFormat) && !next.Migration.Pending)
 	case next.Migration.Pending: // The server may be about to change the tables.

@@ -2,11 +2,15 @@ package volume
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -92,6 +96,74 @@ func TestKeepFailsNoRequest(t *testing.T) {
 				t.Errorf("failed requests and triggers: -want, +got:\n%s", diff)
 			}
 		})
+	}
+}
+
+// A hookedContext calls a function whenever a statement looks at it.
+type hookedContext struct {
+	context.Context //nolint:containedctx // It is a context.
+
+	hook func()
+}
+
+func (c hookedContext) Done() <-chan struct{} {
+	c.hook()
+	return c.Context.Done()
+}
+
+// keepLockedAt keeps the log in a copy of a folder. At one turn, another connection locks the database for longer than a read waits.
+func keepLockedAt(t *testing.T, original string, turn int64) (folder string, turns int64, err error) {
+	t.Helper()
+	folder = t.TempDir()
+	if err := os.CopyFS(folder, os.DirFS(original)); err != nil {
+		return folder, 0, err
+	}
+	other, err := sql.Open("sqlite", filepath.Join(folder, sqlite.Database))
+	if err != nil {
+		return folder, 0, err
+	}
+	count, unlocked := atomic.Int64{}, sync.WaitGroup{}
+	err = Keep(hookedContext{t.Context(), func() {
+		if count.Add(1) != turn {
+			return
+		}
+		if _, err := other.ExecContext(t.Context(), `BEGIN EXCLUSIVE`); err == nil { // Otherwise Keep has the lock.
+			unlocked.Go(func() { time.Sleep(1500 * time.Millisecond); _ = other.Close() })
+		}
+	}}, folder)
+	unlocked.Wait()
+	return folder, count.Load(), errors.Join(err, other.Close())
+}
+
+// Without WAL, a write of the server can fail any read. That says nothing about the data.
+func TestKeepReportsEachLockedRead(t *testing.T) {
+	skip.Slow(t)
+	t.Parallel()
+	n := startNightly(t, t.TempDir(), 2)
+	n.withoutWAL()
+	server.StopClean(t, n.running)
+	want := additions(t, n.folder)
+	db, err := sqlite.OpenStopped(t.Context(), n.folder)
+	must(t, err)
+	must(t, errors.Join(db.Exec(t.Context(), `DROP TRIGGER function_chroma_lists_left`), db.Close()))
+	_, turns, err := keepLockedAt(t, n.folder, 0)
+	must(t, err)
+
+	folders, results, rounds := make([]string, turns), make([]error, turns), sync.WaitGroup{}
+	for i := range turns {
+		rounds.Go(func() { folders[i], _, results[i] = keepLockedAt(t, n.folder, i+1) })
+	}
+	rounds.Wait()
+	if !slices.ContainsFunc(results, sqlite.IsBusy) {
+		t.Errorf("want a failed read in %d turns", turns)
+	}
+	for i, err := range results {
+		if sqlite.IsBusy(err) {
+			continue
+		}
+		if diff := cmp.Diff(want, additions(t, folders[i])); diff != "" || err != nil {
+			t.Errorf("turn %d: %v: -want, +got:\n%s", i+1, err, diff)
+		}
 	}
 }
 
