@@ -306,7 +306,7 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 	if err := errors.Join(err, failed); err != nil {
 		return nil, err
 	}
-	logged := !lostEnd && (!found.Kept || before.Log.HasVectors() && edits.Watched)
+	logged := !lostEnd && !edits.Any() && (!found.Kept || before.Log.HasVectors() && edits.Watched)
 	// Only the full check knows all rules by which a stricter server refuses an index.
 	stricter := next.NeedsIndex && !before.Record.After(starts).Last.Format().NeedsIndex
 	if !logged || stricter || !isTrusted(db.Folder(), before, options.Host, starts) || !passQuickCheck(ctx, db, collections, found) {

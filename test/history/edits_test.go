@@ -281,16 +281,22 @@ func TestLostUnindexedWriteWarns(t *testing.T) {
 func TestLostUnkeptLogIsDamage(t *testing.T) {
 	skip.Slow(t)
 	t.Parallel()
-	l := newLeak(t, "1.5.9", false)
-	s := l.serve(l.folder)
-	l.writer.chroma = s.client()
-	l.create(docs, "l2", 1000)(l.secrets.request(docs, "add", public, []string{"a", "b", "c"}, true))
-	s.stop()
-	l.prepare(l.folder)
-	l.boots-- // On the same node, the check is quick.
-	sqlite3(t, l.folder, `DELETE FROM embeddings_queue`)
-	if status := l.prepare(l.folder); status.State != v1alpha1.VolumeIndexDamaged {
-		t.Errorf("want the loss of the vectors reported, got %+v", status)
+	for name, tc := range map[string]struct{ keptBefore bool }{"NeverKept": {false}, "KeptUntilThisStart": {true}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := newLeak(t, "1.5.9", tc.keptBefore)
+			s := l.serve(l.folder)
+			l.writer.chroma = s.client()
+			l.create(docs, "l2", 1000)(l.secrets.request(docs, "add", public, []string{"a", "b", "c"}, true))
+			s.stop()
+			l.prepare(l.folder)
+			l.boots-- // On the same node, the check is quick.
+			l.keepLog = false
+			sqlite3(t, l.folder, `DELETE FROM embeddings_queue`)
+			if status := l.prepare(l.folder); status.State != v1alpha1.VolumeIndexDamaged {
+				t.Errorf("want the loss of the vectors reported, got %+v", status)
+			}
+		})
 	}
 }
 
