@@ -28,15 +28,16 @@ func noticeEarlierEdits(ctx context.Context, db sqlite.Reader, s *state.State) (
 	return edits, s.Announce(db.Folder(), state.EntriesLost)
 }
 
-// correctEdits that were noticed, and say whether a log has lost its end without a note. That can be older than the triggers.
-func correctEdits(ctx context.Context, db *sqlite.Stopped, edits chromadb.Edits, s *state.State, found *repair.Report) (lostEnd bool, err error) {
+// correctEdits that were noticed. A log can also have lost its end before it had triggers. The new end hides that loss, so the state
+// asks for the full check first.
+func correctEdits(ctx context.Context, db *sqlite.Stopped, edits chromadb.Edits, s *state.State, found *repair.Report) error {
 	if edits.Any() {
 		if err := repair.Edited(ctx, db, edits, found); err != nil {
-			return false, err
+			return err
 		}
 		s.Suspicion = state.Suspicion{SuspectVectors: found.SuspectVectors} // Announce writes the whole state.
 	}
-	return repair.RestoreEnds(ctx, db)
+	return repair.RestoreEnds(ctx, db, func() error { return s.Distrust(db.Folder()) })
 }
 
 // watchEdits after the agent's last write before a start. Edits stay noted until the history has begun again.

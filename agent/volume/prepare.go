@@ -274,8 +274,7 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 		SuspectVectors: before.Warns(starts),
 	}
 	// Nothing may merge, or add to, a log that has wrong entries or has lost its last number.
-	lostEnd, err := correctEdits(ctx, db, edits, &before, found)
-	if err != nil {
+	if err := correctEdits(ctx, db, edits, &before, found); err != nil {
 		return nil, err
 	}
 	if disk.Full() {
@@ -306,10 +305,11 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 	if err := errors.Join(err, failed); err != nil {
 		return nil, err
 	}
-	logged := !lostEnd && !edits.Any() && (!found.Kept || before.Log.HasVectors() && edits.Watched)
+	// Only the full check finds what an edit has lost, and completes a log that is to be kept.
+	logAsExpected := !edits.Any() && (!found.Kept || before.Log.HasVectors() && edits.Watched)
 	// Only the full check knows all rules by which a stricter server refuses an index.
 	stricter := next.NeedsIndex && !before.Record.After(starts).Last.Format().NeedsIndex
-	if !logged || stricter || !isTrusted(db.Folder(), before, options.Host, starts) || !passQuickCheck(ctx, db, collections, found) {
+	if !logAsExpected || stricter || !isTrusted(db.Folder(), before, options.Host, starts) || !passQuickCheck(ctx, db, collections, found) {
 		if err := repair.Collections(ctx, db, collections, options.Host, found); err != nil {
 			return nil, err
 		}

@@ -9,10 +9,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -181,7 +184,7 @@ func TestLostEndOfUnwatchedLog(t *testing.T) {
 		"Deletions":  {script: `DELETE FROM embeddings_queue WHERE operation = 3`, keepLog: true},
 		"UnkeptLog":  {script: `DELETE FROM embeddings_queue`},
 		"LaterStart": {script: `DELETE FROM embeddings_queue`, laterStart: true},
-		// An agent of e7d5cfa4 adds its triggers to such a log, and leaves it without an end.
+		// An earlier agent adds its triggers to such a log, and leaves it without an end.
 		"LaterTriggers": {script: `DELETE FROM embeddings_queue WHERE seq_id > 6; DELETE FROM function_chroma_edits`, keepLog: true, laterStart: true},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -293,8 +296,18 @@ func TestLostUnkeptLogIsDamage(t *testing.T) {
 			l.boots-- // On the same node, the check is quick.
 			l.keepLog = false
 			sqlite3(t, l.folder, `DELETE FROM embeddings_queue`)
-			if status := l.prepare(l.folder); status.State != v1alpha1.VolumeIndexDamaged {
-				t.Errorf("want the loss of the vectors reported, got %+v", status)
+			killed := t.TempDir() // It gets what a kill at the beginning of the check would leave.
+			l.progress = func(now report.Progress) {
+				if now.Step == report.StepCheckIndexes {
+					must(t, os.CopyFS(killed, os.DirFS(l.folder)))
+				}
+			}
+			whole := l.prepare(l.folder).State
+			l.progress = nil
+			l.boots--
+			want := []v1alpha1.VolumeState{v1alpha1.VolumeIndexDamaged, v1alpha1.VolumeIndexDamaged}
+			if diff := cmp.Diff(want, []v1alpha1.VolumeState{whole, l.prepare(killed).State}); diff != "" {
+				t.Errorf("states without and after a kill: -want, +got:\n%s", diff)
 			}
 		})
 	}

@@ -88,6 +88,8 @@ type history struct {
 	foreign bool
 	// written is what the clients wrote. It is nil if they wrote no sparse vectors.
 	written contents
+	// progress of each start. It can be nil.
+	progress func(report.Progress)
 }
 
 func (h *history) prepare(folder string) v1alpha1.VolumeStatus {
@@ -95,7 +97,7 @@ func (h *history) prepare(folder string) v1alpha1.VolumeStatus {
 	h.boots++
 	status, err := volume.Prepare(h.t.Context(), folder, volume.Options{
 		Request: versions.Request{Wanted: versionOf(h.t, h.version), Overrides: allowProductChange()},
-		KeepLog: h.keepLog, Erase: h.erase, Host: state.Host{Boot: strconv.Itoa(h.boots)},
+		KeepLog: h.keepLog, Erase: h.erase, Host: state.Host{Boot: strconv.Itoa(h.boots)}, Progress: h.progress,
 	})
 	must(h.t, err)
 	h.t.Logf("prepare for %s: %s", h.version, report.Message(status))

@@ -8,25 +8,28 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
-// RestoreEnds gives each log that has lost its last applied entry a new end, and says whether one had. Otherwise SQLite gives the lost
-// numbers away again, and the server skips the writes that get them. It needs no trigger: Chroma never deletes that entry.
-func RestoreEnds(ctx context.Context, db sqlite.Writer) (lost bool, err error) {
+// RestoreEnds finds each log that has lost its last applied entry, announces the loss, and gives the log a new end if it has no later entry.
+// Otherwise SQLite gives the lost numbers away again, and the server skips the writes that get them. It needs no trigger: Chroma never
+// deletes that entry.
+func RestoreEnds(ctx context.Context, db sqlite.Writer, announce func() error) error {
 	collections, err := chromadb.Positions(ctx, db)
 	if err != nil {
-		return false, err
+		return err
 	}
 	last := lastPosition(collections)
 	for i := range collections {
 		c := &collections[i]
 		kept, err := db.Number(ctx, `SELECT count(*) FROM embeddings_queue WHERE seq_id = ? AND topic = ?`, c.Applied, c.Topic())
 		if err == nil && kept == 0 && c.Applied != 0 {
-			lost, err = true, endLog(ctx, db, c, last)
+			if err = announce(); err == nil {
+				err = endLog(ctx, db, c, last)
+			}
 		}
 		if err != nil {
-			return false, fmt.Errorf("cannot restore the end of the log of %q: %w", c.Name, err)
+			return fmt.Errorf("cannot restore the end of the log of %q: %w", c.Name, err)
 		}
 	}
-	return lost, nil
+	return nil
 }
 
 // lastPosition of all segments.

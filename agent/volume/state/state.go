@@ -107,6 +107,15 @@ func (s State) Trusted(host Host, starts int, digest string) bool {
 	return s.protected() || s.Prepared.State == v1alpha1.VolumeLogIncomplete
 }
 
+// Distrust the indexes until a full check has finished, and write the file if the state changes.
+func (s *State) Distrust(folder string) error {
+	if s.Host.Boot == "" && s.Synced == "" {
+		return nil
+	}
+	s.Host.Boot, s.Synced = "", ""
+	return Write(folder, *s)
+}
+
 // IsCopy says whether the data was restored or cloned since the last start.
 func (s State) IsCopy(now Host) bool { return !s.Copied.IsZero() || s.Host.PVC != now.PVC }
 

@@ -1,7 +1,7 @@
 package state
 
-// A Suspicion remembers that the agent took vectors from a damaged index. Afterwards the data looks intact, so no check
-// could find that out again.
+// A Suspicion remembers that vectors can be old, because they are from a damaged index or the log has lost later ones. Afterwards the
+// data looks intact, so no check could find that out again.
 type Suspicion struct {
 	// SuspectVectors lets each status of the volume warn.
 	SuspectVectors bool `json:"suspectVectors,omitempty"`
