@@ -73,8 +73,8 @@ func (r Record) lastReady(request Request) (last compatibility.Version) {
 func (r Record) confirmed(readiness Readiness) compatibility.Data {
 	data := compatibility.Data{Versions: maps.Clone(r.Versions), Last: r.Last}
 	for _, product := range r.Ahead {
-		if ready, exists := readiness[product]; exists && !ready.Version.NewerThan(r.Versions[product]) {
-			data.Versions[product] = ready.Version
+		if ready := readiness.UpTo(r.Versions[product]); !ready.IsZero() {
+			data.Versions[product] = ready
 		} else {
 			delete(data.Versions, product)
 		}

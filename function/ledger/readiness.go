@@ -70,6 +70,15 @@ func (r Readiness) With(others ...Ready) Readiness {
 	return merged
 }
 
+// UpTo returns the highest version of a recorded version's product that was ready. Zero: none was, or it is newer than
+// the recorded one.
+func (r Readiness) UpTo(recorded compatibility.Version) compatibility.Version {
+	if ready, exists := r[recorded.Product]; exists && !ready.Version.NewerThan(recorded) {
+		return ready.Version
+	}
+	return compatibility.Version{}
+}
+
 // NotAhead returns the highest versions of the record that do not wait for their first ready server.
 func (r Record) NotAhead(seen bool) []Ready {
 	var all []Ready

@@ -116,10 +116,14 @@ func (a assessment) prepareArguments(next candidate) arguments.Prepare {
 	prepare.RemoveFolders = prepare.Compact != "" &&
 		a.chroma.GetAnnotations()[chroma.AnnotationCompactRemoveFolders] == prepare.Compact
 	for _, product := range slices.Sorted(maps.Keys(data.Versions)) {
-		if restores || product != data.Last && slices.Contains(data.Ahead, product) && len(data.Settled) == 0 {
-			continue // It was never ready. Only the volume, or a user, can say whether it has opened the data last.
+		version := data.Versions[product]
+		if product != data.Last && slices.Contains(data.Ahead, product) && len(data.Settled) == 0 {
+			// Only the volume, or a user, can say whether a version that was never ready has opened the data.
+			version = a.images.readiness.UpTo(version)
 		}
-		prepare.Known = append(prepare.Known, data.Versions[product])
+		if !restores && !version.IsZero() {
+			prepare.Known = append(prepare.Known, version)
+		}
 	}
 	if !restores {
 		prepare.Last = data.Versions[data.Last]

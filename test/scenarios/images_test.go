@@ -4,11 +4,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/types/known/structpb"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/internal/versions"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -130,6 +132,30 @@ func TestUpgradeAfterReturnFromVecturaDB(t *testing.T) {
 	w.settle()
 	if got := w.running("demo"); got != newer {
 		t.Errorf("want the upgrade to %s, got %q: %s", newer, got, w.message(finding.UpgradeBlocked))
+	}
+}
+
+// TestRecordKeepsEarlierProduct: after a return to an older VecturaDB, the highest one stays ahead, although it was ready before.
+func TestRecordKeepsEarlierProduct(t *testing.T) {
+	skip.Slow(t)
+	w := ready(t, preview3)
+	w.setAgent("Disabled")
+	w.annotate("demo", chroma.AnnotationAllowProductChange, chroma.AnnotationTrue)
+	w.annotate("demo", chroma.AnnotationAllowDowngrade, chroma.AnnotationTrue)
+	for _, image := range []string{image159, "ghcr.io/vecturadb/vecturadb:1.0.0-preview.2", image159} {
+		w.apply(chromaOf("demo", image, nil))
+		w.settle()
+		if got := w.running("demo"); got != image {
+			t.Fatalf("want %s, got %q: %s", image, got, w.message(finding.UpgradeBlocked))
+		}
+	}
+	w.Volume(w.pvc("demo").GetUID()).Record = versions.Record{} // A backup has the data without the agent's files.
+	w.setAgent("Enabled")
+	w.restart()
+	w.settle()
+	want := map[chroma.Product]string{chroma.ProductChroma: "1.5.9", chroma.ProductVecturaDB: "1.0.0-preview.3"}
+	if diff := cmp.Diff(want, w.chroma("demo").Status.DataVersions); diff != "" {
+		t.Errorf("status.dataVersions: -want, +got:\n%s", diff)
 	}
 }
 
