@@ -402,12 +402,22 @@ func (r *run) pause(t fataler, c *choice) {
 	}
 }
 
+// agentFailed says whether the function has given up the agent.
+func (r *run) agentFailed() bool {
+	demo := r.chroma("demo")
+	return demo != nil && slices.ContainsFunc(demo.Status.Retries, func(retry chroma.Retry) bool { return retry.Refused == agentImage })
+}
+
 // getReady with an allowed spec. The user first does what the conditions say. Then only reconciliations that change something
 // count: the others can wait for a kubelet's back-off of five minutes, with a reconciliation every ten seconds.
 func (r *run) getReady(t fataler, c *choice, answer func(*choice) bool) {
 	wrote, all, answers := r.counts[writingReconciliations], r.counts["reconciliations"], 0
+	agentFailed := r.agentFailed()
 	for looks := 0; !r.serves(r.spec.Spec.Image); looks++ {
 		before := r.counts["reconciliations"]
+		if !agentFailed && r.agentFailed() { // An agent that is still broken is a failure. It costs one Pod, and rule 10 limits the time.
+			wrote, agentFailed = r.counts[writingReconciliations], true
+		}
 		if answer(c) {
 			wrote, all, answers = r.counts[writingReconciliations], before, answers+1
 		}
