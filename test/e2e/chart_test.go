@@ -65,7 +65,8 @@ func (s *scene) installedObjects() string {
 			"validatingadmissionpolicies,validatingadmissionpolicybindings,clusterroles,clusterrolebindings,serviceaccounts,secrets,networkpolicies,poddisruptionbudgets")
 }
 
-// checkNeighbour has its settings, and its Object still writes.
+// checkNeighbour has its settings, and its Object still writes. The first releases overwrite these settings, so the tests of this file
+// have to run before TestUpgradeFromRelease.
 func (s *scene) checkNeighbour() {
 	s.Helper()
 	got := s.kubectl("get", "clusterproviderconfig/default", "deploymentruntimeconfig/provider-kubernetes", "provider/neighbour", "-o",
@@ -139,4 +140,33 @@ func TestChartRemoval(t *testing.T) {
 	if diff := cmp.Diff("agent packages", got); diff != "" {
 		t.Errorf("pull secrets: -want, +got:\n%s", diff)
 	}
+}
+
+// TestPluginUninstalls leaves an installation by Helm alone. It removes its own installation, but only after the last Chroma.
+func TestPluginUninstalls(t *testing.T) {
+	s := newChartScene(t, 1)
+	s.says(s.chromaCommand(fine, "check"), "function-chroma:"+release)
+	s.says(s.chromaCommand(refused, "uninstall", "--yes"), "helm uninstall function-chroma -n "+crossplaneNamespace)
+	s.removeChart()
+	s.says(s.chromaCommand(unhealthy, "check"), "function-chroma is not installed", "kubectl chroma install")
+
+	s.chromaCommand(fine, "install", "--registry", cluster.Registry, "--version", release, "--crossplane-namespace", crossplaneNamespace, "--apply", "--yes")
+	s.chromaCommand(fine, "check")
+	s.says(s.chromaCommand(fine, "create", "demo", "--tokens", "--size", "1Gi", "--memory", "512Mi", "--image", "1.5.9", "--apply"), "token create")
+	s.waitCondition("demo", "ServerReady", "False", "AccessNeedsSecrets")
+	s.says(s.chromaCommand(unhealthy, "status", "demo"), "kubectl chroma token create demo")
+	s.chromaCommand(fine, "token", "create", "demo", "admin")
+	s.chromaCommand(fine, "status", "demo", "--watch", "--timeout", "3m")
+	s.chromaCommand(fine, "check", "demo")
+	s.says(s.chromaCommand(fine, "logs", "demo", "--all-containers"), "chroma  ", "watch  ", "admin")
+	s.says(s.chromaCommand(refused, "uninstall", "--yes"), "chroma "+s.namespace+"/demo")
+
+	s.chromaCommand(fine, "delete", "demo", "--keep-data", "--wait", "--yes")
+	s.says(s.chromaCommand(fine, "uninstall", "--yes"), "function-chroma was removed")
+	s.wait("everything removed", patience, func() (string, bool) {
+		seen := s.installedObjects() + s.kubectl("get", "functions.pkg.crossplane.io,xrd", "-o", "name")
+		return seen, seen == ""
+	})
+	s.checkNeighbour()
+	s.kubectl("get", "crd/memberlists.chroma.cluster", "pvc/"+chroma.PVCName("demo"))
 }
