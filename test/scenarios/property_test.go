@@ -402,10 +402,10 @@ func (r *run) pause(t fataler, c *choice) {
 	}
 }
 
-// agentFailed says whether the function has given up the agent.
+// agentFailed says whether the agent is broken, and the function has given it up.
 func (r *run) agentFailed() bool {
-	demo := r.chroma("demo")
-	return demo != nil && slices.ContainsFunc(demo.Status.Retries, func(retry chroma.Retry) bool { return retry.Refused == agentImage })
+	demo, broken := r.chroma("demo"), r.ImageFault(agentImage) != simulator.ImageFault{}
+	return broken && demo != nil && slices.ContainsFunc(demo.Status.Retries, func(retry chroma.Retry) bool { return retry.Refused == agentImage })
 }
 
 // getReady with an allowed spec. The user first does what the conditions say. Then only reconciliations that change something
@@ -415,7 +415,7 @@ func (r *run) getReady(t fataler, c *choice, answer func(*choice) bool) {
 	agentFailed := r.agentFailed()
 	for looks := 0; !r.serves(r.spec.Spec.Image); looks++ {
 		before := r.counts["reconciliations"]
-		if !agentFailed && r.agentFailed() { // An agent that is still broken is a failure. It costs one Pod, and rule 10 limits the time.
+		if !agentFailed && r.agentFailed() { // The failures end only now. Rule 10 has its own action.
 			wrote, agentFailed = r.counts[writingReconciliations], true
 		}
 		if answer(c) {

@@ -118,6 +118,9 @@ func (f *Faults) SetImageFault(image string, fault simulator.ImageFault) {
 	f.cluster.ReconcileAll(simulator.ActorScheduler, simulator.ActorKubelet)
 }
 
+// ImageFault returns what SetImageFault has set.
+func (f *Faults) ImageFault(image string) simulator.ImageFault { return f.images[image] }
+
 // SetSilent keeps a Pod from ever answering its readiness probe. Another Pod of the name answers.
 func (f *Faults) SetSilent(namespace, name string) {
 	if o := f.cluster.Store().Peek(pod(namespace, name)); o != nil {
