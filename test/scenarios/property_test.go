@@ -415,7 +415,7 @@ func (r *run) getReady(t fataler, c *choice, answer func(*choice) bool) {
 	agentFailed := r.agentFailed()
 	for looks := 0; !r.serves(r.spec.Spec.Image); looks++ {
 		before := r.counts["reconciliations"]
-		if !agentFailed && r.agentFailed() { // The failures end only now. Rule 10 has its own action.
+		if !agentFailed && r.agentFailed() { // The broken agent was a failure, so the count begins only now.
 			wrote, agentFailed = r.counts[writingReconciliations], true
 		}
 		if answer(c) {

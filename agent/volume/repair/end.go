@@ -9,8 +9,8 @@ import (
 )
 
 // RestoreEnds finds each log that has lost its last applied entry, announces the loss, and gives the log a new end if it has no later entry.
-// Otherwise SQLite gives the lost numbers away again, and the server skips the writes that get them. It needs no trigger: Chroma never
-// deletes that entry.
+// Without an end, SQLite gives the lost numbers away again, and the server skips the writes that get them. The search needs no trigger:
+// Chroma never deletes that entry.
 func RestoreEnds(ctx context.Context, db sqlite.Writer, announce func() error) error {
 	collections, err := chromadb.Positions(ctx, db)
 	if err != nil {
