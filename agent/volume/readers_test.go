@@ -217,6 +217,36 @@ func besideIdleServer(t *testing.T) (*nightly, *sqlite.Running) {
 	return n, db
 }
 
+// withoutTables returns a handle of a database as it is in the middle of a reset.
+func withoutTables(t *testing.T, journal string) *sqlite.Running {
+	t.Helper()
+	folder := t.TempDir()
+	other, err := sql.Open("sqlite", filepath.Join(folder, sqlite.Database))
+	must(t, err)
+	_, err = other.ExecContext(t.Context(), `PRAGMA journal_mode = `+journal+`; CREATE TABLE dropped (a); DROP TABLE dropped`)
+	must(t, errors.Join(err, other.Close()))
+	db, err := sqlite.OpenRunning(t.Context(), folder)
+	must(t, err)
+	t.Cleanup(func() { must(t, db.Close()) })
+	return db
+}
+
+func TestWriteNeedsNoTable(t *testing.T) {
+	t.Parallel()
+	for _, journal := range []string{"wal", "delete"} {
+		t.Run(journal, func(t *testing.T) {
+			t.Parallel()
+			db := withoutTables(t, journal)
+			must(t, db.Write(t.Context(), sqlite.Write{Timeout: 5 * time.Second, WithoutReaders: true}, func(db sqlite.Writer) error {
+				return db.Exec(t.Context(), `CREATE TABLE written (a)`)
+			}))
+			if written, err := db.Has(t.Context(), "written", "a"); !written || err != nil {
+				t.Errorf("want the table of the write, got none: %v", err)
+			}
+		})
+	}
+}
+
 func TestLockedOutReadersLetTheWALRestart(t *testing.T) {
 	t.Parallel()
 	n, db := besideIdleServer(t)

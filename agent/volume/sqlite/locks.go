@@ -30,22 +30,30 @@ func (r *Running) PauseCheckpoints(write func() error) error {
 	return errors.Join(write(), r.lock(lockOpenFile, unix.F_UNLCK, checkpointByte, checkpointByte))
 }
 
-func (r *Running) openLocks() error {
-	if r.locks != nil {
-		return nil
+func (r *Running) openLocks() (err error) {
+	if r.locks == nil {
+		r.locks, err = r.openForLocks(filepath.Join(r.folder, Database+"-shm"))
 	}
-	file, err := os.OpenFile(filepath.Join(r.folder, Database+"-shm"), os.O_RDWR, 0)
-	if err != nil {
-		return fmt.Errorf("cannot open the locks of the database: %w", err)
-	}
-	r.locks = file
-	connections.closeLater(r.file, file)
-	return nil
+	return err
 }
 
-// lock bytes of chroma.sqlite3-shm without waiting. Unlike SQLite's own locks, those of lockOpenFile also exclude the connections of this process.
+func (r *Running) openForLocks(path string) (*os.File, error) {
+	file, err := os.OpenFile(path, os.O_RDWR, 0)
+	if err != nil {
+		return nil, fmt.Errorf("cannot open the locks of the database: %w", err)
+	}
+	connections.closeLater(r.file, file)
+	return file, nil
+}
+
+// lock bytes of chroma.sqlite3-shm.
 func (r *Running) lock(command int, kind int16, first, last int64) error {
-	if err := unix.FcntlFlock(r.locks.Fd(), command, &unix.Flock_t{Type: kind, Whence: io.SeekStart, Start: first, Len: last - first + 1}); err != nil {
+	return lockBytes(r.locks, command, kind, first, last)
+}
+
+// lockBytes of a file without waiting. Unlike SQLite's own locks, those of lockOpenFile also exclude the connections of this process.
+func lockBytes(file *os.File, command int, kind int16, first, last int64) error {
+	if err := unix.FcntlFlock(file.Fd(), command, &unix.Flock_t{Type: kind, Whence: io.SeekStart, Start: first, Len: last - first + 1}); err != nil {
 		return fmt.Errorf("cannot change a lock of the database: %w", err)
 	}
 	return nil

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"sync"
 	"time"
 
@@ -18,8 +17,8 @@ import (
 const (
 	// Each reader in WAL mode locks one of these bytes of chroma.sqlite3-shm, the read marks. The first is for readers that ignore the WAL.
 	firstMark, lastMark = 123, 127
-	// Each reader in the other modes locks these bytes of the database.
-	sharedFirst, sharedBytes = 1<<30 + 2, 510
+	// Each reader in the other modes locks these bytes of the database. It can begin only while no writer has the pending byte.
+	pendingByte, sharedFirst, sharedBytes = 1 << 30, 1<<30 + 2, 510
 	// longestLockout of readers. They fail after about 10 s, so a write on a hanging disk lets them in again.
 	longestLockout = 2 * time.Second
 	// restartPages is the length of the WAL at which the server makes a checkpoint after each commit.
@@ -31,10 +30,11 @@ var errReaders = errors.New("the database has readers")
 // tryWithoutReaders runs a transaction while no other one is open. The function gets the statement that begins it.
 func (r *Running) tryWithoutReaders(ctx context.Context, wal bool, transaction func(begin string) error) error {
 	if !wal {
-		if err := r.checkNoSharedLock(); err != nil {
-			return err
-		}
-		return r.withoutWaiting(ctx, func() error { return transaction(`BEGIN EXCLUSIVE`) })
+		return r.withoutWaiting(ctx, func() error {
+			return r.whileReading(ctx, func() error {
+				return r.withPendingByte(func() error { return transaction(`BEGIN EXCLUSIVE`) })
+			})
+		})
 	}
 	if err := r.restartWAL(ctx); err != nil {
 		return err
@@ -42,12 +42,16 @@ func (r *Running) tryWithoutReaders(ctx context.Context, wal bool, transaction f
 	return r.PauseCheckpoints(func() error {
 		// With the first mark, the connection would need another one in the middle of its commit.
 		return r.withMarks(firstMark, firstMark, func() error {
-			// The open query keeps the read mark of the connection from before the transaction until after it.
-			return r.lent.Each(context.WithoutCancel(ctx), func(Scanner) error {
+			return r.whileReading(ctx, func() error {
 				return r.lockOutReaders(func() error { return transaction(`BEGIN IMMEDIATE`) })
-			}, `SELECT 1 FROM sqlite_schema LIMIT 1`)
+			})
 		})
 	})
+}
+
+// whileReading keeps the read lock of the lent connection from before a function until after it. The query has one row, also without tables.
+func (r *Running) whileReading(ctx context.Context, run func() error) error {
+	return r.lent.Each(context.WithoutCancel(ctx), func(Scanner) error { return run() }, `SELECT count(*) FROM sqlite_schema`)
 }
 
 // lockOutReaders while a function runs. The lent connection must keep a read mark, other than the first, all the time.
@@ -98,16 +102,20 @@ func (r *Running) restartWAL(ctx context.Context) error {
 	})
 }
 
-// checkNoSharedLock of the server. BEGIN EXCLUSIVE notices a reader only after it has taken the write lock.
-func (r *Running) checkNoSharedLock() error {
+// withPendingByte runs a function while the server has no reader, and can begin none. BEGIN EXCLUSIVE takes this byte, and notices a reader,
+// only after it has the write lock. The lent connection must be reading already: SQLite would unlock the byte when it begins to.
+func (r *Running) withPendingByte(run func() error) (err error) {
 	if r.shared == nil {
-		file, err := os.Open(r.file)
-		if err != nil {
-			return fmt.Errorf("cannot open the locks of the database: %w", err)
+		if r.shared, err = r.openForLocks(r.file); err != nil {
+			return err
 		}
-		r.shared = file
-		connections.closeLater(r.file, file)
 	}
+	if err := lockBytes(r.shared, unix.F_SETLK, unix.F_WRLCK, pendingByte, pendingByte); err != nil {
+		return fmt.Errorf("%w: %w", errReaders, err)
+	}
+	defer func() {
+		err = errors.Join(err, lockBytes(r.shared, unix.F_SETLK, unix.F_UNLCK, pendingByte, pendingByte))
+	}()
 	found := unix.Flock_t{Type: unix.F_WRLCK, Whence: io.SeekStart, Start: sharedFirst, Len: sharedBytes}
 	if err := unix.FcntlFlock(r.shared.Fd(), unix.F_GETLK, &found); err != nil {
 		return fmt.Errorf("cannot read the locks of the database: %w", err)
@@ -115,7 +123,7 @@ func (r *Running) checkNoSharedLock() error {
 	if found.Type != unix.F_UNLCK {
 		return errReaders
 	}
-	return nil
+	return run()
 }
 
 // withoutWaiting for locks. SQLite would keep the write lock while it waits for a reader.
