@@ -17,17 +17,19 @@ const pendingByte, reservedByte, sharedFirst, sharedBytes = 1 << 30, 1<<30 + 1, 
 
 // readAndWatch takes the locks of a reader for a moment, as another process would. It says whether it got them, and whether the write lock was
 // taken meanwhile.
-func readAndWatch(database *os.File) (read, refused bool) {
+func readAndWatch(t *testing.T, database *os.File) (read, writeLocked bool) {
+	t.Helper()
 	lock := func(kind int16, first, bytes int64) bool {
 		return unix.FcntlFlock(database.Fd(), unix.F_OFD_SETLK, &unix.Flock_t{Type: kind, Start: first, Len: bytes}) == nil
 	}
 	defer lock(unix.F_UNLCK, 0, 0)
 	read = lock(unix.F_RDLCK, pendingByte, 1) && lock(unix.F_RDLCK, sharedFirst, sharedBytes) && lock(unix.F_UNLCK, pendingByte, 1)
-	for began := time.Now(); read && !refused && time.Since(began) < 200*time.Microsecond; {
+	for began := time.Now(); read && !writeLocked && time.Since(began) < 200*time.Microsecond; {
 		writer := unix.Flock_t{Type: unix.F_WRLCK, Start: reservedByte, Len: 1}
-		refused = unix.FcntlFlock(database.Fd(), unix.F_OFD_GETLK, &writer) != nil || writer.Type != unix.F_UNLCK
+		must(t, unix.FcntlFlock(database.Fd(), unix.F_OFD_GETLK, &writer))
+		writeLocked = writer.Type != unix.F_UNLCK
 	}
-	return read, refused
+	return read, writeLocked
 }
 
 // SQLite fails a reader at once that wants to write while the write lock is taken. The real server hits that moment only once in thousands
@@ -47,19 +49,37 @@ func TestWriteWithoutWALTakesNoLockBesideReader(t *testing.T) {
 		}
 		failure <- err
 	}()
-	refusals := 0
-	for reads := 0; reads < 200 && len(failure) == 0; time.Sleep(2 * time.Millisecond) {
-		read, refused := readAndWatch(database)
+	reads, locks := 0, 0
+	for began := time.Now(); reads < 200 && len(failure) == 0 && time.Since(began) < time.Minute; time.Sleep(2 * time.Millisecond) {
+		read, writeLocked := readAndWatch(t, database)
 		if read {
 			reads++
 		}
-		if refused {
-			refusals++
+		if writeLocked {
+			locks++
 		}
 	}
 	stop.Store(true)
 	must(t, <-failure)
-	if refusals > 0 || writes < 2 {
-		t.Errorf("want writes, and no write lock beside a reader, got %d writes and %d such locks", writes, refusals)
+	if locks > 0 || reads == 0 || writes == 0 {
+		t.Errorf("want reads, writes, and no write lock beside a reader, got %d, %d and %d", reads, writes, locks)
 	}
+}
+
+// SQLite unlocks the database only after the last reader of the process.
+func TestRefusedWriteWithoutWALLetsReadersIn(t *testing.T) {
+	t.Parallel()
+	db := withoutTables(t, "delete")
+	database, err := os.Open(filepath.Join(db.Folder(), sqlite.Database))
+	must(t, err)
+	defer database.Close()
+	must(t, db.Snapshot(t.Context(), func() error {
+		_, err := db.Number(t.Context(), `SELECT count(*) FROM sqlite_schema`)
+		must(t, unix.FcntlFlock(database.Fd(), unix.F_OFD_SETLK, &unix.Flock_t{Type: unix.F_RDLCK, Start: sharedFirst, Len: sharedBytes}))
+		refused := db.Write(t.Context(), sqlite.Write{Timeout: 50 * time.Millisecond, WithoutReaders: true}, func(sqlite.Writer) error { return nil })
+		if read, writeLocked := readAndWatch(t, database); !sqlite.IsBusy(refused) || !read || writeLocked {
+			t.Errorf("want a refused write, a new reader and no write lock, got %v, %t and %t", refused, read, writeLocked)
+		}
+		return err
+	}))
 }

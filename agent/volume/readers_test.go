@@ -247,6 +247,28 @@ func TestWriteNeedsNoTable(t *testing.T) {
 	}
 }
 
+func TestInterruptedWriteLeavesNoTransaction(t *testing.T) {
+	t.Parallel()
+	for _, journal := range []string{"wal", "delete"} {
+		t.Run(journal, func(t *testing.T) {
+			t.Parallel()
+			db, how := withoutTables(t, journal), sqlite.Write{Timeout: 5 * time.Second, WithoutReaders: true}
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			var interrupted error
+			err := db.Write(ctx, how, func(db sqlite.Writer) error {
+				time.AfterFunc(100*time.Millisecond, cancel)
+				_, interrupted = db.Number(ctx, `WITH RECURSIVE endless (n) AS (SELECT 1 UNION ALL SELECT n FROM endless) SELECT count(*) FROM endless`)
+				return interrupted
+			})
+			if diff := cmp.Diff(fmt.Sprint(interrupted), fmt.Sprint(err)); diff != "" || !errors.Is(err, context.Canceled) {
+				t.Errorf("error of the interrupted write, %v: -want, +got:\n%s", err, diff)
+			}
+			must(t, db.Write(t.Context(), how, func(db sqlite.Writer) error { return db.Exec(t.Context(), `CREATE TABLE written (a)`) }))
+		})
+	}
+}
+
 func TestLockedOutReadersLetTheWALRestart(t *testing.T) {
 	t.Parallel()
 	n, db := besideIdleServer(t)

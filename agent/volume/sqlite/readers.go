@@ -31,9 +31,7 @@ var errReaders = errors.New("the database has readers")
 func (r *Running) tryWithoutReaders(ctx context.Context, wal bool, transaction func(begin string) error) error {
 	if !wal {
 		return r.withoutWaiting(ctx, func() error {
-			return r.whileReading(ctx, func() error {
-				return r.withPendingByte(func() error { return transaction(`BEGIN EXCLUSIVE`) })
-			})
+			return r.withPendingByte(ctx, func() error { return transaction(`BEGIN EXCLUSIVE`) })
 		})
 	}
 	if err := r.restartWAL(ctx); err != nil {
@@ -51,7 +49,14 @@ func (r *Running) tryWithoutReaders(ctx context.Context, wal bool, transaction f
 
 // whileReading keeps the read lock of the lent connection from before a function until after it. The query has one row, also without tables.
 func (r *Running) whileReading(ctx context.Context, run func() error) error {
-	return r.lent.Each(context.WithoutCancel(ctx), func(Scanner) error { return run() }, `SELECT count(*) FROM sqlite_schema`)
+	ctx = context.WithoutCancel(ctx)
+	var failed error
+	err := r.lent.Each(ctx, func(Scanner) error { failed = run(); return failed }, `SELECT count(*) FROM sqlite_schema`)
+	if failed == nil {
+		return err
+	}
+	_ = r.lent.exec(ctx, `ROLLBACK`) // After an interrupt, SQLite refuses every statement until the query has ended.
+	return failed
 }
 
 // lockOutReaders while a function runs. The lent connection must keep a read mark, other than the first, all the time.
@@ -102,28 +107,29 @@ func (r *Running) restartWAL(ctx context.Context) error {
 	})
 }
 
-// withPendingByte runs a function while the server has no reader, and can begin none. BEGIN EXCLUSIVE takes this byte, and notices a reader,
-// only after it has the write lock. The lent connection must be reading already: SQLite would unlock the byte when it begins to.
-func (r *Running) withPendingByte(run func() error) (err error) {
+// withPendingByte keeps new readers of the server out, and runs a function if no reader is left. BEGIN EXCLUSIVE alone notices a reader only
+// after it has taken the write lock.
+func (r *Running) withPendingByte(ctx context.Context, run func() error) (err error) {
 	if r.shared == nil {
 		if r.shared, err = r.openForLocks(r.file); err != nil {
 			return err
 		}
 	}
-	if err := lockBytes(r.shared, unix.F_SETLK, unix.F_WRLCK, pendingByte, pendingByte); err != nil {
-		return fmt.Errorf("%w: %w", errReaders, err)
-	}
-	defer func() {
-		err = errors.Join(err, lockBytes(r.shared, unix.F_SETLK, unix.F_UNLCK, pendingByte, pendingByte))
-	}()
-	found := unix.Flock_t{Type: unix.F_WRLCK, Whence: io.SeekStart, Start: sharedFirst, Len: sharedBytes}
-	if err := unix.FcntlFlock(r.shared.Fd(), unix.F_GETLK, &found); err != nil {
-		return fmt.Errorf("cannot read the locks of the database: %w", err)
-	}
-	if found.Type != unix.F_UNLCK {
-		return errReaders
-	}
-	return run()
+	// The lock belongs to the process, so that the lent connection can take it too. SQLite releases it when a read begins, so the read is first.
+	err = r.whileReading(ctx, func() error {
+		if err := lockBytes(r.shared, unix.F_SETLK, unix.F_WRLCK, pendingByte, pendingByte); err != nil {
+			return fmt.Errorf("%w: %w", errReaders, err)
+		}
+		found := unix.Flock_t{Type: unix.F_WRLCK, Whence: io.SeekStart, Start: sharedFirst, Len: sharedBytes}
+		if err := unix.FcntlFlock(r.shared.Fd(), unix.F_GETLK, &found); err != nil {
+			return fmt.Errorf("cannot read the locks of the database: %w", err)
+		}
+		if found.Type != unix.F_UNLCK {
+			return errReaders
+		}
+		return run()
+	})
+	return errors.Join(err, lockBytes(r.shared, unix.F_SETLK, unix.F_UNLCK, pendingByte, pendingByte))
 }
 
 // withoutWaiting for locks. SQLite would keep the write lock while it waits for a reader.
