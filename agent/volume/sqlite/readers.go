@@ -115,11 +115,13 @@ func (r *Running) withPendingByte(ctx context.Context, run func() error) (err er
 			return err
 		}
 	}
+	locked := false
 	// The lock belongs to the process, so that the lent connection can take it too. SQLite releases it when a read begins, so the read is first.
 	err = r.whileReading(ctx, func() error {
 		if err := lockBytes(r.shared, unix.F_SETLK, unix.F_WRLCK, pendingByte, pendingByte); err != nil {
 			return fmt.Errorf("%w: %w", errReaders, err)
 		}
+		locked = true
 		found := unix.Flock_t{Type: unix.F_WRLCK, Whence: io.SeekStart, Start: sharedFirst, Len: sharedBytes}
 		if err := unix.FcntlFlock(r.shared.Fd(), unix.F_GETLK, &found); err != nil {
 			return fmt.Errorf("cannot read the locks of the database: %w", err)
@@ -129,6 +131,9 @@ func (r *Running) withPendingByte(ctx context.Context, run func() error) (err er
 		}
 		return run()
 	})
+	if !locked { // Another connection of this process can have the byte.
+		return err
+	}
 	return errors.Join(err, lockBytes(r.shared, unix.F_SETLK, unix.F_UNLCK, pendingByte, pendingByte))
 }
 
