@@ -309,10 +309,12 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 	logAsExpected := !edits.Any() && (!found.Kept || before.Log.HasVectors() && edits.Watched)
 	// Only the full check knows all rules by which a stricter server refuses an index.
 	stricter := next.NeedsIndex && !before.Record.After(starts).Last.Format().NeedsIndex
-	if !logAsExpected || stricter || !isTrusted(db.Folder(), before, options.Host, starts) || !passQuickCheck(ctx, db, collections, found) {
-		if err := repair.Collections(ctx, db, collections, options.Host, found); err != nil {
-			return nil, err
-		}
+	unchecked := collections
+	if logAsExpected && !stricter && isTrusted(db.Folder(), before, options.Host, starts) {
+		unchecked = afterQuickCheck(ctx, db, collections, found)
+	}
+	if err := repair.Collections(ctx, db, unchecked, options.Host, found); err != nil {
+		return nil, err
 	}
 	return found, finishLog(ctx, db, collections, before.IsCopy(options.Host) || edits.Any(), found)
 }
@@ -372,18 +374,23 @@ func prepareLog(ctx context.Context, db *sqlite.Stopped, edits chromadb.Edits, f
 	return chromadb.ForgetEdits(ctx, db)
 }
 
-// passQuickCheck of the indexes, and of the log if it is kept.
-func passQuickCheck(ctx context.Context, db sqlite.Reader, collections []chromadb.Collection, found *repair.Report) bool {
-	return sizesFit(db, collections, found.Server) && (!found.Kept || hasEntryForEachRecord(ctx, db, collections))
-}
-
-// sizesFit is the quick check: the server has written all files of each index, and they have the sizes that their header says.
-func sizesFit(db sqlite.Reader, collections []chromadb.Collection, server hnsw.Server) bool {
-	for i := range collections {
-		c := &collections[i]
-		if c.VectorType != chromadb.LocalIndex || !server.Fits(chromadb.IndexFolder(db, c), c.Dimension, c.Indexed) {
-			return false
+// afterQuickCheck of the indexes, and of the log if it is kept, returns the collections that still need the full check. One fault makes it all.
+func afterQuickCheck(ctx context.Context, db sqlite.Reader, all []chromadb.Collection, found *repair.Report) (left []chromadb.Collection) {
+	for i := range all {
+		c := &all[i]
+		if c.VectorType != chromadb.LocalIndex {
+			return all
+		}
+		switch found.Server.Fit(chromadb.IndexFolder(db, c), c.Dimension, c.Indexed) {
+		case hnsw.FitNot:
+			return all
+		case hnsw.FitFewRecords:
+			left = append(left, *c)
+		case hnsw.FitFinished:
 		}
 	}
-	return true
+	if found.Kept && !hasEntryForEachRecord(ctx, db, all) {
+		return all
+	}
+	return left
 }

@@ -207,9 +207,7 @@ func (l *timeline) run(with agent) {
 	s.want("after the writes", l.writer.journal.contents())
 	s.stop()
 	if with == agentNow { // The next start would repair what a compaction has broken, and hide the fault.
-		if status := l.prepare(l.copyOf(l.folder)); status.State != v1alpha1.VolumeIntact {
-			l.t.Fatalf("after the kill, want intact data, got %+v", status)
-		}
+		l.wantIntactAfterKill()
 	}
 	if with != agentWithoutLog && l.writer.oneIn(3) {
 		alone := l.serve(backedUp.unpack(l.t))

@@ -99,15 +99,6 @@ func (s Server) Open(folder string, dimension int, written bool) (*Index, error)
 	return s.load(folder, dimension, written, ids{})
 }
 
-// Fits says whether Open would find no index, or a finished one for this position in the log. It is faster, because it keeps no IDs.
-func (s Server) Fits(folder string, dimension int, position int64) bool {
-	x, err := s.load(folder, dimension, position != 0, ids{onlyCount: true})
-	if errors.Is(err, ErrNone) {
-		return s != ServerStrict || Blank(folder, dimension)
-	}
-	return err == nil && x.Finished() && x.At(position) && s.Accepts(x, position)
-}
-
 func (s Server) load(folder string, dimension int, written bool, wanted ids) (*Index, error) {
 	found, err := readIDs(folder, wanted)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -40,7 +40,7 @@ func BenchmarkOpen(b *testing.B) {
 		}
 		b.Run(fmt.Sprint(count), func(b *testing.B) {
 			for b.Loop() {
-				ServerLenient.Fits(build.folder, dimension, 1)
+				ServerLenient.Fit(build.folder, dimension, 1)
 			}
 		})
 	}
