@@ -249,7 +249,7 @@ func otherFile(folder string) string {
 	return ""
 }
 
-// prepare data of a known format. If the indexes can be trusted, the sizes of the files are enough.
+// prepare data of a known format. If the indexes can be trusted, the quick check is enough for most of them.
 func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before state.State, starts int) (*repair.Report, error) {
 	if before.CheckAll {
 		if err := sqlite.CheckDatabase(ctx, db); err != nil {
@@ -374,7 +374,8 @@ func prepareLog(ctx context.Context, db *sqlite.Stopped, edits chromadb.Edits, f
 	return chromadb.ForgetEdits(ctx, db)
 }
 
-// afterQuickCheck of the indexes, and of the log if it is kept, returns the collections that still need the full check. One fault makes it all.
+// afterQuickCheck of the indexes, and of the log if it is kept, returns the collections that still need the full check.
+// After any fault, it returns all of them.
 func afterQuickCheck(ctx context.Context, db sqlite.Reader, all []chromadb.Collection, found *repair.Report) (left []chromadb.Collection) {
 	for i := range all {
 		c := &all[i]
@@ -382,7 +383,7 @@ func afterQuickCheck(ctx context.Context, db sqlite.Reader, all []chromadb.Colle
 			return all
 		}
 		switch found.Server.Fit(chromadb.IndexFolder(db, c), c.Dimension, c.Indexed) {
-		case hnsw.FitNot:
+		case hnsw.FitFaulty:
 			return all
 		case hnsw.FitFewRecords:
 			left = append(left, *c)

@@ -9,7 +9,7 @@ func Volume() []Entry {
 		good(Intact, on(DataIntact), "The data is intact, and a power failure cannot lose records."),
 		good(IndexRebuilt, on(DataIntact), "The vector indexes of <collections> were damaged or missing. The agent built them again from Chroma's write-ahead log, and no record is lost.").
 			because("Chroma never syncs its vector indexes to the disk, so a power failure can damage them. A backup has none. " +
-				"In a nearly empty collection, Chroma can also leave an updated vector out of the index."),
+				"A nearly empty index can miss an update."),
 		problem(IndexNotBuilt, on(DataIntact), "The vector indexes of <collections> are damaged, and the memory limit is too small to build them again. Until you raise "+
 			"the limit, requests to these collections fail. No record is lost.",
 			do("To raise the memory limit", "kubectl edit chroma <name> -n <namespace>")),

@@ -3,14 +3,17 @@ package history
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 // The server updates a record without neighbours only in memory, and still takes the index on disk for current.
@@ -41,6 +44,8 @@ func TestUpdateAmongFewRecordsSurvivesQuickCheck(t *testing.T) {
 				}
 			}
 			update(ids...)
+			const ordinary = place("default_tenant/default_database/ordinary")
+			l.create(ordinary, "l2", 2)(l.secrets.request(ordinary, "add", public, []string{"a", "b", "c"}, true))
 			s.stop()
 			l.prepare(l.folder) // The first check of a new volume is a full one.
 			s = l.serveWithAgent(l.folder)
@@ -51,8 +56,15 @@ func TestUpdateAmongFewRecordsSurvivesQuickCheck(t *testing.T) {
 			s.stop()
 
 			l.boots-- // On the same node, the check is quick.
-			if diff := cmp.Diff(tc.want, l.prepare(l.folder).State); diff != "" {
-				t.Errorf("-want, +got:\n%s", diff)
+			checked := int64(0)
+			l.progress = func(now report.Progress) {
+				if now.Step == report.StepCheckIndexes {
+					checked = now.Total
+				}
+			}
+			status := l.prepare(l.folder)
+			if diff := cmp.Diff([]any{tc.want, int64(1)}, []any{status.State, checked}); diff != "" {
+				t.Errorf("state, and collections with a full check: -want, +got:\n%s", diff)
 			}
 			s = l.serveWithAgent(l.folder)
 			defer s.stop()
@@ -74,7 +86,13 @@ func (h *history) wantIntactAfterKill() {
 	must(h.t, err)
 	unexplained := slices.DeleteFunc(slices.Clone(status.Collections), func(name string) bool {
 		return slices.ContainsFunc(collections, func(c chromadb.Collection) bool {
-			return c.Name == name && hnsw.ServerLenient.Fit(chromadb.IndexFolder(db, &c), c.Dimension, c.Indexed) == hnsw.FitFewRecords
+			if c.Name != name || hnsw.ServerLenient.Fit(chromadb.IndexFolder(db, &c), c.Dimension, c.Indexed) != hnsw.FitFewRecords {
+				return false
+			}
+			check, err := repair.CheckCollection(h.t.Context(), db, c)
+			must(h.t, err)
+			defer check.Close()
+			return strings.HasPrefix(check.Damage, "the index has old vectors")
 		})
 	})
 	if status.State != v1alpha1.VolumeIndexRebuilt || len(unexplained) > 0 {
