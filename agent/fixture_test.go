@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/retry"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
@@ -85,6 +87,7 @@ func (f fixture) serve(forPrepare ...string) fixture {
 	prepare(f.TB, f.folder, f.version, forPrepare...)
 	url, stop := watch(f.TB, f.folder, "--password="+f.password, "--backups="+f.backups,
 		"--continuous="+strconv.FormatBool(f.continuous))
+	awaitListener(f.TB, strings.TrimPrefix(url, "http://"))
 	running := server.Start(f.TB, server.Require(f.TB, f.version), server.Options{Volume: f.folder})
 	f.agent, f.chroma = url, client.New(running.URL)
 	f.stop = func() {
@@ -92,6 +95,18 @@ func (f fixture) serve(forPrepare ...string) fixture {
 		stop()
 	}
 	return f
+}
+
+// awaitListener of the agent. On a busy machine, the server can answer first.
+func awaitListener(t testing.TB, address string) {
+	t.Helper()
+	must(t, retry.Policy{Timeout: time.Minute, Pause: 10 * time.Millisecond}.Do(t.Context(), func() (bool, error) {
+		connection, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", address)
+		if err != nil {
+			return true, err
+		}
+		return false, connection.Close()
+	}))
 }
 
 func (f fixture) knows(password string) {
