@@ -73,7 +73,7 @@ func TestUpdateAmongFewRecordsSurvivesQuickCheck(t *testing.T) {
 	}
 }
 
-// wantIntactAfterKill checks a copy of the volume. Only among few records does the server itself leave old vectors in an index.
+// wantIntactAfterKill checks a copy of the volume. It accepts only the old vectors that the quick check would find too.
 func (h *history) wantIntactAfterKill() {
 	status := h.prepare(h.copyOf(h.folder))
 	if status.State == v1alpha1.VolumeIntact {
