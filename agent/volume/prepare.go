@@ -373,25 +373,3 @@ func prepareLog(ctx context.Context, db *sqlite.Stopped, edits chromadb.Edits, f
 	// The check can take long. If it is interrupted, the next start must not take the agent's writes for edits.
 	return chromadb.ForgetEdits(ctx, db)
 }
-
-// afterQuickCheck of the indexes, and of the log if it is kept, returns the collections that still need the full check.
-// After any fault, it returns all of them.
-func afterQuickCheck(ctx context.Context, db sqlite.Reader, all []chromadb.Collection, found *repair.Report) (left []chromadb.Collection) {
-	for i := range all {
-		c := &all[i]
-		if c.VectorType != chromadb.LocalIndex {
-			return all
-		}
-		switch found.Server.Fit(chromadb.IndexFolder(db, c), c.Dimension, c.Indexed) {
-		case hnsw.FitFaulty:
-			return all
-		case hnsw.FitFewRecords:
-			left = append(left, *c)
-		case hnsw.FitFinished:
-		}
-	}
-	if found.Kept && !hasEntryForEachRecord(ctx, db, all) {
-		return all
-	}
-	return left
-}

@@ -45,11 +45,13 @@ func newLeak(t *testing.T, version string, keepLog bool) leak {
 
 // create a collection, and return a function that writes to it.
 func (l leak) create(p place, space string, threshold int) (send func(request)) {
+	return l.createWith(p, fmt.Appendf(nil, `{"hnsw":{"space":%q,"sync_threshold":%d}}`, space, threshold))
+}
+
+func (l leak) createWith(p place, configuration []byte) (send func(request)) {
 	tenant, database, name := p.parts()
 	w, began := l.writer, time.Now()
-	collection, err := w.chroma.In(tenant, database).CreateCollection(l.t.Context(), client.Collection{
-		Name: name, Configuration: fmt.Appendf(nil, `{"hnsw":{"space":%q,"sync_threshold":%d}}`, space, threshold),
-	})
+	collection, err := w.chroma.In(tenant, database).CreateCollection(l.t.Context(), client.Collection{Name: name, Configuration: configuration})
 	must(l.t, err)
 	w.model[p] = map[string][]float32{}
 	w.journal.add(began, request{place: p, verb: "create"})

@@ -115,7 +115,7 @@ func (s *served) searchVectors(p place, chroma *client.Client, collection client
 			}
 		}
 	}
-	if got := recall(space, vectors, queries, near.IDs); kept && len(vectors) > 0 && !s.created[p] && got < leastRecall {
+	if got := recall(space, vectors, queries, near.IDs); kept && len(vectors) > 0 && !s.linkedAlone[p] && got < leastRecall {
 		return fmt.Errorf("the recall of %d records in %s is only %.2f", len(vectors), space, got)
 	}
 	return nil

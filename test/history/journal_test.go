@@ -71,6 +71,29 @@ func (j journal) contents() contents {
 	return all
 }
 
+// emptied returns the collections that had no records after a deletion of some.
+func (j journal) emptied() map[place]bool {
+	found, records := map[place]bool{}, map[place]map[string]bool{}
+	for _, r := range j {
+		if records[r.place] == nil {
+			records[r.place] = map[string]bool{}
+		}
+		ids := records[r.place]
+		hadRecords := len(ids) > 0
+		for _, id := range r.ids {
+			if r.verb == "delete" {
+				delete(ids, id)
+			} else if r.takesEffect(ids[id]) {
+				ids[id] = true
+			}
+		}
+		if hadRecords && len(ids) == 0 {
+			found[r.place] = true
+		}
+	}
+	return found
+}
+
 // replay all requests, and count the writes after a second.
 func (j journal) replay(after int64) (contents, map[place]counts) {
 	all, written := contents{}, map[place]counts{}

@@ -7,6 +7,11 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 )
 
+// CountEntries of a collection in the log.
+func CountEntries(ctx context.Context, db sqlite.Reader, c *Collection) (int64, error) {
+	return db.Number(ctx, `SELECT count(*) FROM embeddings_queue WHERE topic = ?`, c.Topic())
+}
+
 // SuperfluousEntries counts the entries of a collection beyond one for each record.
 func SuperfluousEntries(ctx context.Context, db sqlite.Reader, c *Collection) (int64, error) {
 	return db.Number(ctx, `SELECT (SELECT count(*) FROM embeddings_queue WHERE topic = ?) - (SELECT count(*) FROM embeddings WHERE segment_id = ?)`,

@@ -11,27 +11,23 @@ const (
 	FitFaulty Fit = iota
 	// FitFinished: there is no index, or a finished one for the position.
 	FitFinished
-	// FitFewRecords: the index is finished, but can have old vectors. The server writes an updated element to the disk only if its search for
-	// neighbors finds another record. That fails for the only record, and for a few among many deleted ones.
-	FitFewRecords
+	// FitMayLackUpdates: the index is finished, but can have old vectors. The server writes an updated element to the disk only if its
+	// search for neighbors finds another record. That fails for the only record, and where all links lead to deleted elements.
+	FitMayLackUpdates
 )
 
-// hasFewRecords says whether an index has one record, or at least as many deleted ones. The limit keeps large collections out of each start.
-func hasFewRecords(records, elements uint64) bool {
-	const limit = 1000
-	return records == 1 || records <= min(limit, elements/2)
-}
-
-// Fit of an index to a position in the log. It is faster than Open, because it keeps no IDs.
-func (s Server) Fit(folder string, dimension int, position int64) Fit {
+// Fit of an index to a position in the log, and the number of its records. It is faster than Open, because it keeps no IDs.
+func (s Server) Fit(folder string, dimension int, position int64) (fit Fit, records int64) {
 	x, err := s.load(folder, dimension, position != 0, ids{onlyCount: true})
 	switch {
 	case errors.Is(err, ErrNone) && (s != ServerStrict || Blank(folder, dimension)):
-		return FitFinished
+		return FitFinished, 0
 	case err != nil || !x.Finished() || !x.At(position) || !s.Accepts(x, position):
-		return FitFaulty
-	case hasFewRecords(x.items, x.header.Elements):
-		return FitFewRecords
+		return FitFaulty, 0
 	}
-	return FitFinished
+	records = int64(x.items) //nolint:gosec // A finished index has no more records than elements, which readHeader limits.
+	if x.items == 1 || x.items < x.header.Elements {
+		return FitMayLackUpdates, records
+	}
+	return FitFinished, records
 }

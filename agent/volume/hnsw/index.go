@@ -86,6 +86,8 @@ type Index struct {
 	positions map[uint32]uint32
 	// links of each element on level 0.
 	links []uint32
+	// starts are the elements of the upper levels, in random order. A search on level 0 begins at one of them.
+	starts []uint32
 }
 
 // Open reads the IDs and the header. That takes milliseconds. Damage says that nothing can read the index.
@@ -209,7 +211,7 @@ func (x *Index) mapFile(name string) ([]byte, error) {
 func (x *Index) Close() {
 	unmap(x.elements)
 	unmap(x.lengths)
-	x.elements, x.lengths, x.positions, x.links = nil, nil, nil, nil
+	x.elements, x.lengths, x.positions, x.links, x.starts = nil, nil, nil, nil, nil
 }
 
 func unmap(text []byte) {

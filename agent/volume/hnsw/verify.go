@@ -108,6 +108,7 @@ func (x *Index) verifyUpperLevels(text []byte) error {
 		return damaged("%s and %s do not fit together", fileHeader, fileLinks)
 	}
 	for element, all := range lists {
+		x.starts = append(x.starts, element)
 		x.aboveEntry = x.aboveEntry || levels(element) > int(h.MaxLevel)
 		for level := range levels(element) {
 			links, valid := x.linksOf(all[uint64(level)*size:], h.MaxLinks)
@@ -135,36 +136,4 @@ func (x *Index) linksOf(list []byte, most uint64) (links []byte, valid bool) {
 		}
 	}
 	return links, true
-}
-
-// Connected says whether searches can find the elements. A few of them lose all links when elements are deleted. Many do after a power
-// failure, but also among equal vectors. With inner products, a healthy index loses the short vectors, which no search wants. Verify must have
-// succeeded.
-func (x *Index) Connected(products bool) bool {
-	lost, most := x.unreached(), int(x.header.Elements/50) //nolint:gosec // readHeader limits the elements.
-	if len(lost) <= most || !products {
-		return len(lost) <= most
-	}
-	square := func(position uint32) float64 {
-		values, _ := x.Vectors(false).stored(Element(position + 1))
-		return squareOf(values)
-	}
-	squares := make([]float64, 0, len(x.positions))
-	for _, position := range x.positions {
-		squares = append(squares, square(position))
-	}
-	slices.Sort(squares)
-	return len(slices.DeleteFunc(lost, func(position uint32) bool { return square(position) < squares[len(squares)*3/4] })) <= most
-}
-
-// unreached returns the positions of the records that a search on level 0 cannot find from the entry point.
-func (x *Index) unreached() (lost []uint32) {
-	reached := make([]bool, x.header.Elements)
-	reach(x.links, int(x.header.MaxLinks0)+1, x.header.EntryPoint, reached) //nolint:gosec // readHeader limits the links.
-	for _, position := range x.positions {
-		if !reached[position] {
-			lost = append(lost, position)
-		}
-	}
-	return lost
 }

@@ -1,0 +1,72 @@
+package volume
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+)
+
+// afterQuickCheck of the indexes, and of the log if it is kept, returns the collections that still get the full check.
+// After any fault, it returns all of them.
+func afterQuickCheck(ctx context.Context, db sqlite.Reader, all []chromadb.Collection, found *repair.Report) []chromadb.Collection {
+	var candidates []candidate
+	for i := range all {
+		c := &all[i]
+		if c.VectorType != chromadb.LocalIndex {
+			return all
+		}
+		switch fit, records := found.Server.Fit(chromadb.IndexFolder(db, c), c.Dimension, c.Indexed); fit {
+		case hnsw.FitFaulty:
+			return all
+		case hnsw.FitMayLackUpdates:
+			entries, err := chromadb.CountEntries(ctx, db, c)
+			if err != nil {
+				return all
+			}
+			candidates = append(candidates, candidate{Collection: c, vectors: max(records, entries)})
+		case hnsw.FitFinished:
+		}
+	}
+	if found.Kept && !hasEntryForEachRecord(ctx, db, all) {
+		return all
+	}
+	return withinBudget(candidates)
+}
+
+// A candidate for the full check has an index that may lack updates.
+type candidate struct {
+	*chromadb.Collection
+
+	// vectors that the check reads.
+	vectors int64
+}
+
+// Costs of the full check, in dimensions that it compares in the same time.
+const (
+	vectorCost     = 256
+	collectionCost = 64 * (384 + vectorCost)
+	// budget of a start with trusted indexes. The gateway must still hide a drain, even if the agent builds these indexes again.
+	budget = collectionCost + 100_000*(384+vectorCost)
+)
+
+func (c candidate) cost() int64 { return collectionCost + c.vectors*int64(c.Dimension+vectorCost) }
+
+// withinBudget returns the cheapest candidates, in their given order.
+func withinBudget(candidates []candidate) (chosen []chromadb.Collection) {
+	affordable, spent := map[candidate]bool{}, int64(0)
+	for _, c := range slices.SortedStableFunc(slices.Values(candidates), func(a, b candidate) int { return cmp.Compare(a.cost(), b.cost()) }) {
+		spent += c.cost()
+		affordable[c] = spent <= budget
+	}
+	for _, c := range candidates {
+		if affordable[c] {
+			chosen = append(chosen, *c.Collection)
+		}
+	}
+	return chosen
+}
