@@ -20,7 +20,7 @@ func afterQuickCheck(ctx context.Context, db sqlite.Reader, all []chromadb.Colle
 		if c.VectorType != chromadb.LocalIndex {
 			return all
 		}
-		switch fit, records := found.Server.Fit(chromadb.IndexFolder(db, c), c.Dimension, c.Indexed); fit {
+		switch fit, size := found.Server.Fit(chromadb.IndexFolder(db, c), c.Dimension, c.Indexed); fit {
 		case hnsw.FitFaulty:
 			return all
 		case hnsw.FitMayLackUpdates:
@@ -28,7 +28,7 @@ func afterQuickCheck(ctx context.Context, db sqlite.Reader, all []chromadb.Colle
 			if err != nil {
 				return all
 			}
-			candidates = append(candidates, candidate{Collection: c, vectors: max(records, entries)})
+			candidates = append(candidates, candidate{Collection: c, Size: size, entries: entries})
 		case hnsw.FitFinished:
 		}
 	}
@@ -41,20 +41,28 @@ func afterQuickCheck(ctx context.Context, db sqlite.Reader, all []chromadb.Colle
 // A candidate for the full check has an index that may lack updates.
 type candidate struct {
 	*chromadb.Collection
+	hnsw.Size
 
-	// vectors that the check reads.
-	vectors int64
+	// entries of the collection in the log.
+	entries int64
 }
 
-// Costs of the full check, in dimensions that it compares in the same time.
+// Estimated costs of the full check, in dimensions that it compares in the same time.
 const (
 	vectorCost     = 256
 	collectionCost = 64 * (384 + vectorCost)
-	// budget of a start with trusted indexes. The gateway must still hide a drain, even if the agent builds these indexes again.
+	// budget of a start with trusted indexes. With the default settings, two cores build an index of this size within the gateway's timeout.
 	budget = collectionCost + 100_000*(384+vectorCost)
 )
 
-func (c candidate) cost() int64 { return collectionCost + c.vectors*int64(c.Dimension+vectorCost) }
+func (c candidate) cost() int64 {
+	// The server never saves an update of the only record, so a long log must not exclude that collection.
+	if c.Records == 1 {
+		return collectionCost
+	}
+	const deletedPerVector = 10 // A deleted element needs no query of the database.
+	return collectionCost + (max(c.Records, c.entries)+c.Deleted/deletedPerVector)*int64(c.Dimension+vectorCost)
+}
 
 // withinBudget returns the cheapest candidates, in their given order.
 func withinBudget(candidates []candidate) (chosen []chromadb.Collection) {

@@ -8,33 +8,39 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 )
 
 func TestWithinBudget(t *testing.T) {
 	t.Parallel()
+	of := func(records, deleted, entries int64) candidate {
+		return candidate{Size: hnsw.Size{Records: records, Deleted: deleted}, entries: entries}
+	}
 	for name, tc := range map[string]struct {
 		dimension int
-		vectors   []int64
+		all       []candidate
 		// want has an x for each chosen collection.
 		want string
 	}{
 		"None":            {384, nil, ""},
-		"AtTheLimit":      {384, []int64{100_000}, "x"},
-		"BeyondTheLimit":  {384, []int64{100_001}, "-"},
-		"LongVectors":     {1536, []int64{40_000}, "-"},
-		"SmallestFirst":   {384, []int64{1_000_000, 70_000, 40_000, 1}, "--xx"},
-		"ManyCollections": {384, slices.Repeat([]int64{36}, 1001), strings.Repeat("x", 1000) + "-"},
+		"AtTheLimit":      {384, []candidate{of(2, 1, 100_000)}, "x"},
+		"BeyondTheLimit":  {384, []candidate{of(2, 1, 100_001)}, "-"},
+		"PurgedLog":       {384, []candidate{of(100_001, 1, 1)}, "-"},
+		"ManyDeleted":     {384, []candidate{of(20_000, 2_000_000, 20_000)}, "-"},
+		"OnlyRecord":      {384, []candidate{of(1, 0, 200_000)}, "x"},
+		"LongVectors":     {1536, []candidate{of(2, 1, 40_000)}, "-"},
+		"SmallestFirst":   {384, []candidate{of(2, 1, 70_000), of(2, 1, 40_000), of(2, 1, 4)}, "-xx"},
+		"ManyCollections": {384, slices.Repeat([]candidate{of(2, 1, 36)}, 1001), strings.Repeat("x", 1000) + "-"},
 	} {
-		var candidates []candidate
 		var want []chromadb.Collection
-		for i, vectors := range tc.vectors {
+		for i := range tc.all {
 			c := chromadb.Collection{Indexed: int64(i), Dimension: tc.dimension}
-			candidates = append(candidates, candidate{Collection: &c, vectors: vectors})
+			tc.all[i].Collection = &c
 			if tc.want[i] == 'x' {
 				want = append(want, c)
 			}
 		}
-		if diff := cmp.Diff(want, withinBudget(candidates)); diff != "" {
+		if diff := cmp.Diff(want, withinBudget(tc.all)); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", name, diff)
 		}
 	}

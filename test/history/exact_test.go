@@ -115,7 +115,10 @@ func (s *served) searchVectors(p place, chroma *client.Client, collection client
 			}
 		}
 	}
-	if got := recall(space, vectors, queries, near.IDs); kept && len(vectors) > 0 && !s.linkedAlone[p] && got < leastRecall {
+	if !kept || len(vectors) == 0 || s.created[p] {
+		return nil
+	}
+	if got := recall(space, vectors, queries, near.IDs); got < leastRecall && (!s.emptied[p] || !s.hasDeletedElements(p)) {
 		return fmt.Errorf("the recall of %d records in %s is only %.2f", len(vectors), space, got)
 	}
 	return nil

@@ -216,9 +216,9 @@ func (d *disaster) killWatch() {
 
 // ignoreRecall of the indexes that the server has changed alone.
 func (d *disaster) ignoreRecall() {
-	d.server.linkedAlone = map[place]bool{}
+	d.server.created = map[place]bool{}
 	for p := range d.writer.model {
-		d.server.linkedAlone[p] = true
+		d.server.created[p] = true
 	}
 }
 

@@ -39,8 +39,10 @@ type served struct {
 	sparse bool
 	// crashes of the server.
 	crashes int
-	// linkedAlone are the collections that a server has filled from nothing. Their recall says nothing about the agent.
-	linkedAlone map[place]bool
+	// created collections are younger than this server. It has built their indexes alone, so their recall says nothing about the agent.
+	created map[place]bool
+	// emptied collections can have a low recall with Chroma alone, as long as their indexes have deleted elements.
+	emptied map[place]bool
 	// spaces of the collections by their IDs, when this server first searched them.
 	spaces map[string]string
 }

@@ -108,8 +108,8 @@ func TestRefilledCollectionsSurviveQuickCheck(t *testing.T) {
 			t.Errorf("%s: -want, +got:\n%s", when, diff)
 		}
 	}
-	want("in the server that has written them", s, refillFaults{LowRecall: true})
-	want("after a restart without the agent", l.serve(l.copyOf(l.folder)), refillFaults{LowRecall: true, OldVectors: true})
+	want("in the server that has written them", s, refillFaults{AllHaveDeleted: true, LowRecall: true})
+	want("after a restart without the agent", l.serve(l.copyOf(l.folder)), refillFaults{AllHaveDeleted: true, LowRecall: true, OldVectors: true})
 	l.boots-- // On the same node, the check is quick.
 	if status := l.prepare(l.folder); status.State != v1alpha1.VolumeIndexRebuilt {
 		t.Errorf("want new indexes, got %+v", status)
@@ -117,20 +117,39 @@ func TestRefilledCollectionsSurviveQuickCheck(t *testing.T) {
 	want("after the agent", l.serveWithAgent(l.folder), refillFaults{})
 }
 
-// refillFaults that any collection has.
-type refillFaults struct{ LowRecall, OldVectors bool }
+// refillFaults of the collections. One collection is enough for the first two.
+type refillFaults struct{ LowRecall, OldVectors, AllHaveDeleted bool }
 
-func (s *served) refillFaults(written model) (found refillFaults) {
+func (s *served) refillFaults(written model) refillFaults {
+	found := refillFaults{AllHaveDeleted: true}
 	for p, v := range s.views(written) {
 		found.LowRecall = found.LowRecall || v.recall < leastRecall
+		found.AllHaveDeleted = found.AllHaveDeleted && s.hasDeletedElements(p)
 		found.OldVectors = found.OldVectors || !maps.EqualFunc(written[p], v.vectors, same)
 	}
 	return found
 }
 
+// hasDeletedElements says whether the loaded index of a collection can have some, from its files or from the log.
+func (s *served) hasDeletedElements(p place) bool {
+	_, collection, err := p.open(s.t, s.client())
+	must(s.t, err)
+	db, err := chromadb.Open(s.t.Context(), s.folder, sqlite.OpenRunning)
+	must(s.t, err)
+	defer db.Close()
+	all, err := chromadb.Positions(s.t.Context(), db)
+	must(s.t, err)
+	c := &all[slices.IndexFunc(all, func(c chromadb.Collection) bool { return c.ID == collection.ID })]
+	_, size := hnsw.ServerLenient.Fit(chromadb.IndexFolder(db, c), c.Dimension, c.Indexed)
+	deletions, err := db.Number(s.t.Context(), `SELECT count(*) FROM embeddings_queue WHERE topic = ? AND seq_id > ? AND operation = ?`,
+		c.Topic(), c.Indexed, chromadb.OpDelete)
+	must(s.t, err)
+	return size.Records == 0 || size.Deleted > 0 || deletions > 0
+}
+
 // wantIntactAfterKill checks a copy of the volume. It accepts only the old vectors that the quick check would find too,
 // and only if the log has the right ones.
-func (l *timeline) wantIntactAfterKill(linkedAlone map[place]bool) {
+func (l *timeline) wantIntactAfterKill() {
 	repaired := l.copyOf(l.folder)
 	status := l.prepare(repaired)
 	if status.State == v1alpha1.VolumeIntact {
@@ -157,6 +176,6 @@ func (l *timeline) wantIntactAfterKill(linkedAlone map[place]bool) {
 	}
 	s := l.serve(repaired)
 	defer s.stop()
-	s.linkedAlone = linkedAlone
+	s.emptied = l.writer.journal.emptied()
 	s.want("after the repair of old vectors", l.writer.journal.contents())
 }

@@ -183,7 +183,7 @@ func (l *timeline) run(with agent) {
 	}
 	defer s.stop()
 	if with != agentNone {
-		s.linkedAlone = l.writer.journal.emptied() // The server can replay the refill from the log.
+		s.emptied = l.writer.journal.emptied()
 		s.want("after the start", l.writer.journal.contents())
 	}
 	l.writer.use(s, l.version, l.servers)
@@ -193,8 +193,8 @@ func (l *timeline) run(with agent) {
 		l.t.Log("compact during the writes, with a history of", history)
 		stop = keepCompacting(l.t, l.folder, history)
 	}
-	s.linkedAlone = l.write(with)
-	maps.Copy(s.linkedAlone, l.writer.journal.emptied())
+	s.created = l.write(with)
+	s.emptied = l.writer.journal.emptied()
 	if with == agentNone {
 		return
 	}
@@ -209,14 +209,14 @@ func (l *timeline) run(with agent) {
 	s.want("after the writes", l.writer.journal.contents())
 	s.stop()
 	if with == agentNow { // The next start would repair what a compaction has broken, and hide the fault.
-		l.wantIntactAfterKill(s.linkedAlone)
+		l.wantIntactAfterKill()
 	}
 	if with != agentWithoutLog && l.writer.oneIn(3) {
 		alone := l.serve(backedUp.unpack(l.t))
 		if versionOf(l.t, l.version).Format().NeedsIndex { // As docs/restore.md says.
 			sqlite3(l.t, alone.folder, `DELETE FROM max_seq_id WHERE segment_id IN (SELECT id FROM segments WHERE scope = 'VECTOR')`)
 		}
-		alone.linkedAlone = l.writer.journal.emptied()
+		alone.emptied = s.emptied
 		alone.want("in a backup that the server restores alone", l.writer.journal.contents())
 		alone.stop()
 	}
@@ -510,19 +510,14 @@ func (l *timeline) restoreEdited(from backup) {
 func (l *timeline) judgeRestore(folder string, at int64, done log.Rewound) {
 	when := "restored to " + time.Unix(at, 0).UTC().Format(time.TimeOnly)
 	l.t.Logf("%s: %d records, %d collections left out", when, done.Records, len(done.LeftOut))
-	status := l.prepare(folder)
-	if !promises(status) {
+	if status := l.prepare(folder); !promises(status) {
 		l.t.Fatalf("%s: want protected data, got %+v", when, status)
 	}
 	revived, leftOut := l.revived(at, done)
 	written := slices.Concat(revived, l.writer.journal.until(at))
-	s, want, linkedAlone := l.serveWithAgent(folder), written.contents(), written.emptied()
+	s, want := l.serveWithAgent(folder), written.contents()
 	defer s.stop()
-	maps.DeleteFunc(linkedAlone, func(p place, _ bool) bool {
-		_, _, name := p.parts()
-		return slices.Contains(status.Collections, name) // The agent has built this index.
-	})
-	s.linkedAlone = linkedAlone
+	s.emptied = written.emptied()
 	for p := range l.writer.model {
 		_, existed := want[p]
 		switch has := s.has(p); {
@@ -546,7 +541,7 @@ func (l *timeline) judgeRestore(folder string, at int64, done log.Rewound) {
 		main.prepare(later)
 		s = main.serveWithAgent(later)
 		defer s.stop()
-		s.linkedAlone = linkedAlone
+		s.emptied = written.emptied()
 		s.want(when+", with "+main.version, want)
 	}
 }

@@ -16,18 +16,21 @@ const (
 	FitMayLackUpdates
 )
 
-// Fit of an index to a position in the log, and the number of its records. It is faster than Open, because it keeps no IDs.
-func (s Server) Fit(folder string, dimension int, position int64) (fit Fit, records int64) {
+// Size of a finished index, in elements.
+type Size struct{ Records, Deleted int64 }
+
+// Fit of an index to a position in the log. It is faster than Open, because it keeps no IDs.
+func (s Server) Fit(folder string, dimension int, position int64) (Fit, Size) {
 	x, err := s.load(folder, dimension, position != 0, ids{onlyCount: true})
 	switch {
 	case errors.Is(err, ErrNone) && (s != ServerStrict || Blank(folder, dimension)):
-		return FitFinished, 0
+		return FitFinished, Size{}
 	case err != nil || !x.Finished() || !x.At(position) || !s.Accepts(x, position):
-		return FitFaulty, 0
+		return FitFaulty, Size{}
 	}
-	records = int64(x.items) //nolint:gosec // A finished index has no more records than elements, which readHeader limits.
-	if x.items == 1 || x.items < x.header.Elements {
-		return FitMayLackUpdates, records
+	size := Size{Records: int64(x.items), Deleted: int64(x.header.Elements - x.items)} //nolint:gosec // readHeader limits the elements.
+	if size.Records == 1 || size.Deleted > 0 {
+		return FitMayLackUpdates, size
 	}
-	return FitFinished, records
+	return FitFinished, size
 }
