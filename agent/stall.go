@@ -18,7 +18,7 @@ import (
 // untilStalled is how long an entry of the log can wait before the agent asks the server why.
 const untilStalled = 5 * time.Second
 
-// unappliable matches the server's errors for an entry that it cannot apply. A damaged index has other errors, and no restart helps it.
+// unappliable matches the server's errors for an entry that it cannot apply. A damaged index has other errors.
 var unappliable = regexp.MustCompile(`Error sending message to compactor|Failed to apply logs to the metadata segment`)
 
 // A lagState is what the agent knows about an entry that the server has not applied.
@@ -36,14 +36,20 @@ const (
 
 // watchForStall until the Pod ends. A stalled server still answers the kubelet's probes.
 func (w Watch) watchForStall(ctx context.Context, log func(error)) {
-	known := map[int64]lagState{}
+	known, indexes := map[int64]lagState{}, volume.TornIndexes{Folder: w.Folder}
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-time.After(untilStalled):
 		}
-		next, err := w.lookForStall(ctx, known)
+		next := known
+		torn, err := indexes.Look(ctx)
+		if len(torn) > 0 {
+			err = w.locked(func() error { return volume.ReportStall(w.Folder, torn) })
+		} else if err == nil && !indexes.HasSuspects() { // Otherwise an earlier report must stay until the next look.
+			next, err = w.lookForStall(ctx, known)
+		}
 		if err == nil {
 			known = next
 		} else if ctx.Err() == nil {

@@ -67,12 +67,12 @@ func (o Options) endLineage(folder string, s *state.State) error {
 	return state.Write(folder, *s)
 }
 
-// server says how the wanted version loads an index.
-func (o Options) server() hnsw.Server {
+// serverOf a version says how it loads an index.
+func serverOf(version compatibility.Version) hnsw.Server {
 	switch {
-	case !o.Wanted.Known():
+	case !version.Known():
 		return hnsw.ServerUnknown
-	case o.Wanted.Format().NeedsIndex:
+	case version.Format().NeedsIndex:
 		return hnsw.ServerStrict
 	}
 	return hnsw.ServerLenient
@@ -93,7 +93,7 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 		}
 	}
 	options.Erase.Seen = repair.AsideFolders(folder)
-	next := state.State{Host: options.Host, KeepLog: options.KeepLog, Checked: before.Checked, Erased: before.Erased}
+	next := state.State{Host: options.Host, KeepLog: options.KeepLog, Checked: before.Checked, Erased: before.Erased, FirstStart: 1}
 	if next.Host.PVC == before.Host.PVC { // A clone has had no backup and no restart yet.
 		next.BackedUp, next.RestartedFor = before.BackedUp, before.RestartedFor
 	}
@@ -110,6 +110,7 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 	if err != nil {
 		return v1alpha1.VolumeStatus{}, err
 	}
+	next.FirstStart = starts + 1
 	migrations, _ := chromadb.ReadMigrations(ctx, v) // An unknown format is reported below.
 	if layout, err := chromadb.Layout(ctx, v); err == nil && options.Wanted.Known() && !layout.Sparse {
 		migrations = layout // Later migrations must not hide that the data is too new for this server.
@@ -270,7 +271,7 @@ func prepare(ctx context.Context, db *sqlite.Stopped, options Options, before st
 	}
 	next := options.Wanted.Format()
 	found := &repair.Report{
-		Log: before.Log, MayCompact: options.KeepLog && options.Wanted.Known(), Server: options.server(),
+		Log: before.Log, MayCompact: options.KeepLog && options.Wanted.Known(), Server: serverOf(options.Wanted),
 		SuspectVectors: before.Warns(starts),
 	}
 	// Nothing may merge, or add to, a log that has wrong entries or has lost its last number.

@@ -33,6 +33,8 @@ func TestPageCacheIsTrusted(t *testing.T) {
 		"RestoredVolume":   {good(func(*state.State) {}), state.Host{Boot: "a", PVC: "2"}, false},
 		"UnknownNode":      {good(func(s *state.State) { s.Host.Boot = "" }), state.Host{PVC: "1"}, false},
 		"ServerWithoutUs":  {good(func(s *state.State) { s.Record.Starts = 1 }), here, false},
+		"OneServerInPod":   {good(func(s *state.State) { s.FirstStart = 2 }), here, true},
+		"ServerRestarted":  {good(func(s *state.State) { s.FirstStart = 1 }), here, false},
 		"UserWantsACheck":  {good(func(s *state.State) { s.CheckAll = true }), here, false},
 		"DamagedBefore":    {good(func(s *state.State) { s.Prepared.State = v1alpha1.VolumeIndexDamaged }), here, false},
 		"NotCheckedBefore": {good(func(s *state.State) { s.Prepared.State = v1alpha1.VolumeNotChecked }), here, false},

@@ -27,7 +27,7 @@ func Volume() []Entry {
 			do("If the server stalls again, collect the details for a bug report", "kubectl chroma report <name> -n <namespace>")).
 			because("One entry that Chroma cannot apply stops the writes to all collections. The agent notices this, " +
 				"and asks the function for one restart. Before the next server starts, the agent repairs the entry. " +
-				"DataIntact then says what it repaired."),
+				"DataIntact then says what it repaired. The same happens if the server was killed while it wrote an index."),
 		problem(DataMissing, on(DataIntact), "The volume was empty when the server started, although an earlier server had data on it.",
 			advise("If the storage still has the old data, connect it again before you write new data."),
 			do("To find the last backup with the data", "kubectl chroma backup list <name> -n <namespace>"),

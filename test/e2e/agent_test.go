@@ -218,12 +218,15 @@ func TestAgentDelay(t *testing.T) {
 }
 
 // killAgent of a Pod. It returns false if none runs.
-func killAgent(pod string) bool {
+func killAgent(pod string) bool { return killInPod(pod, "/agent\x00watch\x00") }
+
+// killInPod a process whose arguments have these words, and say whether there was one.
+func killInPod(pod, words string) bool {
 	commands, _ := filepath.Glob("/proc/[0-9]*/cmdline")
 	for _, file := range commands {
 		command, _ := os.ReadFile(file)
 		groups, _ := os.ReadFile(filepath.Join(filepath.Dir(file), "cgroup"))
-		if bytes.HasPrefix(command, []byte("/agent\x00watch\x00")) && bytes.Contains(groups, []byte(pod)) {
+		if bytes.Contains(command, []byte(words)) && bytes.Contains(groups, []byte(pod)) {
 			process, err := strconv.Atoi(filepath.Base(filepath.Dir(file)))
 			return err == nil && syscall.Kill(process, syscall.SIGKILL) == nil
 		}

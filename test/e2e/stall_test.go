@@ -4,6 +4,8 @@ package e2e
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -58,4 +60,35 @@ func TestStalledServerRecovers(t *testing.T) {
 	if pod := s.pod("demo"); pod == nil || pod.UID != repaired || pod.DeletionTimestamp != nil {
 		t.Error("the server was restarted a second time")
 	}
+}
+
+// TestKilledServerRecovers from an index that it has not finished. The kubelet alone would restart the server on that index for ever.
+func TestKilledServerRecovers(t *testing.T) {
+	overlap(t)
+	s := newIndexed(t, 1)
+	server, killed := s.server("demo"), s.pod("demo").UID
+	collection, err := server.Collection(s.Context(), "books")
+	if err != nil {
+		t.Fatal(err)
+	}
+	links, err := filepath.Glob(filepath.Join(s.folderOf("demo"), "*", "link_lists.bin"))
+	if err != nil || len(links) != 1 {
+		t.Fatalf("want one index, got %v, %v", links, err)
+	}
+	if err := os.Truncate(links[0], 0); err != nil {
+		t.Fatal(err)
+	}
+	if !killInPod(string(killed), "dumb-init\x00") {
+		t.Fatal("the server does not run")
+	}
+	took := s.wait("a search in the next Pod", 3*time.Minute, func() (string, bool) {
+		pod := s.pod("demo")
+		if _, err := server.Query(s.Context(), collection.ID, client.Query{Embeddings: [][]float32{embedding(0)}, Results: 1}); err != nil {
+			return "searches fail", false
+		}
+		return "the first Pod", pod != nil && pod.UID != killed
+	})
+	t.Logf("searches work again after %s", took)
+	s.waitCondition("demo", "DataIntact", "True", "IndexRebuilt")
+	s.finds("demo", 1500)
 }

@@ -231,7 +231,13 @@ func (d *disaster) killServer() {
 	time.AfterFunc(time.Duration(d.IntN(40))*time.Millisecond, func() { killed <- running.Kill() })
 	err := w.send(r, collection)
 	must(d.t, <-killed)
-	d.server.restart()
+	if d.server.restart(); d.server.hasTornIndex() {
+		d.log("replace the Pod for its torn index")
+		d.killWatch()
+		d.server.stop()
+		d.server = d.open(d.folder)
+		w.chroma = client.NewVia(d.server.running.URL, &http.Client{Transport: d})
+	}
 	if d.ignoreRecall(); err != nil && d.server.differences(r.place, w.journal.contents()[r.place]) != nil {
 		w.journal = append(w.journal, r)
 		w.model = w.journal.contents().vectors()

@@ -85,16 +85,15 @@ func IsFile(name string) bool { return slices.Contains(files(), name) }
 // LastWritten returns when an index was written, and false for anything but a folder with only files of an index.
 func LastWritten(folder string) (last time.Time, isIndex bool) {
 	entries, err := os.ReadDir(folder)
+	isIndex = err == nil && len(entries) > 0
 	for _, entry := range entries {
-		info, err := entry.Info()
-		if err != nil || !IsFile(entry.Name()) {
-			return last, false
-		}
-		if info.ModTime().After(last) {
+		if info, err := entry.Info(); err != nil || !IsFile(entry.Name()) {
+			isIndex = false
+		} else if info.ModTime().After(last) {
 			last = info.ModTime()
 		}
 	}
-	return last, err == nil && len(entries) > 0
+	return last, isIndex
 }
 
 // Touch an index, so that it counts as written now.

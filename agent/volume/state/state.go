@@ -45,6 +45,8 @@ type State struct {
 	CheckAll bool `json:"checkAll,omitempty"`
 	// Record of the versions that opened the data.
 	Record versions.Record `json:"record"`
+	// FirstStart is the number of the server's first start in this Pod. 0: an earlier release has prepared the Pod.
+	FirstStart int `json:"firstStart,omitempty"`
 	// Migration by a server that the agent does not know.
 	Migration Migration `json:"migration,omitzero"`
 	// Prepared is the last status. While the server runs, only its log can change it.
@@ -97,11 +99,14 @@ func (s State) StillOnlyInLog() bool {
 	return s.OnlyInLog && !unknownVersion
 }
 
+// ServerRestarted says whether the server has started again without a check, given the number of all its starts.
+func (s State) ServerRestarted(starts int) bool { return s.FirstStart != 0 && starts > s.FirstStart }
+
 // Trusted says whether intact indexes still have all writes: in the page cache of this host, or in the synced files with this digest.
-// The agent must have counted all starts of the server.
+// The agent must have counted all starts of the server. A restarted server can have finished a torn index, which then looks whole.
 func (s State) Trusted(host Host, starts int, digest string) bool {
 	cached, synced := host.Boot != "" && s.Host.Boot == host.Boot, digest != "" && s.Synced == digest
-	if !cached && !synced || s.Host.PVC != host.PVC || s.Record.Starts != starts || s.CheckAll || s.Prepared == nil {
+	if !cached && !synced || s.Host.PVC != host.PVC || s.Record.Starts != starts || s.ServerRestarted(starts) || s.CheckAll || s.Prepared == nil {
 		return false
 	}
 	return s.protected() || s.Prepared.State == v1alpha1.VolumeLogIncomplete
