@@ -36,26 +36,35 @@ const (
 
 // watchForStall until the Pod ends. A stalled server still answers the kubelet's probes.
 func (w Watch) watchForStall(ctx context.Context, log func(error)) {
-	known, indexes := map[int64]lagState{}, volume.TornIndexes{Folder: w.Folder}
+	known, looked := map[int64]lagState{}, time.Time{}
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-time.After(untilStalled):
 		}
-		next := known
-		torn, err := indexes.Look(ctx)
-		if len(torn) > 0 {
-			err = w.locked(func() error { return volume.ReportStall(w.Folder, torn) })
-		} else if err == nil && !indexes.HasSuspects() { // Otherwise an earlier report must stay until the next look.
-			next, err = w.lookForStall(ctx, known)
+		now := time.Now()
+		if err := w.lookForRestart(ctx, looked); err == nil {
+			looked = now
+		} else if ctx.Err() == nil {
+			log(fmt.Errorf("cannot check whether the server has restarted: %w", err))
 		}
+		next, err := w.lookForStall(ctx, known)
 		if err == nil {
 			known = next
 		} else if ctx.Err() == nil {
 			log(fmt.Errorf("cannot check whether the server applies its log: %w", err))
 		}
 	}
+}
+
+// lookForRestart of the server since the last look, and report it.
+func (w Watch) lookForRestart(ctx context.Context, since time.Time) error {
+	restart, err := volume.FindRestart(ctx, w.Folder, since)
+	if err != nil || restart == nil {
+		return err
+	}
+	return w.locked(func() error { return restart.Report(w.Folder) })
 }
 
 // lookForStall reports the stalled collections, and returns the state of the first unapplied entry of each collection.

@@ -5,8 +5,13 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 )
 
-// stalledAt these lags. The state asks for one restart for each entry, because a second one would not help. Without lags, the stall ends.
+// stalledAt these lags. The state asks for one restart for each entry, because a second one would not help. Without lags, the stall ends,
+// unless indexes may be torn.
 func stalledAt(s state.State, lags []Lag, canStart bool) state.State {
+	if s.Stall.IsTorn() {
+		s.Stall = &state.Stall{Collections: s.Stall.Collections, Restart: s.Stall.Restart || canStart, Torn: true}
+		return s
+	}
 	if len(lags) == 0 {
 		s.Stall = nil
 		return s

@@ -6,71 +6,74 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 )
 
-// TornIndexes finds the indexes that a server was writing when it was killed. The kubelet restarts its container without Prepare, and
-// the next server crashes on such an index, or fails its requests.
-type TornIndexes struct {
-	Folder string
-
-	// starts of the server at the last look.
-	starts int
-	// suspects are the times at which indexes were last written, by their segments.
-	suspects map[string]time.Time
+// A Restart of the server without Prepare, as after a kill. If the last server was writing an index, the next one can crash on it, or
+// finish it with wrong vectors.
+type Restart struct {
+	// Starts of the server until now.
+	Starts int
+	// Suspects are the collections whose indexes may be torn.
+	Suspects []string
 }
 
-// Look returns the collections whose index is unfinished, and unchanged since the last look. A running server also leaves an index
-// unfinished for a moment, so wait some seconds between two looks.
-func (t *TornIndexes) Look(ctx context.Context) (torn []Lag, err error) {
-	s, err := state.Read(t.Folder)
-	if err != nil || !s.Record.Running().Known() {
+// FindRestart that is not reported yet. It returns nil if there is none. The time is when the last successful call began, and can be zero.
+func FindRestart(ctx context.Context, folder string, since time.Time) (found *Restart, err error) {
+	s, err := state.Read(folder)
+	if err != nil || !s.Record.Running().Known() || !s.IndexesChecked() { // Then another Pod would not help.
 		return nil, err
 	}
-	v, err := chromadb.Open(ctx, t.Folder, sqlite.OpenRunning)
-	if errors.Is(err, chromadb.ErrEmpty) || errors.Is(err, chromadb.ErrUnknownFormat) {
-		return nil, nil
-	}
+	v, err := chromadb.Open(ctx, folder, sqlite.OpenRunning)
 	if err != nil {
+		if errors.Is(err, chromadb.ErrEmpty) || errors.Is(err, chromadb.ErrUnknownFormat) {
+			err = nil
+		}
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, v.Close()) }()
 	starts, err := chromadb.Starts(ctx, v)
-	restarted := s.ServerRestarted(starts) && starts != t.starts
-	if err != nil || !restarted && !t.HasSuspects() {
+	if err != nil || !s.ServerRestarted(starts) || starts == s.ReportedStart {
 		return nil, err
 	}
 	collections, err := chromadb.Positions(ctx, v)
 	if err != nil {
 		return nil, err
 	}
-	suspects := map[string]time.Time{}
-	for _, c := range collections {
-		folder := chromadb.IndexFolder(v, &c)
-		switch written, _ := hnsw.LastWritten(folder); {
-		case !written.After(s.Checked): // Prepare has seen these files, so another Pod would not help.
-		case written.Equal(t.suspects[c.VectorSegment]):
-			unfinished := isUnfinished(folder, &c, serverOf(s.Record.Running()))
-			if after, _ := hnsw.LastWritten(folder); unfinished && after.Equal(written) {
-				suspects[c.VectorSegment], torn = written, append(torn, Lag{Collection: c, Entry: c.Indexed + 1})
-			}
-		case restarted:
-			suspects[c.VectorSegment] = written
+	found = &Restart{Starts: starts}
+	for i := range collections {
+		if c := &collections[i]; mayBeTorn(chromadb.IndexFolder(v, c), c, s, since) {
+			found.Suspects = append(found.Suspects, c.Name)
 		}
 	}
-	t.starts, t.suspects = starts, suspects
-	return torn, nil
+	return found, nil
 }
 
-// HasSuspects says whether the next look can find a torn index, even without another restart.
-func (t *TornIndexes) HasSuspects() bool { return len(t.suspects) > 0 }
-
-func isUnfinished(folder string, c *chromadb.Collection, server hnsw.Server) bool {
+// mayBeTorn says whether an index is unfinished, or whether the new server can have hidden that by writing it again.
+func mayBeTorn(folder string, c *chromadb.Collection, s state.State, since time.Time) bool {
+	if written, _ := hnsw.LastWritten(folder); !written.After(s.Checked) {
+		return false // Prepare has seen these files.
+	}
 	if hnsw.VectorsSize(folder) == 0 { // Without the file of the IDs, only a strict server reads the others.
-		return server == hnsw.ServerStrict && !hnsw.Blank(folder, c.Dimension)
+		return serverOf(s.Record.Running()) == hnsw.ServerStrict && !hnsw.Blank(folder, c.Dimension)
 	}
 	fit, _ := hnsw.ServerLenient.Fit(folder, c.Dimension, c.Indexed)
-	return fit == hnsw.FitFaulty
+	written, _ := hnsw.LastWritten(folder) // The server can have written it meanwhile.
+	return fit == hnsw.FitFaulty || written.After(since)
+}
+
+// Report the restart. With suspects, the state asks for a new Pod. The first request stays, because each change restarts a container.
+func (r *Restart) Report(folder string) error {
+	disk, err := filesystem.Read(folder)
+	if err != nil {
+		return err
+	}
+	return state.Update(folder, func(s *state.State) {
+		if s.ReportedStart = r.Starts; len(r.Suspects) > 0 && !s.Stall.IsTorn() {
+			s.Stall, s.Changed = &state.Stall{Collections: r.Suspects, Restart: !disk.Exhausted(), Torn: true}, true
+		}
+	})
 }

@@ -22,12 +22,12 @@ func Volume() []Entry {
 			advise("Without a backup, copy the records that the server still returns into a new Chroma.")).
 			because("The database has the records and Chroma's write-ahead log, so the agent cannot build it again. kubectl chroma repair checks it."),
 		problem(ServerStalled, on(DataIntact),
-			"Writes fail, because the server no longer applies Chroma's write-ahead log of <collections>.",
+			"The server no longer applies Chroma's write-ahead log of <collections>, or may have damaged their indexes. Requests can fail.",
 			do("To let the agent repair the log, restart the server", "kubectl chroma restart <kept-server> -n <namespace>"),
 			do("If the server stalls again, collect the details for a bug report", "kubectl chroma report <name> -n <namespace>")).
 			because("One entry that Chroma cannot apply stops the writes to all collections. The agent notices this, " +
 				"and asks the function for one restart. Before the next server starts, the agent repairs the entry. " +
-				"DataIntact then says what it repaired. The same happens if the server was killed while it wrote an index."),
+				"DataIntact then says what it repaired. The agent also asks for a restart if the server was killed during writes."),
 		problem(DataMissing, on(DataIntact), "The volume was empty when the server started, although an earlier server had data on it.",
 			advise("If the storage still has the old data, connect it again before you write new data."),
 			do("To find the last backup with the data", "kubectl chroma backup list <name> -n <namespace>"),

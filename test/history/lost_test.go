@@ -231,7 +231,7 @@ func (d *disaster) killServer() {
 	time.AfterFunc(time.Duration(d.IntN(40))*time.Millisecond, func() { killed <- running.Kill() })
 	err := w.send(r, collection)
 	must(d.t, <-killed)
-	if d.server.restart(); d.server.hasTornIndex() {
+	if d.server.needsNewPod(d.server.killAndRestart()) {
 		d.log("replace the Pod for its torn index")
 		d.killWatch()
 		d.server.stop()

@@ -1,14 +1,17 @@
 package history
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -36,41 +39,59 @@ func TestTornIndexIsFoundAfterRestart(t *testing.T) {
 			l.prepare(l.folder)
 			s := l.serveWithAgent(l.folder)
 			l.writer.chroma = s.client()
-			r := request{place: docs, verb: "add", vectors: l.writer.vectors(tc.records, 8)}
-			for i := range tc.records {
-				r.ids = append(r.ids, fmt.Sprint(i))
+			send := l.create(docs, "l2", 30)
+			upsert := func(count int) {
+				r := request{place: docs, verb: "upsert", vectors: l.writer.vectors(count, 8)}
+				for i := range count {
+					r.ids = append(r.ids, fmt.Sprint(i))
+				}
+				send(r)
 			}
-			l.create(docs, "l2", 30)(r)
+			upsert(tc.records)
 			if tc.emptied != "" {
 				must(t, os.Truncate(filepath.Join(l.folder, l.segments()[docs], tc.emptied), 0))
 			}
-			type verdicts struct{ FirstServer, Restarted, NextPod bool }
-			got := verdicts{FirstServer: s.hasTornIndex()}
-			must(t, s.running.Kill())
-			s.restart()
-			if got.Restarted = s.hasTornIndex(); !got.Restarted {
+			type verdicts struct{ FirstServer, Restarted, AfterReport, NextPod, WrittenAgain bool }
+			got := verdicts{FirstServer: s.needsNewPod(time.Time{})}
+			looked := s.killAndRestart()
+			if got.Restarted = s.needsNewPod(looked); !got.Restarted {
 				s.want("after the restart", l.writer.journal.contents())
 			}
+			restart, err := volume.FindRestart(t.Context(), l.folder, looked)
+			must(t, err)
+			must(t, errors.Join(restart.Report(l.folder), volume.ReportStall(l.folder, nil)))
+			got.AfterReport = s.needsNewPod(time.Time{}) // The container of watch has restarted too.
 			s.stop()
+
 			l.boots-- // The same node.
 			l.prepare(l.folder)
 			s = l.serveWithAgent(l.folder)
-			got.NextPod = s.hasTornIndex()
-			if diff := cmp.Diff(verdicts{Restarted: tc.want}, got); diff != "" {
+			looked = s.killAndRestart()
+			got.NextPod = s.needsNewPod(time.Time{})
+			s.want("in the next Pod", l.writer.journal.contents())
+			l.writer.chroma = s.client()
+			upsert(100)
+			got.WrittenAgain = s.needsNewPod(looked)
+			if diff := cmp.Diff(verdicts{Restarted: tc.want, AfterReport: tc.want, WrittenAgain: true}, got); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
-			s.want("in the next Pod", l.writer.journal.contents())
 		})
 	}
 }
 
-// hasTornIndex says whether the agent beside the server would ask for a new Pod.
-func (s *served) hasTornIndex() bool {
-	indexes := volume.TornIndexes{Folder: s.folder}
-	if torn, err := indexes.Look(s.t.Context()); err != nil || len(torn) > 0 {
-		s.t.Fatalf("want no verdict at the first look, got %+v: %v", torn, err)
-	}
-	torn, err := indexes.Look(s.t.Context())
+// killAndRestart returns a time at which no server ran.
+func (s *served) killAndRestart() time.Time {
+	must(s.t, s.running.Kill())
+	between := time.Now()
+	s.restart()
+	return between
+}
+
+// needsNewPod says whether the agent beside the server has asked for one, or would now.
+func (s *served) needsNewPod(looked time.Time) bool {
+	restart, err := volume.FindRestart(s.t.Context(), s.folder, looked)
 	must(s.t, err)
-	return len(torn) > 0
+	now, err := state.Read(s.folder)
+	must(s.t, err)
+	return now.Status().Restart || restart != nil && len(restart.Suspects) > 0
 }

@@ -47,6 +47,8 @@ type State struct {
 	Record versions.Record `json:"record"`
 	// FirstStart is the number of the server's first start in this Pod. 0: an earlier release has prepared the Pod.
 	FirstStart int `json:"firstStart,omitempty"`
+	// ReportedStart is the last start in this Pod after which the agent has looked for torn indexes.
+	ReportedStart int `json:"reportedStart,omitempty"`
 	// Migration by a server that the agent does not know.
 	Migration Migration `json:"migration,omitzero"`
 	// Prepared is the last status. While the server runs, only its log can change it.
@@ -97,6 +99,11 @@ func (s State) MayAddTables() bool {
 func (s State) StillOnlyInLog() bool {
 	unknownVersion := s.Prepared != nil && s.Prepared.State == v1alpha1.VolumeNotChecked && !s.KeepLog && s.Unprotected == ""
 	return s.OnlyInLog && !unknownVersion
+}
+
+// IndexesChecked says whether the agent could check the indexes before this Pod's first server.
+func (s State) IndexesChecked() bool {
+	return s.Prepared != nil && s.Prepared.State != v1alpha1.VolumeNotChecked && s.Prepared.State != v1alpha1.VolumeDatabaseDamaged
 }
 
 // ServerRestarted says whether the server has started again without a check, given the number of all its starts.

@@ -24,7 +24,7 @@ const (
 	VolumeRefused VolumeState = "Refused"
 	// VolumeDatabaseDamaged: SQLite finds damage in chroma.sqlite3. The agent changes no data, and the server starts all the same.
 	VolumeDatabaseDamaged VolumeState = "DatabaseDamaged"
-	// VolumeServerStalled: the running server no longer applies its log, so writes fail. The agent repairs the log at the next start.
+	// VolumeServerStalled: the running server no longer applies its log, or may have torn indexes. The agent repairs that at the next start.
 	VolumeServerStalled VolumeState = "ServerStalled"
 )
 
