@@ -87,7 +87,7 @@ func Prepare(ctx context.Context, folder string, options Options) (v1alpha1.Volu
 		return v1alpha1.VolumeStatus{}, err
 	}
 	if before.Stall != nil { // Even if the rest fails, the new Pod must not repeat the request for a restart.
-		before.Stall = nil
+		before.EndStall()
 		if err := state.Write(folder, before); err != nil {
 			return v1alpha1.VolumeStatus{}, err
 		}

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -51,7 +52,7 @@ func TestTornIndexIsFoundAfterRestart(t *testing.T) {
 			if tc.emptied != "" {
 				must(t, os.Truncate(filepath.Join(l.folder, l.segments()[docs], tc.emptied), 0))
 			}
-			type verdicts struct{ FirstServer, Restarted, AfterReport, NextPod, WrittenAgain bool }
+			type verdicts struct{ FirstServer, Restarted, AfterReport, AfterFailedCheck, NextPod, WrittenAgain bool }
 			got := verdicts{FirstServer: s.needsNewPod(time.Time{})}
 			looked := s.killAndRestart()
 			if got.Restarted = s.needsNewPod(looked); !got.Restarted {
@@ -62,6 +63,16 @@ func TestTornIndexIsFoundAfterRestart(t *testing.T) {
 			must(t, errors.Join(restart.Report(l.folder), volume.ReportStall(l.folder, nil)))
 			got.AfterReport = s.needsNewPod(time.Time{}) // The container of watch has restarted too.
 			s.stop()
+			if tc.want {
+				cancelled, cancel := context.WithCancel(t.Context())
+				cancel()
+				if _, err := volume.Prepare(cancelled, l.folder, volume.Options{}); err == nil {
+					t.Fatal("want a check that fails")
+				}
+				s.client()
+				got.AfterFailedCheck = s.needsNewPod(time.Time{})
+				s.stop()
+			}
 
 			l.boots-- // The same node.
 			l.prepare(l.folder)

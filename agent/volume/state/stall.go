@@ -16,6 +16,15 @@ type Stall struct {
 // IsTorn says whether there is a stall with indexes that may be torn.
 func (s *Stall) IsTorn() bool { return s != nil && s.Torn }
 
+// EndStall in a new Pod. If its check fails, its server must not count as restarted, or each Pod would ask for the next one.
+// The indexes still need the full check.
+func (s *State) EndStall() {
+	if s.Stall.IsTorn() {
+		s.FirstStart, s.Host.Boot, s.Synced = 0, "", ""
+	}
+	s.Stall = nil
+}
+
 // report the stall in a status.
 func (s *Stall) report(status v1alpha1.VolumeStatus) v1alpha1.VolumeStatus {
 	if s != nil {

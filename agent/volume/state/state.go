@@ -45,7 +45,7 @@ type State struct {
 	CheckAll bool `json:"checkAll,omitempty"`
 	// Record of the versions that opened the data.
 	Record versions.Record `json:"record"`
-	// FirstStart is the number of the server's first start in this Pod. 0: an earlier release has prepared the Pod.
+	// FirstStart is the number of the server's first start in this Pod. 0: unknown.
 	FirstStart int `json:"firstStart,omitempty"`
 	// ReportedStart is the last start in this Pod after which the agent has looked for torn indexes.
 	ReportedStart int `json:"reportedStart,omitempty"`
