@@ -45,7 +45,8 @@ func TestAnotherNodeTrustsSyncedIndexes(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			folder, _, _ := writeData(t, program, false, []string{"first"})
+			folder, _ := documents(t, program, true)
+			must(t, os.RemoveAll(indexOf(t, folder))) // The new index has no deleted elements, which would cause a full check.
 			o := options()
 			_, err := Prepare(t.Context(), folder, o)
 			must(t, err)
