@@ -95,7 +95,8 @@ func TestStalledServerStaysWithoutRequest(t *testing.T) {
 	w.settle()
 	w.wantCompacts(1)
 	w.want("demo", finding.DataIntact, metav1.ConditionFalse, finding.ServerStalled)
-	w.wantMessage(finding.DataIntact, "log of books. Entry 7 waits. The agent asks for a restart only once")
+	w.wantMessage(finding.DataIntact,
+		"log of books, or may have damaged their indexes. Requests can fail. Entry 7 waits. The agent asks for a restart only once")
 	w.wantMessage(finding.DataIntact, "kubectl chroma restart demo")
 
 	w.did(w.report(chroma.VolumeStatus{State: chroma.VolumeIntact}))
