@@ -92,6 +92,9 @@ func (s *scanner) begin(first byte) {
 	default:
 		s.state = inWord
 	}
+	if len(s.path) == 0 && s.state != betweenTokens {
+		s.state = ended // Chroma refuses a body that begins with a word or a string, whatever follows.
+	}
 }
 
 func (s *scanner) open(list bool) {
