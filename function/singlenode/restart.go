@@ -13,7 +13,7 @@ import (
 )
 
 // The agent changes the data only before a server starts. So the function replaces a Pod to compact the volume or to
-// repair the log.
+// repair it.
 
 // A heldRestart says why the function keeps the Pod. It is zero if the Pod is replaced, or if answers are missing.
 type heldRestart = compaction.HeldRestart
@@ -28,7 +28,7 @@ func (a assessment) restartForAgent(plan podPlan) podPlan {
 	// Only the Pod's own report counts, because status.volume can have that of an earlier Pod.
 	if report := a.pod.report; report != nil && report.State == chroma.VolumeServerStalled && report.Restart {
 		plan, held = a.restart(plan)
-		plan.repair = "The function restarts the server, and the agent repairs the log."
+		plan.repair = "The function restarts the server, and the agent repairs the volume."
 		if why := cmp.Or(held.Waits, held.NoAgent); why != "" {
 			plan.repair = "The function cannot restart the server yet. " + why
 		}
@@ -97,7 +97,7 @@ func (a assessment) stallFinding(found finding.Finding, plan podPlan) finding.Fi
 		next = "The agent asks for a restart only once, so the function keeps the server."
 		found = found.With(finding.Facts{"kept-server": a.chroma.GetName()})
 	default:
-		next = "The agent repairs the log before the next server starts."
+		next = "The agent repairs the volume before the next server starts."
 	}
 	found.Detail = strings.TrimSpace(finding.Finding{Detail: found.Detail}.Text() + " " + next)
 	return found

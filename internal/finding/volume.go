@@ -23,7 +23,7 @@ func Volume() []Entry {
 			because("The database has the records and Chroma's write-ahead log, so the agent cannot build it again. kubectl chroma repair checks it."),
 		problem(ServerStalled, on(DataIntact),
 			"The server no longer applies Chroma's write-ahead log of <collections>, or may have damaged their indexes. Requests can fail.",
-			do("To let the agent repair the log, restart the server", "kubectl chroma restart <kept-server> -n <namespace>"),
+			do("To let the agent repair the volume, restart the server", "kubectl chroma restart <kept-server> -n <namespace>"),
 			do("If the server stalls again, collect the details for a bug report", "kubectl chroma report <name> -n <namespace>")).
 			because("One entry that Chroma cannot apply stops the writes to all collections. The agent notices this, " +
 				"and asks the function for one restart. Before the next server starts, the agent repairs the entry. " +

@@ -169,7 +169,7 @@ func (p printer) indexes(volume v1.Volume) string {
 	case chroma.VolumeIndexNotBuilt:
 		return p.palette.Bad("not built") + affected + log
 	case chroma.VolumeServerStalled:
-		return p.palette.Bad("stalled, so writes fail") + affected + log
+		return p.palette.Bad("stalled, so requests can fail") + affected + log
 	case chroma.VolumeLogIncomplete:
 		return p.palette.Good("intact") + ", " + p.palette.Warn("log incomplete")
 	default:

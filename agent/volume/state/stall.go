@@ -7,7 +7,7 @@ import (
 // A Stall is a running server that fails to apply its log, or may apply it to torn indexes.
 type Stall struct {
 	Collections []string `json:"collections"`
-	// Restart asks the function for a new Pod, whose agent repairs the log.
+	// Restart asks the function for a new Pod, whose agent repairs the log and the indexes.
 	Restart bool `json:"restart,omitempty"`
 	// Torn says that the indexes may be torn. Only the check of a new Pod ends such a stall.
 	Torn bool `json:"torn,omitempty"`

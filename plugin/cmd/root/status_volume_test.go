@@ -38,7 +38,7 @@ func TestStatusShowsVolume(t *testing.T) {
 			want:  "intact, log complete, 2.0 MiB\n  Database     without WAL mode: a power failure can undo the creation of a collection",
 		},
 		"Database":  {state: chroma.VolumeStatus{State: chroma.VolumeDatabaseDamaged}, want: "not checked\n  Database     damaged"},
-		"Stalled":   {state: chroma.VolumeStatus{State: chroma.VolumeServerStalled}, want: "stalled, so writes fail; log complete, 2.0 MiB"},
+		"Stalled":   {state: chroma.VolumeStatus{State: chroma.VolumeServerStalled}, want: "stalled, so requests can fail; log complete, 2.0 MiB"},
 		"Withdrawn": {state: chroma.VolumeStatus{State: chroma.VolumeIntact}, function: chroma.VolumeNotChecked, want: "not checked"},
 		"Unchecked": {state: chroma.VolumeStatus{State: chroma.VolumeNotChecked, Message: "disk I/O error"}, want: "not checked"},
 	}
