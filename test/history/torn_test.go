@@ -13,6 +13,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -41,14 +42,7 @@ func TestTornIndexIsFoundAfterRestart(t *testing.T) {
 			s := l.serveWithAgent(l.folder)
 			l.writer.chroma = s.client()
 			send := l.create(docs, "l2", 30)
-			upsert := func(count int) {
-				r := request{place: docs, verb: "upsert", vectors: l.writer.vectors(count, 8)}
-				for i := range count {
-					r.ids = append(r.ids, fmt.Sprint(i))
-				}
-				send(r)
-			}
-			upsert(tc.records)
+			send(l.upsertFirst(tc.records))
 			if tc.emptied != "" {
 				must(t, os.Truncate(filepath.Join(l.folder, l.segments()[docs], tc.emptied), 0))
 			}
@@ -81,13 +75,57 @@ func TestTornIndexIsFoundAfterRestart(t *testing.T) {
 			got.NextPod = s.needsNewPod(time.Time{})
 			s.want("in the next Pod", l.writer.journal.contents())
 			l.writer.chroma = s.client()
-			upsert(100)
+			send(l.upsertFirst(100))
 			got.WrittenAgain = s.needsNewPod(looked)
 			if diff := cmp.Diff(verdicts{Restarted: tc.want, AfterReport: tc.want, WrittenAgain: true}, got); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
 		})
 	}
+}
+
+// An index that the restarted server has written again looks whole, even if it was torn.
+func TestKillDuringWritesWarnsWithoutLog(t *testing.T) {
+	t.Parallel()
+	skip.Slow(t)
+	for name, tc := range map[string]struct{ keptBefore, keptAfter, writes, want bool }{
+		"Kept":      {true, true, true, false},
+		"NotKept":   {false, false, true, true},
+		"KeptLater": {false, true, true, true},
+		"Idle":      {false, false, false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := newLeak(t, "1.5.9", tc.keptBefore)
+			l.prepare(l.folder)
+			s := l.serveWithAgent(l.folder)
+			l.writer.chroma = s.client()
+			send := l.create(docs, "l2", 30)
+			send(l.upsertFirst(100))
+			looked := s.killAndRestart()
+			if l.writer.chroma = s.client(); tc.writes {
+				send(l.upsertFirst(50))
+			}
+			restart, err := volume.FindRestart(t.Context(), l.folder, looked)
+			must(t, err)
+			must(t, restart.Report(l.folder))
+			s.stop()
+
+			l.keepLog = tc.keptAfter
+			if diff := cmp.Diff(tc.want, report.HasSuspectVectors(l.prepare(l.folder))); diff != "" {
+				t.Errorf("the warning: -want, +got:\n%s", diff)
+			}
+		})
+	}
+}
+
+// upsertFirst gives new vectors to the first IDs.
+func (l leak) upsertFirst(count int) request {
+	r := request{place: docs, verb: "upsert", vectors: l.writer.vectors(count, 8)}
+	for i := range count {
+		r.ids = append(r.ids, fmt.Sprint(i))
+	}
+	return r
 }
 
 // killAndRestart returns a time at which no server ran.

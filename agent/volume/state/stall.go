@@ -21,6 +21,9 @@ func (s *Stall) IsTorn() bool { return s != nil && s.Torn }
 func (s *State) EndStall() {
 	if s.Stall.IsTorn() {
 		s.FirstStart, s.Host.Boot, s.Synced = 0, "", ""
+		if !s.Log.HasVectors() { // The restarted server can have finished the index, and only the log would show its wrong vectors.
+			s.Suspicion = Suspicion{SuspectVectors: true}
+		}
 	}
 	s.Stall = nil
 }
