@@ -53,7 +53,7 @@ spec:
           for: 5m
           labels: {severity: critical}
           annotations:
-            summary: "Writes to Chroma {{ $labels.namespace }}/{{ $labels.chroma }} fail"
+            summary: "Chroma {{ $labels.namespace }}/{{ $labels.chroma }} fails writes, or may have a torn index"
             description: "See the fix: kubectl chroma explain {{ $labels.chroma }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromaserverstalled
         - alert: ChromaVolumeAlmostFull

@@ -46,7 +46,7 @@ func alerts() []finding.Entry {
 			do("To see why the server was away", "kubectl chroma status NAME -n NAMESPACE --verbose"),
 			do("To raise spec.gateway.holdTimeout or spec.gateway.replicas", "kubectl edit chroma NAME -n NAMESPACE")),
 		entry("ChromaDataDamaged", "The agent has found damaged or missing data.", cause),
-		entry("ChromaServerStalled", "Writes have failed for 5 minutes, because the server no longer applies its write-ahead log.", cause),
+		entry("ChromaServerStalled", "For 5 minutes, the server has not applied its write-ahead log, or has run with an index that may be torn.", cause),
 		entry("ChromaVolumeAlmostFull", "The volume is almost full. Above 85 %, the agent no longer protects the data against a power failure.",
 			do("To raise spec.storage.size", "kubectl edit chroma NAME -n NAMESPACE"),
 			do("To free space, which ends the history", "kubectl chroma compact NAME -n NAMESPACE")),

@@ -130,7 +130,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, namespace: apps, chroma: demo, type: DataIntact, status: "False", reason: ServerStalled}
             exp_annotations:
-              summary: "Writes to Chroma apps/demo fail"
+              summary: "Chroma apps/demo fails writes, or may have a torn index"
               description: "See the fix: kubectl chroma explain demo -n apps"
               runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromaserverstalled
   - name: ChromaVolumeAlmostFull
