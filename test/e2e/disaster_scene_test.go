@@ -285,9 +285,14 @@ func (d *disaster) obey(code int, output, verb string, more ...string) string {
 	return d.shown(code, append(strings.Fields(d.printed(output, "kubectl chroma "+verb))[2:], more...)...)
 }
 
-func (d *disaster) showStatus(code int) string {
+// showStatus once it is current. Between Crossplane's writes of the references and of the status, its only advice is to wait.
+func (d *disaster) showStatus(code int) (output string) {
 	d.Helper()
-	return d.shown(code, "status", d.target)
+	d.wait("a reconciled status", patience, eachSecond(func() (string, bool) {
+		output = d.shown(code, "status", d.target)
+		return "Crossplane is behind", !strings.Contains(output, "check whether Crossplane runs")
+	}))
+	return output
 }
 
 func (d *disaster) backUp(reason string) chroma.BackupStatus {
