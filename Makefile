@@ -144,11 +144,12 @@ bench: ## Run the benchmarks. RUN=BenchmarkAdd runs one, and BENCHTIME=1m measur
 	$(TEST) -run '^$$' -bench '$(or $(RUN),.)' -benchtime $(BENCHTIME) -benchmem \
 	  $(if $(RUN),$$(grep -rlE '^func $(RUN)' --include='*_test.go' . | xargs -n1 dirname | sort -u),./...)
 
+# By default, Go shortens each new input for up to a minute. A target with long inputs would do nothing else.
 .PHONY: fuzz
 fuzz: ## Fuzz each parser for FUZZTIME (10s).
 	@grep -rE '^func Fuzz' --include='*_test.go' . | sed -E 's/^(.*)\/[^/]*:func (Fuzz[A-Za-z0-9_]*).*/\1 \2/' | while read -r folder target; do \
 	  echo "$$folder $$target"; \
-	  $(TEST) -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) "$$folder" </dev/null; \
+	  $(TEST) -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 10x "$$folder" </dev/null; \
 	done
 
 .PHONY: render-test
