@@ -33,7 +33,22 @@ func Parse(allowed, denied []string) (Policy, error) {
 	if err != nil {
 		return Policy{}, err
 	}
+	policy.denied = append(policy.denied, meantAsIPv4(denied)...)
 	return policy, nil
+}
+
+// mappedBits come before an IPv4 address that is written as an IPv6 one.
+const mappedBits = 96
+
+// meantAsIPv4 returns 10.0.0.0/8 for ::ffff:10.0.0.0/8. As it is written, that entry is ::/8, and would not even match its own address.
+func meantAsIPv4(entries []string) (rules []rule) {
+	for _, entry := range entries {
+		if network, err := netip.ParsePrefix(entry); err == nil && network.Addr().Is4In6() && network.Bits() < mappedBits {
+			address := network.Addr().Unmap()
+			rules = append(rules, rule{network: netip.PrefixFrom(address, min(network.Bits(), address.BitLen()))})
+		}
+	}
+	return rules
 }
 
 // Valid tells whether Parse takes an entry.
@@ -70,9 +85,8 @@ func parseRule(entry string) (rule, bool) {
 
 // unmapped network of IPv4 addresses that are written as IPv6 ones: addresses are compared unmapped.
 func unmapped(network netip.Prefix) netip.Prefix {
-	const mapped = 96
-	if network.Addr().Is4In6() && network.Bits() >= mapped {
-		return netip.PrefixFrom(network.Addr().Unmap(), network.Bits()-mapped).Masked()
+	if network.Addr().Is4In6() && network.Bits() >= mappedBits {
+		return netip.PrefixFrom(network.Addr().Unmap(), network.Bits()-mappedBits).Masked()
 	}
 	return network.Masked()
 }

@@ -118,6 +118,9 @@ func TestPolicy(t *testing.T) {
 		"DeniedOtherNetwork":   {reason: "and no other", denied: []string{"10.0.0.0/8"}, address: "11.0.0.1", want: admitted},
 		"DeniedTranslated":     {reason: "by way of a translator too", denied: []string{"10.0.0.0/8"}, address: "64:ff9b::10.0.0.1", want: denied},
 		"DeniedMapped":         {reason: "and in IPv6 dress", denied: []string{"10.0.0.0/8"}, address: "::ffff:10.0.0.1", want: denied},
+		"DeniedShortMapped":    {reason: "the length was meant for IPv4", denied: []string{"::ffff:10.0.0.0/8"}, address: "10.1.2.3", want: denied},
+		"DeniedShortOther":     {reason: "and for no other network", denied: []string{"::ffff:10.0.0.0/8"}, address: "11.1.2.3", want: admitted},
+		"AllowedShortMapped":   {reason: "a guess opens nothing", allowed: []string{"::ffff:127.0.0.0/8"}, address: "127.0.0.1", want: refused},
 		"DeniedName":           {reason: "a name is closed, wherever it leads", denied: []string{"db.example.com"}, names: []string{"DB.example.com."}, address: "10.0.0.1", want: denied},
 		"DeniedAnyName":        {reason: "one of the names is enough", denied: []string{"*.kube-system.svc.cluster.local"}, names: []string{"x", "x.kube-system.svc.cluster.local."}, address: "10.0.0.1", want: denied},
 		"DeniedWins":           {reason: "what is denied stays so", allowed: []string{"10.0.0.0/8"}, denied: []string{"10.1.0.0/16"}, address: "10.1.0.1", want: denied},
@@ -199,7 +202,7 @@ func TestDeniedIsFirm(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	for _, seed := range []string{"", "*.a", "10.0.0.0/8", "::ffff:1.2.3.4/100", "fe80::1%x", "a.b.", "1.2.3", "*.*", "::/0"} {
+	for _, seed := range []string{"", "*.a", "10.0.0.0/8", "::ffff:1.2.3.4/100", "::ffff:1.2.3.4/1", "::ffff:1.2.3.4/95", "fe80::1%x", "a.b.", "1.2.3", "*.*", "::/0"} {
 		f.Add(seed, "a.b", "127.0.0.1")
 	}
 	f.Fuzz(func(t *testing.T, entry, name, text string) {
