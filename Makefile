@@ -146,10 +146,11 @@ bench: ## Run the benchmarks. RUN=BenchmarkAdd runs one, and BENCHTIME=1m measur
 
 # By default, Go shortens each new input for up to a minute. A target with long inputs would do nothing else.
 .PHONY: fuzz
-fuzz: ## Fuzz each parser for FUZZTIME (10s).
+fuzz: ## Fuzz each parser for FUZZTIME (10s), and print an input that fails.
 	@grep -rE '^func Fuzz' --include='*_test.go' . | sed -E 's/^(.*)\/[^/]*:func (Fuzz[A-Za-z0-9_]*).*/\1 \2/' | while read -r folder target; do \
 	  echo "$$folder $$target"; \
-	  $(TEST) -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 10x "$$folder" </dev/null; \
+	  $(TEST) -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 10x "$$folder" </dev/null || \
+	    { git ls-files -z --others "$$folder/testdata/fuzz/$$target" | xargs -0 cat; exit 1; }; \
 	done
 
 .PHONY: render-test

@@ -18,6 +18,7 @@ jobs:
         - sim
         - histories
         - trial-power
+        - fuzz FUZZTIME=1m
         - applications-test
         - e2e-tutorial
         - up-test-oldest
