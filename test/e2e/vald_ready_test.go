@@ -36,8 +36,13 @@ func TestValdReady(t *testing.T) {
 	s.fill()
 	before, updating := s.agentProcesses(), false
 	s.propose(good.With(atTag, otherValdTag))
+	var last string
 	s.poll("the end of the rolling update", func() (string, bool) {
-		s.reconcile()
+		// Crossplane cannot write the status of an object that changes during each reconciliation.
+		if now := s.kubectl("get", "statefulsets,deployments", "-o", "jsonpath={.items[*].status}"); now != last {
+			last = now
+			s.reconcile()
+		}
 		server := s.condition("ServerReady")
 		if now := s.condition("Ready"); now.Status != "True" {
 			t.Fatalf("Ready is %s during a rolling update: %s", now.Status, server.Message)
