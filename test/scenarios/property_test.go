@@ -484,7 +484,14 @@ func (r *run) agree(c *choice) bool {
 // awaitsAnswer tells whether a PVC or an incident waits for an answer of the user.
 func (r *run) awaitsAnswer(of *chroma.Chroma) bool {
 	pvc := r.pvc("demo")
-	return r.lostPVC() || r.refusedPod() || r.needsRestart() || r.lacksSecret() || (pvc != nil && pvc.GetDeletionTimestamp() != nil) || of.Status.DataVersionUnknown
+	return r.lostPVC() || r.refusedPod() || r.needsRestart() || r.lacksSecret() || r.lostPermission(of) ||
+		(pvc != nil && pvc.GetDeletionTimestamp() != nil) || of.Status.DataVersionUnknown
+}
+
+// lostPermission says whether the annotation for the way back to Chroma went away before the record showed that Chroma was ready.
+func (r *run) lostPermission(of *chroma.Chroma) bool {
+	return r.because(finding.UpgradeBlocked) == finding.ProductChange && of.GetAnnotations()[chroma.AnnotationAllowProductChange] != chroma.AnnotationTrue &&
+		of.Status.DataProduct == chroma.ProductChroma && slices.Contains(of.Status.DataAhead, chroma.ProductChroma)
 }
 
 // lostPVC says whether a condition asks for the PVC to use. A server can run on another one that a stale cache did not show.
@@ -510,6 +517,8 @@ func (r *run) follow(c *choice) bool {
 		return false
 	case r.lacksSecret():
 		return r.createSecret()
+	case r.lostPermission(of):
+		return r.Annotate(kindChroma, namespace, "demo", chroma.AnnotationAllowProductChange, chroma.AnnotationTrue) == nil
 	case r.lostPVC():
 		return of.GetAnnotations()[chroma.AnnotationAcceptPVC] != r.acceptance() && r.acceptPVC(c)
 	}

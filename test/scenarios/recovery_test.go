@@ -267,3 +267,19 @@ func TestClonedPVCGetsRecoveryImage(t *testing.T) {
 		t.Errorf("want %s, which opened the volume last, got %q", image159, got)
 	}
 }
+
+// TestWayBackNeedsItsPermissionAgain: the Chroma is created again without its annotation, before the PVC shows that the change has ended.
+func TestWayBackNeedsItsPermissionAgain(t *testing.T) {
+	r := newRun(t, 1, realFunction)
+	r.create(image159)
+	r.did(r.ask(imagePreview2))
+	r.Advance(3 * time.Minute)
+	r.did(r.downgrade(nil))
+	r.reach(func() bool { return r.pvc("demo").GetAnnotations()[chroma.AnnotationDataAhead] == "chroma" })
+	r.recreate(image159, time.Minute)
+	r.want("demo", finding.ServerReady, metav1.ConditionFalse, finding.ProductChange)
+	r.getReady(t, nil, r.agree)
+	if got := r.running("demo"); got != image159 {
+		t.Errorf("want %s after the permission, got %q", image159, got)
+	}
+}
