@@ -116,7 +116,7 @@ func TestValdVolumes(t *testing.T) {
 
 	t.Log("Volumes")
 	s.allow(s.spec.With(atVolumes, true), "StatefulSetChange")
-	s.runPrinted(s.waitFor("Completed", "False", "Failed", "volumes from none"), "kubectl delete statefulset")
+	s.replaceStatefulSet(s.waitFor("Completed", "False", "Failed", "volumes from none"))
 	s.waitServing()
 	clear(s.vectors)
 	s.fill()
@@ -128,7 +128,8 @@ func TestValdVolumes(t *testing.T) {
 	s.allow(s.spec.With(atClass, other), "StatefulSetChange")
 	s.waitFor("Completed", "False", "Failed", other)
 	advice := s.shown(fine, "explain", "vor/small")
-	s.runPrinted(advice, "kubectl delete statefulset")
+	s.says(advice, "rolls back each failed attempt")
+	s.replaceStatefulSet(advice)
 	s.waitServing()
 	s.hasAllVectors()
 	s.runPrinted(advice, "kubectl delete pvc")

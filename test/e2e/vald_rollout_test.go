@@ -40,6 +40,21 @@ func (s *valdScene) rolledOut() (seen string, done bool) {
 	return fmt.Sprint(missing, " Pods are missing"), missing == 0
 }
 
+// replaceStatefulSet runs the command in some advice, and again if a rollback of the Helm operator brings the old StatefulSet back.
+func (s *valdScene) replaceStatefulSet(advice string) {
+	s.Helper()
+	for range 3 {
+		s.runPrinted(advice, "kubectl delete statefulset")
+		s.pollState("a new StatefulSet", func() (string, bool) {
+			return "none", read[appsv1.StatefulSet](s.scene, kindStatefulSet, "vald-agent") != nil
+		})
+		if s.deployedAgents() != nil {
+			return
+		}
+	}
+	s.Fatal("the old StatefulSet has returned after each deletion")
+}
+
 // atMark is an annotation of the agents' StatefulSet, in a ValdRelease. It restarts no Pod.
 const atMark = "agent.annotations.spec"
 
