@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
@@ -35,6 +36,12 @@ func TestValdReady(t *testing.T) {
 	t.Log("A rolling update")
 	s.fill()
 	before, updating := s.agentProcesses(), false
+	// An agent can be replaced between two reconciliations, so the update waits here until the status has shown it.
+	s.kubectl("patch", "pod", "vald-agent-1", "--type=merge", "-p", `{"metadata":{"finalizers":["example.org/test"]}}`)
+	release := sync.OnceFunc(func() {
+		s.kubectl("patch", "pod", "vald-agent-1", "--type=merge", "-p", `{"metadata":{"finalizers":null}}`)
+	})
+	defer release()
 	s.propose(good.With(atTag, otherValdTag))
 	var last string
 	s.poll("the end of the rolling update", func() (string, bool) {
@@ -47,7 +54,10 @@ func TestValdReady(t *testing.T) {
 		if now := s.condition("Ready"); now.Status != "True" {
 			t.Fatalf("Ready is %s during a rolling update: %s", now.Status, server.Message)
 		}
-		updating = updating || server.Reason == "ValdUpdating"
+		if server.Reason == "ValdUpdating" {
+			updating = true
+			release()
+		}
 		return s.rolledOut()
 	})
 	if !updating || before["vald-agent-0"] == s.agentProcesses()["vald-agent-0"] {
