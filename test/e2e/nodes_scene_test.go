@@ -188,7 +188,8 @@ func taintCommand(node string) string { return "kubectl taint node " + node + " 
 
 func (s *scene) taint(node string) { s.kubectl(strings.Fields(taintCommand(node))[1:]...) }
 
-// statusNames checks the most important problem in kubectl chroma status, once that is current. Empty: there is none.
+// statusNames checks the most important problem in kubectl chroma status. Empty: there is none, once the status is current.
+// A problem must show at once, even while Crossplane is behind.
 func (s *scene) statusNames(target, reason string) {
 	s.Helper()
 	program, err := s.pluginProgram(s.Context())
@@ -198,7 +199,7 @@ func (s *scene) statusNames(target, reason string) {
 		output, _ := s.command(s.Context(), program, "status", target, "-n", s.namespace, "-o", "json").Output()
 		status = v1.Status{}
 		s.must(json.Unmarshal(output, &status))
-		return status.Headline, status.Attention != "NotReconciled"
+		return status.Headline, reason != "" || status.Attention != "NotReconciled"
 	}))
 	if status.Attention != reason {
 		s.Errorf("status %s: want %q, got %q: %s", target, reason, status.Attention, status.Headline)
