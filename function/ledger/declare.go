@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -34,6 +35,22 @@ func (r Record) Declare(value string) (Record, error) {
 	}), nil
 }
 
+// DeclaredReady returns the version of a declaration that has ended its incident, or nothing. The status can get the
+// record while the write of the readiness fails, so the declaration has to count again afterwards.
+func (r Record) DeclaredReady(value string) Ready {
+	text, incident, _ := strings.Cut(value, "/")
+	if r.Unknown || !slices.Contains(r.Settled, incident) {
+		return Ready{}
+	}
+	product, number, _ := splitProduct(text)
+	version, err := parseVersion(product, number)
+	highest, recorded := r.Versions[product]
+	if err != nil || !recorded || version.NewerThan(highest) || version.Equal(highest) && slices.Contains(r.Ahead, product) {
+		return Ready{} // The annotation has changed since.
+	}
+	return Ready{Version: version, Seen: true}
+}
+
 // inRepository returns the image of a version in the repository of the recovery image. It restarts the server while the
 // spec asks for a version that cannot read the data. Empty if the repository has another product.
 func (r Record) inRepository(version compatibility.Version) string {
@@ -54,9 +71,10 @@ func (r Record) declared(value string) (compatibility.Version, error) {
 	case incident != r.Incident:
 		return compatibility.Version{}, fmt.Errorf("it must end with the open incident: <version>/%s", r.Incident)
 	}
-	product, number, err := r.declaredProduct(text)
-	if err != nil {
-		return compatibility.Version{}, err
+	product, number, ambiguous := splitProduct(text)
+	if ambiguous && r.Last == v1alpha1.ProductVecturaDB {
+		return compatibility.Version{}, fmt.Errorf("VecturaDB ran last, so name the product: %s:%s/%s or %s:%s/%s",
+			v1alpha1.ProductChroma, text, r.Incident, v1alpha1.ProductVecturaDB, text, r.Incident)
 	}
 	version, err := parseVersion(product, number)
 	if err != nil {
@@ -68,17 +86,14 @@ func (r Record) declared(value string) (compatibility.Version, error) {
 	return version, nil
 }
 
-// declaredProduct splits a declared version into product and number.
-func (r Record) declaredProduct(declared string) (v1alpha1.Product, string, error) {
+// splitProduct splits a declared version into product and number. A number that both products can have means Chroma.
+func splitProduct(declared string) (product v1alpha1.Product, number string, ambiguous bool) {
 	name, number, found := strings.Cut(declared, ":")
 	switch {
 	case found:
-		return v1alpha1.Product(name), number, nil
+		return v1alpha1.Product(name), number, false
 	case strings.Contains(declared, "-preview."):
-		return v1alpha1.ProductVecturaDB, declared, nil
-	case r.Last == v1alpha1.ProductVecturaDB:
-		return "", "", fmt.Errorf("VecturaDB ran last, so name the product: %s:%s/%s or %s:%s/%s",
-			v1alpha1.ProductChroma, declared, r.Incident, v1alpha1.ProductVecturaDB, declared, r.Incident)
+		return v1alpha1.ProductVecturaDB, declared, false
 	}
-	return v1alpha1.ProductChroma, declared, nil
+	return v1alpha1.ProductChroma, declared, true
 }

@@ -25,6 +25,30 @@ func TestReadinessOnlyRises(t *testing.T) {
 	}
 }
 
+func TestDeclaredReady(t *testing.T) {
+	after := declared(unknown(known(t, 1, "chroma 1.4.1"), "code-1"), "1.5.8/code-1")
+	upgrading := after.Raise(version(t, "chroma 1.5.9"))
+	for name, tc := range map[string]struct {
+		record      Record
+		value, want string
+	}{
+		"Settled":           {after, "1.5.8/code-1", "chroma=1.5.8"},
+		"UpgradeAhead":      {upgrading, "chroma:1.5.8/code-1", "chroma=1.5.8"},
+		"VecturaDBAhead":    {after.Raise(version(t, "vecturadb 1.0.0-preview.3")), "1.5.8/code-1", "chroma=1.5.8"},
+		"Removed":           {after, "", ""},
+		"OtherIncident":     {after, "1.5.8/code-2", ""},
+		"NextIncident":      {unknown(after, "code-2", "code-1"), "1.5.8/code-1", ""},
+		"ChangedToNewer":    {after, "1.5.9/code-1", ""},
+		"ChangedToAhead":    {upgrading, "1.5.9/code-1", ""},
+		"ChangedProduct":    {after, "1.0.0-preview.3/code-1", ""},
+		"ChangedToNoNumber": {after, "latest/code-1", ""},
+	} {
+		if diff := cmp.Diff(tc.want, Readiness{}.With(tc.record.DeclaredReady(tc.value)).String()); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
+	}
+}
+
 func FuzzReadiness(f *testing.F) {
 	f.Add("chroma=1.5.9:assumed,vecturadb=1.0.0-preview.3")
 	f.Fuzz(func(t *testing.T, text string) {

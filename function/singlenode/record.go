@@ -53,10 +53,7 @@ func (v volume) readRecord(status *ledger.Record, declaration string, pod *serve
 	if err != nil && r.Unknown {
 		r.ignored = "Annotation ignored: " + err.Error()
 	}
-	readiness := v.readReadiness(r.Record)
-	if r.Unknown && !declared.Unknown {
-		readiness = readiness.With(ledger.Ready{Version: declared.Versions[declared.Last], Seen: true})
-	}
+	readiness := v.readReadiness(r.Record).With(declared.DeclaredReady(declaration))
 	if r.Lost() && !declared.Unknown && pod != nil && !pod.refusedByAgent() {
 		if version := pod.version(); !version.IsZero() {
 			declared = declared.Raise(version) // The agent may just have let it open the data.

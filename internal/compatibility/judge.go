@@ -113,8 +113,9 @@ func judgePassage(from, to Version, ahead bool) step {
 	switch {
 	case !ok:
 		s.refusal = untested(Passages(), from, to)
-	case ahead: // The data may still be of the version before.
+	case ahead:
 		s.refusal = untested(nil, from, to).With(finding.Facts{"first": from.Title()})
+		s.refusal.Detail = "That server was not seen ready, so the data may still be of the version before it."
 	default:
 		s.Tried, s.Trial = true, &passage.Trial
 		return s

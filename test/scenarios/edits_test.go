@@ -108,6 +108,19 @@ func TestUnknownVersionStartsNothing(t *testing.T) {
 	}
 }
 
+// TestDeclarationSurvivesRefusedWrite: the status ends the incident before the PVC knows that the version was declared.
+func TestDeclarationSurvivesRefusedWrite(t *testing.T) {
+	w := ready(t, image158)
+	w.edit(chromas + ":latest")
+	w.settleWith(preview3)
+	w.Refuse(&faults.Refusal{Actor: simulator.ActorCrossplane, Kind: "Object", Code: 422, Message: "denied request", Times: 6})
+	w.annotate("demo", chroma.AnnotationDeclaredDataVersion, "1.5.9/"+w.chroma("demo").Status.DataVersionUnknownIncident)
+	w.Advance(5 * time.Minute)
+	if got := w.running("demo"); got != preview3 {
+		t.Errorf("after the declaration: want %s, got %q", preview3, got)
+	}
+}
+
 func TestIncidentCodesDiffer(t *testing.T) {
 	w := ready(t, image158)
 	w.edit("docker.io/chromadb/chroma:latest")
