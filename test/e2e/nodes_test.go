@@ -340,7 +340,9 @@ func (n *nodeScene) namesLostNode(node string) {
 	n.waitNode(node, "Unknown")
 	time.Sleep(3 * time.Second) // Kubernetes then marks the Pods, and counts them.
 	want := ""
-	if strings.Contains(n.kubectl("get", "pods", "-o", "name", "--field-selector=spec.nodeName="+node), "demo-gateway") {
+	// A Pod that an earlier event has evicted can still be there. Another one has replaced it.
+	const notEvicted = "go-template={{range .items}}{{if not .metadata.deletionTimestamp}}{{.metadata.name}} {{end}}{{end}}"
+	if strings.Contains(n.kubectl("get", "pods", "-o", notEvicted, "--field-selector=spec.nodeName="+node), "demo-gateway") {
 		want = "NodeLost"
 	}
 	n.statusNames("demo", want)
