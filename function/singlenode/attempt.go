@@ -88,7 +88,10 @@ func (t attemptTracker) missingPodState(r record) event {
 // podState of an existing Pod with the image that the function gave it.
 func (t attemptTracker) podState() event {
 	server := cmp.Or(t.pod.server(), &corev1.ContainerStatus{})
-	exited := server.RestartCount > 0 || server.LastTerminationState.Terminated != nil ||
+	// The status of a Pod that the kubelet has given up proves nothing. After a restart, the kubelet can reject a Pod
+	// that has run, and then erases the statuses of its containers.
+	givenUp := protocol.Ended(t.pod.Pod) && t.pod.Status.Reason != "" && !t.pod.refusedByAgent()
+	exited := givenUp || server.RestartCount > 0 || server.LastTerminationState.Terminated != nil ||
 		server.State.Terminated != nil && server.ContainerID != ""
 	switch {
 	case exited && !t.pod.hasAgent():

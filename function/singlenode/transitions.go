@@ -29,7 +29,7 @@ const (
 	podUnscheduled event = "Unscheduled"
 	// podStarting: it has a node, and the spec still asks for its image.
 	podStarting event = "Starting"
-	// podStuck: its image cannot be pulled, its agent fails, or the kubelet has given it up.
+	// podStuck: its image cannot be pulled, or its agent fails.
 	podStuck event = "Stuck"
 	// podRemoved: it is being deleted. The kubelet of a healthy node starts nothing in such a Pod.
 	podRemoved event = "Removed"
@@ -41,7 +41,7 @@ const (
 	podOvertaken event = "Overtaken"
 	// podRunning: its first container runs.
 	podRunning event = "Running"
-	// podExited: a container has ended. With the agent, all its containers had the same image.
+	// podExited: a container has ended, or may have. With the agent, all its containers had the same image.
 	podExited event = "Exited"
 	// podExitedWithoutAgent: the function may have corrected its image in place, after the earlier one had started.
 	podExitedWithoutAgent event = "ExitedWithoutAgent"

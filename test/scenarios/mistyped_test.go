@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -37,6 +38,7 @@ func TestMistypedTagLeavesNoTrace(t *testing.T) {
 		"AgentCrashes":            {mistyped: []string{newer}, agent: simulator.ImageFault{Exits: true, ExitCode: 1}},
 		"StatusConflict":          {mistyped: []string{newer}, conflict: true},
 		"PodDeleted":              {mistyped: []string{newer}, meanwhile: func(w *world) { w.losePod(); w.losePod() }},
+		"PodRejected":             {mistyped: []string{newer}, meanwhile: func(w *world) { w.rejectPod(nil); w.settle() }},
 		"PodStopping":             {mistyped: []string{newer}, meanwhile: deletePod},
 		"OtherProductPodStopping": {mistyped: []string{preview3}, meanwhile: deletePod},
 		"RefusedNext": {mistyped: []string{newer}, meanwhile: func(w *world) {
@@ -275,6 +277,43 @@ func TestImageChangeBeforeUnseenStart(t *testing.T) {
 			w.settle()
 			if got := w.running("demo"); got != preview3 {
 				t.Errorf("want %s again, got %q: %s", preview3, got, w.message(finding.UpgradeBlocked))
+			}
+		})
+	}
+}
+
+// rejectPod as a kubelet does after a restart, if the Pod no longer fits its Node.
+func (w *world) rejectPod(containers []any) {
+	w.t.Helper()
+	w.EvictPod(namespace, "demo-1", "Failed")
+	pod := w.Get(kindPod, namespace, "demo-1").DeepCopy()
+	pod.Object["status"] = map[string]any{"phase": "Failed", "reason": "NodeAffinity", "containerStatuses": containers}
+	_, err := w.Store().Update(pod, store.Options{Actor: simulator.ActorKubelet, Manager: "kubelet", Subresource: "status"})
+	w.must(err)
+}
+
+// TestVersionOfRejectedPodCounts: its status no longer shows that the server has run.
+func TestVersionOfRejectedPodCounts(t *testing.T) {
+	unknown := map[string]any{"terminated": map[string]any{"exitCode": int64(137), "reason": "ContainerStatusUnknown"}}
+	for name, containers := range map[string][]any{
+		"NoStatus":      nil,
+		"UnknownStatus": {map[string]any{"name": "chroma", "state": unknown}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := ready(t, image141)
+			w.settleWith(image159)
+			w.settleWith(image141)
+			var created []string
+			w.Watch(func(c store.Change) {
+				if c.Key.GVK == kindPod && c.Outcome == store.OutcomeCreated {
+					created = append(created, containerOf(c.After).image)
+				}
+			})
+			w.rejectPod(containers)
+			w.Advance(5 * time.Minute)
+			w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.DowngradeChangesFormat)
+			if diff := cmp.Diff([]string{image159}, created); diff != "" {
+				t.Errorf("images of the new Pods: -want, +got:\n%s", diff)
 			}
 		})
 	}
