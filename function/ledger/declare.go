@@ -45,7 +45,8 @@ func (r Record) DeclaredReady(value string) Ready {
 	product, number, _ := splitProduct(text)
 	version, err := parseVersion(product, number)
 	highest, recorded := r.Versions[product]
-	if err != nil || !recorded || version.NewerThan(highest) || version.Equal(highest) && slices.Contains(r.Ahead, product) {
+	ahead := version.Equal(highest) && slices.Contains(r.Ahead, product)
+	if err != nil || !recorded || version.NewerThan(highest) || ahead {
 		return Ready{} // The annotation has changed since.
 	}
 	return Ready{Version: version, Seen: true}

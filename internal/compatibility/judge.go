@@ -115,7 +115,7 @@ func judgePassage(from, to Version, ahead bool) step {
 		s.refusal = untested(Passages(), from, to)
 	case ahead:
 		s.refusal = untested(nil, from, to).With(finding.Facts{"first": from.Title()})
-		s.refusal.Detail = "That server was not seen ready, so the data may still be of the version before it."
+		s.refusal.Detail = from.Title() + " was not seen ready, so the data may still be of an earlier version."
 	default:
 		s.Tried, s.Trial = true, &passage.Trial
 		return s
