@@ -454,6 +454,10 @@ func TestProductChangeNeedsStartedVersion(t *testing.T) {
 	if got.Allowed || got.Finding().Reason != finding.ProductChangeNotKnown {
 		t.Errorf("the data may still be of an older Chroma, from which nobody has tried the passage: got %+v", got)
 	}
+	want := "Chroma 1.5.9 was not seen ready, so the data may still be of an earlier version."
+	if diff := cmp.Diff(want, got.Finding().Detail); diff != "" {
+		t.Errorf("the cause: -want, +got:\n%s", diff)
+	}
 	if got := Judge(Question{Data: ahead, Wanted: version(t, "chroma 1.5.10")}); !got.Allowed {
 		t.Errorf("a newer Chroma opens data of every older one: got %+v", got)
 	}

@@ -167,6 +167,12 @@ func spaceOf(t *testing.T, collection client.Collection) string {
 	return configuration.HNSW.Space
 }
 
+// forgotCosine says whether the server can return the normalized vectors of an index as they are: see TestForgottenSpace.
+func forgotCosine(t *testing.T, collection client.Collection) bool {
+	t.Helper()
+	return collection.Metadata["hnsw:space"] == "cosine" && spaceOf(t, collection) != "cosine"
+}
+
 const neighbours = 10
 
 func queriesOf(dimension int) [][]float32 {
@@ -206,6 +212,15 @@ func recall(space string, written map[string][]float32, queries [][]float32, res
 func ordinary(vector []float32) bool {
 	square := distance("l2", vector, make([]float32, len(vector)))
 	return square == 0 || square > 1e-30 && square < 1e38
+}
+
+// normalized returns a vector as a cosine index stores it.
+func normalized(vector []float32) []float32 {
+	result, length := slices.Clone(vector), math.Sqrt(distance("l2", vector, make([]float32, len(vector))))
+	for i := range result {
+		result[i] /= float32(length)
+	}
+	return result
 }
 
 func distance(space string, a, b []float32) float64 {

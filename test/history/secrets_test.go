@@ -79,11 +79,7 @@ func (s *secrets) vector(kind string) []float32 {
 
 // addVector as it is, and as a cosine index stores it.
 func (s *secrets) addVector(prefix string, vector []float32) {
-	normalized := [4]float32{}
-	for i := range normalized {
-		normalized[i] = vector[i] / float32(math.Sqrt(distance("l2", vector, make([]float32, len(vector)))))
-	}
-	s.vectors = append(s.vectors, secretVector{prefix + "vector", [4]float32(vector)}, secretVector{prefix + "normalized vector", normalized})
+	s.vectors = append(s.vectors, secretVector{prefix + "vector", [4]float32(vector)}, secretVector{prefix + "normalized vector", [4]float32(normalized(vector))})
 }
 
 // request with new values of one kind in all columns.
