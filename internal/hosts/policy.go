@@ -17,8 +17,10 @@ type Policy struct {
 // A rule names a network, a host, or all hosts below a domain.
 type rule struct {
 	network netip.Prefix
-	name    string
-	below   bool
+	// meant is the other reading of an ambiguous network.
+	meant netip.Prefix
+	name  string
+	below bool
 }
 
 // Parse the entries of checks.hosts: each a host name, "*.<domain>", an address, or a network like 10.0.0.0/8.
@@ -33,22 +35,22 @@ func Parse(allowed, denied []string) (Policy, error) {
 	if err != nil {
 		return Policy{}, err
 	}
-	policy.denied = append(policy.denied, meantAsIPv4(denied)...)
+	// An ambiguous entry opens nothing, and closes both networks that it can mean.
+	policy.allowed = slices.DeleteFunc(policy.allowed, func(r rule) bool { return r.meant.IsValid() })
 	return policy, nil
 }
 
 // mappedBits come before an IPv4 address that is written as an IPv6 one.
 const mappedBits = 96
 
-// meantAsIPv4 returns 10.0.0.0/8 for ::ffff:10.0.0.0/8. As it is written, that entry is ::/8, and would not even match its own address.
-func meantAsIPv4(entries []string) (rules []rule) {
-	for _, entry := range entries {
-		if network, err := netip.ParsePrefix(entry); err == nil && network.Addr().Is4In6() && network.Bits() < mappedBits {
-			address := network.Addr().Unmap()
-			rules = append(rules, rule{network: netip.PrefixFrom(address, min(network.Bits(), address.BitLen()))})
-		}
+// meantAsIPv4 returns 10.0.0.0/8 for ::ffff:10.0.0.0/8, and nothing for a network that is not ambiguous.
+// As it is written, that entry is ::/8, which has ::1 and lacks 10.0.0.0.
+func meantAsIPv4(network netip.Prefix) netip.Prefix {
+	if !network.Addr().Is4In6() || network.Bits() >= mappedBits {
+		return netip.Prefix{}
 	}
-	return rules
+	address := network.Addr().Unmap()
+	return netip.PrefixFrom(address, min(network.Bits(), address.BitLen()))
 }
 
 // Valid tells whether Parse takes an entry.
@@ -71,7 +73,7 @@ func parse(list string, entries []string) ([]rule, error) {
 
 func parseRule(entry string) (rule, bool) {
 	if network, err := netip.ParsePrefix(entry); err == nil {
-		return rule{network: unmapped(network)}, true
+		return rule{network: unmapped(network), meant: meantAsIPv4(network)}, true
 	}
 	if address, err := netip.ParseAddr(entry); err == nil {
 		// A zone is a link of one machine, and means nothing in a policy.
@@ -112,7 +114,7 @@ func (r rule) names(names []string) bool {
 }
 
 func (r rule) contains(address netip.Addr) bool {
-	return r.network.IsValid() && r.network.Contains(address)
+	return r.network.Contains(address) || r.meant.Contains(address)
 }
 
 // A ForbiddenError refuses a connection. It names no address: what a name resolves to is not for everybody.
