@@ -36,10 +36,10 @@ func (r Record) Declare(value string) (Record, error) {
 }
 
 // DeclaredReady returns the version of a declaration that has ended its incident, or nothing. The status can get the
-// record while the write of the readiness fails, so the declaration has to count again afterwards.
-func (r Record) DeclaredReady(value string) Ready {
+// record while the write of the readiness fails, so the declaration has to count until the PVC has that record.
+func (r Record) DeclaredReady(value string, onPVC Record) Ready {
 	text, incident, _ := strings.Cut(value, "/")
-	if r.Unknown || !slices.Contains(r.Settled, incident) {
+	if r.Unknown || !slices.Contains(r.Settled, incident) || slices.Contains(onPVC.Settled, incident) {
 		return Ready{}
 	}
 	product, number, _ := splitProduct(text)

@@ -43,7 +43,7 @@ func TestDeclaredReady(t *testing.T) {
 		"ChangedProduct":    {after, "1.0.0-preview.3/code-1", ""},
 		"ChangedToNoNumber": {after, "latest/code-1", ""},
 	} {
-		if diff := cmp.Diff(tc.want, Readiness{}.With(tc.record.DeclaredReady(tc.value)).String()); diff != "" {
+		if diff := cmp.Diff(tc.want, Readiness{}.With(tc.record.DeclaredReady(tc.value, Record{})).String()); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", name, diff)
 		}
 	}

@@ -88,10 +88,7 @@ func (t attemptTracker) missingPodState(r record) event {
 // podState of an existing Pod with the image that the function gave it.
 func (t attemptTracker) podState() event {
 	server := cmp.Or(t.pod.server(), &corev1.ContainerStatus{})
-	// The status of a Pod that the kubelet has given up proves nothing. After a restart, the kubelet can reject a Pod
-	// that has run, and then erases the statuses of its containers.
-	givenUp := protocol.Ended(t.pod.Pod) && t.pod.Status.Reason != "" && !t.pod.refusedByAgent()
-	exited := givenUp || server.RestartCount > 0 || server.LastTerminationState.Terminated != nil ||
+	exited := t.pod.givenUp() || server.RestartCount > 0 || server.LastTerminationState.Terminated != nil ||
 		server.State.Terminated != nil && server.ContainerID != ""
 	switch {
 	case exited && !t.pod.hasAgent():
@@ -244,7 +241,7 @@ func (t attemptTracker) followsPod(r record, desired compatibility.Version) bool
 // the status has.
 func (t attemptTracker) statusMissedVersion(r record, desired compatibility.Version) bool {
 	server, inStatus := t.pod.server(), *t.storedRecord
-	unchanged := t.storedPod == t.pod.GetUID() && server != nil && server.RestartCount == 0 && !t.edit.manual
+	unchanged := t.storedPod == t.pod.GetUID() && server != nil && !t.pod.mayHaveRestarted() && !t.edit.manual
 	onlyDesiredIsNew := inStatus.Serial < r.Serial && !inStatus.Covers(desired) && r.IsRaised(inStatus, desired)
 	return unchanged && onlyDesiredIsNew && inStatus.Covers(t.pod.version())
 }

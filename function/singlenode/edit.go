@@ -113,9 +113,7 @@ func (p *serverPod) webhookEdit(observed, sent string) edit {
 
 func (p *serverPod) manualEdit(observed, sent string, inStatus *ledger.Record) edit {
 	same := observed == sent || observed == p.GetAnnotations()[chroma.AnnotationAdmittedImage]
-	status := p.server()
-	restarted := status != nil &&
-		status.RestartCount > 0 // The kubelet restarts the container after each change of the image.
+	restarted := p.mayHaveRestarted() // The kubelet restarts the container after each change of the image.
 	if same && !restarted && (inStatus == nil || len(inStatus.Settled) == 0) {
 		return edit{} // The image was changed and set back before the kubelet acted.
 	}

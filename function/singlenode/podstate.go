@@ -1,6 +1,7 @@
 package singlenode
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -186,4 +187,16 @@ func (p *serverPod) compactionCrash() string {
 		return fmt.Sprintf("The agent exited with code %d.", end.ExitCode)
 	}
 	return ""
+}
+
+// givenUp says whether the kubelet has evicted or rejected the Pod. After its own restart, it can reject a Pod that has
+// run, and then erases the statuses of its containers.
+func (p *serverPod) givenUp() bool {
+	return protocol.Ended(p.Pod) && p.Status.Reason != "" && !p.refusedByAgent()
+}
+
+// mayHaveRestarted says whether the server's container has restarted, or the kubelet may have erased the count.
+func (p *serverPod) mayHaveRestarted() bool {
+	server := cmp.Or(p.server(), &corev1.ContainerStatus{})
+	return server.RestartCount > 0 || p.givenUp() && server.ContainerID == ""
 }

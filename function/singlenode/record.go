@@ -44,7 +44,8 @@ func (v volume) readRecord(status *ledger.Record, declaration string, pod *serve
 	if !v.createdEmpty() {
 		delete(annotations, chroma.AnnotationCreatedFor)
 	}
-	merged := ledger.Merge(status, ledger.FromAnnotations(string(v.pinned), annotations))
+	onPVC := ledger.FromAnnotations(string(v.pinned), annotations)
+	merged := ledger.Merge(status, onPVC)
 	if sent != nil {
 		merged = merged.With(*sent)
 	}
@@ -53,7 +54,7 @@ func (v volume) readRecord(status *ledger.Record, declaration string, pod *serve
 	if err != nil && r.Unknown {
 		r.ignored = "Annotation ignored: " + err.Error()
 	}
-	readiness := v.readReadiness(r.Record).With(declared.DeclaredReady(declaration))
+	readiness := v.readReadiness(r.Record).With(declared.DeclaredReady(declaration, onPVC))
 	if r.Lost() && !declared.Unknown && pod != nil && !pod.refusedByAgent() {
 		if version := pod.version(); !version.IsZero() {
 			declared = declared.Raise(version) // The agent may just have let it open the data.

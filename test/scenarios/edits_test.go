@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -118,6 +119,45 @@ func TestDeclarationSurvivesRefusedWrite(t *testing.T) {
 	w.Advance(5 * time.Minute)
 	if got := w.running("demo"); got != preview3 {
 		t.Errorf("after the declaration: want %s, got %q", preview3, got)
+	}
+}
+
+// TestSettledDeclarationIsFinal: a later edit of the annotation must not mark a version as ready that never ran.
+func TestSettledDeclarationIsFinal(t *testing.T) {
+	w := ready(t, image141)
+	w.edit(chromas + ":latest")
+	w.settle()
+	incident := w.chroma("demo").Status.DataVersionUnknownIncident
+	w.annotate("demo", chroma.AnnotationDeclaredDataVersion, "1.4.1/"+incident)
+	w.Advance(3 * time.Minute)
+	w.SetImageFault(image159, simulator.ImageFault{NeverReady: true})
+	w.apply(chromaOf("demo", image159, nil))
+	w.Advance(3 * time.Minute)
+	w.annotate("demo", chroma.AnnotationDeclaredDataVersion, "1.5.8/"+incident)
+	w.Advance(3 * time.Minute)
+	if diff := cmp.Diff("chroma=1.4.1", w.pvc("demo").Annotations[chroma.AnnotationDataReady]); diff != "" {
+		t.Errorf("the ready versions: -want, +got:\n%s", diff)
+	}
+}
+
+// TestRejectionHidesNoEdit: only the count of restarts shows an edit that was set back, and a rejection erases it.
+func TestRejectionHidesNoEdit(t *testing.T) {
+	w := ready(t, image141)
+	w.SetFunctionDown(true)
+	for _, image := range []string{image159, image141} {
+		w.edit(image)
+		w.Advance(3 * time.Minute)
+	}
+	w.rejectPod(nil)
+	w.SetFunctionDown(false)
+	w.Advance(10 * time.Minute)
+	if got := w.running("demo"); got != "" || !w.chroma("demo").Status.DataVersionUnknown {
+		t.Fatalf("want an unknown version and no server, got %q", got)
+	}
+	w.annotate("demo", chroma.AnnotationDeclaredDataVersion, "1.5.9/"+w.chroma("demo").Status.DataVersionUnknownIncident)
+	w.Advance(5 * time.Minute)
+	if got := w.running("demo"); got != image159 {
+		t.Errorf("after the declaration: want %s, got %q", image159, got)
 	}
 }
 
