@@ -132,6 +132,7 @@ func TestValdVolumes(t *testing.T) {
 	s.replaceStatefulSet(advice)
 	s.waitServing()
 	s.hasAllVectors()
+	s.waitFor("Completed", "True", "Succeeded")
 	s.runPrinted(advice, "kubectl delete pvc")
 	s.waitServing()
 	s.says(s.kubectl("get", "pvc", "-o", "jsonpath={..storageClassName}"), other+" "+other)
