@@ -189,8 +189,14 @@ func taintCommand(node string) string { return "kubectl taint node " + node + " 
 func (s *scene) taint(node string) { s.kubectl(strings.Fields(taintCommand(node))[1:]...) }
 
 // statusNames checks the most important problem in kubectl chroma status. Empty: there is none, once the status is current.
-// A problem must show at once, even while Crossplane is behind.
+// A problem of the server must show at once, even while Crossplane is behind.
 func (s *scene) statusNames(target, reason string) {
+	s.Helper()
+	s.wantAttention(target, reason, reason != "")
+}
+
+// wantAttention of kubectl chroma status, at once or when the status is current.
+func (s *scene) wantAttention(target, reason string, atOnce bool) {
 	s.Helper()
 	program, err := s.pluginProgram(s.Context())
 	s.must(err)
@@ -199,7 +205,7 @@ func (s *scene) statusNames(target, reason string) {
 		output, _ := s.command(s.Context(), program, "status", target, "-n", s.namespace, "-o", "json").Output()
 		status = v1.Status{}
 		s.must(json.Unmarshal(output, &status))
-		return status.Headline, reason != "" || status.Attention != "NotReconciled"
+		return status.Headline, atOnce || status.Attention != "NotReconciled"
 	}))
 	if status.Attention != reason {
 		s.Errorf("status %s: want %q, got %q: %s", target, reason, status.Attention, status.Headline)

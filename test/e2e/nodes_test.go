@@ -345,5 +345,5 @@ func (n *nodeScene) namesLostNode(node string) {
 	if strings.Contains(n.kubectl("get", "pods", "-o", notEvicted, "--field-selector=spec.nodeName="+node), "demo-gateway") {
 		want = "NodeLost"
 	}
-	n.statusNames("demo", want)
+	n.wantAttention("demo", want, false) // While another gateway Pod serves, NotReconciled comes first.
 }
