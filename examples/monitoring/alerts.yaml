@@ -40,7 +40,7 @@ spec:
             description: "See why the server was away: kubectl chroma status {{ $labels.chroma }} -n {{ $labels.namespace }}"
             runbook_url: https://github.com/function-chroma/function-chroma/blob/main/docs/monitoring.md#chromagatewayfailedrequests
         - alert: ChromaDataDamaged
-          # With LogIncomplete and ServerStalled, nothing is lost.
+          # LogIncomplete and ServerStalled do not say that data is lost.
           expr: kube_chroma_status_condition{type="DataIntact", status="False", reason!~"LogIncomplete|ServerStalled"} == 0
           labels: {severity: critical}
           annotations:

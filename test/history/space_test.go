@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -11,25 +12,30 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestForgottenSpace: after a change of its settings, Chroma takes a cosine collection of 0.x for one with l2, and returns the normalized
 // vectors of its index. The agent keeps that index, and the log keeps the written vectors.
 func TestForgottenSpace(t *testing.T) {
 	t.Parallel()
+	skip.Slow(t)
 	const cosine = place("default_tenant/default_database/col_cosine")
 	h := adopt(t, "testdata/0.5.3-mixed.tar.gz")
-	written, directions := h.model[cosine], map[string][]float32{}
+	written, returned := h.model[cosine], map[string][]float32{}
 	for id, vector := range written {
-		directions[id] = normalized(vector)
+		returned[id] = normalized(vector)
 	}
-	change := func(s *served) {
+	send := func(s *served, method, route string, body any) {
 		defer s.stop()
 		s.view(cosine, written) // The server now writes all vectors into its index.
 		_, collection, err := cosine.open(t, s.client())
 		must(t, err)
-		body := json.RawMessage(fmt.Sprintf(`{"new_configuration":{"hnsw":{"ef_search":%d}}}`, changedSearch))
-		must(t, s.client().Call(t.Context(), http.MethodPut, cosine.path(collection.ID), body, nil))
+		must(t, s.client().Call(t.Context(), method, cosine.path(collection.ID)+route, body, nil))
+	}
+	change := func(s *served, search int) {
+		send(s, http.MethodPut, "", json.RawMessage(fmt.Sprintf(`{"new_configuration":{"hnsw":{"ef_search":%d}}}`, search)))
 	}
 	want := func(when, folder string, vectors map[string][]float32) {
 		s := h.serve(folder)
@@ -40,19 +46,36 @@ func TestForgottenSpace(t *testing.T) {
 	}
 
 	alone := h.copyOf(h.folder)
-	change(h.serve(alone))
-	want("without the agent", alone, directions)
+	change(h.serve(alone), changedSearch)
+	want("without the agent", alone, returned)
 
 	h.prepare(h.folder)
-	change(h.serveWithAgent(h.folder))
+	change(h.serveWithAgent(h.folder), changedSearch)
+	later := client.Records{}
+	for i, vector := range slices.Repeat(queriesOf(len(written["r4"])), 20) { // So many that they reach the index on disk.
+		id, vector := fmt.Sprint("later", i), slices.Concat([]float32{float32(i) / 400}, vector[1:])
+		later.IDs, later.Embeddings = append(later.IDs, id), append(later.Embeddings, vector)
+		written[id], returned[id] = vector, vector
+	}
+	send(h.serve(h.folder), http.MethodPost, "/add", later)
 	if status := h.prepare(h.folder); status.State != v1alpha1.VolumeIntact {
 		t.Errorf("want intact data, got %+v", status)
 	}
-	want("with the agent", h.folder, directions)
+	want("with the agent", h.folder, returned)
 
 	restored := backUp(t, h.folder).unpack(t)
 	h.prepare(restored)
 	want("after a restore", restored, written)
+
+	reset := h.copyOf(h.folder)
+	change(h.serve(reset), 100)
+	h.prepare(reset)
+	want("with the default again", reset, written)
+	s := h.serve(reset)
+	if got := s.view(cosine, written); got.space != "cosine" || got.recall < 0.95 {
+		t.Errorf("with the default again: want the neighbours of cosine, got a recall of %.2f in %s", got.recall, got.space)
+	}
+	s.stop()
 
 	h.erase = erase.Erasure{Request: "1"}
 	h.prepare(h.folder)

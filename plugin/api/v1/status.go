@@ -227,7 +227,7 @@ type Volume struct {
 	OpenFilesLimit int64 `json:"openFilesLimit,omitempty"`
 	// Whether the server with all indexes needs more than 80 % of that limit, or of 1,024 if the limit is unknown.
 	NearOpenFilesLimit bool `json:"nearOpenFilesLimit,omitempty"`
-	// Whether vectors can be old or torn. Before this server started, the agent found a damaged index, or a log that had lost writes.
+	// Whether vectors can be old or torn. Before this server started, the agent found or suspected a damaged index, or a log that had lost writes.
 	SuspectVectors bool `json:"suspectVectors,omitempty"`
 }
 
