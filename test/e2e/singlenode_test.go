@@ -125,6 +125,9 @@ func TestNodeRestart(t *testing.T) {
 		return seen, ready && pod != nil && len(pod.Status.ContainerStatuses) > 0 && pod.Status.ContainerStatuses[0].RestartCount > 0
 	})
 	s.verify("demo")
+	// Crossplane waits a minute for its old lease. Until then, it writes no event, and would delay the next test.
+	s.apply(manifest("demo", "1.4.1", nil))
+	s.waitCondition("demo", "UpgradeBlocked", "True", "DowngradeChangesFormat")
 	if events := s.kubectl("get", "events", "--field-selector=reason=CrashLoopBackOff", "-o", "jsonpath={..message}"); events != "" {
 		t.Errorf("a reboot is no crash, got: %s", events)
 	}
