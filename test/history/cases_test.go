@@ -2,6 +2,7 @@ package history
 
 import (
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -148,6 +149,22 @@ func TestIndexThatWasSetAsideComesBack(t *testing.T) {
 				t.Errorf("the recall is only %.2f", got.recall)
 			}
 		})
+	}
+}
+
+// TestForgottenSpaceIsNoDamage: after a change of its settings, Chroma takes a cosine collection of 0.x for one with l2.
+func TestForgottenSpaceIsNoDamage(t *testing.T) {
+	t.Parallel()
+	const cosine = place("default_tenant/default_database/col_cosine")
+	h := adopt(t, "testdata/0.6.3-mixed.tar.gz")
+	h.prepare(h.folder)
+	s := h.serveWithAgent(h.folder)
+	_, collection, err := cosine.open(t, s.client())
+	must(t, err)
+	must(t, s.client().Call(t.Context(), http.MethodPut, cosine.path(collection.ID), json.RawMessage(`{"new_configuration":{"hnsw":{"ef_search":200}}}`), nil))
+	s.stop()
+	if status := h.prepare(h.folder); status.State != v1alpha1.VolumeIntact {
+		t.Errorf("want intact data, got %+v", status)
 	}
 }
 
