@@ -58,9 +58,9 @@ func (s *served) differences(p place, want map[string]record) error {
 	if diff := cmp.Diff(s.visible(want), got, cmpopts.IgnoreUnexported(record{}), cmpopts.EquateApprox(1e-15, 0)); diff != "" {
 		return fmt.Errorf("-want, +got:\n%.3000s", diff)
 	}
-	vectors, forgotten := map[string][]float32{}, forgotCosine(s.t, collection)
+	vectors := map[string][]float32{}
 	for id, r := range want {
-		if vectors[id] = r.vector; forgotten && !same(r.vector, got[id].vector) {
+		if vectors[id] = r.vector; s.normalized.has(r.vector) && !same(r.vector, got[id].vector) {
 			vectors[id] = normalized(r.vector)
 		}
 		if !same(vectors[id], got[id].vector) {

@@ -43,6 +43,8 @@ type served struct {
 	created map[place]bool
 	// emptied collections can have a low recall with Chroma alone, as long as their indexes have deleted elements.
 	emptied map[place]bool
+	// normalized are the written vectors that the server may return with a length of 1.
+	normalized vectorSet
 	// spaces of the collections by their IDs, when this server first searched them.
 	spaces map[string]string
 }
@@ -165,12 +167,6 @@ func spaceOf(t *testing.T, collection client.Collection) string {
 		return space
 	}
 	return configuration.HNSW.Space
-}
-
-// forgotCosine says whether the server can return the normalized vectors of an index as they are: see TestForgottenSpace.
-func forgotCosine(t *testing.T, collection client.Collection) bool {
-	t.Helper()
-	return collection.Metadata["hnsw:space"] == "cosine" && spaceOf(t, collection) != "cosine"
 }
 
 const neighbours = 10

@@ -3,6 +3,7 @@ package history
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"testing"
@@ -15,6 +16,42 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
+
+// A vectorSet tells vectors by their addresses, so a later write of a record is not in it.
+type vectorSet map[*float32]bool
+
+func (set vectorSet) has(vector []float32) bool { return len(vector) > 0 && set[&vector[0]] }
+
+// forgotten follows the vectors that Chroma can have normalized for good: see TestForgottenSpace.
+type forgotten struct {
+	// collections that have lost their space, by their IDs.
+	collections    []string
+	inIndex, inLog vectorSet
+}
+
+// note the vectors of each collection that has lost its space on this server. The next servers normalize no more.
+func (f *forgotten) note(s *served, written journal) {
+	all := vectorSet{}
+	maps.Copy(all, f.inIndex)
+	for p, records := range written.contents() {
+		_, collection, err := p.open(s.t, s.client())
+		must(s.t, err)
+		if collection.Metadata["hnsw:space"] != "cosine" || spaceOf(s.t, collection) == "cosine" || slices.Contains(f.collections, collection.ID) {
+			continue
+		}
+		f.collections = append(f.collections, collection.ID)
+		for _, r := range records {
+			all[&r.vector[0]] = true
+		}
+	}
+	f.inIndex = all
+}
+
+// refillLog from the indexes.
+func (f *forgotten) refillLog() { f.inLog = f.inIndex }
+
+// rebuildIndexes from the log.
+func (f *forgotten) rebuildIndexes() { f.inIndex = f.inLog }
 
 // TestForgottenSpace: after a change of its settings, Chroma takes a cosine collection of 0.x for one with l2, and returns the normalized
 // vectors of its index. The agent keeps that index, and the log keeps the written vectors.

@@ -152,7 +152,8 @@ type timeline struct {
 	// editedCopy says that the backup of a restore has lost entries.
 	editedCopy bool
 	// needsLog says that only the log shows which sparse vectors the clients of the last server have removed.
-	needsLog bool
+	needsLog  bool
+	forgotten forgotten
 }
 
 func newTimeline(t *testing.T, seed uint64) *timeline {
@@ -183,7 +184,7 @@ func (l *timeline) run(with agent) {
 	}
 	defer s.stop()
 	if with != agentNone {
-		s.emptied = l.writer.journal.emptied()
+		s.emptied, s.normalized = l.writer.journal.emptied(), l.forgotten.inIndex
 		s.want("after the start", l.writer.journal.contents())
 	}
 	l.writer.use(s, l.version, l.servers)
@@ -195,6 +196,9 @@ func (l *timeline) run(with agent) {
 	}
 	s.created = l.write(with)
 	s.emptied = l.writer.journal.emptied()
+	if l.forgotten.note(s, l.writer.journal); with != agentNow || l.writer.forks { // A fork gets its vectors from the index too.
+		l.forgotten.refillLog()
+	}
 	if with == agentNone {
 		return
 	}
@@ -216,7 +220,7 @@ func (l *timeline) run(with agent) {
 		if versionOf(l.t, l.version).Format().NeedsIndex { // As docs/restore.md says.
 			sqlite3(l.t, alone.folder, `DELETE FROM max_seq_id WHERE segment_id IN (SELECT id FROM segments WHERE scope = 'VECTOR')`)
 		}
-		alone.emptied = s.emptied
+		alone.emptied, alone.normalized = s.emptied, l.forgotten.inLog
 		alone.want("in a backup that the server restores alone", l.writer.journal.contents())
 		alone.stop()
 	}
@@ -276,6 +280,7 @@ func (l *timeline) start(with agent) *served {
 	if with == agentNow && l.release == "" && !l.needsLog && l.maintain(l.user) {
 		l.boots-- // On the same node, the check is quick.
 		l.promised, l.erase, wasProtected = present, erase.Erasure{}, false
+		l.forgotten.refillLog()
 		// A warning about old vectors is no fault: the test compares each vector.
 		if status := l.prepare(l.folder); status.State != v1alpha1.VolumeIntact && status.State != v1alpha1.VolumeIndexRebuilt {
 			l.t.Fatalf("after an edit of the log, want protected data, got %+v", status)
@@ -322,7 +327,9 @@ func (l *timeline) startWithAgent(with agent, wasProtected, damaged bool) *serve
 	if l.erase.Request != "" && (status.Compact == nil || status.Compact.State != v1alpha1.CompactErased) {
 		l.t.Fatalf("want erased data, got %+v", status.Compact)
 	}
-	l.wantErased(status, l.writer)
+	if l.wantErased(status, l.writer); l.erase.Request != "" {
+		l.forgotten.rebuildIndexes()
+	}
 	if l.oldIndexes = l.oldIndexes && l.erase.Request == ""; with == agentNow && l.release == "" && wasProtected && !l.oldIndexes && l.servers.main == "" {
 		l.wantIntactForEarlierAgents(l.folder)
 	}
@@ -468,6 +475,7 @@ func (l *timeline) restore(with agent, from backup, copied time.Time) {
 	if continues {
 		l.t.Log("continue with the restored volume")
 		l.folder, l.protected, l.promised, l.oldIndexes = folder, true, time.Now().Unix(), false
+		l.forgotten.rebuildIndexes()
 		revived, _ := l.revived(at, done)
 		l.writer.journal, l.writer.dropped = slices.Concat(revived, l.writer.journal.until(at)), nil
 		for _, c := range done.LeftOut {
@@ -517,7 +525,7 @@ func (l *timeline) judgeRestore(folder string, at int64, done log.Rewound) {
 	written := slices.Concat(revived, l.writer.journal.until(at))
 	s, want := l.serveWithAgent(folder), written.contents()
 	defer s.stop()
-	s.emptied = written.emptied()
+	s.emptied, s.normalized = written.emptied(), l.forgotten.inLog
 	for p := range l.writer.model {
 		_, existed := want[p]
 		switch has := s.has(p); {
@@ -541,7 +549,7 @@ func (l *timeline) judgeRestore(folder string, at int64, done log.Rewound) {
 		main.prepare(later)
 		s = main.serveWithAgent(later)
 		defer s.stop()
-		s.emptied = written.emptied()
+		s.emptied, s.normalized = written.emptied(), l.forgotten.inLog
 		s.want(when+", with "+main.version, want)
 	}
 }
