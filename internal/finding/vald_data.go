@@ -54,7 +54,7 @@ func valdChanges() []Entry {
 		problem(StatefulSetOutdated, on(), "Kubernetes refuses to change the StatefulSet of ValdRelease <vald-release>: <changes>.",
 			do("Revert the change, or delete the StatefulSet in its cluster. That deletes all vectors that are only in memory",
 				"kubectl delete statefulset <agents> -n <namespace>"),
-			do("Existing PVCs keep their StorageClass. To delete them with their vectors, once Completed is True",
+			do("Only for a new StorageClass: back up, wait until Completed is True, and delete the PVCs with all their vectors",
 				"kubectl delete pvc,pod -l app=<agents> -n <namespace>")).
 			because("The Vald Helm Operator rolls back each failed attempt. If that brings the old StatefulSet back, delete it again, before any PVC."),
 	}
