@@ -46,6 +46,9 @@ func TestDeclaredReady(t *testing.T) {
 		if diff := cmp.Diff(tc.want, Readiness{}.With(tc.record.DeclaredReady(tc.value, Record{})).String()); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", name, diff)
 		}
+		if got := (Readiness{}).With(tc.record.DeclaredReady(tc.value, after)).String(); got != "" {
+			t.Errorf("%s: want no version once the PVC has the declaration, got %s", name, got)
+		}
 	}
 }
 

@@ -257,6 +257,7 @@ func (w *writer) fork(source place) {
 	must(w.t, w.chroma.Call(w.t.Context(), http.MethodPost, source.path(collection.ID)+"/fork", map[string]string{"new_name": name}, nil))
 	w.journal.add(began, request{place: all.place, verb: "create"})
 	w.journal.add(began, all)
+	w.forgotten.fork(all.vectors)
 	w.model[all.place] = maps.Clone(w.model[source])
 }
 

@@ -152,8 +152,7 @@ type timeline struct {
 	// editedCopy says that the backup of a restore has lost entries.
 	editedCopy bool
 	// needsLog says that only the log shows which sparse vectors the clients of the last server have removed.
-	needsLog  bool
-	forgotten forgotten
+	needsLog bool
 }
 
 func newTimeline(t *testing.T, seed uint64) *timeline {
@@ -184,7 +183,7 @@ func (l *timeline) run(with agent) {
 	}
 	defer s.stop()
 	if with != agentNone {
-		s.emptied, s.normalized = l.writer.journal.emptied(), l.forgotten.inIndex
+		s.emptied, s.normalized = l.writer.journal.emptied(), l.writer.forgotten.inIndex
 		s.want("after the start", l.writer.journal.contents())
 	}
 	l.writer.use(s, l.version, l.servers)
@@ -196,8 +195,8 @@ func (l *timeline) run(with agent) {
 	}
 	s.created = l.write(with)
 	s.emptied = l.writer.journal.emptied()
-	if l.forgotten.note(s, l.writer.journal); with != agentNow || l.writer.forks { // A fork gets its vectors from the index too.
-		l.forgotten.refillLog()
+	if l.writer.forgotten.note(s, l.writer.journal); with != agentNow {
+		l.writer.forgotten.refillLog()
 	}
 	if with == agentNone {
 		return
@@ -220,7 +219,7 @@ func (l *timeline) run(with agent) {
 		if versionOf(l.t, l.version).Format().NeedsIndex { // As docs/restore.md says.
 			sqlite3(l.t, alone.folder, `DELETE FROM max_seq_id WHERE segment_id IN (SELECT id FROM segments WHERE scope = 'VECTOR')`)
 		}
-		alone.emptied, alone.normalized = s.emptied, l.forgotten.inLog
+		alone.emptied, alone.normalized = s.emptied, l.writer.forgotten.inLog
 		alone.want("in a backup that the server restores alone", l.writer.journal.contents())
 		alone.stop()
 	}
@@ -280,7 +279,7 @@ func (l *timeline) start(with agent) *served {
 	if with == agentNow && l.release == "" && !l.needsLog && l.maintain(l.user) {
 		l.boots-- // On the same node, the check is quick.
 		l.promised, l.erase, wasProtected = present, erase.Erasure{}, false
-		l.forgotten.refillLog()
+		l.writer.forgotten.refillLog()
 		// A warning about old vectors is no fault: the test compares each vector.
 		if status := l.prepare(l.folder); status.State != v1alpha1.VolumeIntact && status.State != v1alpha1.VolumeIndexRebuilt {
 			l.t.Fatalf("after an edit of the log, want protected data, got %+v", status)
@@ -328,7 +327,7 @@ func (l *timeline) startWithAgent(with agent, wasProtected, damaged bool) *serve
 		l.t.Fatalf("want erased data, got %+v", status.Compact)
 	}
 	if l.wantErased(status, l.writer); l.erase.Request != "" {
-		l.forgotten.rebuildIndexes()
+		l.writer.forgotten.rebuildIndexes()
 	}
 	if l.oldIndexes = l.oldIndexes && l.erase.Request == ""; with == agentNow && l.release == "" && wasProtected && !l.oldIndexes && l.servers.main == "" {
 		l.wantIntactForEarlierAgents(l.folder)
@@ -475,7 +474,7 @@ func (l *timeline) restore(with agent, from backup, copied time.Time) {
 	if continues {
 		l.t.Log("continue with the restored volume")
 		l.folder, l.protected, l.promised, l.oldIndexes = folder, true, time.Now().Unix(), false
-		l.forgotten.rebuildIndexes()
+		l.writer.forgotten.rebuildIndexes()
 		revived, _ := l.revived(at, done)
 		l.writer.journal, l.writer.dropped = slices.Concat(revived, l.writer.journal.until(at)), nil
 		for _, c := range done.LeftOut {
@@ -525,7 +524,7 @@ func (l *timeline) judgeRestore(folder string, at int64, done log.Rewound) {
 	written := slices.Concat(revived, l.writer.journal.until(at))
 	s, want := l.serveWithAgent(folder), written.contents()
 	defer s.stop()
-	s.emptied, s.normalized = written.emptied(), l.forgotten.inLog
+	s.emptied, s.normalized = written.emptied(), l.writer.forgotten.inLog
 	for p := range l.writer.model {
 		_, existed := want[p]
 		switch has := s.has(p); {
@@ -549,7 +548,7 @@ func (l *timeline) judgeRestore(folder string, at int64, done log.Rewound) {
 		main.prepare(later)
 		s = main.serveWithAgent(later)
 		defer s.stop()
-		s.emptied, s.normalized = written.emptied(), l.forgotten.inLog
+		s.emptied, s.normalized = written.emptied(), l.writer.forgotten.inLog
 		s.want(when+", with "+main.version, want)
 	}
 }

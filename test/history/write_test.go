@@ -46,6 +46,7 @@ type writer struct {
 	marks int
 	// withoutNUL in any text, so that a dump of sqlite3 has all data.
 	withoutNUL bool
+	forgotten  forgotten
 }
 
 func pick[T any](random *rand.Rand, all ...T) T { return all[random.IntN(len(all))] }
