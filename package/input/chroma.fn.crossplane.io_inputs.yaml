@@ -102,7 +102,7 @@ spec:
                   allowed:
                     description: |-
                       Allowed hosts, "*.<domain>" or networks like 10.0.0.0/8. List a loopback, link-local or metadata address to allow it: the
-                      function refuses them by default. An ambiguous network like ::ffff:10.0.0.0/8 allows nothing.
+                      function refuses them by default. ::ffff:10.0.0.0/8 allows nothing: write 10.0.0.0/8.
                     items:
                       maxLength: 253
                       minLength: 1

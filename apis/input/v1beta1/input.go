@@ -228,7 +228,7 @@ type Checks struct {
 // CheckHosts limits the hosts that the checks connect to. A user who creates a Chroma sees whether any other host answers.
 type CheckHosts struct {
 	// Allowed hosts, "*.<domain>" or networks like 10.0.0.0/8. List a loopback, link-local or metadata address to allow it: the
-	// function refuses them by default. An ambiguous network like ::ffff:10.0.0.0/8 allows nothing.
+	// function refuses them by default. ::ffff:10.0.0.0/8 allows nothing: write 10.0.0.0/8.
 	// +optional
 	// +kubebuilder:validation:MaxItems=256
 	// +kubebuilder:validation:items:MinLength=1
