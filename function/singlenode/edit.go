@@ -64,7 +64,7 @@ func (p *serverPod) findEdit(product chroma.Product, inStatus *ledger.Record) ed
 		e = p.manualEdit(observed, sent, inStatus)
 		if e.seen != nil && !e.seen.Unstarted {
 			e.opened = e.seen.Version
-			e.editedImageReady = p.isReady() && p.versionOf(p.server().Image).Equal(e.opened)
+			e.editedImageReady = p.isReady() && p.server() != nil && p.versionOf(p.server().Image).Equal(e.opened)
 		}
 	case sent != "" && observed != sent:
 		e = p.webhookEdit(observed, sent)
@@ -135,9 +135,8 @@ func (p *serverPod) manualEdit(observed, sent string, inStatus *ledger.Record) e
 }
 
 func (p *serverPod) foreignImage(observed string, version compatibility.Version) *ledger.ForeignImage {
-	status := p.server()
-	unstarted := status == nil ||
-		status.ContainerID == "" && status.LastTerminationState.Terminated == nil && status.RestartCount == 0
+	status := cmp.Or(p.server(), &corev1.ContainerStatus{})
+	unstarted := status.ContainerID == "" && status.LastTerminationState.Terminated == nil && !p.mayHaveRestarted()
 	return &ledger.ForeignImage{PodUID: string(p.GetUID()), Image: observed, Version: version, Unstarted: unstarted}
 }
 

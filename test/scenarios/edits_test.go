@@ -161,6 +161,22 @@ func TestRejectionHidesNoEdit(t *testing.T) {
 	}
 }
 
+// TestEditOfRejectedPodCounts as started, so the permission for a plain downgrade is not enough.
+func TestEditOfRejectedPodCounts(t *testing.T) {
+	w := ready(t, image141)
+	w.annotate("demo", chroma.AnnotationAllowDowngrade, "true")
+	w.SetFunctionDown(true)
+	w.edit(image159)
+	w.Advance(3 * time.Minute)
+	w.rejectPod(nil)
+	w.SetFunctionDown(false)
+	w.Advance(10 * time.Minute)
+	if got := w.running("demo"); got != image159 {
+		t.Errorf("want %s, got %q", image159, got)
+	}
+	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.DowngradeChangesFormat)
+}
+
 func TestIncidentCodesDiffer(t *testing.T) {
 	w := ready(t, image158)
 	w.edit("docker.io/chromadb/chroma:latest")
