@@ -43,9 +43,12 @@ func Parse(allowed, denied []string) (Policy, error) {
 // mappedBits come before an IPv4 address that is written as an IPv6 one.
 const mappedBits = 96
 
-// meantAsIPv4 returns 10.0.0.0/8 for ::ffff:10.0.0.0/8, and nothing for a network that is not ambiguous.
-// As it is written, that entry is ::/8, which has ::1 and lacks 10.0.0.0.
-func meantAsIPv4(network netip.Prefix) netip.Prefix {
+// meantAsIPv4 returns 10.0.0.0/8 for ::ffff:10.0.0.0/8 or 64:ff9b::10.0.0.0/8, and nothing for a network that is not ambiguous.
+// As it is written, such an entry is ::/8, which has ::1 and lacks 10.0.0.0.
+func meantAsIPv4(entry string, network netip.Prefix) netip.Prefix {
+	if end, err := netip.ParsePrefix(entry[strings.LastIndex(entry, ":")+1:]); err == nil && network.Addr().Is6() {
+		return end
+	}
 	if !network.Addr().Is4In6() || network.Bits() >= mappedBits {
 		return netip.Prefix{}
 	}
@@ -73,7 +76,7 @@ func parse(list string, entries []string) ([]rule, error) {
 
 func parseRule(entry string) (rule, bool) {
 	if network, err := netip.ParsePrefix(entry); err == nil {
-		return rule{network: unmapped(network), meant: meantAsIPv4(network)}, true
+		return rule{network: unmapped(network), meant: meantAsIPv4(entry, network)}, true
 	}
 	if address, err := netip.ParseAddr(entry); err == nil {
 		// A zone is a link of one machine, and means nothing in a policy.
