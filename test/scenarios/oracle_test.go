@@ -22,6 +22,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/image"
 	"github.com/function-chroma/function-chroma/internal/settings"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
@@ -407,6 +408,12 @@ func (o *oracle) stopped(c store.Change) {
 	record, _ := merged.Record.Declare(of.GetAnnotations()[chroma.AnnotationDeclaredDataVersion])
 	if refusal.None() {
 		if verdict := compatibility.Judge(compatibility.Question{Data: record.Data(), Wanted: release.Version, Overrides: of.GetAnnotations()}); !verdict.Allowed {
+			refusal = verdict.Finding()
+		}
+	}
+	if refusal.None() && !record.Covers(release.Version) { // A change of the product also needs a version that was seen ready.
+		request := ledger.Request{Wanted: release.Version, Overrides: of.GetAnnotations(), Readiness: ledger.ReadinessIn(pvc.GetAnnotations())}
+		if verdict := record.Judge(request); verdict.Finding().Reason == finding.ProductChangeNotKnown {
 			refusal = verdict.Finding()
 		}
 	}
