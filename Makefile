@@ -145,11 +145,14 @@ bench: ## Run the benchmarks. RUN=BenchmarkAdd runs one, and BENCHTIME=1m measur
 	  $(if $(RUN),$$(grep -rlE '^func $(RUN)' --include='*_test.go' . | xargs -n1 dirname | sort -u),./...)
 
 # By default, Go shortens each new input for up to a minute. A target with long inputs would do nothing else.
+# Before 1.27, Go can take the end of FUZZTIME for a failure (go.dev/issue/75804). Only that is tried again.
 .PHONY: fuzz
 fuzz: ## Fuzz each parser for FUZZTIME (10s), and print an input that fails.
+	@mkdir -p '$(CACHE)'
 	@grep -rE '^func Fuzz' --include='*_test.go' . | sed -E 's/^(.*)\/[^/]*:func (Fuzz[A-Za-z0-9_]*).*/\1 \2/' | while read -r folder target; do \
 	  echo "$$folder $$target"; \
-	  $(TEST) -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 10x "$$folder" </dev/null || \
+	  fuzz() { $(TEST) -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 10x "$$folder" </dev/null | tee '$(CACHE)/fuzz.log'; }; \
+	  fuzz || { grep -qx '    context deadline exceeded' '$(CACHE)/fuzz.log' && fuzz; } || \
 	    { git ls-files -z --others "$$folder/testdata/fuzz/$$target" | xargs -0 cat; exit 1; }; \
 	done
 
