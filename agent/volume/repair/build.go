@@ -31,14 +31,11 @@ func BuildIndex(ctx context.Context, db sqlite.Writer, c *Check) error {
 	if c.Index == IndexIntact && !c.getsAllWrites() {
 		records = c.indexedVectors
 	}
-	into := folder
+	build := hnsw.Build
 	if c.WithoutVector > 0 {
-		into += partial
+		build = c.buildPartial
 	}
-	err := hnsw.Build(ctx, into, c.Parameters, records, func(done, total int) { report.Advance(ctx, report.StepBuildIndex, c.Name, done, total) })
-	if err == nil && into != folder {
-		err = hnsw.Exchange(folder, into)
-	}
+	err := build(ctx, folder, c.Parameters, records, func(done, total int) { report.Advance(ctx, report.StepBuildIndex, c.Name, done, total) })
 	if err == nil && c.getsAllWrites() && c.Applied > c.Indexed {
 		// If this fails, the server applies the last writes again, as it does after it was killed at the same point.
 		_ = db.Exec(context.WithoutCancel(ctx),
@@ -54,6 +51,33 @@ func (c *Check) getsAllWrites() bool { return c.WholeIndex || c.Rebuildable() }
 
 // partial is the suffix of a new index that lacks vectors, until the old one is set aside.
 const partial = ".partial"
+
+// buildPartial builds an index that lacks vectors, and sets the old one aside. Searches still find a record that has lost only its length.
+func (c *Check) buildPartial(
+	ctx context.Context, folder string, p hnsw.Parameters, records func(add func(id string, vector []byte) error) error, progress func(done, total int),
+) error {
+	directions := 0
+	if err := hnsw.Build(ctx, folder+partial, p, func(add func(id string, vector []byte) error) error {
+		if err := records(add); err != nil {
+			return err
+		}
+		for id, r := range c.records {
+			if direction := c.onlyDirection(id, r); direction != nil {
+				directions++
+				if err := add(id, direction); err != nil {
+					return err
+				}
+			}
+		}
+		return nil
+	}, progress); err != nil {
+		return err
+	}
+	if err := hnsw.MarkLengthsLost(folder+partial, directions); err != nil {
+		return err
+	}
+	return hnsw.Exchange(folder, folder+partial)
+}
 
 // available returns a function that adds the vectors of the log, and those that only other sources have.
 func available(ctx context.Context, db sqlite.Reader, c *Check) func(add func(id string, vector []byte) error) error {

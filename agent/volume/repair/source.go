@@ -59,6 +59,14 @@ func (c *Check) sourceOf(id string, r *record) source {
 	return sourceNone
 }
 
+// onlyDirection returns the direction of a record whose vector has no source, or nil.
+func (c *Check) onlyDirection(id string, r *record) []byte {
+	if r.stored == 0 || r.logged() || c.foreignIDs || c.sourceOf(id, r) != sourceNone {
+		return nil
+	}
+	return c.vectors.Direction(r.element)
+}
+
 // isEarlier says whether the source of a record's vector is older than its last write, which the log has lost.
 func (c *Check) isEarlier(id string, r *record) bool {
 	switch c.sourceOf(id, r) {
