@@ -51,6 +51,12 @@ type Replicated interface {
 	Outdated(ctx context.Context, desired []Record) ([]string, error)
 }
 
+// A VectorChecker is a Reader whose Get can return zeros instead of a lost vector.
+type VectorChecker interface {
+	// LostVectors returns the IDs of such records. It fails like Get.
+	LostVectors(ctx context.Context, records []Record) ([]string, error)
+}
+
 // A Target is a Source that accepts writes.
 type Target interface {
 	Source

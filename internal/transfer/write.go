@@ -2,6 +2,7 @@ package transfer
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -27,7 +28,13 @@ func (w *writing) copy(ctx context.Context, may intent, list lister) error {
 	group.Go(func() error {
 		defer close(toWrite)
 		unread = list(ctx, func(ids []string) error {
-			return w.read(ctx, w.from, ids, func(records []Record) error { return send(ctx, toWrite, records) })
+			return w.read(ctx, w.from, ids, func(records []Record) error {
+				whole, err := w.withoutLost(ctx, records)
+				if err != nil {
+					return err
+				}
+				return send(ctx, toWrite, whole)
+			})
 		})
 		return nil
 	})
@@ -57,6 +64,34 @@ func (w *writing) copy(ctx context.Context, may intent, list lister) error {
 		return err //nolint:wrapcheck // Each goroutine adds the context.
 	}
 	return fmt.Errorf("cannot read the source: %w", unread)
+}
+
+var errLostVector = errors.New("its index has lost the vector, and returns zeros. Upsert the record there again")
+
+// withoutLost lets the records fail whose vectors the source has lost. The target can have their last good copies.
+// The check can be slow, so the comparison does without it.
+func (w *writing) withoutLost(ctx context.Context, records []Record) (whole []Record, err error) {
+	checker, can := w.from.(VectorChecker)
+	if !can {
+		return records, nil
+	}
+	err = inBatches(&batchSize{}, records, func(batch []Record) error {
+		lost, err := checker.LostVectors(ctx, batch)
+		if err != nil {
+			return err
+		}
+		for _, record := range batch {
+			if slices.Contains(lost, record.ID) {
+				_ = w.failInSource(record.ID, errLostVector)
+			} else {
+				whole = append(whole, record)
+			}
+		}
+		return nil
+	}, func(record Record, err error) error {
+		return w.failInSource(record.ID, fmt.Errorf("cannot check its vector of zeros: %w", err))
+	})
+	return whole, err
 }
 
 // withoutUnfit lets the records fail that the target cannot hold. A record can have changed since the comparison.

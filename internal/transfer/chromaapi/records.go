@@ -22,13 +22,15 @@ type records struct {
 	server *Server
 	path   string
 	can    abilities
+	// normalizes says that the server stores the direction of a vector apart from its length.
+	normalizes bool
 }
 
 // open needs a collection of the catalog, which has asked for the abilities.
 func (s *Server) open(collection transfer.Collection) records {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	return records{server: s, path: pathByID(collection), can: *s.known}
+	return records{server: s, path: pathByID(collection), can: *s.known, normalizes: !s.known.distributed() && likelySpace(collection) == cosine}
 }
 
 // Count the records of a collection.

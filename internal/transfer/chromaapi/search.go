@@ -61,6 +61,15 @@ type results struct {
 	Embeddings [][][]*float32 `json:"embeddings"`
 }
 
+func (r results) neighbours() (all []transfer.Neighbour) {
+	for i, distance := range r.Distances[0] {
+		if distance != nil {
+			all = append(all, transfer.Neighbour{ID: r.IDs[0][i], Distance: *distance})
+		}
+	}
+	return all
+}
+
 func (r records) query(ctx context.Context, query transfer.Query, include ...string) (found results, err error) {
 	body := map[string]any{"query_embeddings": [][]float32{query.Vector}, "n_results": query.Limit, "include": include}
 	if len(query.Among) > 0 {
@@ -99,7 +108,7 @@ func (r records) measure(ctx context.Context, queries [][]float32) (all []measur
 }
 
 // Search filters by IDs only if it misses half of them otherwise. With that filter, Chroma walks its whole index.
-func (r records) Search(ctx context.Context, query transfer.Query) (all []transfer.Neighbour, err error) {
+func (r records) Search(ctx context.Context, query transfer.Query) ([]transfer.Neighbour, error) {
 	found, err := r.query(ctx, transfer.Query{Vector: query.Vector, Limit: query.Limit}, "distances")
 	missed := slices.DeleteFunc(slices.Clone(query.Among), func(id string) bool {
 		return err != nil || slices.Contains(found.IDs[0], id)
@@ -110,10 +119,5 @@ func (r records) Search(ctx context.Context, query transfer.Query) (all []transf
 	if err != nil {
 		return nil, err
 	}
-	for i, distance := range found.Distances[0] {
-		if distance != nil {
-			all = append(all, transfer.Neighbour{ID: found.IDs[0][i], Distance: *distance})
-		}
-	}
-	return all, nil
+	return found.neighbours(), nil
 }

@@ -153,6 +153,7 @@ func (o *options) run(ctx context.Context) error {
 			return err
 		}
 	}
+	o.warnOfDamage()
 	if o.tenants = o.listTenants(ctx); o.allTenants {
 		if o.tenants.err != nil {
 			return cmp.Or(o.unready(ctx), fmt.Errorf("%w\nYou can also name each tenant with --tenant", o.tenants.err))

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/sizing"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/plugin/job/tenants"
@@ -43,6 +44,18 @@ func (o *options) listTenants(ctx context.Context) (known knownTenants) {
 		known.all, known.err = tenants.List(ctx, s.cluster, s.view, with)
 	}
 	return known
+}
+
+// warnOfDamage does not refuse the source, because a copy is how users rescue what is left of it.
+func (o *options) warnOfDamage() {
+	if o.source.view == nil {
+		return
+	}
+	reason := finding.Reason(live.ConditionOf(o.source.view.XR, string(finding.DataIntact)).Reason)
+	if reason == finding.IndexDamaged || reason == finding.DatabaseDamaged {
+		fmt.Fprintf(o.Streams.ErrOut, "warning: the source %s reports %s, so it can return wrong vectors, or lack records. "+
+			"With --only-missing, the copy overwrites nothing. To see more: %s\n", o.source, reason, o.source.command("status"))
+	}
 }
 
 // warnOfMemory warns before the source loads the indexes of so many collections. 0: their number is unknown. At a

@@ -57,6 +57,22 @@ func TestCopyKnowsTenants(t *testing.T) {
 	endsWith(t, run("--all-tenants"), exit.Error, "You can also name each tenant with --tenant")
 }
 
+func TestCopyWarnsOfDamagedSource(t *testing.T) {
+	from, to := newShelf(t), newShelf(t)
+	from.put(t, "books", map[string]string{"a": "Emma"})
+	for reason, warns := range map[string]bool{"IndexDamaged": true, "DatabaseDamaged": true, "LogIncomplete": false} {
+		server := clusterWith(t, from)
+		server.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
+			condition := map[string]any{"type": "DataIntact", "status": "False", "reason": reason}
+			_ = unstructured.SetNestedSlice(u.Object, []any{condition}, "status", "conditions")
+		})
+		got := fixture.Run(t, server, "", "copy", "-n", "default", "demo", to.url)
+		if got.Code != exit.Fine || strings.HasPrefix(got.Err, "warning: the source default/demo reports "+reason) != warns {
+			t.Errorf("%s: want a copy, and a warning: %t, got:\n%s", reason, warns, got)
+		}
+	}
+}
+
 func TestCopyWarnsBeforeIndexesAreLoaded(t *testing.T) {
 	from, to, data := newShelf(t), newShelf(t), dataset.Data{}
 	for i := range 60 {

@@ -1,0 +1,93 @@
+package transfer_test
+
+import (
+	"maps"
+	"math"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"testing"
+
+	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/test/support/dataset"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+)
+
+func cosineDocs(parts ...map[string]dataset.Record) dataset.Data {
+	all := map[string]dataset.Record{}
+	for _, part := range parts {
+		maps.Copy(all, part)
+	}
+	return dataset.Data{dataset.Default("docs"): {Space: "cosine", Records: all}}
+}
+
+func zeroVectors(count int) map[string]dataset.Record {
+	all := map[string]dataset.Record{}
+	for i := range count {
+		all["zero-"+strconv.Itoa(i)] = dataset.Record{Vector: make([]float32, 8)}
+	}
+	return all
+}
+
+func TestLostLengthsAreNotCopied(t *testing.T) {
+	skip.Slow(t)
+	for name, tc := range map[string]struct {
+		version string
+		length  float32
+	}{
+		"PowerFailure": {chroma, 0},
+		"OldChroma":    {oldChroma, 0},
+		"MarkOfAgent":  {chroma, -math.SmallestNonzeroFloat32},
+		"VecturaDB":    {vecturaDB, -math.SmallestNonzeroFloat32},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := dataset.Generator{Rand: rand.New(rand.NewPCG(11, 0))}
+			lost, whole := g.Records(1000, 8), g.Records(5, 8) // The server saves its index after 1,000 records.
+			data := cosineDocs(lost, whole)
+			damaged, good, empty := start(t, tc.version, cosineDocs(lost)), start(t, chroma, data), start(t, chroma, nil)
+			damaged.serve(tc.version)
+			files, _ := filepath.Glob(filepath.Join(damaged.volume, "*", "length.bin"))
+			must(t, os.WriteFile(files[0], transfer.VectorBytes(slices.Repeat([]float32{tc.length}, 1000)), 0o600))
+			must(t, dataset.Write(t.Context(), damaged.client, dataset.Default("docs"), "add", whole))
+			confirmed := transfer.Options{Confirmed: true, Delete: true}
+
+			report := run(t, damaged.api(), good.api(), confirmed)
+			wantCounts(t, report, transfer.Counts{Records: 1005, Different: 1000, Equal: 5, Failed: 1000})
+			wantSentence(t, report.Problems(), "its index has lost the vector")
+			good.wantData(data)
+
+			wantCounts(t, run(t, damaged.api(), empty.api(), confirmed), transfer.Counts{Records: 1005, Missing: 1005, Written: 5, Failed: 1000})
+			empty.wantData(cosineDocs(whole))
+
+			wantCounts(t, run(t, good.api(), damaged.api(), confirmed), transfer.Counts{Records: 1005, Different: 1000, Equal: 5, Written: 1000})
+			damaged.wantData(data)
+		})
+	}
+}
+
+func TestZerosOfClientsAreCopied(t *testing.T) {
+	skip.Slow(t)
+	others := dataset.Generator{Rand: rand.New(rand.NewPCG(12, 0))}.Records(100, 8)
+	for _, version := range []string{oldChroma, chroma, vecturaDB} {
+		t.Run(version, func(t *testing.T) {
+			data, to := cosineDocs(others, zeroVectors(1100)), start(t, chroma, nil)
+			wantCounts(t, run(t, start(t, version, data).api(), to.api(), transfer.Options{}), allNew(data))
+			to.wantData(data)
+		})
+	}
+	t.Run("UnlessTheCheckFails", func(t *testing.T) {
+		from, to := start(t, chroma, cosineDocs(others, zeroVectors(2))), start(t, chroma, nil)
+		report := run(t, from.behind(func(c call) (int, string) {
+			if c.verb == "POST query" && len(c.IDs) > 0 {
+				return http.StatusInternalServerError, "no"
+			}
+			return 0, ""
+		}), to.api(), transfer.Options{})
+		wantCounts(t, report, transfer.Counts{Records: 102, Missing: 102, Written: 100, Failed: 2})
+		wantSentence(t, report.Problems(), "cannot check its vector of zeros: the server answers 500")
+		to.wantData(cosineDocs(others))
+	})
+}
