@@ -13,31 +13,50 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-// TestNewIndexKeepsDirections: a cosine search needs no lengths. The vectors still count as lost, until clients write them again.
-func TestNewIndexKeepsDirections(t *testing.T) {
+// withoutLengths has 40 records whose length.bin is so many bytes of zeros. The log lacks their vectors, except for the last one.
+func withoutLengths(t *testing.T, zeros int) (h *history, index string) {
+	t.Helper()
+	h = &history{t: t, folder: t.TempDir(), version: "1.5.9", keepLog: true, model: model{docs: {}}}
+	s := h.serve(h.folder)
+	_, err := s.client().CreateCollection(t.Context(), client.Collection{
+		Name: "docs", Configuration: []byte(`{"hnsw":{"space":"cosine","sync_threshold":40}}`),
+	})
+	must(t, err)
+	h.send(s, "add", 0, 40)
+	s.stop()
+	index = filepath.Join(h.folder, h.segments()[docs])
+	must(t, os.WriteFile(filepath.Join(index, "length.bin"), make([]byte, zeros), 0o600))
+	return h, index
+}
+
+// TestLostLengths: a cosine search needs no lengths. The vectors still count as lost, until clients write them again.
+func TestLostLengths(t *testing.T) {
 	t.Parallel()
 	skip.Slow(t)
-	for _, version := range []string{"1.5.9", server.VecturaDB} {
-		t.Run(version, func(t *testing.T) {
+	for name, tc := range map[string]struct {
+		version   string
+		zeros     int
+		tornLinks bool
+	}{
+		"NewIndex":             {"1.5.9", 400, true},
+		"NewIndexOfVecturaDB":  {server.VecturaDB, 400, true},
+		"KeptIndex":            {"1.5.9", 400, false},
+		"ShortFile":            {"1.5.9", 0, false},
+		"ShortFileOfVecturaDB": {server.VecturaDB, 6, false},
+	} {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			h := &history{t: t, folder: t.TempDir(), version: "1.5.9", keepLog: true, model: model{docs: {}}}
-			s := h.serve(h.folder)
-			_, err := s.client().CreateCollection(t.Context(), client.Collection{
-				Name: "docs", Configuration: []byte(`{"hnsw":{"space":"cosine","sync_threshold":40}}`),
-			})
-			must(t, err)
-			h.send(s, "add", 0, 40)
-			s.stop()
-			index := filepath.Join(h.folder, h.segments()[docs])
-			must(t, os.WriteFile(filepath.Join(index, "length.bin"), make([]byte, 400), 0o600))
-			must(t, os.Truncate(filepath.Join(index, "link_lists.bin"), 8))
+			h, index := withoutLengths(t, tc.zeros)
+			if tc.tornLinks {
+				must(t, os.Truncate(filepath.Join(index, "link_lists.bin"), 8))
+			}
 
-			h.version = version
+			h.version = tc.version
 			for _, first := range []int{40, 0} { // New records, and then the lost ones.
 				if status := h.prepare(h.folder); status.State != v1alpha1.VolumeIndexDamaged {
 					t.Fatalf("before the write from %d: want a damaged index, got %+v", first, status)
 				}
-				s = h.serveWithAgent(h.folder)
+				s := h.serveWithAgent(h.folder)
 				if got := s.view(docs, h.model[docs]).recall; got < 1-recallMargin {
 					t.Errorf("before the write from %d: want all neighbours, got a recall of %.2f", first, got)
 				}
@@ -47,11 +66,35 @@ func TestNewIndexKeepsDirections(t *testing.T) {
 			if status := h.prepare(h.folder); !promises(status) {
 				t.Errorf("want protected data, got %+v", status)
 			}
-			s = h.serveWithAgent(h.folder)
+			s := h.serveWithAgent(h.folder)
 			defer s.stop()
 			if diff := cmp.Diff(h.model[docs], s.view(docs, h.model[docs]).vectors, cmp.Comparer(same)); diff != "" {
 				t.Errorf("-want, +got:\n%.1000s", diff)
 			}
 		})
+	}
+}
+
+func TestLostLengthsStopNoLaterRepair(t *testing.T) {
+	t.Parallel()
+	skip.Slow(t)
+	h, index := withoutLengths(t, 400)
+	must(t, os.Truncate(filepath.Join(index, "link_lists.bin"), 8))
+	h.prepare(h.folder)
+	old := t.TempDir()
+	must(t, os.CopyFS(old, os.DirFS(index)))
+	s := h.serveWithAgent(h.folder)
+	h.send(s, "add", 40, 40)
+	s.stop()
+	must(t, os.RemoveAll(index))
+	must(t, os.CopyFS(index, os.DirFS(old)))
+
+	if status := h.prepare(h.folder); status.State != v1alpha1.VolumeIndexDamaged {
+		t.Errorf("want a damaged index, got %+v", status)
+	}
+	s = h.serveWithAgent(h.folder)
+	defer s.stop()
+	if got := s.view(docs, h.model[docs]).recall; got < 1-recallMargin {
+		t.Errorf("want all neighbours, got a recall of %.2f", got)
 	}
 }

@@ -1,8 +1,10 @@
 package hnsw
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"math"
 	"os"
 	"path/filepath"
@@ -21,17 +23,41 @@ func (v Vectors) Direction(element Element) []byte {
 	return nil
 }
 
-// MarkLengthsLost of the elements that Build has added last. The file keeps its time, which shows that the index is finished.
+// MarkLengthsLost of the elements that Build has added last.
 func MarkLengthsLost(folder string, elements int) error {
-	file, err := os.OpenFile(filepath.Join(folder, fileLengths), os.O_WRONLY, 0)
+	return changeLengths(folder, func(lengths []float32) []float32 {
+		return append(lengths[:len(lengths)-elements], slices.Repeat([]float32{lostLength}, elements)...)
+	})
+}
+
+// MarkLost lengths in an index that stays. Otherwise zeros look right as soon as the server has written a length behind them,
+// and the server takes whatever its memory has for the lengths that a short file lacks.
+func (x *Index) MarkLost(elements []Element) error {
+	if len(elements) == 0 {
+		return nil
+	}
+	return changeLengths(x.folder, func(lengths []float32) []float32 {
+		lengths = append(lengths, make([]float32, max(0, int(slices.Max(elements))-len(lengths)))...)
+		for _, element := range elements {
+			lengths[element-1] = lostLength
+		}
+		return lengths
+	})
+}
+
+// changeLengths writes in place, so an interruption loses no other length. The file keeps its time, which shows that the index is finished.
+func changeLengths(folder string, change func(lengths []float32) []float32) error {
+	file, err := os.OpenFile(filepath.Join(folder, fileLengths), os.O_RDWR, 0)
 	if err != nil {
 		return fmt.Errorf("cannot mark lost lengths: %w", err)
 	}
-	info, err := file.Stat()
-	if err == nil {
-		marks := Encode(slices.Repeat([]float32{lostLength}, elements))
-		_, err = file.WriteAt(marks, info.Size()-int64(len(marks)))
-		err = errors.Join(err, os.Chtimes(file.Name(), time.Time{}, info.ModTime()), file.Sync())
+	info, statErr := file.Stat()
+	old, err := io.ReadAll(file)
+	if err = errors.Join(statErr, err); err == nil {
+		if changed := Encode(change(Decode(old))); !bytes.Equal(old, changed) {
+			_, err = file.WriteAt(changed, 0)
+			err = errors.Join(err, os.Chtimes(file.Name(), time.Time{}, info.ModTime()), file.Sync())
+		}
 	}
 	if err := errors.Join(err, file.Close()); err != nil {
 		return fmt.Errorf("cannot mark lost lengths: %w", err)

@@ -60,8 +60,6 @@ type Check struct {
 	correctable int
 	// WithoutVector counts the records whose vectors are nowhere.
 	WithoutVector int `json:"-"`
-	// onlySearchable counts those of them that searches in the present index still find.
-	onlySearchable int
 	// stale counts the records whose vectors are older in the index than in the log.
 	stale int
 	// hasEarlier says that the only vector of a record is from before a write that the log has lost.
@@ -187,8 +185,6 @@ func (c *Check) compare() string {
 		}
 		if available {
 			c.correctable++
-		} else if r.element != 0 {
-			c.onlySearchable++
 		}
 	}
 	switch {

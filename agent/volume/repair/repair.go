@@ -60,6 +60,9 @@ func repairCollection(ctx context.Context, db *sqlite.Stopped, collection chroma
 		err = hnsw.RemoveAside(chromadb.IndexFolder(db, &c.Collection))
 	case remedyNone:
 	}
+	if c.Index == IndexDamaged && c.index != nil && (result == outcomeUnchanged || result == outcomeNotBuilt) {
+		_ = c.index.MarkLost(c.withoutLength()) // The index can be aside by now. After another failure, the next start tries again.
+	}
 	if err == nil {
 		err = settlePosition(ctx, db, c, result, found.Server)
 	}

@@ -33,7 +33,7 @@ func (c *Check) remedy() remedy {
 	case c.Index == IndexDamaged && c.broken:
 		return remedyRebuild
 	// If the log has only some vectors, and shows that they are old, a new index would hide that the others are old too.
-	case c.Index == IndexDamaged && c.correctable > 0 && c.onlySearchable == 0 && (c.stale == 0 || c.MissingInLog == 0):
+	case c.Index == IndexDamaged && c.correctable > 0 && (c.stale == 0 || c.MissingInLog == 0):
 		return remedyRebuild
 	case c.Index == IndexIntact && c.refused:
 		return remedyConvert

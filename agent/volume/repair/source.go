@@ -67,6 +67,16 @@ func (c *Check) onlyDirection(id string, r *record) []byte {
 	return c.vectors.Direction(r.element)
 }
 
+// withoutLength returns the whole elements whose vectors the index lacks all the same.
+func (c *Check) withoutLength() (elements []hnsw.Element) {
+	for _, r := range c.records {
+		if r.element != 0 && !r.inIndex {
+			elements = append(elements, r.element)
+		}
+	}
+	return elements
+}
+
 // isEarlier says whether the source of a record's vector is older than its last write, which the log has lost.
 func (c *Check) isEarlier(id string, r *record) bool {
 	switch c.sourceOf(id, r) {
