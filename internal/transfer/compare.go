@@ -135,6 +135,7 @@ func (t *task) compareIDs(ctx context.Context, source, target Reader, ids []stri
 }
 
 func (t *task) compareShared(ctx context.Context, source, target Reader, ids []string) error {
+	checker, checks := source.(VectorChecker)
 	return t.read(ctx, source, ids, func(records []Record) error {
 		return t.readBack(ctx, target, records, func(desired []Record, stored map[string]Record) error {
 			outdated, err := t.outdated(ctx, target, desired)
@@ -150,6 +151,9 @@ func (t *task) compareShared(ctx context.Context, source, target Reader, ids []s
 					t.settle(record.ID, equal)
 				case t.options.OnlyMissing:
 					t.keep(record.ID)
+				case checks && !t.sameVector(record, has) && checker.Doubts(record.Vector, has.Vector):
+					t.ledger.fail(record.ID, "the source has zeros or a multiple of the target's vector, as a damaged index does. "+
+						"If the source is right, delete the record in the target, and copy again")
 				default:
 					t.settle(record.ID, different)
 					t.inspect(record)

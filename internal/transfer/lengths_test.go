@@ -55,17 +55,32 @@ func TestLostLengthsAreNotCopied(t *testing.T) {
 			confirmed := transfer.Options{Confirmed: true, Delete: true}
 
 			report := run(t, damaged.api(), good.api(), confirmed)
-			wantCounts(t, report, transfer.Counts{Records: 1005, Different: 1000, Equal: 5, Failed: 1000})
-			wantSentence(t, report.Problems(), "its index has lost the vector")
+			wantCounts(t, report, transfer.Counts{Records: 1005, Equal: 5, Failed: 1000})
+			wantSentence(t, report.Problems(), "as a damaged index does")
 			good.wantData(data)
 
-			wantCounts(t, run(t, damaged.api(), empty.api(), confirmed), transfer.Counts{Records: 1005, Missing: 1005, Written: 5, Failed: 1000})
+			report = run(t, damaged.api(), empty.api(), confirmed)
+			wantCounts(t, report, transfer.Counts{Records: 1005, Missing: 1005, Written: 5, Failed: 1000})
+			wantSentence(t, report.Problems(), "its index has lost the vector")
 			empty.wantData(cosineDocs(whole))
 
 			wantCounts(t, run(t, good.api(), damaged.api(), confirmed), transfer.Counts{Records: 1005, Different: 1000, Equal: 5, Written: 1000})
 			damaged.wantData(data)
 		})
 	}
+}
+
+// For the lengths that a short file lacks, the server takes whatever its memory has.
+func TestStrayLengthsOverwriteNothing(t *testing.T) {
+	skip.Slow(t)
+	data := cosineDocs(dataset.Generator{Rand: rand.New(rand.NewPCG(13, 0))}.Records(1000, 8))
+	damaged, good := start(t, chroma, data), start(t, chroma, data)
+	damaged.serve(chroma)
+	files, _ := filepath.Glob(filepath.Join(damaged.volume, "*", "length.bin"))
+	must(t, os.WriteFile(files[0], transfer.VectorBytes(slices.Repeat([]float32{1e21, -0.3, 4e-41, 2e-12}, 250)), 0o600))
+
+	wantCounts(t, run(t, damaged.api(), good.api(), transfer.Options{Confirmed: true}), transfer.Counts{Records: 1000, Failed: 1000})
+	good.wantData(data)
 }
 
 func TestZerosOfClientsAreCopied(t *testing.T) {

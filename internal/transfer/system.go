@@ -51,9 +51,11 @@ type Replicated interface {
 	Outdated(ctx context.Context, desired []Record) ([]string, error)
 }
 
-// A VectorChecker is a Reader whose Get can return zeros instead of a lost vector.
+// A VectorChecker is a Reader whose Get can return a vector with a wrong length, mostly 0.
 type VectorChecker interface {
-	// LostVectors returns the IDs of such records. It fails like Get.
+	// Doubts says whether a vector can be what such damage has made of the one that the target has.
+	Doubts(vector, inTarget []float32) bool
+	// LostVectors returns the IDs of the records whose zeros no client has written. It fails like Get.
 	LostVectors(ctx context.Context, records []Record) ([]string, error)
 }
 

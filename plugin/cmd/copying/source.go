@@ -54,7 +54,7 @@ func (o *options) warnOfDamage() {
 	reason := finding.Reason(live.ConditionOf(o.source.view.XR, string(finding.DataIntact)).Reason)
 	if reason == finding.IndexDamaged || reason == finding.DatabaseDamaged {
 		fmt.Fprintf(o.Streams.ErrOut, "warning: the source %s reports %s, so it can return wrong vectors, or lack records. "+
-			"With --only-missing, the copy overwrites nothing. To see more: %s\n", o.source, reason, o.source.command("status"))
+			"Use --only-missing, and not --delete. To see more: %s\n", o.source, reason, o.source.command("status"))
 	}
 }
 
