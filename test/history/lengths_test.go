@@ -3,6 +3,7 @@ package history
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -57,8 +58,14 @@ func TestLostLengths(t *testing.T) {
 					t.Fatalf("before the write from %d: want a damaged index, got %+v", first, status)
 				}
 				s := h.serveWithAgent(h.folder)
-				if got := s.view(docs, h.model[docs]).recall; got < 1-recallMargin {
-					t.Errorf("before the write from %d: want all neighbours, got a recall of %.2f", first, got)
+				got := s.view(docs, h.model[docs])
+				if got.recall < 1-recallMargin {
+					t.Errorf("before the write from %d: want all neighbours, got a recall of %.2f", first, got.recall)
+				}
+				for id, vector := range got.vectors {
+					if !same(h.model[docs][id], vector) && slices.ContainsFunc(vector, func(x float32) bool { return x > 1e-44 || x < -1e-44 }) {
+						t.Errorf("before the write from %d: want the vector of %s or zeros, got %v", first, id, vector)
+					}
 				}
 				h.send(s, "upsert", first, 40)
 				s.stop()
