@@ -105,3 +105,18 @@ func TestLostLengthsStopNoLaterRepair(t *testing.T) {
 		t.Errorf("want all neighbours, got a recall of %.2f", got)
 	}
 }
+
+// TestLengthsLostBeforeAgent: the server has written new lengths behind the lost ones, so the zeros end within a page.
+func TestLengthsLostBeforeAgent(t *testing.T) {
+	t.Parallel()
+	skip.Slow(t)
+	h, _ := withoutLengths(t, 400)
+	s := h.serve(h.folder)
+	h.send(s, "add", 40, 40)
+	s.stop()
+	for start := range 2 {
+		if status := h.prepare(h.folder); status.State != v1alpha1.VolumeIndexDamaged {
+			t.Errorf("start %d: want a damaged index, got %+v", start, status)
+		}
+	}
+}

@@ -30,7 +30,7 @@ func MarkLengthsLost(folder string, elements int) error {
 	})
 }
 
-// MarkLost lengths in an index that stays. Otherwise zeros look right as soon as the server has written a length behind them,
+// MarkLost lengths in an index that stays. Otherwise zeros can look right as soon as the server has written a length behind them,
 // and the server takes whatever its memory has for the lengths that a short file lacks.
 func (x *Index) MarkLost(elements []Element) error {
 	if len(elements) == 0 {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"math"
+	"slices"
 )
 
 // Vectors of the records in an index, as they were written. The zero value has none.
@@ -58,13 +59,14 @@ func (v Vectors) Has(element Element) bool {
 	if values == nil || factor < 0 {
 		return false
 	}
-	if factor != 0 {
+	// The length 0 is right for a vector that is too short. The server has then failed to normalize it.
+	if factor != 0 || math.Abs(squareOf(values)-1) > 1e-3 {
 		return true
 	}
-	// The length 0 is right for a vector that is too short. A power failure leaves zeros until the end of a page.
+	// The exception is the length 1e-30, which clients hit only with a single value. A power failure leaves zeros until the end of a page.
 	start := min(4*int(element-1), len(v.index.lengths))
 	page := v.index.lengths[start:min(start/pageSize*pageSize+pageSize, len(v.index.lengths))]
-	return !zeros(page) || math.Abs(squareOf(values)-1) > 1e-3
+	return !zeros(page) && len(slices.DeleteFunc(Decode(values), func(value float32) bool { return value == 0 })) == 1
 }
 
 // HasShort says whether an element is this vector, whose length is 0 for the server. The server adds 1e-30 to the length before it divides.
