@@ -8,14 +8,15 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-// withoutLengths has 40 records whose length.bin is so many bytes of zeros. The log lacks their vectors, except for the last one.
-func withoutLengths(t *testing.T, zeros int) (h *history, index string) {
+// withoutLengths has an index with this length.bin. The log keeps only the last write, a deletion, so it can correct no vector.
+func withoutLengths(t *testing.T, lengths []byte) (h *history, index string) {
 	t.Helper()
 	h = &history{t: t, folder: t.TempDir(), version: "1.5.9", keepLog: true, model: model{docs: {}}}
 	s := h.serve(h.folder)
@@ -23,10 +24,11 @@ func withoutLengths(t *testing.T, zeros int) (h *history, index string) {
 		Name: "docs", Configuration: []byte(`{"hnsw":{"space":"cosine","sync_threshold":40}}`),
 	})
 	must(t, err)
-	h.send(s, "add", 0, 40)
+	h.send(s, "add", 0, 39)
+	h.send(s, "delete", 0, 1)
 	s.stop()
 	index = filepath.Join(h.folder, h.segments()[docs])
-	must(t, os.WriteFile(filepath.Join(index, "length.bin"), make([]byte, zeros), 0o600))
+	must(t, os.WriteFile(filepath.Join(index, "length.bin"), lengths, 0o600))
 	return h, index
 }
 
@@ -35,20 +37,21 @@ func TestLostLengths(t *testing.T) {
 	t.Parallel()
 	skip.Slow(t)
 	for name, tc := range map[string]struct {
-		version   string
-		zeros     int
-		tornLinks bool
+		version string
+		lengths []byte
+		builds  int
 	}{
-		"NewIndex":             {"1.5.9", 400, true},
-		"NewIndexOfVecturaDB":  {server.VecturaDB, 400, true},
-		"KeptIndex":            {"1.5.9", 400, false},
-		"ShortFile":            {"1.5.9", 0, false},
-		"ShortFileOfVecturaDB": {server.VecturaDB, 6, false},
+		"NewIndex":             {"1.5.9", make([]byte, 400), 1},
+		"NewIndexOfVecturaDB":  {server.VecturaDB, make([]byte, 400), 1},
+		"KeptIndex":            {"1.5.9", make([]byte, 400), 0},
+		"Negative":             {"1.5.9", hnsw.Encode(slices.Repeat([]float32{-3}, 39)), 0},
+		"ShortFile":            {"1.5.9", nil, 0},
+		"ShortFileOfVecturaDB": {server.VecturaDB, make([]byte, 6), 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			h, index := withoutLengths(t, tc.zeros)
-			if tc.tornLinks {
+			h, index := withoutLengths(t, tc.lengths)
+			if tc.builds > 0 {
 				must(t, os.Truncate(filepath.Join(index, "link_lists.bin"), 8))
 			}
 
@@ -56,6 +59,9 @@ func TestLostLengths(t *testing.T) {
 			for _, first := range []int{40, 0} { // New records, and then the lost ones.
 				if status := h.prepare(h.folder); status.State != v1alpha1.VolumeIndexDamaged {
 					t.Fatalf("before the write from %d: want a damaged index, got %+v", first, status)
+				}
+				if aside := hnsw.Aside(index); len(aside) != tc.builds {
+					t.Errorf("before the write from %d: want %d old indexes, got %q", first, tc.builds, aside)
 				}
 				s := h.serveWithAgent(h.folder)
 				got := s.view(docs, h.model[docs])
@@ -85,7 +91,7 @@ func TestLostLengths(t *testing.T) {
 func TestLostLengthsStopNoLaterRepair(t *testing.T) {
 	t.Parallel()
 	skip.Slow(t)
-	h, index := withoutLengths(t, 400)
+	h, index := withoutLengths(t, make([]byte, 400))
 	must(t, os.Truncate(filepath.Join(index, "link_lists.bin"), 8))
 	h.prepare(h.folder)
 	old := t.TempDir()
@@ -110,7 +116,7 @@ func TestLostLengthsStopNoLaterRepair(t *testing.T) {
 func TestLengthsLostBeforeAgent(t *testing.T) {
 	t.Parallel()
 	skip.Slow(t)
-	h, _ := withoutLengths(t, 400)
+	h, _ := withoutLengths(t, make([]byte, 400))
 	s := h.serve(h.folder)
 	h.send(s, "add", 40, 40)
 	s.stop()
