@@ -55,12 +55,15 @@ func (c *Check) hasLostVector(r *record, highest int64) bool {
 	return unknown && current && logged < r.stored && logged < highest && logged <= c.Indexed
 }
 
+// showsGap says whether the log has lost an entry of a record: its last write, or the deletion without which a replay ignores that write.
+func (r *record) showsGap() bool { return !r.hasLastWrite || r.log.last != 0 && r.log.last < r.stored }
+
 // discardOutdated vectors of the log, so that a repair takes those of the index. It needs no trigger, so it also finds edits from before
 // the agent's first start: Chroma deletes the oldest entries first, and the agent keeps the last write of each record.
 func (c *Check) discardOutdated() {
 	highest := int64(0)
 	for _, r := range c.records {
-		if !r.hasLastWrite {
+		if r.showsGap() {
 			highest = max(highest, r.stored)
 		}
 	}

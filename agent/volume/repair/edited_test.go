@@ -46,3 +46,15 @@ func TestOutdatedVectorIsReplacedBeforeGapsAreFilled(t *testing.T) {
 		t.Errorf("want a warning, and the outdated vector first, got %+v and %+v", outdated, gap)
 	}
 }
+
+// Both records were added, deleted and added again, and a script has removed the deletions. A replay ignores the second additions.
+func TestLostDeletionIsGap(t *testing.T) {
+	c := &Check{Collection: chromadb.Collection{Indexed: 100}, index: &hnsw.Index{}, records: recordSet{
+		"added":   {stored: 20, log: write{4, 4}, hasLastWrite: true, inIndex: true, stale: true},
+		"updated": {stored: 90, log: write{90, 5}, hasLastWrite: true, inIndex: true, stale: true},
+	}}
+	c.discardOutdated()
+	if added, updated := c.records["added"], c.records["updated"]; updated.logged() || updated.turn() >= added.turn() || !c.suspect() {
+		t.Errorf("want a warning, and first the vector that the index has of the updated record, got %+v and %+v", updated, added)
+	}
+}

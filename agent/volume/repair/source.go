@@ -104,7 +104,7 @@ func (c *Check) asideWith(id string, r *record) (found *asideIndex) {
 // turn orders the records whose vectors return to the log. Outdated vectors come first: only the gaps in the log reveal them, and an
 // interrupted repair would have filled those.
 func (r *record) turn() int64 {
-	if r.outdated && r.hasLastWrite {
+	if r.outdated && !r.showsGap() {
 		return 0
 	}
 	return r.stored
