@@ -82,6 +82,8 @@ type history struct {
 	searched string
 	// replaced says that a user has replaced the file of the database.
 	replaced bool
+	// unguarded are the earlier states that servers without the agent have left.
+	unguarded []*history
 	// falls of the recall in one trial.
 	falls map[string]float64
 	// foreign says that VecturaDB has opened the folder.
@@ -210,6 +212,9 @@ func play(t *testing.T, seed uint64, main string) *history {
 		s.stop()
 		if !lineup.returned() && h.maintain(user) || user.IntN(3) == 0 {
 			h.protected = withAgent && h.restartOnSameNode(w, user.IntN(2) == 0)
+		}
+		if !withAgent {
+			h.keepUnguarded()
 		}
 	}
 	if h.damaged = random.IntN(3) > 0; h.damaged {

@@ -47,6 +47,12 @@ func (h history) trial() map[string]float64 {
 	s := h.serve(h.copyOf(h.folder))
 	alone := s.views(h.model)
 	s.stop()
+	for p, v := range alone {
+		if v.guesses(h.model[p]) {
+			v.recall = 0
+			alone[p] = v
+		}
+	}
 
 	before := h.graphs(h.folder)
 	status := h.prepare(h.folder)
@@ -101,6 +107,17 @@ func (h history) trial() map[string]float64 {
 	return h.falls
 }
 
+// guesses says that a server has no right vector, and finds no more neighbours than any ten IDs would have. With a torn header, Chroma reads
+// links as vectors.
+func (v view) guesses(written map[string][]float32) bool {
+	for id, vector := range v.vectors {
+		if same(written[id], vector) {
+			return false
+		}
+	}
+	return v.recall <= neighbours/float64(max(len(written), 10*neighbours))+recallMargin
+}
+
 // graphs returns the vectors and links of each index in a folder.
 func (h *history) graphs(folder string) map[place]string {
 	all := map[place]string{}
@@ -132,7 +149,10 @@ func (h *history) compare(when string, before, after map[place]view, status v1al
 			h.falls[when+", "+string(p)] = want.recall - got.recall
 		}
 		for id, vector := range written {
-			if problem := h.judgeVector(got.space, vector, want.vectors[id], got.vectors[id], status); problem != "" {
+			problem := h.judgeVector(got.space, vector, want.vectors[id], got.vectors[id], status)
+			if problem == brokenPromise && h.lostWithoutAgent(p, id, got.vectors[id]) {
+				h.t.Logf("%s, %s: Chroma alone had lost the vector of %q", when, p, id)
+			} else if problem != "" {
 				fail("the vector of %q %s: written %.8v, before %.8v, now %.8v", id, problem, head(vector), head(want.vectors[id]), head(got.vectors[id]))
 				break
 			}
@@ -141,6 +161,8 @@ func (h *history) compare(when string, before, after map[place]view, status v1al
 }
 
 func head(vector []float32) []float32 { return vector[:min(4, len(vector))] }
+
+const brokenPromise = "is wrong, although the agent has promised to lose nothing"
 
 func (h *history) judgeVector(space string, written, before, now []float32, status v1alpha1.VolumeStatus) string {
 	switch {
@@ -155,7 +177,7 @@ func (h *history) judgeVector(space string, written, before, now []float32, stat
 	case now == nil:
 		return ""
 	case h.protected && h.damaged:
-		return "is wrong, although the agent has promised to lose nothing"
+		return brokenPromise
 	case !same(before, now) && promises(status):
 		return "is another wrong one, and the status does not say so"
 	}
