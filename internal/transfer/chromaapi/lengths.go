@@ -53,7 +53,7 @@ func isZero(vector []float32) bool {
 }
 
 // lostAmong judges vectors of zeros by a search: a real one has the distance 1 from each query. Searches also miss healthy
-// records, so a missed one counts as lost only beside one that is.
+// records, so a missed record counts as lost only if the search has found a lost one.
 func lostAmong(zeros []string, found []transfer.Neighbour) []string {
 	distances := make(map[string]float64, len(found))
 	for _, neighbour := range found {
