@@ -135,13 +135,13 @@ func (t *task) compareIDs(ctx context.Context, source, target Reader, ids []stri
 }
 
 func (t *task) compareShared(ctx context.Context, source, target Reader, ids []string) error {
-	checker, checks := source.(VectorChecker)
 	return t.read(ctx, source, ids, func(records []Record) error {
 		return t.readBack(ctx, target, records, func(desired []Record, stored map[string]Record) error {
 			outdated, err := t.outdated(ctx, target, desired)
 			if err != nil {
 				return err
 			}
+			doubted := t.doubted(ctx, source, desired, stored)
 			for _, record := range desired {
 				switch has, found := stored[record.ID]; {
 				case !found:
@@ -151,7 +151,7 @@ func (t *task) compareShared(ctx context.Context, source, target Reader, ids []s
 					t.settle(record.ID, equal)
 				case t.options.OnlyMissing:
 					t.keep(record.ID)
-				case checks && !t.sameVector(record, has) && checker.Doubts(record.Vector, has.Vector):
+				case slices.Contains(doubted, record.ID):
 					t.ledger.fail(record.ID, "the source has zeros or a multiple of the target's vector, as a damaged index does. "+
 						"If the source is right, delete the record in the target, and copy again")
 				default:
@@ -162,6 +162,21 @@ func (t *task) compareShared(ctx context.Context, source, target Reader, ids []s
 			return nil
 		})
 	})
+}
+
+// doubted returns the IDs whose vectors must not overwrite those of the target.
+func (t *task) doubted(ctx context.Context, source Reader, desired []Record, stored map[string]Record) []string {
+	checker, can := source.(VectorChecker)
+	if !can || t.options.OnlyMissing {
+		return nil
+	}
+	var changes []VectorChange
+	for _, record := range desired {
+		if has, found := stored[record.ID]; found && !t.sameVector(record, has) {
+			changes = append(changes, VectorChange{ID: record.ID, Vector: record.Vector, InTarget: has.Vector})
+		}
+	}
+	return checker.Doubts(ctx, changes)
 }
 
 // outdated returns the IDs with a replica that differs, if the task may overwrite it.

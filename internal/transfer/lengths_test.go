@@ -32,6 +32,14 @@ func zeroVectors(count int) map[string]dataset.Record {
 	return all
 }
 
+// restartWithLengths repeats them for the 1,000 records of the only index. The server loads it at the next request.
+func (s *system) restartWithLengths(t *testing.T, version string, lengths ...float32) {
+	t.Helper()
+	s.serve(version)
+	files, _ := filepath.Glob(filepath.Join(s.volume, "*", "length.bin"))
+	must(t, os.WriteFile(files[0], transfer.VectorBytes(slices.Repeat(lengths, 1000/len(lengths))), 0o600))
+}
+
 func TestLostLengthsAreNotCopied(t *testing.T) {
 	skip.Slow(t)
 	for name, tc := range map[string]struct {
@@ -48,9 +56,7 @@ func TestLostLengthsAreNotCopied(t *testing.T) {
 			lost, whole := g.Records(1000, 8), g.Records(5, 8) // The server saves its index after 1,000 records.
 			data := cosineDocs(lost, whole)
 			damaged, good, empty := start(t, tc.version, cosineDocs(lost)), start(t, chroma, data), start(t, chroma, nil)
-			damaged.serve(tc.version)
-			files, _ := filepath.Glob(filepath.Join(damaged.volume, "*", "length.bin"))
-			must(t, os.WriteFile(files[0], transfer.VectorBytes(slices.Repeat([]float32{tc.length}, 1000)), 0o600))
+			damaged.restartWithLengths(t, tc.version, tc.length)
 			must(t, dataset.Write(t.Context(), damaged.client, dataset.Default("docs"), "add", whole))
 			confirmed := transfer.Options{Confirmed: true, Delete: true}
 
@@ -73,14 +79,72 @@ func TestLostLengthsAreNotCopied(t *testing.T) {
 // For the lengths that a short file lacks, the server takes whatever its memory has.
 func TestStrayLengthsOverwriteNothing(t *testing.T) {
 	skip.Slow(t)
-	data := cosineDocs(dataset.Generator{Rand: rand.New(rand.NewPCG(13, 0))}.Records(1000, 8))
-	damaged, good := start(t, chroma, data), start(t, chroma, data)
-	damaged.serve(chroma)
-	files, _ := filepath.Glob(filepath.Join(damaged.volume, "*", "length.bin"))
-	must(t, os.WriteFile(files[0], transfer.VectorBytes(slices.Repeat([]float32{1e21, -0.3, 4e-41, 2e-12}, 250)), 0o600))
+	for name, lengths := range map[string][]float32{
+		"Extreme":  {1e21, -0.3, 4e-41, 2e-12},
+		"Positive": {1e21, 0.03},
+		"Ordinary": {-0.3, 0.03},
+	} {
+		t.Run(name, func(t *testing.T) {
+			data := cosineDocs(dataset.Generator{Rand: rand.New(rand.NewPCG(13, 0))}.Records(1000, 8))
+			damaged, good := start(t, chroma, data), start(t, chroma, data)
+			damaged.restartWithLengths(t, chroma, lengths...)
+			confirmed := transfer.Options{Confirmed: true}
 
-	wantCounts(t, run(t, damaged.api(), good.api(), transfer.Options{Confirmed: true}), transfer.Counts{Records: 1000, Failed: 1000})
-	good.wantData(data)
+			wantCounts(t, run(t, damaged.api(), good.api(), confirmed), transfer.Counts{Records: 1000, Failed: 1000})
+			good.wantData(data)
+
+			wantCounts(t, run(t, good.api(), damaged.api(), confirmed), transfer.Counts{Records: 1000, Different: 1000, Written: 1000})
+			damaged.wantData(data)
+		})
+	}
+}
+
+// With few records and many deleted ones, the server searches the zeros that it returns, and so would confirm them.
+func TestLostLengthsOfSmallCollectionOverwriteNothing(t *testing.T) {
+	skip.Slow(t)
+	g := dataset.Generator{Rand: rand.New(rand.NewPCG(14, 0))}
+	kept, deleted := g.Records(99, 8), g.Records(901, 8)
+	damaged, good := start(t, chroma, cosineDocs(kept, deleted)), start(t, chroma, cosineDocs(kept))
+	confirmed := transfer.Options{Confirmed: true, Delete: true}
+	run(t, good.api(), damaged.api(), confirmed)
+	damaged.restartWithLengths(t, chroma, 0)
+
+	wantCounts(t, run(t, damaged.api(), good.api(), confirmed), transfer.Counts{Records: 99, Failed: 99})
+	good.wantData(cosineDocs(kept))
+}
+
+func TestRescalingsOfClientsAreCopied(t *testing.T) {
+	skip.Slow(t)
+	cases := map[string]struct {
+		records int
+		change  func(float32) float32
+	}{
+		"doubled":    {3, func(x float32) float32 { return 2 * x }},
+		"reversed":   {3, func(x float32) float32 { return -x }},
+		"zeros":      {3, func(float32) float32 { return 0 }},
+		"times-zero": {100, func(x float32) float32 { return 0 * x }},
+	}
+	before, after := dataset.Data{}, dataset.Data{}
+	for name, tc := range cases {
+		old, changed := dataset.Generator{Rand: rand.New(rand.NewPCG(15, 0))}.Records(tc.records, 32), map[string]dataset.Record{}
+		for id, record := range old {
+			record.Vector = nil
+			for _, value := range old[id].Vector {
+				record.Vector = append(record.Vector, tc.change(value))
+			}
+			changed[id] = record
+		}
+		before[dataset.Default(name)] = dataset.Collection{Space: "cosine", Records: old}
+		after[dataset.Default(name)] = dataset.Collection{Space: "cosine", Records: changed}
+	}
+	for _, version := range []string{oldChroma, chroma, vecturaDB} {
+		t.Run(version, func(t *testing.T) {
+			to := start(t, chroma, before)
+			report := run(t, start(t, version, after).api(), to.api(), transfer.Options{Confirmed: true})
+			wantCounts(t, report, transfer.Counts{Records: 109, Different: 109, Written: 109})
+			to.wantData(after)
+		})
+	}
 }
 
 func TestZerosOfClientsAreCopied(t *testing.T) {

@@ -53,10 +53,16 @@ type Replicated interface {
 
 // A VectorChecker is a Reader whose Get can return a vector with a wrong length, mostly 0.
 type VectorChecker interface {
-	// Doubts says whether a vector can be what such damage has made of the one that the target has.
-	Doubts(vector, inTarget []float32) bool
+	// Doubts returns the IDs of the changes that such damage can have made.
+	Doubts(ctx context.Context, changes []VectorChange) []string
 	// LostVectors returns the IDs of the records whose zeros no client has written. It fails like Get.
 	LostVectors(ctx context.Context, records []Record) ([]string, error)
+}
+
+// A VectorChange is a vector of the source, and the other one that it would overwrite.
+type VectorChange struct {
+	ID               string
+	Vector, InTarget []float32
 }
 
 // A Target is a Source that accepts writes.

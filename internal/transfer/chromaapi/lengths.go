@@ -8,26 +8,6 @@ import (
 	"github.com/function-chroma/function-chroma/internal/transfer"
 )
 
-// Doubts a vector of a cosine index that differs only in its length. No search can prove a length.
-func (r records) Doubts(vector, inTarget []float32) bool {
-	return r.normalizes && isRescaled(vector, inTarget)
-}
-
-// isRescaled says whether a vector is zeros or a multiple of an old one. Rounding does not count, nor does the length 1,
-// which clients give their vectors on purpose.
-func isRescaled(vector, old []float32) bool {
-	if len(vector) != len(old) || isZero(old) {
-		return false
-	}
-	var square, oldSquare, product float64
-	for i := range vector {
-		x, y := float64(vector[i]), float64(old[i])
-		square, oldSquare, product = square+x*x, oldSquare+y*y, product+x*y
-	}
-	parallel := len(vector) > 1 && product*product >= (1-1e-12)*square*oldSquare
-	return isZero(vector) || parallel && math.Abs(product/oldSquare-1) > 1e-3 && math.Abs(square-1) > 1e-3
-}
-
 // LostVectors names the records whose lengths a cosine index has lost. The server returns zeros for them, without an error.
 // Only a search tells them from zeros that a client has written.
 func (r records) LostVectors(ctx context.Context, all []transfer.Record) ([]string, error) {
