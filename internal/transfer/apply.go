@@ -65,6 +65,7 @@ func (w *writing) copyIDs(ctx context.Context, ids []string) error {
 	if err := w.compareShared(ctx, w.from, w.to, late); err != nil {
 		return fmt.Errorf("cannot compare the records: %w", err)
 	}
+	w.settleRescaled()
 	for _, id := range w.ledger.in(late, different) {
 		if !w.options.Confirmed { // The user was not asked about it.
 			w.ledger.fail(id, "the source has got it after the comparison, and the target has another record with this ID")

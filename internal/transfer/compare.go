@@ -106,6 +106,7 @@ func (t *task) compareRecords(ctx context.Context, from Source, target Reader) (
 		}
 		t.pending = withoutRepeats(t.pending)
 	}
+	t.pending = append(t.pending, t.settleRescaled()...)
 	return t.ledger.checkSum(missing, different)
 }
 
@@ -141,7 +142,7 @@ func (t *task) compareShared(ctx context.Context, source, target Reader, ids []s
 			if err != nil {
 				return err
 			}
-			doubted := t.doubted(ctx, source, desired, stored)
+			rescaled := t.holdRescaled(ctx, source, desired, stored)
 			for _, record := range desired {
 				switch has, found := stored[record.ID]; {
 				case !found:
@@ -151,9 +152,8 @@ func (t *task) compareShared(ctx context.Context, source, target Reader, ids []s
 					t.settle(record.ID, equal)
 				case t.options.OnlyMissing:
 					t.keep(record.ID)
-				case slices.Contains(doubted, record.ID):
-					t.ledger.fail(record.ID, "the source has zeros or a multiple of the target's vector, as a damaged index does. "+
-						"If the source is right, delete the record in the target, and copy again")
+				case slices.Contains(rescaled, record.ID):
+					t.inspect(record)
 				default:
 					t.settle(record.ID, different)
 					t.inspect(record)
@@ -162,21 +162,6 @@ func (t *task) compareShared(ctx context.Context, source, target Reader, ids []s
 			return nil
 		})
 	})
-}
-
-// doubted returns the IDs whose vectors must not overwrite those of the target.
-func (t *task) doubted(ctx context.Context, source Reader, desired []Record, stored map[string]Record) []string {
-	checker, can := source.(VectorChecker)
-	if !can || t.options.OnlyMissing {
-		return nil
-	}
-	var changes []VectorChange
-	for _, record := range desired {
-		if has, found := stored[record.ID]; found && !t.sameVector(record, has) {
-			changes = append(changes, VectorChange{ID: record.ID, Vector: record.Vector, InTarget: has.Vector})
-		}
-	}
-	return checker.Doubts(ctx, changes)
 }
 
 // outdated returns the IDs with a replica that differs, if the task may overwrite it.

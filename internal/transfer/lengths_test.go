@@ -32,7 +32,7 @@ func zeroVectors(count int) map[string]dataset.Record {
 	return all
 }
 
-// restartWithLengths repeats them for the 1,000 records of the only index. The server loads it at the next request.
+// restartWithLengths gives the 1,000 records of the only index these lengths in turn. The server loads it at the next request.
 func (s *system) restartWithLengths(t *testing.T, version string, lengths ...float32) {
 	t.Helper()
 	s.serve(version)
@@ -99,7 +99,7 @@ func TestStrayLengthsOverwriteNothing(t *testing.T) {
 	}
 }
 
-// With few records and many deleted ones, the server searches the zeros that it returns, and so would confirm them.
+// With few records and many deleted ones, the server searches the vectors that it returns, and so would confirm them.
 func TestLostLengthsOfSmallCollectionOverwriteNothing(t *testing.T) {
 	skip.Slow(t)
 	g := dataset.Generator{Rand: rand.New(rand.NewPCG(14, 0))}
@@ -107,10 +107,23 @@ func TestLostLengthsOfSmallCollectionOverwriteNothing(t *testing.T) {
 	damaged, good := start(t, chroma, cosineDocs(kept, deleted)), start(t, chroma, cosineDocs(kept))
 	confirmed := transfer.Options{Confirmed: true, Delete: true}
 	run(t, good.api(), damaged.api(), confirmed)
-	damaged.restartWithLengths(t, chroma, 0)
 
-	wantCounts(t, run(t, damaged.api(), good.api(), confirmed), transfer.Counts{Records: 99, Failed: 99})
-	good.wantData(cosineDocs(kept))
+	for _, length := range []float32{0, -0.3} {
+		damaged.restartWithLengths(t, chroma, length)
+		wantCounts(t, run(t, damaged.api(), good.api(), confirmed), transfer.Counts{Records: 99, Failed: 99})
+		good.wantData(cosineDocs(kept))
+	}
+}
+
+// A vector that the source cannot return splits its batch, so no batch of the others has any evidence.
+func TestOneStrayLengthStopsAllRescalings(t *testing.T) {
+	skip.Slow(t)
+	data := cosineDocs(dataset.Generator{Rand: rand.New(rand.NewPCG(16, 0))}.Records(1000, 8))
+	damaged, good := start(t, chroma, data), start(t, chroma, data)
+	damaged.restartWithLengths(t, chroma, append(slices.Repeat([]float32{0.03}, 999), float32(math.NaN()))...)
+
+	wantCounts(t, run(t, damaged.api(), good.api(), transfer.Options{Confirmed: true}), transfer.Counts{Records: 1000, Failed: 1000})
+	good.wantData(data)
 }
 
 func TestRescalingsOfClientsAreCopied(t *testing.T) {
@@ -120,7 +133,7 @@ func TestRescalingsOfClientsAreCopied(t *testing.T) {
 		change  func(float32) float32
 	}{
 		"doubled":    {3, func(x float32) float32 { return 2 * x }},
-		"reversed":   {3, func(x float32) float32 { return -x }},
+		"reversed":   {150, func(x float32) float32 { return -x }},
 		"zeros":      {3, func(float32) float32 { return 0 }},
 		"times-zero": {100, func(x float32) float32 { return 0 * x }},
 	}
@@ -141,10 +154,22 @@ func TestRescalingsOfClientsAreCopied(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			to := start(t, chroma, before)
 			report := run(t, start(t, version, after).api(), to.api(), transfer.Options{Confirmed: true})
-			wantCounts(t, report, transfer.Counts{Records: 109, Different: 109, Written: 109})
+			wantCounts(t, report, transfer.Counts{Records: 256, Different: 256, Written: 256})
 			to.wantData(after)
 		})
 	}
+	t.Run("UnlessTheCheckFails", func(t *testing.T) {
+		report := run(t, start(t, chroma, after).behind(failSearchesByID), start(t, chroma, before).api(), transfer.Options{Confirmed: true})
+		wantCounts(t, report, transfer.Counts{Records: 256, Different: 6, Written: 3, Failed: 253})
+		wantSentence(t, report.Problems(), "cannot check the length of its vector in the source: the server answers 500")
+	})
+}
+
+func failSearchesByID(c call) (int, string) {
+	if c.verb == "POST query" && len(c.IDs) > 0 {
+		return http.StatusInternalServerError, "no"
+	}
+	return 0, ""
 }
 
 func TestZerosOfClientsAreCopied(t *testing.T) {
@@ -159,12 +184,7 @@ func TestZerosOfClientsAreCopied(t *testing.T) {
 	}
 	t.Run("UnlessTheCheckFails", func(t *testing.T) {
 		from, to := start(t, chroma, cosineDocs(others, zeroVectors(2))), start(t, chroma, nil)
-		report := run(t, from.behind(func(c call) (int, string) {
-			if c.verb == "POST query" && len(c.IDs) > 0 {
-				return http.StatusInternalServerError, "no"
-			}
-			return 0, ""
-		}), to.api(), transfer.Options{})
+		report := run(t, from.behind(failSearchesByID), to.api(), transfer.Options{})
 		wantCounts(t, report, transfer.Counts{Records: 102, Missing: 102, Written: 100, Failed: 2})
 		wantSentence(t, report.Problems(), "cannot check its vector of zeros: the server answers 500")
 		to.wantData(cosineDocs(others))

@@ -53,8 +53,9 @@ type Replicated interface {
 
 // A VectorChecker is a Reader whose Get can return a vector with a wrong length, mostly 0.
 type VectorChecker interface {
-	// Doubts returns the IDs of the changes that such damage can have made.
-	Doubts(ctx context.Context, changes []VectorChange) []string
+	// Rescaled returns the IDs whose vectors differ only in their lengths, and whether they are evidence of damage.
+	// If it cannot check that, it returns the IDs with the error.
+	Rescaled(ctx context.Context, changes []VectorChange) (ids []string, damaged bool, err error)
 	// LostVectors returns the IDs of the records whose zeros no client has written. It fails like Get.
 	LostVectors(ctx context.Context, records []Record) ([]string, error)
 }

@@ -69,7 +69,6 @@ func (w *writing) copy(ctx context.Context, may intent, list lister) error {
 var errLostVector = errors.New("its index has lost the vector, and returns zeros. Upsert the record there again")
 
 // withoutLost lets the records fail whose vectors the source has lost.
-// The check can be slow, so the comparison does without it.
 func (w *writing) withoutLost(ctx context.Context, records []Record) (whole []Record, err error) {
 	checker, can := w.from.(VectorChecker)
 	if !can {

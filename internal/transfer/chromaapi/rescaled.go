@@ -8,17 +8,15 @@ import (
 	"github.com/function-chroma/function-chroma/internal/transfer"
 )
 
-// A rescaling says how a vector differs from an old one in its length, and so what can show that a client has written it.
+// A rescaling is the kind of change from an old vector to a multiple of it.
 type rescaling int
 
 const (
 	notRescaled rescaling = iota
-	// plausible is a positive multiple, or zeros without the signs of a direction. Only other records can speak against it.
+	// plausible is a positive multiple, or zeros that no lost length can have made.
 	plausible
-	// reversed is a negative multiple. A search shows the real direction.
-	reversed
-	// zeroed can be a direction times 0. A search shows that direction, unless the collection is small.
-	zeroed
+	// searchable is a negative multiple, or other zeros. A search shows whether the index still has the old direction.
+	searchable
 	// stray has a length that no embedding has.
 	stray
 )
@@ -26,10 +24,10 @@ const (
 // leastIndexed is the number of records from which a single node always searches its index, and not the vectors that it returns.
 const leastIndexed = 100
 
-// Doubts all rescaled vectors of a batch, or none. Lengths are lost many at a time, and no search can prove a single one.
-func (r records) Doubts(ctx context.Context, changes []transfer.VectorChange) (ids []string) {
+// Rescaled finds the changes that a wrong length can explain.
+func (r records) Rescaled(ctx context.Context, changes []transfer.VectorChange) (ids []string, damaged bool, err error) {
 	if !r.normalizes {
-		return nil
+		return nil, false, nil
 	}
 	byKind := map[rescaling][]transfer.VectorChange{}
 	for _, change := range changes {
@@ -37,42 +35,33 @@ func (r records) Doubts(ctx context.Context, changes []transfer.VectorChange) (i
 			ids, byKind[kind] = append(ids, change.ID), append(byKind[kind], change)
 		}
 	}
-	if len(byKind[zeroed]) > 0 {
-		if count, err := r.count(ctx); err != nil || count < leastIndexed {
-			return ids
-		}
+	if len(byKind[stray]) > 0 {
+		return ids, true, nil
 	}
-	if len(byKind[stray]) > 0 || !r.confirms(ctx, slices.Concat(byKind[zeroed], byKind[reversed])) {
-		return ids
-	}
-	return nil
+	confirmed, err := r.confirms(ctx, byKind[searchable])
+	return ids, !confirmed, err
 }
 
-// confirms says whether the index has the directions that the server has returned. A failed search confirms nothing.
-func (r records) confirms(ctx context.Context, changes []transfer.VectorChange) bool {
+// confirms says whether the index has the directions that the server has returned.
+func (r records) confirms(ctx context.Context, changes []transfer.VectorChange) (bool, error) {
 	if len(changes) == 0 {
-		return true
+		return true, nil
 	}
-	query := transfer.Query{Vector: searchable(changes[0].InTarget), Limit: max(len(changes), leastIndexed)}
+	if count, err := r.count(ctx); err != nil || count < leastIndexed {
+		return false, err
+	}
+	// With its own vector, a server that cannot filter by IDs finds the record too.
+	query := transfer.Query{Vector: changes[0].Vector, Limit: max(len(changes), leastIndexed)}
+	if isZero(query.Vector) {
+		query.Vector = probes(len(query.Vector))[0]
+	}
 	expected := make(map[string]float64, len(changes))
 	for _, change := range changes {
 		query.Among = append(query.Among, change.ID)
-		expected[change.ID] = 1
-		if !isZero(change.Vector) {
-			expected[change.ID], _ = cosine.measure(query.Vector, change.Vector)
-		}
+		expected[change.ID], _ = cosine.measure(query.Vector, change.Vector)
 	}
 	found, err := r.query(ctx, query, "distances")
-	return err == nil && hasDistances(found.neighbours(), expected)
-}
-
-// searchable scales a vector to the largest value ±1. The server cannot search with one whose squares overflow or vanish.
-func searchable(vector []float32) (scaled []float32) {
-	largest := max(slices.Max(vector), -slices.Min(vector))
-	for _, value := range vector {
-		scaled = append(scaled, value/largest)
-	}
-	return scaled
+	return err == nil && hasDistances(found.neighbours(), expected), err
 }
 
 // hasDistances says whether a search has found some of the records, and each at the expected distance.
@@ -101,14 +90,16 @@ func rescalingOf(vector, old []float32) rescaling {
 	switch {
 	case square == 0 && slices.Min(old) < 0 && slices.Max(old) > 0 && !hasMinus(vector):
 		return plausible
+	case square == 0:
+		return searchable
 	case isZero(vector):
-		return zeroed
+		return stray
 	case !parallel || math.Abs(product/oldSquare-1) <= 1e-3 || math.Abs(square-1) <= 1e-3:
 		return notRescaled
 	case square < 1e-12 || square > 1e12:
 		return stray
 	case product < 0:
-		return reversed
+		return searchable
 	}
 	return plausible
 }
