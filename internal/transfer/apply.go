@@ -74,6 +74,7 @@ func (w *writing) copyIDs(ctx context.Context, ids []string) error {
 	if err := w.copy(ctx, add, listOf(w.ledger.in(ids, missing))); err != nil {
 		return err
 	}
+	w.failRescaledAfterFailure()
 	return w.copy(ctx, overwrite, listOf(w.ledger.in(ids, different)))
 }
 

@@ -126,6 +126,37 @@ func TestOneStrayLengthStopsAllRescalings(t *testing.T) {
 	good.wantData(data)
 }
 
+func TestLostNewRecordStopsAllRescalings(t *testing.T) {
+	skip.Slow(t)
+	g := dataset.Generator{Rand: rand.New(rand.NewPCG(17, 0))}
+	shared := cosineDocs(g.Records(999, 8))
+	damaged, good := start(t, chroma, shared), start(t, chroma, shared)
+	must(t, dataset.Write(t.Context(), damaged.client, dataset.Default("docs"), "add", g.Records(1, 8)))
+	damaged.restartWithLengths(t, chroma, append(slices.Repeat([]float32{0.03}, 999), 0)...)
+
+	report := run(t, damaged.api(), good.api(), transfer.Options{Confirmed: true})
+	wantCounts(t, report, transfer.Counts{Records: 1000, Missing: 1, Different: 999, Failed: 1000})
+	good.wantData(shared)
+}
+
+// Chroma 0.6.3 ignores the IDs of a search, so it finds the reversed record near its own vector, and can miss the zeros.
+func TestReversedVectorConfirmsNoZeros(t *testing.T) {
+	skip.Slow(t)
+	others := dataset.Generator{Rand: rand.New(rand.NewPCG(18, 0))}.Records(100, 2)
+	from := start(t, chroma, cosineDocs(others, map[string]dataset.Record{"reversed": {Vector: []float32{-3, -4}}, "zeros": {Vector: []float32{0, 0}}}))
+	data := cosineDocs(others, map[string]dataset.Record{"reversed": {Vector: []float32{3, 4}}, "zeros": {Vector: []float32{4, 3}}})
+	to := start(t, chroma, data)
+
+	report := run(t, from.behind(func(c call) (int, string) {
+		if c.verb == "POST query" && slices.Equal(c.IDs, []string{"zeros"}) {
+			return http.StatusOK, `{"ids": [["other"]], "distances": [[0.5]]}`
+		}
+		return 0, ""
+	}), to.api(), transfer.Options{Confirmed: true})
+	wantCounts(t, report, transfer.Counts{Records: 102, Equal: 100, Failed: 2})
+	to.wantData(data)
+}
+
 func TestRescalingsOfClientsAreCopied(t *testing.T) {
 	skip.Slow(t)
 	cases := map[string]struct {

@@ -33,17 +33,20 @@ func (t *task) holdRescaled(ctx context.Context, source Reader, desired []Record
 	return ids
 }
 
-// settleRescaled ends a comparison, and returns the IDs to write. Nothing proves a single length, but an index loses many at a time.
-// So they count as written by clients only if no record of the collection has failed.
+// settleRescaled ends a comparison, and returns the IDs to write.
 func (t *task) settleRescaled() []string {
-	ids := t.rescaled
-	t.rescaled = nil
+	t.failRescaledAfterFailure()
+	ids := t.ledger.in(t.rescaled, uncompared)
+	t.ledger.set(different, ids...)
+	return ids
+}
+
+// failRescaledAfterFailure of any record. Nothing proves a single length, but an index loses many at a time.
+func (t *task) failRescaledAfterFailure() {
 	if t.ledger.counts().Failed == 0 {
-		t.ledger.set(different, ids...)
-		return ids
+		return
 	}
-	for _, id := range ids {
+	for _, id := range t.ledger.in(t.rescaled, uncompared, different) {
 		t.ledger.fail(id, causeRescaled)
 	}
-	return nil
 }

@@ -36,7 +36,7 @@ type task struct {
 	found CollectionReport
 	// undelivered has the listed IDs that the source has not returned since its last listing.
 	undelivered []string
-	// rescaled has the IDs that stay uncompared until the end of a comparison.
+	// rescaled has the IDs whose vectors differ only in their lengths. They stay uncompared until the end of a comparison.
 	rescaled []string
 	// firstUnfit is the refusal for one record that the target cannot hold.
 	firstUnfit string

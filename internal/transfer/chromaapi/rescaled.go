@@ -15,8 +15,9 @@ const (
 	notRescaled rescaling = iota
 	// plausible is a positive multiple, or zeros that no lost length can have made.
 	plausible
-	// searchable is a negative multiple, or other zeros. A search shows whether the index still has the old direction.
-	searchable
+	// zeroed are other zeros, and reversed is a negative multiple. A search shows whether the index still has the old direction.
+	zeroed
+	reversed
 	// stray has a length that no embedding has.
 	stray
 )
@@ -38,8 +39,12 @@ func (r records) Rescaled(ctx context.Context, changes []transfer.VectorChange) 
 	if len(byKind[stray]) > 0 {
 		return ids, true, nil
 	}
-	confirmed, err := r.confirms(ctx, byKind[searchable])
-	return ids, !confirmed, err
+	for _, kind := range []rescaling{zeroed, reversed} { // A search can miss all records of one kind.
+		if confirmed, err := r.confirms(ctx, byKind[kind]); !confirmed {
+			return ids, true, err
+		}
+	}
+	return ids, false, nil
 }
 
 // confirms says whether the index has the directions that the server has returned.
@@ -76,7 +81,7 @@ func hasDistances(found []transfer.Neighbour, expected map[string]float64) (some
 	return some
 }
 
-// rescalingOf counts neither rounding nor the length 1, which clients give their vectors on purpose.
+// rescalingOf does not count rounding.
 func rescalingOf(vector, old []float32) rescaling {
 	if len(vector) != len(old) || isZero(old) {
 		return notRescaled
@@ -91,15 +96,15 @@ func rescalingOf(vector, old []float32) rescaling {
 	case square == 0 && slices.Min(old) < 0 && slices.Max(old) > 0 && !hasMinus(vector):
 		return plausible
 	case square == 0:
-		return searchable
+		return zeroed
 	case isZero(vector):
 		return stray
-	case !parallel || math.Abs(product/oldSquare-1) <= 1e-3 || math.Abs(square-1) <= 1e-3:
+	case !parallel || math.Abs(product/oldSquare-1) <= 1e-3:
 		return notRescaled
 	case square < 1e-12 || square > 1e12:
 		return stray
 	case product < 0:
-		return searchable
+		return reversed
 	}
 	return plausible
 }
