@@ -3,6 +3,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -72,8 +74,10 @@ type View struct {
 	// rawEvents are Events as the API server has them.
 	rawEvents []*corev1.Event
 	// xrError says why the composite of the claim cannot be read.
-	xrError  error
-	function *composition.Function
+	xrError error
+	// transient is the first failed read of a part that can succeed later.
+	transient error
+	function  *composition.Function
 	// checker of Postgres and the bucket. Nil: the function connects to nothing.
 	checker composition.Checker
 
@@ -169,6 +173,9 @@ func (v *View) Objects() []*unstructured.Unstructured {
 // CompositeError says why the composite of the claim cannot be read. It is then unknown whether the composite has the claim's
 // spec.
 func (v *View) CompositeError() error { return v.xrError }
+
+// TransientError of a part that the view lacks. A wait must then read again, because that part can show unfinished work.
+func (v *View) TransientError() error { return v.transient }
 
 // IsClaim tells whether the object is a claim.
 func (v *View) IsClaim() bool { return IsClaim(v.Object) }
@@ -313,6 +320,11 @@ func (v *View) ask(ctx context.Context, client *cluster.Client, kind schema.Grou
 	}
 	v.lock.Unlock()
 	objects, err := answer()
+	if err != nil && factory.IsTransient(err) && !meta.IsNoMatchError(err) {
+		v.lock.Lock()
+		v.transient = cmp.Or(v.transient, err)
+		v.lock.Unlock()
+	}
 	return slices.DeleteFunc(slices.Clone(objects), func(o *unstructured.Unstructured) bool { return o == nil || v.gone != "" && o.GetUID() == v.gone }), err
 }
 

@@ -59,13 +59,16 @@ func judge(v *live.View, out *v1.Status, conditions []v1.Condition) {
 	}
 	attention, serves := now.attention()
 	out.Healthy, out.Attention = serves, attention.Reason
-	if serves {
+	switch {
+	case !serves:
+	case out.Image.Running != "":
+		out.Headline = out.Image.Running + " runs."
+	case v.Chroma != nil:
+		out.Headline = "The status says that the server is ready."
+	default:
 		out.Headline = "Vald is deployed in all active clusters."
 		if server := now.condition(finding.ServerReady); server.Reason == string(finding.ValdNotObservable) {
 			out.Headline += " " + server.Message
-		}
-		if out.Image.Running != "" {
-			out.Headline = out.Image.Running + " runs."
 		}
 	}
 	if attention.Reason == "" {

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,7 +44,7 @@ func (q Query) Follow(ctx context.Context, timeout time.Duration, failure Failur
 	err := q.Watch(ctx, timeout, "a ready server that has the latest spec", func(ctx context.Context) (string, bool, error) {
 		view, err := live.Glance(ctx, q.Cluster, q.Target.Kind, q.Namespace, q.Target.Name, q.Now())
 		if err == nil {
-			err = view.CompositeError()
+			err = cmp.Or(view.CompositeError(), view.TransientError())
 		}
 		if err != nil {
 			return "", false, q.absent(ctx, err)

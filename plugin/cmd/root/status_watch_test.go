@@ -154,6 +154,28 @@ func TestWatchContinuesAfterFailedRead(t *testing.T) {
 	}
 }
 
+func TestWatchTakesNoFailedReadForReadiness(t *testing.T) {
+	for _, part := range []string{"pods", "configmaps", "persistentvolumeclaims", "objects"} {
+		t.Run(part, func(t *testing.T) {
+			server := fixture.Serve(t, recorded(fixture.Load(t, "ready"))...)
+			server.Fault = fixture.Break("/" + part + "/")
+			got := fixture.Run(t, server, "", "status", "demo", "-n", "default", "--watch", "--timeout", "2s")
+			if got.Code != exit.TimedOut || !strings.Contains(got.Err, "trying again: cannot read ") {
+				t.Errorf("want the failed read and a timeout, got:\n%s", got)
+			}
+		})
+	}
+}
+
+func TestWatchWithoutPermissionForPod(t *testing.T) {
+	server := fixture.Serve(t, fixture.Load(t, "ready")...)
+	server.Fault = fixture.Forbid("/pods/")
+	got := fixture.Run(t, server, "", "status", "demo", "-n", "default", "--watch", "--timeout", "2s")
+	if got.Code != exit.Fine || !strings.Contains(got.Out, "The status says that the server is ready.") {
+		t.Errorf("want the verdict of the status, got:\n%s", got)
+	}
+}
+
 func TestWatchClaimWithoutComposite(t *testing.T) {
 	server := fixture.Serve(t, fixture.Load(t, "claim-backed")...)
 	server.Fault = fixture.Forbid("/xchromas")
