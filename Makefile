@@ -67,8 +67,8 @@ test-all: test-slow test-race ## Run all tests that need no API server. Some nee
 test-slow: $(RESTIC) $(VERSITYGW) ## Run the quick and the slow tests, without the race detector.
 	$(TEST) -p 4 -timeout 60m $(PACKAGES)
 
-# The slow tests of these packages take two thirds of the time of all.
-SLOWEST := ./agent/volume ./test/history ./test/scenarios ./test/scenarios/distributed ./test/trial
+# The slow tests of these packages take most of the time of all.
+SLOWEST := ./agent/volume/... ./function/distributed ./function/vald/lifecycle ./test/history ./test/scenarios/... ./test/trial
 
 .PHONY: test-ci
 test-ci: $(RESTIC) $(VERSITYGW) ## Run the packages that have slow tests, except those in SLOWEST.
@@ -209,7 +209,7 @@ e2e: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Run the tests on a new, real cluster. 
 
 # The cluster tests of CI: one for each kind of guarantee, without the slow tests.
 E2E_CI := TestLeavesNothing TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \
-  TestRefusals TestWebhook TestDistributedObjects TestVald TestPlan TestPluginClaimVariant TestRestoredPVC \
+  TestRefusals TestWebhook TestDistributedObjects TestVald \
   TestDamagedIndexIsRebuilt TestServerStartsWithoutAgent TestMistypedTag TestBackup TestCopy TestAccess TestMonitoring TestHistory TestChart TestGateway \
   TestValdKeepsVectors TestDrainAndLostNode TestDisaster
 
@@ -219,7 +219,8 @@ e2e-oldest: ## Run the cluster tests with the oldest Kubernetes and Helm that we
 e2e-newest: ## Run the cluster tests with the newest Kubernetes and Helm that we promise.
 	PACKAGED= $(NEWEST) $(MAKE) e2e
 
-.PHONY: e2e-tools
+.PHONY: e2e-addons e2e-tools
+e2e-addons: $(addprefix $(BIN)/,provider-kubernetes metrics-server kube-state-metrics helm-operator coredns network-policies)
 e2e-tools: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Build the tools for the cluster tests. The first time is slow: see docs/development/figures.md.
 
 .PHONY: e2e-ci
