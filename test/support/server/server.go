@@ -153,11 +153,12 @@ func writeConfig(program Program, options Options, port int) (string, error) {
 	return file, nil
 }
 
-// cleanEnvironment leaves out the variables that a server would take for its own.
+// cleanEnvironment leaves out the variables that a server would take for its own. It also leaves out Node's
+// additional certificates: the server never uses them, and reading them takes a third of a start.
 func cleanEnvironment(environment []string) []string {
 	return slices.DeleteFunc(environment, func(variable string) bool {
 		name, _, _ := strings.Cut(variable, "=")
-		return strings.HasPrefix(name, "CHROMA_") || slices.Contains([]string{"TMPDIR", "SQLITE_TMPDIR"}, name)
+		return strings.HasPrefix(name, "CHROMA_") || slices.Contains([]string{"TMPDIR", "SQLITE_TMPDIR", "NODE_EXTRA_CA_CERTS"}, name)
 	})
 }
 
