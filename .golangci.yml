@@ -182,7 +182,7 @@ linters:
     - {linters: [lll], path: '^plugin/preview/trace/[^/]+$'}
     - {linters: [lll], path: '^plugin/render/valdlint/[^/]+$'}
     - {linters: [lll], path: '^plugin/simulator/store/[^/]+$'}
-    - {linters: [lll], path: '^test/(chartparity|demo|history|prose|releases|trial)/[^/]+$'}
+    - {linters: [lll], path: '^test/(chartparity|demo|history|releases|trial)/[^/]+$'}
     - {linters: [lll], path: '^test/chartparity/comparison/[^/]+$'}
     - {linters: [lll], path: '^test/e2e/(cluster|component|images|vald)/[^/]+$'}
     - {linters: [lll], path: '^test/e2e/vald/standin/[^/]+$'}
