@@ -106,13 +106,13 @@ render: $(BIN)/kubectl-chroma ## Simulate every example and show each reconcilia
 	done
 
 .PHONY: up
-up: $(BIN)/kubectl-chroma ## Start a local cluster with everything from this checkout, with Docker or as root on Linux.
-	@CACHE='$(CACHE)' BIN='$(BIN)' VERSION='$(VERSION)' NODE_TOOLS='$(NODE_TOOLS)' test/support/up.sh up
+up: ## Start a local cluster with everything from this checkout, with Docker or as root on Linux.
+	@BIN='$(BIN)' VERSION='$(VERSION)' NODE_TOOLS='$(NODE_TOOLS)' test/support/up.sh up
 
 .PHONY: up-test
 up-test: down ## Run make up and its first commands in a new local cluster, and delete it.
 	$(MAKE) up
-	export PATH='$(CACHE)'/up:$$PATH; kubectl apply -f examples/single-node.yaml; \
+	export PATH='$(CURDIR)'/.cache/up:$$PATH; kubectl apply -f examples/single-node.yaml; \
 	  kubectl wait --for=condition=Ready chroma/demo --timeout=5m; kubectl chroma check demo --deep
 	$(MAKE) down
 
@@ -123,7 +123,7 @@ up-test-oldest: ## Run up-test without Docker, with the oldest Kubernetes and He
 
 .PHONY: down
 down: ## Delete this cluster.
-	@CACHE='$(CACHE)' BIN='$(BIN)' test/support/up.sh down
+	@BIN='$(BIN)' test/support/up.sh down
 
 # golangci-lint needs gigabytes of memory, so it runs with the default GOGC.
 .PHONY: lint

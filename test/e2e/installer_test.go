@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -49,7 +50,8 @@ spec:
 		err = e.installChart(ctx, registry, "--set", "openshiftProvider=true,providerRepository="+registry+"/"+providerRepository)
 	case pluginAlone:
 		// make up has built the plugin already.
-		_, err = e.run(ctx, nil, "kubectl-chroma", "install", "--registry", registry, "--version", release, "--apply", "--yes")
+		plugin := cmp.Or(os.Getenv("E2E_PLUGIN"), "kubectl-chroma")
+		_, err = e.run(ctx, nil, plugin, "install", "--registry", registry, "--version", release, "--apply", "--yes")
 	default:
 		err = fmt.Errorf("cannot install with E2E_INSTALL=%s: want %s, %s or nothing", chosenInstaller(), chartAlone, pluginAlone)
 	}

@@ -16,32 +16,86 @@ const standIn = `#!/bin/sh
 echo "$0 $*" >>"$CACHE/calls"
 case "${0##*/} $1" in
   'go install') cp "$0" "$GOBIN/kind" ;;
-  'go build') while [ "$1" != -o ]; do shift; done; cp "$0" "$2" ;;
+  'go build') while [ "$1" != -o ]; do shift; done; mkdir -p "${2%/*}"; cp "$0" "$2" ;;
   'docker inspect') echo 172.18.0.3 ;;
   'docker port') echo 127.0.0.1:32768 ;;
-  'kind create') cat >"$CACHE/kind.yaml" ;;
+  'kind create') cat >"$CACHE/kind.yaml"; echo "$4" >"$KUBECONFIG" ;;
+  'kubectl config') cat "$KUBECONFIG" ;;
 esac
 `
 
-// TestUpWithDocker checks what make up tells kind and Helm, because Docker does not run in all CIs. Another kind is in the PATH.
-func TestUpWithDocker(t *testing.T) {
+// withStandIns returns a cache, and the variables with which make up uses it and the stand-ins. The PATH begins with the given folder.
+func withStandIns(t *testing.T, first string) (cache string, variables []string) {
+	t.Helper()
 	cache, path := t.TempDir(), t.TempDir()
-	bin := filepath.Join(cache, "bin")
 	for _, program := range []string{"docker", "go", "kind", "kubectl"} {
 		write(t, filepath.Join(path, program), standIn)
 	}
-	write(t, filepath.Join(bin, "kubectl-chroma"), standIn)
-	variables := []string{"PATH=" + path + ":" + os.Getenv("PATH"), "CACHE=" + cache, "BIN=" + bin, "VERSION=v0.1.0", "PACKAGED="}
-	run(t, root(t), variables, "test/support/up.sh", "up")
-	run(t, root(t), variables, "test/support/up.sh", "down")
+	bin := filepath.Join(cache, "bin")
+	if err := os.Mkdir(bin, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	return cache, []string{
+		"PATH=" + first + ":" + path + ":" + os.Getenv("PATH"), "CACHE=" + cache, "BIN=" + bin, "VERSION=v0.1.0", "PACKAGED=",
+		"KUBECONFIG=" + filepath.Join(cache, "kubeconfig"),
+	}
+}
+
+// newCheckout has only the scripts, so that no test touches the cluster of the real checkout.
+func newCheckout(t *testing.T) string {
+	t.Helper()
+	checkout := t.TempDir()
+	if err := os.Symlink(filepath.Join(root(t), "test"), filepath.Join(checkout, "test")); err != nil {
+		t.Fatal(err)
+	}
+	return checkout
+}
+
+// all returns the first group of each match.
+func all(pattern, text string) (found []string) {
+	for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1) {
+		found = append(found, match[1])
+	}
+	return found
+}
+
+// TestEachCheckoutHasItsCluster although both share their tools, and the PATH has the kubectl of the first one.
+func TestEachCheckoutHasItsCluster(t *testing.T) {
+	first, second := newCheckout(t), newCheckout(t)
+	cache, variables := withStandIns(t, filepath.Join(first, ".cache", "up"))
+	clusterOf := func(checkout string) string {
+		return strings.TrimSpace(run(t, checkout, variables, ".cache/up/kubectl", "config", "current-context"))
+	}
+	run(t, first, variables, "test/support/up.sh", "up")
+	run(t, second, variables, "test/support/up.sh", "up")
+	a, b := clusterOf(first), clusterOf(second)
+	if a == b {
+		t.Fatalf("both checkouts use the cluster %s", a)
+	}
+	run(t, first, variables, "test/support/up.sh", "down")
 
 	calls := read(t, cache, "calls")
-	all := func(pattern, text string) (found []string) {
-		for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1) {
-			found = append(found, match[1])
+	for name, tc := range map[string]struct{ want, got []string }{
+		"Clusters":        {[]string{a, b}, all(`kind create cluster --name (\S+)`, calls)},
+		"Registries":      {[]string{a + "-registry", b + "-registry"}, all(`docker run -d --name (\S+)`, calls)},
+		"DeletedCluster":  {[]string{a}, all(`kind delete cluster --name (\S+)`, calls)},
+		"DeletedRegistry": {[]string{a + "-registry"}, all(`docker rm -f (\S+)`, calls)},
+		"KeptCluster":     {[]string{b}, []string{clusterOf(second)}},
+	} {
+		if diff := cmp.Diff(tc.want, tc.got); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s\n%s", name, diff, calls)
 		}
-		return found
 	}
+}
+
+// TestUpWithDocker checks what make up tells kind and Helm, because Docker does not run in all CIs. Another kind is in the PATH.
+func TestUpWithDocker(t *testing.T) {
+	checkout := newCheckout(t)
+	cache, variables := withStandIns(t, t.TempDir())
+	run(t, checkout, variables, "test/support/up.sh", "up")
+	run(t, checkout, variables, "test/support/up.sh", "down")
+
+	bin, calls := filepath.Join(cache, "bin"), read(t, cache, "calls")
 	var config struct{ ContainerdConfigPatches []string }
 	if err := yaml.Unmarshal([]byte(read(t, cache, "kind.yaml")), &config); err != nil {
 		t.Fatal(err)

@@ -3,6 +3,7 @@
 package cluster
 
 import (
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -20,8 +21,11 @@ const (
 	cgroupPrefix = "function-chroma-e2e-"
 )
 
-// cgroupName of the parent cgroup of all Pods of a cluster.
-func cgroupName(folder string) string { return cgroupPrefix + filepath.Base(folder) }
+// cgroupName of the parent cgroup of all Pods of a cluster. It depends on the whole path, because the folder has the
+// same name in each checkout.
+func cgroupName(folder string) string {
+	return fmt.Sprintf("%s%.6x", cgroupPrefix, sha256.Sum256([]byte(folder)))
+}
 
 // cgroups are the folders of a cluster, one in each hierarchy. The kernel does not remove them when the node ends.
 type cgroups []string
@@ -32,12 +36,28 @@ func unified() bool {
 	return err == nil
 }
 
-// newCgroups creates the folders of a cluster. It first removes those that killed supervisors left.
+// newCgroups creates the folders of a cluster, and locks them until this process ends. It first removes those that
+// killed supervisors left.
 func newCgroups(folder string) (cgroups, error) {
-	if err := removeStale(); err != nil {
+	// Another supervisor must not find the new folders before they are locked.
+	unlock, err := lockFolder(cgroupRoot, waitForLock)
+	if err != nil {
 		return nil, err
 	}
-	return makeCgroups(cgroupName(folder))
+	defer unlock()
+	if err := removeStale(cgroupRoot); err != nil {
+		return nil, err
+	}
+	groups, err := makeCgroups(cgroupName(folder))
+	if err != nil {
+		return nil, err
+	}
+	for _, group := range groups {
+		if _, err := lockFolder(group, failIfLocked); err != nil {
+			return nil, err
+		}
+	}
+	return groups, nil
 }
 
 // makeCgroups creates an empty cgroup in each hierarchy. A kubelet does not start beside the cgroups of killed Pods.
@@ -72,9 +92,9 @@ func makeCgroups(name string) (cgroups, error) {
 }
 
 // removeStale folders of stopped clusters. A running kubelet also needs its empty folders.
-func removeStale() error {
+func removeStale(root string) error {
 	for _, pattern := range []string{cgroupPrefix + "*", "*/" + cgroupPrefix + "*"} {
-		groups, err := filepath.Glob(filepath.Join(cgroupRoot, pattern))
+		groups, err := filepath.Glob(filepath.Join(root, pattern))
 		if err != nil {
 			return fmt.Errorf("cannot list the cgroups of clusters: %w", err)
 		}
@@ -94,8 +114,23 @@ func removeStale() error {
 	return nil
 }
 
-// inUse tells whether any process is in a cgroup or below it.
+// inUse tells whether a cgroup has a supervisor or a process. A cluster that is starting has no process in it yet.
 func inUse(group string) (bool, error) {
+	unlock, err := lockFolder(group, failIfLocked)
+	switch {
+	case errors.Is(err, unix.EWOULDBLOCK):
+		return true, nil
+	case errors.Is(err, fs.ErrNotExist):
+		return false, nil
+	case err != nil:
+		return false, err
+	}
+	defer unlock()
+	return hasProcess(group)
+}
+
+// hasProcess tells whether any process is in a cgroup or below it.
+func hasProcess(group string) (bool, error) {
 	used := false
 	err := filepath.WalkDir(group, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || used || entry.Name() != "cgroup.procs" {

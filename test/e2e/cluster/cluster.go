@@ -200,7 +200,13 @@ func (c *Cluster) kubeconfig() string {
 
 // Command runs on the node, with the built binaries first in the path and an administrator's kubeconfig.
 func (c *Cluster) Command(ctx context.Context, name string, arguments ...string) *exec.Cmd {
-	words := []string{"-t", strconv.Itoa(c.init), "-m", "-n", "--", "env", "PATH=" + c.options.Binaries + ":" + os.Getenv("PATH"), "KUBECONFIG=" + c.kubeconfig(), name}
+	words := []string{
+		"-t", strconv.Itoa(c.init), "-m", "-n", "--",
+		"env", "PATH=" + c.options.Binaries + ":" + os.Getenv("PATH"), "KUBECONFIG=" + c.kubeconfig(),
+		// kubectl names its cache after the address of the API server, which is the same in all clusters.
+		"KUBECACHEDIR=" + filepath.Join(c.options.Folder, "kubectl-cache"),
+		name,
+	}
 	return exec.CommandContext(ctx, "nsenter", append(words, arguments...)...)
 }
 

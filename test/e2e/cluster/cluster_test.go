@@ -73,6 +73,51 @@ func TestLeavesNothing(t *testing.T) {
 	}
 }
 
+// TestTwoClusters have folders with the same name, as in two checkouts. Neither has a Pod, so their cgroups are empty.
+func TestTwoClusters(t *testing.T) {
+	must(t, Prepare(t.Context()))
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+	defer cancel()
+	start := func() *Cluster {
+		c, err := Start(ctx, Options{Folder: filepath.Join(t.TempDir(), "cluster"), Binaries: os.Getenv("E2E_BIN")})
+		must(t, err)
+		return c
+	}
+	first := start()
+	defer func() { must(t, first.Stop()) }()
+	want := cgroupsOf(t, first.Folder())
+
+	must(t, start().Stop())
+	if diff := cmp.Diff(want, cgroupsOf(t, first.Folder())); diff != "" || len(want) == 0 {
+		t.Errorf("the %d cgroups of the first cluster: -want, +got:\n%s", len(want), diff)
+	}
+	must(t, first.waitForAPI(ctx))
+}
+
+func TestOnlyStaleCgroupsAreRemoved(t *testing.T) {
+	root := t.TempDir()
+	create := func(checkout string) string {
+		group := filepath.Join(root, cgroupName(filepath.Join(checkout, ".cache", "cluster")))
+		must(t, os.Mkdir(group, 0o700))
+		return group
+	}
+	groups := map[string]string{"Starting": create("/a"), "WithPod": create("/b"), "Stale": create("/c")}
+	unlock, err := lockFolder(groups["Starting"], failIfLocked)
+	must(t, err)
+	defer unlock()
+	must(t, os.WriteFile(filepath.Join(groups["WithPod"], "cgroup.procs"), []byte("42\n"), 0o600))
+
+	must(t, removeStale(root))
+	exists := map[string]bool{}
+	for name, group := range groups {
+		_, err := os.Stat(group)
+		exists[name] = err == nil
+	}
+	if diff := cmp.Diff(map[string]bool{"Starting": true, "WithPod": true, "Stale": false}, exists); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}
+
 func cgroupsOf(t *testing.T, folder string) []string {
 	t.Helper()
 	var out []string

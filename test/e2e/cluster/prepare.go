@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"os/exec"
+	"path/filepath"
 )
 
 // policyFile decides whether Debian's packages can start services.
@@ -19,6 +20,12 @@ func Prepare(ctx context.Context) error {
 	if os.Getuid() != 0 {
 		return errors.New("cannot make a cluster: it needs root for its namespaces; run as root, or name a cluster of your own with E2E_CONTEXT")
 	}
+	// Of two installations at once, the first to end would remove the policy file that the other still needs.
+	unlock, err := lockFolder(filepath.Dir(policyFile), waitForLock)
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	if err := install(ctx, missing()); err != nil {
 		return err
 	}
