@@ -21,12 +21,14 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
+
+
 // TestUpgradeFromRelease installs each released commit, creates its objects, and upgrades to the current packages without a manual
-// step. E2E_RECORD=<commit> tests one commit, and records its objects in test/releases/testdata.
+// step. E2E_RELEASES=<commits> tests only these. E2E_RECORD=<commit> also records its objects in test/releases/testdata.
 func TestUpgradeFromRelease(t *testing.T) {
 	recording := strings.Fields(os.Getenv("E2E_RECORD"))
 	eachRelease(t, recording, func(t *testing.T, name string) {
-		s := &upgrade{scene: newScene(t, 4), early: isEarly(name)}
+		s := &upgrade{scene: newScene(t, 6), early: isEarly(name)}
 		s.from = s.buildCommit(name)
 		current := s.currentBuild()
 		t.Cleanup(func() { s.installBuild(current) })
@@ -37,6 +39,9 @@ func TestUpgradeFromRelease(t *testing.T) {
 			s.createShared()
 		}
 		s.createSingleNode()
+		if releases.HasSteps(name) {
+			s.createWithSteps()
+		}
 		s.createDistributed()
 		s.createValds()
 		if len(recording) > 0 {
@@ -57,6 +62,9 @@ func TestUpgradeFromRelease(t *testing.T) {
 		if !s.early {
 			s.checkShared()
 		}
+		if releases.HasSteps(name) {
+			s.checkWithSteps()
+		}
 	})
 }
 
@@ -70,6 +78,9 @@ func eachRelease(t *testing.T, commits []string, test func(t *testing.T, name st
 	t.Helper()
 	if world.node == nil {
 		skip.CannotRunf(t, "the test pushes earlier packages to the registry of its own node")
+	}
+	if len(commits) == 0 {
+		commits = strings.Fields(os.Getenv("E2E_RELEASES"))
 	}
 	if len(commits) == 0 {
 		commits = recordedReleases(t)

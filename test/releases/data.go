@@ -15,6 +15,8 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
+
+
 const (
 	// chromaVersion of the server that writes a new recording.
 	chromaVersion = "1.5.9"
@@ -110,10 +112,15 @@ func (d data) record(ctx context.Context, with agent) error {
 
 func (d data) createRepository(ctx context.Context, restic string) error {
 	// With a strong key, each command of restic takes half a second.
-	initialize := exec.CommandContext(ctx, restic, "init", "--insecure-kdf", "--no-cache")
-	initialize.Env = append(os.Environ(), secretOf(d.repository())...)
-	_, err := output(initialize)
+	_, err := d.runRestic(ctx, restic, "init", "--insecure-kdf")
 	return err
+}
+
+// runRestic on the repository, as a user does.
+func (d data) runRestic(ctx context.Context, restic string, arguments ...string) (string, error) {
+	command := exec.CommandContext(ctx, restic, append(arguments, "--no-cache")...)
+	command.Env = append(os.Environ(), secretOf(d.repository())...)
+	return output(command)
 }
 
 // addBackup of the volume as it is now.

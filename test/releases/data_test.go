@@ -21,6 +21,8 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
+
+
 // restic that test/support/tools/build.sh builds, or that RESTIC names.
 func restic(t *testing.T) string {
 	t.Helper()
@@ -232,7 +234,7 @@ func TestOldAndCurrentAgentWorkTogether(t *testing.T) {
 		old := tree{source: source, built: t.TempDir()}
 		Require(t, Unpack(t.Context(), release, source))
 		must(t, old.build(t.Context(), programAgent))
-		if slices.Contains([]string{B, C, D}, release) {
+		if !HasSteps(release) {
 			t.Run("StepsAreIgnored", func(t *testing.T) {
 				t.Parallel()
 				wantStepsIgnored(t, agentOf(t, old, restic))

@@ -16,6 +16,8 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 )
 
+
+
 // functionMetrics adds the metrics of a function that has refused a call.
 func (t tree) functionMetrics(ctx context.Context, to surface) (err error) {
 	addresses, err := freeAddresses(ctx, 2)
@@ -49,7 +51,11 @@ func (t tree) agentMetrics(ctx context.Context, to surface, volume string) (err 
 	if err := os.MkdirAll(tokens, 0o700); err != nil {
 		return err
 	}
-	watching, err := t.agent("").watch(ctx, volume, "http://"+addresses[0], "--tokens="+tokens, "--proxy="+addresses[1])
+	flags := []string{"--tokens=" + tokens, "--proxy=" + addresses[1]}
+	if t.has("agent/continuous") {
+		flags = append(flags, "--continuous")
+	}
+	watching, err := t.agent("").watch(ctx, volume, "http://"+addresses[0], flags...)
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package releases_test
 import (
 	"slices"
 	"testing"
+	"path"
 
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 	"github.com/google/go-cmp/cmp"
@@ -15,8 +16,11 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/releases"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
+
+
 
 // The API server refuses each server-side apply to a stored object that contradicts its schema, and drops unknown fields.
 func TestDefinitionsAcceptStoredObjects(t *testing.T) {
@@ -52,10 +56,14 @@ func TestUpgradeDisturbsNothing(t *testing.T) {
 		"search":    {[]string{"specHash"}, "True Available"},
 		"delivered": {[]string{"specHash"}, "True Available"},
 		"shared":    {[]string{"pvcUID"}, "True Available"},
+		"steps": {[]string{"pvcUID"}, "True Available"},
 	}
 	forEachStored(t, func(t *testing.T, objects stored) {
 		for name, tc := range cases {
 			if name == "shared" && isEarly(t) { // It has limited tokens and a gateway.
+				continue
+			}
+			if name == "steps" && !releases.HasSteps(path.Base(t.Name())) {
 				continue
 			}
 			t.Run(name, func(t *testing.T) {

@@ -7,7 +7,11 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+
+	"github.com/function-chroma/function-chroma/agent/volume/log"
 )
+
+
 
 // The files of a release in testdata.
 const (
@@ -85,6 +89,11 @@ func (t tree) record(ctx context.Context, folder, restic string) error {
 			return err
 		}
 		if err := stored.pack(ctx, filepath.Join(folder, fileData)); err != nil {
+			return err
+		}
+	}
+	if t.has("agent/continuous") {
+		if err := t.recordSteps(ctx, folder, restic); err != nil {
 			return err
 		}
 	}

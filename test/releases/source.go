@@ -9,7 +9,11 @@ import (
 	"os"
 	"os/exec"
 	"strings"
+	"slices"
+	"archive/tar"
 )
+
+
 
 // The releases without a tag, as docs/earlier-releases.md names them.
 const (
@@ -17,7 +21,11 @@ const (
 	B = "8ec12a0e"
 	C = "0951e6af"
 	D = "e7d5cfa4"
+	E = "7fd5bb64"
 )
+
+// HasSteps says whether a release has continuous backups.
+func HasSteps(release string) bool { return !slices.Contains([]string{A, B, C, D}, release) }
 
 // ErrNoHistory says that git does not have a commit, for example in a shallow clone or in a source archive.
 var ErrNoHistory = errors.New("git does not have the commit")

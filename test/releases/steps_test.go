@@ -22,25 +22,20 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-func stepsFile(format int, product string) string {
-	return filepath.Join("testdata", "steps-"+strconv.Itoa(format)+"-"+product+".tar.gz")
-}
 
-// Each version of the steps has a recorded repository for each product. UPDATE=1 records a missing one, and replaces
-// none.
+
+
 func TestStepsRestoreWhole(t *testing.T) { //nolint:tparallel // Its servers need the machine.
 	skip.Slow(t)
-	for format := 1; format <= continuous.Version; format++ {
-		for _, version := range []string{chromaVersion, server.VecturaDB} {
-			file := stepsFile(format, productOf(version))
-			t.Run(filepath.Base(file), func(t *testing.T) {
+	for _, release := range recorded(t, fileSurface) {
+		if !HasSteps(release) {
+			continue
+		}
+		for _, version := range versionsWithSteps() {
+			t.Run(release+"/"+productOf(version), func(t *testing.T) {
 				t.Parallel()
 				now := agentOf(t, current(t), restic(t))
-				_, err := os.Stat(file)
-				if errors.Is(err, fs.ErrNotExist) && format == continuous.Version && os.Getenv("UPDATE") != "" {
-					recordSteps(t, now, version, file)
-				}
-				stored, then := dataIn(t, file)
+				stored, then := stepsOf(t, release, version)
 				for choice, want := range map[string]contents{
 					"--snapshot=latest": then.Volume, "--at=" + then.Earlier.Second: then.Earlier.Contents,
 				} {
@@ -56,10 +51,42 @@ func TestStepsRestoreWhole(t *testing.T) { //nolint:tparallel // Its servers nee
 	}
 }
 
+// After an upgrade, the current agent adds its steps to those of the release, without a new full backup.
+func TestStepsContinueAfterUpgrade(t *testing.T) {
+	skip.Slow(t)
+	for _, release := range recorded(t, fileSteps(chromaVersion)) {
+		t.Run(release, func(t *testing.T) {
+			ctx, now := t.Context(), agentOf(t, current(t), restic(t))
+			stored, then := stepsOf(t, release, chromaVersion)
+			var written contents
+			must(t, stored.serve(ctx, now, then.Version, func(chroma *client.Client, watching watcher) error {
+				stop, err := now.ship(ctx, stored.repository(), watching, then.Version)
+				must(t, err)
+				added, err := chroma.CreateCollection(ctx, client.Collection{Name: "after-upgrade"})
+				must(t, err)
+				must(t, chroma.Add(ctx, added.ID, records(rand.New(rand.NewPCG(8, 8)), 0, 5)))
+				written, err = read(ctx, chroma)
+				return errors.Join(err, watching.awaitStep(ctx), stop())
+			}, "--continuous"))
+			wantRestored(t, now, stored.repository(), then.Version, written, "--of=apps/demo")
+			listed, err := now.snapshots(ctx, stored.repository(), "apps/demo")
+			if err != nil || len(listed) != 2 || listed[1].Continues != then.Backups[0].Status.Snapshot {
+				t.Errorf("want only the full backup of the release, and its steps, got %+v: %v", listed, err)
+			}
+		})
+	}
+}
+
+// stepsOf returns the continuous backup of a release, in a new folder.
+func stepsOf(t *testing.T, release, version string) (data, answers) {
+	t.Helper()
+	return dataIn(t, filepath.Join("testdata", release, fileSteps(version)))
+}
+
 func TestPlainResticRestoresFullBackup(t *testing.T) {
 	t.Parallel()
 	skip.Slow(t)
-	stored, then := dataIn(t, stepsFile(continuous.Version, "chroma"))
+	stored, then := stepsOf(t, E, chromaVersion)
 	volume := t.TempDir()
 	plainRestic(t, stored, "restore", "latest", "--host=apps/demo", "--target="+volume)
 	running := server.Start(t, server.Require(t, then.Version), server.Options{Volume: volume})
@@ -69,7 +96,7 @@ func TestPlainResticRestoresFullBackup(t *testing.T) {
 // wantStepsIgnored by an agent from before the steps, which runs again after a rollback.
 func wantStepsIgnored(t *testing.T, old agent) {
 	t.Helper()
-	stored, then := dataIn(t, stepsFile(continuous.Version, "chroma"))
+	stored, then := stepsOf(t, E, chromaVersion)
 	full := then.Backups[0]
 	wantRestored(t, old, stored.repository(), then.Version, full.Contents, "--of=demo")
 	wantListed := func(want ...string) {
@@ -101,71 +128,9 @@ func wantStepsIgnored(t *testing.T, old agent) {
 
 func plainRestic(t *testing.T, stored data, arguments ...string) string {
 	t.Helper()
-	command := exec.CommandContext(t.Context(), restic(t), append(arguments, "--no-cache")...)
-	command.Env = append(os.Environ(), secretOf(stored.repository())...)
-	text, err := output(command)
+	text, err := stored.runRestic(t.Context(), restic(t), arguments...)
 	must(t, err)
 	return text
 }
 
-func recordSteps(t *testing.T, with agent, version, file string) {
-	t.Helper()
-	ctx, stored, then := t.Context(), data(t.TempDir()), answers{Version: version}
-	must(t, errors.Join(os.Mkdir(stored.volume(), 0o755), stored.createRepository(ctx, with.restic)))
-	must(t, stored.serve(ctx, with, version, func(chroma *client.Client, watching watcher) error {
-		must(t, errors.Join(create(ctx, chroma), write(ctx, chroma, 0)))
-		full, err := read(ctx, chroma)
-		must(t, err)
-		shipper := exec.CommandContext(ctx, with.program, "continuous", "--agent="+watching.backups, "--folder="+t.TempDir(),
-			"--uid=demo-uid", "--namespace=apps", "--name=demo", "--product="+productOf(version), "--image="+imageOf(version),
-			"--restic="+with.restic, "--address="+server.FreeAddress(t), "--interval=50ms") //nolint:contextcheck // It is that of the test.
-		shipper.Env = append(os.Environ(), secretOf(stored.repository())...)
-		must(t, shipper.Start())
-		writeSteps(t, chroma, &then, func(errs ...error) { //nolint:contextcheck // It is that of the test.
-			must(t, errors.Join(errs...))
-			for now := time.Now(); !describe(t, watching).Continuous.Until.After(now); time.Sleep(50 * time.Millisecond) {
-				if time.Since(now) > time.Minute {
-					t.Fatal("timed out waiting for a step")
-				}
-			}
-		})
-		must(t, errors.Join(shipper.Process.Signal(os.Interrupt), shipper.Wait()))
-		listed, err := with.snapshots(ctx, stored.repository(), "apps/demo")
-		if err != nil || len(listed) != 2 {
-			t.Fatalf("want one full backup, and its steps, got %+v: %v", listed, err)
-		}
-		then.Listed = map[string][]v1alpha1.BackupStatus{"demo": listed}
-		then.Backups = []recordedBackup{{Name: "demo", Status: listed[0], Contents: full}}
-		then.Volume, err = read(ctx, chroma)
-		return err
-	}, "--continuous"))
-	files := plainRestic(t, stored, "ls", "latest", "--host=apps/demo:steps")
-	if !strings.Contains(files, "/earlier/") || !strings.Contains(files, "/recent/") {
-		t.Fatalf("want joined and single steps, got:\n%s", files)
-	}
-	must(t, errors.Join(os.RemoveAll(stored.volume()), writeJSON(stored.answers(), then), stored.pack(ctx, file)))
-}
 
-// writeSteps with changes of the records and of the catalog. Saved waits for the next step.
-func writeSteps(t *testing.T, chroma *client.Client, then *answers, saved func(...error)) {
-	t.Helper()
-	const joined = 100
-	ctx, random := t.Context(), rand.New(rand.NewPCG(7, 7))
-	saved()
-	notes, err := chroma.CreateCollection(ctx, client.Collection{Name: "drafts"})
-	saved(err, write(ctx, chroma, 1), write(ctx, chroma, 2), chroma.DeleteCollection(ctx, "empty"))
-	for i := range joined {
-		one := records(random, i%8, 1)
-		if server.IsVecturaDB(then.Version) {
-			one.Metadatas[0]["terms"] = map[string]any{"#type": "sparse_vector", "indices": []int{i}, "values": []float32{0.5}}
-		}
-		saved(chroma.Upsert(ctx, notes.ID, one))
-	}
-	path := "/tenants/" + tenant + "/databases/default_database/collections/" + notes.ID
-	renamed := map[string]any{"new_name": "notes", "new_metadata": map[string]any{"share": 0.25}}
-	saved(chroma.Call(ctx, http.MethodPut, path, renamed, nil))
-	if server.IsVecturaDB(then.Version) {
-		saved(chroma.Call(ctx, http.MethodPost, path+"/fork", map[string]string{"new_name": "fork"}, nil))
-	}
-	saved(then.Earlier.pass(ctx, chroma), chroma.DeleteCollection(ctx, "images"))
-}
