@@ -5,12 +5,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+	"fmt"
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/utils/ptr"
 
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 )
+
 
 func oclock(n int) time.Time { return time.Date(2026, 1, 1, n, 0, 0, 0, time.UTC) }
 
@@ -106,6 +108,19 @@ func TestClustersThatBeganEmptyAreRivals(t *testing.T) {
 		_, err := chooseOwn(all, Choice{Of: "apps/demo"})
 		if warning := Rivalry(all, demo("v")); (err != nil) != want || (warning != nil) != want {
 			t.Errorf("the first one ends at %d: want errors: %t, got %v and %v", end, want, err, warning)
+		}
+	}
+}
+
+
+func TestDrillNamesBothOwners(t *testing.T) {
+	production, drill := fullAt("a", 1, 0, 100, "production", "x"), fullAt("b", 3, 0, 100, "drill", "y")
+	all := withSteps([]Snapshot{production, drill, stepAt("s", 4, 101, production)})
+	for own, other := range map[string]string{"drill": "production", "production": "drill"} {
+		want := "another Chroma with this name has used the repository, so restoreOnCreate cannot tell them apart. " +
+			"This Chroma has the UID " + own + ", and the other one " + other + ". Give each Chroma its own repository"
+		if diff := cmp.Diff(want, fmt.Sprint(Rivalry(all, demo(own)))); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", own, diff)
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/coverage"
 )
 
+
 // Warning about the open losses at a snapshot: the most urgent one, and sentences. Nil: there is none.
 func (l Losses) Warning(at Snapshot) (*v1alpha1.BackupLoss, string) {
 	open := slices.DeleteFunc(slices.Clone(l), func(one Loss) bool { return one.State == LossRefilled })
@@ -96,13 +97,18 @@ func PeakNote(s Snapshot) string {
 }
 
 // Rivalry says that a new object would not get the data of this one, because another one has made backups meanwhile.
+// It advises no deletion: in a drill, the other one is production.
 func Rivalry(all []Snapshot, of Source) error {
 	named := slices.DeleteFunc(slices.Clone(all), func(s Snapshot) bool { return s.Host != of.complete().host })
 	first := slices.IndexFunc(named, func(s Snapshot) bool { return s.UID() == of.UID })
-	for i, other := range named {
-		if first >= 0 && i > first && other.UID() != of.UID && other.UID() != "" && !other.empty() {
+	if first < 0 {
+		return nil
+	}
+	for _, other := range named[first:] {
+		if other.UID() != of.UID && other.UID() != "" && !other.empty() {
 			return fmt.Errorf("another Chroma with this name has used the repository, so restoreOnCreate cannot tell them "+
-				"apart. If it was a trial: restic forget --unsafe-allow-remove-all --tag uid=%s --tag steps-uid=%[1]s", other.UID())
+				"apart. This Chroma has the UID %s, and the other one %s. Give each Chroma its own repository",
+				of.UID, other.UID())
 		}
 	}
 	return nil

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"slices"
 	"time"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
+
 
 // crashMemory is how long a crash or an eviction explains a delay. A full backup can take minutes to crash again.
 const crashMemory = 15 * time.Minute
@@ -58,6 +60,9 @@ func eventsOf(pod corev1.Pod) (events report.ContinuousEvents, at time.Time) {
 	if ended == nil || json.Unmarshal([]byte(ended.Message), &events) != nil {
 		return report.ContinuousEvents{}, at
 	}
+	// A Pod keeps its agent after an upgrade. That of 7fd5bb64 goes on with a command that deletes all backups of the
+	// other Chroma, which is production in a drill.
+	events.Warning, _, _ = strings.Cut(events.Warning, ". If it was a trial: ")
 	return events, ended.FinishedAt.Time
 }
 
