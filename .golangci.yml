@@ -63,6 +63,14 @@ linters:
           - '!$test'
           deny:
           - {pkg: github.com/function-chroma/function-chroma/plugin/cmd, desc: Move what you need to a library in plugin.}
+        agent-commands:
+          files: ['${base-path}/agent/*/**']
+          deny:
+          - {pkg: github.com/function-chroma/function-chroma/agent/cmd, desc: Move what you need to a library in agent.}
+        agent-programs:
+          files: ['${base-path}/agent/**', '!${base-path}/agent/restic/**', '!$test']
+          deny:
+          - {pkg: os/exec, desc: Only agent/restic runs a program.}
         product:
           files: ['${base-path}/{agent,apis,function,internal,package,plugin}/**', '!$test']
           deny:
@@ -154,7 +162,7 @@ linters:
       linters: [dupl, errcheck, errchkjson, forcetypeassert, gochecknoglobals, gocognit, gosec, musttag, perfsprint, protogetter, unparam, wrapcheck]
     # These packages have longer lines. Remove a package when you have wrapped it, and add none.
     - {linters: [lll], path: '^(agent|apis|function)/[^/]+$'}
-    - {linters: [lll], path: '^agent/(access|backup|gateway|volume)/[^/]+$'}
+    - {linters: [lll], path: '^agent/(access|gateway|volume)/[^/]+$'}
     - {linters: [lll], path: '^agent/access/harm/[^/]+$'}
     - {linters: [lll], path: '^agent/volume/(chromadb|deleted|erase|filesystem|hnsw|log|repair|sqlite|state)/[^/]+$'}
     - {linters: [lll], path: '^apis/(definition|generate)/[^/]+$'}

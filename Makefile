@@ -291,7 +291,7 @@ bench-index: ## Compare the build of a vector index with hnswlib. Needs g++ and 
 
 .PHONY: bench-copy
 bench-copy: $(CACHE)/applications/requirements.txt ## Compare a copy with a loop of Chroma's Python client: RECORDS=100000.
-	PYTHON=$(CACHE)/applications/bin/python RECORDS=$(RECORDS) $(TEST) -run '^$$' -bench '^BenchmarkCopy' -benchtime 1x -timeout 0 ./agent
+	PYTHON=$(CACHE)/applications/bin/python RECORDS=$(RECORDS) $(TEST) -run '^$$' -bench '^BenchmarkCopy' -benchtime 1x -timeout 0 ./test/agent
 
 .PHONY: bench-backup
 bench-backup: ## Measure a backup of 1 GB and its restore on a new, real cluster.

@@ -9,18 +9,19 @@ import (
 	"os"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/agent/catalog"
+	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 // A chain is a full backup with its steps, in a local folder. Each snapshot of that folder has all of them, so a
 // restore reads only one, and two writers cannot mix their steps.
 type chain struct {
-	full   backup.Snapshot
+	full   catalog.Snapshot
 	folder folder
 	cursor cursor
 	// last step in the folder, and the last one in the repository.
-	last, saved backup.LastStep
+	last, saved catalog.LastStep
 	// snapshot has the saved steps. Empty: restic reads all files.
 	snapshot string
 	// size of the folder, and of the part that restic has yet to read.
@@ -31,7 +32,7 @@ type chain struct {
 var errUnusable = errors.New("cannot continue the last backup")
 
 // openChain continues a full backup, or one with steps.
-func openChain(ctx context.Context, restic backup.Restic, from backup.Snapshot, in folder) (*chain, error) {
+func openChain(ctx context.Context, repo Repository, from catalog.Snapshot, in folder) (*chain, error) {
 	c := &chain{full: from, folder: in}
 	if err := in.reset(); err != nil {
 		return nil, fmt.Errorf("cannot create a folder for the steps: %w", err)
@@ -41,13 +42,13 @@ func openChain(ctx context.Context, restic backup.Restic, from backup.Snapshot, 
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeFor(from.Summary.Size-c.full.Summary.Size))
 	defer cancel()
-	if err := restic.ReadState(ctx, c.full.ID, keyCursor, &c.cursor); err != nil {
+	if err := repo.ReadState(ctx, c.full.ID, keyCursor, &c.cursor); err != nil {
 		return nil, fmt.Errorf("%w: %w", errUnusable, err)
 	}
 	if from.Steps == nil {
 		return c, nil
 	}
-	if err := restic.Restore(ctx, c.snapshot, string(in), func(report.Progress) {}); err != nil {
+	if err := repo.Restore(ctx, c.snapshot, string(in), func(report.Progress) {}); err != nil {
 		return nil, fmt.Errorf("%w: %w", errUnusable, err)
 	}
 	files := in.open()
@@ -67,9 +68,9 @@ func (c *chain) advance(s *step) {
 	c.cursor.advance(s)
 	peak := c.last.Peak
 	if c.last.Records >= peak.Records {
-		peak = backup.Peak{Records: c.last.Records, Until: s.Unchanged}
+		peak = catalog.Peak{Records: c.last.Records, Until: s.Unchanged}
 	}
-	c.last = backup.LastStep{
+	c.last = catalog.LastStep{
 		Peak:   peak,
 		Format: Version, Number: c.last.Number + 1, Time: s.Time, Collections: s.Collections, Records: s.Records,
 	}
@@ -83,8 +84,8 @@ func (c *chain) receive(answer io.Reader) (header, error) {
 	}
 	defer os.Remove(file.Name())
 	s, err := newDecoder(io.TeeReader(answer, file)).verify(c.cursor.Checksum)
-	size, unknown := file.Seek(0, io.SeekCurrent)
-	if err := cmp.Or(err, unknown, file.Close()); err != nil {
+	size, seekErr := file.Seek(0, io.SeekCurrent)
+	if err := cmp.Or(err, seekErr, file.Close()); err != nil {
 		return header{}, err
 	}
 	if !s.isVisible() {
@@ -110,14 +111,16 @@ func timeFor(size int64) time.Duration {
 	return time.Minute + time.Duration(size/slowest)*time.Second
 }
 
-func (c *chain) save(ctx context.Context, restic backup.Restic, of backup.Source) error {
+func (c *chain) save(ctx context.Context, repo Repository, of catalog.Source) error {
 	ctx, cancel := context.WithTimeout(ctx, timeFor(c.unsavedSize))
 	defer cancel()
-	id, err := restic.SaveSteps(ctx, backup.StepFiles{
-		Folder: string(c.folder), Names: []string{folderEarlier, folderRecent}, Parent: c.snapshot,
-	}, of, c.full, c.last)
-	if err == nil {
-		c.snapshot, c.saved, c.unsavedSize = id, c.last, 0
+	draft := catalog.DraftOfSteps(of, c.full, c.last)
+	id, err := repo.BackupQuickly(ctx, restic.Files{
+		Folder: string(c.folder), Names: []string{folderEarlier, folderRecent}, Host: draft.Host, Tags: draft.Tags,
+	}, c.snapshot)
+	if err != nil {
+		return err
 	}
-	return err
+	c.snapshot, c.saved, c.unsavedSize = id, c.last, 0
+	return nil
 }

@@ -5,11 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
 
-	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/agent/catalog"
+	"github.com/function-chroma/function-chroma/agent/restic"
 )
 
 // A cleanup deletes the snapshots of steps that later ones have too.
@@ -22,11 +24,11 @@ type cleanup struct {
 	failing, retryAt time.Time
 }
 
-// fewSnapshots are not worth a cleanup after a restart.
+// fewSnapshots are not worth the lock on the whole repository, for example after a restart.
 const fewSnapshots = 10
 
-// longestCleanup bounds the wait of the next step. The next cleanup continues the work.
-const longestCleanup = 3 * time.Minute
+// cleanupTimeout bounds the wait of the next step. The next cleanup continues the work.
+const cleanupTimeout = 3 * time.Minute
 
 // longestLock of a lost Pod. Full backups of large databases can lock the repository for as long.
 const longestLock = time.Hour
@@ -44,35 +46,51 @@ func (s *Shipper) maintain(ctx context.Context, began time.Time) error {
 
 func (s *Shipper) cleanUp(ctx context.Context, began time.Time) {
 	c := &s.cleanup
-	limited, cancel := context.WithTimeout(ctx, longestCleanup)
+	limited, cancel := context.WithTimeout(ctx, cleanupTimeout)
 	defer cancel()
-	var err error
-	if c.replaced == nil {
-		c.replaced, err = s.restic().Replaced(limited, s.Of, s.chain.full, fewSnapshots)
-		if c.replaced != nil && time.Since(began) > s.Interval/2 {
-			return
-		}
-	}
-	if c.replaced != nil {
-		if err = s.restic().ForgetQuickly(limited, c.replaced); err == nil {
-			c.failure = nil
-		}
-	}
-	if c.replaced = nil; err == nil {
-		c.due, c.failing = false, time.Time{}
+	err := s.forgetReplaced(limited, began)
+	if err == nil {
 		return
 	}
 	c.failing = cmp.Or(c.failing, time.Now())
 	// Other Chromas lock a shared repository in the rhythm of their steps.
 	c.retryAt = time.Now().Add(wait.Jitter(min(time.Since(c.failing)+time.Second, 5*time.Minute), 1))
-	if ctx.Err() != nil || !backup.IsUndeleted(err) && time.Since(c.failing) < longestLock {
+	if ctx.Err() != nil || !restic.IsFailedDeletion(err) && time.Since(c.failing) < longestLock {
 		return
 	}
 	// Older backups can stay damaged, so only the first failure counts.
-	if c.failure == nil && backup.IsUndeleted(err) && backup.IsDamage(s.restic().Check(limited)) {
+	isFirst := c.failure == nil
+	if isFirst && restic.IsFailedDeletion(err) && restic.IsDamage(s.Repository.Check(withConnectTimeout(limited))) {
 		s.end(s.chain.full, errors.New("the store has lost files of the repository"))
 		s.lose(ctx)
 	}
 	c.failure = fmt.Errorf("the snapshots of old steps were not deleted, so new steps get slower: %w", err)
 	s.logf("Warning: %v", c.failure)
+}
+
+// forgetReplaced leaves the deletion to the next round if half of this round has passed.
+func (s *Shipper) forgetReplaced(ctx context.Context, began time.Time) error {
+	c := &s.cleanup
+	if c.replaced == nil {
+		all, err := s.Repository.List(withConnectTimeout(ctx))
+		if err != nil {
+			return err
+		}
+		repeated, obsolete := catalog.Replaced(all, s.Of, s.chain.full.ID)
+		if len(obsolete) == 0 && len(repeated) < fewSnapshots {
+			c.due, c.failing = false, time.Time{}
+			return nil
+		}
+		c.replaced = slices.Concat(repeated, obsolete)
+		if time.Since(began) > s.Interval/2 {
+			return nil
+		}
+	}
+	err := s.Repository.ForgetQuickly(withConnectTimeout(ctx), c.replaced)
+	c.replaced = nil
+	if err != nil {
+		return err
+	}
+	c.due, c.failing, c.failure = false, time.Time{}, nil
+	return nil
 }

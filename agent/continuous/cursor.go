@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
@@ -149,7 +149,7 @@ func Mark(ctx context.Context, folder string) (lineage string, err error) {
 	if err != nil {
 		return "", err
 	}
-	return s.Lineage, backup.AddToState(folder, keyCursor, c)
+	return s.Lineage, repository.AddToState(folder, keyCursor, c)
 }
 
 // originOf a copy is what its first step names as Previous.

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
@@ -20,13 +20,13 @@ func (s *Shipper) follow(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	all, err := s.restic().SnapshotsOrCreate(ctx, s.Of)
+	all, err := s.Repository.ListOrCreate(withConnectTimeout(ctx), s.Of)
 	if err != nil {
 		return err
 	}
-	s.listAt, s.rivalry = time.Now().Add(untilListed), backup.Rivalry(all, s.Of)
+	s.listAt, s.rivalry = time.Now().Add(listInterval), catalog.Rivalry(all, s.Of)
 	s.cleanup.replaced = nil // The repository can have changed since.
-	full, newest := backup.NewestOfLineage(all, s.Of, lineage)
+	full, newest := catalog.NewestOfLineage(all, s.Of, lineage)
 	switch {
 	case full.ID == "":
 		if s.chain != nil || s.progress.Until.IsZero() { // A new Pod can have another repository.
@@ -40,25 +40,32 @@ func (s *Shipper) follow(ctx context.Context) error {
 		s.chain.compare(newest)
 		return nil
 	}
-	s.chain, err = openChain(ctx, s.restic(), newest, folder(s.Folder))
-	if errors.Is(err, errUnusable) {
-		if _, unreachable := s.restic().Snapshots(ctx); unreachable == nil {
-			s.end(full, err)
-			s.lose(ctx)
-		}
-	} else if err == nil {
-		s.cleanup.due, s.full.failure = true, nil
-		s.logf("Continuing the full backup %.8s after step %d.", full.ID, s.chain.last.Number)
+	s.chain, err = openChain(withConnectTimeout(ctx), s.Repository, newest, folder(s.Folder))
+	if errors.Is(err, errUnusable) && s.storeAnswers(ctx) {
+		s.end(full, err)
+		s.lose(ctx)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	s.cleanup.due, s.full.failure = true, nil
+	s.logf("Continuing the full backup %.8s after step %d.", full.ID, s.chain.last.Number)
+	return nil
+}
+
+// storeAnswers tells a damaged backup from a store that is away.
+func (s *Shipper) storeAnswers(ctx context.Context) bool {
+	_, err := s.Repository.List(withConnectTimeout(ctx))
+	return err == nil
 }
 
 // compare a chain with what the repository has of it. A user can have deleted snapshots, and so can a second Pod.
-func (c *chain) compare(stored backup.Snapshot) {
+func (c *chain) compare(stored catalog.Snapshot) {
 	if stored.Time.Before(c.saved.Time) {
-		c.saved, c.unsavedSize = backup.LastStep{}, c.size
+		c.saved, c.unsavedSize = catalog.LastStep{}, c.size
 	}
-	if c.snapshot = ""; stored.Steps != nil {
+	c.snapshot = ""
+	if stored.Steps != nil {
 		c.snapshot = stored.Steps.Snapshot
 	}
 }
@@ -78,12 +85,12 @@ func (s *Shipper) lineage(ctx context.Context) (string, error) {
 	case !ok:
 		return "", fmt.Errorf("cannot read the answer of the agent: %w", err)
 	case refused.Lineage != "":
-		s.unwatched = time.Time{}
+		s.refusedSince = time.Time{}
 		return refused.Lineage, nil
 	case refused.Remedy == remedyUser:
-		s.unwatched = cmp.Or(s.unwatched, time.Now())
+		s.refusedSince = cmp.Or(s.refusedSince, time.Now())
 		// A new server needs a moment until the agent watches its log.
-		if !s.full.hasSaved("") && time.Since(s.unwatched) > untilReported/2 {
+		if !s.full.hasSaved("") && time.Since(s.refusedSince) > reportDelay/2 {
 			_ = s.needFullBackup(ctx, "", refused)
 		}
 	}
@@ -104,7 +111,8 @@ func (s *Shipper) needFullBackup(ctx context.Context, lineage string, cause erro
 
 func (s *Shipper) endFullBackup(result fullResult) {
 	s.full.end(result, min(s.Interval, time.Minute))
-	if s.listAt = (time.Time{}); result.err == nil {
+	s.listAt = time.Time{}
+	if result.err == nil {
 		s.Health.backedUp(result.status)
 		s.logf("Saved the full backup %.8s with %d records. %s",
 			result.status.Snapshot, result.status.Records, result.status.Warnings())

@@ -25,10 +25,10 @@ type Health struct {
 }
 
 const (
-	// untilReported lets a new server start, and a new Pod get its NetworkPolicies.
-	untilReported = 30 * time.Second
-	// untilCorrected is how long a problem stays. Messages about the same cause can differ.
-	untilCorrected = 10 * time.Minute
+	// reportDelay lets a new server start, and a new Pod get its NetworkPolicies.
+	reportDelay = 30 * time.Second
+	// correctionDelay is how long a problem stays. Messages about the same cause can differ.
+	correctionDelay = 10 * time.Minute
 )
 
 // IsCurrent says whether the repository has all writes, except for the tolerated delay.
@@ -45,8 +45,8 @@ func (h *Health) succeed(began time.Time) {
 func (h *Health) fail(began, now time.Time, cause error) {
 	h.change(func() {
 		h.failing = cmp.Or(h.failing, began)
-		lasts := now.Sub(h.saved) > h.Tolerated && now.Sub(h.failing) >= untilReported
-		if lasts && (h.events.Problem == "" || now.Sub(h.published) >= untilCorrected) {
+		lasts := now.Sub(h.saved) > h.Tolerated && now.Sub(h.failing) >= reportDelay
+		if lasts && (h.events.Problem == "" || now.Sub(h.published) >= correctionDelay) {
 			h.events.Problem, h.published = fmt.Sprintf("%.500s", cause), now
 		}
 	})
@@ -79,7 +79,8 @@ func (h *Health) change(change func()) {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
 	before := h.events
-	if change(); h.events != before {
+	change()
+	if h.events != before {
 		h.Publish(h.events)
 	}
 }

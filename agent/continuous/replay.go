@@ -64,8 +64,9 @@ func replayInto(ctx context.Context, copied string, from io.Reader, most int, en
 	found, err := readCounts(ctx, db)
 	done = Restored{Steps: r.steps, Time: r.last.Time, Records: found.Records}
 	if r.steps > 0 && found.Records != r.last.Records {
-		done.Warning = fmt.Sprintf(" Warning: the restored data has %d records, but the server had %d. "+
-			"Steps lack changes that were made with SQL.", found.Records, r.last.Records)
+		done.Warnings = append(done.Warnings, fmt.Sprintf(
+			"Warning: the restored data has %d records, but the server had %d. Steps lack changes that were made with SQL.",
+			found.Records, r.last.Records))
 	}
 	volume.Copied, volume.Lineage = r.last.Time, ""
 	return done, errors.Join(err, state.Write(copied, volume))

@@ -9,7 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/agent/catalog"
+	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -19,14 +20,13 @@ import (
 type Restored struct {
 	Steps, Records int
 	// Time before which it has all writes.
-	Time time.Time
-	// Warning begins with a space.
-	Warning string
+	Time     time.Time
+	Warnings []string
 }
 
 // Restore a backup with steps into a folder. With a moment, it ends with the step that has that second, for
 // volume.Rewind. After an error, discard the folder.
-func Restore(ctx context.Context, restic backup.Restic, from backup.Snapshot, into string, to volume.Moment) (
+func Restore(ctx context.Context, repo repository.Repository, from catalog.Snapshot, into string, to volume.Moment) (
 	Restored, error,
 ) {
 	if from.Steps.Full == nil {
@@ -35,21 +35,23 @@ func Restore(ctx context.Context, restic backup.Restic, from backup.Snapshot, in
 	}
 	steps := folder(filepath.Join(into, ".steps"))
 	full, downloading := *from.Steps.Full, sync.WaitGroup{}
-	var undownloaded error // The steps before a damaged one are still good.
-	downloading.Go(func() { from, undownloaded = downloadNewest(ctx, restic, from, steps) })
-	err := restic.RestoreFiles(ctx, full, into, to.Progress)
-	if downloading.Wait(); err != nil {
+	var downloadErr error // The steps before a damaged one are still good.
+	downloading.Go(func() { from, downloadErr = downloadNewest(ctx, repo, from, steps) })
+	err := repo.RestoreFiles(ctx, full, into, to.Progress)
+	downloading.Wait()
+	if err != nil {
 		return Restored{}, err
 	}
 	files, end := steps.open(), time.Time{}
 	defer files.close()
-	if files.consumes = true; !to.At.IsZero() {
+	files.consumes = true
+	if !to.At.IsZero() {
 		end = to.At.Add(time.Second)
 	}
 	done, err := replayInto(report.WithProgress(ctx, to.Progress), into, files, from.Steps.Count, end)
 	if bad, ok := errors.AsType[*stepError](err); ok {
-		if undownloaded != nil {
-			err = fmt.Errorf("%w (%w)", err, undownloaded)
+		if downloadErr != nil {
+			err = fmt.Errorf("%w (%w)", err, downloadErr)
 		}
 		return done, fmt.Errorf("the backup %.8s has %d steps, but the agent %w. %s",
 			from.ID, from.Steps.Count, err, whatWorks(from, bad))
@@ -57,7 +59,7 @@ func Restore(ctx context.Context, restic backup.Restic, from backup.Snapshot, in
 	return done, errors.Join(err, os.RemoveAll(string(steps)))
 }
 
-func whatWorks(in backup.Snapshot, bad *stepError) string {
+func whatWorks(in catalog.Snapshot, bad *stepError) string {
 	text := fmt.Sprintf("To give up all steps, restore the full backup %.8s from %s",
 		in.Steps.Full.ID, coverage.Text(in.Steps.Full.Time))
 	if last := bad.until.Add(-time.Second); bad.good > 0 && in.Contents().History.Covers(last) {
@@ -69,16 +71,16 @@ func whatWorks(in backup.Snapshot, bad *stepError) string {
 
 // downloadNewest steps of a backup. If its Chroma still runs, it can replace their snapshot at any time.
 func downloadNewest(
-	ctx context.Context, restic backup.Restic, of backup.Snapshot, into folder,
-) (backup.Snapshot, error) {
+	ctx context.Context, repo repository.Repository, of catalog.Snapshot, into folder,
+) (catalog.Snapshot, error) {
 	download := func() error {
-		return errors.Join(into.reset(), restic.Restore(ctx, of.Steps.Snapshot, string(into), func(report.Progress) {}))
+		return errors.Join(into.reset(), repo.Restore(ctx, of.Steps.Snapshot, string(into), func(report.Progress) {}))
 	}
 	err := download()
 	if err == nil {
 		return of, nil
 	}
-	all, _ := restic.Snapshots(ctx) // The first error says more.
+	all, _ := repo.List(ctx) // The first error says more.
 	for _, now := range all {
 		if now.ID == of.ID && now.Steps.Full != nil && !now.Time.Before(of.Time) {
 			of = now

@@ -9,7 +9,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/agent/catalog"
+	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -20,21 +21,32 @@ const (
 	stepsPerCleanup = 100
 	// sizePerJoin bounds the delay of a step that joins files, because restic reads all of them again.
 	sizePerJoin = 4 << 20
-	// untilListed is how long a lost backup of an idle server can stay unnoticed.
-	untilListed = 10 * time.Minute
-	// untilUnreachable ends restic's retries for a store that is down. The next round is sooner than its next retry.
-	untilUnreachable = 2 * time.Second
+	// listInterval is how long a lost backup of an idle server can stay unnoticed.
+	listInterval = 10 * time.Minute
+	// connectTimeout ends restic's retries for a store that is down. The next round is sooner than its next retry.
+	connectTimeout = 2 * time.Second
 )
 
 // errBusy is no failure.
 var errBusy = errors.New("waiting for the full backup")
 
+// Repository is what a Shipper needs of a repository.Repository. With another one, tests can control the clock.
+type Repository interface {
+	List(ctx context.Context) ([]catalog.Snapshot, error)
+	ListOrCreate(ctx context.Context, of catalog.Source) ([]catalog.Snapshot, error)
+	ReadState(ctx context.Context, id, key string, value any) error
+	Restore(ctx context.Context, id, folder string, progress func(report.Progress)) error
+	BackupQuickly(ctx context.Context, files restic.Files, parent string) (id string, err error)
+	ForgetQuickly(ctx context.Context, ids []string) error
+	Check(ctx context.Context) error
+}
+
 // A Shipper fetches steps from the agent beside the server, and saves them.
 type Shipper struct {
-	Restic   backup.Restic
-	Of       backup.Source
-	Folder   string
-	Interval time.Duration
+	Repository Repository
+	Of         catalog.Source
+	Folder     string
+	Interval   time.Duration
 	// Post a value to a path of the agent.
 	Post func(ctx context.Context, path string, value any) (io.ReadCloser, error)
 	// BackUp saves a full backup. It runs beside the steps.
@@ -50,8 +62,8 @@ type Shipper struct {
 		cause error
 	}
 	full fullBackups
-	// unwatched is when the agent first said that no steps are possible.
-	unwatched time.Time
+	// refusedSince is when the agent first said that no steps are possible.
+	refusedSince time.Time
 	// listAt is the next look for another full backup. It is due at once after the agent has heard of one.
 	listAt, backedUp time.Time
 	cleanup          cleanup
@@ -93,10 +105,8 @@ func (s *Shipper) logf(format string, arguments ...any) {
 	fmt.Fprintln(s.Out, coverage.Text(time.Now()), fmt.Sprintf(format, arguments...))
 }
 
-func (s *Shipper) restic() backup.Restic {
-	restic := s.Restic
-	restic.ConnectBy = time.Now().Add(untilUnreachable)
-	return restic
+func withConnectTimeout(ctx context.Context) context.Context {
+	return restic.WithConnectTimeout(ctx, connectTimeout)
 }
 
 // round saves one step, and does what is due after it.
@@ -118,27 +128,28 @@ func (s *Shipper) round(ctx context.Context) error {
 
 // step also fetches while the store is away, and saves while the server is away.
 func (s *Shipper) step(ctx context.Context) error {
-	var unlisted error
+	var listErr error
 	if s.chain == nil || !time.Now().Before(s.listAt) {
-		if unlisted = s.follow(ctx); s.chain == nil {
-			return unlisted
+		listErr = s.follow(ctx)
+		if s.chain == nil {
+			return listErr
 		}
 	}
-	unfetched := errors.New("the steps are catching up after an outage of the store")
+	fetchErr := errors.New("the steps are catching up after an outage of the store")
 	if s.chain.isSaved() || s.chain.size < 2*s.chain.sizeLimit() {
-		unfetched = s.fetch(ctx)
+		fetchErr = s.fetch(ctx)
 	}
-	if s.chain == nil || unlisted != nil {
-		return cmp.Or(unlisted, unfetched)
+	if s.chain == nil || listErr != nil {
+		return cmp.Or(listErr, fetchErr)
 	}
 	if !s.chain.isSaved() {
-		if err := s.chain.save(ctx, s.restic(), s.Of); err != nil {
+		if err := s.chain.save(withConnectTimeout(ctx), s.Repository, s.Of); err != nil {
 			s.listAt = time.Time{} // The repository can have lost what the step builds on.
 			return err
 		}
 	}
 	s.progress = report.Continuous{Until: s.chain.cursor.Time}
-	return unfetched
+	return fetchErr
 }
 
 func (s *Shipper) fetch(ctx context.Context) error {
@@ -154,7 +165,8 @@ func (s *Shipper) fetch(ctx context.Context) error {
 			s.end(s.chain.full, err)
 		}
 		return err
-	} else if err != nil {
+	}
+	if err != nil {
 		return fmt.Errorf("cannot fetch a step: %w", err)
 	}
 	if !h.BackedUp.Equal(s.backedUp) {
@@ -167,15 +179,16 @@ func (s *Shipper) fetch(ctx context.Context) error {
 	s.cleanup.due = s.cleanup.due || cleansUp
 	if moved := s.chain.folder.recentSize(); cleansUp || moved >= sizePerJoin {
 		s.chain.unsavedSize = min(s.chain.size, s.chain.unsavedSize+moved)
-		if err = s.chain.folder.join(); err != nil {
+		if err := s.chain.folder.join(); err != nil {
 			s.chain = nil
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // end the steps of a full backup. Those that the store lacks can have data that a compaction has erased since.
-func (s *Shipper) end(full backup.Snapshot, cause error) {
+func (s *Shipper) end(full catalog.Snapshot, cause error) {
 	s.chain, s.ended.id, s.ended.cause = nil, full.ID, cause
 	_ = os.RemoveAll(s.Folder) // The next chain reports a failure.
 }

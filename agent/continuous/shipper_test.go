@@ -2,7 +2,6 @@ package continuous
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -18,11 +17,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/agent/catalog"
+	"github.com/function-chroma/function-chroma/agent/repository"
+	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/bulk"
+	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -34,24 +36,22 @@ type rig struct {
 	*Shipper
 
 	volume, repository, collection string
+	repo                           repository.Repository
 	chroma                         *client.Client
 	written, fullBackups           int
 }
 
 func newRig(t testing.TB, forInit ...string) *rig {
 	t.Helper()
-	program, err := filepath.Abs(cmp.Or(os.Getenv("RESTIC"), "../../.cache/bin/restic"))
-	if _, missing := os.Stat(program); err != nil || missing != nil {
-		skip.CannotRunf(t, "there is no restic: run make test")
-	}
 	r, ctx := &rig{TB: t, volume: t.TempDir(), repository: t.TempDir()}, t.Context()
+	r.repo = repository.Flags{Restic: program.Restic(t)}.Open(t.TempDir())
 	t.Setenv("RESTIC_REPOSITORY", r.repository)
-	t.Setenv(backup.PasswordVariable, "correct-horse")
+	t.Setenv(restic.PasswordVariable, "correct-horse")
 	t.Setenv("GOGC", "") // restic chooses its own.
 	options := volume.Options{KeepLog: true}
 	must(t, options.Wanted.UnmarshalText([]byte("chroma=1.5.9")))
-	_, err = volume.Prepare(ctx, r.volume, options)
-	must(t, err, exec.CommandContext(ctx, program, append(forInit, "init")...).Run())
+	_, err := volume.Prepare(ctx, r.volume, options)
+	must(t, err, exec.CommandContext(ctx, r.repo.Program, append(forInit, "init")...).Run())
 	r.chroma = client.New(server.Start(t, server.Require(t, "1.5.9"), server.Options{Volume: r.volume}).URL)
 	must(t, volume.Keep(ctx, r.volume))
 	created, err := r.chroma.CreateCollection(ctx, client.Collection{Name: "documents"})
@@ -59,8 +59,8 @@ func newRig(t testing.TB, forInit ...string) *rig {
 	source := &Source{Folder: r.volume, State: &sync.Mutex{}}
 	t.Cleanup(source.Close)
 	r.collection, r.Shipper = created.ID, &Shipper{
-		Restic: backup.Restic{Program: program, Scratch: t.TempDir()}, Folder: t.TempDir(), Out: io.Discard, BackUp: r.backUp,
-		Of:       backup.Source{UID: "u", Namespace: "apps", Name: "demo"},
+		Repository: r.repo, Folder: t.TempDir(), Out: io.Discard, BackUp: r.backUp,
+		Of:       catalog.Source{UID: "u", Namespace: "apps", Name: "demo"},
 		Interval: time.Hour,
 		Health:   &Health{Publish: func(report.ContinuousEvents) {}},
 		Post: func(ctx context.Context, path string, value any) (io.ReadCloser, error) {
@@ -79,12 +79,12 @@ func newRig(t testing.TB, forInit ...string) *rig {
 func (r *rig) backUp(ctx context.Context) (*v1alpha1.BackupStatus, error) {
 	r.fullBackups++
 	copied, archive := r.TempDir(), &bytes.Buffer{}
-	_, err := r.Restic.Prepare(ctx, r.Of)
+	_, err := r.repo.Prepare(ctx, r.Of)
 	err = errors.Join(err, volume.Export(ctx, r.volume, archive), volume.Import(copied, archive))
 	found, unverified := volume.Verify(ctx, copied)
 	lineage, unmarked := Mark(ctx, copied)
-	id, unsaved := r.Restic.Save(ctx, copied, r.Of,
-		backup.Contents{Records: found.Records, Copied: found.Copied, History: found.History, Lineage: lineage})
+	id, unsaved := r.repo.Save(ctx, copied, r.Of,
+		catalog.Contents{Records: found.Records, Copied: found.Copied, History: found.History, Lineage: lineage})
 	return &v1alpha1.BackupStatus{Snapshot: id}, errors.Join(err, unverified, unmarked, unsaved)
 }
 
@@ -119,11 +119,11 @@ func (r *rig) files(pattern string) []string {
 
 func (r *rig) wantRestored(records, fullBackups int) {
 	r.Helper()
-	all, err := r.Restic.Snapshots(r.Context())
-	latest, unchosen := backup.Choose(all, backup.Choice{Of: "demo"})
+	all, err := r.repo.List(r.Context())
+	latest, unchosen := catalog.Choose(all, catalog.Choice{Of: "demo"})
 	must(r, err, unchosen)
-	got, err := Restore(r.Context(), r.Restic, latest, r.TempDir(), volume.Moment{Progress: func(report.Progress) {}})
-	if must(r, err); got.Records != records || got.Warning != "" || r.fullBackups != fullBackups {
+	got, err := Restore(r.Context(), r.repo, latest, r.TempDir(), volume.Moment{Progress: func(report.Progress) {}})
+	if must(r, err); got.Records != records || len(got.Warnings) > 0 || r.fullBackups != fullBackups {
 		r.Errorf("want %d records and %d full backups, got %+v and %d", records, fullBackups, got, r.fullBackups)
 	}
 }

@@ -3,8 +3,8 @@ package continuous
 import (
 	"encoding/json"
 	"slices"
-	"time"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -14,7 +14,6 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
-
 
 // crashMemory is how long a crash or an eviction explains a delay. A full backup can take minutes to crash again.
 const crashMemory = 15 * time.Minute

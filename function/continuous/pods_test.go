@@ -3,12 +3,11 @@ package continuous
 import (
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
 	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
-
 
 func TestReleasedAgentAdvisesNoDeletion(t *testing.T) {
 	const rivalry = "another Chroma with this name has used the repository, so restoreOnCreate cannot tell them apart"

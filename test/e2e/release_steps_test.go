@@ -6,8 +6,6 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
-
-
 func manifestWithSteps() map[string]any {
 	return manifest("steps", "1.5.9", func(spec map[string]any) {
 		spec["crossplane"] = installedComposition("chromas." + chroma.Group)

@@ -21,8 +21,6 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-
-
 // TestUpgradeFromRelease installs each released commit, creates its objects, and upgrades to the current packages without a manual
 // step. E2E_RELEASES=<commits> tests only these. E2E_RECORD=<commit> also records its objects in test/releases/testdata.
 func TestUpgradeFromRelease(t *testing.T) {

@@ -15,8 +15,6 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
-
-
 const (
 	// chromaVersion of the server that writes a new recording.
 	chromaVersion = "1.5.9"

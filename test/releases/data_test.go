@@ -16,25 +16,11 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	backups "github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
-
-
-
-// restic that test/support/tools/build.sh builds, or that RESTIC names.
-func restic(t *testing.T) string {
-	t.Helper()
-	path := os.Getenv("RESTIC")
-	if path == "" {
-		path = filepath.Join(current(t).source, ".cache", "bin", "restic")
-	}
-	if _, err := os.Stat(path); err != nil {
-		skip.CannotRunf(t, "There is no restic here: run test/support/tools/build.sh .cache/bin restic, or name it in RESTIC")
-	}
-	return path
-}
 
 func agentOf(t *testing.T, of tree, restic string) agent {
 	t.Helper()
@@ -145,7 +131,7 @@ func TestBackupsRestoreWhole(t *testing.T) {
 	t.Parallel()
 	skip.Slow(t)
 	eachWithData(t, func(t *testing.T, _ string, stored data, then answers) {
-		now := agentOf(t, current(t), restic(t))
+		now := agentOf(t, current(t), program.Restic(t))
 		for i, backup := range then.Backups {
 			snapshot := backup.Status.Snapshot
 			if i == len(then.Backups)-1 {
@@ -218,7 +204,7 @@ func TestBackupsContinueInOldRepository(t *testing.T) {
 	t.Parallel()
 	skip.Slow(t)
 	eachWithData(t, func(t *testing.T, _ string, stored data, then answers) {
-		now := agentOf(t, current(t), restic(t))
+		now := agentOf(t, current(t), program.Restic(t))
 		backUp(t, now, now, stored, then)
 	})
 }
@@ -228,7 +214,7 @@ func TestOldAndCurrentAgentWorkTogether(t *testing.T) {
 	t.Parallel()
 	skip.Slow(t)
 	eachWithData(t, func(t *testing.T, release string, _ data, _ answers) {
-		now, restic := current(t), restic(t)
+		now, restic := current(t), program.Restic(t)
 		source, err := filepath.EvalSymlinks(t.TempDir())
 		must(t, err)
 		old := tree{source: source, built: t.TempDir()}

@@ -191,11 +191,24 @@ func shortPath(of *types.Package) string { return strings.TrimPrefix(of.Path(), 
 
 // routes adds the patterns that the agent gives to a ServeMux.
 func (t tree) routes(ctx context.Context, to surface) error {
-	loaded, err := t.load(ctx, packages.NeedSyntax|packages.NeedTypesInfo, "./"+programAgent)
+	commands := "./agent"
+	if t.has("agent/cmd") {
+		commands = "./agent/cmd/..."
+	}
+	loaded, err := t.load(ctx, packages.NeedSyntax|packages.NeedTypesInfo, commands)
 	if err != nil {
 		return err
 	}
-	info := loaded[0].TypesInfo
+	for _, one := range loaded {
+		if err := addRoutes(to, one); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func addRoutes(to surface, of *packages.Package) error {
+	info := of.TypesInfo
 	for expression := range info.Types {
 		call, is := expression.(*ast.CallExpr)
 		if !is {
@@ -206,7 +219,7 @@ func (t tree) routes(ctx context.Context, to surface) error {
 		}
 		pattern := info.Types[call.Args[0]].Value
 		if pattern == nil {
-			return fmt.Errorf("cannot record the route at %s: use a constant as its pattern", loaded[0].Fset.Position(call.Pos()))
+			return fmt.Errorf("cannot record the route at %s: use a constant as its pattern", of.Fset.Position(call.Pos()))
 		}
 		to.add("agent route", constant.StringVal(pattern))
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 	"github.com/function-chroma/function-chroma/test/e2e/vald/standin"
+	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -97,7 +98,7 @@ func eachWithExports(t *testing.T, test func(t *testing.T, stored data, then exp
 func importFrom(t *testing.T, stored data, flags ...string) {
 	t.Helper()
 	arguments := append([]string{"import", "--folder=" + t.TempDir()}, flags...)
-	message, err := agentOf(t, current(t), restic(t)).withRepository(t.Context(), stored.repository(), arguments...)
+	message, err := agentOf(t, current(t), program.Restic(t)).withRepository(t.Context(), stored.repository(), arguments...)
 	must(t, err)
 	t.Logf("%s", message)
 }

@@ -3,13 +3,15 @@ package releases
 import (
 	"context"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/function-chroma/function-chroma/test/support/program"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // built is the folder of the current programs.
@@ -30,11 +32,8 @@ var buildCurrent = sync.OnceValues(func() (tree, error) {
 	if err != nil {
 		return tree{}, err
 	}
-	// go test repeats a cached result unless a file has changed that the test process itself has opened.
-	for _, folder := range []string{"agent", "apis", "function", "internal", "plugin", "go.mod"} {
-		if err := filepath.Walk(filepath.Join(source, folder), func(_ string, _ fs.FileInfo, err error) error { return err }); err != nil {
-			return tree{}, err
-		}
+	if err := program.DependOn(source, "agent", "apis", "function", "internal", "plugin", "go.mod"); err != nil {
+		return tree{}, err
 	}
 	now := tree{source: source, built: built}
 	return now, now.build(context.Background(), now.programs()...)
@@ -43,6 +42,7 @@ var buildCurrent = sync.OnceValues(func() (tree, error) {
 // current tree with its programs.
 func current(t *testing.T) tree {
 	t.Helper()
+	skip.NeedsProgram(t)
 	now, err := buildCurrent()
 	must(t, err)
 	return now

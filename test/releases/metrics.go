@@ -16,8 +16,6 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 )
 
-
-
 // functionMetrics adds the metrics of a function that has refused a call.
 func (t tree) functionMetrics(ctx context.Context, to surface) (err error) {
 	addresses, err := freeAddresses(ctx, 2)

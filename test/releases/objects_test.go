@@ -1,9 +1,9 @@
 package releases_test
 
 import (
+	"path"
 	"slices"
 	"testing"
-	"path"
 
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 	"github.com/google/go-cmp/cmp"
@@ -19,8 +19,6 @@ import (
 	"github.com/function-chroma/function-chroma/test/releases"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
-
-
 
 // The API server refuses each server-side apply to a stored object that contradicts its schema, and drops unknown fields.
 func TestDefinitionsAcceptStoredObjects(t *testing.T) {
@@ -56,7 +54,7 @@ func TestUpgradeDisturbsNothing(t *testing.T) {
 		"search":    {[]string{"specHash"}, "True Available"},
 		"delivered": {[]string{"specHash"}, "True Available"},
 		"shared":    {[]string{"pvcUID"}, "True Available"},
-		"steps": {[]string{"pvcUID"}, "True Available"},
+		"steps":     {[]string{"pvcUID"}, "True Available"},
 	}
 	forEachStored(t, func(t *testing.T, objects stored) {
 		for name, tc := range cases {

@@ -7,11 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-
-	"github.com/function-chroma/function-chroma/agent/volume/log"
 )
-
-
 
 // The files of a release in testdata.
 const (

@@ -9,9 +9,11 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/function-chroma/function-chroma/agent/backup"
+	"github.com/function-chroma/function-chroma/agent/catalog"
+	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
+	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -29,7 +31,7 @@ func TestRecordsRestoreWhole(t *testing.T) {
 		must(t, stored.unpack(t.Context(), file))
 		must(t, readJSON(stored.answers(), &then))
 		running := server.Start(t, server.Require(t, then.Version), server.Options{Volume: t.TempDir()})
-		_, err := agentOf(t, current(t), restic(t)).withRepository(t.Context(), stored.repository(),
+		_, err := agentOf(t, current(t), program.Restic(t)).withRepository(t.Context(), stored.repository(),
 			"import", "--server="+running.URL, "--folder="+t.TempDir(), "--of=apps/demo")
 		must(t, err)
 		got, err := read(t.Context(), client.New(running.URL))
@@ -52,9 +54,9 @@ func recordRecords(t *testing.T, file string) {
 	saved, err := archive.Save(t.Context(), chromaapi.New(chromaapi.Config{URL: running.URL}), folder, nil)
 	must(t, err)
 	t.Setenv("RESTIC_REPOSITORY", stored.repository())
-	t.Setenv(backup.PasswordVariable, password)
-	must(t, exec.CommandContext(t.Context(), restic(t), "init", "--insecure-kdf", "--no-cache").Run())
-	_, err = backup.Restic{Program: restic(t), Scratch: t.TempDir()}.Save(t.Context(), folder, backup.Source{UID: "demo-uid", Namespace: "apps", Name: "demo"},
-		backup.Contents{Format: backup.FormatOfRecords(), Collections: len(then), Records: saved.Report.Total().Written})
+	t.Setenv("RESTIC_PASSWORD", password)
+	must(t, exec.CommandContext(t.Context(), program.Restic(t), "init", "--insecure-kdf", "--no-cache").Run())
+	_, err = repository.Flags{Restic: program.Restic(t)}.Open(t.TempDir()).Save(t.Context(), folder, catalog.Source{UID: "demo-uid", Namespace: "apps", Name: "demo"},
+		catalog.Contents{Format: catalog.FormatOfRecords(), Collections: len(then), Records: saved.Report.Total().Written})
 	must(t, errors.Join(err, stored.pack(t.Context(), file)))
 }

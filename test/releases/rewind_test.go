@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -37,7 +38,7 @@ func TestRecordedHistoryRestores(t *testing.T) {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			stored, then := dataOf(t, release)
-			now, volume := agentOf(t, current(t), restic(t)), t.TempDir()
+			now, volume := agentOf(t, current(t), program.Restic(t)), t.TempDir()
 			message, err := now.withRepository(t.Context(), stored.repository(), "restore", "--folder="+volume, "--of=apps/demo", "--at="+then.Earlier.Second)
 			must(t, err)
 			if strings.Contains(string(message), "Warning") {

@@ -8,12 +8,9 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"strings"
 	"slices"
-	"archive/tar"
+	"strings"
 )
-
-
 
 // The releases without a tag, as docs/earlier-releases.md names them.
 const (

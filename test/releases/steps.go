@@ -1,25 +1,23 @@
 package releases
 
 import (
-	"net/http"
-	"errors"
 	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"strings"
 	"time"
-	"encoding/json"
-	"path/filepath"
-	"os/exec"
-	"math/rand/v2"
-	"os"
-	"fmt"
 
-	"github.com/function-chroma/function-chroma/test/support/server"
-	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
-
-
 
 // stepsUntilJoin is the number of steps after which the agent joins their files.
 const stepsUntilJoin = 100

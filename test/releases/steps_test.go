@@ -2,28 +2,19 @@ package releases
 
 import (
 	"errors"
-	"io/fs"
 	"math/rand/v2"
-	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/continuous"
-	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
-
-
-
 
 func TestStepsRestoreWhole(t *testing.T) { //nolint:tparallel // Its servers need the machine.
 	skip.Slow(t)
@@ -34,7 +25,7 @@ func TestStepsRestoreWhole(t *testing.T) { //nolint:tparallel // Its servers nee
 		for _, version := range versionsWithSteps() {
 			t.Run(release+"/"+productOf(version), func(t *testing.T) {
 				t.Parallel()
-				now := agentOf(t, current(t), restic(t))
+				now := agentOf(t, current(t), program.Restic(t))
 				stored, then := stepsOf(t, release, version)
 				for choice, want := range map[string]contents{
 					"--snapshot=latest": then.Volume, "--at=" + then.Earlier.Second: then.Earlier.Contents,
@@ -56,7 +47,7 @@ func TestStepsContinueAfterUpgrade(t *testing.T) {
 	skip.Slow(t)
 	for _, release := range recorded(t, fileSteps(chromaVersion)) {
 		t.Run(release, func(t *testing.T) {
-			ctx, now := t.Context(), agentOf(t, current(t), restic(t))
+			ctx, now := t.Context(), agentOf(t, current(t), program.Restic(t))
 			stored, then := stepsOf(t, release, chromaVersion)
 			var written contents
 			must(t, stored.serve(ctx, now, then.Version, func(chroma *client.Client, watching watcher) error {
@@ -128,9 +119,7 @@ func wantStepsIgnored(t *testing.T, old agent) {
 
 func plainRestic(t *testing.T, stored data, arguments ...string) string {
 	t.Helper()
-	text, err := stored.runRestic(t.Context(), restic(t), arguments...)
+	text, err := stored.runRestic(t.Context(), program.Restic(t), arguments...)
 	must(t, err)
 	return text
 }
-
-

@@ -13,6 +13,7 @@ import (
 // Require returns the server of a release. Where it cannot be had the test is skipped, in CI it fails.
 func Require(tb testing.TB, version string) Program {
 	tb.Helper()
+	skip.NeedsProgram(tb)
 	if _, err := BindingOf(version); err != nil {
 		skip.Slow(tb) // The quick tests need no Python.
 	}

@@ -1,5 +1,5 @@
-// Package skip has the only two reasons to leave out a test: it is slow, or it cannot run on this machine. The linter refuses t.Skip
-// elsewhere, because a skipped test looks like one that has passed.
+// Package skip has the only reasons to leave out a test: it is slow, it is no unit test, or it cannot run on this machine.
+// The linter refuses t.Skip elsewhere, because a skipped test looks like one that has passed.
 package skip
 
 import (
@@ -14,6 +14,14 @@ func Slow(tb testing.TB) {
 	tb.Helper()
 	if testing.Short() {
 		tb.Skip("It is slow: make test-all runs it.")
+	}
+}
+
+// NeedsProgram leaves a test that runs a server or a tool out of make unit.
+func NeedsProgram(tb testing.TB) {
+	tb.Helper()
+	if os.Getenv("UNIT_TESTS_ONLY") != "" {
+		tb.Skip("It needs another program: make test runs it.")
 	}
 }
 

@@ -1,0 +1,150 @@
+// Package backup has the commands that save and list backups: backup, export, continuous, announce, hold and snapshots.
+package backup
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/backupport"
+	"github.com/function-chroma/function-chroma/agent/catalog"
+	"github.com/function-chroma/function-chroma/agent/continuous"
+	"github.com/function-chroma/function-chroma/agent/repository"
+	"github.com/function-chroma/function-chroma/agent/termination"
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/internal/retry"
+	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
+)
+
+// Backup the database of a running server.
+type Backup struct {
+	termination.Log
+	repository.Flags
+	arguments.Backup
+
+	// RetryTimeout is how long the server can be down, for example during an upgrade.
+	RetryTimeout time.Duration `default:"5m" help:"How long to wait for the agent." name:"patience"`
+
+	// unscheduled says that a continuous backup has started it.
+	unscheduled bool
+}
+
+// Run writes what the snapshot has, or why there is none.
+func (b Backup) Run(ctx context.Context, out io.Writer) error {
+	status, err := b.run(ctx, out)
+	return reportBackup(b.Log, out, status, err)
+}
+
+func (b Backup) run(ctx context.Context, out io.Writer) (*v1alpha1.BackupStatus, error) {
+	to, err := newSaver(b.Flags, b.Folder, settings{
+		source: catalog.Source{UID: b.UID, Namespace: b.Namespace, Name: b.Name}, keep: b.Keep,
+		image: b.Image, product: b.Product, confirmLoss: b.ConfirmLoss, unscheduled: b.unscheduled,
+	})
+	if err != nil {
+		return nil, err
+	}
+	status, err := b.save(ctx, to, out)
+	if err != nil || len(status.IncompleteCollections()) > 0 {
+		return status, err
+	}
+	// The backup has succeeded, even if the agent does not learn of it.
+	response, err := b.agent().Request(ctx, http.MethodPost, report.PathBackup+"?began="+status.Time.Format(time.RFC3339))
+	if err == nil {
+		_ = response.Body.Close()
+	}
+	return status, nil
+}
+
+func (b Backup) agent() backupport.Client { return backupport.Client{URL: b.Agent} }
+
+// save a copy of the database. If the agent does not know its format, save its records.
+func (b Backup) save(ctx context.Context, to saver, out io.Writer) (*v1alpha1.BackupStatus, error) {
+	began, err := b.fetch(ctx, to.folder)
+	if errors.Is(err, backupport.ErrUnknownFormat) {
+		return to.saveRecords(ctx, b.throughAgent(), began, out)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return to.save(ctx, began, verifyCopy)
+}
+
+// verifyCopy says what the copy of a database restores.
+func verifyCopy(ctx context.Context, folder string) (contents catalog.Contents, size int64, err error) {
+	found, err := volume.Verify(ctx, folder)
+	if err != nil && len(found.Incomplete) == 0 { // Otherwise the copy still restores the other collections.
+		return contents, 0, err
+	}
+	contents = catalog.Contents{
+		Format: strings.Join(found.Formats, "/"), Collections: found.Collections, Records: found.Records,
+		Incomplete: found.Incomplete, History: found.History, Copied: found.Copied,
+	}
+	if len(found.Incomplete) == 0 {
+		contents.Lineage, err = continuous.Mark(ctx, folder)
+		if err != nil {
+			return contents, 0, err
+		}
+	}
+	contents.Set, err = repository.ListCollections(folder, found.All)
+	return contents, found.Size, err
+}
+
+// throughAgent returns the API of the server, which the agent beside it relays.
+func (b Backup) throughAgent() *chromaapi.Server {
+	return chromaapi.New(chromaapi.Config{
+		URL: b.Agent, Transport: b.agent(), RetryTimeout: b.RetryTimeout, FirstContact: b.RetryTimeout,
+		Tenants: func(ctx context.Context) (tenants []string, err error) {
+			response, err := b.agent().Request(ctx, http.MethodGet, report.PathTenants)
+			if err != nil {
+				return nil, err
+			}
+			defer response.Body.Close()
+			if response.StatusCode != http.StatusOK {
+				return nil, errors.New(backupport.TextOf(response))
+			}
+			err = json.NewDecoder(response.Body).Decode(&tenants)
+			return tenants, err
+		},
+	})
+}
+
+// fetch a copy of the database, and return when it was begun. Until the kubelet has mounted a new password, the agent
+// refuses the request.
+func (b Backup) fetch(ctx context.Context, folder string) (began time.Time, err error) {
+	// After an interruption, the last failure tells the user more than the error of the context.
+	_ = retry.Policy{Timeout: b.RetryTimeout, Pause: 2 * time.Second}.Do(ctx, func() (transient bool, _ error) {
+		began = time.Now()
+		transient, err = b.try(ctx, folder)
+		return transient, err
+	})
+	return began, err
+}
+
+// try to fetch a copy, and say whether another try can help.
+func (b Backup) try(ctx context.Context, folder string) (again bool, err error) {
+	path := report.PathExport + "?unscheduled=" + strconv.FormatBool(b.unscheduled)
+	response, err := b.agent().Request(ctx, http.MethodGet, path)
+	if err != nil {
+		return true, err
+	}
+	defer response.Body.Close()
+	if response.StatusCode == http.StatusNotImplemented {
+		return false, backupport.ErrUnknownFormat
+	}
+	if response.StatusCode != http.StatusOK {
+		again = response.StatusCode != http.StatusConflict
+		return again, fmt.Errorf("the agent gives no copy: %s", backupport.TextOf(response))
+	}
+	err = volume.Import(folder, response.Body)
+	return !errors.Is(err, syscall.ENOSPC), err
+}

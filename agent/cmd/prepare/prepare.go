@@ -1,0 +1,95 @@
+// Package prepare has the commands for a volume whose server is stopped: prepare and inspect.
+package prepare
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"runtime/debug"
+	"slices"
+	"strings"
+
+	"github.com/function-chroma/function-chroma/agent/node"
+	"github.com/function-chroma/function-chroma/agent/termination"
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/erase"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/report"
+)
+
+// Prepare a volume for the next server.
+type Prepare struct {
+	termination.Relay
+	arguments.Prepare
+}
+
+// errRefused ends the agent with code 1, so that the server does not start.
+var errRefused = errors.New("the version of the server must not open the data")
+
+// Run writes the status of the volume. A failure does not stop the server: only a refused version does, or another
+// program on the volume.
+func (p Prepare) Run(ctx context.Context, out io.Writer) error {
+	unlock, err := node.LockVolume(ctx, p.Folder, out)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	status, err := p.prepare(ctx, out)
+	if err != nil {
+		last, _ := state.Read(p.Folder) // A later start warns if the file cannot be read now.
+		status = report.WithSuspectVectors(p.Request().Failed(err.Error()), last.SuspectVectors)
+	}
+	message, _ := volume.Changed(p.Folder)
+	if err := p.Begin(message); err != nil {
+		fmt.Fprintln(out, err)
+	}
+	return p.report(out, status)
+}
+
+// RunUnparsed reports arguments that the agent cannot read. Another release of the function can write other values,
+// and that must not stop the server.
+func (p Prepare) RunUnparsed(ctx context.Context, out io.Writer, given []string, parseErr error) error {
+	p.Unknown = slices.Contains(given, "--unknown")
+	p.TerminationLog = "/dev/termination-log"
+	for _, argument := range given {
+		if folder, found := strings.CutPrefix(argument, "--folder="); found {
+			_, _ = node.LockVolume(ctx, folder, out) // It only waits, and fails only with its context.
+		}
+	}
+	return p.report(out, p.Request().Failed(parseErr.Error()))
+}
+
+func (p Prepare) prepare(ctx context.Context, out io.Writer) (status v1alpha1.VolumeStatus, err error) {
+	defer repair.SaveMemory()()
+	// SQLite can read beyond the memory of a damaged file.
+	debug.SetPanicOnFault(true)
+	defer func() {
+		if reason := recover(); reason != nil {
+			err = fmt.Errorf("cannot prepare the volume: %v", reason)
+		}
+	}()
+	return volume.Prepare(ctx, p.Folder, volume.Options{
+		Request:  p.Request(),
+		KeepLog:  p.KeepLog,
+		Erase:    erase.Erasure{Request: p.Compact, RemoveFolders: p.RemoveFolders},
+		Progress: report.Log(out),
+		Host:     state.Host{Boot: node.BootID(), PVC: p.PVC},
+	})
+}
+
+func (p Prepare) report(out io.Writer, status v1alpha1.VolumeStatus) error {
+	message := report.Message(status)
+	fmt.Fprintf(out, "%s\n", message)
+	if err := os.WriteFile(p.TerminationLog, message, 0o600); err != nil {
+		fmt.Fprintf(out, "cannot report the status of the volume: %v\n", err)
+	}
+	if status.State == v1alpha1.VolumeRefused {
+		return errRefused
+	}
+	return nil
+}

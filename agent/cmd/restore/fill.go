@@ -1,0 +1,115 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/catalog"
+	"github.com/function-chroma/function-chroma/agent/repository"
+	"github.com/function-chroma/function-chroma/agent/restic"
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/internal/report"
+)
+
+// storeTimeout is for an unreachable store. A network can refuse a new Pod for ten seconds, until it has applied the
+// NetworkPolicies. restic doubles its pauses, so its last retry can come after half of the timeout.
+const storeTimeout = 20 * time.Second
+
+// errNoFiles ends a fill whose result leaves the volume empty.
+var errNoFiles = errors.New("there are no files to restore")
+
+// fillOnce has the same result whenever it runs with the same ID. Found is empty if it has restored files.
+func (r Restore) fillOnce(ctx context.Context, id string, out io.Writer) (report.Restore, error) {
+	if err := volume.DiscardFill(r.Folder); err != nil {
+		return report.Restore{}, err
+	}
+	known, err := state.ReadRestore(r.Folder)
+	if known.ID != id {
+		known = state.Restore{ID: id}
+	}
+	if err != nil || known.Found != "" {
+		return known.Restore, err
+	}
+	_, err = volume.Fill(ctx, r.Folder, func(folder string) error {
+		if err := r.download(ctx, &known, folder, out); err != nil {
+			return err
+		}
+		// The result comes before the database, which a later run would otherwise take for earlier data.
+		if err := known.Write(r.Folder); err != nil || known.Found == "" {
+			return err
+		}
+		return errNoFiles
+	})
+	switch {
+	case err != nil && !errors.Is(err, errNoFiles):
+		return report.Restore{}, errors.Join(err, volume.DiscardFill(r.Folder))
+	case known.Message == "":
+		return report.Restore{Found: report.FoundData, Message: volumeHasData}, nil
+	}
+	return known.Restore, nil
+}
+
+// download the files of the backup, if it has any, and set the result.
+func (r Restore) download(ctx context.Context, known *state.Restore, folder string, out io.Writer) (err error) {
+	if r.At != nil { // The time decides, whichever backup covers it.
+		known.Message, err = r.restore(ctx, folder, out)
+		return err
+	}
+	repo := r.Open(os.TempDir())
+	chosen, err := r.chooseOnce(ctx, repo, known.Snapshot)
+	if none, proven := errors.AsType[*catalog.NoBackupError](err); proven {
+		known.Restore = foundNoBackup(none)
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if chosen.Contents().ThroughAPI() {
+		known.Restore = foundRecords(chosen)
+		return nil
+	}
+	known.Restore = report.Restore{Snapshot: chosen.ID}
+	if err := known.Write(r.Folder); err != nil {
+		return err
+	}
+	known.Message, err = restoreFiles(ctx, repo, chosen, folder, out)
+	if err == nil && volume.IsEmpty(ctx, folder) {
+		return fmt.Errorf("the database in the snapshot %.8s is empty: restore another snapshot", chosen.ID)
+	}
+	return err
+}
+
+// chooseOnce keeps an earlier choice while that snapshot exists. After a choice, a missing backup is always an error.
+func (r Restore) chooseOnce(ctx context.Context, repo repository.Repository, earlier string) (catalog.Snapshot, error) {
+	ctx = restic.WithConnectTimeout(ctx, storeTimeout)
+	if earlier != "" && r.Snapshot == catalog.Latest {
+		all, err := repo.List(ctx)
+		if err != nil {
+			return catalog.Snapshot{}, err
+		}
+		same := choiceOf(r.Of, earlier, r.Before)
+		if _, err := catalog.Choose(all, same); err == nil {
+			return repo.Choose(ctx, same)
+		}
+	}
+	chosen, err := choose(ctx, repo, choiceOf(r.Of, r.Snapshot, r.Before), r.OnCreate)
+	if _, none := errors.AsType[*catalog.NoBackupError](err); none && earlier != "" {
+		err = fmt.Errorf("the snapshot %.8s is gone since the restore began, and %s has no other", earlier, r.Of)
+	}
+	return chosen, err
+}
+
+// choose a backup. For a new object, the error can be a catalog.NoBackupError.
+func choose(
+	ctx context.Context, repo repository.Repository, choice catalog.Choice, isNew bool,
+) (catalog.Snapshot, error) {
+	if isNew {
+		return repo.ChooseOwn(ctx, choice)
+	}
+	return repo.Choose(ctx, choice)
+}

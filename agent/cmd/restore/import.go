@@ -1,0 +1,177 @@
+package restore
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/function-chroma/function-chroma/agent/catalog"
+	"github.com/function-chroma/function-chroma/agent/records"
+	"github.com/function-chroma/function-chroma/agent/repository"
+	"github.com/function-chroma/function-chroma/agent/sysdb"
+	"github.com/function-chroma/function-chroma/agent/termination"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/internal/transfer"
+	"github.com/function-chroma/function-chroma/internal/transfer/archive"
+	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
+	"github.com/function-chroma/function-chroma/internal/transfer/valdstore"
+)
+
+// Import restores a backup through the API of a running system.
+type Import struct {
+	termination.Log
+	repository.Flags
+	records.Connector
+	arguments.Import
+}
+
+// Run writes the progress, and then what was restored, or why the restore is not complete.
+func (i Import) Run(ctx context.Context, out io.Writer) error {
+	transfer.LimitMemory()
+	message, err := i.run(ctx, out)
+	if errors.Is(err, archive.ErrOtherData) || errors.Is(err, catalog.ErrNoChoice) ||
+		errors.Is(err, transfer.ErrSelection) {
+		err = exit.With(exit.Refused, err)
+	}
+	if i.Into != "" {
+		message, err = shortened(message, longestMessage), forStatus(err)
+	}
+	return i.Report(out, message, err)
+}
+
+func (i Import) run(ctx context.Context, out io.Writer) (_ string, err error) {
+	if _, err := i.Choice.Keys(); err != nil && i.Plan {
+		return "", exit.With(exit.Refused, err)
+	}
+	var to transfer.Target
+	switch {
+	case i.OnlyMissing && i.Overwrite:
+		return "", exit.Errorf(exit.Refused, "--only-missing and --overwrite exclude each other")
+	case i.Vald.Gateway != "":
+		vald, err := valdstore.Open(i.Vald)
+		if err != nil {
+			return "", err
+		}
+		defer vald.Close()
+		vald.InUse, to = i.OnlyMissing || i.Overwrite, vald
+	case i.Chroma.Server != "" || !i.Plan:
+		var config chromaapi.Config
+		if i.Created != nil {
+			config.Tenants = func(ctx context.Context) ([]string, error) { return sysdb.Tenants(ctx, i.Postgres) }
+		}
+		to, err = i.Connect(i.Chroma, config)
+		if err != nil {
+			return "", err
+		}
+	}
+	if !i.Plan {
+		return i.restore(ctx, to, out)
+	}
+	found, err := i.plan(ctx, to, out)
+	message, encodeErr := json.Marshal(found)
+	return string(message), cmp.Or(err, encodeErr)
+}
+
+// choose a backup that has records.
+func (i Import) choose(ctx context.Context, repo repository.Repository) (catalog.Snapshot, error) {
+	chosen, err := choose(ctx, repo, choiceOf(i.Of, i.Snapshot, i.Before), i.Created != nil)
+	if err == nil && !chosen.Contents().ThroughAPI() {
+		err = i.refuseFiles(chosen)
+	}
+	return chosen, err
+}
+
+func download(ctx context.Context, repo repository.Repository, chosen catalog.Snapshot, folder string, out io.Writer) (
+	*archive.Archive, error,
+) {
+	if err := repo.Restore(ctx, chosen.ID, folder, report.Log(out)); err != nil {
+		return nil, err
+	}
+	from, err := archive.Open(folder)
+	if err != nil {
+		return nil, fmt.Errorf("nothing was restored: %w", err)
+	}
+	return from, nil
+}
+
+// apply writes a backup to the target. For a plan, it only compares them.
+func (i Import) apply(
+	ctx context.Context, chosen catalog.Snapshot, from *archive.Archive, to transfer.Target, out io.Writer,
+) (transfer.Report, error) {
+	options, err := transfer.OptionsOf(i.Choice)
+	if err != nil {
+		return transfer.Report{}, err
+	}
+	options.OnlyMissing, options.Confirmed, options.DryRun = i.OnlyMissing, i.Overwrite, i.Plan
+	options.Progress = records.LogProgress(out)
+	restore := from.Restore
+	// Older plugins pass no --into. They promise that the chosen collections have nothing but the backup.
+	if i.OnlyMissing || i.Overwrite || !options.Selection.All() && i.Into != "" {
+		restore = from.Merge
+	}
+	result, err := restore(ctx, to, options)
+	records.LogFailures(out, result)
+	return result, i.verdict(chosen, result, err)
+}
+
+// verdict gives an error the exit code Refused or Unhealthy if it must not be retried.
+func (i Import) verdict(chosen catalog.Snapshot, result transfer.Report, err error) error {
+	total, problems := result.Total(), strings.Join(result.Problems(), " ")
+	switch {
+	case i.OnlyMissing && result.StoredWrongly(): // A retry would keep these records, like those of a client.
+		return exit.Errorf(exit.Unhealthy, "some records differ from the backup after they were written. If a client has "+
+			"changed them, restore %.8s with --only-missing, which keeps them. "+
+			"Otherwise correct the cause, and restore it with --overwrite. %.1500s", chosen.ID, problems)
+	case errors.Is(err, transfer.ErrRefused):
+		return exit.Errorf(exit.Refused, "%w. %.1500s", err, problems)
+	case errors.Is(err, archive.ErrOtherData):
+		return i.refuseOtherData(err, chosen)
+	case err != nil || i.Plan || result.Complete():
+		return err
+	}
+	var count string
+	if verified := total.Equal + total.Written; verified < total.Records { // Verified ones can have vanished too.
+		count = fmt.Sprintf("Verified records: %d of %d. ", verified, total.Records)
+	}
+	err = fmt.Errorf("the target has only a part of the backup. %sCorrect the cause, and restore %.8s again. %.1500s",
+		count, chosen.ID, problems)
+	if result.OnlyUnfit() { // Another attempt would end alike.
+		err = exit.With(exit.Unhealthy, err)
+	}
+	return err
+}
+
+func (i Import) restore(ctx context.Context, to transfer.Target, out io.Writer) (string, error) {
+	repo, folder, err := i.OpenWithFolder(i.Folder)
+	if err != nil {
+		return "", err
+	}
+	chosen, err := i.choose(ctx, repo)
+	if err != nil {
+		return "", err
+	}
+	from, err := download(ctx, repo, chosen, folder, out)
+	if err != nil {
+		return "", err
+	}
+	result, err := i.apply(ctx, chosen, from, to, out)
+	if err != nil {
+		return "", err
+	}
+	sentences := append([]string{restored(chosen)}, i.counts(result)...)
+	if lacks := from.Incomplete(); len(lacks) > 0 {
+		sentences = append(sentences,
+			fmt.Sprintf("The backup is incomplete. It lacks all or a part of: %.800s.", strings.Join(lacks, ", ")))
+	}
+	notes := append(result.Warnings(), result.Changes()...)
+	if text := strings.Join(notes, " "); len(text) > 1500 {
+		notes = []string{fmt.Sprintf("%.1500s… The log of the Pod has all warnings.", text)}
+	}
+	return strings.Join(append(sentences, notes...), " "), nil
+}

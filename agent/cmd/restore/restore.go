@@ -1,0 +1,145 @@
+// Package restore has the commands that restore a backup: restore for the files of a volume, and import for records.
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dustin/go-humanize/english"
+
+	"github.com/function-chroma/function-chroma/agent/catalog"
+	"github.com/function-chroma/function-chroma/agent/continuous"
+	"github.com/function-chroma/function-chroma/agent/node"
+	"github.com/function-chroma/function-chroma/agent/repository"
+	"github.com/function-chroma/function-chroma/agent/termination"
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/report"
+)
+
+// Restore a backup into an empty volume.
+type Restore struct {
+	termination.Log
+	repository.Flags
+	arguments.Restore
+}
+
+// Run writes the progress, and then what was restored, or why nothing was.
+func (r Restore) Run(ctx context.Context, out io.Writer) error {
+	unlock, err := node.LockVolume(ctx, r.Folder, out)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	if id := os.Getenv(arguments.VariableRestoreID); id != "" {
+		result, err := r.fillOnce(ctx, id, out)
+		if result.Found == "" {
+			return r.Report(out, result.Message, forStatus(err))
+		}
+		return r.ReportJSON(out, result, err)
+	}
+	message := volumeHasData
+	_, err = volume.Fill(ctx, r.Folder, func(folder string) (err error) {
+		message, err = r.restore(ctx, folder, out)
+		return err
+	})
+	return r.Report(out, message, err)
+}
+
+// restore into an empty folder, and return the message about it.
+func (r Restore) restore(ctx context.Context, folder string, out io.Writer) (string, error) {
+	if r.At != nil && r.Before != nil {
+		return "", errors.New("spec.storage.source.backup has both at and before: remove one of them")
+	}
+	repo := r.Open(os.TempDir())
+	choice := choiceOf(r.Of, r.Snapshot, r.Before)
+	if r.At != nil {
+		return r.restoreAt(ctx, repo, choice, folder, out)
+	}
+	chosen, err := repo.Choose(ctx, choice)
+	if err != nil {
+		return "", err
+	}
+	if chosen.Contents().ThroughAPI() {
+		return "", fmt.Errorf("the backup %.8s was made through the API, so it needs a running server. "+
+			"Create the Chroma again without spec.storage.source, and then run: "+
+			"kubectl chroma restore %.8[1]s --of %s --into NAME", chosen.ID, chosen.Of())
+	}
+	return restoreFiles(ctx, repo, chosen, folder, out)
+}
+
+func restoreFiles(
+	ctx context.Context, repo repository.Repository, chosen catalog.Snapshot, folder string, out io.Writer,
+) (string, error) {
+	if chosen.Steps != nil {
+		done, err := continuous.Restore(ctx, repo, chosen, folder, volume.Moment{Progress: report.Log(out)})
+		if err != nil {
+			return "", err
+		}
+		summary := fmt.Sprintf("Restored the snapshot %s of %s from %s. "+
+			"It is the full backup %.8s with %d %s, and has %d %s.",
+			chosen.ID, chosen.Of(), done.Time.Format("2006-01-02T15:04:05.000Z"), chosen.Steps.Full.ID,
+			done.Steps, english.PluralWord(done.Steps, "step", ""),
+			done.Records, english.PluralWord(done.Records, "record", ""),
+		)
+		return strings.Join(slices.Concat([]string{summary}, done.Warnings, chosen.Warnings), " "), nil
+	}
+	message := restored(chosen)
+	if incomplete := chosen.Contents().Incomplete; len(incomplete) > 0 {
+		message += fmt.Sprintf(" It is incomplete: it lacks vectors of %s.", strings.Join(incomplete, ", "))
+	}
+	return message, repo.RestoreFiles(ctx, chosen, folder, report.Log(out))
+}
+
+// restoreAt restores to a second, which only the backups of a volume can.
+func (r Restore) restoreAt(
+	ctx context.Context, repo repository.Repository, choice catalog.Choice, folder string, out io.Writer,
+) (string, error) {
+	all, err := repo.List(ctx)
+	if err != nil {
+		return "", err
+	}
+	ofVolumes := slices.DeleteFunc(slices.Clone(all), func(s catalog.Snapshot) bool { return s.Contents().ThroughAPI() })
+	if chosen, err := catalog.Choose(all, choice); err == nil && chosen.Contents().ThroughAPI() {
+		if _, err := catalog.Choose(ofVolumes, choice); err != nil {
+			return "", fmt.Errorf("the backup %.8s was made through the API, and cannot restore to a second", chosen.ID)
+		}
+	}
+	download := func(ctx context.Context, from catalog.Snapshot, folder string, to volume.Moment) ([]string, error) {
+		if from.Steps == nil {
+			return nil, repo.RestoreFiles(ctx, from, folder, to.Progress)
+		}
+		done, err := continuous.Restore(ctx, repo, from, folder, to)
+		return done.Warnings, err
+	}
+	moment := volume.Moment{At: r.At.Truncate(time.Second), Progress: report.Log(out)}
+	result, err := repo.RestoreAt(ctx, ofVolumes, choice, moment, folder, download)
+	if err != nil {
+		return "", err
+	}
+	if details := result.Details(); details != result.Message() {
+		fmt.Fprintf(out, "%s\n\nIn short:\n", details)
+	}
+	return result.Message(), nil
+}
+
+func choiceOf(of, snapshot string, before *time.Time) catalog.Choice {
+	choice := catalog.Choice{Of: of, Snapshot: snapshot}
+	if before != nil {
+		choice.Before = *before
+	}
+	return choice
+}
+
+// restored returns the message about a snapshot.
+func restored(chosen catalog.Snapshot) string {
+	summary := fmt.Sprintf("Restored the snapshot %s of %s from %s.",
+		chosen.ID, chosen.Of(), chosen.Time.UTC().Format(time.RFC3339))
+	return strings.Join(append([]string{summary}, chosen.Warnings...), " ")
+}

@@ -1,0 +1,113 @@
+package watch
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httputil"
+	"net/url"
+	"runtime"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/adminport"
+	"github.com/function-chroma/function-chroma/agent/backupport"
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/internal/report"
+)
+
+// serveBackups until the process ends.
+func (s *sidecar) serveBackups(ctx context.Context, log func(error)) {
+	server, err := url.Parse(s.Server)
+	if err != nil {
+		log(fmt.Errorf("cannot read --server: %w", err))
+		return
+	}
+	config, err := backupport.TLSConfig()
+	if err != nil {
+		log(err)
+		return
+	}
+	adminport.Serve(ctx, log, s.Backups, backupport.Protect(s.Password, s.forBackups(server)), config)
+}
+
+func (s *sidecar) forBackups(server *url.URL) http.Handler {
+	routes := http.NewServeMux()
+	routes.HandleFunc("GET "+report.PathExport, s.export)
+	routes.HandleFunc("POST "+report.PathBackup, s.backedUp)
+	routes.HandleFunc("GET "+report.PathTenants, s.tenants)
+	if s.steps != nil {
+		routes.HandleFunc("POST "+report.PathStep, s.steps.answer)
+		routes.HandleFunc("POST "+report.PathContinuous, s.steps.hear)
+	}
+	// A backup may read all data, but change none.
+	api := &httputil.ReverseProxy{Transport: &http.Transport{}, Rewrite: func(request *httputil.ProxyRequest) {
+		request.SetURL(server)
+		request.Out.Header.Del("Authorization")
+	}}
+	routes.Handle("GET /api/v2/", api)
+	routes.Handle("POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection}/get", api)
+	routes.Handle("POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection}/query", api)
+	return routes
+}
+
+// backedUp remembers a successful backup for the metrics.
+func (s *sidecar) backedUp(response http.ResponseWriter, request *http.Request) {
+	if s.steps != nil {
+		s.steps.exports.Succeed()
+	}
+	began, err := time.Parse(time.RFC3339, request.FormValue("began"))
+	if err != nil {
+		http.Error(response, err.Error(), http.StatusBadRequest)
+		return
+	}
+	if err := s.locked(func() error { return volume.BackedUp(s.Folder, began) }); err != nil {
+		http.Error(response, err.Error(), http.StatusInternalServerError)
+	}
+}
+
+// export the database to a backup.
+func (s *sidecar) export(response http.ResponseWriter, request *http.Request) {
+	if volume.HasUnknownFormat(request.Context(), s.Folder) {
+		http.Error(response, backupport.ErrUnknownFormat.Error(), http.StatusNotImplemented)
+		return
+	}
+	if s.steps != nil && request.FormValue("unscheduled") == "true" {
+		began := time.Now()
+		if !s.steps.exports.Allows(began) {
+			http.Error(response, "its last copies gave no backup, so the next one waits", http.StatusConflict)
+			return
+		}
+		defer func() { s.steps.exports.Count(began, time.Now()) }()
+	}
+	// Each page is garbage at once. With the agent's small heap, the garbage collector would take more time than the copy.
+	ballast := make([]byte, 8<<20)
+	defer runtime.KeepAlive(ballast)
+	out := &sender{to: response}
+	buffer := bufio.NewWriterSize(out, 1<<20)
+	err := volume.Export(request.Context(), s.Folder, buffer)
+	if err == nil {
+		err = buffer.Flush()
+	}
+	switch {
+	case err == nil:
+	case !out.began:
+		http.Error(response, err.Error(), http.StatusConflict)
+	default:
+		panic(http.ErrAbortHandler) // The client sees that the copy is incomplete.
+	}
+}
+
+// A sender stops if the client does not read for a minute. SQLite cannot shorten its WAL while a copy is open.
+type sender struct {
+	to    http.ResponseWriter
+	began bool
+}
+
+func (s *sender) Write(part []byte) (int, error) {
+	s.began = true
+	if err := http.NewResponseController(s.to).SetWriteDeadline(time.Now().Add(time.Minute)); err != nil {
+		return 0, fmt.Errorf("cannot limit the time of a write: %w", err)
+	}
+	return s.to.Write(part)
+}

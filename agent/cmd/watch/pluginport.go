@@ -1,0 +1,67 @@
+package watch
+
+import (
+	"encoding/json"
+	"errors"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/internal/report"
+)
+
+// errHidden replaces an error that could name a collection.
+var errHidden = errors.New("cannot read the volume: kubectl chroma status shows why")
+
+// forPlugin serves the plugin and Prometheus.
+func (s *sidecar) forPlugin() http.Handler {
+	routes := http.NewServeMux()
+	routes.HandleFunc("GET "+report.PathVolume, func(response http.ResponseWriter, request *http.Request) {
+		found, err := s.volume.get()
+		found.Continuous = s.steps.progress()
+		if s.tokens != nil && s.tokens.HidesNames(request.Header) {
+			found = found.Totals()
+			if err != nil {
+				err = errHidden
+			}
+		}
+		if err != nil {
+			http.Error(response, err.Error(), http.StatusInternalServerError)
+			return
+		}
+		response.Header().Set("Content-Type", "application/json")
+		_ = json.NewEncoder(response).Encode(found)
+	})
+	routes.HandleFunc("POST "+report.PathCheck, func(response http.ResponseWriter, _ *http.Request) {
+		if err := s.locked(func() error { return volume.CheckAll(s.Folder) }); err != nil {
+			http.Error(response, err.Error(), http.StatusInternalServerError)
+		}
+	})
+	routes.Handle("GET "+report.PathTenants, s.tenantsForPlugin())
+	routes.Handle("GET "+report.PathHistory, s.history())
+	routes.Handle("GET "+report.PathMetrics, s.metrics())
+	return routes
+}
+
+// The described volume is kept ten times as long as reading it took. The requests need no token, and count all records.
+type described struct {
+	read  func() (report.Volume, error)
+	mutex sync.Mutex
+	found report.Volume
+	until time.Time
+}
+
+func (d *described) get() (report.Volume, error) {
+	d.mutex.Lock()
+	defer d.mutex.Unlock()
+	began := time.Now()
+	if began.Before(d.until) {
+		return d.found, nil
+	}
+	found, err := d.read()
+	if err == nil {
+		d.found, d.until = found, time.Now().Add(10*time.Since(began))
+	}
+	return found, err
+}

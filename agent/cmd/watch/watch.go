@@ -1,0 +1,168 @@
+// Package watch has the command that runs beside the server of a single node.
+package watch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/url"
+	"runtime/debug"
+	"sync"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/function-chroma/function-chroma/agent/access"
+	"github.com/function-chroma/function-chroma/agent/adminport"
+	"github.com/function-chroma/function-chroma/agent/continuous"
+	"github.com/function-chroma/function-chroma/agent/openfiles"
+	"github.com/function-chroma/function-chroma/agent/termination"
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/report"
+)
+
+// Watch the volume of a running server.
+type Watch struct {
+	termination.Relay
+	arguments.Watch
+
+	// Password is the file of an optional Secret.
+	Password string `default:"/backup/RESTIC_PASSWORD" help:"File with the password of the repository for backups."`
+	Proxy    string `default:":8000" help:"Address of the proxy."`
+}
+
+// A sidecar is the running command.
+type sidecar struct {
+	Watch
+
+	// state is locked while its file changes.
+	state    *sync.Mutex
+	requests access.RequestMetrics
+	volume   *described
+	// tokens is nil without the proxy.
+	tokens *access.Tokens
+	// steps is nil without a continuous backup.
+	steps *steps
+}
+
+// Run until the Pod ends. Other failures than of the proxy are only logged: a container that fails makes the Pod
+// unready.
+func (w Watch) Run(ctx context.Context, out io.Writer) error {
+	log := func(err error) { fmt.Fprintln(out, err) }
+	if w.Report != "" {
+		w.awaitChange(ctx, w.Report, log)
+		return nil
+	}
+	return newSidecar(w).run(ctx, out, log)
+}
+
+func newSidecar(flags Watch) *sidecar {
+	return &sidecar{Watch: flags, state: &sync.Mutex{}, requests: access.NewRequestMetrics()}
+}
+
+func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error {
+	defer volume.Occupy(s.Folder)()
+	files := &openfiles.Raiser{Folder: s.Folder}
+	defer func() {
+		if ctx.Err() != nil && s.InPod() {
+			s.outliveServer()
+			s.syncIndexes(context.WithoutCancel(ctx), files, log)
+		}
+	}()
+	if s.InPod() {
+		go files.Run(ctx, log)
+	}
+	if s.Continuous {
+		s.steps = &steps{source: continuous.Source{Folder: s.Folder, State: s.state}, started: time.Now()}
+		defer s.steps.source.Close()
+		s.History = new(max(ptr.Deref(s.History, v1alpha1.DefaultHistory), continuous.LeastHistory))
+	} else if _, err := state.ChangeLineage(s.Folder, func(string) string { return "" }); err != nil {
+		log(err)
+	}
+	s.volume = &described{read: func() (report.Volume, error) {
+		found, err := volume.Describe(ctx, s.Folder)
+		found.OpenFilesLimit = files.Limit()
+		return found, err
+	}}
+	// The garbage collector then runs more often, which costs little here.
+	debug.SetGCPercent(20)
+	clients := sync.WaitGroup{}
+	defer clients.Wait()
+	if s.Tokens != "" {
+		s.tokens = access.NewTokens(s.Tokens, s.LimitedTokens, log)
+		if err := s.protect(ctx, out, &clients); err != nil {
+			return err // Nobody can reach the server until the agent runs again.
+		}
+	}
+	go adminport.Serve(ctx, log, s.Address, s.forPlugin(), nil)
+	go s.serveBackups(ctx, log)
+	go s.rebuild(ctx, log)
+	go s.watchForStall(ctx, log)
+	s.keep(ctx, log)
+	return nil
+}
+
+// protect the server with a proxy.
+func (s *sidecar) protect(ctx context.Context, out io.Writer, clients *sync.WaitGroup) error {
+	server, err := url.Parse(s.Server)
+	if err != nil {
+		return fmt.Errorf("cannot read the URL of the server: %w", err)
+	}
+	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", s.Proxy)
+	if err != nil {
+		return fmt.Errorf("cannot serve clients: %w", err)
+	}
+	owners := func(ctx context.Context, id string, found func(id, tenant, database string)) error {
+		return chromadb.Owners(ctx, s.Folder, id, found)
+	}
+	proxy := access.New(server, s.tokens, owners, access.Log(slog.New(slog.NewJSONHandler(out, nil))), s.requests.Observe)
+	clients.Go(func() {
+		if err := (access.Server{Certificate: s.Certificate}).Serve(ctx, listener, proxy); err != nil {
+			fmt.Fprintln(out, err)
+		}
+	})
+	return nil
+}
+
+// keep and compact the log. The last check is when the Pod ends, so that the volume has the number of the server's
+// starts. Later writes are safe: the server itself keeps the log, and the database has this setting.
+//
+// If the status of the volume changes, keep ends to report it. A proxy runs on: another container then reports the
+// status.
+func (s *sidecar) keep(ctx context.Context, log func(error)) {
+	keeper := volume.Keeper{
+		Folder: s.Folder, History: ptr.Deref(s.History, v1alpha1.DefaultHistory), State: s.state, Answers: s.answers,
+	}
+	defer func() {
+		if err := keeper.Close(); err != nil {
+			log(err)
+		}
+	}()
+	for last := false; !last; {
+		last = ctx.Err() != nil
+		next, err := keeper.Keep(ctx)
+		if err != nil && !errors.Is(err, chromadb.ErrEmpty) {
+			log(err)
+		}
+		if s.Tokens == "" && s.passStatus(s.Folder, log) {
+			return
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(next):
+		}
+	}
+}
+
+func (s *sidecar) locked(change func() error) error {
+	s.state.Lock()
+	defer s.state.Unlock()
+	return change()
+}

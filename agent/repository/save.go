@@ -1,0 +1,44 @@
+package repository
+
+import (
+	"context"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/catalog"
+	"github.com/function-chroma/function-chroma/agent/restic"
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/internal/transfer/archive"
+)
+
+// Prepare the repository for a backup, and say whether it is damaged. The first backup creates the repository.
+func (r Repository) Prepare(ctx context.Context, of catalog.Source) (damaged bool, err error) {
+	if err := r.createFor(ctx, of); err != nil {
+		return false, err
+	}
+	// Without a result, the backup fails too: it could rely on data that the store has lost.
+	if err := r.Check(ctx); !restic.IsDamage(err) {
+		return false, err
+	}
+	// restic never saves the same data twice. So it must first learn which files the store has lost, for example
+	// through a lifecycle rule.
+	return true, r.RepairIndex(ctx)
+}
+
+func (r Repository) createFor(ctx context.Context, of catalog.Source) error {
+	err := r.Create(ctx, of.UID)
+	// ChooseOwn can have been interrupted while it created the repository.
+	if restic.IsWrongPassword(err) && r.FinishCreation(ctx, of.Namespace+"/"+of.Name) == nil {
+		return nil
+	}
+	return err
+}
+
+// Save the copy in a folder as a snapshot in a prepared repository, and return its ID.
+func (r Repository) Save(ctx context.Context, folder string, of catalog.Source, has catalog.Contents) (string, error) {
+	names := volume.Files()
+	if has.ThroughAPI() {
+		names = archive.Files()
+	}
+	draft := catalog.Draft(of, has, time.Now())
+	return r.Backup(ctx, restic.Files{Folder: folder, Names: names, Host: draft.Host, Tags: draft.Tags})
+}

@@ -1,0 +1,66 @@
+package restic
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+)
+
+// Create the repository if it does not exist. restic also creates the bucket.
+//
+// If several Chromas create it at the same time, only the key of the last one works. So each key first has a password
+// of its own. The key that works gets the real password, and then all can begin.
+func (c Client) Create(ctx context.Context, creator string) error {
+	began := time.Now()
+	var delay time.Duration
+	_, err := c.asCreator(creator).run(ctx, "init")
+	if err == nil {
+		delay = 2 * time.Since(began) // The others need about as long.
+	} else if !strings.Contains(err.Error(), " already ") { // It has a master key, or a configuration.
+		return err
+	}
+	for range 4 {
+		time.Sleep(delay)
+		// A lost node leaves its locks in the repository. restic removes them after half an hour, so the last of the
+		// Job's three attempts succeeds.
+		err = c.Unlock(ctx)
+		if !IsWrongPassword(err) {
+			return err
+		}
+		err = c.FinishCreation(ctx, creator)
+		if err == nil || IsWrongPassword(err) {
+			return err
+		}
+	}
+	return err
+}
+
+// FinishCreation gives the key of a creator the real password.
+func (c Client) FinishCreation(ctx context.Context, creator string) error {
+	file := filepath.Join(c.Scratch, "password")
+	if err := os.WriteFile(file, []byte(Password()), 0o600); err != nil {
+		return fmt.Errorf("cannot create the repository: %w", err)
+	}
+	defer os.Remove(file)
+	own := c.asCreator(creator)
+	// An attempt that was killed leaves its lock. No other program can have one yet.
+	if _, err := own.run(ctx, "unlock", "--remove-all"); err != nil {
+		return err
+	}
+	_, err := own.run(ctx, "key", "passwd", "--new-password-file="+file)
+	return err
+}
+
+// asCreator returns a client with the temporary password of a creator.
+func (c Client) asCreator(creator string) Client {
+	mac := hmac.New(sha256.New, []byte(Password()))
+	mac.Write([]byte(creator))
+	c.password = hex.EncodeToString(mac.Sum(nil))
+	return c
+}

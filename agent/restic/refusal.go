@@ -1,0 +1,80 @@
+package restic
+
+import (
+	"bytes"
+	"encoding/json"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// mostRefusals of one request take about three seconds. A new key can need that long to reach all servers of a store.
+const mostRefusals = 3
+
+// refusal matches the causes that only a change of the Secret or the store fixes. restic repeats such a request for 15
+// minutes, and prints only the store's text, not its code. Unknown causes count as passing.
+var refusal = regexp.MustCompile(`(?i)` + strings.Join([]string{
+	`access ?key`, `signature we calculated`, `SignatureDoesNotMatch`, `access ?denied`, `forbidden`, `unauthorized`,
+	`bucket does not exist`, `bucket is not valid`, `NoSuchBucket`, `x509: `, `HTTP response to HTTPS client`,
+}, "|"))
+
+// unreachable matches the causes of a wrong address, and of a store that is down.
+var unreachable = regexp.MustCompile(
+	`connection refused|no such host|server misbehaving|no route to host|network is unreachable`)
+
+// problems are what restic writes to its standard error. They stop a restic that repeats a refused request.
+type problems struct {
+	giveUp func()
+	all    []byte
+	// judged is the length of the whole lines in all.
+	judged int
+	// refusals so far, by request.
+	refusals map[string]int
+	// connectBy is the time of the last retry if the store is unreachable. Zero: restic decides.
+	connectBy time.Time
+	// hopeless is the cause for which restic was stopped. Empty: it was not.
+	hopeless string
+}
+
+func (p *problems) Write(part []byte) (int, error) {
+	p.all = append(p.all, part...)
+	for {
+		line, _, whole := bytes.Cut(p.all[p.judged:], []byte("\n"))
+		if !whole {
+			return len(part), nil
+		}
+		p.judged += len(line) + 1
+		repeated := retried.FindStringSubmatch(textOf(string(line)))
+		if repeated != nil && p.isHopeless(repeated[1], repeated[2], withoutAddresses(repeated[3])) {
+			p.hopeless = repeated[3]
+			p.giveUp()
+		}
+	}
+}
+
+// isHopeless counts a failed request, which restic would repeat after a pause.
+func (p *problems) isHopeless(request, pause, cause string) bool {
+	if refusal.MatchString(cause) {
+		p.refusals[request]++
+		return p.refusals[request] == mostRefusals
+	}
+	delay, _ := time.ParseDuration(pause) // Without it, restic gets one more retry.
+	return !p.connectBy.IsZero() && unreachable.MatchString(cause) && delay > time.Until(p.connectBy)
+}
+
+// quoted is how Go's errors name a URL.
+var quoted = regexp.MustCompile(`"https?://[^"]*"`)
+
+// withoutAddresses leaves the cause: the name of a bucket can have any word.
+func withoutAddresses(text string) string { return quoted.ReplaceAllString(text, "") }
+
+// textOf a line of restic. Some commands write JSON, and others plain text.
+func textOf(line string) string {
+	report := struct {
+		Message string `json:"message"`
+	}{}
+	if json.Unmarshal([]byte(line), &report) == nil && report.Message != "" {
+		return report.Message
+	}
+	return line
+}

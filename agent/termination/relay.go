@@ -1,0 +1,86 @@
+package termination
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"time"
+)
+
+// PollInterval is how often a container that only reports looks for a new status.
+const PollInterval = 2 * time.Second
+
+// A Relay passes a changing status to the function. The kubelet reads the message when the container ends, and then
+// starts the container again.
+//
+//nolint:lll // A tag has one line.
+type Relay struct {
+	TerminationLog string `default:"/dev/termination-log"             help:"File for the status, which the kubelet copies into the status of the Pod."`
+	Relayed        string `default:"/tmp/function-chroma-status.json" help:"File that remembers the last status while a container restarts."`
+}
+
+// relayed is the last status of the volume that needs no further report.
+type relayed struct {
+	Message string `json:"message"`
+	// Passed says that a container has ended for the message. Otherwise, prepare left the message on the volume.
+	Passed bool `json:"passed,omitempty"`
+}
+
+// Begin with the status that prepare left on the volume. If prepare failed, that status is an earlier one, and must not
+// be reported.
+func (r Relay) Begin(message []byte) error {
+	if !r.InPod() {
+		return nil
+	}
+	return r.remember(relayed{Message: string(message)})
+}
+
+// Pass a new status to the kubelet, and say whether the container must end for it. It ends once for each status, and
+// never after an error: the kubelet would restart it without end.
+func (r Relay) Pass(message []byte, changed bool, log func(error)) (end bool) {
+	last := r.last()
+	isNew := message != nil && string(message) != last.Message && (changed || last.Passed)
+	if isNew {
+		last = relayed{Message: string(message), Passed: true}
+	}
+	// The kubelet keeps only the message of a container's last end. So a crash must leave the status again.
+	if written, _ := os.ReadFile(r.TerminationLog); last.Passed && string(written) != last.Message {
+		if err := os.WriteFile(r.TerminationLog, []byte(last.Message), 0o600); err != nil {
+			log(fmt.Errorf("cannot report the status of the volume: %w", err))
+			return false
+		}
+	}
+	if !isNew {
+		return false
+	}
+	if err := r.remember(last); err != nil {
+		log(err)
+		return false
+	}
+	return true
+}
+
+// InPod says whether a kubelet has created the file for the termination message.
+func (r Relay) InPod() bool {
+	_, err := os.Stat(r.TerminationLog)
+	return err == nil
+}
+
+func (r Relay) last() relayed {
+	last := relayed{}
+	if text, err := os.ReadFile(r.Relayed); err != nil || json.Unmarshal(text, &last) != nil {
+		return relayed{} // At worst, the status is reported once more.
+	}
+	return last
+}
+
+func (r Relay) remember(last relayed) error {
+	text, err := json.Marshal(last)
+	if err == nil {
+		err = os.WriteFile(r.Relayed, text, 0o600)
+	}
+	if err != nil {
+		return fmt.Errorf("cannot remember the status of the volume: %w", err)
+	}
+	return nil
+}

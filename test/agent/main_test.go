@@ -1,0 +1,71 @@
+// Package agent tests the built agent as Kubernetes runs it, with real servers and the real restic.
+package agent
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime/debug"
+	"slices"
+	"strconv"
+	"sync"
+	"testing"
+
+	"github.com/function-chroma/function-chroma/test/support/program"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+)
+
+// variableAgent passes the built agent to a test that runs again in a network of its own.
+const variableAgent = "TEST_AGENT"
+
+// built is the folder of the agent.
+var built string
+
+func TestMain(m *testing.M) {
+	var err error
+	built, err = os.MkdirTemp("", "agent-")
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+	defer os.RemoveAll(built)
+	m.Run()
+}
+
+var buildAgent = sync.OnceValues(func() (string, error) {
+	if path := os.Getenv(variableAgent); path != "" {
+		return path, nil
+	}
+	info, _ := debug.ReadBuildInfo()
+	race := slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
+	path := filepath.Join(built, "agent")
+	build := exec.CommandContext(context.Background(), "go", "build", "-race="+strconv.FormatBool(race), "-buildvcs=false", "-ldflags=-s -w", "-o", path, "../../agent")
+	if output, err := build.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("cannot build the agent: %w: %s", err, output)
+	}
+	return path, program.DependOn("../..", "agent", "apis", "internal", "go.mod")
+})
+
+func agent(t testing.TB, arguments ...string) *exec.Cmd {
+	t.Helper()
+	skip.NeedsProgram(t)
+	path, err := buildAgent()
+	if err != nil {
+		t.Fatal(err)
+	}
+	command := exec.CommandContext(t.Context(), path, arguments...)
+	// With -race, the agent has the race detector too. Its exit code would not show a race, because tests kill it or expect a failure.
+	races := filepath.Join(t.TempDir(), "race")
+	command.Env = append(os.Environ(), `GORACE=atexit_sleep_ms=0 log_path="`+races+`"`)
+	t.Cleanup(func() {
+		if command.Process == nil {
+			return
+		}
+		if text, err := os.ReadFile(races + "." + strconv.Itoa(command.Process.Pid)); err == nil {
+			t.Errorf("the agent has a data race:\n%s", text)
+		}
+	})
+	return command
+}
