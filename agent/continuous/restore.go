@@ -11,7 +11,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/repository"
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
@@ -25,8 +25,8 @@ type Restored struct {
 }
 
 // Restore a backup with steps into a folder. With a moment, it ends with the step that has that second, for
-// volume.Rewind. After an error, discard the folder.
-func Restore(ctx context.Context, repo repository.Repository, from catalog.Snapshot, into string, to volume.Moment) (
+// snapshot.Rewind. After an error, discard the folder.
+func Restore(ctx context.Context, repo repository.Repository, from catalog.Snapshot, into string, to snapshot.Moment) (
 	Restored, error,
 ) {
 	if from.Steps.Full == nil {

@@ -20,7 +20,9 @@ import (
 	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/restic"
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/bulk"
@@ -48,12 +50,12 @@ func newRig(t testing.TB, forInit ...string) *rig {
 	t.Setenv("RESTIC_REPOSITORY", r.repository)
 	t.Setenv(restic.PasswordVariable, "correct-horse")
 	t.Setenv("GOGC", "") // restic chooses its own.
-	options := volume.Options{KeepLog: true}
+	options := prepare.Options{KeepLog: true}
 	must(t, options.Wanted.UnmarshalText([]byte("chroma=1.5.9")))
-	_, err := volume.Prepare(ctx, r.volume, options)
+	_, err := prepare.Run(ctx, r.volume, options)
 	must(t, err, exec.CommandContext(ctx, r.repo.Program, append(forInit, "init")...).Run())
 	r.chroma = client.New(server.Start(t, server.Require(t, "1.5.9"), server.Options{Volume: r.volume}).URL)
-	must(t, volume.Keep(ctx, r.volume))
+	must(t, keeper.Keep(ctx, r.volume))
 	created, err := r.chroma.CreateCollection(ctx, client.Collection{Name: "documents"})
 	must(t, err)
 	source := &Source{Folder: r.volume, State: &sync.Mutex{}}
@@ -80,8 +82,8 @@ func (r *rig) backUp(ctx context.Context) (*v1alpha1.BackupStatus, error) {
 	r.fullBackups++
 	copied, archive := r.TempDir(), &bytes.Buffer{}
 	_, err := r.repo.Prepare(ctx, r.Of)
-	err = errors.Join(err, volume.Export(ctx, r.volume, archive), volume.Import(copied, archive))
-	found, unverified := volume.Verify(ctx, copied)
+	err = errors.Join(err, snapshot.Export(ctx, r.volume, archive), snapshot.Import(copied, archive))
+	found, unverified := snapshot.Verify(ctx, copied)
 	lineage, unmarked := Mark(ctx, copied)
 	id, unsaved := r.repo.Save(ctx, copied, r.Of,
 		catalog.Contents{Records: found.Records, Copied: found.Copied, History: found.History, Lineage: lineage})
@@ -122,7 +124,7 @@ func (r *rig) wantRestored(records, fullBackups int) {
 	all, err := r.repo.List(r.Context())
 	latest, unchosen := catalog.Choose(all, catalog.Choice{Of: "demo"})
 	must(r, err, unchosen)
-	got, err := Restore(r.Context(), r.repo, latest, r.TempDir(), volume.Moment{Progress: func(report.Progress) {}})
+	got, err := Restore(r.Context(), r.repo, latest, r.TempDir(), snapshot.Moment{Progress: func(report.Progress) {}})
 	if must(r, err); got.Records != records || len(got.Warnings) > 0 || r.fullBackups != fullBackups {
 		r.Errorf("want %d records and %d full backups, got %+v and %d", records, fullBackups, got, r.fullBackups)
 	}
@@ -201,9 +203,9 @@ func TestMergedWritesNeedFullBackup(t *testing.T) {
 		if r.write(1100); saved {
 			r.catchUp()
 		}
-		keeper := volume.Keeper{Folder: r.volume}
-		_, err := keeper.Keep(t.Context())
-		must(t, err, keeper.Close())
+		logKeeper := keeper.Keeper{Folder: r.volume}
+		_, err := logKeeper.Keep(t.Context())
+		must(t, err, logKeeper.Close())
 		before := len(r.files("snapshots/*"))
 		if r.catchUp(); saved && len(r.files("snapshots/*")) != before {
 			t.Error("want no step for a merge")

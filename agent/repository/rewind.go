@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/catalog"
-	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 )
 
@@ -25,13 +25,14 @@ const fileExamined = "examined.json"
 
 // A Download restores the files of a backup with all writes up to a moment.
 type Download func(
-	ctx context.Context, from catalog.Snapshot, folder string, to volume.Moment,
+	ctx context.Context, from catalog.Snapshot, folder string, to snapshot.Moment,
 ) (warnings []string, err error)
 
 // RestoreAt restores the records of a time into a folder, from one of all snapshots. After an error, discard the
 // folder.
 func (r Repository) RestoreAt(
-	ctx context.Context, all []catalog.Snapshot, choice catalog.Choice, to volume.Moment, folder string, download Download,
+	ctx context.Context, all []catalog.Snapshot, choice catalog.Choice, to snapshot.Moment, folder string,
+	download Download,
 ) (Result, error) {
 	examined, path := catalog.Examined{}, filepath.Join(r.Scratch, fileExamined)
 	if text, err := os.ReadFile(path); err != nil || json.Unmarshal(text, &examined) != nil {
@@ -59,7 +60,8 @@ func (r Repository) RestoreAt(
 // rewind one snapshot. It searches the earlier ones meanwhile.
 func (r Repository) rewind(
 	ctx context.Context, all []catalog.Snapshot, chosen catalog.Snapshot,
-	to volume.Moment, folder string, download Download,
+	to snapshot.Moment, folder string,
+	download Download,
 ) (_ Result, err error) {
 	result, searching := Result{Snapshot: chosen, At: to.At}, sync.WaitGroup{}
 	defer searching.Wait()
@@ -74,7 +76,7 @@ func (r Repository) rewind(
 	if info, err := os.Stat(filepath.Join(folder, fileState)); err == nil {
 		to.Copied = copiedAt(info.ModTime(), chosen.Time)
 	}
-	rewound, err := volume.Rewind(ctx, folder, to)
+	rewound, err := snapshot.Rewind(ctx, folder, to)
 	if err != nil {
 		return Result{}, fmt.Errorf("cannot restore %s from the snapshot %.8s: %w", coverage.Text(to.At), chosen.ID, err)
 	}

@@ -12,9 +12,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/catalog"
-	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 )
 
 func hour(hour int) time.Time { return time.Date(2026, 12, 18, hour, 0, 0, 0, time.UTC) }
@@ -29,7 +29,7 @@ func TestCopiedAt(t *testing.T) {
 
 func TestListKeepsStateAndItsTime(t *testing.T) {
 	folder := t.TempDir()
-	path := filepath.Join(folder, volume.Files()[0])
+	path := filepath.Join(folder, snapshot.Files()[0])
 	if err := errors.Join(os.WriteFile(path, []byte(`{"newer":9007199254740993}`), 0o600), os.Chtimes(path, hour(1), hour(1))); err != nil {
 		t.Fatal(err)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/restic"
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
 )
 
@@ -35,7 +35,7 @@ func (r Repository) createFor(ctx context.Context, of catalog.Source) error {
 
 // Save the copy in a folder as a snapshot in a prepared repository, and return its ID.
 func (r Repository) Save(ctx context.Context, folder string, of catalog.Source, has catalog.Contents) (string, error) {
-	names := volume.Files()
+	names := snapshot.Files()
 	if has.ThroughAPI() {
 		names = archive.Files()
 	}

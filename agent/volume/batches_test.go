@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"bytes"
@@ -9,6 +9,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -29,10 +32,10 @@ const (
 func writeRequests(t *testing.T, version string) (live, deleted []byte) {
 	t.Helper()
 	folder, copies := t.TempDir(), [2]bytes.Buffer{}
-	_, err := Prepare(t.Context(), folder, options())
+	_, err := prepare.Run(t.Context(), folder, options())
 	must(t, err)
 	chroma := client.New(server.Start(t, server.Require(t, version), server.Options{Volume: folder}).URL)
-	must(t, Keep(t.Context(), folder))
+	must(t, keeper.Keep(t.Context(), folder))
 	c, err := chroma.CreateCollection(t.Context(), client.Collection{Name: "documents", Configuration: []byte(`{"hnsw":{"ef_construction":4,"max_neighbors":4}}`)})
 	must(t, err)
 	added, updated := client.Records{}, client.Records{}
@@ -47,9 +50,9 @@ func writeRequests(t *testing.T, version string) (live, deleted []byte) {
 		must(t, chroma.Delete(t.Context(), c.ID, client.Selection{IDs: added.IDs[from-afterUpdate : to-afterUpdate]}))
 		from = to
 	}
-	must(t, Export(t.Context(), folder, &copies[0]))
+	must(t, snapshot.Export(t.Context(), folder, &copies[0]))
 	must(t, chroma.DeleteCollection(t.Context(), c.Name))
-	must(t, Export(t.Context(), folder, &copies[1]))
+	must(t, snapshot.Export(t.Context(), folder, &copies[1]))
 	return copies[0].Bytes(), copies[1].Bytes()
 }
 
@@ -60,7 +63,7 @@ type restoredLog struct{ Last, Records, Updated int64 }
 func restoreAt(t *testing.T, copied []byte, script string, cut, pause int64) restoredLog {
 	t.Helper()
 	restored, at := &nightly{t: t, folder: t.TempDir()}, time.Now().Add(-time.Hour).Unix()
-	must(t, Import(restored.folder, bytes.NewReader(copied)))
+	must(t, snapshot.Import(restored.folder, bytes.NewReader(copied)))
 	db, err := sqlite.OpenStopped(t.Context(), restored.folder)
 	must(t, err)
 	must(t, db.Exec(t.Context(), `UPDATE function_chroma_history SET since = 1; UPDATE function_chroma_collections SET created = 1;`+script))
@@ -69,7 +72,7 @@ func restoreAt(t *testing.T, copied []byte, script string, cut, pause int64) res
 		at, cut, pause, afterLargeDeletion))
 	must(t, db.Exec(t.Context(), `DELETE FROM function_chroma_edits; UPDATE function_chroma_deleted SET whole = 1, created = 1`))
 	must(t, db.Close())
-	_, err = Rewind(t.Context(), restored.folder, Moment{At: time.Unix(at, 0)})
+	_, err = snapshot.Rewind(t.Context(), restored.folder, snapshot.Moment{At: time.Unix(at, 0)})
 	must(t, err)
 	if left := restored.number(`SELECT count(*) FROM sqlite_schema WHERE name GLOB 'function_chroma_batch*'`); left > 0 {
 		t.Errorf("want no notes after a restore, got %d tables and triggers", left)
@@ -137,7 +140,7 @@ func TestNotesBeginAgain(t *testing.T) {
 		`DROP TABLE function_chroma_batches`, `DROP TABLE function_chroma_positions`, `DROP TRIGGER function_chroma_batch_applied`,
 		`DELETE FROM function_chroma_positions`,
 	} {
-		for when, repair := range map[string]func(){"watch": func() { must(t, Keep(t.Context(), n.folder)) }, "prepare": func() { n.restart(options()) }} {
+		for when, repair := range map[string]func(){"watch": func() { must(t, keeper.Keep(t.Context(), n.folder)) }, "prepare": func() { n.restart(options()) }} {
 			n.number(damage)
 			repair()
 			want := n.entries()

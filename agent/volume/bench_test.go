@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"fmt"
@@ -11,6 +11,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -29,15 +31,15 @@ func BenchmarkPrepare(b *testing.B) {
 		}
 	}
 	folder, here := b.TempDir(), options()
-	prepare := func(options Options) {
+	prepareWith := func(options prepare.Options) {
 		b.Helper()
-		if status, err := Prepare(b.Context(), folder, options); err != nil || status.Message != "" {
+		if status, err := prepare.Run(b.Context(), folder, options); err != nil || status.Message != "" {
 			b.Fatal(status, err)
 		}
 	}
-	prepare(here)
+	prepareWith(here)
 	running := server.Start(b, server.Require(b, testVersion), server.Options{Volume: folder})
-	if err := Keep(b.Context(), folder); err != nil {
+	if err := keeper.Keep(b.Context(), folder); err != nil {
 		b.Fatal(err)
 	}
 	chroma := client.New(running.URL)
@@ -65,12 +67,12 @@ func BenchmarkPrepare(b *testing.B) {
 	server.StopClean(b, running)
 	addToTables(b, folder, written, count, next)
 	here.Host.Boot = "next" // Otherwise the agent trusts the index.
-	if status, err := Prepare(b.Context(), folder, here); err != nil || status.State != v1alpha1.VolumeIndexRebuilt {
+	if status, err := prepare.Run(b.Context(), folder, here); err != nil || status.State != v1alpha1.VolumeIndexRebuilt {
 		b.Fatal(status, err)
 	}
 	b.Run("SameNode", func(b *testing.B) {
 		for b.Loop() {
-			prepare(here)
+			prepareWith(here)
 		}
 	})
 	b.Run("AfterReboot", func(b *testing.B) { afterReboots(b, folder) })
@@ -90,7 +92,7 @@ func afterReboots(b *testing.B, folder string) {
 	before, next := cpu(), options()
 	for b.Loop() {
 		next.Host.Boot = fmt.Sprint(time.Now())
-		if status, err := Prepare(b.Context(), folder, next); err != nil || status.State != v1alpha1.VolumeIntact {
+		if status, err := prepare.Run(b.Context(), folder, next); err != nil || status.State != v1alpha1.VolumeIntact {
 			b.Fatal(status, err)
 		}
 	}
@@ -100,7 +102,7 @@ func afterReboots(b *testing.B, folder string) {
 // BenchmarkPrepareCollections measures a full check of 2,000 collections, each with an index of 20 records.
 func BenchmarkPrepareCollections(b *testing.B) {
 	folder := b.TempDir()
-	if _, err := Prepare(b.Context(), folder, options()); err != nil {
+	if _, err := prepare.Run(b.Context(), folder, options()); err != nil {
 		b.Fatal(err)
 	}
 	records, random := client.Records{}, rand.New(rand.NewPCG(1, 1))
@@ -112,7 +114,7 @@ func BenchmarkPrepareCollections(b *testing.B) {
 		records.IDs, records.Embeddings = append(records.IDs, fmt.Sprint(i)), append(records.Embeddings, vector)
 	}
 	running := server.Start(b, server.Require(b, testVersion), server.Options{Volume: folder})
-	if err := Keep(b.Context(), folder); err != nil {
+	if err := keeper.Keep(b.Context(), folder); err != nil {
 		b.Fatal(err)
 	}
 	for i := range 2000 {

@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"errors"
@@ -12,6 +12,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -22,7 +24,7 @@ import (
 func TestServerMakesNoCheckpointDuringWrite(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
-	_, err := Prepare(t.Context(), folder, options())
+	_, err := prepare.Run(t.Context(), folder, options())
 	must(t, err)
 	chroma := client.New(server.Start(t, server.Require(t, testVersion), server.Options{Volume: folder}).URL)
 	collection, err := chroma.CreateCollection(t.Context(), client.Collection{Name: "documents"})
@@ -55,7 +57,7 @@ func TestWriteKeepsLocksOfBackup(t *testing.T) {
 	skip.Slow(t)
 	t.Parallel()
 	folder := t.TempDir()
-	_, err := Prepare(t.Context(), folder, options())
+	_, err := prepare.Run(t.Context(), folder, options())
 	must(t, err)
 	server.Start(t, server.Require(t, testVersion), server.Options{Volume: folder})
 	shared, err := os.Stat(filepath.Join(folder, sqlite.Database+"-shm"))
@@ -66,7 +68,7 @@ func TestWriteKeepsLocksOfBackup(t *testing.T) {
 	defer backup.Close()
 	err = backup.Local(t.Context(), `BEGIN; SELECT count(*) FROM collections`)
 	must(t, err)
-	must(t, Keep(t.Context(), folder))
+	must(t, keeper.Keep(t.Context(), folder))
 	if locks, err := os.ReadFile("/proc/locks"); err != nil || !ours.Match(locks) {
 		t.Errorf("want the lock of a reader, got %v:\n%s", err, locks)
 	}
@@ -76,15 +78,15 @@ func TestKeepWaitsForCheckpoint(t *testing.T) {
 	t.Parallel()
 	skip.Slow(t)
 	folder := t.TempDir()
-	_, err := Prepare(t.Context(), folder, options())
+	_, err := prepare.Run(t.Context(), folder, options())
 	must(t, err)
 	server.Start(t, server.Require(t, testVersion), server.Options{Volume: folder})
 	file, err := os.OpenFile(filepath.Join(folder, sqlite.Database+"-shm"), os.O_RDWR, 0)
 	must(t, err)
 	must(t, unix.FcntlFlock(file.Fd(), unix.F_OFD_SETLKW, &unix.Flock_t{Type: unix.F_WRLCK, Start: 121, Len: 1}))
 	for _, checkpoint := range []bool{true, false} {
-		err := Keep(t.Context(), folder)
-		found, unreadable := Describe(t.Context(), folder)
+		err := keeper.Keep(t.Context(), folder)
+		found, unreadable := keeper.Describe(t.Context(), folder)
 		if errors.Is(err, unix.EAGAIN) != checkpoint || found.LogKept == checkpoint || unreadable != nil {
 			t.Errorf("a checkpoint runs: %t. Want a write only without it, got the log kept %t: %v, %v", checkpoint, found.LogKept, err, unreadable)
 		}
@@ -95,7 +97,7 @@ func TestKeepWaitsForCheckpoint(t *testing.T) {
 func TestRunningHandleWritesOnlyWithTheLock(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
-	_, err := Prepare(t.Context(), folder, options())
+	_, err := prepare.Run(t.Context(), folder, options())
 	must(t, err)
 	db, err := sqlite.OpenRunning(t.Context(), folder)
 	must(t, err)

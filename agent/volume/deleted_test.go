@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"bytes"
@@ -14,7 +14,10 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -34,9 +37,9 @@ func endSecond() time.Time {
 func rewindCopy(t *testing.T, from string, at time.Time) (string, log.Rewound, error) {
 	t.Helper()
 	copied, folder := &bytes.Buffer{}, t.TempDir()
-	must(t, Export(t.Context(), from, copied))
-	must(t, Import(folder, copied))
-	done, err := Rewind(t.Context(), folder, Moment{At: at})
+	must(t, snapshot.Export(t.Context(), from, copied))
+	must(t, snapshot.Import(folder, copied))
+	done, err := snapshot.Rewind(t.Context(), folder, snapshot.Moment{At: at})
 	return folder, done, err
 }
 
@@ -53,7 +56,7 @@ func startNotes(t *testing.T, version string) *notes {
 	t.Helper()
 	n := &notes{nightly: nightly{t: t, folder: t.TempDir()}}
 	n.serve(version, n.folder)
-	must(t, Keep(t.Context(), n.folder))
+	must(t, keeper.Keep(t.Context(), n.folder))
 	for _, name := range []string{"notes", "other"} {
 		_, err := n.chroma.CreateCollection(t.Context(), client.Collection{
 			Name: name, Metadata: map[string]any{"old": 1}, Configuration: []byte(`{"hnsw":{"space":"ip","ef_construction":8,"max_neighbors":6}}`),
@@ -70,7 +73,7 @@ func startNotes(t *testing.T, version string) *notes {
 }
 
 func (n *notes) serve(version, folder string) v1alpha1.VolumeStatus {
-	status, err := Prepare(n.t.Context(), folder, optionsFor(n.t, "chroma="+version))
+	status, err := prepare.Run(n.t.Context(), folder, optionsFor(n.t, "chroma="+version))
 	must(n.t, err)
 	n.running = server.Start(n.t, server.Require(n.t, version), server.Options{Volume: folder})
 	n.chroma = client.New(n.running.URL)
@@ -241,5 +244,27 @@ func TestDeletedCollectionGivesWay(t *testing.T) {
 	}
 	if _, done, err := rewindCopy(t, folder, at); err != nil || len(done.Lost) != 1 {
 		t.Errorf("want a restore that names the lost collection, got %+v, %v", done, err)
+	}
+}
+
+// TestDeletedCollectionWithoutDimensionComesBack: the server has applied none of its entries, so it has no position.
+func TestDeletedCollectionWithoutDimensionComesBack(t *testing.T) {
+	t.Parallel()
+	skip.Slow(t)
+	for _, version := range []string{testVersion, server.VecturaDB} {
+		t.Run(version, func(t *testing.T) {
+			t.Parallel()
+			s := newShared(t)
+			s.start(version)
+			s.create("docs", false)
+			must(t, s.chroma.Delete(t.Context(), s.id("docs"), client.Selection{IDs: []string{"missing"}}))
+			at := endSecond()
+			s.call(http.MethodDelete, "/docs", nil, nil)
+			endSecond()
+			copied := s.restore(at)
+			copied.start(version)
+			copied.write("docs", "add", "a", `null`)
+			copied.want("docs", map[string]string{"a": `null`})
+		})
 	}
 }

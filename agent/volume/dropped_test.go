@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"errors"
@@ -7,7 +7,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server"
@@ -32,11 +34,11 @@ func TestDroppedTableFailsNoRequestAfterOneRound(t *testing.T) {
 	skip.Slow(t)
 	unkept := options()
 	unkept.KeepLog = false
-	watch := func(n *nightly) { must(n.t, Keep(n.t.Context(), n.folder)) }
-	prepare := func(options Options) func(*nightly) {
+	watch := func(n *nightly) { must(n.t, keeper.Keep(n.t.Context(), n.folder)) }
+	prepareWith := func(options prepare.Options) func(*nightly) {
 		return func(n *nightly) {
 			server.StopClean(n.t, n.running)
-			status, err := Prepare(n.t.Context(), n.folder, options)
+			status, err := prepare.Run(n.t.Context(), n.folder, options)
 			if err != nil || status.State == v1alpha1.VolumeNotChecked {
 				n.t.Errorf("want a checked volume, got %+v: %v", status, err)
 			}
@@ -48,11 +50,11 @@ func TestDroppedTableFailsNoRequestAfterOneRound(t *testing.T) {
 		edited        bool
 		before, round func(*nightly)
 	}{
-		"Watch":             {before: prepare(options()), round: watch},
-		"WatchAfterEdit":    {before: prepare(options()), round: watch, edited: true},
-		"WatchWithoutLog":   {before: prepare(unkept), round: watch},
-		"Prepare":           {before: watch, round: prepare(options())},
-		"PrepareWithoutLog": {before: watch, round: prepare(unkept)},
+		"Watch":             {before: prepareWith(options()), round: watch},
+		"WatchAfterEdit":    {before: prepareWith(options()), round: watch, edited: true},
+		"WatchWithoutLog":   {before: prepareWith(unkept), round: watch},
+		"Prepare":           {before: watch, round: prepareWith(options())},
+		"PrepareWithoutLog": {before: watch, round: prepareWith(unkept)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

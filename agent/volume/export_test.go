@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"bytes"
@@ -11,8 +11,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
-	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server"
@@ -65,10 +68,10 @@ func TestCopyUnderLoadRestoresEveryWrite(t *testing.T) {
 			t.Parallel()
 			onlyCurrent(t, version)
 			folder, program := t.TempDir(), server.Require(t, version)
-			_, err := Prepare(t.Context(), folder, options())
+			_, err := prepare.Run(t.Context(), folder, options())
 			must(t, err)
 			running := server.Start(t, program, server.Options{Volume: folder})
-			must(t, Keep(t.Context(), folder))
+			must(t, keeper.Keep(t.Context(), folder))
 			chroma := client.New(running.URL)
 			collection, err := chroma.CreateCollection(t.Context(), client.Collection{Name: "documents"})
 			must(t, err)
@@ -79,19 +82,19 @@ func TestCopyUnderLoadRestoresEveryWrite(t *testing.T) {
 				time.Sleep(10 * time.Millisecond)
 			}
 			acknowledged, copied := writes.seen(), &bytes.Buffer{}
-			must(t, Export(t.Context(), folder, copied))
+			must(t, snapshot.Export(t.Context(), folder, copied))
 			close(writes.stop)
 			<-writes.done
 			t.Logf("%d MB; the slowest of %d writes took %v", copied.Len()>>20, len(writes.seen()), writes.slowest)
 			server.StopClean(t, running)
 
 			restored := t.TempDir()
-			must(t, Import(restored, copied))
-			contents, err := Verify(t.Context(), restored)
+			must(t, snapshot.Import(restored, copied))
+			contents, err := snapshot.Verify(t.Context(), restored)
 			if least := len(before) + len(acknowledged); err != nil || contents.Collections != 1 || contents.Records < least {
 				t.Fatalf("want at least %d records, got %+v: %v", least, contents, err)
 			}
-			status, err := Prepare(t.Context(), restored, options())
+			status, err := prepare.Run(t.Context(), restored, options())
 			if err != nil || status.State != v1alpha1.VolumeIndexRebuilt || status.LastVersion != testVersion {
 				t.Errorf("want the version that opened the data, and a new index, got %+v: %v", status, err)
 			}
@@ -125,7 +128,7 @@ func TestCopyCountsWritesInTheLog(t *testing.T) {
 		must(t, err)
 	}
 	must(t, v.Close())
-	contents, err := Verify(t.Context(), folder)
+	contents, err := snapshot.Verify(t.Context(), folder)
 	must(t, err)
 
 	chroma := client.New(server.Start(t, program, server.Options{Volume: folder}).URL)
@@ -142,7 +145,7 @@ func TestOnlyRestorableCopyIsGood(t *testing.T) {
 	t.Parallel()
 	folder, _ := documents(t, server.Require(t, testVersion), false)
 	copied := &bytes.Buffer{}
-	if err := Export(t.Context(), folder, copied); !errors.Is(err, ErrJournal) || strings.Contains(err.Error(), "local disk") || copied.Len() > 0 {
+	if err := snapshot.Export(t.Context(), folder, copied); !errors.Is(err, volume.ErrJournal) || strings.Contains(err.Error(), "local disk") || copied.Len() > 0 {
 		t.Errorf("without WAL mode on a local disk: want no copy, and the true cause, got %d bytes, %v", copied.Len(), err)
 	}
 	v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
@@ -153,33 +156,13 @@ func TestOnlyRestorableCopyIsGood(t *testing.T) {
 		}
 	}
 	must(t, v.Close())
-	must(t, Export(t.Context(), folder, copied))
+	must(t, snapshot.Export(t.Context(), folder, copied))
 	restored := t.TempDir()
-	if err := Import(restored, bytes.NewReader(copied.Bytes()[:copied.Len()/2])); err == nil {
+	if err := snapshot.Import(restored, bytes.NewReader(copied.Bytes()[:copied.Len()/2])); err == nil {
 		t.Error("half a copy: want an error")
 	}
-	must(t, Import(restored, copied))
-	if _, err := Verify(t.Context(), restored); !errors.Is(err, ErrNotRestorable) {
+	must(t, snapshot.Import(restored, copied))
+	if _, err := snapshot.Verify(t.Context(), restored); !errors.Is(err, snapshot.ErrNotRestorable) {
 		t.Errorf("a log that Chroma has deleted: want an error, got %v", err)
-	}
-}
-
-func TestJournalCause(t *testing.T) {
-	cases := map[string]struct {
-		disk     filesystem.Space
-		prepared *v1alpha1.VolumeStatus
-		want     string
-	}{
-		"NFS":         {prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact}, want: "needs a local disk"},
-		"NotChecked":  {disk: filesystem.Space{Local: true}, prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked}, want: "could not check the data"},
-		"Damaged":     {disk: filesystem.Space{Local: true}, prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeDatabaseDamaged}, want: "is damaged"},
-		"NotPrepared": {disk: filesystem.Space{Local: true}, want: "so restart the server"},
-	}
-	for name, tc := range cases {
-		t.Run(name, func(t *testing.T) {
-			if got := journalCause(tc.disk, tc.prepared); !strings.Contains(got, tc.want) {
-				t.Errorf("want %q, got %q", tc.want, got)
-			}
-		})
 	}
 }

@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"errors"
@@ -11,6 +11,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -30,7 +31,7 @@ func TestLostDatabaseKeepsIndexes(t *testing.T) {
 	must(t, os.WriteFile(ofUser, nil, 0o600))
 
 	must(t, os.Rename(database, away))
-	_, err := Prepare(t.Context(), folder, options())
+	_, err := prepare.Run(t.Context(), folder, options())
 	must(t, err)
 	if _, err := os.Stat(ofUser); err != nil {
 		t.Errorf("the file of a user has lost its name: %v", err)

@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"bytes"
@@ -11,6 +11,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server"
@@ -27,7 +29,7 @@ func TestCleanedLogIsCompleted(t *testing.T) {
 	want := contentOf(t, n.chroma, "documents")
 	server.StopClean(t, n.running)
 	execute(t, n.folder, cleanLog)
-	if status, err := Prepare(t.Context(), n.folder, options()); err != nil || status.State != v1alpha1.VolumeIntact {
+	if status, err := prepare.Run(t.Context(), n.folder, options()); err != nil || status.State != v1alpha1.VolumeIntact {
 		t.Fatalf("want intact data, got %+v: %v", status, err)
 	}
 	must(t, os.RemoveAll(indexOf(t, n.folder)))
@@ -76,7 +78,7 @@ func TestSecondErasureLeavesNoWords(t *testing.T) {
 	must(t, n.chroma.Delete(t.Context(), collection.ID, client.Selection{IDs: []string{"2"}}))
 	server.StopClean(t, n.running)
 	erase.Erase.Request = "2"
-	status, err := Prepare(t.Context(), n.folder, erase)
+	status, err := prepare.Run(t.Context(), n.folder, erase)
 	must(t, err)
 	file, err := os.ReadFile(filepath.Join(n.folder, sqlite.Database))
 	if found := bytes.Contains(file, []byte(secret)); err != nil || found || status.Compact.State != v1alpha1.CompactErased {
@@ -95,7 +97,7 @@ func TestSecondErasureLeavesNoWords(t *testing.T) {
 func TestWritesWorkAfterTableOfEditsIsDropped(t *testing.T) {
 	t.Parallel()
 	for name, mend := range map[string]func(*nightly){
-		"Watch":   func(n *nightly) { must(n.t, Keep(n.t.Context(), n.folder)) },
+		"Watch":   func(n *nightly) { must(n.t, keeper.Keep(n.t.Context(), n.folder)) },
 		"Prepare": func(n *nightly) { n.restart(options()) },
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -61,3 +61,14 @@ func Inspect(ctx context.Context, db sqlite.Reader) (*Inspection, error) {
 	}
 	return found, nil
 }
+
+// inspectMigrations says what keeps a known server from starting. Empty: nothing does.
+func inspectMigrations(ctx context.Context, db sqlite.Reader) string {
+	switch conversion, err := chromadb.CheckApplied(ctx, db); {
+	case err != nil:
+		return err.Error()
+	case len(conversion) > 0:
+		return "the rows have SHA-256 hashes or another form that the server refuses; the agent converts them before a start"
+	}
+	return ""
+}

@@ -1,8 +1,9 @@
-package volume
+package volume_test
 
 import (
 	"bytes"
 	"errors"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"testing"
@@ -10,11 +11,15 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestNULCharacterIsNoDamage(t *testing.T) {
@@ -28,7 +33,7 @@ func TestNULCharacterIsNoDamage(t *testing.T) {
 		IDs: []string{"a"}, Embeddings: [][]float32{{1}}, Documents: []*string{new("text from\x00a PDF file")},
 	}))
 	server.StopClean(t, running)
-	if contents, err := Verify(t.Context(), folder); err != nil || contents.Records != 1 {
+	if contents, err := snapshot.Verify(t.Context(), folder); err != nil || contents.Records != 1 {
 		t.Errorf("want a copy with one record, got %+v: %v", contents, err)
 	}
 }
@@ -50,12 +55,12 @@ func TestDamagedDatabaseIsLeftAlone(t *testing.T) {
 				damaged = text
 				return text
 			})
-			if _, err := Verify(t.Context(), folder); !errors.Is(err, ErrNotRestorable) {
-				t.Errorf("Verify(...): want %v, got %v", ErrNotRestorable, err)
+			if _, err := snapshot.Verify(t.Context(), folder); !errors.Is(err, snapshot.ErrNotRestorable) {
+				t.Errorf("Verify(...): want %v, got %v", snapshot.ErrNotRestorable, err)
 			}
-			must(t, CheckAll(folder))
+			must(t, keeper.CheckAll(folder))
 			for start := range 2 {
-				if status, err := Prepare(t.Context(), folder, options()); err != nil || status.State != v1alpha1.VolumeDatabaseDamaged {
+				if status, err := prepare.Run(t.Context(), folder, options()); err != nil || status.State != v1alpha1.VolumeDatabaseDamaged {
 					t.Errorf("start %d: want a damaged database, got %+v: %v", start+1, status, err)
 				}
 			}
@@ -70,7 +75,7 @@ func TestEachStepShowsItsProgress(t *testing.T) {
 	t.Parallel()
 	folder, _ := documents(t, server.Require(t, testVersion), false)
 	must(t, os.Truncate(filepath.Join(indexOf(t, folder), "link_lists.bin"), 10))
-	must(t, CheckAll(folder))
+	must(t, keeper.CheckAll(folder))
 	var steps []string
 	options := options()
 	options.Progress = func(p report.Progress) {
@@ -81,10 +86,35 @@ func TestEachStepShowsItsProgress(t *testing.T) {
 			t.Errorf("want a part of a total, got %+v", p)
 		}
 	}
-	if status, err := Prepare(t.Context(), folder, options); err != nil || status.State != v1alpha1.VolumeIndexRebuilt {
+	if status, err := prepare.Run(t.Context(), folder, options); err != nil || status.State != v1alpha1.VolumeIndexRebuilt {
 		t.Errorf("want a new index from the vectors of the torn one, got %+v: %v", status, err)
 	}
 	if diff := cmp.Diff([]string{"CheckDatabase ", "CheckIndexes ", "CompleteLog documents", "BuildIndex documents", "CompleteHistory "}, steps); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
+	}
+}
+
+func TestTruncatedDatabaseKeepsIndex(t *testing.T) {
+	skip.Slow(t)
+	data, _ := documents(t, server.Require(t, testVersion), true)
+	info, err := os.Stat(filepath.Join(data, sqlite.Database))
+	must(t, err)
+	sizes := []int64{info.Size() - 1, info.Size() - 2673}
+	for range 20 {
+		sizes = append(sizes, 1+rand.New(rand.NewPCG(uint64(len(sizes)), 1)).Int64N(info.Size()-1))
+	}
+	for _, size := range sizes {
+		folder := t.TempDir()
+		must(t, os.CopyFS(folder, os.DirFS(data)))
+		must(t, os.Truncate(filepath.Join(folder, sqlite.Database), size))
+		indexes, err := filepath.Glob(filepath.Join(folder, "*", "header.bin"))
+		must(t, err)
+		before := listing(t, filepath.Dir(indexes[0]))
+		if status, err := prepare.Run(t.Context(), folder, options()); err == nil {
+			t.Errorf("%d of %d bytes: want an error, got %+v", size, info.Size(), status)
+		}
+		if diff := cmp.Diff(before, listing(t, filepath.Dir(indexes[0]))); diff != "" {
+			t.Errorf("%d of %d bytes: the index has changed:\n%s", size, info.Size(), diff)
+		}
 	}
 }

@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"bytes"
@@ -17,7 +17,10 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -51,16 +54,16 @@ func startNightly(t *testing.T, folder string, dimension int) *nightly {
 	return n
 }
 
-func (n *nightly) start(options Options) v1alpha1.VolumeStatus {
-	status, err := Prepare(n.t.Context(), n.folder, options)
+func (n *nightly) start(options prepare.Options) v1alpha1.VolumeStatus {
+	status, err := prepare.Run(n.t.Context(), n.folder, options)
 	must(n.t, err)
 	n.running = server.Start(n.t, server.Require(n.t, testVersion), server.Options{Volume: n.folder})
 	n.chroma = client.New(n.running.URL)
-	must(n.t, Keep(n.t.Context(), n.folder))
+	must(n.t, keeper.Keep(n.t.Context(), n.folder))
 	return status
 }
 
-func (n *nightly) restart(options Options) v1alpha1.VolumeStatus {
+func (n *nightly) restart(options prepare.Options) v1alpha1.VolumeStatus {
 	server.StopClean(n.t, n.running)
 	return n.start(options)
 }
@@ -107,22 +110,22 @@ func (n *nightly) date(now time.Time, ago ...time.Duration) {
 
 // keep until nothing is due.
 func (n *nightly) keep(history time.Duration) {
-	keeper := Keeper{Folder: n.folder, History: history}
+	k := keeper.Keeper{Folder: n.folder, History: history}
 	for wait := time.Duration(0); wait == 0; {
 		var err error
-		if wait, err = keeper.Keep(n.t.Context()); (err != nil) != (history < 0) {
+		if wait, err = k.Keep(n.t.Context()); (err != nil) != (history < 0) {
 			n.t.Fatalf("want an error only for a negative history, got %v", err)
 		}
 	}
-	must(n.t, keeper.Close())
+	must(n.t, k.Close())
 }
 
 // nightAt returns the night whose documents a restore to a time has, and the number of misplaced writes.
 func (n *nightly) nightAt(at time.Time) (string, int) {
 	copied, folder := &bytes.Buffer{}, n.t.TempDir()
-	must(n.t, Export(n.t.Context(), n.folder, copied))
-	must(n.t, Import(folder, copied))
-	done, err := Rewind(n.t.Context(), folder, Moment{At: at})
+	must(n.t, snapshot.Export(n.t.Context(), n.folder, copied))
+	must(n.t, snapshot.Import(folder, copied))
+	done, err := snapshot.Rewind(n.t.Context(), folder, snapshot.Moment{At: at})
 	if errors.As(err, &log.NotCoveredError{}) {
 		return "not covered", 0
 	}
@@ -215,7 +218,7 @@ func TestUnknownServersAreNotCompacted(t *testing.T) {
 			next.Erase.Request = "1"
 			status := n.restart(next)
 			n.keep(0)
-			found, err := Describe(t.Context(), n.folder)
+			found, err := keeper.Describe(t.Context(), n.folder)
 			must(t, err)
 			if n.entries() != 300 || !strings.Contains(found.NotCompacted, next.Wanted.Title()) || found.Compact != nil {
 				t.Errorf("want all entries, and the reason, got %d, %+v", n.entries(), found)
@@ -235,7 +238,7 @@ func TestHistoryGivesWayFirst(t *testing.T) {
 	n := startNightly(t, folder, 2000)
 	want := func(when string, state v1alpha1.VolumeState, shortened bool) {
 		t.Helper()
-		found, err := Describe(t.Context(), folder)
+		found, err := keeper.Describe(t.Context(), folder)
 		must(t, err)
 		if got := found.Prepared; got.State != state || got.HistoryShortened != shortened || found.HistorySince.IsZero() != (state == v1alpha1.VolumeLogIncomplete) {
 			t.Fatalf("%s: want %s, shortened %t, got %+v, %+v", when, state, shortened, got, found)
@@ -256,7 +259,7 @@ func TestHistoryGivesWayFirst(t *testing.T) {
 	if got := n.entries(); got < 5*nightlyRecords {
 		t.Errorf("want as much history as fits, got %d entries", got)
 	}
-	if _, changed := Changed(folder); !changed {
+	if _, changed := keeper.Changed(folder); !changed {
 		t.Error("want a report of the shorter history")
 	}
 
@@ -306,7 +309,7 @@ func TestFullVolumeIsProtectedAgain(t *testing.T) {
 			n := startNightly(t, folder, 2000)
 			n.write(12)
 			occupy()
-			must(t, Keep(t.Context(), folder))
+			must(t, keeper.Keep(t.Context(), folder))
 			if s, err := state.Read(folder); err != nil || s.Prepared.State != v1alpha1.VolumeLogIncomplete {
 				t.Fatalf("want a volume that is full, got %+v: %v", s.Prepared, err)
 			}
@@ -314,33 +317,14 @@ func TestFullVolumeIsProtectedAgain(t *testing.T) {
 			want := contentOf(t, n.chroma, "documents")
 			status := n.restart(options())
 			copied, backup := &bytes.Buffer{}, t.TempDir()
-			must(t, errors.Join(Export(t.Context(), folder, copied), Import(backup, copied)))
-			contents, err := Verify(t.Context(), backup)
+			must(t, errors.Join(snapshot.Export(t.Context(), folder, copied), snapshot.Import(backup, copied)))
+			contents, err := snapshot.Verify(t.Context(), backup)
 			if status.State != v1alpha1.VolumeIntact || err != nil || contents.History.From.IsZero() {
 				t.Errorf("want protection and backups, got %+v, %+v: %v", status, contents, err)
 			}
 			server.StopClean(t, n.running)
 			compareContent(t, server.Require(t, testVersion), backup, map[string]content{"documents": want})
 		})
-	}
-}
-
-// TestServerOutrunsCompaction: the agent gives up the log before the server fails.
-func TestServerOutrunsCompaction(t *testing.T) {
-	t.Parallel()
-	folder, _ := smallVolume(t)
-	startNightly(t, folder, 2)
-	for _, step := range []struct {
-		free float64
-		kept bool
-	}{{0.10, true}, {0.03, false}} {
-		disk, err := filesystem.Read(folder)
-		must(t, err)
-		must(t, os.WriteFile(filepath.Join(folder, fmt.Sprint(step.free)), make([]byte, int(disk.Free-step.free*disk.Size)), 0o600))
-		must(t, keep(t.Context(), folder, round{reserve: reserveLeft, unfinished: true}))
-		if found, err := Describe(t.Context(), folder); err != nil || found.LogKept != step.kept {
-			t.Errorf("with %v free: want the log kept %t, got %+v: %v", step.free, step.kept, found, err)
-		}
 	}
 }
 
@@ -362,7 +346,7 @@ func TestOldEntriesGiveWayToMissingVectors(t *testing.T) {
 	disk, err := filesystem.Read(folder)
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(folder, filler), make([]byte, int(disk.Free-0.16*disk.Size)), 0o600))
-	if status, err := Prepare(t.Context(), folder, options()); err != nil || status.State != v1alpha1.VolumeIntact {
+	if status, err := prepare.Run(t.Context(), folder, options()); err != nil || status.State != v1alpha1.VolumeIntact {
 		t.Errorf("want protection, got %+v: %v", status, err)
 	}
 }
@@ -389,8 +373,8 @@ func TestRewindKeepsEachDigit(t *testing.T) {
 	want, now, copied, folder := floats(n.folder), time.Now(), &bytes.Buffer{}, t.TempDir()
 	must(t, n.chroma.Delete(t.Context(), n.collection, client.Selection{IDs: records.IDs}))
 	n.date(now, 3*time.Hour, time.Hour)
-	must(t, errors.Join(Export(t.Context(), n.folder, copied), Import(folder, copied)))
-	_, err := Rewind(t.Context(), folder, Moment{At: now.Add(-2 * time.Hour)})
+	must(t, errors.Join(snapshot.Export(t.Context(), n.folder, copied), snapshot.Import(folder, copied)))
+	_, err := snapshot.Rewind(t.Context(), folder, snapshot.Moment{At: now.Add(-2 * time.Hour)})
 	if diff := cmp.Diff(want, floats(folder)); diff != "" || err != nil {
 		t.Errorf("%v: -want, +got:\n%s", err, diff)
 	}
@@ -437,8 +421,8 @@ func TestCompactionWaitsForCheckpoint(t *testing.T) {
 	other, err := chromadb.OpenAny(t.Context(), n.folder, sqlite.OpenRunning)
 	must(t, err)
 	defer other.Close()
-	keeper := Keeper{Folder: n.folder}
-	defer keeper.Close()
+	k := keeper.Keeper{Folder: n.folder}
+	defer k.Close()
 	entries := func() int64 {
 		count, err := other.Number(t.Context(), `SELECT count(*) FROM embeddings_queue`)
 		must(t, err)
@@ -447,13 +431,13 @@ func TestCompactionWaitsForCheckpoint(t *testing.T) {
 	must(t, other.PauseCheckpoints(func() error {
 		ctx, stop := context.WithTimeout(t.Context(), 2*time.Second)
 		defer stop()
-		_, err := keeper.Keep(ctx)
+		_, err := k.Keep(ctx)
 		if got := entries(); got != 300 {
 			t.Errorf("want no commit during a checkpoint, got %d entries", got)
 		}
 		return err
 	}))
-	_, err = keeper.Keep(t.Context())
+	_, err = k.Keep(t.Context())
 	if got := entries(); got != 101 || err != nil {
 		t.Errorf("want a compaction after the checkpoint, got %d entries: %v", got, err)
 	}

@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"crypto/sha256"
@@ -13,6 +13,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -31,7 +33,7 @@ func (s *shared) configure(name, setting string, value float64) {
 
 func (s *shared) outside() []compatibility.Setting {
 	s.t.Helper()
-	found, err := Describe(s.t.Context(), s.folder)
+	found, err := keeper.Describe(s.t.Context(), s.folder)
 	must(s.t, err)
 	return found.Settings.Outside
 }
@@ -105,7 +107,7 @@ func TestSettingsOutsideLimitsAreRefusedUntilFixed(t *testing.T) {
 	server.StopClean(t, s.running)
 	execute(t, s.folder, `PRAGMA wal_checkpoint(TRUNCATE)`) // Any connection moves the journal into the database.
 	before := s.sums()
-	got, err := Prepare(t.Context(), s.folder, s.options(server.VecturaDB))
+	got, err := prepare.Run(t.Context(), s.folder, s.options(server.VecturaDB))
 	must(t, err)
 	want := v1alpha1.VolumeStatus{
 		State: v1alpha1.VolumeRefused, Collections: []string{"careful", "dense", "large"},
@@ -135,7 +137,7 @@ func TestUnreadableSettingsAreRefused(t *testing.T) {
 	s.configure("large", "sync_threshold", 10000)
 	s.stop()
 	execute(t, s.folder, `ALTER TABLE segment_metadata RENAME TO moved`)
-	got, err := Prepare(t.Context(), s.folder, s.options(server.VecturaDB))
+	got, err := prepare.Run(t.Context(), s.folder, s.options(server.VecturaDB))
 	must(t, err)
 	if diff := cmp.Diff([]any{v1alpha1.VolumeRefused, []string{"…"}, true},
 		[]any{got.State, got.Collections, strings.Contains(got.Message, "segment_metadata")}); diff != "" {
@@ -166,7 +168,7 @@ func TestTotalsHideNamesOfSettings(t *testing.T) {
 }
 
 func TestUnknownFormatHasNoFigures(t *testing.T) {
-	found, err := Describe(t.Context(), makeVolume(t, map[string]int{"sysdb": 20, "metadb": 9, "embeddings_queue": 2}, `CREATE TABLE collections (id)`))
+	found, err := keeper.Describe(t.Context(), makeVolume(t, map[string]int{"sysdb": 20, "metadb": 9, "embeddings_queue": 2}, `CREATE TABLE collections (id)`))
 	must(t, err)
 	text, err := json.Marshal(found)
 	must(t, err)

@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"bytes"
@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -113,7 +114,7 @@ func TestForeignIndexFeedsNoLog(t *testing.T) {
 	_, err = db.ExecContext(t.Context(), `DELETE`+entries)
 	must(t, errors.Join(err, db.Close()))
 	for range 2 {
-		status, err := Prepare(t.Context(), s.folder, s.options(server.VecturaDB))
+		status, err := prepare.Run(t.Context(), s.folder, s.options(server.VecturaDB))
 		must(t, err)
 		if logged := texts(t, s.folder, `SELECT id`+entries); status.State != v1alpha1.VolumeIndexDamaged || len(logged) > 0 {
 			t.Fatalf("want a damaged index and no new entry, got %+v and %v", status, logged)

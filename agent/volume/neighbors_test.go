@@ -1,10 +1,11 @@
-package volume
+package volume_test
 
 import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
@@ -30,7 +31,7 @@ func TestCollectionWithoutNeighborsIsRepaired(t *testing.T) {
 			onlyCurrent(t, tc.version)
 			n, ctx := &notes{nightly: nightly{t: t, folder: t.TempDir()}}, t.Context()
 			n.serve(tc.version, n.folder)
-			must(t, Keep(ctx, n.folder))
+			must(t, keeper.Keep(ctx, n.folder))
 			tc.collection.Name = "notes"
 			c, err := n.chroma.CreateCollection(ctx, tc.collection)
 			must(t, err)

@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"bytes"
@@ -18,6 +18,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -45,7 +48,7 @@ func newShared(t *testing.T) *shared {
 	return &shared{t: t, folder: t.TempDir()}
 }
 
-func (s *shared) options(version string) Options {
+func (s *shared) options(version string) prepare.Options {
 	product := "chroma="
 	if server.IsVecturaDB(version) {
 		product = "vecturadb="
@@ -66,17 +69,17 @@ func (s *shared) start(version string) v1alpha1.VolumeStatus {
 	return s.startWith(version, s.options(version))
 }
 
-func (s *shared) startWith(version string, o Options) v1alpha1.VolumeStatus {
+func (s *shared) startWith(version string, o prepare.Options) v1alpha1.VolumeStatus {
 	s.t.Helper()
 	s.stop()
-	status, err := Prepare(s.t.Context(), s.folder, o)
+	status, err := prepare.Run(s.t.Context(), s.folder, o)
 	must(s.t, err)
 	if !report.Protected(status.State) {
 		s.t.Fatalf("before %s: want protected data, got %+v", version, status)
 	}
 	s.running = server.Start(s.t, server.Require(s.t, version), server.Options{Volume: s.folder})
 	s.chroma = client.New(s.running.URL)
-	must(s.t, Keep(s.t.Context(), s.folder))
+	must(s.t, keeper.Keep(s.t.Context(), s.folder))
 	return status
 }
 
@@ -216,25 +219,25 @@ func TestVecturaDBGetsAllVectors(t *testing.T) {
 	changes := damages()
 	changes["backup"] = func(t *testing.T, index, _ string) {
 		folder, archive := filepath.Dir(index), &bytes.Buffer{}
-		must(t, Export(t.Context(), folder, archive))
-		must(t, errors.Join(os.RemoveAll(folder), os.Mkdir(folder, 0o700), Import(folder, archive)))
+		must(t, snapshot.Export(t.Context(), folder, archive))
+		must(t, errors.Join(os.RemoveAll(folder), os.Mkdir(folder, 0o700), snapshot.Import(folder, archive)))
 	}
 	changes["half-of-lengths"] = func(t *testing.T, index, _ string) {
 		changeFile(t, filepath.Join(index, "length.bin"), func(text []byte) []byte { return text[:len(text)/2] })
 	}
 	for _, writer := range []string{testVersion, server.VecturaDB} {
 		data, old, want := writeData(t, server.Require(t, writer), true, []string{"documents"})
-		_, err := Prepare(t.Context(), data, (&shared{t: t}).options(writer))
+		_, err := prepare.Run(t.Context(), data, (&shared{t: t}).options(writer))
 		must(t, err)
 		running := server.Start(t, server.Require(t, writer), server.Options{Volume: data})
-		must(t, Keep(t.Context(), data)) // VecturaDB follows only a Chroma that has answered.
+		must(t, keeper.Keep(t.Context(), data)) // VecturaDB follows only a Chroma that has answered.
 		server.StopClean(t, running)
 		for name, change := range changes {
 			t.Run(writer+"/"+name, func(t *testing.T) {
 				t.Parallel()
 				s := &shared{t: t, folder: copyOf(t, data), boots: 1}
 				change(t, indexOf(t, s.folder), indexOf(t, old))
-				status, err := Prepare(t.Context(), s.folder, s.options(server.VecturaDB))
+				status, err := prepare.Run(t.Context(), s.folder, s.options(server.VecturaDB))
 				if err != nil || !report.Protected(status.State) {
 					t.Fatalf("want protected data, got %+v: %v", status, err)
 				}
@@ -317,14 +320,14 @@ func TestLogOfVecturaDBIsBounded(t *testing.T) {
 	for range 8 {
 		must(t, s.chroma.Upsert(t.Context(), s.id("docs"), records))
 	}
-	keeper := Keeper{Folder: s.folder}
+	k := keeper.Keeper{Folder: s.folder}
 	for wait := time.Duration(0); wait == 0; {
 		var err error
-		wait, err = keeper.Keep(t.Context())
+		wait, err = k.Keep(t.Context())
 		must(t, err)
 	}
-	must(t, keeper.Close())
-	found, err := Describe(t.Context(), s.folder)
+	must(t, k.Close())
+	found, err := keeper.Describe(t.Context(), s.folder)
 	must(t, err)
 	// The newest entry of a collection is never merged.
 	if diff := cmp.Diff([]any{[]string{"501"}, int64(500), true, ""},
@@ -431,7 +434,7 @@ func TestVecturaDBRecoversFromBadEntry(t *testing.T) {
 	if s.chroma.Update(t.Context(), s.id("docs"), bad) == nil {
 		t.Fatal("want the server to fail the write")
 	}
-	if lags, err := Lagging(t.Context(), s.folder); err != nil || len(lags) != 1 {
+	if lags, err := keeper.Lagging(t.Context(), s.folder); err != nil || len(lags) != 1 {
 		t.Fatalf("want one collection that lags, got %v: %v", lags, err)
 	}
 	s.start(server.VecturaDB)
@@ -444,7 +447,7 @@ func TestUnknownFormatReleasesLog(t *testing.T) {
 	s := &shared{t: t, folder: t.TempDir()}
 	s.start(testVersion)
 	s.stop()
-	_, err := Prepare(t.Context(), s.folder, s.options("1.0.0-preview.9"))
+	_, err := prepare.Run(t.Context(), s.folder, s.options("1.0.0-preview.9"))
 	must(t, err)
 	migrate(t, s.folder, "metadb", `ALTER TABLE embeddings ADD COLUMN other BLOB`)
 	kept := func(answers bool) []any {

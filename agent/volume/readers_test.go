@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"context"
@@ -18,6 +18,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -86,9 +87,9 @@ func TestKeepFailsNoRequest(t *testing.T) {
 					return errors.Join(chromadb.SetPurge(t.Context(), db, true), db.Exec(t.Context(),
 						`DROP TRIGGER function_chroma_lists_left; DROP TRIGGER function_chroma_log_kept; DROP TRIGGER function_chroma_collection_created`))
 				}))
-				err := Keep(t.Context(), n.folder)
+				err := keeper.Keep(t.Context(), n.folder)
 				for sqlite.IsBusy(err) { // Without WAL, the server's writes can keep the agent from reading.
-					err = Keep(t.Context(), n.folder)
+					err = keeper.Keep(t.Context(), n.folder)
 				}
 				must(t, err)
 			}
@@ -123,7 +124,7 @@ func keepLockedAt(t *testing.T, original string, turn int64) (folder string, tur
 		return folder, 0, err
 	}
 	count, unlocked := atomic.Int64{}, sync.WaitGroup{}
-	err = Keep(hookedContext{t.Context(), func() {
+	err = keeper.Keep(hookedContext{t.Context(), func() {
 		if count.Add(1) != turn {
 			return
 		}

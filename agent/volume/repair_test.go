@@ -1,23 +1,24 @@
-package volume
+package volume_test
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
-	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server"
+	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -50,7 +51,7 @@ func TestFailedBuildLosesNothing(t *testing.T) {
 			must(t, err)
 			must(t, os.WriteFile(filepath.Join(folder, filler), make([]byte, int(disk.Free)-200_000), 0o600))
 
-			status, err := Prepare(t.Context(), folder, options())
+			status, err := prepare.Run(t.Context(), folder, options())
 			if err != nil || status.State != v1alpha1.VolumeIndexDamaged || !strings.Contains(status.Message, "no space") {
 				t.Errorf("want a damaged index, and the cause, got %+v: %v", status, err)
 			}
@@ -61,26 +62,12 @@ func TestFailedBuildLosesNothing(t *testing.T) {
 				t.Error("the index has changed")
 			}
 			must(t, os.Remove(filepath.Join(folder, filler)))
-			status, err = Prepare(t.Context(), folder, options())
+			status, err = prepare.Run(t.Context(), folder, options())
 			if err != nil || status.State != v1alpha1.VolumeIndexRebuilt || !strings.Contains(status.Message, "can be old or torn") {
 				t.Errorf("with space: want a new index, and a warning, got %+v: %v", status, err)
 			}
 			compareContent(t, program, folder, want)
 		})
-	}
-}
-
-// TestWarningSurvivesInterruption between the write into the log and the report.
-func TestWarningSurvivesInterruption(t *testing.T) {
-	t.Parallel()
-	folder, _ := documents(t, server.Require(t, testVersion), false)
-	must(t, os.Chtimes(filepath.Join(indexOf(t, folder), "index_metadata.pickle"), time.Time{}, time.Now().Add(-time.Hour)))
-	v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
-	must(t, err)
-	_, err = prepare(t.Context(), v, options(), state.State{}, 0)
-	must(t, errors.Join(err, v.Close()))
-	if !warns(t, folder, options()) {
-		t.Error("want a warning about the old index")
 	}
 }
 
@@ -93,7 +80,7 @@ func TestOldVectorsAreNotHidden(t *testing.T) {
 	options := options()
 	options.KeepLog = false
 	for start := range 2 {
-		if status, err := Prepare(t.Context(), folder, options); err != nil || status.State != v1alpha1.VolumeIndexDamaged {
+		if status, err := prepare.Run(t.Context(), folder, options); err != nil || status.State != v1alpha1.VolumeIndexDamaged {
 			t.Errorf("start %d: want a damaged index, got %+v: %v", start+1, status, err)
 		}
 	}
@@ -106,9 +93,115 @@ func TestLostUpdateKeepsEarlierVector(t *testing.T) {
 	folder, want := documents(t, program, true)
 	execute(t, folder, fmt.Sprintf(`DELETE FROM embeddings_queue WHERE operation = %d`, chromadb.OpUpdate))
 	must(t, os.RemoveAll(indexOf(t, folder)))
-	status, err := Prepare(t.Context(), folder, options())
+	status, err := prepare.Run(t.Context(), folder, options())
 	if err != nil || status.State != v1alpha1.VolumeIndexRebuilt || !strings.Contains(status.Message, "can be old") {
 		t.Errorf("want a new index with a warning, got %+v: %v", status, err)
 	}
 	compareContent(t, program, folder, want)
+}
+
+func TestRepairKeepsFilesOfUsers(t *testing.T) {
+	t.Parallel()
+	data, _ := documents(t, server.Require(t, testVersion), true)
+	segment := filepath.Base(indexOf(t, data))
+	damage := func(t *testing.T, index string) {
+		t.Helper()
+		must(t, os.Truncate(filepath.Join(index, "header.bin"), 0))
+	}
+	first := []string{".kept/notes"}
+	for name, tc := range map[string]struct {
+		files []string
+		step  func(t *testing.T, index string)
+		want  []string
+	}{
+		"Intact":      {files: []string{"/notes"}, want: []string{"/notes"}},
+		"Rebuilt":     {files: []string{"/notes"}, step: damage, want: first},
+		"SecondTime":  {files: []string{"/notes", ".kept/notes"}, step: damage, want: []string{".kept/notes", ".kept-2/notes"}},
+		"Interrupted": {files: []string{".old.tmp/notes", ".old.tmp/header.bin"}, want: first},
+		"SetAside":    {files: []string{".damaged/notes", ".damaged/header.bin"}, want: first},
+		"Blocked":     {files: []string{"/notes"}, step: func(t *testing.T, index string) { t.Helper(); must(t, hnsw.Block(index)) }, want: first},
+		"LeftToServer": {files: []string{"/notes"}, want: first, step: func(t *testing.T, index string) {
+			t.Helper()
+			v, err := chromadb.Open(t.Context(), filepath.Dir(index), sqlite.OpenStopped)
+			must(t, err)
+			must(t, repair.DeleteIndex(v, check(t, v)["documents"]))
+			must(t, v.Close())
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			folder := copyOf(t, data)
+			index := filepath.Join(folder, segment)
+			for _, file := range tc.files {
+				putFiles(t, folder, "mine", []string{segment + file})
+			}
+			if tc.step != nil {
+				tc.step(t, index)
+			}
+			for range 2 {
+				status, err := prepare.Run(t.Context(), folder, options())
+				if err != nil || status.State != v1alpha1.VolumeIntact && status.State != v1alpha1.VolumeIndexRebuilt {
+					t.Fatalf("want protected data, got %+v: %v", status, err)
+				}
+			}
+			got, err := filepath.Glob(index + "*/notes")
+			must(t, err)
+			for i := range got {
+				got[i] = got[i][len(index):]
+			}
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("-want, +got:\n%s", diff)
+			}
+		})
+	}
+}
+
+// TestUnbuiltIndexKeepsLog: only the log has some vectors, until the memory limit is large enough to build the index.
+func TestUnbuiltIndexKeepsLog(t *testing.T) {
+	t.Parallel()
+	program := server.Require(t, testVersion)
+	data, _ := documents(t, program, true)
+	limit, err := repair.MemoryLimit()
+	must(t, err)
+	for name, tc := range map[string]struct{ keepLog, full bool }{"WithoutKeepLog": {}, "FullVolume": {keepLog: true, full: true}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			folder, occupy := smallVolume(t)
+			must(t, os.CopyFS(folder, os.DirFS(data)))
+			prepareWith := func(links int64, keepLog bool, want v1alpha1.VolumeState) {
+				t.Helper()
+				v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
+				must(t, err)
+				err = v.Exec(t.Context(), `UPDATE collections SET schema_str =
+					json_set(schema_str, '$.keys."#embedding".float_list.vector_index.config.hnsw.max_neighbors', ?)`, links)
+				must(t, err)
+				must(t, v.Close())
+				options := options()
+				options.KeepLog = keepLog
+				if status, err := prepare.Run(t.Context(), folder, options); err != nil || status.State != want {
+					t.Fatalf("want %s, got %+v: %v", want, status, err)
+				}
+			}
+			files, err := filepath.Glob(filepath.Join(folder, "*", "header.bin"))
+			must(t, err)
+			index := filepath.Dir(files[0])
+			changeVectors(t, index, 1000)
+			must(t, os.WriteFile(index+repair.Attempted, fmt.Appendf(nil, "boot a, memory limit %d", limit), 0o600))
+			if tc.full {
+				occupy()
+			}
+			prepareWith(limit, tc.keepLog, v1alpha1.VolumeIndexNotBuilt)
+
+			running := server.Start(t, program, server.Options{Volume: folder})
+			must(t, keeper.Keep(t.Context(), folder))
+			chroma := client.New(running.URL)
+			collection, err := chroma.Collection(t.Context(), "documents")
+			must(t, err)
+			// After each write, the server deletes what it takes for indexed.
+			must(t, chroma.Delete(t.Context(), collection.ID, client.Selection{IDs: []string{"5"}}))
+			server.StopClean(t, running)
+			must(t, os.RemoveAll(filepath.Join(folder, filler)))
+			prepareWith(16, true, v1alpha1.VolumeIndexRebuilt)
+		})
+	}
 }

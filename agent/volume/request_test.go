@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"bytes"
@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -25,7 +26,7 @@ func TestRestoreSplitsNoRequest(t *testing.T) {
 	}
 	export := func() []byte {
 		out := bytes.Buffer{}
-		must(t, Export(t.Context(), n.folder, &out))
+		must(t, snapshot.Export(t.Context(), n.folder, &out))
 		return out.Bytes()
 	}
 	must(t, n.chroma.Add(t.Context(), n.collection, records))
@@ -49,7 +50,7 @@ func TestRestoreSplitsNoRequest(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			restored := &nightly{t: t, folder: t.TempDir()}
-			must(t, Import(restored.folder, bytes.NewReader(tc.copied)))
+			must(t, snapshot.Import(restored.folder, bytes.NewReader(tc.copied)))
 			db, err := sqlite.OpenStopped(t.Context(), restored.folder)
 			must(t, err)
 			must(t, db.Exec(t.Context(), `UPDATE embeddings_queue SET created_at = datetime(?1 + (seq_id > ?2) * ?3, 'unixepoch')`, at, tc.cut, tc.later))
@@ -57,7 +58,7 @@ func TestRestoreSplitsNoRequest(t *testing.T) {
 			must(t, db.Exec(t.Context(), `UPDATE function_chroma_history SET since = 1; DELETE FROM function_chroma_collections; DELETE FROM function_chroma_edits`))
 			must(t, chromadb.EndNotes(t.Context(), db))
 			must(t, db.Close())
-			_, err = Rewind(t.Context(), restored.folder, Moment{At: time.Unix(at, 0)})
+			_, err = snapshot.Rewind(t.Context(), restored.folder, snapshot.Moment{At: time.Unix(at, 0)})
 			must(t, err)
 			got := restored.number(`SELECT count(*) FROM embeddings WHERE segment_id IN (SELECT id FROM segments)`)
 			if diff := cmp.Diff(tc.want, got); diff != "" {

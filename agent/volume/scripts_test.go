@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"bytes"
@@ -11,6 +11,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server"
@@ -43,16 +45,16 @@ func TestOtherFormOfMigrationsIsServed(t *testing.T) {
 			t.Parallel()
 			folder := withSHA256(t, tc.writer)
 			execute(t, folder, tc.edit)
-			if _, err := Verify(t.Context(), folder); err != nil {
+			if _, err := snapshot.Verify(t.Context(), folder); err != nil {
 				t.Errorf("want a copy that can be restored, got %v", err)
 			}
-			status, err := Prepare(t.Context(), folder, options())
+			status, err := prepare.Run(t.Context(), folder, options())
 			if err != nil || status.State != v1alpha1.VolumeIntact || !strings.Contains(status.Message, "MD5") {
 				t.Errorf("want intact data and a note about the hashes, got %+v: %v", status, err)
 			}
 			// After it has migrated the data of Chroma 0.x, the first server can fail requests.
 			server.StopClean(t, server.Start(t, program, server.Options{Volume: folder}))
-			if status, err := Prepare(t.Context(), folder, options()); err != nil || status.Message != "" {
+			if status, err := prepare.Run(t.Context(), folder, options()); err != nil || status.Message != "" {
 				t.Errorf("want no second note, got %+v: %v", status, err)
 			}
 			chroma := client.New(server.Start(t, program, server.Options{Volume: folder}).URL)
@@ -86,14 +88,14 @@ func TestMigrationsThatStopTheServerAreRefused(t *testing.T) {
 			execute(t, folder, tc.edit)
 			before, err := os.ReadFile(filepath.Join(folder, sqlite.Database))
 			must(t, err)
-			status, err := Prepare(t.Context(), folder, options())
+			status, err := prepare.Run(t.Context(), folder, options())
 			if err != nil || status.State != v1alpha1.VolumeRefused || !strings.Contains(status.Message, tc.want) {
 				t.Errorf("want a refusal with %q, got %+v: %v", tc.want, status, err)
 			}
 			if after, err := os.ReadFile(filepath.Join(folder, sqlite.Database)); !bytes.Equal(before, after) {
 				t.Errorf("want an unchanged database: %v", err)
 			}
-			if _, err := Verify(t.Context(), folder); err == nil {
+			if _, err := snapshot.Verify(t.Context(), folder); err == nil {
 				t.Error("want no backup of this data")
 			}
 			running, err := server.Run(t.Context(), program, server.Options{Volume: folder})
@@ -115,7 +117,7 @@ func TestLaterMigrationHidesNoDowngrade(t *testing.T) {
 	} {
 		folder := withSHA256(t, "1.5.9")
 		migrate(t, folder, "sysdb", `CREATE TABLE jobs (id TEXT PRIMARY KEY)`)
-		if got, err := Prepare(t.Context(), folder, optionsFor(t, "chroma="+version)); err != nil || got.State != want {
+		if got, err := prepare.Run(t.Context(), folder, optionsFor(t, "chroma="+version)); err != nil || got.State != want {
 			t.Errorf("%s: want %s, got %+v: %v", version, want, got, err)
 		}
 	}

@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"context"
@@ -21,6 +21,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
@@ -39,7 +41,7 @@ const prepareVariable = "TEST_PREPARE"
 
 func TestMain(m *testing.M) {
 	if folder := os.Getenv(prepareVariable); folder != "" {
-		_, _ = Prepare(context.Background(), folder, options())
+		_, _ = prepare.Run(context.Background(), folder, options())
 		return
 	}
 	var err error
@@ -304,7 +306,7 @@ func damageAndRepair(t *testing.T, names ...string) {
 		must(t, command.Process.Kill())
 		_ = command.Wait()
 	}
-	status, err := Prepare(t.Context(), folder, options())
+	status, err := prepare.Run(t.Context(), folder, options())
 	if err != nil || status.State != v1alpha1.VolumeIndexRebuilt && status.State != v1alpha1.VolumeIntact {
 		t.Errorf("after ten interruptions: want no damage, got %+v: %v", status, err)
 	}
@@ -323,7 +325,7 @@ func TestDamageWithoutLogLosesNoDocuments(t *testing.T) {
 	must(t, os.Truncate(filepath.Join(index, "data_level0.bin"), 100_000))
 	must(t, v.Close())
 	for i := range 2 {
-		status, err := Prepare(t.Context(), folder, options())
+		status, err := prepare.Run(t.Context(), folder, options())
 		if diff := cmp.Diff([]string{"damaged"}, status.Collections); diff != "" || err != nil || status.State != v1alpha1.VolumeIndexDamaged {
 			t.Errorf("start %d: want one damaged collection, got %+v: %v", i+1, status, err)
 		}
@@ -350,7 +352,7 @@ func TestDamageWithoutLogLosesNoDocuments(t *testing.T) {
 	}
 	must(t, chroma.Upsert(t.Context(), collection.ID, records))
 	server.StopClean(t, running)
-	if status, err := Prepare(t.Context(), folder, options()); err != nil || status.State != v1alpha1.VolumeIntact {
+	if status, err := prepare.Run(t.Context(), folder, options()); err != nil || status.State != v1alpha1.VolumeIntact {
 		t.Errorf("after all vectors were written again: want an intact volume, got %+v: %v", status, err)
 	}
 	if _, err := os.Stat(index + ".damaged"); !errors.Is(err, fs.ErrNotExist) {
@@ -487,13 +489,13 @@ func TestPrepare(t *testing.T) {
 	here, there := state.Host{Boot: "a", PVC: "1"}, state.Host{Boot: "b", PVC: "1"}
 	wanted, err := compatibility.ParseVersion(v1alpha1.ProductChroma, testVersion)
 	must(t, err)
-	prepare := func(keepLog bool, host state.Host) v1alpha1.VolumeStatus {
+	prepareWith := func(keepLog bool, host state.Host) v1alpha1.VolumeStatus {
 		t.Helper()
-		status, err := Prepare(t.Context(), folder, Options{Request: versions.Request{Wanted: wanted}, KeepLog: keepLog, Host: host})
+		status, err := prepare.Run(t.Context(), folder, prepare.Options{Request: versions.Request{Wanted: wanted}, KeepLog: keepLog, Host: host})
 		must(t, err)
 		return status
 	}
-	if status := prepare(true, here); status.State != v1alpha1.VolumeIntact {
+	if status := prepareWith(true, here); status.State != v1alpha1.VolumeIntact {
 		t.Fatalf("the first time: want a complete log, got %+v", status)
 	}
 	headers, err := filepath.Glob(filepath.Join(folder, "*", "header.bin"))
@@ -501,22 +503,22 @@ func TestPrepare(t *testing.T) {
 		t.Fatalf("want two indexes, got %v: %v", headers, err)
 	}
 	must(t, os.Truncate(headers[0], 0))
-	if status := prepare(true, here); status.State != v1alpha1.VolumeIndexRebuilt || len(status.Collections) != 1 {
+	if status := prepareWith(true, here); status.State != v1alpha1.VolumeIndexRebuilt || len(status.Collections) != 1 {
 		t.Errorf("a truncated index on the same host: want one index deleted, got %+v", status)
 	}
 	compareContent(t, program, folder, want)
-	must(t, Keep(t.Context(), folder))
+	must(t, keeper.Keep(t.Context(), folder))
 	changeVectors(t, filepath.Dir(headers[0]), 0)
-	if status := prepare(true, here); status.State != v1alpha1.VolumeIntact || status.LastVersion != testVersion {
+	if status := prepareWith(true, here); status.State != v1alpha1.VolumeIntact || status.LastVersion != testVersion {
 		t.Errorf("on the same host: want no check of the vectors, opened by %s, got %+v", testVersion, status)
 	}
-	if status := prepare(true, there); status.State != v1alpha1.VolumeIndexRebuilt {
+	if status := prepareWith(true, there); status.State != v1alpha1.VolumeIndexRebuilt {
 		t.Errorf("on another host: want one index built again, got %+v", status)
 	}
-	if status := prepare(true, there); status.State != v1alpha1.VolumeIntact {
+	if status := prepareWith(true, there); status.State != v1alpha1.VolumeIntact {
 		t.Errorf("after the repair: want no damage, got %+v", status)
 	}
-	if status := prepare(false, there); status.State != v1alpha1.VolumeLogIncomplete {
+	if status := prepareWith(false, there); status.State != v1alpha1.VolumeLogIncomplete {
 		t.Errorf("without the log: want no protection, got %+v", status)
 	}
 }

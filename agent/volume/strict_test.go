@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"encoding/json"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -40,7 +41,7 @@ func TestVecturaDBServesRecordsWithoutVectors(t *testing.T) {
 	must(t, os.RemoveAll(indexOf(t, s.folder)))
 	execute(t, s.folder, `DELETE FROM embeddings_queue`)
 	for range 2 {
-		status, err := Prepare(t.Context(), s.folder, s.options(server.VecturaDB))
+		status, err := prepare.Run(t.Context(), s.folder, s.options(server.VecturaDB))
 		must(t, err)
 		s.running = server.Start(t, server.Require(t, server.VecturaDB), server.Options{Volume: s.folder})
 		s.chroma = client.New(s.running.URL)

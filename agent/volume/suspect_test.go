@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"context"
@@ -9,14 +9,15 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-func warns(t *testing.T, folder string, with Options) bool {
+func warns(t *testing.T, folder string, with prepare.Options) bool {
 	t.Helper()
-	status, err := Prepare(t.Context(), folder, with)
+	status, err := prepare.Run(t.Context(), folder, with)
 	must(t, err)
 	return strings.Contains(string(report.Message(status)), "can be old or torn")
 }
@@ -29,7 +30,7 @@ func TestWarningLastsUntilServerStarts(t *testing.T) {
 	unkept := options()
 	unkept.KeepLog = false
 	for name, tc := range map[string]struct {
-		options Options
+		options prepare.Options
 		// endAt is the step at which SIGTERM arrives. Without it, the agent is killed before it reports.
 		endAt report.Step
 	}{
@@ -50,7 +51,7 @@ func TestWarningLastsUntilServerStarts(t *testing.T) {
 					end()
 				}
 			}
-			_, _ = Prepare(ctx, folder, first)
+			_, _ = prepare.Run(ctx, folder, first)
 			if tc.endAt != "" && ctx.Err() == nil {
 				t.Fatalf("the agent never reached the step %q", tc.endAt)
 			}

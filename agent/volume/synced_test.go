@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"os"
@@ -8,6 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server"
@@ -35,11 +37,11 @@ func TestAnotherNodeTrustsSyncedIndexes(t *testing.T) {
 		"LaterServer": {"a", func(t *testing.T, folder, _ string) {
 			t.Helper()
 			server.StopClean(t, server.Start(t, program, server.Options{Volume: folder}))
-			must(t, Keep(t.Context(), folder))
+			must(t, keeper.Keep(t.Context(), folder))
 		}, full},
 		"LaterPod": {"a", func(t *testing.T, folder, _ string) {
 			t.Helper()
-			_, err := Prepare(t.Context(), folder, options())
+			_, err := prepare.Run(t.Context(), folder, options())
 			must(t, err)
 		}, full},
 	} {
@@ -48,16 +50,16 @@ func TestAnotherNodeTrustsSyncedIndexes(t *testing.T) {
 			folder, _ := documents(t, program, true)
 			must(t, os.RemoveAll(indexOf(t, folder))) // The new index has no deleted elements, which would cause a full check.
 			o := options()
-			_, err := Prepare(t.Context(), folder, o)
+			_, err := prepare.Run(t.Context(), folder, o)
 			must(t, err)
 			headers, err := filepath.Glob(filepath.Join(folder, "*", "header.bin"))
 			must(t, err)
-			must(t, SyncIndexes(t.Context(), folder, tc.boot))
+			must(t, keeper.SyncIndexes(t.Context(), folder, tc.boot))
 			tc.afterSync(t, folder, filepath.Dir(headers[0]))
 			changeVectors(t, filepath.Dir(headers[0]), 0)
 
 			o.Host = state.Host{Boot: "other", PVC: o.Host.PVC}
-			status, err := Prepare(t.Context(), folder, o)
+			status, err := prepare.Run(t.Context(), folder, o)
 			must(t, err)
 			if diff := cmp.Diff(tc.want, status.State); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)

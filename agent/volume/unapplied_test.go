@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"encoding/json"
@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -23,7 +24,7 @@ func TestUnknownFormatWithSparseWritesRefusesChroma(t *testing.T) {
 	startAs := func(version, program string) {
 		t.Helper()
 		s.stop()
-		if status, err := Prepare(t.Context(), s.folder, s.options(version)); err != nil || status.State != v1alpha1.VolumeNotChecked {
+		if status, err := prepare.Run(t.Context(), s.folder, s.options(version)); err != nil || status.State != v1alpha1.VolumeNotChecked {
 			t.Fatalf("before %s: want data that is not checked, got %+v: %v", version, status, err)
 		}
 		s.running = server.Start(t, server.Require(t, program), server.Options{Volume: s.folder})
@@ -41,7 +42,7 @@ func TestUnknownFormatWithSparseWritesRefusesChroma(t *testing.T) {
 	migrate(t, s.folder, "metadb", `ALTER TABLE embeddings ADD COLUMN other BLOB`)
 	execute(t, s.folder, entries)
 	before := s.sums()
-	got, err := Prepare(t.Context(), s.folder, s.options(testVersion))
+	got, err := prepare.Run(t.Context(), s.folder, s.options(testVersion))
 	must(t, err)
 	want := v1alpha1.VolumeStatus{
 		State: v1alpha1.VolumeRefused, Collections: []string{"sparse"}, Message: "Collections with such writes: sparse.",
@@ -64,7 +65,7 @@ func TestVecturaDBIsJudgedOnFolderWithoutRecord(t *testing.T) {
 	for writer, want := range map[string]v1alpha1.VolumeState{"1.1.1": v1alpha1.VolumeRefused, "1.5.9": v1alpha1.VolumeIntact} {
 		s := newShared(t)
 		server.StopClean(t, server.Start(t, server.Require(t, writer), server.Options{Volume: s.folder}))
-		got, err := Prepare(t.Context(), s.folder, s.options(server.VecturaDB))
+		got, err := prepare.Run(t.Context(), s.folder, s.options(server.VecturaDB))
 		must(t, err)
 		if diff := cmp.Diff(want, got.State); diff != "" {
 			t.Errorf("after %s: %s: -want, +got:\n%s", writer, got.Message, diff)

@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"bytes"
@@ -11,7 +11,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -35,7 +38,7 @@ func TestUnknownDataIsLeftAlone(t *testing.T) {
 			folder := makeVolume(t, tc.last, `CREATE TABLE acquire_write (id INTEGER PRIMARY KEY)`, `INSERT INTO acquire_write VALUES (1)`,
 				`CREATE TABLE collections (id TEXT PRIMARY KEY)`)
 			before := listing(t, folder)
-			status, err := Prepare(t.Context(), folder, optionsFor(t, tc.wanted))
+			status, err := prepare.Run(t.Context(), folder, optionsFor(t, tc.wanted))
 			if err != nil || status.State != v1alpha1.VolumeNotChecked || status.Message == "" {
 				t.Errorf("want a message, got %+v: %v", status, err)
 			}
@@ -49,7 +52,7 @@ func TestUnknownDataIsLeftAlone(t *testing.T) {
 	}
 }
 
-func optionsFor(t *testing.T, wanted string) Options {
+func optionsFor(t *testing.T, wanted string) prepare.Options {
 	t.Helper()
 	options := options()
 	options.Wanted = compatibility.Version{}
@@ -105,34 +108,12 @@ func TestUnknownIndexIsLeftAlone(t *testing.T) {
 			index := indexOf(t, folder)
 			change(t, index)
 			before := listing(t, index)
-			status, err := Prepare(t.Context(), folder, options())
+			status, err := prepare.Run(t.Context(), folder, options())
 			if err != nil || status.State != v1alpha1.VolumeNotChecked || !cmp.Equal([]string{"documents"}, status.Collections) {
 				t.Errorf("want one collection that is not checked, got %+v: %v", status, err)
 			}
 			if !cmp.Equal(before, listing(t, index)) {
 				t.Error("the index has changed")
-			}
-		})
-	}
-}
-
-func TestNewVolumePromisesOnlyProtection(t *testing.T) {
-	for name, tc := range map[string]struct {
-		wanted  string
-		keepLog bool
-		want    v1alpha1.VolumeState
-	}{
-		"Protected":    {"chroma=1.5.9", true, v1alpha1.VolumeEmpty},
-		"WithoutLog":   {"chroma=1.5.9", false, v1alpha1.VolumeLogIncomplete},
-		"VecturaDB":    {"vecturadb=1.0.0-preview.9", true, v1alpha1.VolumeNotChecked},
-		"LaterVersion": {"chroma=1.5.10", true, v1alpha1.VolumeNotChecked},
-	} {
-		t.Run(name, func(t *testing.T) {
-			options := optionsFor(t, tc.wanted)
-			options.KeepLog = tc.keepLog
-			status, err := Prepare(t.Context(), t.TempDir(), options)
-			if err != nil || status.State != tc.want || !status.HadNoData() {
-				t.Errorf("want a new volume that is %s, got %+v: %v", tc.want, status, err)
 			}
 		})
 	}
@@ -146,7 +127,7 @@ func TestFilesDecideProtection(t *testing.T) {
 	want := func(when string, state v1alpha1.VolumeState, changed, kept bool) {
 		t.Helper()
 		keepWhile(t, folder, false)
-		message, gotChanged := Changed(folder)
+		message, gotChanged := keeper.Changed(folder)
 		status := v1alpha1.VolumeStatus{}
 		must(t, json.Unmarshal(message, &status))
 		v, err := chromadb.OpenAny(t.Context(), folder, sqlite.OpenStopped)
@@ -157,7 +138,7 @@ func TestFilesDecideProtection(t *testing.T) {
 			t.Fatalf("%s: want %s, changed %t, log kept %t, got %s, %t, %t: %v", when, state, changed, kept, message, gotChanged, gotKept, err)
 		}
 	}
-	_, err := Prepare(t.Context(), folder, options)
+	_, err := prepare.Run(t.Context(), folder, options)
 	must(t, err)
 	running := server.Start(t, program, server.Options{Volume: folder})
 	want("after the first start", v1alpha1.VolumeEmpty, true, true)
@@ -166,16 +147,16 @@ func TestFilesDecideProtection(t *testing.T) {
 	must(t, err)
 	fill(t, chroma, "documents", 0)
 	content := map[string]content{"documents": contentOf(t, chroma, "documents")}
-	must(t, Export(t.Context(), folder, io.Discard))
+	must(t, snapshot.Export(t.Context(), folder, io.Discard))
 	server.StopClean(t, running)
 
 	index := indexOf(t, folder)
 	must(t, os.Truncate(filepath.Join(index, "header.bin"), 0))
-	_, err = Prepare(t.Context(), folder, options)
+	_, err = prepare.Run(t.Context(), folder, options)
 	must(t, err)
 	want("after a power failure", v1alpha1.VolumeIndexRebuilt, false, true)
 
-	_, err = Prepare(t.Context(), folder, optionsFor(t, "chroma=1.5.11"))
+	_, err = prepare.Run(t.Context(), folder, optionsFor(t, "chroma=1.5.11"))
 	must(t, err)
 	want("before another release starts", v1alpha1.VolumeNotChecked, false, true)
 	compareContent(t, program, folder, content)

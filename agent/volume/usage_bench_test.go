@@ -1,4 +1,4 @@
-package volume
+package volume_test
 
 import (
 	"fmt"
@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server"
@@ -29,7 +31,7 @@ func BenchmarkIndexMemory(b *testing.B) {
 	} {
 		b.Run(fmt.Sprintf("%dx%dx%d-%d", data.collections, data.records, data.dimension, data.deleted), func(b *testing.B) {
 			folder, ids := data.write(b)
-			found, err := Describe(b.Context(), folder)
+			found, err := keeper.Describe(b.Context(), folder)
 			if err != nil {
 				b.Fatal(err)
 			}
@@ -83,10 +85,10 @@ func (s indexShape) write(b *testing.B) (folder string, collections []string) {
 		}
 		return vector
 	}
-	_, err := Prepare(b.Context(), folder, options())
+	_, err := prepare.Run(b.Context(), folder, options())
 	check(err)
 	running := server.Start(b, server.Require(b, testVersion), server.Options{Volume: folder})
-	check(Keep(b.Context(), folder))
+	check(keeper.Keep(b.Context(), folder))
 	first := client.Records{}
 	for i := range min(s.records, 1000) {
 		first.IDs, first.Embeddings = append(first.IDs, fmt.Sprintf(idFormat, i)), append(first.Embeddings, next())
@@ -112,7 +114,7 @@ func (s indexShape) write(b *testing.B) (folder string, collections []string) {
 	check(v.Close())
 	rebooted := options()
 	rebooted.Host.Boot = "next" // Otherwise the agent trusts the index.
-	if status, err := Prepare(b.Context(), folder, rebooted); err != nil || status.State != v1alpha1.VolumeIndexRebuilt {
+	if status, err := prepare.Run(b.Context(), folder, rebooted); err != nil || status.State != v1alpha1.VolumeIndexRebuilt {
 		b.Fatal(status, err)
 	}
 

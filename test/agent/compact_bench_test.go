@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/sample"
@@ -49,7 +49,7 @@ func newSubject(b *testing.B, withAgent bool, configuration string) *subject {
 	}
 	s.start()
 	if withAgent {
-		s.must(volume.Keep(b.Context(), s.folder))
+		s.must(keeper.Keep(b.Context(), s.folder))
 	}
 	collection, err := s.CreateCollection(b.Context(), client.Collection{Name: "documents", Configuration: []byte(configuration)})
 	s.must(err)
@@ -271,8 +271,8 @@ func BenchmarkCompact(b *testing.B) {
 			fresh.upsert(first+1000, 1000)
 		}
 		server.StopClean(b, fresh.running)
-		s.must(volume.Keep(b.Context(), s.folder))
-		estimate, err := volume.Describe(b.Context(), s.folder)
+		s.must(keeper.Keep(b.Context(), s.folder))
+		estimate, err := keeper.Describe(b.Context(), s.folder)
 		s.must(err)
 		began := time.Now()
 		server.StopClean(b, s.running)

@@ -20,7 +20,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -337,7 +337,7 @@ func TestLostStepFailsRestore(t *testing.T) {
 	}
 	folder := t.TempDir()
 	message := wantEnd(t, withID(s.secret, "1"), fillCommand(folder), 1, "cannot restore step ", "restore the full backup")
-	if !volume.IsEmpty(t.Context(), folder) {
+	if !snapshot.IsEmpty(t.Context(), folder) {
 		t.Error("want an empty volume after the failure")
 	}
 	advice := regexp.MustCompile(`restore (\w+) --of \S+ --at (\S+)`).FindStringSubmatch(message)

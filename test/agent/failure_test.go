@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server"
@@ -183,7 +183,7 @@ func TestKilledRestoreStartsAgain(t *testing.T) {
 		restore := agent(t, "restore", "--folder="+folder, "--of=demo", "--restic="+restic(t), "--termination-log="+os.DevNull)
 		lose(t, restore, secret, func() { time.Sleep(delay) })
 		if _, err := os.Stat(filepath.Join(folder, sqlite.Database)); err == nil {
-			if _, err := volume.Verify(t.Context(), folder); err != nil {
+			if _, err := snapshot.Verify(t.Context(), folder); err != nil {
 				t.Fatalf("killed after %v: the volume has a part of the data: %v", delay, err)
 			}
 		}

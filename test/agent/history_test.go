@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/history"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -59,7 +59,7 @@ func TestHistoryCountsWritesOfServer(t *testing.T) {
 		ids[name] = collection.ID
 	}
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
-		if found, _ := volume.Describe(t.Context(), folder); !found.HistorySince.IsZero() && client.New("http://"+proxy).Heartbeat(t.Context()) == nil {
+		if found, _ := keeper.Describe(t.Context(), folder); !found.HistorySince.IsZero() && client.New("http://"+proxy).Heartbeat(t.Context()) == nil {
 			break
 		} else if time.Now().After(deadline) {
 			t.Fatalf("want a history, got %+v", found)

@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -74,7 +74,7 @@ func TestIncompleteBackupReplacesNoCompleteOne(t *testing.T) {
 
 	plain := t.TempDir()
 	plainRestic(t, secret, "restore", "latest", "--host=apps/demo", "--target="+plain)
-	if found, err := volume.Verify(t.Context(), plain); err != nil || found.Records != 500 {
+	if found, err := snapshot.Verify(t.Context(), plain); err != nil || found.Records != 500 {
 		t.Errorf("restic restore latest: want the complete backup, got %+v: %v", found, err)
 	}
 	for _, choice := range []string{"--snapshot=latest", "--before=2999-01-01T00:00:00Z"} {

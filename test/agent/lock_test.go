@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -59,7 +60,7 @@ func TestPrepareWaitsForServerWithoutAgent(t *testing.T) {
 	folder := t.TempDir()
 	prepare(t, folder, "1.5.9")
 	running := server.Start(t, server.Require(t, "1.5.9"), server.Options{Volume: folder})
-	if err := volume.Keep(t.Context(), folder); err != nil {
+	if err := keeper.Keep(t.Context(), folder); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := client.New(running.URL).CreateCollection(t.Context(), client.Collection{Name: "documents"}); err != nil {

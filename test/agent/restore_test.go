@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -106,7 +106,7 @@ func restoreToSecond(t *testing.T, version string) {
 		t.Errorf("the restored volume: got %+v", status)
 	}
 	state := map[string]any{}
-	text, err := os.ReadFile(filepath.Join(restored, volume.Files()[0]))
+	text, err := os.ReadFile(filepath.Join(restored, snapshot.Files()[0]))
 	if must(t, err, json.Unmarshal(text, &state)); state["collections"] != nil {
 		t.Errorf("want no list of collections on the volume, got %s", text)
 	}

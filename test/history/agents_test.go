@@ -17,7 +17,9 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/releases"
@@ -43,10 +45,10 @@ func TestMain(m *testing.M) {
 
 // compact the log of a running server until nothing more is old enough.
 func compact(ctx context.Context, folder string, history time.Duration) error {
-	keeper := &volume.Keeper{Folder: folder, History: history}
+	logKeeper := &keeper.Keeper{Folder: folder, History: history}
 	for {
-		if wait, err := keeper.Keep(ctx); err != nil || wait > 0 {
-			return errors.Join(err, keeper.Close())
+		if wait, err := logKeeper.Keep(ctx); err != nil || wait > 0 {
+			return errors.Join(err, logKeeper.Close())
 		}
 	}
 }
@@ -55,15 +57,15 @@ func compact(ctx context.Context, folder string, history time.Duration) error {
 func keepCompacting(t *testing.T, folder string, history time.Duration) (stop func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
-	keeper, running := &volume.Keeper{Folder: folder, History: history}, sync.WaitGroup{}
+	logKeeper, running := &keeper.Keeper{Folder: folder, History: history}, sync.WaitGroup{}
 	running.Go(func() {
 		for ; ctx.Err() == nil; time.Sleep(40 * time.Millisecond) {
-			if _, err := keeper.Keep(ctx); err != nil {
+			if _, err := logKeeper.Keep(ctx); err != nil {
 				t.Errorf("the compaction beside the server failed: %v", err)
 				break
 			}
 		}
-		if err := keeper.Close(); err != nil {
+		if err := logKeeper.Close(); err != nil {
 			t.Error(err)
 		}
 	})
@@ -81,7 +83,7 @@ type backup []byte
 func backUp(t *testing.T, folder string) backup {
 	t.Helper()
 	copied := &bytes.Buffer{}
-	must(t, volume.Export(t.Context(), folder, copied))
+	must(t, snapshot.Export(t.Context(), folder, copied))
 	return copied.Bytes()
 }
 
@@ -89,7 +91,7 @@ func backUp(t *testing.T, folder string) backup {
 func (b backup) unpack(t *testing.T) string {
 	t.Helper()
 	folder := t.TempDir()
-	must(t, volume.Import(folder, bytes.NewReader(b)))
+	must(t, snapshot.Import(folder, bytes.NewReader(b)))
 	return folder
 }
 
@@ -188,7 +190,7 @@ func (h *history) firstAgentMisjudges(folder string, names []string) bool {
 // asOfFirstAgent makes an unpacked backup what the first agent exported: the same pages, and of the state only the version record.
 func asOfFirstAgent(t *testing.T, folder string) {
 	t.Helper()
-	file, state := filepath.Join(folder, volume.Files()[0]), struct {
+	file, state := filepath.Join(folder, snapshot.Files()[0]), struct {
 		Record json.RawMessage `json:"record"`
 	}{}
 	text, err := os.ReadFile(file)

@@ -11,8 +11,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -61,17 +62,17 @@ func TestEditedLogIsCompleted(t *testing.T) {
 			sqlite3(t, l.folder, script)
 
 			wantRefusal := func(when string) {
-				_, err := volume.Rewind(t.Context(), backUp(t, l.folder).unpack(t), volume.Moment{At: at})
+				_, err := snapshot.Rewind(t.Context(), backUp(t, l.folder).unpack(t), snapshot.Moment{At: at})
 				if _, refused := errors.AsType[log.NotCoveredError](err); !refused {
 					t.Errorf("%s, want no restore of a time before the edit, got %v", when, err)
 				}
 			}
 			wantRefusal("beside the server")
-			if found, _ := volume.Verify(t.Context(), backUp(t, l.folder).unpack(t)); !found.History.Empty() {
+			if found, _ := snapshot.Verify(t.Context(), backUp(t, l.folder).unpack(t)); !found.History.Empty() {
 				t.Errorf("want a backup without a history, got %+v", found.History)
 			}
 			watched := l.copyOf(l.folder)
-			must(t, volume.Keep(t.Context(), watched))
+			must(t, keeper.Keep(t.Context(), watched))
 			if got, err := state.Read(watched); err != nil || got.Status().State != v1alpha1.VolumeLogIncomplete {
 				t.Errorf("beside the server, want an incomplete log, got %+v: %v", got.Status(), err)
 			}
@@ -89,7 +90,7 @@ func TestEditedLogIsCompleted(t *testing.T) {
 			must(t, l.writer.send(l.secrets.request(docs, "add", public, []string{"later"}, true), collection.ID))
 			s.want("after the next start", l.writer.journal.contents())
 			restored := backUp(t, l.folder).unpack(t)
-			_, err = volume.Verify(t.Context(), restored)
+			_, err = snapshot.Verify(t.Context(), restored)
 			must(t, err)
 			l.prepare(restored)
 			l.serve(restored).want("after a restore", l.writer.journal.contents())
@@ -167,7 +168,7 @@ func TestLostDeletionBeforeFirstStart(t *testing.T) {
 	must(t, err)
 	must(t, l.writer.send(l.secrets.request(docs, "add", public, []string{"a"}, true), collection.ID))
 	restored := backUp(t, l.folder).unpack(t)
-	_, err = volume.Verify(t.Context(), restored)
+	_, err = snapshot.Verify(t.Context(), restored)
 	must(t, err)
 	l.prepare(restored)
 	l.serve(restored).want("after a restore", l.writer.journal.contents())

@@ -18,9 +18,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -184,7 +185,7 @@ func TestErasureLeavesNoDeletedData(t *testing.T) {
 			l.writer.journal.forget(p)
 			delete(l.writer.model, p)
 			l.folder = backUp(l.t, l.folder).unpack(l.t)
-			_, err := volume.Rewind(l.t.Context(), l.folder, volume.Moment{At: at})
+			_, err := snapshot.Rewind(l.t.Context(), l.folder, snapshot.Moment{At: at})
 			must(l.t, err)
 		}},
 	} {
@@ -276,7 +277,7 @@ func eraseAsChild(folder string) error {
 	if err != nil {
 		return err
 	}
-	_, err = volume.Prepare(context.Background(), folder, volume.Options{
+	_, err = prepare.Run(context.Background(), folder, prepare.Options{
 		Request: versions.Request{Wanted: wanted}, KeepLog: true, Erase: erase.Erasure{Request: "1"},
 		Progress: func(p report.Progress) { fmt.Fprintln(os.Stdout, p.Step) },
 	})

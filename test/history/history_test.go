@@ -16,9 +16,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -97,7 +98,7 @@ type history struct {
 func (h *history) prepare(folder string) v1alpha1.VolumeStatus {
 	h.t.Helper()
 	h.boots++
-	status, err := volume.Prepare(h.t.Context(), folder, volume.Options{
+	status, err := prepare.Run(h.t.Context(), folder, prepare.Options{
 		Request: versions.Request{Wanted: versionOf(h.t, h.version), Overrides: allowProductChange()},
 		KeepLog: h.keepLog, Erase: h.erase, Host: state.Host{Boot: strconv.Itoa(h.boots)}, Progress: h.progress,
 	})
@@ -124,7 +125,7 @@ func (h *history) serve(folder string) *served {
 func (h *history) serveWithAgent(folder string) *served {
 	s := h.serve(folder)
 	s.client()
-	if err := volume.Keep(h.t.Context(), folder); !errors.Is(err, chromadb.ErrEmpty) {
+	if err := keeper.Keep(h.t.Context(), folder); !errors.Is(err, chromadb.ErrEmpty) {
 		must(h.t, err)
 	}
 	return s

@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
@@ -67,7 +67,7 @@ func (h history) trial() map[string]float64 {
 	after := s.views(h.model)
 	s.wantSparse("after the agent", h.written)
 	copied := &bytes.Buffer{}
-	must(t, volume.Export(t.Context(), h.folder, copied))
+	must(t, snapshot.Export(t.Context(), h.folder, copied))
 	s.stop()
 	h.compare("after the agent", alone, after, status, func(p place) bool { return built[p] != before[p] })
 	if s.crashes > 0 {
@@ -75,8 +75,8 @@ func (h history) trial() map[string]float64 {
 	}
 
 	restored := t.TempDir()
-	must(t, volume.Import(restored, copied))
-	contents, err := volume.Verify(t.Context(), restored)
+	must(t, snapshot.Import(restored, copied))
+	contents, err := snapshot.Verify(t.Context(), restored)
 	incomplete := contents.Incomplete // Without the log, each collection can be.
 	if h.keepLog && status.State == v1alpha1.VolumeIndexDamaged {
 		incomplete = status.Collections

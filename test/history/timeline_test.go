@@ -14,11 +14,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -67,7 +68,7 @@ func TestPurgedDeletionIsNoHistory(t *testing.T) {
 	send(l.secrets.request(emptied, "add", public, []string{"c"}, true))
 	s.stop()
 	l.prepare(l.folder)
-	_, err := volume.Rewind(t.Context(), backUp(t, l.folder).unpack(t), volume.Moment{At: at})
+	_, err := snapshot.Rewind(t.Context(), backUp(t, l.folder).unpack(t), snapshot.Moment{At: at})
 	if _, refused := errors.AsType[log.NotCoveredError](err); !refused {
 		t.Errorf("want no restore of a time whose records the log lacks, got %v", err)
 	}
@@ -90,7 +91,7 @@ func TestCompactionKeepsLaterAdditionsApart(t *testing.T) {
 	l.compact(0)
 	folder := backUp(t, l.folder).unpack(t)
 	s.stop()
-	done, err := volume.Rewind(t.Context(), folder, volume.Moment{At: at})
+	done, err := snapshot.Rewind(t.Context(), folder, snapshot.Moment{At: at})
 	must(t, err)
 	l.judgeRestore(folder, at.Unix(), done)
 }
@@ -414,7 +415,7 @@ func (l *timeline) compareCounts() {
 	for i, after := range seconds[:max(0, len(seconds)-1)] {
 		until, got := pick(rand.New(rand.NewPCG(uint64(i), 0)), seconds[i+1:]...), map[place]counts{}
 		period := log.Period{Since: time.Unix(after+1, 0), Until: time.Unix(until, 0), Interval: time.Duration(1+i%3) * time.Second}
-		must(l.t, volume.CountWrites(l.t.Context(), l.folder, period, func(a report.Activity) error {
+		must(l.t, keeper.CountWrites(l.t.Context(), l.folder, period, func(a report.Activity) error {
 			if a.First.Before(a.Begin) || a.Last.Before(a.First) || !a.Last.Before(a.Begin.Add(period.Interval)) {
 				l.t.Errorf("want writes within their interval of %v, got %+v", period.Interval, a)
 			}
@@ -435,7 +436,7 @@ func (l *timeline) restore(with agent, from backup, copied time.Time) {
 		if with == agentFirst {
 			asOfFirstAgent(l.t, folder)
 		}
-		done, err := volume.Rewind(l.t.Context(), folder, volume.Moment{At: time.Unix(at, 0), Copied: copied})
+		done, err := snapshot.Rewind(l.t.Context(), folder, snapshot.Moment{At: time.Unix(at, 0), Copied: copied})
 		return folder, done, err
 	}
 	_, _, err := rewind(time.Now().Unix())
@@ -496,13 +497,13 @@ func (l *timeline) restoreEdited(from backup) {
 	deleteEntries(l.t, l.user, edited)
 	l.editedCopy = true
 	defer func() { l.editedCopy = false }()
-	found, err := volume.Verify(l.t.Context(), edited)
-	if !errors.Is(err, volume.ErrNotRestorable) {
+	found, err := snapshot.Verify(l.t.Context(), edited)
+	if !errors.Is(err, snapshot.ErrNotRestorable) {
 		must(l.t, err)
 	}
 	for _, at := range l.certain(l.first, time.Now().Unix()) {
 		folder := l.copyOf(edited)
-		done, err := volume.Rewind(l.t.Context(), folder, volume.Moment{At: time.Unix(at, 0)})
+		done, err := snapshot.Rewind(l.t.Context(), folder, snapshot.Moment{At: time.Unix(at, 0)})
 		if _, refused := errors.AsType[log.NotCoveredError](err); !refused && !errors.Is(err, repair.ErrIncompleteLog) {
 			must(l.t, err)
 			l.judgeRestore(folder, at, done)

@@ -11,7 +11,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/server"
@@ -52,15 +53,15 @@ func TestTornIndexIsFoundAfterRestart(t *testing.T) {
 			if got.Restarted = s.needsNewPod(looked); !got.Restarted {
 				s.want("after the restart", l.writer.journal.contents())
 			}
-			restart, err := volume.FindRestart(t.Context(), l.folder, looked)
+			restart, err := keeper.FindRestart(t.Context(), l.folder, looked)
 			must(t, err)
-			must(t, errors.Join(restart.Report(l.folder), volume.ReportStall(l.folder, nil)))
+			must(t, errors.Join(restart.Report(l.folder), keeper.ReportStall(l.folder, nil)))
 			got.AfterReport = s.needsNewPod(time.Time{}) // The container of watch has restarted too.
 			s.stop()
 			if tc.want {
 				cancelled, cancel := context.WithCancel(t.Context())
 				cancel()
-				if _, err := volume.Prepare(cancelled, l.folder, volume.Options{}); err == nil {
+				if _, err := prepare.Run(cancelled, l.folder, prepare.Options{}); err == nil {
 					t.Fatal("want a check that fails")
 				}
 				s.client()
@@ -106,7 +107,7 @@ func TestKillDuringWritesWarnsWithoutLog(t *testing.T) {
 			if l.writer.chroma = s.client(); tc.writes {
 				send(l.upsertFirst(50))
 			}
-			restart, err := volume.FindRestart(t.Context(), l.folder, looked)
+			restart, err := keeper.FindRestart(t.Context(), l.folder, looked)
 			must(t, err)
 			must(t, restart.Report(l.folder))
 			s.stop()
@@ -138,7 +139,7 @@ func (s *served) killAndRestart() time.Time {
 
 // needsNewPod says whether the agent beside the server has asked for one, or would now.
 func (s *served) needsNewPod(looked time.Time) bool {
-	restart, err := volume.FindRestart(s.t.Context(), s.folder, looked)
+	restart, err := keeper.FindRestart(s.t.Context(), s.folder, looked)
 	must(s.t, err)
 	now, err := state.Read(s.folder)
 	must(s.t, err)

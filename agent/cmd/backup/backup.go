@@ -18,7 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/continuous"
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/termination"
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -81,7 +81,7 @@ func (b Backup) save(ctx context.Context, to saver, out io.Writer) (*v1alpha1.Ba
 
 // verifyCopy says what the copy of a database restores.
 func verifyCopy(ctx context.Context, folder string) (contents catalog.Contents, size int64, err error) {
-	found, err := volume.Verify(ctx, folder)
+	found, err := snapshot.Verify(ctx, folder)
 	if err != nil && len(found.Incomplete) == 0 { // Otherwise the copy still restores the other collections.
 		return contents, 0, err
 	}
@@ -145,6 +145,6 @@ func (b Backup) try(ctx context.Context, folder string) (again bool, err error) 
 		again = response.StatusCode != http.StatusConflict
 		return again, fmt.Errorf("the agent gives no copy: %s", backupport.TextOf(response))
 	}
-	err = volume.Import(folder, response.Body)
+	err = snapshot.Import(folder, response.Body)
 	return !errors.Is(err, syscall.ENOSPC), err
 }

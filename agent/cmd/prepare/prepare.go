@@ -13,8 +13,9 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/node"
 	"github.com/function-chroma/function-chroma/agent/termination"
-	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -44,7 +45,7 @@ func (p Prepare) Run(ctx context.Context, out io.Writer) error {
 		last, _ := state.Read(p.Folder) // A later start warns if the file cannot be read now.
 		status = report.WithSuspectVectors(p.Request().Failed(err.Error()), last.SuspectVectors)
 	}
-	message, _ := volume.Changed(p.Folder)
+	message, _ := keeper.Changed(p.Folder)
 	if err := p.Begin(message); err != nil {
 		fmt.Fprintln(out, err)
 	}
@@ -73,7 +74,7 @@ func (p Prepare) prepare(ctx context.Context, out io.Writer) (status v1alpha1.Vo
 			err = fmt.Errorf("cannot prepare the volume: %v", reason)
 		}
 	}()
-	return volume.Prepare(ctx, p.Folder, volume.Options{
+	return prepare.Run(ctx, p.Folder, prepare.Options{
 		Request:  p.Request(),
 		KeepLog:  p.KeepLog,
 		Erase:    erase.Erasure{Request: p.Compact, RemoveFolders: p.RemoveFolders},

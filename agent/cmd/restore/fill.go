@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
@@ -35,7 +36,7 @@ func (r Restore) fillOnce(ctx context.Context, id string, out io.Writer) (report
 	if err != nil || known.Found != "" {
 		return known.Restore, err
 	}
-	_, err = volume.Fill(ctx, r.Folder, func(folder string) error {
+	_, err = snapshot.Fill(ctx, r.Folder, func(folder string) error {
 		if err := r.download(ctx, &known, folder, out); err != nil {
 			return err
 		}
@@ -78,7 +79,7 @@ func (r Restore) download(ctx context.Context, known *state.Restore, folder stri
 		return err
 	}
 	known.Message, err = restoreFiles(ctx, repo, chosen, folder, out)
-	if err == nil && volume.IsEmpty(ctx, folder) {
+	if err == nil && snapshot.IsEmpty(ctx, folder) {
 		return fmt.Errorf("the database in the snapshot %.8s is empty: restore another snapshot", chosen.ID)
 	}
 	return err

@@ -18,7 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/node"
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/termination"
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
@@ -45,7 +45,7 @@ func (r Restore) Run(ctx context.Context, out io.Writer) error {
 		return r.ReportJSON(out, result, err)
 	}
 	message := volumeHasData
-	_, err = volume.Fill(ctx, r.Folder, func(folder string) (err error) {
+	_, err = snapshot.Fill(ctx, r.Folder, func(folder string) (err error) {
 		message, err = r.restore(ctx, folder, out)
 		return err
 	})
@@ -78,7 +78,7 @@ func restoreFiles(
 	ctx context.Context, repo repository.Repository, chosen catalog.Snapshot, folder string, out io.Writer,
 ) (string, error) {
 	if chosen.Steps != nil {
-		done, err := continuous.Restore(ctx, repo, chosen, folder, volume.Moment{Progress: report.Log(out)})
+		done, err := continuous.Restore(ctx, repo, chosen, folder, snapshot.Moment{Progress: report.Log(out)})
 		if err != nil {
 			return "", err
 		}
@@ -111,14 +111,14 @@ func (r Restore) restoreAt(
 			return "", fmt.Errorf("the backup %.8s was made through the API, and cannot restore to a second", chosen.ID)
 		}
 	}
-	download := func(ctx context.Context, from catalog.Snapshot, folder string, to volume.Moment) ([]string, error) {
+	download := func(ctx context.Context, from catalog.Snapshot, folder string, to snapshot.Moment) ([]string, error) {
 		if from.Steps == nil {
 			return nil, repo.RestoreFiles(ctx, from, folder, to.Progress)
 		}
 		done, err := continuous.Restore(ctx, repo, from, folder, to)
 		return done.Warnings, err
 	}
-	moment := volume.Moment{At: r.At.Truncate(time.Second), Progress: report.Log(out)}
+	moment := snapshot.Moment{At: r.At.Truncate(time.Second), Progress: report.Log(out)}
 	result, err := repo.RestoreAt(ctx, ofVolumes, choice, moment, folder, download)
 	if err != nil {
 		return "", err

@@ -12,7 +12,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/adminport"
 	"github.com/function-chroma/function-chroma/agent/backupport"
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
@@ -61,14 +62,14 @@ func (s *sidecar) backedUp(response http.ResponseWriter, request *http.Request) 
 		http.Error(response, err.Error(), http.StatusBadRequest)
 		return
 	}
-	if err := s.locked(func() error { return volume.BackedUp(s.Folder, began) }); err != nil {
+	if err := s.locked(func() error { return keeper.BackedUp(s.Folder, began) }); err != nil {
 		http.Error(response, err.Error(), http.StatusInternalServerError)
 	}
 }
 
 // export the database to a backup.
 func (s *sidecar) export(response http.ResponseWriter, request *http.Request) {
-	if volume.HasUnknownFormat(request.Context(), s.Folder) {
+	if keeper.HasUnknownFormat(request.Context(), s.Folder) {
 		http.Error(response, backupport.ErrUnknownFormat.Error(), http.StatusNotImplemented)
 		return
 	}
@@ -85,7 +86,7 @@ func (s *sidecar) export(response http.ResponseWriter, request *http.Request) {
 	defer runtime.KeepAlive(ballast)
 	out := &sender{to: response}
 	buffer := bufio.NewWriterSize(out, 1<<20)
-	err := volume.Export(request.Context(), s.Folder, buffer)
+	err := snapshot.Export(request.Context(), s.Folder, buffer)
 	if err == nil {
 		err = buffer.Flush()
 	}

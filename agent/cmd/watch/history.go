@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/internal/history"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -25,7 +25,7 @@ const (
 // history counts the writes in the log.
 func (s *sidecar) history() http.Handler {
 	counter := newCounter(func(ctx context.Context, period log.Period, found func(report.Activity) error) error {
-		return volume.CountWrites(ctx, s.Folder, period, found)
+		return keeper.CountWrites(ctx, s.Folder, period, found)
 	})
 	if s.tokens == nil {
 		return counter

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/test/support/server"
@@ -15,11 +15,11 @@ import (
 func TestHeartbeatEndsMigration(t *testing.T) {
 	folder, program := t.TempDir(), server.Require(t, "1.5.9")
 	server.StopClean(t, server.Start(t, program, server.Options{Volume: folder}))
-	options := volume.Options{KeepLog: true}
+	options := prepare.Options{KeepLog: true}
 	if err := options.Wanted.UnmarshalText([]byte("chroma=1.6.0")); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := volume.Prepare(t.Context(), folder, options); err != nil {
+	if _, err := prepare.Run(t.Context(), folder, options); err != nil {
 		t.Fatal(err)
 	}
 	pending := func() bool {

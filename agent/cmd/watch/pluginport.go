@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
@@ -34,7 +34,7 @@ func (s *sidecar) forPlugin() http.Handler {
 		_ = json.NewEncoder(response).Encode(found)
 	})
 	routes.HandleFunc("POST "+report.PathCheck, func(response http.ResponseWriter, _ *http.Request) {
-		if err := s.locked(func() error { return volume.CheckAll(s.Folder) }); err != nil {
+		if err := s.locked(func() error { return keeper.CheckAll(s.Folder) }); err != nil {
 			http.Error(response, err.Error(), http.StatusInternalServerError)
 		}
 	})

@@ -12,8 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 )
 
 // rebuild the indexes that prepare deleted. The server builds an index at the first request to its collection. To save
@@ -23,7 +23,7 @@ func (s *sidecar) rebuild(ctx context.Context, log func(error)) {
 	if wait.PollUntilContextCancel(ctx, time.Second, true, answers) != nil {
 		return
 	}
-	collections, err := volume.Unbuilt(ctx, s.Folder)
+	collections, err := keeper.Unbuilt(ctx, s.Folder)
 	for _, c := range collections {
 		if err != nil {
 			break // The server ended. It must not end again because of the next request.

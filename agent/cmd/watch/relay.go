@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/function-chroma/function-chroma/agent/termination"
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 )
 
 // passStatus of a volume to the kubelet, and say whether the container must end for it.
@@ -14,7 +14,7 @@ func (w Watch) passStatus(folder string, log func(error)) (end bool) {
 	if !w.InPod() {
 		return false
 	}
-	message, changed := volume.Changed(folder)
+	message, changed := keeper.Changed(folder)
 	return w.Pass(message, changed, log)
 }
 

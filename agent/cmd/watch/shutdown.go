@@ -12,7 +12,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/node"
 	"github.com/function-chroma/function-chroma/agent/openfiles"
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 )
 
 // exitPollInterval is how often watch looks for the sockets of a server that is stopping.
@@ -41,7 +41,7 @@ func (s *sidecar) syncIndexes(ctx context.Context, files *openfiles.Raiser, log 
 	}
 	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()
-	if err := s.locked(func() error { return volume.SyncIndexes(ctx, s.Folder, node.BootID()) }); err != nil {
+	if err := s.locked(func() error { return keeper.SyncIndexes(ctx, s.Folder, node.BootID()) }); err != nil {
 		log(err)
 	}
 }

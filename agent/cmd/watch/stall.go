@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 )
 
 // stallDelay is how long an entry of the log can wait before the agent asks the server why.
@@ -60,7 +60,7 @@ func (s *sidecar) watchForStall(ctx context.Context, log func(error)) {
 
 // lookForRestart of the server since the last look, and report it.
 func (s *sidecar) lookForRestart(ctx context.Context, since time.Time) error {
-	restart, err := volume.FindRestart(ctx, s.Folder, since)
+	restart, err := keeper.FindRestart(ctx, s.Folder, since)
 	if err != nil || restart == nil {
 		return err
 	}
@@ -69,11 +69,11 @@ func (s *sidecar) lookForRestart(ctx context.Context, since time.Time) error {
 
 // lookForStall reports the stalled collections, and returns the state of the first unapplied entry of each collection.
 func (s *sidecar) lookForStall(ctx context.Context, known map[int64]lagState) (map[int64]lagState, error) {
-	lags, err := volume.Lagging(ctx, s.Folder)
+	lags, err := keeper.Lagging(ctx, s.Folder)
 	if err != nil {
 		return nil, err
 	}
-	next, stalled := map[int64]lagState{}, []volume.Lag{}
+	next, stalled := map[int64]lagState{}, []chromadb.Lag{}
 	for i := range lags {
 		state := known[lags[i].Entry]
 		switch state {
@@ -95,7 +95,7 @@ func (s *sidecar) lookForStall(ctx context.Context, known map[int64]lagState) (m
 		// This container can have restarted to report a stall, which must stay until the server has answered again.
 		return next, nil
 	}
-	return next, s.locked(func() error { return volume.ReportStall(s.Folder, stalled) })
+	return next, s.locked(func() error { return keeper.ReportStall(s.Folder, stalled) })
 }
 
 // probe deletes a record that does not exist. Only a write always makes the server apply the log of a collection.

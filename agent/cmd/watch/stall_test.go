@@ -6,7 +6,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/test/support/server"
@@ -49,7 +50,7 @@ func TestStalledServerIsRepaired(t *testing.T) {
 			if server.IsVecturaDB(tc.version) {
 				product = "vecturadb"
 			}
-			options := volume.Options{KeepLog: true}
+			options := prepare.Options{KeepLog: true}
 			ok(options.Wanted.UnmarshalText([]byte(product + "=" + tc.version)))
 			w := newSidecar(Watch{Watch: arguments.Watch{Folder: t.TempDir()}})
 			var running *server.Server
@@ -59,7 +60,7 @@ func TestStalledServerIsRepaired(t *testing.T) {
 				}
 				running = server.Start(t, server.Require(t, tc.version), server.Options{Volume: w.Folder})
 				w.Server = running.URL
-				ok(volume.Keep(t.Context(), w.Folder))
+				ok(keeper.Keep(t.Context(), w.Folder))
 				return client.New(running.URL)
 			}
 			want := func(when string, wanted v1alpha1.VolumeStatus) {
@@ -68,7 +69,7 @@ func TestStalledServerIsRepaired(t *testing.T) {
 				ok(err)
 				_, err = w.lookForStall(t.Context(), known)
 				ok(err)
-				message, _ := volume.Changed(w.Folder)
+				message, _ := keeper.Changed(w.Folder)
 				got := v1alpha1.VolumeStatus{}
 				ok(json.Unmarshal(message, &got))
 				got = v1alpha1.VolumeStatus{State: got.State, Collections: got.Collections, Message: got.Message, Restart: got.Restart}
@@ -76,7 +77,7 @@ func TestStalledServerIsRepaired(t *testing.T) {
 					t.Fatalf("%s: -want, +got:\n%s", when, diff)
 				}
 			}
-			_, err := volume.Prepare(t.Context(), w.Folder, options)
+			_, err := prepare.Run(t.Context(), w.Folder, options)
 			ok(err)
 			chroma := serve()
 			docs, err := chroma.CreateCollection(t.Context(), client.Collection{Name: "docs"})
@@ -93,7 +94,7 @@ func TestStalledServerIsRepaired(t *testing.T) {
 
 			ok(running.Kill())
 			running = nil
-			_, err = volume.Prepare(t.Context(), w.Folder, options)
+			_, err = prepare.Run(t.Context(), w.Folder, options)
 			ok(err)
 			chroma = serve()
 			want("in the next Pod", v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact, Message: tc.message})

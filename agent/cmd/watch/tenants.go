@@ -6,12 +6,12 @@ import (
 	"net/http"
 
 	"github.com/function-chroma/function-chroma/agent/access"
-	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 )
 
 // tenants answers with all tenants, which the API of the server cannot list.
 func (s *sidecar) tenants(response http.ResponseWriter, request *http.Request) {
-	names, err := volume.Tenants(request.Context(), s.Folder)
+	names, err := keeper.Tenants(request.Context(), s.Folder)
 	if err != nil {
 		http.Error(response, err.Error(), http.StatusConflict)
 		return

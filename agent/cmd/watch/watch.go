@@ -22,6 +22,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/termination"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
@@ -87,7 +88,7 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 		log(err)
 	}
 	s.volume = &described{read: func() (report.Volume, error) {
-		found, err := volume.Describe(ctx, s.Folder)
+		found, err := keeper.Describe(ctx, s.Folder)
 		found.OpenFilesLimit = files.Limit()
 		return found, err
 	}}
@@ -137,17 +138,17 @@ func (s *sidecar) protect(ctx context.Context, out io.Writer, clients *sync.Wait
 // If the status of the volume changes, keep ends to report it. A proxy runs on: another container then reports the
 // status.
 func (s *sidecar) keep(ctx context.Context, log func(error)) {
-	keeper := volume.Keeper{
+	logKeeper := keeper.Keeper{
 		Folder: s.Folder, History: ptr.Deref(s.History, v1alpha1.DefaultHistory), State: s.state, Answers: s.answers,
 	}
 	defer func() {
-		if err := keeper.Close(); err != nil {
+		if err := logKeeper.Close(); err != nil {
 			log(err)
 		}
 	}()
 	for last := false; !last; {
 		last = ctx.Err() != nil
-		next, err := keeper.Keep(ctx)
+		next, err := logKeeper.Keep(ctx)
 		if err != nil && !errors.Is(err, chromadb.ErrEmpty) {
 			log(err)
 		}

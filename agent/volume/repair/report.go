@@ -57,7 +57,7 @@ const (
 	outcomeNotBuilt
 )
 
-// A Report of what Prepare found and did. It names the collections.
+// A Report of what prepare.Run found and did. It names the collections.
 type Report struct {
 	// Rebuilt collections had a damaged index. The new one has all their records.
 	Rebuilt []string

@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
@@ -22,19 +22,19 @@ const request = "trial"
 
 // cutCompaction begins a compaction without history, and cuts the power soon after it has merged its first entries. The server syncs them
 // with its own writes.
-func (t *trial) cutCompaction(ctx context.Context, keeper *volume.Keeper, disk, name string) (c clone, err error) {
-	before, err := mergedUpTo(ctx, keeper.Folder)
+func (t *trial) cutCompaction(ctx context.Context, logKeeper *keeper.Keeper, disk, name string) (c clone, err error) {
+	before, err := mergedUpTo(ctx, logKeeper.Folder)
 	if err != nil {
 		return c, err
 	}
 	ended := make(chan error, 1)
 	go func() {
-		_, err := keeper.Keep(ctx)
+		_, err := logKeeper.Keep(ctx)
 		ended <- err
 	}()
 	defer func() { err = errors.Join(err, <-ended) }()
 	for now := before; now == before && len(ended) == 0; time.Sleep(time.Duration(t.random.IntN(20)) * time.Millisecond) {
-		if now, err = mergedUpTo(ctx, keeper.Folder); err != nil {
+		if now, err = mergedUpTo(ctx, logKeeper.Folder); err != nil {
 			return c, err
 		}
 	}

@@ -12,9 +12,10 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/erase"
+	"github.com/function-chroma/function-chroma/agent/volume/keeper"
+	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
@@ -137,15 +138,15 @@ func (t *trial) cut(ctx context.Context, disk string, times int) (clones []clone
 	ended := make(chan error, 2)
 	go func() { ended <- t.writer.write(ctx, running.URL, rand.New(rand.NewPCG(t.random.Uint64(), 0))) }()
 	go func() { ended <- writeBack(ctx, folder) }()
-	keeper := &volume.Keeper{Folder: folder}
-	defer func() { stop(); err = errors.Join(err, <-ended, <-ended, keeper.Close()) }()
+	logKeeper := &keeper.Keeper{Folder: folder}
+	defer func() { stop(); err = errors.Join(err, <-ended, <-ended, logKeeper.Close()) }()
 	for i := range times {
 		// The server writes the first indexes after 1,000 records.
 		for t.writer.acknowledged() < 40 && len(ended) == 0 {
 			time.Sleep(10 * time.Millisecond)
 		}
 		time.Sleep(time.Duration(300+t.random.IntN(1700)) * time.Millisecond)
-		c, err := t.cutCompaction(ctx, keeper, disk, fmt.Sprint("clone-", i))
+		c, err := t.cutCompaction(ctx, logKeeper, disk, fmt.Sprint("clone-", i))
 		if err != nil {
 			return nil, err
 		}
@@ -171,7 +172,7 @@ func (t *trial) start(ctx context.Context, folder string, erasure erase.Erasure)
 		return nil, status, err
 	}
 	for err = chromadb.ErrEmpty; errors.Is(err, chromadb.ErrEmpty); {
-		err = volume.Keep(ctx, folder)
+		err = keeper.Keep(ctx, folder)
 	}
 	return running, status, err
 }
@@ -179,7 +180,7 @@ func (t *trial) start(ctx context.Context, folder string, erasure erase.Erasure)
 // prepare a volume after a reboot. A request to compact it must succeed.
 func (t *trial) prepare(ctx context.Context, folder string, erasure erase.Erasure, progress func(report.Progress)) (v1alpha1.VolumeStatus, error) {
 	t.boot++
-	status, err := volume.Prepare(ctx, folder, volume.Options{
+	status, err := prepare.Run(ctx, folder, prepare.Options{
 		Request: versions.Request{Wanted: t.wanted}, KeepLog: t.keepLog, Host: state.Host{Boot: strconv.Itoa(t.boot)}, Erase: erasure, Progress: progress,
 	})
 	if err == nil && erasure.Request != "" && (status.Compact == nil || status.Compact.State != v1alpha1.CompactErased) {

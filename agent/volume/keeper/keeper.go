@@ -1,0 +1,138 @@
+// Package keeper works on a volume while the server runs. It keeps and compacts the log, notices a stalled or restarted
+// server, and describes the data. It never writes an index.
+package keeper
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
+)
+
+const (
+	// untilCreated is how often a Keeper looks for a new database. Chroma deletes the log after the first 1,000 records.
+	untilCreated = 100 * time.Millisecond
+	// untilAnswered is how often it asks a new version, so that the first backup knows of the answer.
+	untilAnswered = time.Second
+	// untilWritten is how often it looks for entries to merge, and untilChanged for a changed setting or a full volume.
+	untilWritten, untilChanged = 2 * time.Second, 10 * time.Second
+	// longestRound of a compaction, after which it looks at the settings and at the space again.
+	longestRound = 5 * time.Second
+	// untilAged is how often it looks for entries that have become old enough, while the server writes nothing.
+	untilAged = time.Minute
+)
+
+// A Keeper keeps the log of a running server, and compacts it. Close it before another program prepares the volume.
+type Keeper struct {
+	// Folder of the volume.
+	Folder string
+	// History is how long the log keeps old states.
+	History time.Duration
+	// State is locked while its file changes. It can be nil.
+	State sync.Locker
+	// Answers says whether the server answers its heartbeat, and so has finished its migrations. It can be nil.
+	Answers func(context.Context) bool
+
+	compactor *log.Compactor
+	pace      *log.RunningPace
+	// failed is the collection whose compaction has failed last.
+	failed string
+	// idle is the version of the data in which the last round found nothing more to merge, and when.
+	idle struct {
+		version int64
+		since   time.Time
+	}
+}
+
+// A reserve says whether a compaction can still free space.
+type reserve int
+
+const (
+	// reserveNone says that the log has no old entries left to merge, or that the agent cannot compact it.
+	reserveNone reserve = iota
+	reserveLeft
+)
+
+// A round of a compaction.
+type round struct {
+	reserve reserve
+	// unfinished says that more entries are old enough.
+	unfinished bool
+	// shortened says that the round has merged entries that are younger than the history, and regained that the log has
+	// all of its history.
+	shortened, regained bool
+	// failure that a later round will probably have too.
+	failure error
+	// answered says that the server has answered since its migrations.
+	answered bool
+	// expired is the last second whose deleted collections are older than the history.
+	expired int64
+}
+
+// note a round in the state, and say whether it has changed.
+func note(s *state.State, r round) (changed bool) {
+	before := *s
+	if r.shortened {
+		s.Log = s.Log.After(state.HistoryShortened)
+	} else if r.regained {
+		s.Log = s.Log.After(state.HistoryRegained)
+	}
+	if r.failure != nil {
+		s.CompactionFailure = r.failure.Error()
+	} else if r.reserve == reserveLeft {
+		s.CompactionFailure = ""
+	}
+	return s.Log != before.Log || s.CompactionFailure != before.CompactionFailure
+}
+
+// Keep does what is due, and returns when to call it again. It returns 0 while entries wait for their compaction. It
+// also keeps the log if the context has ended. The error is ErrEmpty until a new server has created its tables.
+func (k *Keeper) Keep(ctx context.Context) (wait time.Duration, err error) {
+	s, err := state.Read(k.Folder)
+	if err != nil {
+		return untilChanged, err
+	}
+	result, wait := round{}, untilChanged
+	if began := time.Now(); whyNotCompacted(s) == "" {
+		result, err = k.tryRound(ctx)
+		wait = min(max(untilWritten, 2*time.Since(began)), untilChanged)
+	} else {
+		err = k.Close()
+	}
+	if k.History >= 0 {
+		result.expired = time.Now().Add(-k.History).Unix()
+	}
+	result.answered = (s.Migration.Pending || s.Record.AwaitsAnswer()) && k.Answers != nil && k.Answers(ctx)
+	if s.Record.AwaitsAnswer() && k.Answers != nil && !result.answered {
+		wait = untilAnswered
+	}
+	// Clients can write as soon as the server answers, so the triggers must follow quickly.
+	if s.Migration.Pending && !result.answered {
+		wait = untilCreated
+	}
+	if k.State != nil {
+		k.State.Lock()
+		defer k.State.Unlock()
+	}
+	switch failed := keep(context.WithoutCancel(ctx), k.Folder, result); {
+	case errors.Is(failed, chromadb.ErrEmpty):
+		return untilCreated, failed
+	case result.unfinished && failed == nil:
+		return 0, err
+	default:
+		return wait, errors.Join(err, failed)
+	}
+}
+
+// Close the database.
+func (k *Keeper) Close() error {
+	if k.compactor == nil {
+		return nil
+	}
+	defer func() { k.compactor, k.idle.since = nil, time.Time{} }()
+	return k.pace.Close()
+}

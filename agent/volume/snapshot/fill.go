@@ -1,0 +1,82 @@
+package snapshot
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/filesystem"
+	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/agent/volume/state"
+)
+
+// Fill an empty volume with the files of a copy, and say whether it was empty. The database comes last, so an
+// interrupted restore starts again from the beginning. A volume with data is unchanged.
+func Fill(ctx context.Context, folder string, restore func(folder string) error) (empty bool, err error) {
+	if !IsEmpty(ctx, folder) {
+		return false, ctx.Err()
+	}
+	if err := volume.DiscardFill(folder); err != nil {
+		return true, err
+	}
+	from := filepath.Join(folder, volume.FillFolder)
+	if err := restore(from); err != nil {
+		return true, err
+	}
+	// A server that never wrote data can leave a journal. SQLite would apply it to the restored database.
+	for _, journal := range []string{"-wal", "-shm", "-journal"} {
+		if err := os.RemoveAll(filepath.Join(folder, sqlite.Database+journal)); err != nil {
+			return true, fmt.Errorf("cannot remove an old journal: %w", err)
+		}
+	}
+	if err := place(from, folder); err != nil {
+		return true, fmt.Errorf("cannot restore the copy: %w", err)
+	}
+	if err := os.RemoveAll(from); err != nil {
+		return true, fmt.Errorf("cannot remove the folder of the restore: %w", err)
+	}
+	return true, nil
+}
+
+// IsEmpty says that no server has data in a folder. Damaged data counts as data, and prepare.Run reports the damage.
+func IsEmpty(ctx context.Context, folder string) bool {
+	v, err := chromadb.OpenAny(ctx, folder, sqlite.OpenStopped)
+	if err == nil {
+		_ = v.Close() // It was only read.
+	}
+	return errors.Is(err, chromadb.ErrEmpty)
+}
+
+// place files under their final names, the database last. The copy of a stopped server has indexes too. Renaming needs
+// no space.
+func place(from, to string) error {
+	// The files must be on the disk before the database has its name.
+	if err := filesystem.Sync(from); err != nil {
+		return err
+	}
+	entries, err := os.ReadDir(from)
+	if err != nil {
+		return err
+	}
+	for _, entry := range entries {
+		if slices.Contains([]string{sqlite.Database, volume.LostFound, volume.FillFolder, state.RestoreFile}, entry.Name()) {
+			continue
+		}
+		target := filepath.Join(to, entry.Name())
+		if err := errors.Join(os.RemoveAll(target), os.Rename(filepath.Join(from, entry.Name()), target)); err != nil {
+			return err
+		}
+	}
+	if err := filesystem.Sync(to); err != nil {
+		return err
+	}
+	if err := os.Rename(filepath.Join(from, sqlite.Database), filepath.Join(to, sqlite.Database)); err != nil {
+		return err
+	}
+	return filesystem.Sync(to)
+}
