@@ -12,8 +12,11 @@ import (
 func TestOneRestartForEachEntry(t *testing.T) {
 	lags, names := []chromadb.Lag{{Collection: chromadb.Collection{Name: "docs"}, Entry: 7}}, []string{"docs"}
 	asks, waits := &state.Stall{Collections: names, Restart: true}, &state.Stall{Collections: names}
+	stalled := func(stall *state.Stall, restartedFor int64) state.State {
+		return state.State{Lasting: state.Lasting{RestartedFor: restartedFor}, Start: state.Start{Stall: stall}}
+	}
 	torn := func(restart bool) state.State {
-		return state.State{Stall: &state.Stall{Collections: names, Restart: restart, Torn: true}}
+		return state.State{Start: state.Start{Stall: &state.Stall{Collections: names, Restart: restart, Torn: true}}}
 	}
 	for name, tc := range map[string]struct {
 		before   state.State
@@ -21,14 +24,14 @@ func TestOneRestartForEachEntry(t *testing.T) {
 		canStart bool
 		want     state.State
 	}{
-		"FirstTime":        {state.State{}, lags, true, state.State{Stall: asks, RestartedFor: 7}},
-		"SamePod":          {state.State{Stall: asks, RestartedFor: 7}, lags, true, state.State{Stall: asks, RestartedFor: 7}},
-		"NextPod":          {state.State{RestartedFor: 7}, lags, true, state.State{Stall: waits, RestartedFor: 7}},
-		"AnotherEntry":     {state.State{RestartedFor: 3}, lags, true, state.State{Stall: asks, RestartedFor: 7}},
-		"FullVolume":       {state.State{}, lags, false, state.State{Stall: waits}},
+		"FirstTime":        {stalled(nil, 0), lags, true, stalled(asks, 7)},
+		"SamePod":          {stalled(asks, 7), lags, true, stalled(asks, 7)},
+		"NextPod":          {stalled(nil, 7), lags, true, stalled(waits, 7)},
+		"AnotherEntry":     {stalled(nil, 3), lags, true, stalled(asks, 7)},
+		"FullVolume":       {stalled(nil, 0), lags, false, stalled(waits, 0)},
 		"TornOnFullVolume": {torn(false), nil, false, torn(false)},
 		"TornWithSpace":    {torn(false), nil, true, torn(true)},
-		"Ended":            {state.State{Stall: waits, RestartedFor: 7}, nil, true, state.State{RestartedFor: 7}},
+		"Ended":            {stalled(waits, 7), nil, true, stalled(nil, 7)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if diff := cmp.Diff(tc.want, stalledAt(tc.before, tc.lags, tc.canStart)); diff != "" {

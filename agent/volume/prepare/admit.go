@@ -13,6 +13,42 @@ import (
 	"github.com/function-chroma/function-chroma/internal/versions"
 )
 
+// An admission lets the wanted version open the data.
+type admission struct {
+	// opened has the versions that have opened the data.
+	opened versions.Record
+	// reported has the versions for the status. They differ only for data of Chroma 0.x without a declared version.
+	reported versions.Record
+}
+
+// admit the wanted version, or return a refusal. It changes nothing.
+func admit(
+	ctx context.Context, db sqlite.Reader, request versions.Request, record versions.Record,
+) (admitted admission, refusal *v1alpha1.VolumeStatus) {
+	migrations, _ := chromadb.ReadMigrations(ctx, db) // The check reports an unknown format.
+	layout, err := chromadb.Layout(ctx, db)
+	if err == nil && request.Wanted.Known() && !layout.Sparse {
+		migrations = layout // Later migrations must not hide that the data is too new for this server.
+	}
+	// Every release of Chroma 1.x can be the first one to open this data.
+	first := migrations.Python() && request.Wanted.Product == v1alpha1.ProductChroma && request.Unknown
+	if first {
+		request.Unknown = false
+	}
+	opened := openedBy(record, migrations, request)
+	if status, refused := judge(ctx, db, opened, request, migrations); refused {
+		return admission{}, &status
+	}
+	if names := unfinishedWrites(ctx, db, opened, request.Wanted); len(names) > 0 {
+		return admission{}, new(opened.RefusedWrites(names))
+	}
+	admitted = admission{opened: opened, reported: opened}
+	if first { // The function starts no server without a version.
+		admitted.reported = opened.With(versions.Request{Known: []compatibility.Version{request.Wanted}})
+	}
+	return admitted, nil
+}
+
 // judge the wanted version by the versions before it, and by the settings of the collections. It returns a refusal, if
 // any, and changes nothing.
 func judge(

@@ -3,7 +3,6 @@ package prepare
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
@@ -14,42 +13,73 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
-// protect the data if its files are known, and note in the next state what the agent beside the server has to know.
-func protect(
-	ctx context.Context, db *sqlite.Stopped, options Options, before state.State, starts int, next *state.State,
-) v1alpha1.VolumeStatus {
+// A checkResult is what the check before a start has found.
+type checkResult struct {
+	status   v1alpha1.VolumeStatus
+	findings state.Findings
+	// finished is false after an error, and for an unknown format. The findings then vouch for nothing in the log.
+	finished bool
+}
+
+// check the data and repair it, if its format is known. A failure stops no server, so it is a part of the result.
+func check(ctx context.Context, db *sqlite.Stopped, options Options, last state.State, starts int) checkResult {
 	if err := chromadb.CheckMigrations(ctx, db); err != nil {
-		next.OnlyInLog, next.Suspicion = before.StillOnlyInLog(), state.UntilNextStart(before.Warns(starts), starts)
-		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: err.Error()}
+		return skippedCheck(err, last, starts)
 	}
-	found, err := checkAndRepair(ctx, db, options, before, starts)
+	found, err := checkAndRepair(ctx, db, options, last, starts)
 	if err != nil {
-		left, unread := state.Read(db.Folder())
-		next.SuspectVectors = unread != nil || left.Warns(starts)
-		// The next start checks the database again, until a user has replaced it.
-		next.OnlyInLog, next.CheckAll = true, before.CheckAll
-		if errors.Is(err, sqlite.ErrDatabaseDamaged) {
-			next.KeepLog = false // The agent beside the server must not write to this database either.
-			return v1alpha1.VolumeStatus{State: v1alpha1.VolumeDatabaseDamaged, Message: err.Error()}
-		}
-		return v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: err.Error()}
+		stored, readErr := state.Read(db.Folder()) // A repair stores its suspicion before it takes a vector.
+		return failedCheck(err, last, readErr != nil || stored.Warns(starts))
 	}
 	// After a failure, the agent beside the server tries again, and logs the error. Lists that stay are out of reach until
 	// the next start.
 	if chromadb.PreventReuse(ctx, db) == nil && !found.Full {
 		_ = chromadb.RemoveLeftLists(ctx, db)
 	}
-	next.Log, next.OnlyInLog, next.CompactionFailure = found.Log, found.OnlyInLog, found.CompactionFailure
-	next.Checked = time.Now()
-	next.Suspicion = state.UntilNextStart(found.SuspectVectors, starts)
-	return found.Status()
+	return checkResult{
+		status: found.Status(),
+		findings: state.Findings{
+			Suspicion:         state.UntilNextStart(found.SuspectVectors, starts),
+			Log:               found.Log,
+			OnlyInLog:         found.OnlyInLog,
+			CompactionFailure: found.CompactionFailure,
+		},
+		finished: true,
+	}
+}
+
+// skippedCheck is the result for data whose format the agent does not know.
+func skippedCheck(cause error, last state.State, starts int) checkResult {
+	return checkResult{
+		status: v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: cause.Error()},
+		findings: state.Findings{
+			Suspicion: state.UntilNextStart(last.Warns(starts), starts),
+			OnlyInLog: last.StillOnlyInLog(),
+		},
+	}
+}
+
+// failedCheck is the result after an error. Any index can then lack vectors, so the server must keep its log.
+func failedCheck(cause error, last state.State, suspectVectors bool) checkResult {
+	status := v1alpha1.VolumeStatus{State: v1alpha1.VolumeNotChecked, Message: cause.Error()}
+	if errors.Is(cause, sqlite.ErrDatabaseDamaged) {
+		status.State = v1alpha1.VolumeDatabaseDamaged
+	}
+	return checkResult{
+		status: status,
+		findings: state.Findings{
+			Suspicion: state.Suspicion{SuspectVectors: suspectVectors},
+			OnlyInLog: true,
+			CheckAll:  last.CheckAll, // The next start checks the database again, until a user has replaced it.
+		},
+	}
 }
 
 // checkAndRepair data of a known format. If the indexes can be trusted, the quick check is enough for most of them.
 func checkAndRepair(
-	ctx context.Context, db *sqlite.Stopped, options Options, before state.State, starts int,
+	ctx context.Context, db *sqlite.Stopped, options Options, last state.State, starts int,
 ) (*repair.Report, error) {
-	if before.CheckAll {
+	if last.CheckAll {
 		if err := sqlite.CheckDatabase(ctx, db); err != nil {
 			return nil, err
 		}
@@ -57,7 +87,7 @@ func checkAndRepair(
 	if err := repair.Clean(ctx, db); err != nil {
 		return nil, err
 	}
-	edits, err := noticeLosses(ctx, db, &before)
+	edits, err := noticeLosses(ctx, db, &last)
 	if err != nil {
 		return nil, err
 	}
@@ -66,13 +96,13 @@ func checkAndRepair(
 	if err != nil {
 		return nil, err
 	}
-	next := options.Wanted.Format()
+	lastFormat, nextFormat := last.Record.After(starts).Last.Format(), options.Wanted.Format()
 	found := &repair.Report{
-		Log: before.Log, MayCompact: options.KeepLog && options.Wanted.Known(), Server: volume.ServerOf(options.Wanted),
-		SuspectVectors: before.Warns(starts),
+		Log: last.Log, MayCompact: options.KeepLog && options.Wanted.Known(), Server: volume.ServerOf(options.Wanted),
+		SuspectVectors: last.Warns(starts),
 	}
 	// Nothing may merge, or add to, a log that has wrong entries or has lost its last number.
-	if err := correctEdits(ctx, db, edits, &before, found); err != nil {
+	if err := correctEdits(ctx, db, edits, &last, found); err != nil {
 		return nil, err
 	}
 	if disk.Full() {
@@ -83,11 +113,11 @@ func checkAndRepair(
 	}
 	found.Kept, found.Full = options.KeepLog && !disk.Full(), disk.Full()
 	if !found.Kept {
-		if err := before.Announce(db.Folder(), state.EntriesLost); err != nil {
+		if err := last.Announce(db.Folder(), state.EntriesLost); err != nil {
 			return nil, err
 		}
 	}
-	found.Converted, err = convertMigrations(ctx, db, before, options.Wanted)
+	found.Converted, err = convertMigrations(ctx, db, last, options.Wanted)
 	if err != nil {
 		return nil, err
 	}
@@ -97,23 +127,22 @@ func checkAndRepair(
 	}
 	err = prepareLog(ctx, db, edits, found)
 	if err == nil {
-		err = reconcileSparse(ctx, db, before.Record.After(starts).Last.Format(), next,
-			options.Erase.Pending(before.Erased), found)
+		err = reconcileSparse(ctx, db, lastFormat, nextFormat, options.Erase.Pending(last.Erased), found)
 	}
-	collections, failed := chromadb.Collections(ctx, db)
-	if err := errors.Join(err, failed); err != nil {
+	collections, listErr := chromadb.Collections(ctx, db)
+	if err := errors.Join(err, listErr); err != nil {
 		return nil, err
 	}
 	// Only the full check finds what an edit has lost, and completes a log that is to be kept.
-	logAsExpected := !edits.Any() && (!found.Kept || before.Log.HasVectors() && edits.Watched)
+	logAsExpected := !edits.Any() && (!found.Kept || last.Log.HasVectors() && edits.Watched)
 	// Only the full check knows all rules by which a stricter server refuses an index.
-	stricter := next.NeedsIndex && !before.Record.After(starts).Last.Format().NeedsIndex
+	stricter := nextFormat.NeedsIndex && !lastFormat.NeedsIndex
 	unchecked := collections
-	if logAsExpected && !stricter && isTrusted(db.Folder(), before, options.Host, starts) {
+	if logAsExpected && !stricter && isTrusted(db.Folder(), last, options.Host, starts) {
 		unchecked = afterQuickCheck(ctx, db, collections, found)
 	}
 	if err := repair.Collections(ctx, db, unchecked, options.Host, found); err != nil {
 		return nil, err
 	}
-	return found, finishLog(ctx, db, collections, before.IsCopy(options.Host) || edits.Any(), found)
+	return found, finishLog(ctx, db, collections, last.IsCopy(options.Host) || edits.Any(), found)
 }

@@ -20,7 +20,7 @@ import (
 
 // prepareEmpty prepares a volume that no server has opened.
 func prepareEmpty(
-	ctx context.Context, folder string, options Options, next state.State,
+	ctx context.Context, folder string, options Options, lasting state.Lasting,
 ) (v1alpha1.VolumeStatus, error) {
 	if other := otherFile(folder); options.Unknown && other != "" {
 		return v1alpha1.VolumeStatus{
@@ -29,17 +29,19 @@ func prepareEmpty(
 				"The volume has no %s in its top folder, but other files, such as %q.", sqlite.Database, other),
 		}, nil
 	}
-	next.Record = versions.Record{}.Allow(options.Wanted)
-	next.Unprotected = options.whyUnprotected(compatibility.Version{})
-	empty := v1alpha1.VolumeStatus{State: v1alpha1.VolumeEmpty}
-	next.Prepared = new(report.UnlessAtRisk(empty, report.UnkeptLog(options.KeepLog)))
-	err := repair.KeepIndexes(folder)
-	if options.Erase.Pending(next.Erased) {
-		next.Erased = options.Erase.RunEmpty(folder)
+	indexErr := repair.KeepIndexes(folder)
+	if options.Erase.Pending(lasting.Erased) {
+		lasting.Erased = options.Erase.RunEmpty(folder)
 	}
-	withoutWAL, failed := create(ctx, folder)
-	next.Prepared.WithoutWAL, next.Prepared.SparseReady = withoutWAL, options.Wanted.Format().Migrations.Sparse
-	return *next.Status(), errors.Join(err, failed, state.Write(folder, next))
+	withoutWAL, createErr := create(ctx, folder)
+	status := report.UnlessAtRisk(v1alpha1.VolumeStatus{State: v1alpha1.VolumeEmpty}, report.UnkeptLog(options.KeepLog))
+	status.WithoutWAL, status.SparseReady = withoutWAL, options.Wanted.Format().Migrations.Sparse
+	next := state.State{
+		Lasting: lasting,
+		Origin:  state.Origin{Record: versions.Record{}.Allow(options.Wanted)},
+		Start:   options.newStart(0, compatibility.Version{}, status),
+	}
+	return *next.Status(), errors.Join(indexErr, createErr, state.Write(folder, next))
 }
 
 // otherFile returns the name of a file that a new volume does not have. A user may have put the data into another

@@ -13,34 +13,36 @@ import (
 )
 
 // eraseIfKnown erases deleted data if the agent has checked the volume, and knows the last and the next server. It
-// notes the result in the next state. After an interruption there is no result, so the next start continues.
+// returns the result of the request, and the state of the log afterwards.
 func eraseIfKnown(
-	ctx context.Context, db *sqlite.Stopped, options Options, last compatibility.Version,
-	status v1alpha1.VolumeStatus, next *state.State,
-) error {
-	migrations, _ := chromadb.ReadMigrations(ctx, db)
-	unsupported := func(format string, arguments ...any) {
-		next.Erased = options.Erase.Result(v1alpha1.CompactUnsupported, fmt.Sprintf(format, arguments...))
+	ctx context.Context, db *sqlite.Stopped, options Options, last compatibility.Version, checked checkResult,
+) (*v1alpha1.CompactResult, state.Log) {
+	log := checked.findings.Log
+	migrations, _ := chromadb.ReadMigrations(ctx, db) // In doubt, the format is unknown.
+	if reason := whyNotErasable(options.Wanted, last, migrations); reason != "" {
+		return options.Erase.Result(v1alpha1.CompactUnsupported, reason), log
 	}
+	if !checked.finished {
+		const reason = "The agent changed nothing, because the check of the volume failed."
+		return options.Erase.Result(v1alpha1.CompactFailed, reason), log
+	}
+	kept, _ := chromadb.KeepsLog(ctx, db) // In doubt, the log stays complete.
+	result := erase.Run(ctx, db, options.Erase, options.Host, kept || log.HasVectors())
+	if result.State == v1alpha1.CompactNoSpace {
+		return result, log
+	}
+	return result, log.After(state.HistoryRegained)
+}
+
+// whyNotErasable names the version or the format that the agent does not know. Empty: it knows all of them.
+func whyNotErasable(wanted, last compatibility.Version, migrations chromadb.Migrations) string {
 	switch {
-	case !options.Wanted.Known():
-		unsupported("The agent does not know %s.", options.Wanted.Title())
+	case !wanted.Known():
+		return fmt.Sprintf("The agent does not know %s.", wanted.Title())
 	case !last.IsZero() && !last.Known():
-		unsupported("The agent does not know %s, which opened the data last.", last.Title())
+		return fmt.Sprintf("The agent does not know %s, which opened the data last.", last.Title())
 	case len(migrations.Formats()) == 0:
-		unsupported("No known release since Chroma 1.0 has written the data.")
-	case status.State == v1alpha1.VolumeDatabaseDamaged,
-		status.State == v1alpha1.VolumeNotChecked && len(status.Collections) == 0:
-		next.Erased = options.Erase.Result(v1alpha1.CompactFailed,
-			"The agent changed nothing, because the check of the volume failed.")
-	default:
-		kept, _ := chromadb.KeepsLog(ctx, db) // In doubt, the log stays complete.
-		if result := erase.Run(ctx, db, options.Erase, options.Host, kept || next.Log.HasVectors()); ctx.Err() == nil {
-			next.Erased = result
-			if result.State != v1alpha1.CompactNoSpace {
-				next.Log = next.Log.After(state.HistoryRegained)
-			}
-		}
+		return "No known release since Chroma 1.0 has written the data."
 	}
-	return ctx.Err()
+	return ""
 }

@@ -46,5 +46,5 @@ func convertMigrations(
 	if err != nil || len(conversion) == 0 {
 		return "", err
 	}
-	return " The agent converted the table migrations to MD5 hashes, as the server needs.", conversion.Apply(ctx, db)
+	return "The agent converted the table migrations to MD5 hashes, as the server needs.", conversion.Apply(ctx, db)
 }

@@ -1,15 +1,23 @@
 package prepare
 
 import (
+	"encoding/json"
+	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
@@ -56,13 +64,18 @@ func writeVolume(t *testing.T, withAgent bool) (folder string) {
 	return folder
 }
 
-// openCopy of a volume, until the test ends.
-func openCopy(t *testing.T, original string) *sqlite.Stopped {
+func copyOf(t *testing.T, original string) string {
 	t.Helper()
 	folder := t.TempDir()
 	must(t, os.CopyFS(folder, os.DirFS(original)))
 	dateIDs(t, folder, time.Now().Add(time.Minute))
-	db, err := sqlite.OpenStopped(t.Context(), folder)
+	return folder
+}
+
+// openCopy of a volume, until the test ends.
+func openCopy(t *testing.T, original string) *sqlite.Stopped {
+	t.Helper()
+	db, err := sqlite.OpenStopped(t.Context(), copyOf(t, original))
 	must(t, err)
 	t.Cleanup(func() { must(t, db.Close()) })
 	return db
@@ -81,4 +94,74 @@ func stateOf(t *testing.T, folder string) state.State {
 	s, err := state.Read(folder)
 	must(t, err)
 	return s
+}
+
+// TestFactsThatSurviveStart names the keys of the file whose values are the same after each kind of start.
+func TestFactsThatSurviveStart(t *testing.T) {
+	t.Parallel()
+	data, earlier := writeVolume(t, true), time.Now().Add(-time.Hour)
+	must(t, state.Update(data, func(s *state.State) {
+		s.Lasting = state.Lasting{Checked: earlier, Erased: &v1alpha1.CompactResult{Request: "1"}, BackedUp: earlier, RestartedFor: 7}
+		s.Lineage, s.Migration = "line", state.Migration{Count: 1}
+		s.Findings = state.Findings{
+			Suspicion: state.Suspicion{SuspectVectors: true, WarnUntil: 9}, Log: state.LogShortened, OnlyInLog: true, CompactionFailure: "failure", CheckAll: true,
+		}
+		s.Start = state.Start{
+			Host: state.Host{Boot: "earlier", PVC: "1"}, FirstStart: 9, ReportedStart: 9, Prepared: &v1alpha1.VolumeStatus{Message: "earlier"},
+			Unprotected: "doubt", Stall: &state.Stall{}, Changed: true, Synced: "digest",
+		}
+	}))
+	keysOf := func(t *testing.T, folder string) (keys map[string]any) {
+		text, err := os.ReadFile(filepath.Join(folder, state.File))
+		must(t, errors.Join(err, json.Unmarshal(text, &keys)))
+		return keys
+	}
+	const (
+		lasting = "backedUp restartedFor erased "
+		history = "logComplete wholeLog suspectVectors "
+	)
+	for name, tc := range map[string]struct {
+		script, wanted, pvc, erase string
+		state                      v1alpha1.VolumeState
+		survivors                  string
+	}{
+		"Restart":   {"", current, "1", "1", v1alpha1.VolumeIntact, lasting + history + "historyShortened lineage"},
+		"Upgrade":   {"", "chroma=1.6.0", "1", "", v1alpha1.VolumeNotChecked, lasting + history + "historyShortened"},
+		"Clone":     {"", current, "2", "", v1alpha1.VolumeIntact, history + "erased"},
+		"Erasure":   {"", current, "1", "2", v1alpha1.VolumeIntact, history + "backedUp restartedFor"},
+		"EditedLog": {`DELETE FROM embeddings_queue WHERE seq_id = 1`, current, "1", "", v1alpha1.VolumeIntact, lasting + history},
+		"FailedCheck": {
+			`DROP INDEX embeddings_queue_topic; CREATE TABLE embeddings_queue_topic (a)`, current, "1", "",
+			v1alpha1.VolumeNotChecked, lasting + "checked suspectVectors onlyInLog checkAll",
+		},
+		"UnknownFormat": {
+			`INSERT INTO migrations VALUES ('sysdb', 11, '', '', '')`, "chroma=1.6.0", "1", "",
+			v1alpha1.VolumeNotChecked, lasting + "checked suspectVectors onlyInLog",
+		},
+		"NoData": {`PRAGMA writable_schema = ON; DELETE FROM sqlite_schema`, current, "1", "", v1alpha1.VolumeEmpty, lasting + "checked"},
+		"Refusal": {
+			"", "chroma=1.1.1", "1", "", v1alpha1.VolumeRefused,
+			lasting + history + "checked record migration lineage historyShortened warnUntil onlyInLog compactionFailure checkAll " +
+				"host keepLog firstStart reportedStart prepared doubt changed synced",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			folder, options := copyOf(t, data), optionsFor(t, tc.wanted)
+			options.Host.PVC, options.Erase.Request = tc.pvc, tc.erase
+			if tc.script != "" {
+				db, err := sqlite.OpenStopped(t.Context(), folder)
+				must(t, err)
+				must(t, errors.Join(db.Exec(t.Context(), tc.script), db.Close()))
+			}
+			status, err := Run(t.Context(), folder, options)
+			must(t, err)
+			before, after := keysOf(t, data), keysOf(t, folder)
+			maps.DeleteFunc(after, func(key string, value any) bool { return !cmp.Equal(before[key], value) })
+			want, got := slices.Sorted(strings.FieldsSeq(tc.survivors)), slices.Sorted(maps.Keys(after))
+			if diff := cmp.Diff(tc.state, status.State) + cmp.Diff(want, got); diff != "" {
+				t.Errorf("%s: -want, +got:\n%s", status.Message, diff)
+			}
+		})
+	}
 }

@@ -54,7 +54,7 @@ func finishedWrites(names []string) string {
 		others = fmt.Sprintf(" and %d more", len(names)-1)
 	}
 	return fmt.Sprintf(
-		" The agent finished the last writes to %q%s, because this server cannot write their sparse vectors.", name, others)
+		"The agent finished the last writes to %q%s, because this server cannot write their sparse vectors.", name, others)
 }
 
 // reconcileSparse vectors between a server that has them and one that does not, in either direction. An erasure counts
@@ -71,6 +71,8 @@ func reconcileSparse(
 		return nil
 	}
 	message, err := applySparse(ctx, db)
-	found.Unblocked += message
+	if message != "" {
+		found.Unblocked = append(found.Unblocked, message)
+	}
 	return err
 }

@@ -9,7 +9,7 @@ import (
 )
 
 func TestMessageOfFinishedWritesIsShort(t *testing.T) {
-	const start, end = " The agent finished the last writes to ", ", because this server cannot write their sparse vectors."
+	const start, end = "The agent finished the last writes to ", ", because this server cannot write their sparse vectors."
 	long := strings.Repeat("a", 512)
 	for name, tc := range map[string]struct {
 		names []string

@@ -3,7 +3,7 @@ package prepare
 import (
 	"context"
 	"fmt"
-	"strings"
+	"slices"
 
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
@@ -55,35 +55,39 @@ func repairNeighbors(ctx context.Context, db sqlite.Writer) (message string, err
 	if len(names) > 1 {
 		others = fmt.Sprintf(" and %d more", len(names)-1)
 	}
-	return fmt.Sprintf(" The agent set max_neighbors of %q%s to %d, because 0 crashes the server.",
+	return fmt.Sprintf("The agent set max_neighbors of %q%s to %d, because 0 crashes the server.",
 		names[0], others, chromadb.UsualNeighbors), nil
 }
 
-// removeObstacles from the settings, and from the entries that the server has yet to apply. It returns a message if
-// there were any. No client has seen these entries take effect.
-func removeObstacles(ctx context.Context, db sqlite.Writer) (message string, err error) {
-	if message, err = repairNeighbors(ctx, db); err != nil {
-		return "", err
+// removeObstacles from the settings, and from the entries that the server has yet to apply. It says what it has
+// changed. No client has seen these entries take effect.
+func removeObstacles(ctx context.Context, db sqlite.Writer) (sentences []string, err error) {
+	repaired, err := repairNeighbors(ctx, db)
+	if err != nil {
+		return nil, err
+	}
+	if repaired != "" {
+		sentences = append(sentences, repaired)
 	}
 	lags, err := chromadb.Lags(ctx, db)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	for i := range lags {
 		obstacles, err := obstacles(ctx, db, &lags[i])
 		if err != nil {
-			return "", err
+			return nil, err
 		}
 		for number, found := range obstacles {
 			if err := removeObstacle(ctx, db, number, found); err != nil {
-				return "", err
+				return nil, err
 			}
-			if sentence := found.remedy(lags[i].Name); !strings.Contains(message, sentence) {
-				message += " " + sentence
+			if sentence := found.remedy(lags[i].Name); !slices.Contains(sentences, sentence) {
+				sentences = append(sentences, sentence)
 			}
 		}
 	}
-	return message, nil
+	return sentences, nil
 }
 
 // obstacles by the numbers of their entries.

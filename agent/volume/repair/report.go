@@ -2,6 +2,7 @@ package repair
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/function-chroma/function-chroma/agent/volume/hnsw"
@@ -75,7 +76,7 @@ type Report struct {
 	// Failure says why an index could not be built.
 	Failure string
 	// Unblocked says, in sentences, what the agent has changed in entries that the server could not apply.
-	Unblocked string
+	Unblocked []string
 	// Converted says, as a sentence, what the agent has changed in the table migrations.
 	Converted string
 	// Kept says that the server keeps the log.
@@ -130,7 +131,8 @@ func (r *Report) Status() v1alpha1.VolumeStatus {
 	if r.Failure != "" {
 		status.Message += " The agent " + r.Failure + ". The server builds it if the log has all vectors."
 	}
-	status.Message, status.WithoutWAL = strings.TrimSpace(status.Message+r.Unblocked+r.Converted), r.WithoutWAL
+	sentences := slices.Concat([]string{status.Message}, r.Unblocked, []string{r.Converted})
+	status.Message, status.WithoutWAL = strings.TrimSpace(strings.Join(sentences, " ")), r.WithoutWAL
 	return status
 }
 

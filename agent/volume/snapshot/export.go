@@ -33,10 +33,7 @@ func Export(ctx context.Context, folder string, out io.Writer) (err error) {
 	if err != nil {
 		return err
 	}
-	record, err := state.State{
-		Record: s.Record, Migration: s.Migration, Log: s.Log.After(state.DatabaseCopied), Copied: time.Now().UTC(),
-		Lineage: s.Lineage,
-	}.Encode()
+	record, err := s.ForCopy(time.Now().UTC()).Encode()
 	if err != nil {
 		return fmt.Errorf("cannot export the versions: %w", err)
 	}

@@ -19,52 +19,89 @@ type Host struct {
 	PVC string `json:"pvc"`
 }
 
-// State that the volume remembers.
+// State is what the volume remembers. Its parts last for different times. The file has all their keys side by side.
 type State struct {
-	Suspicion
+	Lasting
+	Origin
+	Findings
+	Start
+}
 
-	Host Host `json:"host"`
-	// Synced is a digest of the index files, which the agent has synced after the last server had ended.
-	Synced string `json:"synced,omitempty"`
-	// KeepLog says that the server should keep the log, if the format of the data is known.
-	KeepLog bool `json:"keepLog"`
-	// Log is what the agent vouches for. The file has it as the fields of storedLog.
-	Log Log `json:"-"`
-	// CompactionFailure is the error that keeps the agent from compacting the log.
-	CompactionFailure string `json:"compactionFailure,omitempty"`
+// Lasting facts say what the agent has done with the volume. They survive each start, even one without a database.
+type Lasting struct {
+	// Checked is when the data was last checked.
+	Checked time.Time `json:"checked,omitzero"`
 	// Erased is the result of the last request to compact the volume.
 	Erased *v1alpha1.CompactResult `json:"erased,omitempty"`
-	// Copied is set in a copy of the database. The copy has all writes before this time.
-	Copied time.Time `json:"copied,omitzero"`
+	// BackedUp is when the last successful backup was started.
+	BackedUp time.Time `json:"backedUp,omitzero"`
+	// RestartedFor is the entry of the log for which the agent has last asked for a restart.
+	RestartedFor int64 `json:"restartedFor,omitempty"`
+}
+
+// Origin says where the database comes from. Each start continues it, and each copy of the database includes it.
+type Origin struct {
+	// Record of the versions that opened the data.
+	Record versions.Record `json:"record"`
+	// Migration by a server that the agent does not know.
+	Migration Migration `json:"migration,omitzero"`
 	// Lineage is random, and stays while the log explains each change of the records. Steps continue only a full backup
 	// with the same lineage. Empty: no continuous backup has asked for one since.
 	Lineage string `json:"lineage,omitempty"`
-	// OnlyInLog says that an index could lack vectors that the log has. Then the server must not delete the log, even if the volume is full.
+	// Copied is set in a copy of the database. The copy has all writes before this time.
+	Copied time.Time `json:"copied,omitzero"`
+}
+
+// Findings about the log and the indexes. The check before a start reads the last ones, and replaces all of them.
+type Findings struct {
+	Suspicion
+
+	// Log is what the agent vouches for. The file has it as the fields of storedLog.
+	Log Log `json:"-"`
+	// OnlyInLog says that an index could lack vectors that the log has. Then the server must not delete the log, even if
+	// the volume is full.
 	OnlyInLog bool `json:"onlyInLog,omitempty"`
+	// CompactionFailure is the error that keeps the agent from compacting the log.
+	CompactionFailure string `json:"compactionFailure,omitempty"`
 	// CheckAll says that the user wants the next start to compare every vector.
 	CheckAll bool `json:"checkAll,omitempty"`
-	// Record of the versions that opened the data.
-	Record versions.Record `json:"record"`
+}
+
+// Start has the facts of one Pod. The next Pod reads them to choose its check, and keeps none.
+type Start struct {
+	Host Host `json:"host"`
+	// KeepLog says that the server should keep the log, if the format of the data is known.
+	KeepLog bool `json:"keepLog"`
 	// FirstStart is the number of the server's first start in this Pod. 0: unknown.
 	FirstStart int `json:"firstStart,omitempty"`
 	// ReportedStart is the last start in this Pod after which the agent has looked for torn indexes.
 	ReportedStart int `json:"reportedStart,omitempty"`
-	// Migration by a server that the agent does not know.
-	Migration Migration `json:"migration,omitzero"`
 	// Prepared is the last status. While the server runs, only its log can change it.
 	Prepared *v1alpha1.VolumeStatus `json:"prepared,omitempty"`
 	// Unprotected says why the data may not be protected, although it was intact before the server started.
 	Unprotected string `json:"doubt,omitempty"`
 	// Stall of the running server. Nil: there is none.
 	Stall *Stall `json:"stall,omitempty"`
-	// RestartedFor is the entry of the log for which the agent has last asked for a restart.
-	RestartedFor int64 `json:"restartedFor,omitempty"`
 	// Changed says that the status has changed since the server started.
 	Changed bool `json:"changed,omitempty"`
-	// Checked is when the data was last checked.
-	Checked time.Time `json:"checked,omitzero"`
-	// BackedUp is when the last successful backup was started.
-	BackedUp time.Time `json:"backedUp,omitzero"`
+	// Synced is a digest of the index files, which the agent has synced after the last server had ended.
+	Synced string `json:"synced,omitempty"`
+}
+
+// LastingOn returns the lasting facts for a start on a host. A clone has had no backup and no restart yet.
+func (s State) LastingOn(host Host) Lasting {
+	lasting := s.Lasting
+	if host.PVC != s.Host.PVC {
+		lasting.BackedUp, lasting.RestartedFor = time.Time{}, 0
+	}
+	return lasting
+}
+
+// ForCopy returns the state for a copy of the database that has all writes before a time.
+func (s State) ForCopy(copied time.Time) State {
+	origin := s.Origin
+	origin.Copied = copied
+	return State{Origin: origin, Findings: Findings{Log: s.Log.After(DatabaseCopied)}}
 }
 
 // Status of the volume now. Nil: no agent has prepared it.

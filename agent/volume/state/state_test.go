@@ -2,6 +2,9 @@ package state
 
 import (
 	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/versions"
@@ -10,7 +13,7 @@ import (
 func TestPageCacheIsTrusted(t *testing.T) {
 	here, there := Host{Boot: "a", PVC: "1"}, Host{Boot: "b", PVC: "1"}
 	good := func(change func(*State)) State {
-		s := State{Host: here, Record: versions.Record{Starts: 2}, Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact}}
+		s := State{Start: Start{Host: here, Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact}}, Origin: Origin{Record: versions.Record{Starts: 2}}}
 		change(&s)
 		return s
 	}
@@ -41,5 +44,29 @@ func TestPageCacheIsTrusted(t *testing.T) {
 				t.Errorf("trusted(%+v): want %t, got %t", tc.host, tc.want, got)
 			}
 		})
+	}
+}
+
+func january(day int) time.Time { return time.Date(2026, 1, day, 0, 0, 0, 0, time.UTC) }
+
+func fullState() State {
+	return State{
+		Lasting:  Lasting{Checked: january(1), Erased: &v1alpha1.CompactResult{Request: "1", State: v1alpha1.CompactErased}, BackedUp: january(2), RestartedFor: 7},
+		Origin:   Origin{Record: versions.Record{Starts: 3}, Migration: Migration{Pending: true, Count: 18}, Lineage: "line", Copied: january(3)},
+		Findings: Findings{Suspicion: Suspicion{SuspectVectors: true, WarnUntil: 4}, Log: LogShortened, OnlyInLog: true, CompactionFailure: "failure", CheckAll: true},
+		Start: Start{
+			Host: Host{Boot: "a", PVC: "1"}, KeepLog: true, FirstStart: 2, ReportedStart: 3, Prepared: &v1alpha1.VolumeStatus{State: v1alpha1.VolumeIntact},
+			Unprotected: "doubt", Stall: &Stall{Collections: []string{"docs"}, Restart: true, Torn: true}, Changed: true, Synced: "digest",
+		},
+	}
+}
+
+func TestCopyHasOnlyOriginAndHistory(t *testing.T) {
+	want := State{
+		Origin:   Origin{Record: versions.Record{Starts: 3}, Migration: Migration{Pending: true, Count: 18}, Lineage: "line", Copied: january(9)},
+		Findings: Findings{Log: LogCopied},
+	}
+	if diff := cmp.Diff(want, fullState().ForCopy(january(9))); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
 	}
 }

@@ -1,0 +1,42 @@
+package state
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
+	"reflect"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// Released agents read and write these keys. Each field needs a value here, so that a new one gets its place.
+func TestStoredKeys(t *testing.T) {
+	const text = `{
+		"checked": "2026-01-01T00:00:00Z", "erased": {"request": "1", "state": "Erased"}, "backedUp": "2026-01-02T00:00:00Z", "restartedFor": 7,
+		"record": {"starts": 3}, "migration": {"pending": true, "count": 18}, "lineage": "line", "copied": "2026-01-03T00:00:00Z",
+		"suspectVectors": true, "warnUntil": 4, "logComplete": true, "wholeLog": true, "historyShortened": true,
+		"onlyInLog": true, "compactionFailure": "failure", "checkAll": true,
+		"host": {"boot": "a", "pvc": "1"}, "keepLog": true, "firstStart": 2, "reportedStart": 3, "prepared": {"state": "Intact"}, "doubt": "doubt",
+		"stall": {"collections": ["docs"], "restart": true, "torn": true}, "changed": true, "synced": "digest"
+	}`
+	full, folder := fullState(), t.TempDir()
+	for part, fields := range reflect.ValueOf(full).Fields() {
+		for field, value := range fields.Fields() {
+			if value.IsZero() {
+				t.Errorf("fullState lacks %s.%s", part.Name, field.Name)
+			}
+		}
+	}
+	writeErr := os.WriteFile(filepath.Join(folder, File), []byte(text), 0o600)
+	read, readErr := Read(folder)
+	encoded, encodeErr := full.Encode()
+	var want, got map[string]any
+	if err := errors.Join(writeErr, readErr, encodeErr, json.Unmarshal([]byte(text), &want), json.Unmarshal(encoded, &got)); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(full, read) + cmp.Diff(want, got); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}
