@@ -34,7 +34,7 @@ func TestProxyThatDoesNotRun(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			tc.agent.Name = objects.Watch
-			w := worldOf(nil, chroma.ChromaStatus{}, nil, nil)
+			w := worldOf(nil, chroma.ChromaStatus{})
 			w.Now, w.chroma.Spec.Access = time.Now(), &chroma.Access{}
 			w.pod = observedPod(&corev1.Pod{Status: corev1.PodStatus{
 				Conditions:        []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse, Reason: "ContainersNotReady"}},

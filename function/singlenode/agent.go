@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/singlenode/versioning"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -64,7 +65,7 @@ func (w world) agent() agentPlan {
 }
 
 // planAgent for a new Pod. If the Pod gets none, the retry says why.
-func (a assessment) planAgent(next candidate) (agentPlan, chroma.Retry) {
+func (a assessment) planAgent(next versioning.Candidate) (agentPlan, chroma.Retry) {
 	agent := a.agent()
 	failed := a.memory.refusals.agent
 	refusals := a.unpredictedRefusals()
@@ -94,7 +95,7 @@ func (a assessment) planAgent(next candidate) (agentPlan, chroma.Retry) {
 }
 
 // refusesAgent says which quota or LimitRange refuses a Pod only because of the agent.
-func (a assessment) refusesAgent(next candidate, agent agentPlan) string {
+func (a assessment) refusesAgent(next versioning.Candidate, agent agentPlan) string {
 	if a.judgePod(podPlan{next: &next}).Message != "" {
 		return ""
 	}
@@ -104,14 +105,14 @@ func (a assessment) refusesAgent(next candidate, agent agentPlan) string {
 // prepareArguments tell the agent which server follows, and what the function knows about the data. Until a server may
 // open the restored data, only the backup says which versions have opened it: a user may have declared the image of a
 // Pod that never started.
-func (a assessment) prepareArguments(next candidate) arguments.Prepare {
-	data, volume := a.record.opened(), a.volumeStatus()
+func (a assessment) prepareArguments(next versioning.Candidate) arguments.Prepare {
+	data, volume := a.versions.Record.WithoutAttempt(), a.volumeStatus()
 	restores := a.filling.pending() && !data.OverrulesVolume() &&
 		(volume == nil || len(volume.Versions) == 0 || volume.State == chroma.VolumeRefused)
 	prepare := arguments.Prepare{
-		Folder: objects.DataPath, PVC: string(a.volume.pinned), Version: next.release.Version,
+		Folder: objects.DataPath, PVC: string(a.volume.UID), Version: next.Release.Version,
 		KeepLog: ptr.Deref(a.chroma.Spec.Storage.KeepLog, true),
-		Unknown: a.record.Unknown, Annotation: a.blueprint.allowances, Compact: a.compaction.Pending(),
+		Unknown: a.versions.Record.Unknown, Annotation: a.blueprint.allowances, Compact: a.compaction.Pending(),
 	}
 	prepare.RemoveFolders = prepare.Compact != "" &&
 		a.chroma.GetAnnotations()[chroma.AnnotationCompactRemoveFolders] == prepare.Compact
@@ -119,7 +120,7 @@ func (a assessment) prepareArguments(next candidate) arguments.Prepare {
 		version := data.Versions[product]
 		if product != data.Last && slices.Contains(data.Ahead, product) && len(data.Settled) == 0 {
 			// Only the volume, or a user, can say whether a version that was never ready has opened the data.
-			version = a.images.readiness.UpTo(version)
+			version = a.versions.Readiness.UpTo(version)
 		}
 		if !restores && !version.IsZero() {
 			prepare.Known = append(prepare.Known, version)
@@ -133,7 +134,7 @@ func (a assessment) prepareArguments(next candidate) arguments.Prepare {
 
 // hasArgumentsFor says whether the agent in the Pod has the same arguments as the next one would have. A request to
 // compact changes no verdict.
-func (a assessment) hasArgumentsFor(next candidate) bool {
+func (a assessment) hasArgumentsFor(next versioning.Candidate) bool {
 	prepare, had := a.prepareArguments(next), a.pod.agentArguments()
 	prepare.Compact, prepare.RemoveFolders = had.Compact, had.RemoveFolders
 	wanted := arguments.Write(&prepare)
@@ -143,11 +144,11 @@ func (a assessment) hasArgumentsFor(next candidate) bool {
 	)
 }
 
-// asksVolume says whether the agent finds out which versions have opened the data, because the record was lost.
-func (w world) asksVolume(r record) bool {
+// awaitsAgent says whether an agent is still going to read the volume before a server starts.
+func (w world) awaitsAgent() bool {
 	failed := w.memory.refusals.agent
 	switch agent := w.settings.Agent; {
-	case !r.Lost(), agent.Disabled, agent.Unavailable():
+	case agent.Disabled, agent.Unavailable():
 		return false
 	case w.pod == nil:
 		return failed.Attempts == 0 || w.Now.Sub(failed.Last.Time) >= retryAgent

@@ -66,7 +66,7 @@ func TestServerWaitsBrieflyForAgent(t *testing.T) {
 				pod.Status.InitContainerStatuses = slices.Insert(pod.Status.InitContainerStatuses, 0, *tc.injected)
 			}
 			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: objects.Container, State: tc.server}}
-			w := worldOf(nil, chroma.ChromaStatus{}, nil, nil)
+			w := worldOf(nil, chroma.ChromaStatus{})
 			w.pod, w.Now = observedPod(pod), now
 			if got := w.agentTrouble(); got != tc.want {
 				t.Errorf("\n%s\nagentTrouble(): want %q, got %q", tc.reason, tc.want, got)
@@ -91,7 +91,7 @@ func TestLogOfRunningServer(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			a := assessment{world: worldOf(nil, chroma.ChromaStatus{}, nil, nil)}
+			a := assessment{world: worldOf(nil, chroma.ChromaStatus{})}
 			a.settings.Agent.Image = "agent"
 			a.pod = observedPod(&corev1.Pod{
 				Spec:   corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare}}},
@@ -129,7 +129,7 @@ func TestResourcesOfAgent(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			w := worldOf(nil, chroma.ChromaStatus{}, nil, nil)
+			w := worldOf(nil, chroma.ChromaStatus{})
 			w.settings, w.chroma.Spec.Access = parsed, tc.access
 			limits := w.agent().Resources.Limits
 			if got := limits.Cpu().String() + " " + limits.Memory().String(); got != tc.want {

@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/singlenode/versioning"
 )
 
 // The agent works better with more than it needs: more CPU for backups, and a container that reports beside the proxy.
@@ -34,7 +35,7 @@ func (w world) largerAgents(needed agentPlan) []agentPlan {
 }
 
 // enlarged returns the best agent that the namespace affords, with room for the Pods of the backups.
-func (a assessment) enlarged(next candidate, needed agentPlan) agentPlan {
+func (a assessment) enlarged(next versioning.Candidate, needed agentPlan) agentPlan {
 	options := a.largerAgents(needed)
 	if len(options) == 0 {
 		return needed

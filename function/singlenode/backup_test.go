@@ -141,7 +141,7 @@ func TestBackupReady(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			a := assessment{world: worldOf(nil, chroma.ChromaStatus{}, nil, nil)}
+			a := assessment{world: worldOf(nil, chroma.ChromaStatus{})}
 			a.Now = now
 			a.chroma.Spec.Backup = &chroma.Backup{}
 			a.pod = observedPod(&corev1.Pod{Spec: corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare, Image: "agent"}}}})

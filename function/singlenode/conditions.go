@@ -11,6 +11,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/singlenode/pvc"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
@@ -77,43 +78,44 @@ func (w world) previousConditions() []reconcile.Condition {
 }
 
 // upgradeFinding says which change of the spec is held back: of the image first, then of the Pod, then of the PVC.
-func (a assessment) upgradeFinding(pod podPlan, size sizePlan) finding.Finding {
-	found, metadata := a.desired.finding, a.metadataFinding()
+func (a assessment) upgradeFinding(pod podPlan, size pvc.SizePlan) finding.Finding {
+	record, desired := a.versions.Record, a.versions.Desired
+	found, metadata := desired.Finding, a.metadataFinding()
 	switch rewritten := !a.edit.rewritten.None(); {
-	case a.record.Newer():
+	case record.Newer():
 		return finding.New(finding.VersionRecordNewer, nil)
-	case a.volume.state == volumeLost, a.volume.state == volumeDeleting:
-		return a.volume.obstacle()
-	case a.target.refusedSpec.Attempts > 0 && !a.record.Unknown:
+	case a.volume.State == pvc.Lost, a.volume.State == pvc.Deleting:
+		return a.volume.Obstacle()
+	case a.target.refusedSpec.Attempts > 0 && !record.Unknown:
 		return a.refusedFinding()
-	case rewritten && !a.record.Unknown && found.Reason == finding.Downgrade && !a.outdated():
+	case rewritten && !record.Unknown && found.Reason == finding.Downgrade && !a.outdated():
 		return a.edit.rewritten // The webhook causes the downgrade: allowing it would change nothing.
-	case a.record.Unknown, !a.desired.allowed():
+	case record.Unknown, !desired.Allowed():
 		switch volume := a.pod.firstReport(); {
-		case a.edit.seen != nil && a.record.IsOpen(a.edit.seen.Incident(a.record.PVCUID)):
+		case a.edit.Seen != nil && record.IsOpen(a.edit.Seen.Incident(record.PVCUID)):
 			found.Detail = a.edit.cause
-		case a.record.Unknown && a.pod.refusedByAgent() && volume.LastProduct != "" && volume.LastProduct != a.record.Last:
+		case record.Unknown && a.pod.refusedByAgent() && volume.LastProduct != "" && volume.LastProduct != record.Last:
 			found.Detail = fmt.Sprintf(
 				"The agent found that %s %s opened the volume last, not %s.",
 				compatibility.Title(volume.LastProduct),
 				volume.Versions[volume.LastProduct],
-				a.record.Versions[a.record.Last].Title(),
+				record.Versions[record.Last].Title(),
 			)
 		}
-		found.Detail = strings.TrimSpace(found.Detail + " " + a.record.ignored)
+		found.Detail = strings.TrimSpace(found.Detail + " " + record.Ignored)
 		return found
 	case !pod.blocked.None():
 		return pod.blocked
 	case rewritten:
 		return a.edit.rewritten
-	case !size.held.None():
-		return size.held
+	case !size.Held.None():
+		return size.Held
 	case !metadata.None():
 		return metadata
 	case found.Reason == finding.VersionAllowed:
 		found = finding.New(finding.NotBlocked, nil)
 	}
-	if unneeded := a.desired.verdict.Unneeded; len(unneeded) > 0 {
+	if unneeded := desired.Verdict.Unneeded; len(unneeded) > 0 {
 		found = found.With(finding.Facts{"unneeded": unneeded[0].Key})
 	}
 	return found

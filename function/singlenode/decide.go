@@ -3,7 +3,8 @@
 // Decide has five steps. It observes the objects (observe.go), and assesses them for the user's spec (assess.go). It
 // chooses what starts if there is no Pod (target.go), and plans the Pod (pod.go). Then it asks each feature for its
 // part (features.go), and merges the parts. What one reconciliation tells the next is in memory.go. What earlier
-// releases have left is converted in deprecated.go.
+// releases have left is converted in deprecated.go. Package pvc finds the PVC with the data, and package versioning
+// says which image may open it.
 package singlenode
 
 import (
@@ -21,6 +22,8 @@ import (
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/restore"
 	"github.com/function-chroma/function-chroma/function/singlenode/history"
+	"github.com/function-chroma/function-chroma/function/singlenode/pvc"
+	"github.com/function-chroma/function-chroma/function/singlenode/versioning"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -40,9 +43,14 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	verdict := ofSpec.images.forPlugin(ofSpec.desired, ofSpec.record.opened())
-	if waiting := w.predecessor(ofSpec.volume.knownUID()); !waiting.None() {
-		result, err := w.unchanged(ofSpec.volume.inheritedRecord(w.memory.record), waiting, ttlChanging)
+	verdict := ofSpec.versions.Verdict()
+	// Until the objects of a deleted Chroma of the same name are gone, nothing is created or adopted.
+	waiting := finding.First(
+		w.serverTable().Blocked(w.State, protocol.HeldByPredecessor, finding.WaitingForPredecessor),
+		ofSpec.volume.Predecessor(),
+	)
+	if !waiting.None() {
+		result, err := w.unchanged(ofSpec.volume.InheritedRecord(w.memory.record), waiting, ttlChanging)
 		result.Image = verdict
 		return result, err
 	}
@@ -58,9 +66,9 @@ func Decide(request reconcile.Request) (reconcile.Result, error) {
 // A decision says what changes about the server in this reconciliation.
 type decision struct {
 	pod  podPlan
-	size sizePlan
+	size pvc.SizePlan
 	// record has the version of the next Pod.
-	record record
+	record versioning.Record
 	// volume is the last report of the agent. It can be nil.
 	volume *chroma.VolumeStatus
 	// routing says whether clients reach the server through the gateway.
@@ -69,11 +77,11 @@ type decision struct {
 }
 
 func (a assessment) decide() decision {
-	size := a.volume.planSize(a.storageClass, a.answers[askStorageClass].Answered, a.memory.refusals.size, a.Now)
+	size := a.volume.PlanSize(a.storageClass, a.answers[askStorageClass].Answered, a.memory.refusals.size, a.Now)
 	pod := a.podPlan().withNode(a.pod.object(), a.answers)
-	d := decision{pod: pod, size: size, record: a.record, volume: a.volumeStatus()}
+	d := decision{pod: pod, size: size, record: a.versions.Record, volume: a.volumeStatus()}
 	if d.pod.next != nil {
-		d.record = d.record.raised(*d.pod.next)
+		d.record = d.record.RaisedFor(*d.pod.next)
 	}
 	return d
 }
@@ -128,7 +136,9 @@ func (a assessment) serverResult(d decision, withoutAgent chroma.Retry) (feature
 	data := a.stallFinding(a.dataFinding(d.volume, withoutAgent), d.pod)
 	questions := a.questions()
 	maps.Copy(questions, d.pod.questions)
-	maps.Copy(questions, d.size.questions)
+	if class := d.size.NeedsClass; class != "" {
+		maps.Copy(questions, askForStorageClass(class))
+	}
 	return feature.Result{
 		Resources: resources, Questions: questions, TTL: min(d.pod.ttl, a.unwatchedTTL(d.size)),
 		Conditions: conditionsOf(a.findingFacts(), server, a.upgradeFinding(d.pod, d.size), data),

@@ -14,6 +14,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/singlenode/versioning"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/image"
@@ -21,34 +22,14 @@ import (
 
 // An edit of the image of our Pod by others: by a webhook when the Pod was created, or manually later.
 type edit struct {
-	// manual: another manager owns the image. The Pod is replaced as soon as that is safe.
-	manual bool
+	versioning.Edit
+
 	// admitted is the image after a webhook changed it, if the Pod's annotation does not have it yet.
 	admitted string
 	// rewritten says that a webhook changed the version.
 	rewritten finding.Finding
 	// cause says who changed the image and when. It helps a user to find the version that ran.
 	cause string
-	// seen is an image that ran on the data and is not in the version record.
-	seen *ledger.ForeignImage
-	// allowed says whether the seen image is from an allowed repository.
-	allowed bool
-	// editedImageReady says that the container runs the manually set image and is ready. Until the kubelet acts, the old
-	// image is ready.
-	editedImageReady bool
-	// opened is the version of the ready Pod, which has opened the data.
-	opened compatibility.Version
-	// readyImage is the image that the function asked for, if its version is ready. Empty after a manual edit.
-	readyImage string
-}
-
-// seenReady returns the version of the ready server. It is zero while the ready container can still have the image
-// before an edit.
-func (e edit) seenReady() ledger.Ready {
-	if e.manual && !e.editedImageReady {
-		return ledger.Ready{}
-	}
-	return ledger.Ready{Version: e.opened, Seen: true}
 }
 
 // findEdit of the image with managedFields. If the function no longer manages the image, a user changed it. If the
@@ -62,24 +43,24 @@ func (p *serverPod) findEdit(product chroma.Product, inStatus *ledger.Record) ed
 	switch {
 	case ownImage(p.intent) == "":
 		e = p.manualEdit(observed, sent, inStatus)
-		if e.seen != nil && !e.seen.Unstarted {
-			e.opened = e.seen.Version
-			e.editedImageReady = p.isReady() && p.server() != nil && p.versionOf(p.server().Image).Equal(e.opened)
+		if e.Seen != nil && !e.Seen.Unstarted {
+			e.Opened = e.Seen.Version
+			e.EditedImageReady = p.isReady() && p.server() != nil && p.versionOf(p.server().Image).Equal(e.Opened)
 		}
 	case sent != "" && observed != sent:
 		e = p.webhookEdit(observed, sent)
 	default:
-		e.opened = p.versionOf(observed)
+		e.Opened = p.versionOf(observed)
 	}
 	if !p.isReady() {
-		e.opened = compatibility.Version{}
+		e.Opened = compatibility.Version{}
 	}
-	if asked := cmp.Or(sent, observed); !e.manual && !e.opened.IsZero() && p.versionOf(asked).Equal(e.opened) {
-		e.readyImage = asked
+	if asked := cmp.Or(sent, observed); !e.Manual && !e.Opened.IsZero() && p.versionOf(asked).Equal(e.Opened) {
+		e.ReadyImage = asked
 	}
-	if e.seen != nil {
-		_, refused := image.Resolve(e.seen.Image, product, p.repositories)
-		e.allowed = refused.None()
+	if e.Seen != nil {
+		_, refused := image.Resolve(e.Seen.Image, product, p.repositories)
+		e.Allowed = refused.None()
 	}
 	return e
 }
@@ -87,7 +68,7 @@ func (p *serverPod) findEdit(product chroma.Product, inStatus *ledger.Record) ed
 // webhookEdit is a change of the image by a webhook. If only the digest is left, the version is unknown.
 func (p *serverPod) webhookEdit(observed, sent string) edit {
 	ran := p.versionOf(observed)
-	e := edit{seen: p.foreignImage(observed, ran)}
+	e := edit{Edit: versioning.Edit{Seen: p.foreignImage(observed, ran)}}
 	e.cause = fmt.Sprintf(
 		"A webhook changed the image to %s at %s.",
 		observed,
@@ -96,12 +77,12 @@ func (p *serverPod) webhookEdit(observed, sent string) edit {
 	if p.GetAnnotations()[chroma.AnnotationAdmittedImage] != observed {
 		e.admitted = observed
 	} else {
-		e.opened = ran // An earlier reconciliation saw this image, so the ready Pod runs it.
+		e.Opened = ran // An earlier reconciliation saw this image, so the ready Pod runs it.
 	}
 	switch {
 	case ran.IsZero():
 	case ran.Equal(p.versionOf(sent)):
-		e.seen = nil // A mirror or a digest: the function has recorded this version already.
+		e.Seen = nil // A mirror or a digest: the function has recorded this version already.
 	default:
 		e.rewritten = finding.New(
 			finding.ImageRewritten,
@@ -117,19 +98,19 @@ func (p *serverPod) manualEdit(observed, sent string, inStatus *ledger.Record) e
 	if same && !restarted && (inStatus == nil || len(inStatus.Settled) == 0) {
 		return edit{} // The image was changed and set back before the kubelet acted.
 	}
-	e := edit{manual: !same || restarted, seen: p.foreignImage(observed, p.versionOf(observed))}
-	e.seen.Unstarted = e.seen.Unstarted || !restarted && p.GetDeletionTimestamp() != nil
+	e := edit{Edit: versioning.Edit{Manual: !same || restarted, Seen: p.foreignImage(observed, p.versionOf(observed))}}
+	e.Seen.Unstarted = e.Seen.Unstarted || !restarted && p.GetDeletionTimestamp() != nil
 	for _, editor := range p.editors {
 		e.cause = fmt.Sprintf("The field manager %s changed the image to %s at %s.", editor.Manager, observed, editor.Since)
 	}
 	if same {
-		e.seen.Unwitnessed = restarted // Otherwise the version counts: a declaration was about another image.
+		e.Seen.Unwitnessed = restarted // Otherwise the version counts: a declaration was about another image.
 		return e
 	}
 	// The image can have run, so the record needs its version, even if its repository is not allowed.
 	if parsed, err := image.Parse(observed); err == nil {
-		e.seen.Product, _ = p.repositories.Product(parsed, "")
-		e.seen.Version, _ = image.ExactVersion(parsed, e.seen.Product)
+		e.Seen.Product, _ = p.repositories.Product(parsed, "")
+		e.Seen.Version, _ = image.ExactVersion(parsed, e.Seen.Product)
 	}
 	return e
 }
@@ -192,20 +173,20 @@ func (p *serverPod) serverImage() string {
 }
 
 // corrected Pod with another image. The API server refuses the write if a container has started meanwhile.
-func corrected(intent map[string]any, spec *chroma.ChromaSpec, next candidate) map[string]any {
+func corrected(intent map[string]any, spec *chroma.ChromaSpec, next versioning.Candidate) map[string]any {
 	pod := &unstructured.Unstructured{Object: runtime.DeepCopyJSON(intent)}
 	container := containerIn(pod.Object)
 	if container == nil {
 		return intent // Another manager owns the whole container.
 	}
-	container["image"] = next.image
+	container["image"] = next.Image
 	before := pod.GetAnnotations()
 	annotations := labels.Merge(before, labels.Set{
-		chroma.AnnotationWantedImage: next.image, chroma.AnnotationWantedProduct: string(next.release.Product),
+		chroma.AnnotationWantedImage: next.Image, chroma.AnnotationWantedProduct: string(next.Release.Product),
 	})
 	// If the user has changed more than the image, the hash stays, so that the Pod is replaced later.
 	if before[chroma.AnnotationUserHash] == objects.UserHash(spec, before[chroma.AnnotationWantedImage]) {
-		annotations[chroma.AnnotationUserHash] = objects.UserHash(spec, next.image)
+		annotations[chroma.AnnotationUserHash] = objects.UserHash(spec, next.Image)
 	}
 	pod.SetAnnotations(annotations)
 	return pod.Object

@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	corev1 "k8s.io/api/core/v1"
-
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -29,7 +28,7 @@ func (a assessment) featureInput(condition finding.ConditionType) feature.Input 
 		State:    a.State,
 		Facts:    a.findingFacts(),
 		Previous: a.memory.conditions[condition],
-		ReadOnly: a.record.Newer(),
+		ReadOnly: a.versions.Record.Newer(),
 	}
 }
 
@@ -55,7 +54,7 @@ func (a assessment) serverForGateway(d decision) gateway.Server {
 	case a.pod != nil:
 		server.State, server.Created = gateway.ServerUnready, a.pod.CreationTimestamp.Time
 	case a.chroma.Spec.Gateway != nil && len(a.rules.Quotas) > 0:
-		server.AwaitedPods = append(server.AwaitedPods, a.podTemplate(podPlan{next: &a.desired, agent: a.agent()}))
+		server.AwaitedPods = append(server.AwaitedPods, a.podTemplate(podPlan{next: &a.versions.Desired, agent: a.agent()}))
 	}
 	found, previous := d.pod.server, a.memory.server()
 	if found.Level() == finding.Good && previous.Reason == found.Reason && server.State != gateway.ServerUnready {
@@ -68,7 +67,7 @@ func (a assessment) serverForGateway(d decision) gateway.Server {
 
 func (a assessment) serverForBackups(d decision) backup.Server {
 	server := backupServerOf(a.pod, *a.blueprint.spec)
-	server.Product, server.Restoring = a.record.Last, d.restore.HoldsBackups()
+	server.Product, server.Restoring = a.versions.Record.Last, d.restore.HoldsBackups()
 	server.LacksVectors = d.volume != nil &&
 		(d.volume.State == chroma.VolumeLogIncomplete || d.volume.State == chroma.VolumeIndexDamaged)
 	switch {
@@ -106,7 +105,7 @@ func (a assessment) targetOfRestore(d decision) restore.Target {
 	}
 	return restore.Target{
 		Server: server.WithAgent(a.settings.Agent, a.answers), Ready: d.pod.server.Reason == finding.PodReady,
-		Storage: string(a.volume.pinned), Filling: d.pod.server,
+		Storage: string(a.volume.UID), Filling: d.pod.server,
 		BackupsStopped: a.backups.Stopped(a.Now) && a.continuous.Stopped(a.Now),
 	}
 }

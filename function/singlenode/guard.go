@@ -58,7 +58,7 @@ func (a assessment) mayHaveRival() bool {
 
 // isFirstServer says whether this Chroma has created its PVC, and has never had a Pod.
 func (a assessment) isFirstServer() bool {
-	return a.volume.createdForOwner() && a.memory.pod.name == "" && !a.record.opened().HasData()
+	return a.volume.CreatedForOwner() && a.memory.pod.name == "" && !a.versions.Record.WithoutAttempt().HasData()
 }
 
 // rival is another Pod that mounts the PVC and has not ended.

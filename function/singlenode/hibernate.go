@@ -1,10 +1,13 @@
 package singlenode
 
-import "github.com/function-chroma/function-chroma/internal/finding"
+import (
+	"github.com/function-chroma/function-chroma/function/singlenode/pvc"
+	"github.com/function-chroma/function-chroma/internal/finding"
+)
 
 // hibernates says whether the server is to be stopped. A PVC that is being deleted loses its data with its last Pod.
 func (a assessment) hibernates() bool {
-	return a.chroma.Spec.Hibernate && a.volume.state == volumeUsable && !a.record.Newer()
+	return a.chroma.Spec.Hibernate && a.volume.State == pvc.Usable && !a.versions.Record.Newer()
 }
 
 // hibernate stops the server, and keeps everything else.

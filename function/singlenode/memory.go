@@ -14,6 +14,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/restore"
+	"github.com/function-chroma/function-chroma/function/singlenode/pvc"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/quantity"
 )
@@ -24,7 +25,7 @@ type memory struct {
 	// record is nil if the status has no version record.
 	record  *ledger.Record
 	attempt ledger.Attempt
-	pvc     rememberedPVC
+	pvc     pvc.Memory
 	// pod is the last Pod that the function has seen.
 	pod rememberedPod
 	// defaultImage is the default image that this Chroma keeps.
@@ -49,14 +50,6 @@ type memory struct {
 
 	// stored is the status as it was read. Fields that this file does not know stay unchanged.
 	stored chroma.ChromaStatus
-}
-
-type rememberedPVC struct {
-	name string
-	uid  types.UID
-	// accepted is the last value of the annotation accept-pvc that took effect.
-	accepted       string
-	deletionPolicy chroma.PVCDeletionPolicy
 }
 
 type rememberedPod struct {
@@ -102,9 +95,9 @@ func decodeMemory(status chroma.ChromaStatus) memory {
 	m := memory{
 		record:  ledger.FromStatus(status),
 		attempt: ledger.AttemptInStatus(status),
-		pvc: rememberedPVC{
-			name: status.PVC, uid: types.UID(status.PVCUID), accepted: status.AcceptedPVC,
-			deletionPolicy: status.PVCDeletionPolicy,
+		pvc: pvc.Memory{
+			Name: status.PVC, UID: types.UID(status.PVCUID), Accepted: status.AcceptedPVC,
+			DeletionPolicy: status.PVCDeletionPolicy,
 		},
 		pod:          rememberedPod{name: status.Pod, node: status.Node, uid: types.UID(status.PodUID)},
 		defaultImage: status.DefaultImage,
@@ -140,8 +133,8 @@ func decodeMemory(status chroma.ChromaStatus) memory {
 func (m memory) encode() *chroma.ChromaStatus {
 	status := m.unchangedStatus(m.record)
 	m.attempt.WriteStatus(status)
-	status.PVC, status.PVCUID, status.AcceptedPVC = m.pvc.name, string(m.pvc.uid), m.pvc.accepted
-	status.PVCDeletionPolicy = m.pvc.deletionPolicy
+	status.PVC, status.PVCUID, status.AcceptedPVC = m.pvc.Name, string(m.pvc.UID), m.pvc.Accepted
+	status.PVCDeletionPolicy = m.pvc.DeletionPolicy
 	status.Pod, status.PodUID, status.Node = m.pod.name, string(m.pod.uid), m.pod.node
 	status.DefaultImage, status.Image = m.defaultImage, m.readyImage
 	status.Volume, status.Restored = m.volume, m.restored

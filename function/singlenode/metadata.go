@@ -52,10 +52,10 @@ func (w world) wantedPodMetadata() chroma.Metadata {
 // relabels says whether the Pod needs other labels or annotations now. They wait for the end of an attempt: a refused
 // write of the Pod counts as proof that its version has never started.
 func (a assessment) relabels() bool {
-	if a.pod == nil || a.pod.GetDeletionTimestamp() != nil || a.record.Newer() {
+	if a.pod == nil || a.pod.GetDeletionTimestamp() != nil || a.versions.Record.Newer() {
 		return false
 	}
-	attempts := a.record.attempt.Pending() || a.memory.attempt.Pending()
+	attempts := a.versions.Record.Attempt.Pending() || a.memory.attempt.Pending()
 	return !attempts && !a.pod.sentMetadata().Equal(a.wantedPodMetadata())
 }
 
@@ -94,23 +94,5 @@ func (a assessment) metadataFinding() finding.Finding {
 	if refusal, refused := a.Refusal(chroma.RolePod); refused && a.relabels() {
 		return refusal.Finding(finding.MetadataRefused, a.Owner).On("Pod", a.pod.GetName())
 	}
-	object := a.Observed[chroma.RolePVC]
-	if a.volume.state != volumeUsable || protocol.Trouble(object) == "" {
-		return finding.Finding{}
-	}
-	if wanted := a.chroma.Spec.Storage.Metadata.OrEmpty(); contains(a.pvc.GetLabels(), wanted.LabelSet()) &&
-		contains(a.pvc.GetAnnotations(), wanted.Annotations) {
-		return finding.Finding{}
-	}
-	return finding.Finding{Reason: finding.MetadataRefused, Detail: protocol.Trouble(object)}.On(kindPVC, a.pvc.GetName())
-}
-
-// contains says whether labels or annotations have all entries of a part.
-func contains(all, part map[string]string) bool {
-	for key, wanted := range part {
-		if value, exists := all[key]; !exists || value != wanted {
-			return false
-		}
-	}
-	return true
+	return a.volume.MetadataFinding()
 }

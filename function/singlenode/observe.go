@@ -3,6 +3,7 @@ package singlenode
 import (
 	"cmp"
 	"errors"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
@@ -19,6 +20,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/restore"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/singlenode/pvc"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/settings"
@@ -48,7 +50,7 @@ type world struct {
 	filling filling
 
 	pvc          *corev1.PersistentVolumeClaim
-	writers      pvcWriters
+	writers      pvc.Writers
 	storageClass *storagev1.StorageClass
 
 	service *corev1.Service
@@ -192,4 +194,12 @@ func (w world) composedOrNamed(composed *unstructured.Unstructured, role string)
 		return found
 	}
 	return composed
+}
+
+// namesPod says whether the composite names the Pod. Crossplane writes the name before it creates the Pod.
+func namesPod(xr *unstructured.Unstructured, name string) bool {
+	return slices.ContainsFunc(reconcile.References(xr), func(item any) bool {
+		reference, _ := item.(map[string]any)
+		return reference["kind"] == "Pod" && reference["name"] == name
+	})
 }

@@ -20,6 +20,8 @@ import (
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/singlenode/pvc"
+	"github.com/function-chroma/function-chroma/function/singlenode/versioning"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -28,7 +30,7 @@ type podPlan struct {
 	// policy Keep keeps the Pod if there is one, Apply creates one with the next image.
 	policy protocol.Policy
 	// next image to run. Its version is recorded before its Pod exists.
-	next *candidate
+	next *versioning.Candidate
 	// agent of the new Pod. Without an image the Pod has none, and withoutAgent says why.
 	agent        agentPlan
 	withoutAgent chroma.Retry
@@ -58,7 +60,7 @@ func (a assessment) podPlan() podPlan {
 		return a.waitForEnd()
 	case a.deletedBefore():
 		return a.waitForDeletion()
-	case a.volume.state != volumeUsable, a.record.Newer():
+	case a.volume.State != pvc.Usable, a.versions.Record.Newer():
 		return a.keepWithoutVolume()
 	case a.hibernates():
 		return a.hibernate()
@@ -89,14 +91,14 @@ func (a assessment) waitForDeletion() podPlan {
 // if its image is allowed.
 func (a assessment) deletedBefore() bool {
 	return a.Observed[chroma.RolePod] == nil && metav1.GetControllerOf(a.pod) != nil &&
-		(!a.hasLasted(finding.PodTerminating) || !a.images.judge(a.pod.serverImage(), a.record.Record).allowed())
+		(!a.hasLasted(finding.PodTerminating) || !a.versions.Judge(a.pod.serverImage(), a.versions.Record.Record).Allowed())
 }
 
 // outdated says whether the user wants another Pod, or a manual edit changed the image. A new version of the function
 // alone replaces no Pod that can become ready.
 func (a assessment) outdated() bool {
 	annotations := a.pod.GetAnnotations()
-	return a.edit.manual || a.filling.replacesPod || annotations[chroma.AnnotationUserHash] != a.userHash() ||
+	return a.edit.Manual || a.filling.replacesPod || annotations[chroma.AnnotationUserHash] != a.userHash() ||
 		annotations[chroma.AnnotationRestoresAs] != string(a.filling.identity.ServiceAccount) || a.listensOnWrongFamily()
 }
 
@@ -117,7 +119,7 @@ func (a assessment) keep() podPlan {
 	if a.pvc != nil && a.pod.Spec.NodeName == "" && a.chroma.Spec.Backup != nil && isStranded(a.pvc, plan.server) {
 		plan.server = plan.server.With(finding.Facts{"stranded-pvc": a.pvc.GetName()})
 	}
-	if a.pvc == nil || !neverBound(a.pvc) || a.pod.Spec.NodeName != "" {
+	if a.pvc == nil || !pvc.NeverBound(a.pvc) || a.pod.Spec.NodeName != "" {
 		return plan
 	}
 	class := ptr.Deref(a.pvc.Spec.StorageClassName, "")
@@ -137,7 +139,7 @@ func (a assessment) keep() podPlan {
 // keepWithoutVolume keeps a running server. Nothing else can start.
 func (a assessment) keepWithoutVolume() podPlan {
 	plan := a.keep()
-	if a.record.Newer() {
+	if a.versions.Record.Newer() {
 		if protocol.Ended(a.pod.Pod) {
 			plan.server = finding.New(finding.VersionRecordNewer, nil)
 		}
@@ -145,32 +147,32 @@ func (a assessment) keepWithoutVolume() podPlan {
 	}
 	// A Pod that waits for its PVC would start on another one without a version record.
 	waiting := (a.pod.Status.Phase == corev1.PodPending || a.pod.Status.Phase == "") && !a.pod.runs()
-	absent := a.volume.state == volumeAbsent
+	absent := a.volume.State == pvc.Absent
 	switch {
-	case waiting && a.volume.state != volumeDeleting, protocol.Ended(a.pod.Pod) && absent:
-		plan.server = a.volume.obstacle()
+	case waiting && a.volume.State != pvc.Deleting, protocol.Ended(a.pod.Pod) && absent:
+		plan.server = a.volume.Obstacle()
 		return a.remove(plan)
 	case protocol.Ended(a.pod.Pod):
-		plan.server, plan.ttl = a.volume.obstacle(), a.volumeTTL(a.volume.state)
+		plan.server, plan.ttl = a.volume.Obstacle(), a.volumeTTL(a.volume.State)
 	}
 	return plan
 }
 
 // replace a running Pod, but only once the new one may run, is valid, and is recorded.
 func (a assessment) replace() podPlan {
-	plan, next := a.keep(), a.desired
-	if a.record.attempt.Pending() {
-		next = a.target.candidate // No server runs in the Pod, so the recovery image can take its place.
+	plan, next := a.keep(), a.versions.Desired
+	if a.versions.Record.Attempt.Pending() {
+		next = a.target.Candidate // No server runs in the Pod, so the recovery image can take its place.
 	}
 	switch {
-	case !next.allowed(), a.record.Unknown:
+	case !next.Allowed(), a.versions.Record.Unknown:
 		return plan // UpgradeBlocked says why.
 	case !a.invalidPod.None():
 		plan.blocked = a.invalidPod
 		return plan
 	}
 	plan.ttl = ttlChanging
-	if !a.record.agreed {
+	if !a.versions.Record.Agreed {
 		// Record what ran before asking anything: Crossplane waits for the answer if it lacks a permission.
 		plan.blocked = a.recording(next)
 		return plan
@@ -178,7 +180,7 @@ func (a assessment) replace() podPlan {
 	// Another image in place: the API server checks quotas, LimitRanges and the priority only for new Pods. But the agent
 	// has to know which image opens the volume, and a webhook may name its mirror only in new Pods.
 	asked := a.pod.sentImage()
-	other := a.record.attempt.Pending() && asked != next.image
+	other := a.versions.Record.Attempt.Pending() && asked != next.Image
 	inPlace := other && !a.pod.hasAgent() && a.chroma.Spec.Access == nil && asked == a.pod.serverImage()
 	if !inPlace {
 		plan.questions = admission.Questions(a.chroma.GetNamespace())
@@ -192,7 +194,7 @@ func (a assessment) replace() podPlan {
 		}
 	}
 	plan.next = &next
-	if !a.record.covers(next) {
+	if !a.versions.Record.IsStoredFor(next) {
 		plan.blocked = a.recording(next)
 		return plan
 	}
@@ -200,8 +202,8 @@ func (a assessment) replace() podPlan {
 	case inPlace:
 		plan.correct = true
 		return plan
-	case !a.heldByAttempt.None() && !other:
-		plan.blocked = a.heldByAttempt
+	case !a.versions.HeldByAttempt.None() && !other:
+		plan.blocked = a.versions.HeldByAttempt
 		return plan
 	}
 	if node := a.pod.Spec.NodeName; node != "" {
@@ -226,16 +228,17 @@ func (a assessment) remove(plan podPlan) podPlan {
 
 // replaceEnded removes a Pod whose server has ended or cannot start, if another one may follow.
 func (a assessment) replaceEnded() podPlan {
-	plan, next := a.keep(), a.target.candidate
+	plan, next := a.keep(), a.target.Candidate
 	switch {
-	case a.record.Unknown, !next.allowed():
-		plan.server = a.desired.finding
+	case a.versions.Record.Unknown, !next.Allowed():
+		plan.server = a.versions.Desired.Finding
 	case !a.invalidPod.None():
 		plan.server, plan.blocked = a.invalidPod, a.invalidPod
 	case a.pod.refusedByAgent() && a.hasArgumentsFor(next):
 		plan.server.Detail = a.pod.prepared.Message
-		onVolume := cmp.Or(a.record.OnVolume(*a.pod.prepared), &a.record.Record) // A user may have declared another version.
-		plan.blocked = a.images.judge(next.image, *onVolume).finding
+		record := a.versions.Record.Record
+		onVolume := cmp.Or(record.OnVolume(*a.pod.prepared), &record) // A user may have declared another version.
+		plan.blocked = a.versions.Judge(next.Image, *onVolume).Finding
 	default:
 		return a.remove(plan)
 	}
@@ -245,10 +248,10 @@ func (a assessment) replaceEnded() podPlan {
 // waitForEnd of a Pod that is being deleted. Keeping it would create it again as soon as it is gone.
 func (a assessment) waitForEnd() podPlan {
 	plan := podPlan{policy: protocol.Delete, server: finding.New(finding.PodTerminating, nil), ttl: ttlOfEnd(a.Now, a.pod)}
-	plan.updateConfig = a.volume.state != volumeDeleting && a.volume.state != volumeLost && !a.record.Newer()
+	plan.updateConfig = a.volume.State != pvc.Deleting && a.volume.State != pvc.Lost && !a.versions.Record.Newer()
 	// The timestamp of a deletion is its end, with the grace period.
 	overdue := a.Now.Sub(a.pod.GetDeletionTimestamp().Time)
-	if node := a.pod.Spec.NodeName; node != "" && (overdue > 0 || a.record.attempt.Pending()) {
+	if node := a.pod.Spec.NodeName; node != "" && (overdue > 0 || a.versions.Record.Attempt.Pending()) {
 		plan.questions = map[string]reconcile.Requirement{askNode: nodes.Requirement(node)}
 		if lost := a.lostNode(node); lost.Reason == finding.NodeLost {
 			plan.server = lost
@@ -265,8 +268,8 @@ func (a assessment) podResource(plan podPlan) protocol.Resource {
 	switch {
 	case plan.policy == protocol.Apply:
 		manifest := a.newPod(plan).WithAnnotations(map[string]string{chroma.AnnotationConfig: a.config})
-		manifest.WithAnnotations(a.record.attempt.PodAnnotations())
-		if a.record.opened().HasData() {
+		manifest.WithAnnotations(a.versions.Record.Attempt.PodAnnotations())
+		if a.versions.Record.WithoutAttempt().HasData() {
 			manifest.WithAnnotations(map[string]string{chroma.AnnotationHasData: chroma.AnnotationTrue})
 		}
 		return protocol.Resource{Role: chroma.RolePod, Policy: protocol.Apply, Manifest: manifest}
@@ -283,7 +286,7 @@ func (a assessment) podResource(plan podPlan) protocol.Resource {
 // newPod of a plan.
 func (a assessment) newPod(plan podPlan) *applycorev1.PodApplyConfiguration {
 	of := &chroma.Chroma{ObjectMeta: a.chroma.ObjectMeta, Spec: *a.blueprint.spec}
-	pod := objects.Pod(of, plan.next.image, plan.next.release.Product, a.settings.Security)
+	pod := objects.Pod(of, plan.next.Image, plan.next.Release.Product, a.settings.Security)
 	if plan.agent.Image == "" {
 		return pod
 	}

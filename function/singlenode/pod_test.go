@@ -1,11 +1,16 @@
 package singlenode
 
 import (
+	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 func TestTTLOfStoppingPod(t *testing.T) {
@@ -31,6 +36,30 @@ func TestTTLOfStoppingPod(t *testing.T) {
 			pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: new(metav1.NewTime(end)), DeletionGracePeriodSeconds: tc.grace}}
 			if got := ttlOfEnd(now, pod); got != tc.want {
 				t.Errorf("\n%s\nttlOfEnd(...): want %s, got %s", tc.reason, tc.want, got)
+			}
+		})
+	}
+}
+
+// TestDeletePVCOnlyIfNeverBound: a PVC whose PersistentVolume disappeared (phase Lost) did hold data.
+func TestDeletePVCOnlyIfNeverBound(t *testing.T) {
+	for phase, want := range map[corev1.PersistentVolumeClaimPhase]bool{corev1.ClaimPending: true, corev1.ClaimBound: false, corev1.ClaimLost: false} {
+		t.Run(string(phase), func(t *testing.T) {
+			w := worldOf(pvcWith("a", func(pvc *corev1.PersistentVolumeClaim) {
+				pvc.Status.Phase = phase
+			}), chroma.ChromaStatus{PVCUID: "a"})
+			w.pod = observedPod(&corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse}}}})
+			size := resource.MustParse("20Gi")
+			w.chroma.Spec.Storage.Size = &size
+			a := assessment{world: w, volume: w.currentVolume()}
+			held := a.volume.PlanSize(nil, false, chroma.Retry{}, w.Now).Held
+			for what, found := range map[string]finding.Finding{"Pod": a.keep().server, "size": held} {
+				if what == "size" && phase == corev1.ClaimBound {
+					continue // The size can change.
+				}
+				if got := strings.Contains(found.With(w.facts).Message(), "kubectl delete"); got != want {
+					t.Errorf("%s: want the advice to delete the PVC: %v, got %s", what, want, found.With(w.facts).Message())
+				}
 			}
 		})
 	}

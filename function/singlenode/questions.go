@@ -25,7 +25,7 @@ const (
 // copy can be ten minutes old.
 func (w world) questions() map[string]reconcile.Requirement {
 	namespace := w.chroma.GetNamespace()
-	questions := append(w.serverTable(), w.formerTable()...).NameQuestions(w.State, namespace)
+	questions := append(w.serverTable(), w.writers.FormerTable(w.chroma.GetName())...).NameQuestions(w.State, namespace)
 	questions[askPVC] = reconcile.Requirement{
 		APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: namespace, Name: chroma.PVCName(w.chroma.GetName()),
 	}

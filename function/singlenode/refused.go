@@ -15,14 +15,14 @@ import (
 
 // predictedRefusal of the Pod that replaces the running one.
 func (a assessment) predictedRefusal() finding.Finding {
-	if a.record.attempt.Pending() && a.pod.problem().Reason == finding.ImagePullBackOff &&
+	if a.versions.Record.Attempt.Pending() && a.pod.problem().Reason == finding.ImagePullBackOff &&
 		a.pod.serverImage() != a.memory.readyImage {
 		return finding.Finding{} // No server runs. After a real refusal, the last spec that was ready starts.
 	}
 	if !a.answered(admission.Questions(a.chroma.GetNamespace())) {
 		return finding.New(finding.Observing, nil)
 	}
-	plan := podPlan{next: &a.desired}
+	plan := podPlan{next: &a.versions.Desired}
 	if a.chroma.Spec.Access != nil { // Otherwise the rules may refuse the agent: the server can start without it.
 		plan.agent = a.agent()
 	}
@@ -57,7 +57,7 @@ func (a assessment) refusedFinding() finding.Finding {
 // a Pod that ran unseen.
 func (a assessment) refusalLosesProof() bool {
 	_, refused := a.Refusal(chroma.RolePod)
-	return a.record.attempt.Pending() && a.memory.pod.name != "" && !refused
+	return a.versions.Record.Attempt.Pending() && a.memory.pod.name != "" && !refused
 }
 
 // waitsForQuota avoids that refusal. The wait ends, because only real refusals start the last spec that was ready.

@@ -80,7 +80,7 @@ func (a assessment) volumeStatus() *chroma.VolumeStatus {
 	if a.pod != nil && a.pod.report != nil {
 		return a.pod.reportAfter(a.edit)
 	}
-	if a.pod != nil && !a.pod.hasAgent() || a.volume.renewed {
+	if a.pod != nil && !a.pod.hasAgent() || a.volume.Renewed {
 		return nil
 	}
 	return a.memory.volume
@@ -104,7 +104,7 @@ func (p *serverPod) readReports() {
 // reportAfter withdraws the promise of a report if the Pod runs another product or a version of an unknown data format,
 // and the agent expected another version.
 func (p *serverPod) reportAfter(e edit) *chroma.VolumeStatus {
-	if !e.manual && e.rewritten.None() {
+	if !e.Manual && e.rewritten.None() {
 		return p.report
 	}
 	runs, prepared := p.version(), p.versionOf(p.sentImage())

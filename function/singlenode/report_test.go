@@ -34,7 +34,7 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 		}
 	}
 	edited := func(image string) func(*assessment) {
-		return func(a *assessment) { a.pod.Spec.Containers[0].Image, a.edit.manual = image, true }
+		return func(a *assessment) { a.pod.Spec.Containers[0].Image, a.edit.Manual = image, true }
 	}
 	hibernated := func(image string, keepLog bool) func(*assessment) {
 		return func(a *assessment) {
@@ -129,7 +129,7 @@ func TestProtectionIsPromisedOnlyIfTrue(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			a := assessment{world: worldOf(nil, chroma.ChromaStatus{}, nil, nil)}
+			a := assessment{world: worldOf(nil, chroma.ChromaStatus{})}
 			a.settings, a.pod = parsed, observedPod(&corev1.Pod{
 				ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{}},
 				Spec:       corev1.PodSpec{InitContainers: []corev1.Container{{Name: objects.Prepare}}, Containers: []corev1.Container{{Name: objects.Container}}},

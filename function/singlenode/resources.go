@@ -39,7 +39,8 @@ func (w world) serverTable() feature.Table {
 // table returns all composed resources, also those of the features.
 func (w world) table() feature.Table {
 	return slices.Concat(
-		w.serverTable(), w.backups.Table(), w.continuous.Table(), w.restore.Table(), w.gateway.Table(), w.formerTable(),
+		w.serverTable(), w.backups.Table(), w.continuous.Table(), w.restore.Table(), w.gateway.Table(),
+		w.writers.FormerTable(w.chroma.GetName()),
 	)
 }
 
@@ -51,7 +52,7 @@ func (a assessment) contents() map[string]string {
 	maps.Copy(contents, a.restore.Contents())
 	contents[chroma.RolePod] = a.podContent()
 	contents[chroma.RolePVC] = spec.Storage.Size.String() + " " + spec.Storage.StorageClass
-	contents[chroma.RoleLedger] = string(a.volume.pinned)
+	contents[chroma.RoleLedger] = string(a.volume.UID)
 	contents[chroma.RoleConfig] = protocol.Hash(a.config)
 	contents[chroma.RoleService] = withGateway(protocol.Hash(spec.Service), spec.Gateway != nil && a.gateway.Available())
 	if a.restrictsClients() {
@@ -63,13 +64,13 @@ func (a assessment) contents() map[string]string {
 // desiredResources returns the server's resources after a decision. If a newer function wrote the version record, only
 // the Pod follows its plan, which keeps it or waits for its end. The protocol keeps all others.
 func (a assessment) desiredResources(d decision) []protocol.Resource {
-	if a.record.Newer() {
+	if a.versions.Record.Newer() {
 		return []protocol.Resource{a.podResource(d.pod)}
 	}
 	return []protocol.Resource{
 		a.podResource(d.pod),
-		a.volume.pvcObject(d.size.send, a.pod != nil, a.Obstacle(chroma.RolePVC)),
-		a.volume.recordObject(d.record, a.images.readiness, a.Observed[chroma.RoleLedger]),
+		a.volume.Object(d.size.Send, a.pod != nil, a.Obstacle(chroma.RolePVC)),
+		a.volume.RecordObject(d.record.Record, a.versions.Readiness),
 		a.configMap(d),
 		a.serviceForClients(d.routing),
 		a.networkPolicy(),

@@ -14,6 +14,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/reconcile"
+	"github.com/function-chroma/function-chroma/function/singlenode/pvc"
 )
 
 // withAllFeatures returns a Chroma that wants every composed resource of today's release.
@@ -29,7 +30,7 @@ func withAllFeatures(t *testing.T) (assessment, feature.Table) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return assessment{world: w, blueprint: blueprint{spec: &w.chroma.Spec}, volume: volume{pinned: "pvc"}}, w.table()
+	return assessment{world: w, blueprint: blueprint{spec: &w.chroma.Spec}, volume: pvc.Volume{UID: "pvc"}}, w.table()
 }
 
 func TestEachRefusalHasContent(t *testing.T) {

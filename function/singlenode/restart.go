@@ -39,7 +39,7 @@ func (a assessment) restartForAgent(plan podPlan) podPlan {
 // restart changes a plan that keeps the Pod, if the next Pod can start with the agent. While the function refuses the
 // image of the spec, the server starts with the recovery image.
 func (a assessment) restart(plan podPlan) (podPlan, heldRestart) {
-	switch next := a.target.candidate; {
+	switch next := a.target.Candidate; {
 	case plan.policy != protocol.Keep,
 		plan.next != nil,
 		plan.blocked.Level() == finding.Waiting: // Another Pod is on its way.
@@ -51,11 +51,12 @@ func (a assessment) restart(plan podPlan) (podPlan, heldRestart) {
 			"in the installation's settings (the chart's value input, or install --input)."}
 	case !a.pod.hasAgent():
 		return plan, heldRestart{NoAgent: "The server runs without the agent. The condition DataIntact says why."}
-	case a.pod.firstReport() == nil, a.record.attempt.Pending():
+	case a.pod.firstReport() == nil, a.versions.Record.Attempt.Pending():
 		return plan, heldRestart{Waits: "The Pod is still starting."}
-	case !plan.blocked.None(), !next.allowed(), a.record.Unknown, !a.invalidPod.None(), a.target.refusedSpec.Attempts > 0:
+	case !plan.blocked.None(), !next.Allowed(), a.versions.Record.Unknown, !a.invalidPod.None(),
+		a.target.refusedSpec.Attempts > 0:
 		return plan, heldRestart{Waits: "The server could not start again. The condition UpgradeBlocked says why."}
-	case !a.record.covers(next):
+	case !a.versions.Record.IsStoredFor(next):
 		return plan, heldRestart{Waits: a.recording(next).Text()}
 	}
 	return a.restartIfPossible(plan)
@@ -63,7 +64,7 @@ func (a assessment) restart(plan podPlan) (podPlan, heldRestart) {
 
 // restartIfPossible asks the cluster whether the next Pod would start, with the agent.
 func (a assessment) restartIfPossible(plan podPlan) (podPlan, heldRestart) {
-	next, questions := a.target.candidate, a.askForAgent()
+	next, questions := a.target.Candidate, a.askForAgent()
 	questions[askNode] = nodes.Requirement(a.pod.Spec.NodeName)
 	obstacle := finding.First(a.missing(a.blueprint.spec, questions), a.withoutAccess(), a.lostNode(a.pod.Spec.NodeName))
 	maps.Copy(questions, plan.questions)

@@ -2,14 +2,12 @@ package singlenode
 
 import (
 	"cmp"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/ledger"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/restore"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
@@ -30,21 +28,12 @@ type filling struct {
 
 func (f filling) pending() bool { return f.work != nil }
 
-// currentVolume lets a restore give up a lost PVC, as the annotation accept-pvc does.
-func (w world) currentVolume() volume {
-	acceptances := acceptancesIn(w.chroma.GetAnnotations())
-	if lost := w.restore.LostPVC(); lost != "" {
-		acceptances = append(acceptances, chroma.AcceptNewPVCPrefix+lost)
-	}
-	return findVolume(w.volumeInput(), acceptances...)
-}
-
 // withRestore tells the restore about the volume and the Pod. The spec must be valid.
 func (w world) withRestore() world {
 	v := w.currentVolume()
-	hasData := v.pvc != nil && retainsData(v.pvc)
+	hasData := v.HasData()
 	seen := restore.Volume{
-		UID: v.pinned, Renewed: v.renewed, Inherited: hasData && !v.createdForOwner(), EarlierResult: w.memory.restored,
+		UID: v.UID, Renewed: v.Renewed, Inherited: hasData && !v.CreatedForOwner(), EarlierResult: w.memory.restored,
 	}
 	progress, result := w.pod.restoreProgress(w.Now)
 	if w.pod != nil {
@@ -80,19 +69,6 @@ func identityFor(work restore.Fill, spec chroma.ChromaSpec) objects.Identity {
 	return objects.Identity{ServiceAccount: cmp.Or(account, spec.ServiceAccountName, "default"), Metadata: metadata}
 }
 
-// createdForOwner says whether the function has created the PVC for this Chroma.
-func (v volume) createdForOwner() bool {
-	return strings.HasPrefix(v.pvc.GetAnnotations()[chroma.AnnotationCreatedFor], string(v.owner.UID)+"/") &&
-		v.createdEmpty()
-}
-
-// retainsData says whether the PVC has data, perhaps of a deleted Chroma. A version that a user declared is no proof,
-// so the agent then looks at the volume.
-func retainsData(pvc *corev1.PersistentVolumeClaim) bool {
-	retained := ledger.FromAnnotations(string(pvc.GetUID()), pvc.GetAnnotations())
-	return retained.HasData() && len(retained.Settled) == 0
-}
-
 // restoreProgress returns a finding about an unfinished restore, or the message of a finished one. The Pod can be nil.
 func (p *serverPod) restoreProgress(now time.Time) (progress finding.Finding, message string) {
 	if p == nil {
@@ -115,7 +91,7 @@ func (p *serverPod) restoreProgress(now time.Time) (progress finding.Finding, me
 // restoredMessage returns status.restored: the agent's first message about the files of the current volume.
 func (a assessment) restoredMessage() string {
 	switch _, message := a.pod.restoreProgress(a.Now); {
-	case a.volume.renewed:
+	case a.volume.Renewed:
 		return ""
 	case !restore.HasRestoredFiles(message):
 		return a.memory.restored

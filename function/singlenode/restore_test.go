@@ -28,7 +28,7 @@ func TestFailedRestore(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			w := worldOf(tc.pvc, chroma.ChromaStatus{Image: tc.image}, nil, nil)
+			w := worldOf(tc.pvc, chroma.ChromaStatus{Image: tc.image})
 			w.chroma.Spec.Storage.Source = &chroma.StorageSource{}
 			ago := metav1.NewTime(w.Now.Add(-time.Minute))
 			w.pod = observedPod(&corev1.Pod{Status: corev1.PodStatus{

@@ -11,24 +11,26 @@ import (
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/singlenode/pvc"
+	"github.com/function-chroma/function-chroma/function/singlenode/versioning"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
 // start a Pod where there is none.
 func (a assessment) start() podPlan {
 	plan := podPlan{updateConfig: true, ttl: ttlChanging, questions: map[string]reconcile.Requirement{}}
-	next := a.target.candidate
+	next := a.target.Candidate
 	switch {
-	case a.record.Newer():
+	case a.versions.Record.Newer():
 		plan.updateConfig, plan.ttl = false, ttlSettled
 		plan.server = finding.New(finding.VersionRecordNewer, nil)
 		return plan
-	case a.volume.state != volumeUsable:
-		plan.updateConfig = a.volume.state == volumeAbsent || a.volume.state == volumeTaken
-		plan.server, plan.ttl = a.volume.obstacle(), a.volumeTTL(a.volume.state)
+	case a.volume.State != pvc.Usable:
+		plan.updateConfig = a.volume.State == pvc.Absent || a.volume.State == pvc.Taken
+		plan.server, plan.ttl = a.volume.Obstacle(), a.volumeTTL(a.volume.State)
 		return plan
-	case a.record.Unknown && !a.asksAgent, !next.allowed():
-		plan.server, plan.ttl = a.desired.finding, ttlSettled
+	case a.versions.Record.Unknown && !a.versions.AsksAgent, !next.Allowed():
+		plan.server, plan.ttl = a.versions.Desired.Finding, ttlSettled
 		return plan
 	case !a.invalidPod.None():
 		plan.server, plan.blocked, plan.ttl = a.invalidPod, a.invalidPod, ttlSettled
@@ -56,15 +58,15 @@ func (a assessment) start() podPlan {
 }
 
 // pending says what has to be observed before a Pod is created.
-func (a assessment) pending(next candidate) finding.Finding {
+func (a assessment) pending(next versioning.Candidate) finding.Finding {
 	object := a.Observed[chroma.RolePVC]
 	refusal, _ := a.Refusal(chroma.RolePod)
 	// The status must lose an attempt whose Pod has vanished. Otherwise it counts again if the next Pod is refused.
-	hasEndedAttempt := !a.record.attempt.Pending() && a.memory.attempt.State == ledger.Sent
+	hasEndedAttempt := !a.versions.Record.Attempt.Pending() && a.memory.attempt.State == ledger.Sent
 	switch {
-	case object == nil, protocol.Manifest(object).GetUID() != a.volume.pinned:
+	case object == nil, protocol.Manifest(object).GetUID() != a.volume.UID:
 		return finding.New(finding.PVCPending, nil)
-	case !a.record.covers(next), hasEndedAttempt:
+	case !a.versions.Record.IsStoredFor(next), hasEndedAttempt:
 		return a.recording(next)
 	case !a.hasConfig():
 		return finding.New(finding.ConfigPending, nil)
@@ -98,8 +100,8 @@ func (a assessment) create(plan podPlan) podPlan {
 			Detail: plan.withoutAgent.Message,
 		}, ttlWaiting
 		return plan
-	case without && a.asksAgent:
-		plan.blocked = a.images.judge(plan.next.image, a.record.Record).finding
+	case without && a.versions.AsksAgent:
+		plan.blocked = a.versions.Judge(plan.next.Image, a.versions.Record.Record).Finding
 		plan.server, plan.ttl = plan.blocked, ttlSettled
 		return plan
 	case a.waitsForQuota(plan):
@@ -117,8 +119,8 @@ func (a assessment) create(plan podPlan) podPlan {
 }
 
 // recording says which version is being recorded, and what the provider reports if it cannot write.
-func (w world) recording(next candidate) finding.Finding {
-	found := finding.New(finding.VersionRecordPending, finding.Facts{"version": next.release.Version.Title()})
+func (w world) recording(next versioning.Candidate) finding.Finding {
+	found := finding.New(finding.VersionRecordPending, finding.Facts{"version": next.Release.Version.Title()})
 	found.Detail = protocol.Trouble(w.Observed[chroma.RoleLedger])
 	return found
 }

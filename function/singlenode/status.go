@@ -12,23 +12,18 @@ import (
 func (a assessment) nextMemory(d decision) memory {
 	next := a.memory
 	next.record = &d.record.Record
-	next.attempt = a.attempts.attemptAfter(a.record, d.record, a.desired, d.pod.policy)
-	next.pvc = rememberedPVC{
-		name:           chroma.PVCName(a.chroma.GetName()),
-		uid:            a.volume.pinned,
-		accepted:       a.volume.accepted,
-		deletionPolicy: a.volume.deletionPolicy(a.chroma.Spec.PVCDeletionPolicy),
-	}
-	next.defaultImage = a.desired.kept
+	next.attempt = a.versions.AttemptAfter(d.record, d.pod.policy == protocol.Apply)
+	next.pvc = a.volume.Memory(a.chroma.Spec.PVCDeletionPolicy)
+	next.defaultImage = a.versions.Desired.KeptDefault
 	next.volume = d.volume
 	next.restored = a.restoredMessage()
 	next.endpoint = a.endpoint()
 	next.generation = a.chroma.GetGeneration()
 	next.refusals = refusals{
 		spec:  a.target.refusedSpec,
-		image: a.images.refused,
+		image: a.versions.RefusedImage,
 		agent: a.withoutAgent(),
-		size:  d.size.retry,
+		size:  d.size.Retry,
 	}
 	if d.pod.policy == protocol.Apply {
 		next.refusals.agent = d.pod.withoutAgent
@@ -51,7 +46,7 @@ func (a assessment) nextMemory(d decision) memory {
 		if sent := a.pod.sentMetadata(); !sent.IsEmpty() {
 			ready.PodMetadata = &chroma.PodMetadata{Metadata: sent}
 		}
-		next.readySpec = readySpecOf(ready, a.desired.image)
+		next.readySpec = readySpecOf(ready, a.versions.Desired.Image)
 	}
 	return next
 }

@@ -10,6 +10,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/singlenode/versioning"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 )
 
@@ -27,7 +28,7 @@ const (
 
 // A target is what starts if there is no Pod. Nothing starts unless its image is allowed.
 type target struct {
-	candidate
+	versioning.Candidate
 
 	source source
 	// refusedSpec is the refusal of the user's spec by the API server, for the status. Without attempts there is none.
@@ -65,9 +66,9 @@ func choose(ofSpec assessment) (assessment, error) {
 	if err != nil {
 		return assessment{}, err
 	}
-	last.target = target{candidate: last.desiredOrRecovery().candidate, source: fromLastReady}
+	last.target = target{Candidate: last.desiredOrRecovery().Candidate, source: fromLastReady}
 	switch {
-	case invalid && last.target.allowed():
+	case invalid && last.target.Allowed():
 		return last, nil
 	case !fallsBack:
 		return ofSpec.withRefusedSpec(refusal.Retry), nil // The next reconciliation sees it in the status, and falls back.
@@ -76,19 +77,19 @@ func choose(ofSpec assessment) (assessment, error) {
 	case ofSpec.pod != nil:
 		stored.Tried = true
 		return last.withRefusedSpec(stored), nil
-	case last.target.allowed():
+	case last.target.Allowed():
 		return last.withRefusedSpec(stored), nil
-	case ofSpec.target.allowed(): // The last ready image cannot read the data, of a restored volume for example.
+	case ofSpec.target.Allowed(): // The last ready image cannot read the data, of a restored volume for example.
 		return ofSpec.withRefusedSpec(stored), nil
 	}
 	return ofSpec, nil // The user first has to allow the image.
 }
 
 func (a assessment) desiredOrRecovery() target {
-	if !a.desired.allowed() && a.recovery.allowed() {
-		return target{candidate: a.recovery, source: fromRecoveryImage}
+	if !a.versions.Desired.Allowed() && a.versions.Recovery.Allowed() {
+		return target{Candidate: a.versions.Recovery, source: fromRecoveryImage}
 	}
-	return target{candidate: a.desired, source: fromSpec}
+	return target{Candidate: a.versions.Desired, source: fromSpec}
 }
 
 func (a assessment) withRefusedSpec(refusal chroma.Retry) assessment {
@@ -119,7 +120,7 @@ func (a assessment) endsFallback(stored chroma.Retry) bool {
 	if a.pod == nil {
 		return stored.Tried
 	}
-	return a.edit.manual || a.pod.GetAnnotations()[chroma.AnnotationUserHash] == a.userHash()
+	return a.edit.Manual || a.pod.GetAnnotations()[chroma.AnnotationUserHash] == a.userHash()
 }
 
 // lastReadyBlueprint from the status, if it gives another Pod than the user's spec. It has no allowances: the user
@@ -130,7 +131,7 @@ func (a assessment) lastReadyBlueprint(fallsBack bool) (blueprint, bool) {
 	}
 	last := *a.memory.readySpec.spec
 	// After a rollback, the recovery image can be older than the image of that spec.
-	last.Image = cmp.Or(a.record.opened().RecoveryImage, last.Image)
+	last.Image = cmp.Or(a.versions.Record.WithoutAttempt().RecoveryImage, last.Image)
 	if fallsBack && a.pod != nil { // The Pod has the last ready image. The record can still name the refused one.
 		last.Image = cmp.Or(a.pod.sentImage(), last.Image)
 	}

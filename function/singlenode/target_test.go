@@ -19,7 +19,7 @@ const readyImage, newerImage, olderImage = chromaImage + "1.5.8", chromaImage + 
 // askedFor an image by a Chroma that was ready with readyImage, and has no Pod.
 func askedFor(t *testing.T, image string, change func(*world)) assessment {
 	t.Helper()
-	w, ready := worldOf(nil, chroma.ChromaStatus{PVCUID: "pvc", Image: readyImage}, nil, nil), versionIn(t, readyImage)
+	w, ready := worldOf(nil, chroma.ChromaStatus{PVCUID: "pvc", Image: readyImage}), versionIn(t, readyImage)
 	var err error
 	if w.settings, err = settings.Parse(nil, settings.Environment{}); err != nil {
 		t.Fatal(err)
@@ -99,7 +99,7 @@ func TestChoose(t *testing.T) {
 				t.Fatal(err)
 			}
 			got := chosen.target
-			if diff := gocmp.Diff(tc.want, choice{got.source, got.image, got.refusedSpec.Attempts > 0, got.refusedSpec.Tried}); diff != "" {
+			if diff := gocmp.Diff(tc.want, choice{got.source, got.Image, got.refusedSpec.Attempts > 0, got.refusedSpec.Tried}); diff != "" {
 				t.Errorf("choose(...): -want, +got:\n%s", diff)
 			}
 		})

@@ -9,6 +9,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/protocol"
+	"github.com/function-chroma/function-chroma/function/singlenode/pvc"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -37,8 +38,8 @@ const (
 )
 
 // unwatchedTTL is short while the function waits for the PVC or the Service. Crossplane does not watch them.
-func (a assessment) unwatchedTTL(size sizePlan) time.Duration {
-	writesPVC := !a.record.Newer() && a.volume.differs(size.send) && a.Obstacle(chroma.RolePVC) == protocol.None
+func (a assessment) unwatchedTTL(size pvc.SizePlan) time.Duration {
+	writesPVC := !a.versions.Record.Newer() && a.volume.Differs(size.Send) && a.Obstacle(chroma.RolePVC) == protocol.None
 	if writesPVC || a.Obstacle(chroma.RoleService) == protocol.Deleting {
 		return ttlChanging
 	}
@@ -73,8 +74,8 @@ func (w world) ttlOfProvider() time.Duration {
 }
 
 // volumeTTL is the time to the next check whether a server can start on the volume.
-func (w world) volumeTTL(state volumeState) time.Duration {
-	if state == volumeAbsent {
+func (w world) volumeTTL(state pvc.State) time.Duration {
+	if state == pvc.Absent {
 		return w.ttlOfProvider()
 	}
 	return ttlWaiting

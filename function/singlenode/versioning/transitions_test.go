@@ -1,4 +1,4 @@
-package singlenode
+package versioning
 
 import (
 	"cmp"
@@ -10,14 +10,9 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/ledger"
-	"github.com/function-chroma/function-chroma/function/protocol"
-	"github.com/function-chroma/function-chroma/function/reconcile"
-	"github.com/function-chroma/function-chroma/function/singlenode/objects"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
 	"github.com/function-chroma/function-chroma/internal/settings"
 )
@@ -47,91 +42,84 @@ type situation struct {
 	// spec asks for this image, and the Pod has podImage. Default: both are Chroma 1.5.10.
 	spec, podImage string
 	// pod changes the Pod of the attempt, which has a node and the agent. Nil: there is no Pod.
-	pod    func(*corev1.Pod)
-	change func(*assessment)
+	pod    func(*Pod)
+	change func(*Input)
 }
 
-func (s situation) assess(t *testing.T) assessment {
+// openedRecord is the record before the attempt.
+func openedRecord(t *testing.T) ledger.Record {
 	t.Helper()
-	first, podImage := versionIn(t, chromaImage+"1.5.9"), cmp.Or(s.podImage, chromaImage+"1.5.10")
-	opened := ledger.Record{PVCUID: "pvc", Schema: ledger.Schema}.Raise(first).Opened(first)
-	a := assessment{world: worldOf(nil, chroma.ChromaStatus{}, nil, nil)}
-	a.chroma.Spec.Image = cmp.Or(s.spec, podImage)
-	a.blueprint.spec = &a.chroma.Spec
-	a.record.Record = opened.Raise(versionIn(t, chromaImage+"1.5.90")).Raise(versionIn(t, podImage)).Raise(versionIn(t, a.chroma.Spec.Image))
-	a.record.WriteStatus(&a.memory.stored)
-	ledger.Attempt{State: s.stored, Opened: opened}.WriteStatus(&a.memory.stored)
-	var err error
-	if a.settings, err = settings.Parse(nil, settings.Environment{}); err != nil {
+	first := versionIn(t, chromaImage+"1.5.9")
+	return ledger.Record{PVCUID: "pvc", Schema: ledger.Schema}.Raise(first).Opened(first)
+}
+
+func (s situation) input(t *testing.T) Input {
+	t.Helper()
+	defaults, err := settings.Parse(nil, settings.Environment{})
+	if err != nil {
 		t.Fatal(err)
 	}
+	opened, podImage := openedRecord(t), cmp.Or(s.podImage, chromaImage+"1.5.10")
+	in := Input{Settings: defaults.Images, Spec: Spec{Image: cmp.Or(s.spec, podImage)}}
+	record := opened.Raise(versionIn(t, chromaImage+"1.5.90")).Raise(versionIn(t, podImage)).Raise(versionIn(t, in.Spec.Image))
+	store(&in, record, ledger.Attempt{State: s.stored, Opened: opened})
 	if s.pod != nil {
-		a.pod = observedPod(&corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Annotations: ledger.Attempt{State: ledger.Recorded, Opened: opened}.PodAnnotations()},
-			Spec: corev1.PodSpec{
-				NodeName: "node", InitContainers: []corev1.Container{{Name: objects.Prepare}}, Containers: []corev1.Container{{Name: objects.Container, Image: podImage}},
-			},
-			Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: objects.Container}}},
-		})
-		a.pod.Annotations[chroma.AnnotationWantedImage] = podImage
-		s.pod(a.pod.Pod)
+		in.Pod = &Pod{
+			Attempt: ledger.Attempt{State: ledger.Waiting, Opened: opened}, SentImage: podImage, Version: versionIn(t, podImage),
+			Server: &corev1.ContainerStatus{}, HasAgent: true, HasNode: true,
+		}
+		s.pod(in.Pod)
 	}
 	if s.change != nil {
-		s.change(&a)
+		s.change(&in)
 	}
-	a.reread()
-	return a
+	return in
 }
 
-func trackerOf(a assessment) attemptTracker {
-	return a.attemptTracker(a.edit, a.imageJudge(a.blueprint, a.volume.state, nil))
+// store passes a record and its attempt through the status, to the next reconciliation.
+func store(in *Input, record ledger.Record, attempt ledger.Attempt) {
+	var status chroma.ChromaStatus
+	record.WriteStatus(&status)
+	attempt.WriteStatus(&status)
+	in.Remembered = Memory{Record: ledger.FromStatus(status), Attempt: ledger.AttemptInStatus(status)}
+	in.Stored.Record = *in.Remembered.Record
+}
+
+// reported lets the agent of a Pod find a version of Chroma on the volume.
+func reported(version string) func(*Pod) {
+	return func(pod *Pod) {
+		pod.Report = &chroma.VolumeStatus{
+			State: chroma.VolumeIntact, Versions: map[chroma.Product]string{chroma.ProductChroma: version},
+			LastProduct: chroma.ProductChroma, LastVersion: version,
+		}
+	}
 }
 
 func TestTransitions(t *testing.T) {
 	const none, recorded, sent, waiting = ledger.NoAttempt, ledger.Recorded, ledger.Sent, ledger.Waiting
 	const all, onlyPod = "Chroma 1.5.90", "Chroma 1.5.10"
-	both := func(changes ...func(*corev1.Pod)) func(*corev1.Pod) {
-		return func(pod *corev1.Pod) {
+	both := func(changes ...func(*Pod)) func(*Pod) {
+		return func(pod *Pod) {
 			for _, change := range changes {
 				change(pod)
 			}
 		}
 	}
-	server := func(state corev1.ContainerState) func(*corev1.Pod) {
-		return func(pod *corev1.Pod) { pod.Status.ContainerStatuses[0].State = state }
-	}
-	starting, running := both(), server(corev1.ContainerState{Running: &corev1.ContainerStateRunning{}})
-	unpulled := server(corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}})
-	unscheduled := func(pod *corev1.Pod) { pod.Spec.NodeName = "" }
-	deleted := func(pod *corev1.Pod) { pod.DeletionTimestamp = new(born()) }
-	restarted := func(pod *corev1.Pod) { pod.Status.ContainerStatuses[0].RestartCount = 1 }
-	withoutAgent := func(pod *corev1.Pod) { pod.Spec.InitContainers = nil }
-	ofEarlierAttempt := func(pod *corev1.Pod) { delete(pod.Annotations, chroma.AnnotationDataBefore) }
+	starting := both()
+	running := func(pod *Pod) { pod.Server.State.Running = &corev1.ContainerStateRunning{} }
+	unpulled := func(pod *Pod) { pod.Stuck = true }
+	unscheduled := func(pod *Pod) { pod.HasNode = false }
+	deleted := func(pod *Pod) { pod.Deleting = true }
+	restarted := func(pod *Pod) { pod.Server.RestartCount, pod.MayHaveRestarted = 1, true }
+	withoutAgent := func(pod *Pod) { pod.HasAgent = false }
+	ofEarlierAttempt := func(pod *Pod) { pod.Attempt = ledger.Attempt{} }
 	old := chromaImage + "1.5.9"
-	reported := func(version string) func(*corev1.Pod) {
-		return func(pod *corev1.Pod) {
-			report := fmt.Sprintf(`{"state":"Intact","versions":{"chroma":%q},"lastProduct":"chroma","lastVersion":%[1]q}`, version)
-			pod.Status.InitContainerStatuses = []corev1.ContainerStatus{endedWith(objects.Prepare, 1, report)}
-		}
+	statusNotWritten := func(in *Input) {
+		in.Remembered.Record = new(openedRecord(t))
+		in.Stored.Record = openedRecord(t).Raise(versionIn(t, in.Spec.Image))
 	}
-	statusNotWritten := func(a *assessment) {
-		opened := ledger.Record{PVCUID: "pvc", Schema: ledger.Schema}.Raise(versionIn(t, old)).Opened(versionIn(t, old))
-		opened.WriteStatus(&a.memory.stored)
-		a.desired.release.Version = versionIn(t, a.chroma.Spec.Image)
-		a.record.Record = opened.Raise(a.desired.release.Version)
-	}
-	refusedByAPI := func(a *assessment) {
-		a.namesPod = true
-		a.Conditions = []metav1.Condition{{Type: "Synced", Status: metav1.ConditionFalse, Message: "Unsynced resources: pod"}}
-	}
-	nodeIs := func(ready corev1.ConditionStatus) func(*assessment) {
-		return func(a *assessment) {
-			node := corev1.Node{TypeMeta: metav1.TypeMeta{Kind: "Node"}, ObjectMeta: metav1.ObjectMeta{Name: "node"}}
-			node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: ready}}
-			found := []*unstructured.Unstructured{reconcile.Convert[unstructured.Unstructured](node)}
-			a.answers = map[string]reconcile.Found{askNode: {Answered: true, Objects: found}}
-		}
-	}
+	refusedByAPI := func(in *Input) { in.PodNamed, in.PodRefused = true, true }
+	nodeResponds := func(in *Input) { in.Pod.NodeResponds = true }
 	cases := map[string]struct {
 		situation
 
@@ -154,23 +142,23 @@ func TestTransitions(t *testing.T) {
 		"ForbiddenPod":        {situation{stored: recorded, change: refusedByAPI}, false, false, recorded, podForbidden, recorded, all},
 		"InvalidPod":          {situation{stored: sent, change: refusedByAPI}, false, false, sent, podForbidden, recorded, all},
 		"SentAndNeverSeen":    {situation{stored: sent}, false, false, sent, podVanished, none, all},
-		"NamedAndNeverSeen":   {situation{stored: recorded, change: func(a *assessment) { a.namesPod = true }}, false, false, recorded, podVanished, none, all},
-		"RestoredOlderStatus": {situation{stored: recorded, change: func(a *assessment) { a.record.Serial++ }}, false, false, recorded, recordUnreliable, none, all},
-		"AnotherPVC":          {situation{pod: unpulled, change: func(a *assessment) { a.record.PVCUID = "other" }}, false, false, waiting, recordUnreliable, none, all},
-		"ManualEdit":          {situation{pod: unpulled, change: func(a *assessment) { a.edit.manual = true }}, false, false, waiting, podEdited, none, all},
+		"NamedAndNeverSeen":   {situation{stored: recorded, change: func(in *Input) { in.PodNamed = true }}, false, false, recorded, podVanished, none, all},
+		"RestoredOlderStatus": {situation{stored: recorded, change: func(in *Input) { in.Stored.Record.Serial++ }}, false, false, recorded, recordUnreliable, none, all},
+		"AnotherPVC":          {situation{pod: unpulled, change: func(in *Input) { in.Stored.Record.PVCUID = "other" }}, false, false, waiting, recordUnreliable, none, all},
+		"ManualEdit":          {situation{pod: unpulled, change: func(in *Input) { in.Edit.Manual = true }}, false, false, waiting, podEdited, none, all},
 
 		"NoNode":               {situation{pod: unscheduled}, false, false, waiting, podUnscheduled, waiting, onlyPod},
 		"NoNodeAndNextImage":   {situation{pod: unscheduled, spec: chromaImage + "1.5.91"}, false, false, waiting, podUnscheduled, waiting, "Chroma 1.5.91"},
 		"Starting":             {situation{pod: starting}, false, false, waiting, podStarting, waiting, all},
 		"ImageDoesNotExist":    {situation{pod: unpulled}, false, false, waiting, podStuck, waiting, all},
-		"DeletedUnpulled":      {situation{pod: both(unpulled, deleted), change: nodeIs(corev1.ConditionTrue)}, false, false, waiting, podRemoved, recorded, all},
-		"DeletedOnLostNode":    {situation{pod: both(unpulled, deleted), change: nodeIs(corev1.ConditionUnknown)}, false, false, waiting, podStuck, waiting, all},
-		"DeletedWhileItStarts": {situation{pod: deleted, change: nodeIs(corev1.ConditionTrue)}, false, false, waiting, podOvertaken, none, all},
+		"DeletedUnpulled":      {situation{pod: both(unpulled, deleted), change: nodeResponds}, false, false, waiting, podRemoved, recorded, all},
+		"DeletedOnLostNode":    {situation{pod: both(unpulled, deleted)}, false, false, waiting, podStuck, waiting, all},
+		"DeletedWhileItStarts": {situation{pod: deleted, change: nodeResponds}, false, false, waiting, podOvertaken, none, all},
 
 		"VolumeAgrees":           {situation{pod: reported("1.5.9")}, false, false, waiting, reportAgrees, waiting, all},
 		"VolumeIsNewer":          {situation{pod: reported("1.5.10")}, false, false, waiting, reportAdds, waiting, all},
 		"VolumeWithoutAttempt":   {situation{pod: both(reported("1.5.9"), ofEarlierAttempt)}, false, false, none, reportAdds, waiting, all},
-		"VolumeAfterDeclaration": {situation{pod: reported("1.5.10"), change: func(a *assessment) { a.record.Settled = []string{"code"} }}, false, false, waiting, reportUnreliable, none, all},
+		"VolumeAfterDeclaration": {situation{pod: reported("1.5.10"), change: func(in *Input) { in.Stored.Record.Settled = []string{"code"} }}, false, false, waiting, reportUnreliable, none, all},
 
 		"Runs":                   {situation{pod: running}, false, false, waiting, podRunning, none, onlyPod},
 		"RunsAndNextImage":       {situation{pod: running, spec: chromaImage + "1.5.91"}, false, false, waiting, podRunning, none, "Chroma 1.5.91"},
@@ -183,22 +171,19 @@ func TestTransitions(t *testing.T) {
 	for name, tc := range cases {
 		untested = slices.DeleteFunc(untested, func(row transition) bool { return row.from == tc.from && row.on == tc.on })
 		t.Run(name, func(t *testing.T) {
-			a := tc.assess(t)
-			if observed := a.record; !slices.Contains([]event{versionRecorded, earlierPodStays, podSent, reportAgrees, reportAdds, reportUnreliable}, tc.on) {
-				observed.attempt = ledger.Attempt{State: tc.from, Opened: ledger.Record{PVCUID: "pvc"}}
-				if got := trackerOf(a).observedEvent(observed); got != tc.on {
+			in := tc.input(t)
+			a := Assess(in)
+			if !slices.Contains([]event{versionRecorded, earlierPodStays, podSent, reportAgrees, reportAdds, reportUnreliable}, tc.on) {
+				observed := Record{Record: in.Stored.Record, Attempt: ledger.Attempt{State: tc.from, Opened: openedRecord(t)}}
+				if got := a.attempts.observedEvent(observed); got != tc.on {
 					t.Errorf("want the event %s, got %s", tc.on, got)
 				}
 			}
-			a.record = trackerOf(a).withAttempt(a.record)
-			raised, plan := a.record, podPlan{}
+			written := a.Record
 			if tc.raises {
-				raised = raised.with(raised.Raise(versionIn(t, chromaImage+"1.6.0")))
+				written = written.with(written.Raise(versionIn(t, chromaImage+"1.6.0")))
 			}
-			if tc.sends {
-				plan.policy = protocol.Apply
-			}
-			got := []any{trackerOf(a).attemptAfter(a.record, raised, a.desired, plan.policy).State, a.record.Versions[a.record.Last].Title()}
+			got := []any{a.AttemptAfter(written, tc.sends).State, a.Record.Versions[a.Record.Last].Title()}
 			if diff := gocmp.Diff([]any{tc.to, tc.highest}, got); diff != "" {
 				t.Errorf("state of the attempt, and version in the record: -want, +got:\n%s", diff)
 			}
@@ -213,30 +198,22 @@ func TestTransitions(t *testing.T) {
 func TestAttemptEndsIfDeletedPodStarts(t *testing.T) {
 	for name, annotated := range map[string]bool{"WithAnnotation": true, "WithoutAnnotation": false} {
 		t.Run(name, func(t *testing.T) {
-			a := situation{spec: chromaImage + "1.5.9", podImage: chromaImage + "1.5.10", pod: func(pod *corev1.Pod) {
-				if !annotated {
-					delete(pod.Annotations, chroma.AnnotationDataBefore)
-				}
-				pod.DeletionTimestamp = new(born())
-				pod.Status.InitContainerStatuses = []corev1.ContainerStatus{
-					endedWith(objects.Prepare, 1, `{"state":"Intact","versions":{"chroma":"1.5.9"},"lastProduct":"chroma","lastVersion":"1.5.9"}`),
-				}
-			}}.assess(t)
-			a.answers = map[string]reconcile.Found{askNode: {Answered: true}}
+			in := situation{spec: chromaImage + "1.5.9", podImage: chromaImage + "1.5.10", pod: reported("1.5.9")}.input(t)
+			in.Pod.Deleting, in.Pod.NodeResponds = true, true
+			if !annotated {
+				in.Pod.Attempt = ledger.Attempt{}
+			}
 			var got []string
 			reconcileOnce := func() {
-				a.record = trackerOf(a).withAttempt(record{Record: *ledger.FromStatus(a.memory.stored)})
-				a.desired = trackerOf(a).images.desiredImage(a.record.opened())
-				attempt := trackerOf(a).attemptAfter(a.record, a.record, a.desired, protocol.Keep)
-				a.record.WriteStatus(&a.memory.stored)
-				attempt.WriteStatus(&a.memory.stored)
-				a.reread()
-				got = append(got, fmt.Sprintf("%s, way back: %t", cmp.Or(attempt.State, "none"), a.desired.allowed()))
+				a := Assess(in)
+				attempt := a.AttemptAfter(a.Record, false)
+				store(&in, a.Record.Record, attempt)
+				got = append(got, fmt.Sprintf("%s, way back: %t", cmp.Or(attempt.State, "none"), a.Desired.Allowed()))
 			}
 			reconcileOnce()
-			a.pod.Status.ContainerStatuses[0].ContainerID, a.pod.Status.ContainerStatuses[0].State.Running = "id", &corev1.ContainerStateRunning{}
+			in.Pod.Server.ContainerID, in.Pod.Server.State.Running = "id", &corev1.ContainerStateRunning{}
 			reconcileOnce()
-			a.pod = nil
+			in.Pod = nil
 			reconcileOnce()
 			if diff := gocmp.Diff([]string{"Recorded, way back: true", "none, way back: false", "none, way back: false"}, got); diff != "" {
 				t.Errorf("deleted, running, gone: -want, +got:\n%s", diff)
@@ -247,7 +224,7 @@ func TestAttemptEndsIfDeletedPodStarts(t *testing.T) {
 
 // UPDATE=1 writes the table into the page.
 func TestTransitionsAreDocumented(t *testing.T) {
-	const file, head = "../../docs/development/version-record.md", "| Attempt | Event | Next | The versions of the attempt |\n|---|---|---|---|\n"
+	const file, head = "../../../docs/development/version-record.md", "| Attempt | Event | Next | The versions of the attempt |\n|---|---|---|---|\n"
 	table := &strings.Builder{}
 	for _, row := range append(transitions(), transitionOn("any", "any other")) {
 		fmt.Fprintf(table, "| %s | %s | %s | %s |\n", cmp.Or(row.from, "none"), row.on, cmp.Or(row.to, "none"), row.effect)
@@ -264,7 +241,7 @@ func TestTransitionsAreDocumented(t *testing.T) {
 			t.Fatal(err)
 		}
 	} else if diff := gocmp.Diff(want, string(page)); diff != "" {
-		t.Errorf("%s: -want, +got. To update it: UPDATE=1 go test ./function/singlenode\n%s", file, diff)
+		t.Errorf("%s: -want, +got. To update it: UPDATE=1 go test ./function/singlenode/versioning\n%s", file, diff)
 	}
 	for _, row := range transitions() {
 		if !strings.Contains(below, "| "+string(row.on)+" |") {

@@ -1,4 +1,4 @@
-package singlenode
+package versioning
 
 import (
 	"slices"
