@@ -43,7 +43,7 @@ func Decide(request reconcile.Request, checks Checks) (reconcile.Result, error) 
 		return reconcile.Result{}, err
 	}
 	course := s.course()
-	repairs := s.repairs()
+	repairs := s.repairer.repairs(s.symptoms())
 	resources, err := s.resources(course, repairs)
 	if err != nil {
 		return reconcile.Result{}, err
@@ -51,7 +51,7 @@ func Decide(request reconcile.Request, checks Checks) (reconcile.Result, error) 
 	refused := s.refusedWrite(resources)
 	// A lost Node comes first, because it can be the cause of all the rest.
 	lost := nodes.Finding(s.Required, s.unreadyPods()...)
-	server := finding.First(lost, s.outageFinding(), s.serverFinding(course, refused))
+	server := finding.First(lost, s.health.outageFinding(), s.serverFinding(course, refused))
 	if repairs[chart.Frontend].due && server.Reason == finding.ComponentsReady {
 		server = finding.New(finding.ComponentsStarting, nil).On(chart.Deployment, chart.FrontendWorkload)
 	}
@@ -65,9 +65,10 @@ func Decide(request reconcile.Request, checks Checks) (reconcile.Result, error) 
 	backups, attempts := s.decideBackups(restored)
 	server = finding.First(s.door.policyFinding(s.writes, door.Resources), server)
 	blocked := finding.First(course.blocked, refused, finding.New(finding.NotBlocked, nil))
+	ofCatalog := s.health.catalogConditions(s.facts(), repairs[chart.GarbageCollector])
 	merged := feature.Merge(feature.Result{
 		Resources: resources, Questions: s.requirements(), TTL: s.ttl(course, server, repairs),
-		Conditions: append(s.conditions(server, blocked, repairedFinding(repairs)), s.catalogConditions(repairs)...),
+		Conditions: append(s.conditions(server, blocked, repairedFinding(repairs)), ofCatalog...),
 	}, ofRestore, door, backups)
 	writes, err := s.writes.Plan(restored.CloseServices(merged.Resources, ServiceRole))
 	if err != nil {

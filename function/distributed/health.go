@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
@@ -29,43 +30,37 @@ type Catalog struct {
 	Compared bool
 }
 
-// confirmationTime lets a second check confirm an outage. One refused connection says little about those of Chroma.
-const confirmationTime = 10 * time.Second
+// A health says what the checks of Postgres and the bucket mean for the components that run.
+type health struct {
+	now       time.Time
+	status    *v1alpha1.ChromaStatus
+	workloads map[string]workload
+	// started says that the system was created, and hasProfile that the spec has the profile Production.
+	started, hasProfile bool
 
-// outageFinding says why requests fail although the Pods may be ready.
-func (s system) outageFinding() finding.Finding {
-	if !s.started() {
-		return finding.Finding{}
-	}
-	passed, now := ptr.Deref(s.chroma.Status.PassedChecks, v1alpha1.PassedChecks{}), s.currentChecks()
-	previous := finding.Reason(s.writes.Condition(finding.ServerReady).Reason)
-	outage := func(of service, kind finding.ConditionType, unchanged bool, reason finding.Reason) finding.Finding {
-		before := s.writes.Condition(kind)
-		lasts := before.Status == metav1.ConditionFalse && s.Now.Sub(before.LastTransitionTime.Time) >= confirmationTime
-		// A function that has just started has no result yet.
-		if unchanged && (of.fails() && lasts || (of.fails() || of.pending()) && previous == reason) {
-			return finding.Finding{Reason: reason, Detail: of.check.Text()}
-		}
-		return finding.Finding{}
-	}
-	outdated, lost := s.comparedCollections()
-	return finding.First(
-		outage(s.postgres, finding.PostgresReady, now.Postgres != "" && now.Postgres == passed.Postgres, finding.PostgresUnavailable),
-		outage(s.bucket, finding.ObjectStorageReady, now.ObjectStorage != "" && now.ObjectStorage == passed.ObjectStorage, finding.ObjectStorageUnavailable),
-		collectionsFinding(finding.BucketOutdated, lost), collectionsFinding(finding.PostgresOutdated, outdated),
-	)
+	// disabled says that the settings turn off all checks.
+	disabled         bool
+	postgres, bucket service
+	// current identifies the checks that the spec asks for.
+	current v1alpha1.PassedChecks
+	// sameDatabase and sameBucket say that the spec points to the data.
+	sameDatabase, sameBucket bool
+	// catalog is that of the running system. Nil: it is unknown, or the spec points to other data.
+	catalog       *Catalog
+	catalogUnread bool
 }
 
-func collectionsFinding(reason finding.Reason, ids []string) finding.Finding {
-	if len(ids) == 0 {
-		return finding.Finding{}
+func (s system) observeHealth() *health {
+	h := &health{
+		now: s.Now, status: &s.chroma.Status, workloads: s.workloads,
+		started: s.started(), hasProfile: s.values.Production != nil,
+		disabled: s.Settings.Checks.Disabled, postgres: s.postgres, bucket: s.bucket, current: s.currentChecks(),
+		sameDatabase: s.data.sameDatabase(), sameBucket: s.data.sameBucket(), catalogUnread: s.checks.CatalogUnread,
 	}
-	return finding.New(reason, finding.Facts{"collections": strings.Join(ids, ", ")})
-}
-
-// fails says whether a check has failed. A host that the function may not connect to was not checked.
-func (s service) fails() bool {
-	return !s.works() && !s.pending() && s.check.Reason != finding.HostNotAllowed
+	if s.refused.None() && s.data.inUse() {
+		h.catalog = s.checks.Catalog
+	}
+	return h
 }
 
 // currentChecks identifies the checks that the spec asks for. A failure with another address or other credentials says
@@ -83,14 +78,60 @@ func (s system) currentChecks() v1alpha1.PassedChecks {
 	}
 }
 
-// passedChecks returns what the status remembers of the checks. Nil: none has ever passed.
-func (s system) passedChecks() *v1alpha1.PassedChecks {
-	passed, now := ptr.Deref(s.chroma.Status.PassedChecks, v1alpha1.PassedChecks{}), s.currentChecks()
-	if s.postgres.check.Reason == finding.CheckPassed && s.data.sameDatabase() {
-		passed.Postgres = now.Postgres
+// condition returns one of the last reconciliation. Its type is empty if there was none.
+func (h health) condition(kind finding.ConditionType) metav1.Condition {
+	return ptr.Deref(meta.FindStatusCondition(h.status.Conditions, string(kind)), metav1.Condition{})
+}
+
+// confirmationTime lets a second check confirm an outage. One refused connection says little about those of Chroma.
+const confirmationTime = 10 * time.Second
+
+// outageFinding says why requests fail although the Pods may be ready.
+func (h health) outageFinding() finding.Finding {
+	if !h.started {
+		return finding.Finding{}
 	}
-	if s.bucket.check.Reason == finding.CheckPassed && s.data.sameBucket() {
-		passed.ObjectStorage = now.ObjectStorage
+	passed := ptr.Deref(h.status.PassedChecks, v1alpha1.PassedChecks{})
+	previous := finding.Reason(h.condition(finding.ServerReady).Reason)
+	outage := func(of service, kind finding.ConditionType, unchanged bool, reason finding.Reason) finding.Finding {
+		before := h.condition(kind)
+		lasts := before.Status == metav1.ConditionFalse && h.now.Sub(before.LastTransitionTime.Time) >= confirmationTime
+		// A function that has just started has no result yet.
+		if unchanged && (of.fails() && lasts || (of.fails() || of.pending()) && previous == reason) {
+			return finding.Finding{Reason: reason, Detail: of.check.Text()}
+		}
+		return finding.Finding{}
+	}
+	outdated, lost := h.comparedCollections()
+	postgresPassed := h.current.Postgres != "" && h.current.Postgres == passed.Postgres
+	bucketPassed := h.current.ObjectStorage != "" && h.current.ObjectStorage == passed.ObjectStorage
+	return finding.First(
+		outage(h.postgres, finding.PostgresReady, postgresPassed, finding.PostgresUnavailable),
+		outage(h.bucket, finding.ObjectStorageReady, bucketPassed, finding.ObjectStorageUnavailable),
+		collectionsFinding(finding.BucketOutdated, lost), collectionsFinding(finding.PostgresOutdated, outdated),
+	)
+}
+
+func collectionsFinding(reason finding.Reason, ids []string) finding.Finding {
+	if len(ids) == 0 {
+		return finding.Finding{}
+	}
+	return finding.New(reason, finding.Facts{"collections": strings.Join(ids, ", ")})
+}
+
+// fails says whether a check has failed. A host that the function may not connect to was not checked.
+func (s service) fails() bool {
+	return !s.works() && !s.pending() && s.check.Reason != finding.HostNotAllowed
+}
+
+// passedChecks returns what the status remembers of the checks. Nil: none has ever passed.
+func (h health) passedChecks() *v1alpha1.PassedChecks {
+	passed := ptr.Deref(h.status.PassedChecks, v1alpha1.PassedChecks{})
+	if h.postgres.check.Reason == finding.CheckPassed && h.sameDatabase {
+		passed.Postgres = h.current.Postgres
+	}
+	if h.bucket.check.Reason == finding.CheckPassed && h.sameBucket {
+		passed.ObjectStorage = h.current.ObjectStorage
 	}
 	if passed == (v1alpha1.PassedChecks{}) {
 		return nil
@@ -98,58 +139,50 @@ func (s system) passedChecks() *v1alpha1.PassedChecks {
 	return &passed
 }
 
-// catalog returns that of the running system. Nil: it is unknown, or the spec points to other data.
-func (s system) catalog() *Catalog {
-	if !s.refused.None() || !s.data.inUse() {
-		return nil
-	}
-	return s.checks.Catalog
-}
-
 // stalledCollections stay in the status until a check shows others.
-func (s system) stalledCollections() []v1alpha1.CollectionReference {
-	switch catalog := s.catalog(); {
-	case s.Settings.Checks.Disabled:
+func (h health) stalledCollections() []v1alpha1.CollectionReference {
+	switch {
+	case h.disabled:
 		return nil
-	case catalog != nil:
-		return catalog.Stalled
+	case h.catalog != nil:
+		return h.catalog.Stalled
 	}
-	return s.chroma.Status.StalledCollections
+	return h.status.StalledCollections
 }
 
 // comparedCollections stay in the status until a check has compared them again, or none ever will.
-func (s system) comparedCollections() (outdated, lost []string) {
-	switch catalog := s.catalog(); {
-	case s.Settings.Checks.Disabled, s.bucket.unchecked():
+func (h health) comparedCollections() (outdated, lost []string) {
+	switch {
+	case h.disabled, h.bucket.unchecked():
 		return nil, nil
-	case catalog != nil && catalog.Compared:
-		return catalog.Outdated, catalog.Lost
+	case h.catalog != nil && h.catalog.Compared:
+		return h.catalog.Outdated, h.catalog.Lost
 	}
-	return s.chroma.Status.OutdatedCollections, s.chroma.Status.LostCollections
+	return h.status.OutdatedCollections, h.status.LostCollections
 }
 
 // catalogConditions say whether indexing and garbage collection work. Without a catalog, a known failure stays.
-func (s system) catalogConditions(repairs map[string]repair) (out []reconcile.Condition) {
+func (h health) catalogConditions(facts finding.Facts, collector repair) (out []reconcile.Condition) {
 	add := func(kind finding.ConditionType, found finding.Finding) {
 		status := protocol.Status(found.Level() == finding.Good)
 		if found.Reason == finding.CheckDisabled || found.Level() == finding.Waiting {
 			status = metav1.ConditionUnknown
 		}
-		out = append(out, protocol.Condition(kind, status, found.With(s.facts())))
+		out = append(out, protocol.Condition(kind, status, found.With(facts)))
 	}
-	switch catalog := s.catalog(); {
-	case catalog != nil:
-		indexing := indexingFinding(catalog.Stalled, s.workloads[chart.CompactionService])
-		if s.values.Production == nil {
+	switch {
+	case h.catalog != nil:
+		indexing := indexingFinding(h.catalog.Stalled, h.workloads[chart.CompactionService])
+		if !h.hasProfile {
 			indexing = indexing.With(finding.Facts{"profile": "Production"})
 		}
 		add(finding.Indexing, indexing)
-		add(finding.GarbageCollected, garbageFinding(catalog.HasGarbage, repairs[chart.GarbageCollector].failed(s.Now)))
-	case s.Settings.Checks.Disabled && s.writes.Condition(finding.Indexing).Type != "":
+		add(finding.GarbageCollected, garbageFinding(h.catalog.HasGarbage, collector.failed(h.now)))
+	case h.disabled && h.condition(finding.Indexing).Type != "":
 		add(finding.Indexing, finding.New(finding.CheckDisabled, nil))
 		add(finding.GarbageCollected, finding.New(finding.CheckDisabled, nil))
-	case (s.checks.CatalogUnread || s.postgres.fails()) && len(s.stalledCollections()) == 0 &&
-		s.writes.Condition(finding.Indexing).Type != "":
+	case (h.catalogUnread || h.postgres.fails()) && len(h.stalledCollections()) == 0 &&
+		h.condition(finding.Indexing).Type != "":
 		add(finding.Indexing, finding.New(finding.CatalogUnread, nil))
 	}
 	return out
@@ -182,14 +215,14 @@ func garbageFinding(hasGarbage, repairFailed bool) finding.Finding {
 
 // collectorSymptom: old versions stay although the garbage collector is ready, and has all that it needs. After one
 // failed call to the sysdb, Chroma's collector never runs again.
-func (s system) collectorSymptom() symptom {
-	collector, exists := s.workloads[chart.GarbageCollector]
-	switch catalog := s.catalog(); {
-	case !exists, s.Settings.Checks.Disabled, s.postgres.fails(), s.bucket.fails():
+func (h health) collectorSymptom() symptom {
+	collector, exists := h.workloads[chart.GarbageCollector]
+	switch {
+	case !exists, h.disabled, h.postgres.fails(), h.bucket.fails():
 		return healthy // This ends the incident: an outage can stop the collector again, which then needs another restart.
-	case catalog == nil:
+	case h.catalog == nil:
 		return unclear
-	case !catalog.HasGarbage:
+	case !h.catalog.HasGarbage:
 		return healthy
 	case !collector.rolledOut():
 		return excused

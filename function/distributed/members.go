@@ -21,6 +21,15 @@ const (
 	excused
 )
 
+// symptoms returns those of the components that a restart can repair, by component.
+func (s system) symptoms() map[string]symptom {
+	return map[string]symptom{
+		chart.WorkQueue:        s.workQueueSymptom(),
+		chart.SysDB:            s.sysdbSymptom(),
+		chart.GarbageCollector: s.health.collectorSymptom(),
+	}
+}
+
 // workQueueSymptom: it is not ready although its storage works.
 func (s system) workQueueSymptom() symptom {
 	observed, exists := s.workloads[chart.WorkQueue]
@@ -125,7 +134,7 @@ func (s system) unlistedFinding(component chart.Component) finding.Finding {
 	}
 	found := finding.New(finding.ComponentsStarting, nil).On(component.Kind, component.Workload)
 	found.Detail = "MemberList " + component.MemberList + " lacks a ready Pod, so other components do not find it."
-	if s.lastRepair(chart.SysDB).failed(s.Now) {
+	if s.repairer.lastRepair(chart.SysDB).failed(s.Now) {
 		found.Reason, found.Facts = finding.RolloutStuck, finding.Facts{"deployment": chart.SysDB}
 	}
 	return found

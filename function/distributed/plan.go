@@ -38,6 +38,8 @@ type system struct {
 	wanted           map[string]chart.Object
 	postgres, bucket service
 	data             dataStores
+	health           *health
+	repairer         *repairer
 	// writes say what is in the way of writing an object.
 	writes  protocol.State
 	door    frontDoor
@@ -78,6 +80,11 @@ func newSystem(w world) (system, error) {
 		maps.Copy(in.Content, s.restore.Contents())
 	}
 	s.writes = protocol.Observe(in)
+	s.health = s.observeHealth()
+	s.repairer = &repairer{
+		now: w.Now, layout: s.layout, remembered: w.chroma.Status.Repairs,
+		observed: w.Observed, workloads: w.workloads, pods: w.pods, obstacle: s.writes.Obstacle,
+	}
 	return s, errors.Join(doorErr, backupsErr, restoreErr)
 }
 

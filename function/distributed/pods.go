@@ -56,7 +56,7 @@ func (s system) componentFinding(component chart.Component) finding.Finding {
 			return found
 		}
 	}
-	if component.Name == chart.WorkQueue && s.lastRepair(component.Name).failed(s.Now) {
+	if component.Name == chart.WorkQueue && s.repairer.lastRepair(component.Name).failed(s.Now) {
 		for _, pod := range pods {
 			if !podReady(pod) && pod.DeletionTimestamp == nil && s.Now.Sub(pod.CreationTimestamp.Time) >= patience {
 				return stuck(component, pod, "The function restarted it once, without success.")
@@ -106,7 +106,7 @@ func (s system) podStays(starting finding.Finding, pods []corev1.Pod) finding.Fi
 // until the Pod is ready. The function restarts the work queue by itself, once.
 func (s system) rolloutStuck(component chart.Component, pods []corev1.Pod) finding.Finding {
 	observed := s.workloads[component.Name]
-	if observed.Status.ObservedGeneration != observed.Generation || component.Name == chart.WorkQueue && !s.lastRepair(component.Name).spent() {
+	if observed.Status.ObservedGeneration != observed.Generation || component.Name == chart.WorkQueue && !s.repairer.lastRepair(component.Name).spent() {
 		return finding.Finding{}
 	}
 	for _, pod := range pods {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -52,13 +53,25 @@ func reasonOf(component string) finding.Reason {
 	}[component]
 }
 
-// repairs by component.
-func (s system) repairs() map[string]repair {
-	out := map[string]repair{chart.Frontend: s.frontendRepair(), chart.CompactionService: s.compactorRepair()}
-	for name, seen := range map[string]symptom{
-		chart.WorkQueue: s.workQueueSymptom(), chart.SysDB: s.sysdbSymptom(), chart.GarbageCollector: s.collectorSymptom(),
-	} {
-		out[name] = s.nextRepair(name, seen)
+// A repairer decides which components restart, and writes each restart into its workload. It does not read the spec.
+type repairer struct {
+	now    time.Time
+	layout chart.Version
+	// remembered are the repairs in the status, by component.
+	remembered map[string]v1alpha1.Repair
+	// observed, workloads and pods are those of the world.
+	observed  map[string]*unstructured.Unstructured
+	workloads map[string]workload
+	pods      map[string][]corev1.Pod
+	// obstacle says what keeps the object of a role from being written.
+	obstacle func(role string) protocol.Obstacle
+}
+
+// repairs returns the repairs for the symptoms, and those after a lost Node. Both maps are by component.
+func (r repairer) repairs(symptoms map[string]symptom) map[string]repair {
+	out := map[string]repair{chart.Frontend: r.frontendRepair(), chart.CompactionService: r.compactorRepair()}
+	for name, seen := range symptoms {
+		out[name] = r.nextRepair(name, seen)
 	}
 	maps.DeleteFunc(out, func(_ string, next repair) bool { return next.UnreadySince == nil && next.Restarted == nil })
 	return out
@@ -66,22 +79,22 @@ func (s system) repairs() map[string]repair {
 
 // frontendRepair restarts the frontends when a new sysdb has replaced one on a lost Node. They stay ready, but their
 // requests would wait on the dead connection until Linux gives up, a quarter of an hour later.
-func (s system) frontendRepair() repair {
-	next := s.lastRepair(chart.Frontend)
-	pods := s.pods[askPods(chart.SysDB)]
+func (r repairer) frontendRepair() repair {
+	next := r.lastRepair(chart.Frontend)
+	pods := r.pods[askPods(chart.SysDB)]
 	for _, pod := range pods {
 		since := &metav1.Time{Time: notReadySince(pod)}
 		if nodes.IsMarked(pod) && (next.Restarted == nil || next.Restarted.Before(since)) {
 			next.UnreadySince = since
 		}
 	}
-	_, hasFrontend := s.workloads[chart.Frontend]
+	_, hasFrontend := r.workloads[chart.Frontend]
 	switch ready := slices.IndexFunc(pods, podReady); {
 	case next.UnreadySince == nil, next.spent(), !hasFrontend:
 	case ready < 0:
 		return next
 	case !pods[ready].CreationTimestamp.Before(next.UnreadySince): // Otherwise the Node has returned.
-		return s.restartNow(chart.Frontend, next)
+		return r.restartNow(chart.Frontend, next)
 	}
 	next.UnreadySince = nil
 	return next
@@ -92,22 +105,22 @@ const untilDisconnected = 16 * time.Minute
 
 // compactorRepair follows that of the frontends, because the compactors have the same dead connections. It waits until
 // all can start again: a StatefulSet stops at a Pod on a lost Node, and a compactor needs the work queue.
-func (s system) compactorRepair() repair {
-	next, cause := s.lastRepair(chart.CompactionService), s.lastRepair(chart.Frontend).Restarted
+func (r repairer) compactorRepair() repair {
+	next, cause := r.lastRepair(chart.CompactionService), r.lastRepair(chart.Frontend).Restarted
 	next.UnreadySince = nil
 	switch {
-	case cause == nil, s.Now.Sub(cause.Time) > untilDisconnected, next.Restarted != nil && !next.Restarted.Before(cause):
-	case s.workloads[chart.CompactionService].rolledOut() && s.workloads[chart.WorkQueue].rolledOut():
-		return s.restartNow(chart.CompactionService, next)
+	case cause == nil, r.now.Sub(cause.Time) > untilDisconnected, next.Restarted != nil && !next.Restarted.Before(cause):
+	case r.workloads[chart.CompactionService].rolledOut() && r.workloads[chart.WorkQueue].rolledOut():
+		return r.restartNow(chart.CompactionService, next)
 	}
 	return next
 }
 
 // lastRepair of a component: what the status says, and what the object says. The object was written before the status.
-func (s system) lastRepair(name string) repair {
-	component, _ := s.layout.Component(name)
-	last := repair{Repair: s.chroma.Status.Repairs[name]}
-	if at := s.restartedAt(component); at != nil && (last.Restarted == nil || last.Restarted.Before(at)) {
+func (r repairer) lastRepair(name string) repair {
+	component, _ := r.layout.Component(name)
+	last := repair{Repair: r.remembered[name]}
+	if at := r.restartedAt(component); at != nil && (last.Restarted == nil || last.Restarted.Before(at)) {
 		last.Restarted, last.Reason = at, string(reasonOf(name))
 		last.UnreadySince = cmp.Or(last.UnreadySince, at)
 	}
@@ -115,8 +128,8 @@ func (s system) lastRepair(name string) repair {
 }
 
 // nextRepair of a component that shows a symptom.
-func (s system) nextRepair(name string, seen symptom) repair {
-	next := s.lastRepair(name)
+func (r repairer) nextRepair(name string, seen symptom) repair {
+	next := r.lastRepair(name)
 	switch {
 	case seen == unclear:
 		return next
@@ -126,27 +139,27 @@ func (s system) nextRepair(name string, seen symptom) repair {
 	case seen == excused:
 		return next
 	}
-	now := metav1.NewTime(s.Now.UTC().Truncate(time.Second))
+	now := metav1.NewTime(r.now.UTC().Truncate(time.Second))
 	next.UnreadySince = cmp.Or(next.UnreadySince, &now)
 	if next.spent() {
 		return next
 	}
-	next.wait = patience - s.Now.Sub(next.UnreadySince.Time)
+	next.wait = patience - r.now.Sub(next.UnreadySince.Time)
 	if next.wait > 0 {
 		return next
 	}
-	return s.restartNow(name, next)
+	return r.restartNow(name, next)
 }
 
-func (s system) restartNow(name string, next repair) repair {
+func (r repairer) restartNow(name string, next repair) repair {
 	next.wait, next.due = 0, true
 	// A restart that cannot be written now is not recorded: the incident may end before it can.
-	component, _ := s.layout.Component(name)
-	if s.writes.Obstacle(workloadRole(component)) != protocol.None {
+	component, _ := r.layout.Component(name)
+	if r.obstacle(workloadRole(component)) != protocol.None {
 		next.wait = ttlWaiting
 		return next
 	}
-	next.Restarted, next.Reason = new(metav1.NewTime(s.Now.UTC().Truncate(time.Second))), string(reasonOf(name))
+	next.Restarted, next.Reason = new(metav1.NewTime(r.now.UTC().Truncate(time.Second))), string(reasonOf(name))
 	return next
 }
 
@@ -161,8 +174,8 @@ func restartPath(component string) []string {
 }
 
 // restartedAt is the time of the last restart that a component shows.
-func (s system) restartedAt(component chart.Component) *metav1.Time {
-	observed := s.Observed[workloadRole(component)]
+func (r repairer) restartedAt(component chart.Component) *metav1.Time {
+	observed := r.observed[workloadRole(component)]
 	if observed == nil {
 		return nil
 	}
@@ -175,26 +188,26 @@ func (s system) restartedAt(component chart.Component) *metav1.Time {
 }
 
 // repaired resource: a restart changes a workload even when it is kept.
-func (s system) repaired(resource protocol.Resource, repairs map[string]repair) (protocol.Resource, error) {
+func (r repairer) repaired(resource protocol.Resource, repairs map[string]repair) (protocol.Resource, error) {
 	for name, known := range repairs {
-		component, _ := s.layout.Component(name)
+		component, _ := r.layout.Component(name)
 		if resource.Role == workloadRole(component) && (known.Restarted != nil || known.due) {
-			return s.restarted(resource, component, known)
+			return r.restarted(resource, component, known)
 		}
 	}
 	return resource, nil
 }
 
-func (s system) restarted(resource protocol.Resource, component chart.Component, known repair) (protocol.Resource, error) {
+func (r repairer) restarted(resource protocol.Resource, component chart.Component, known repair) (protocol.Resource, error) {
 	replicas := component.Replicas
-	if s.stopped(component, known) {
+	if r.stopped(component, known) {
 		replicas = 0
 	}
 	if resource.Policy == protocol.Keep {
-		if !known.due && (component.Name != chart.WorkQueue || replicas == s.workloads[component.Name].replicas()) {
+		if !known.due && (component.Name != chart.WorkQueue || replicas == r.workloads[component.Name].replicas()) {
 			return resource, nil
 		}
-		intent, err := previous.Intent(s.Observed[resource.Role])
+		intent, err := previous.Intent(r.observed[resource.Role])
 		if err != nil {
 			return resource, err
 		}
@@ -216,15 +229,15 @@ func (s system) restarted(resource protocol.Resource, component chart.Component,
 }
 
 // stopped says whether the work queue must have no Pod: from its restart until the old Pod is gone.
-func (s system) stopped(component chart.Component, known repair) bool {
-	observed, exists := s.workloads[component.Name]
+func (r repairer) stopped(component chart.Component, known repair) bool {
+	observed, exists := r.workloads[component.Name]
 	switch {
 	case component.Name != chart.WorkQueue || !exists || known.Restarted == nil:
 		return false
-	case !s.restartedAt(component).Equal(known.Restarted):
+	case !r.restartedAt(component).Equal(known.Restarted):
 		return true // The restart begins.
 	}
-	pods, answered := s.pods[askPods(component.Name)]
+	pods, answered := r.pods[askPods(component.Name)]
 	gone := answered && len(pods) == 0 && observed.Status.Replicas == 0 && observed.Status.ObservedGeneration == observed.Generation
 	return observed.replicas() == 0 && !gone
 }

@@ -37,7 +37,7 @@ func (s system) resources(c course, repairs map[string]repair) ([]protocol.Resou
 				return nil, err
 			}
 		}
-		repaired, err := s.repaired(resource, repairs)
+		repaired, err := s.repairer.repaired(resource, repairs)
 		if err != nil {
 			return nil, err
 		}

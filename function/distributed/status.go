@@ -26,10 +26,10 @@ func (s system) status(server finding.Finding, repairs map[string]repair, retrie
 		Components:         s.components(),
 		Retries:            retries,
 		Restart:            s.restart(),
-		PassedChecks:       s.passedChecks(),
-		StalledCollections: s.stalledCollections(),
+		PassedChecks:       s.health.passedChecks(),
+		StalledCollections: s.health.stalledCollections(),
 	}
-	status.OutdatedCollections, status.LostCollections = s.comparedCollections()
+	status.OutdatedCollections, status.LostCollections = s.health.comparedCollections()
 	if s.Namespace != "" {
 		status.Endpoint = s.endpoint()
 	}
