@@ -22,9 +22,9 @@ CREATE TABLE collections (id text, database_id text DEFAULT 'plain', is_deleted 
 	num_versions integer DEFAULT 2, oldest_version_ts timestamp DEFAULT '2020-01-01', last_compaction_time_secs bigint DEFAULT 0,
 	log_position bigint DEFAULT 20, version_file_name text, created_at timestamp DEFAULT '2022-01-01')`
 
-func TestCatalog(t *testing.T) {
+func testCatalog(t *testing.T, postgres postgresServer) {
 	const id, other = "fb053487-7ba2-4a33-81c5-3339d662fd6e", "00000000-7ba2-4a33-81c5-3339d662fd6e"
-	postgres, store := startPostgres(t, newAuthority(t)), endpoint("http", "127.0.0.1", startStore(t))
+	store := endpoint("http", "127.0.0.1", startStore(t))
 	postgres.exec(t, "sysdb", tables)
 	// A real log has written this after the compaction of 20 records.
 	cursor := strings.NewReader(`{"position":{"offset":21},"epoch_us":1798505230000000,"writer":"rust-log-service-0"}`)

@@ -21,12 +21,11 @@ func (s postgresServer) target(database string) *distributed.PostgresTarget {
 	}
 }
 
-func TestLostFilesAmongManyCollections(t *testing.T) {
+func testLostFilesAmongManyCollections(t *testing.T, postgres postgresServer) {
 	const id = "fb053487-7ba2-4a33-81c5-3339d662fd6e"
 	const folder = "tenant/é +%/database/" + id + "/collection/" + id + "/versionfiles/"
 	const present, absent = "version_file_name = '" + folder + "0'", "version_file_name = '" + folder + "000001_flush'"
 	const busy = ", last_compaction_time_secs = 9"
-	postgres := startPostgres(t, newAuthority(t))
 	store := &url.URL{Scheme: "http", Host: address("127.0.0.1", startStore(t))}
 	putObject(t, store.String(), "chroma-storage", folder+"0")
 	postgres.exec(t, "sysdb", tables+`; INSERT INTO collections (id, last_compaction_time_secs, created_at)
@@ -82,8 +81,7 @@ func TestLostFilesAmongManyCollections(t *testing.T) {
 	}
 }
 
-func TestFirstMigrationNeedsEmptyDatabase(t *testing.T) {
-	postgres := startPostgres(t, newAuthority(t))
+func testFirstMigrationNeedsEmptyDatabase(t *testing.T, postgres postgresServer) {
 	for _, step := range []struct{ statement, want string }{
 		{"CREATE VIEW figures AS SELECT 1; CREATE SCHEMA own; ALTER EXTENSION plpgsql ADD SCHEMA own", ""},
 		{"CREATE SCHEMA metric_helpers", "schema metric_helpers"},

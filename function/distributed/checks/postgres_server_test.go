@@ -107,6 +107,13 @@ func (s postgresServer) exec(t *testing.T, database, statements string) []*pgcon
 	return results
 }
 
+// recreateSysDB leaves an empty database for the next test.
+func (s postgresServer) recreateSysDB(t *testing.T) {
+	t.Helper()
+	s.exec(t, "postgres", "DROP DATABASE sysdb WITH (FORCE)")
+	s.exec(t, "postgres", "CREATE DATABASE sysdb OWNER chroma")
+}
+
 // An account that servers run under. PostgreSQL refuses to run as root.
 type account struct {
 	credential *syscall.Credential

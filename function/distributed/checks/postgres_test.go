@@ -138,6 +138,17 @@ func TestPostgres(t *testing.T) {
 			t.Errorf("the variables of libpq change nothing, got %+v", got.Postgres)
 		}
 	})
+	// These tests share the server, because creating one takes longer than they do.
+	for name, test := range map[string]func(*testing.T, postgresServer){
+		"Catalog":                          testCatalog,
+		"LostFilesAmongManyCollections":    testLostFilesAmongManyCollections,
+		"FirstMigrationNeedsEmptyDatabase": testFirstMigrationNeedsEmptyDatabase,
+	} {
+		t.Run(name, func(t *testing.T) {
+			defer server.recreateSysDB(t)
+			test(t, server)
+		})
+	}
 	t.Run("NoTLS", func(t *testing.T) {
 		server.exec(t, "postgres", "ALTER SYSTEM SET ssl = off")
 		server.exec(t, "postgres", "SELECT pg_reload_conf()")
