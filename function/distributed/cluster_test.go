@@ -291,7 +291,7 @@ func (c *cluster) apply(role string, manifest any) {
 	object.SetGeneration(1)
 	if before != nil {
 		object.SetGeneration(before.GetGeneration())
-		if !reflect.DeepEqual(wire.Object(before.Object)["spec"], wire.Object(object.Object)["spec"]) {
+		if !sameSpec(before, object) {
 			object.SetGeneration(before.GetGeneration() + 1)
 		}
 		object.SetManagedFields(before.GetManagedFields())
@@ -304,6 +304,12 @@ func (c *cluster) apply(role string, manifest any) {
 		list, _, _ := unstructured.NestedMap(object.Object, "spec", "forProvider", "manifest")
 		c.add("chroma.cluster/v1", "MemberList", object.GetName(), list)
 	}
+}
+
+// sameSpec copies the objects only if they differ, because a test can have set a number of another type.
+func sameSpec(a, b *unstructured.Unstructured) bool {
+	return reflect.DeepEqual(a.Object["spec"], b.Object["spec"]) ||
+		reflect.DeepEqual(wire.Object(a.Object)["spec"], wire.Object(b.Object)["spec"])
 }
 
 // settle lets everything that is not held roll out, the Job complete, and the sysdb list the ready Pods.
@@ -361,8 +367,8 @@ func (c *cluster) listMembers() {
 			continue
 		}
 		members := []any{}
-		for _, object := range c.others {
-			if object.GetKind() == "Pod" && object.GetLabels()["app"] == component.Workload {
+		for _, key := range slices.Sorted(maps.Keys(c.others)) {
+			if object := c.others[key]; object.GetKind() == "Pod" && object.GetLabels()["app"] == component.Workload {
 				members = append(members, map[string]any{"member_id": object.GetName()})
 			}
 		}

@@ -2,6 +2,7 @@ package distributed_test
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -28,6 +29,7 @@ func (c *cluster) converge() (restarted []string) {
 		before[component.Name] = template(component.Name)
 	}
 	for range 12 {
+		earlier := c.copyFor(c.t)
 		c.pass()
 		for _, component := range components {
 			if template(component.Name) != before[component.Name] && !slices.Contains(restarted, component.Name) {
@@ -35,6 +37,9 @@ func (c *cluster) converge() (restarted []string) {
 			}
 		}
 		c.settle()
+		if reflect.DeepEqual([]any{earlier.xr, earlier.observed, earlier.others}, []any{c.xr, c.observed, c.others}) {
+			break // The clock stands still, so each further reconciliation would get the same request.
+		}
 	}
 	return restarted
 }

@@ -135,7 +135,7 @@ func (v Version) Objects(values Values) []Object {
 		}
 		object, text := template.Object, json.RawMessage(replacer.Replace(template.text))
 		if object.Tier < TierMigration {
-			manifest := *reconcile.Convert[map[string]any](text)
+			manifest := *decode[map[string]any](text)
 			if object.Kind == KindRoleBinding && len(accounts) > 0 {
 				bind(manifest, accounts)
 			}
@@ -167,4 +167,13 @@ func (v Version) config(of Component, values Values) string {
 		return of.Config
 	}
 	return values.productionOf(of.Name).Config(v.configs()[of.Name], of.Section, values.Components[of.Name].memory())
+}
+
+// decode a template whose placeholders are filled.
+func decode[T any](text json.RawMessage) *T {
+	out := new(T)
+	if err := json.Unmarshal(text, out); err != nil {
+		panic(err) // The templates are compiled in, and the values are escaped.
+	}
+	return out
 }

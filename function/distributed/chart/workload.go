@@ -27,7 +27,7 @@ const (
 
 // workload of a component, or the migration Job: the fields that are used here have the same names in all three kinds.
 func (v Version) workload(from template, text json.RawMessage, config string, values Values) Object {
-	object, workload := from.Object, reconcile.Convert[applyappsv1.StatefulSetApplyConfiguration](text)
+	object, workload := from.Object, decode[applyappsv1.StatefulSetApplyConfiguration](text)
 	template := workload.Spec.Template
 	container := &template.Spec.Containers[0]
 	container.WithImage(v.image(values.Registry, *container.Image))
