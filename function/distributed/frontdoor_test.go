@@ -115,6 +115,7 @@ func TestWhatChangesRestart(t *testing.T) {
 }
 
 func TestClientsFollowGateway(t *testing.T) {
+	skip.Slow(t)
 	c := running(t, "93652ec")
 	c.with.Agent.Image = "agent:1"
 	spec := c.xr["spec"].(map[string]any)

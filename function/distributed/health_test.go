@@ -11,11 +11,13 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 const collectionID = "fb053487-7ba2-4a33-81c5-3339d662fd6e"
 
 func TestReadyFollowsChecks(t *testing.T) {
+	skip.Slow(t)
 	away := finding.Finding{Reason: finding.Unreachable}
 	denied := finding.New(finding.HostNotAllowed, finding.Facts{"why": "a setting denies it"})
 	postgresAway := func(c *cluster) { c.checks.Postgres = away }
@@ -70,6 +72,7 @@ func TestReadyFollowsChecks(t *testing.T) {
 
 // TestCompactorsOfEarlierRelease: they keep running until the user restarts them, as the condition says.
 func TestCompactorsOfEarlierRelease(t *testing.T) {
+	skip.Slow(t)
 	c := running(t, "93652ec")
 	compactor := c.observed[workloadRole(chart.CompactionService)]
 	pod, _, _ := unstructured.NestedFieldNoCopy(compactor.Object, "spec", "template", "spec", "containers")

@@ -11,9 +11,11 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestSingleNodeFieldsOnlyWarn(t *testing.T) {
+	skip.Slow(t)
 	for fields, want := range map[string]string{
 		"{imagePullPolicy: IfNotPresent, pvcDeletionPolicy: Retain, image: ''}":              "",
 		"{resources: {limits: {memory: 4Gi}}}":                                               "spec.resources",

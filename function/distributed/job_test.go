@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 const job = "job-sysdb-migration-52ce844"
@@ -27,6 +28,7 @@ func url(c *cluster) string {
 }
 
 func TestCompletedJobIsKept(t *testing.T) {
+	skip.Slow(t)
 	postgres := func(field string, value any) func(*cluster) {
 		return func(c *cluster) { c.spec()["postgres"].(map[string]any)[field] = value }
 	}

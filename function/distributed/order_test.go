@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestTiersStartInOrder(t *testing.T) {
@@ -300,6 +301,7 @@ func TestOpenCircuitBreakerShortensTTL(t *testing.T) {
 
 // Other components do not find them.
 func TestReadyPodsAreInMemberList(t *testing.T) {
+	skip.Slow(t)
 	t.Run("Update", func(t *testing.T) {
 		c := running(t, "52ce844")
 		c.spec()["logService"] = map[string]any{"resources": map[string]any{"limits": map[string]any{"memory": "2Gi"}}}
@@ -363,6 +365,7 @@ func (c *cluster) unlist(list string) {
 }
 
 func TestImagesPinnedByWebhookGetReady(t *testing.T) {
+	skip.Slow(t)
 	c := newCluster(t, "93652ec")
 	c.admit = func(object *unstructured.Unstructured) {
 		path := []string{"spec", "template", "spec", "containers"}

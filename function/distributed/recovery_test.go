@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/distributed"
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // Nobody else deletes a Job that kubectl delete --cascade=orphan left, and its template cannot change.
@@ -39,6 +40,7 @@ func TestOrphanedJobIsAdoptedUnchanged(t *testing.T) {
 }
 
 func TestUpdateWithForeignConfigMapKey(t *testing.T) {
+	skip.Slow(t)
 	c := running(t, "93652ec")
 	c.spec()["version"] = "52ce844"
 	for range 20 {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/function/distributed/chart"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // synced sets the condition by which Crossplane tells what it could not write.
@@ -20,6 +21,7 @@ func (c *cluster) synced(message string) {
 
 // Crossplane ends such a reconciliation before it writes the status.
 func TestRefusedWriteWaitsForItsRetry(t *testing.T) {
+	skip.Slow(t)
 	c := newCluster(t, "52ce844")
 	role := workloadRole(chart.SysDB)
 	for range 4 { // ServiceAccount, Roles, RoleBindings, Job.

@@ -122,6 +122,7 @@ func TestWorkQueueRestartsOnlyWithStorage(t *testing.T) {
 }
 
 func TestSysdbRestartsOncePerIncident(t *testing.T) {
+	skip.Slow(t)
 	c := running(t, "52ce844")
 	role := workloadRole(chart.SysDB)
 	generation := c.observed[role].GetGeneration()
@@ -365,6 +366,7 @@ func TestMemberListOfOtherVersion(t *testing.T) {
 }
 
 func TestFailedRestartNamesPodAndCommand(t *testing.T) {
+	skip.Slow(t)
 	c := running(t, "52ce844")
 	role := workloadRole(chart.WorkQueue)
 	restart := func() {
@@ -434,6 +436,7 @@ func (c *cluster) loseSysDB() {
 }
 
 func TestCompactorsRestartWhenTheyCanStartAgain(t *testing.T) {
+	skip.Slow(t)
 	for away, restarts := range map[time.Duration]int{time.Minute: 1, 20 * time.Minute: 0} {
 		c := running(t, "52ce844")
 		c.spec()["compactionService"] = map[string]any{"replicas": float64(3)}

@@ -181,6 +181,7 @@ func TestSystemOnRealServerSideApply(t *testing.T) {
 }
 
 func TestTwoChromasWithOneNamespace(t *testing.T) {
+	skip.Slow(t)
 	s := simulate(t)
 	s.create("one", "52ce844")
 	s.create("two", "52ce844")

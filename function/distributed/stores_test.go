@@ -19,6 +19,7 @@ func withoutKeys(c *cluster) {
 }
 
 func TestConditionsNameTheCause(t *testing.T) {
+	skip.Slow(t)
 	type steps = []func(*cluster)
 	healthy := func(c *cluster) { c.checks.Catalog = &distributed.Catalog{} }
 	stalled := func(c *cluster) {
