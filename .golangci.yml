@@ -75,6 +75,10 @@ linters:
           files: ['${base-path}/{agent,apis,function,internal,package,plugin}/**', '!$test']
           deny:
           - {pkg: github.com/function-chroma/function-chroma/test, desc: Only tests may use it.}
+        parts:
+          files: ['${base-path}/function/singlenode/*/**', '!$test']
+          deny:
+          - {pkg: github.com/function-chroma/function-chroma/function/singlenode$, desc: A part gets what it needs as input.}
         features:
           files: ['${base-path}/function/{access,backup,compaction,continuous,feature,gateway,nodes,restore,workload}/**', '!$test']
           deny:
