@@ -49,16 +49,27 @@ RELEASE_GOFLAGS := -trimpath -tags=grpcnotrace -gcflags=all=-dwarf=false '-ldfla
 # module FOLDER,PATH: the folder of a module's sources, at the version that FOLDER's go.mod has.
 module = $$(cd $(1) && go mod download $(2) && go list -m -f '{{.Dir}}' $(2))
 
+# What each contributor needs.
+FIRST_TARGETS := demo unit test lint generate up down
+
 .PHONY: help
 help: ## Show all commands.
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' -v first='$(FIRST_TARGETS)' ' \
+	  function show(name) { if (name in text) printf "  make %-20s %s\n", name, text[name]; delete text[name] } \
+	  /^[a-z0-9-]+:.*## / { all[++count] = $$1; text[$$1] = $$2 } \
+	  END { print "Start here:"; few = split(first, names, " "); for (i = 1; i <= few; i++) show(names[i]); \
+	    print "\nOther commands:"; for (i = 1; i <= count; i++) show(all[i]) }' $(MAKEFILE_LIST)
 
 # Packages start in this order: a long one at the end would leave a core idle. Many tests wait for servers, so four packages run at once.
-PACKAGES := ./test/history ./agent/... ./test/scenarios/... ./plugin/cmd/root ./...
+PACKAGES := ./test/history ./test/agent ./agent/... ./test/scenarios/... ./plugin/cmd/root ./...
+
+.PHONY: unit
+unit: ## Run the unit tests, which need no server and no tool.
+	UNIT_TESTS_ONLY=1 $(TEST) -short ./agent/... ./apis/... ./function/... ./internal/... ./package/... ./plugin/...
 
 .PHONY: test
-test: $(RESTIC) $(VERSITYGW) ## Run the quick tests, and one case of each guarantee.
-	$(TEST) -short -p 4 $(PACKAGES)
+test: $(RESTIC) ## Run the quick tests, and one case of each guarantee with a real server.
+	$(TEST) -short -p 4 -timeout 60m $(PACKAGES)
 
 .PHONY: test-all
 test-all: test-slow test-race ## Run all tests that need no API server. Some need root, PostgreSQL, Prometheus or a C compiler.
@@ -68,7 +79,7 @@ test-slow: $(RESTIC) $(VERSITYGW) ## Run the quick and the slow tests, without t
 	$(TEST) -p 4 -timeout 60m $(PACKAGES)
 
 # The slow tests of these packages take most of the time of all.
-SLOWEST := ./agent/volume/... ./function/distributed ./function/vald/lifecycle ./test/history ./test/scenarios/... ./test/trial
+SLOWEST := ./agent/volume/... ./function/vald/lifecycle ./test/history ./test/scenarios/... ./test/trial
 
 .PHONY: test-ci
 test-ci: $(RESTIC) $(VERSITYGW) ## Run the packages that have slow tests, except those in SLOWEST.
@@ -78,7 +89,7 @@ test-ci: $(RESTIC) $(VERSITYGW) ## Run the packages that have slow tests, except
 	$(TEST) -run TestAnotherNodeTrustsSyncedIndexes ./agent/volume
 
 # The race detector runs on all packages except these.
-# It would mostly slow down SQLite. The tests of agent run the same code with the race detector.
+# It would mostly slow down SQLite. The tests in test/agent run the same code with the race detector.
 NO_RACE := ./agent/volume
 # The histories spend their time in that package too.
 NO_RACE += ./test/history
@@ -91,6 +102,10 @@ NO_RACE_TESTS := TestBuildAllocatesLittle|TestLimitsRefuseWithLittleMemory
 test-race: $(RESTIC) $(VERSITYGW) ## Run the tests under the race detector, except those in NO_RACE.
 	except=$$(go list $(NO_RACE)); packages=$$(go list $(PACKAGES) | grep -vxF "$$except"); \
 	  CGO_ENABLED=1 $(TEST) -race -p 4 -timeout 60m -skip '$(NO_RACE_TESTS)' $$packages
+
+.PHONY: test-race-ci
+test-race-ci: ## Run the quick tests of the proxy and the gateway under the race detector.
+	CGO_ENABLED=1 $(TEST) -race -short -skip '$(NO_RACE_TESTS)' $(if $(RUN),-run '$(RUN)') ./agent/access ./agent/gateway
 
 # The compiler runs for a moment only: with garbage collection from 500 MiB on, it needs a seventh less CPU time.
 .PHONY: demo
@@ -122,7 +137,7 @@ up-test-oldest: ## Run up-test without Docker, with the oldest Kubernetes and He
 	DOCKER_HOST=unix:///dev/null $(OLDEST) $(MAKE) up-test
 
 .PHONY: down
-down: ## Delete this cluster.
+down: ## Delete the local cluster.
 	@BIN='$(BIN)' test/support/up.sh down
 
 # golangci-lint needs gigabytes of memory, so it runs with the default GOGC.
@@ -211,7 +226,9 @@ e2e: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Run the tests on a new, real cluster. 
 E2E_CI := TestLeavesNothing TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \
   TestRefusals TestWebhook TestDistributedObjects TestVald \
   TestDamagedIndexIsRebuilt TestServerStartsWithoutAgent TestMistypedTag TestBackup TestCopy TestAccess TestMonitoring TestHistory TestChart TestGateway \
-  TestValdKeepsVectors TestDrainAndLostNode TestDisaster
+  TestValdKeepsVectors TestDrainAndLostNode TestDisaster TestContinuousBackup TestUpgradeFromRelease
+# CI upgrades only from the last release.
+LAST_RELEASE = $$(sort test/releases/testdata/*/commit.txt | tail -1 | cut -d" " -f2 | cut -c1-8)
 
 .PHONY: e2e-oldest e2e-newest
 e2e-oldest: ## Run the cluster tests with the oldest Kubernetes and Helm that we promise.
@@ -226,7 +243,7 @@ e2e-tools: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Build the tools for the cluster 
 .PHONY: e2e-ci
 e2e-ci: ## Run the cluster tests that CI runs.
 	@for test in $(E2E_CI); do grep -rq "^func $$test(" test/e2e || { echo "E2E_CI names $$test, which does not exist"; exit 1; }; done
-	@E2E_RESTARTS=3 $(MAKE) e2e RUN="^($$(echo $(E2E_CI) | tr ' ' '|'))\$$"
+	@E2E_RESTARTS=3 E2E_RELEASES=$(LAST_RELEASE) $(MAKE) e2e RUN="^($$(echo $(E2E_CI) | tr ' ' '|'))\$$"
 
 .PHONY: e2e-distributed
 e2e-distributed: $(CACHE)/applications/requirements.txt ## Run the real servers of distributed Chroma. E2E_DISTRIBUTED_IMAGES names their images.

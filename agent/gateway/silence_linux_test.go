@@ -42,6 +42,7 @@ func TestDroppedPackets(t *testing.T) {
 		cases[name](newNetwork(t))
 		return
 	}
+	skip.NeedsProgram(t)
 	trial := exec.CommandContext(t.Context(), "unshare", "--net", "sh", "-c", "ip link && iptables -w -t nat -S")
 	if output, err := trial.CombinedOutput(); err != nil {
 		skip.CannotRunf(t, "needs root, and the programs ip and iptables: %v: %s", err, output)

@@ -26,6 +26,7 @@ const continuousReady = "ContinuousBackupReady"
 
 // TestContinuousBackup never starts a backup. Its store has the port that the example's policies allow.
 func TestContinuousBackup(t *testing.T) {
+	overlap(t, &nodePorts)
 	c := newSingleNodeVictim(t, "7070", 4, map[string]any{"image": image("1.5.0")})
 	c.denyByDefault()
 	c.kubectl("label", "namespace", c.namespace, "pod-security.kubernetes.io/enforce=restricted", "--overwrite")

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"io/fs"
 	"net"
 	"net/http"
 	"os"
@@ -17,8 +16,8 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/internal/report"
+	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/server"
-	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 const (
@@ -28,27 +27,11 @@ const (
 )
 
 var currentAgent = sync.OnceValues(func() (string, error) {
-	// go test repeats a cached result unless a file has changed that the test process itself has opened.
-	visit := func(_ string, _ fs.FileInfo, err error) error { return err }
-	if err := errors.Join(filepath.Walk("../../agent", visit), filepath.Walk("../../internal", visit)); err != nil {
+	if err := program.DependOn("../..", "agent", "apis", "internal", "go.mod"); err != nil {
 		return "", err
 	}
 	return compileAgent("../..", "current")
 })
-
-// tool that test/support/tools/build.sh builds, or that a variable names.
-func tool(t *testing.T, name, variable string) string {
-	t.Helper()
-	if path := os.Getenv(variable); path != "" {
-		return path
-	}
-	path, err := filepath.Abs("../../.cache/bin/" + name)
-	must(t, err)
-	if _, err := os.Stat(path); err != nil {
-		skip.CannotRunf(t, "there is no %[1]s: run test/support/tools/build.sh .cache/bin %[1]s", name)
-	}
-	return path
-}
 
 // A container is a program with its children.
 type container struct{ running *exec.Cmd }
@@ -80,7 +63,7 @@ func newPods(t *testing.T) *pods {
 	t.Helper()
 	agent, err := currentAgent()
 	must(t, err)
-	p := &pods{t: t, agent: agent, restic: tool(t, "restic", "RESTIC"), folder: t.TempDir()}
+	p := &pods{t: t, agent: agent, restic: program.Restic(t), folder: t.TempDir()}
 	for _, address := range []*string{&p.address.plugin, &p.address.backups, &p.address.probe, &p.address.store} {
 		*address = server.FreeAddress(t)
 	}
@@ -102,7 +85,7 @@ func (p *pods) path(name string) string { return filepath.Join(p.folder, name) }
 func (p *pods) command(ctx context.Context, program string, arguments ...string) *exec.Cmd {
 	command := exec.CommandContext(ctx, program, arguments...)
 	command.Env = append(os.Environ(), "TMPDIR="+p.t.TempDir(), "RESTIC_PASSWORD="+password,
-		"RESTIC_REPOSITORY=s3:http://"+p.address.store+"/backups/demo",
+		"RESTIC_REPOSITORY="+p.repository(),
 		"AWS_ACCESS_KEY_ID="+storeKey, "AWS_SECRET_ACCESS_KEY="+storeSecret, "GOMAXPROCS=1")
 	command.Stderr, command.WaitDelay = p.t.Output(), time.Second
 	return command
@@ -134,8 +117,19 @@ func (p *pods) await(what string, done func() bool) {
 	}
 }
 
+// repository is only a folder in the quick tests, because the build of the S3 server takes minutes.
+func (p *pods) repository() string {
+	if testing.Short() {
+		return p.path("buckets")
+	}
+	return "s3:http://" + p.address.store + "/backups/demo"
+}
+
 func (p *pods) startStore() {
-	p.start(&p.store, p.address.store, tool(p.t, "versitygw", "VERSITYGW"), "--port", p.address.store, "--quiet",
+	if testing.Short() {
+		return
+	}
+	p.start(&p.store, p.address.store, program.S3Server(p.t), "--port", p.address.store, "--quiet",
 		"--access", storeKey, "--secret", storeSecret, "posix", "--sidecar", p.path("sidecar"), p.path("buckets"))
 }
 

@@ -14,7 +14,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/credentials"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
 
-	"github.com/function-chroma/function-chroma/test/support/skip"
+	"github.com/function-chroma/function-chroma/test/support/program"
 )
 
 // Administrator of the stores of the tests.
@@ -23,7 +23,7 @@ const rootKey, rootSecret = "ROOTCHROMA", "R00t.s3cret~c0de"
 // startStore with one bucket of the tests' user, and one that is not. With a certificate it speaks TLS only.
 func startStore(t *testing.T, flags ...string) int32 {
 	t.Helper()
-	binary := storeBinary(t)
+	binary := program.S3Server(t)
 	folder := t.TempDir()
 	for _, name := range []string{"buckets", "sidecar", "iam"} {
 		if err := os.Mkdir(filepath.Join(folder, name), 0o700); err != nil {
@@ -47,22 +47,6 @@ func startStore(t *testing.T, flags ...string) int32 {
 	makeBucket(t, endpoint, accessKey, secretKey, "chroma-storage")
 	makeBucket(t, endpoint, rootKey, rootSecret, "private")
 	return port
-}
-
-func storeBinary(t *testing.T) string {
-	t.Helper()
-	const variable = "VERSITYGW"
-	if path := os.Getenv(variable); path != "" {
-		return path
-	}
-	built, err := filepath.Abs("../../../.cache/bin/versitygw")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := os.Stat(built); err != nil {
-		skip.CannotRunf(t, "There is no versitygw here: build it with test/support/tools/build.sh, or name it in "+variable+".")
-	}
-	return built
 }
 
 func waitForStore(t *testing.T, endpoint string) {

@@ -21,13 +21,32 @@ func (s postgresServer) target(database string) *distributed.PostgresTarget {
 	}
 }
 
+// bucketWith one object. The build of the S3 server takes minutes, so the quick tests get only its three answers.
+func bucketWith(t *testing.T, key string) http.Handler {
+	t.Helper()
+	if !testing.Short() {
+		store := &url.URL{Scheme: "http", Host: address("127.0.0.1", startStore(t))}
+		putObject(t, store.String(), "chroma-storage", key)
+		return httputil.NewSingleHostReverseProxy(store)
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch r.URL.Path {
+		case "/chroma-storage":
+			fmt.Fprintf(w, "<ListBucketResult><Name>chroma-storage</Name><Contents><Key>%s</Key></Contents></ListBucketResult>", key)
+		case "/chroma-storage/" + key:
+			w.WriteHeader(http.StatusPartialContent)
+		default:
+			http.Error(w, "<Error><Code>NoSuchKey</Code></Error>", http.StatusNotFound)
+		}
+	})
+}
+
 func testLostFilesAmongManyCollections(t *testing.T, postgres postgresServer) {
 	const id = "fb053487-7ba2-4a33-81c5-3339d662fd6e"
 	const folder = "tenant/é +%/database/" + id + "/collection/" + id + "/versionfiles/"
 	const present, absent = "version_file_name = '" + folder + "0'", "version_file_name = '" + folder + "000001_flush'"
 	const busy = ", last_compaction_time_secs = 9"
-	store := &url.URL{Scheme: "http", Host: address("127.0.0.1", startStore(t))}
-	putObject(t, store.String(), "chroma-storage", folder+"0")
+	bucket := bucketWith(t, folder+"0")
 	postgres.exec(t, "sysdb", tables+`; INSERT INTO collections (id, last_compaction_time_secs, created_at)
 		SELECT md5(n::text)::uuid, 5, '2021-01-01'::date + n FROM generate_series(1, 3000) n;
 		UPDATE collections SET `+present)
@@ -64,7 +83,7 @@ func testLostFilesAmongManyCollections(t *testing.T, postgres postgresServer) {
 				case asked && tc.meanwhile != "":
 					update(tc.meanwhile)
 				}
-				httputil.NewSingleHostReverseProxy(store).ServeHTTP(w, r)
+				bucket.ServeHTTP(w, r)
 			}))
 			defer proxy.Close()
 			got := ask(t, newChecker(t, nil, nil), Question{Settings: loopback(), Targets: distributed.Targets{

@@ -61,6 +61,7 @@ func startPostgres(t *testing.T, authority authority) postgresServer {
 
 func postgresBinaries(t *testing.T) string {
 	t.Helper()
+	skip.NeedsProgram(t)
 	if found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb"); len(found) > 0 {
 		return filepath.Dir(found[len(found)-1])
 	}
