@@ -34,7 +34,7 @@ func writeRequests(t *testing.T, version string) (live, deleted []byte) {
 	folder, copies := t.TempDir(), [2]bytes.Buffer{}
 	_, err := prepare.Run(t.Context(), folder, options())
 	must(t, err)
-	chroma := client.New(server.Start(t, server.Require(t, version), server.Options{Volume: folder}).URL)
+	chroma := patientClient(server.Start(t, server.Require(t, version), server.Options{Volume: folder}))
 	must(t, keeper.Keep(t.Context(), folder))
 	c, err := chroma.CreateCollection(t.Context(), client.Collection{Name: "documents", Configuration: []byte(`{"hnsw":{"ef_construction":4,"max_neighbors":4}}`)})
 	must(t, err)

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -32,7 +33,7 @@ func TestServerMakesNoCheckpointDuringWrite(t *testing.T) {
 	grows := func(id string) bool {
 		before, err := os.Stat(filepath.Join(folder, sqlite.Database))
 		must(t, err)
-		large := map[string]any{"text": string(make([]byte, 1<<20))} // More than the 1,000 pages after which a checkpoint is due.
+		large := map[string]any{"text": strings.Repeat("a", 3<<19)} // The log, the table and its index exceed the 1,000 pages after which a checkpoint is due.
 		must(t, chroma.Add(t.Context(), collection.ID, client.Records{IDs: []string{id}, Embeddings: [][]float32{{1}}, Metadatas: []map[string]any{large}}))
 		after, err := os.Stat(filepath.Join(folder, sqlite.Database))
 		must(t, err)

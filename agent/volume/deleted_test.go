@@ -213,11 +213,11 @@ func TestDeletedCollectionEnds(t *testing.T) {
 // A script, or a write during the deletion, leaves the position of a deleted collection.
 func TestErasureRemovesLogDespiteLeftPosition(t *testing.T) {
 	t.Parallel()
-	n, erasing := startNightly(t, t.TempDir(), 2), options()
-	n.write(1)
+	n, _ := afterNights(t, 1)
+	erasing := options()
 	n.number(`DELETE FROM collections`)
 	erasing.Erase.Request = "1"
-	got := n.restart(erasing).Compact.State
+	got := n.prepare(erasing).Compact.State
 	file, err := os.ReadFile(filepath.Join(n.folder, "chroma.sqlite3"))
 	if found := bytes.Contains(file, []byte("night 1")); err != nil || found || got != v1alpha1.CompactErased {
 		t.Errorf("want Erased and no document, got %s and a document: %t, %v", got, found, err)

@@ -13,7 +13,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
@@ -74,8 +73,7 @@ func TestSwitchedLogKeepsNotes(t *testing.T) {
 
 func TestCopyKeepsPendingMigration(t *testing.T) {
 	t.Parallel()
-	n := startNightly(t, t.TempDir(), 2)
-	server.StopClean(t, n.running)
+	n, _ := afterNights(t, 1)
 	_, err := prepare.Run(t.Context(), n.folder, optionsFor(t, "chroma=1.6.0"))
 	must(t, err)
 	if s, err := state.Read(n.copied()); err != nil || !s.Migration.Pending {

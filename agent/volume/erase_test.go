@@ -10,8 +10,8 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestErasureNamesForeignFiles(t *testing.T) {
@@ -20,9 +20,7 @@ func TestErasureNamesForeignFiles(t *testing.T) {
 		named  = "These files are not Chroma's, and can have deleted data. Move or delete them: "
 		unused = "11111111-1111-1111-1111-111111111111"
 	)
-	n := startNightly(t, t.TempDir(), 2)
-	n.write(1)
-	server.StopClean(t, n.running)
+	n, _ := afterNights(t, 1)
 	index := filepath.Base(indexOf(t, n.folder))
 	cases := map[string]struct {
 		files, empty    []string
@@ -46,10 +44,11 @@ func TestErasureNamesForeignFiles(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
+			quickCases(t, "NothingWithData", "InsideIndex", "WithoutDatabase")
 			t.Parallel()
 			folder := t.TempDir()
 			if !tc.withoutDatabase {
-				must(t, os.CopyFS(folder, os.DirFS(n.folder)))
+				copyVolume(t, n.folder, folder)
 			}
 			putFiles(t, folder, "deleted", tc.files)
 			putFiles(t, folder, "", tc.empty)
@@ -87,6 +86,7 @@ func wantErasure(t *testing.T, folder, request string, state v1alpha1.CompactSta
 
 // TestCollectionWithoutDimensionIsErased: the server never applies the log of such a collection.
 func TestCollectionWithoutDimensionIsErased(t *testing.T) {
+	skip.Slow(t)
 	t.Parallel()
 	n, erase := startNightly(t, t.TempDir(), 2), options()
 	must(t, n.chroma.Delete(t.Context(), n.collection, client.Selection{IDs: []string{"x"}}))

@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // cleanLog is what chromadb-ops does.
@@ -24,10 +25,7 @@ const cleanLog = `DELETE FROM embeddings_queue WHERE seq_id < (SELECT min(seq_id
 
 func TestCleanedLogIsCompleted(t *testing.T) {
 	t.Parallel()
-	n := startNightly(t, t.TempDir(), 2)
-	n.write(1)
-	want := contentOf(t, n.chroma, "documents")
-	server.StopClean(t, n.running)
+	n, want := afterNights(t, 1)
 	execute(t, n.folder, cleanLog)
 	if status, err := prepare.Run(t.Context(), n.folder, options()); err != nil || status.State != v1alpha1.VolumeIntact {
 		t.Fatalf("want intact data, got %+v: %v", status, err)
@@ -43,8 +41,8 @@ func TestCleanedLogIsCompleted(t *testing.T) {
 
 func TestCleanedTimesAreNotRestored(t *testing.T) {
 	t.Parallel()
-	n, now := startNightly(t, t.TempDir(), 2), time.Now()
-	n.write(3)
+	n, _ := afterNights(t, 3)
+	now := time.Now()
 	n.date(now, 3*time.Hour, 2*time.Hour, time.Hour)
 	n.number(`UPDATE embeddings SET created_at = datetime(?, 'unixepoch')`, now.Add(-3*time.Hour).Unix())
 	n.number(`DELETE FROM embeddings_queue WHERE seq_id <= 200`)
@@ -61,6 +59,7 @@ func TestCleanedTimesAreNotRestored(t *testing.T) {
 
 // TestSecondErasureLeavesNoWords: after the first one, a merge of the full-text index keeps what marks the deleted words.
 func TestSecondErasureLeavesNoWords(t *testing.T) {
+	skip.Slow(t)
 	t.Parallel()
 	n, erase := startNightly(t, t.TempDir(), 2), options()
 	n.write(1)
@@ -87,7 +86,7 @@ func TestSecondErasureLeavesNoWords(t *testing.T) {
 
 	execute(t, n.folder, `CREATE TABLE "my ""copy""" AS SELECT string_value FROM embedding_metadata; CREATE TABLE empty (a)`)
 	erase.Erase.Request = "3"
-	got := n.start(erase).Compact
+	got := n.prepare(erase).Compact
 	if got.State != v1alpha1.CompactIncomplete || !strings.HasSuffix(got.Message, `["my \"copy\""]`) {
 		t.Errorf("want the name of the user's table, got %+v", got)
 	}
@@ -101,13 +100,15 @@ func TestWritesWorkAfterTableOfEditsIsDropped(t *testing.T) {
 		"Prepare": func(n *nightly) { n.restart(options()) },
 	} {
 		t.Run(name, func(t *testing.T) {
+			quickCases(t, "Watch")
 			t.Parallel()
 			n := startNightly(t, t.TempDir(), 2)
 			n.write(1)
 			n.number(`DROP TABLE function_chroma_edits`)
 			mend(n)
 			n.write(1)
-			if got := n.restart(options()); got.State != v1alpha1.VolumeIntact {
+			server.StopClean(t, n.running)
+			if got := n.prepare(options()); got.State != v1alpha1.VolumeIntact {
 				t.Errorf("want Intact, got %+v", got)
 			}
 		})

@@ -235,7 +235,7 @@ func TestReadDamaged(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(folder, sqlite.Database), content, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
 		migrations, err := chromadb.ReadImmutable(ctx, folder)
 		if errors.Is(err, context.DeadlineExceeded) {

@@ -43,6 +43,7 @@ func TestDamagedDatabaseIsLeftAlone(t *testing.T) {
 	program := server.Require(t, testVersion)
 	for table := range map[string]bool{"segments": true, "embedding_metadata": true, "embedding_fulltext_search_data": true} {
 		t.Run(table, func(t *testing.T) {
+			quickCases(t, "segments")
 			folder, _ := documents(t, program, true)
 			v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)
 			must(t, err)
@@ -105,7 +106,7 @@ func TestTruncatedDatabaseKeepsIndex(t *testing.T) {
 	}
 	for _, size := range sizes {
 		folder := t.TempDir()
-		must(t, os.CopyFS(folder, os.DirFS(data)))
+		copyVolume(t, data, folder)
 		must(t, os.Truncate(filepath.Join(folder, sqlite.Database), size))
 		indexes, err := filepath.Glob(filepath.Join(folder, "*", "header.bin"))
 		must(t, err)

@@ -59,8 +59,7 @@ func TestKeep(t *testing.T) {
 	}
 	write := func(name string) func() {
 		return func() {
-			_, err := chroma.CreateCollection(t.Context(), client.Collection{Name: name})
-			must(t, err)
+			createScaled(t, chroma, name, "l2")
 			fill(t, chroma, name, 0)
 		}
 	}
@@ -105,7 +104,7 @@ func TestFullVolumeGetsNoLog(t *testing.T) {
 	program := server.Require(t, testVersion)
 	folder, occupy := smallVolume(t)
 	data, want := documents(t, program, false)
-	must(t, os.CopyFS(folder, os.DirFS(data)))
+	copyVolume(t, data, folder)
 	size := func() int64 {
 		t.Helper()
 		info, err := os.Stat(filepath.Join(folder, sqlite.Database))

@@ -54,9 +54,14 @@ func startNightly(t *testing.T, folder string, dimension int) *nightly {
 	return n
 }
 
-func (n *nightly) start(options prepare.Options) v1alpha1.VolumeStatus {
+func (n *nightly) prepare(options prepare.Options) v1alpha1.VolumeStatus {
 	status, err := prepare.Run(n.t.Context(), n.folder, options)
 	must(n.t, err)
+	return status
+}
+
+func (n *nightly) start(options prepare.Options) v1alpha1.VolumeStatus {
+	status := n.prepare(options)
 	n.running = server.Start(n.t, server.Require(n.t, testVersion), server.Options{Volume: n.folder})
 	n.chroma = client.New(n.running.URL)
 	must(n.t, keeper.Keep(n.t.Context(), n.folder))
@@ -88,7 +93,7 @@ func (n *nightly) write(nights int) {
 func (n *nightly) number(statement string, arguments ...any) (found int64) {
 	v, err := chromadb.OpenAny(n.t.Context(), n.folder, sqlite.OpenRunning)
 	must(n.t, err)
-	must(n.t, v.Write(n.t.Context(), sqlite.Write{Timeout: 5 * time.Second}, func(v sqlite.Writer) (err error) {
+	must(n.t, v.Write(n.t.Context(), sqlite.Write{Timeout: time.Minute}, func(v sqlite.Writer) (err error) {
 		found, err = v.Number(n.t.Context(), statement, arguments...)
 		return err
 	}))
@@ -212,11 +217,12 @@ func TestUnknownServersAreNotCompacted(t *testing.T) {
 	t.Parallel()
 	for _, version := range []string{"chroma=1.99.0", "vecturadb=1.0.0-preview.9"} {
 		t.Run(version, func(t *testing.T) {
+			quickCases(t, "chroma=1.99.0")
 			t.Parallel()
-			n, next := startNightly(t, t.TempDir(), 2), optionsFor(t, version)
-			n.write(3)
+			n, _ := afterNights(t, 3)
+			next := optionsFor(t, version)
 			next.Erase.Request = "1"
-			status := n.restart(next)
+			status := n.start(next)
 			n.keep(0)
 			found, err := keeper.Describe(t.Context(), n.folder)
 			must(t, err)
@@ -330,6 +336,7 @@ func TestFullVolumeIsProtectedAgain(t *testing.T) {
 
 // TestOldEntriesGiveWayToMissingVectors of another collection, although the volume is not full.
 func TestOldEntriesGiveWayToMissingVectors(t *testing.T) {
+	skip.Slow(t)
 	t.Parallel()
 	folder, _ := smallVolume(t)
 	n := startNightly(t, folder, 2000)
@@ -383,20 +390,22 @@ func TestRewindKeepsEachDigit(t *testing.T) {
 // TestRequestSurvivesOlderAgent, which drops it from the state.
 func TestRequestSurvivesOlderAgent(t *testing.T) {
 	t.Parallel()
-	n, erase := startNightly(t, t.TempDir(), 2), options()
+	n, _ := afterNights(t, 1)
+	erase := options()
 	erase.Erase.Request = "1"
-	n.write(1)
-	want := n.restart(erase).Compact
+	want := n.start(erase).Compact
 	n.write(2)
+	server.StopClean(t, n.running)
 	must(t, state.Update(n.folder, func(s *state.State) { s.Erased, s.Log = nil, state.LogVectors }))
 	before := n.entries()
-	if diff := cmp.Diff(want, n.restart(erase).Compact) + cmp.Diff(before, n.entries()); diff != "" {
+	if diff := cmp.Diff(want, n.prepare(erase).Compact) + cmp.Diff(before, n.entries()); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 }
 
 // TestUnappliedDeletionIsNotErased: the server was killed between its log and its tables.
 func TestUnappliedDeletionIsNotErased(t *testing.T) {
+	skip.Slow(t)
 	t.Parallel()
 	n, erase := startNightly(t, t.TempDir(), 2), options()
 	n.write(1)
@@ -449,8 +458,7 @@ func TestCompactionWaitsForCheckpoint(t *testing.T) {
 // Beside a reader, like a backup, SQLite cannot use its WAL again, so a compaction would take space.
 func TestCompactionWaitsForLongReader(t *testing.T) {
 	t.Parallel()
-	n := startNightly(t, t.TempDir(), 2)
-	n.write(3)
+	n, _ := afterNights(t, 3)
 	reader, err := chromadb.OpenAny(t.Context(), n.folder, sqlite.OpenStopped)
 	must(t, err)
 	defer reader.Close()

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 
@@ -32,13 +31,6 @@ func migrate(t *testing.T, folder, dir, script string) {
 		script, dir, strings.ReplaceAll(script, "'", "''")))
 }
 
-func copyOf(t *testing.T, data string) string {
-	t.Helper()
-	folder := t.TempDir()
-	must(t, os.CopyFS(folder, os.DirFS(data)))
-	return folder
-}
-
 func TestHarmlessMigrationKeepsBackups(t *testing.T) {
 	t.Parallel()
 	program := server.Require(t, testVersion)
@@ -62,6 +54,7 @@ func TestHarmlessMigrationKeepsBackups(t *testing.T) {
 		"Column":       {"embeddings_queue", `ALTER TABLE embeddings_queue ADD COLUMN sparse BLOB`, unknown},
 	} {
 		t.Run(name, func(t *testing.T) {
+			quickCases(t, "Table", "Column")
 			t.Parallel()
 			folder, later := copyOf(t, data), optionsFor(t, "chroma=1.6.0")
 			_, err := prepare.Run(t.Context(), folder, later)
@@ -117,8 +110,7 @@ func keepWhile(t *testing.T, folder string, answers bool) {
 func TestAdditionsStopNoMigration(t *testing.T) {
 	skip.Slow(t)
 	t.Parallel()
-	alone := t.TempDir()
-	server.StopClean(t, server.Start(t, server.Require(t, testVersion), server.Options{Volume: alone}))
+	alone := onlyTables(t)
 	//nolint:unqueryvet // This migration copies all columns of any table.
 	scripts := texts(t, alone, `WITH tables AS (SELECT name FROM pragma_table_list WHERE type = 'table' AND name NOT LIKE 'sqlite%')
 		SELECT format(value, t.name, c.name) FROM tables t, pragma_table_info(t.name) c,
@@ -194,6 +186,7 @@ func TestAdditionsReturnAfterMigration(t *testing.T) {
 		"DroppedTopic":  {script: `ALTER TABLE embeddings_queue DROP COLUMN topic`, want: result{State: v1alpha1.VolumeNotChecked}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			quickCases(t, "Table")
 			t.Parallel()
 			folder, got := copyOf(t, data), result{}
 			prepareWith := func(version string) []string {
@@ -225,8 +218,7 @@ func TestAdditionsReturnAfterMigration(t *testing.T) {
 
 func TestVecturaDBFollowsOnlyChromaThatAnswered(t *testing.T) {
 	t.Parallel()
-	alone := t.TempDir()
-	server.StopClean(t, server.Start(t, server.Require(t, testVersion), server.Options{Volume: alone}))
+	alone := onlyTables(t)
 	refused := map[bool]bool{}
 	for _, answers := range []bool{false, true} {
 		folder, restored, backup := copyOf(t, alone), t.TempDir(), &bytes.Buffer{}

@@ -444,9 +444,8 @@ func TestVecturaDBRecoversFromBadEntry(t *testing.T) {
 
 func TestUnknownFormatReleasesLog(t *testing.T) {
 	t.Parallel()
-	s := &shared{t: t, folder: t.TempDir()}
-	s.start(testVersion)
-	s.stop()
+	n, _ := afterNights(t, 1)
+	s := &shared{t: t, folder: n.folder}
 	_, err := prepare.Run(t.Context(), s.folder, s.options("1.0.0-preview.9"))
 	must(t, err)
 	migrate(t, s.folder, "metadb", `ALTER TABLE embeddings ADD COLUMN other BLOB`)

@@ -41,16 +41,16 @@ func TestWriteWithoutWALTakesNoLockBesideReader(t *testing.T) {
 	must(t, err)
 	defer database.Close()
 
-	failure, writes, stop := make(chan error, 1), 0, atomic.Bool{}
+	failure, writes, stop := make(chan error, 1), atomic.Int64{}, atomic.Bool{}
 	go func() {
 		var err error
 		for err == nil && !stop.Load() {
-			err = db.Write(t.Context(), sqlite.Write{Timeout: time.Minute, WithoutReaders: true}, func(sqlite.Writer) error { writes++; return nil })
+			err = db.Write(t.Context(), sqlite.Write{Timeout: time.Minute, WithoutReaders: true}, func(sqlite.Writer) error { writes.Add(1); return nil })
 		}
 		failure <- err
 	}()
 	reads, locks := 0, 0
-	for began := time.Now(); reads < 200 && len(failure) == 0 && time.Since(began) < time.Minute; time.Sleep(2 * time.Millisecond) {
+	for began := time.Now(); (reads < scaled(200) || writes.Load() == 0) && len(failure) == 0 && time.Since(began) < time.Minute; time.Sleep(2 * time.Millisecond) {
 		read, writeLocked := readAndWatch(t, database)
 		if read {
 			reads++
@@ -61,8 +61,8 @@ func TestWriteWithoutWALTakesNoLockBesideReader(t *testing.T) {
 	}
 	stop.Store(true)
 	must(t, <-failure)
-	if locks > 0 || reads == 0 || writes == 0 {
-		t.Errorf("want reads, writes, and no write lock beside a reader, got %d, %d and %d", reads, writes, locks)
+	if locks > 0 || reads == 0 || writes.Load() == 0 {
+		t.Errorf("want reads, writes, and no write lock beside a reader, got %d, %d and %d", reads, writes.Load(), locks)
 	}
 }
 

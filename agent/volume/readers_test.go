@@ -73,6 +73,7 @@ func TestKeepFailsNoRequest(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct{ wal bool }{"WAL": {true}, "RollbackJournal": {false}} {
 		t.Run(name, func(t *testing.T) {
+			quickCases(t, "RollbackJournal")
 			t.Parallel()
 			n := startNightly(t, t.TempDir(), 2)
 			if !test.wal {
@@ -82,7 +83,7 @@ func TestKeepFailsNoRequest(t *testing.T) {
 			must(t, err)
 			defer db.Close()
 			want, stop := additions(t, n.folder), n.keepRequesting()
-			for range 20 {
+			for range scaled(20) {
 				must(t, db.Write(t.Context(), sqlite.Write{Timeout: time.Minute, WithoutReaders: true}, func(db sqlite.Writer) error {
 					return errors.Join(chromadb.SetPurge(t.Context(), db, true), db.Exec(t.Context(),
 						`DROP TRIGGER function_chroma_lists_left; DROP TRIGGER function_chroma_log_kept; DROP TRIGGER function_chroma_collection_created`))
@@ -172,9 +173,10 @@ func TestCompactionFailsNoRequest(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct{ wal bool }{"WAL": {true}, "RollbackJournal": {false}} {
 		t.Run(name, func(t *testing.T) {
+			quickCases(t, "WAL")
 			t.Parallel()
 			n := startNightly(t, t.TempDir(), 2)
-			n.write(30)
+			n.write(max(12, scaled(30))) // With fewer merges, a write that ignores readers often meets none.
 			if !test.wal {
 				n.withoutWAL()
 			}
@@ -238,7 +240,7 @@ func TestWriteNeedsNoTable(t *testing.T) {
 		t.Run(journal, func(t *testing.T) {
 			t.Parallel()
 			db := withoutTables(t, journal)
-			must(t, db.Write(t.Context(), sqlite.Write{Timeout: 5 * time.Second, WithoutReaders: true}, func(db sqlite.Writer) error {
+			must(t, db.Write(t.Context(), sqlite.Write{Timeout: time.Minute, WithoutReaders: true}, func(db sqlite.Writer) error {
 				return db.Exec(t.Context(), `CREATE TABLE written (a)`)
 			}))
 			if written, err := db.Has(t.Context(), "written", "a"); !written || err != nil {
@@ -253,7 +255,7 @@ func TestInterruptedWriteLeavesNoTransaction(t *testing.T) {
 	for _, journal := range []string{"wal", "delete"} {
 		t.Run(journal, func(t *testing.T) {
 			t.Parallel()
-			db, how := withoutTables(t, journal), sqlite.Write{Timeout: 5 * time.Second, WithoutReaders: true}
+			db, how := withoutTables(t, journal), sqlite.Write{Timeout: time.Minute, WithoutReaders: true}
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
 			var interrupted error
@@ -274,7 +276,7 @@ func TestLockedOutReadersLetTheWALRestart(t *testing.T) {
 	t.Parallel()
 	n, db := besideIdleServer(t)
 	for range 20 {
-		must(t, db.Write(t.Context(), sqlite.Write{Timeout: 5 * time.Second, WithoutReaders: true}, func(db sqlite.Writer) error {
+		must(t, db.Write(t.Context(), sqlite.Write{Timeout: time.Minute, WithoutReaders: true}, func(db sqlite.Writer) error {
 			return db.Exec(t.Context(), `INSERT INTO written VALUES (zeroblob(1 << 20))`)
 		}))
 		left, err := db.Checkpoint(t.Context(), sqlite.CheckpointPassive)
@@ -294,7 +296,7 @@ func TestLockedOutReadersLetTheWALRestart(t *testing.T) {
 func TestSlowWriteUnlocksReaders(t *testing.T) {
 	t.Parallel()
 	n, db := besideIdleServer(t)
-	must(t, db.Write(t.Context(), sqlite.Write{Timeout: 5 * time.Second, WithoutReaders: true}, func(sqlite.Writer) error {
+	must(t, db.Write(t.Context(), sqlite.Write{Timeout: time.Minute, WithoutReaders: true}, func(sqlite.Writer) error {
 		_, err := n.chroma.Collections(t.Context())
 		return err
 	}))

@@ -44,7 +44,7 @@ func TestFailedBuildLosesNothing(t *testing.T) {
 			data, want := documents(t, program, false)
 			changeFile(t, filepath.Join(indexOf(t, data), tc.file), tc.damage)
 			folder, _ := smallVolume(t)
-			must(t, os.CopyFS(folder, os.DirFS(data)))
+			copyVolume(t, data, folder)
 			index := indexOf(t, folder)
 			before := listing(t, index)
 			disk, err := filesystem.Read(folder)
@@ -75,7 +75,7 @@ func TestFailedBuildLosesNothing(t *testing.T) {
 func TestOldVectorsAreNotHidden(t *testing.T) {
 	t.Parallel()
 	folder, _ := documents(t, server.Require(t, testVersion), true)
-	execute(t, folder, `DELETE FROM embeddings_queue WHERE seq_id <= 100`)
+	execute(t, folder, fmt.Sprint(`DELETE FROM embeddings_queue WHERE seq_id <= `, scaled(100)))
 	changeVectors(t, indexOf(t, folder), 1000)
 	options := options()
 	options.KeepLog = false
@@ -129,6 +129,7 @@ func TestRepairKeepsFilesOfUsers(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			quickCases(t, "Rebuilt", "SetAside")
 			t.Parallel()
 			folder := copyOf(t, data)
 			index := filepath.Join(folder, segment)
@@ -165,9 +166,10 @@ func TestUnbuiltIndexKeepsLog(t *testing.T) {
 	must(t, err)
 	for name, tc := range map[string]struct{ keepLog, full bool }{"WithoutKeepLog": {}, "FullVolume": {keepLog: true, full: true}} {
 		t.Run(name, func(t *testing.T) {
+			quickCases(t, "FullVolume")
 			t.Parallel()
 			folder, occupy := smallVolume(t)
-			must(t, os.CopyFS(folder, os.DirFS(data)))
+			copyVolume(t, data, folder)
 			prepareWith := func(links int64, keepLog bool, want v1alpha1.VolumeState) {
 				t.Helper()
 				v, err := chromadb.Open(t.Context(), folder, sqlite.OpenStopped)

@@ -21,6 +21,7 @@ func TestRestoreSplitsNoRequest(t *testing.T) {
 	skip.Slow(t)
 	const chunk, all = 5461, 2*5461 + 10
 	n, records := startNightly(t, t.TempDir(), 1), client.Records{}
+	n.chroma = patientClient(n.running)
 	for i := range all {
 		records.IDs, records.Embeddings = append(records.IDs, fmt.Sprint(i)), append(records.Embeddings, []float32{float32(i)})
 	}

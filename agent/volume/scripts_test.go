@@ -70,8 +70,7 @@ func TestOtherFormOfMigrationsIsServed(t *testing.T) {
 
 func TestMigrationsThatStopTheServerAreRefused(t *testing.T) {
 	t.Parallel()
-	program, data := server.Require(t, testVersion), t.TempDir()
-	server.StopClean(t, server.Start(t, program, server.Options{Volume: data}))
+	program, data := server.Require(t, testVersion), onlyTables(t)
 	const remove = `DELETE FROM migrations WHERE (dir, version) IN `
 	for name, tc := range map[string]struct{ edit, want string }{
 		"EditedScript": {`UPDATE migrations SET sql = sql || ' ' WHERE dir = 'metadb' AND version = 2`, "metadb 2"},
@@ -83,6 +82,7 @@ func TestMigrationsThatStopTheServerAreRefused(t *testing.T) {
 		"NoRows":      {`DELETE FROM migrations`, "embeddings_queue 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			quickCases(t, "EditedScript", "Gap")
 			t.Parallel()
 			folder := copyOf(t, data)
 			execute(t, folder, tc.edit)

@@ -2,7 +2,6 @@ package volume_test
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,7 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -28,6 +27,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/compatibility"
+	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/versions"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -37,11 +37,18 @@ import (
 const testVersion = "1.5.9"
 
 // prepareVariable makes the test binary prepare the volume in this folder, so that a test can kill it.
-const prepareVariable = "TEST_PREPARE"
+// With killVariable, the binary kills itself in that step.
+const prepareVariable, killVariable = "TEST_PREPARE", "TEST_KILL_IN"
 
 func TestMain(m *testing.M) {
 	if folder := os.Getenv(prepareVariable); folder != "" {
-		_, _ = prepare.Run(context.Background(), folder, options())
+		killing := options()
+		killing.Progress = func(now report.Progress) {
+			if string(now.Step) == os.Getenv(killVariable) {
+				_ = syscall.Kill(os.Getpid(), syscall.SIGKILL)
+			}
+		}
+		_, _ = prepare.Run(context.Background(), folder, killing)
 		return
 	}
 	var err error
@@ -150,7 +157,7 @@ func fill(t *testing.T, chroma *client.Client, name string, first int) {
 	random := rand.New(rand.NewPCG(uint64(first), 1))
 	batch := func(from, count int) client.Records {
 		records := client.Records{}
-		for i := from; i < from+count; i++ {
+		for i := scaled(from); i < scaled(from+count); i++ {
 			document, vector := fmt.Sprint("text ", random.IntN(1e9)), make([]float32, 16)
 			for k := range vector {
 				vector[k] = random.Float32()*2 - 1
@@ -182,9 +189,7 @@ func writeData(t *testing.T, program server.Program, keepLog bool, names []strin
 		must(t, v.Close())
 	}
 	for i, name := range names {
-		space := []string{"l2", "cosine", "ip"}[i%3]
-		_, err := client.New(running.URL).CreateCollection(t.Context(), client.Collection{Name: name, Configuration: json.RawMessage(`{"hnsw":{"space":"` + space + `"}}`)})
-		must(t, err)
+		createScaled(t, client.New(running.URL), name, []string{"l2", "cosine", "ip"}[i%3])
 		fill(t, client.New(running.URL), name, 0)
 	}
 	server.StopClean(t, running)
@@ -196,30 +201,6 @@ func writeData(t *testing.T, program server.Program, keepLog bool, names []strin
 	}
 	server.StopClean(t, running)
 	return folder, old, want
-}
-
-// written volumes by the version of the server and whether they keep the log, and the content of their one collection.
-var written = struct {
-	sync.Mutex
-	folder  string
-	content map[string]content
-}{content: map[string]content{}}
-
-// documents copies a volume with the collection "documents". Writing one takes seconds, and many tests need the same one.
-func documents(t *testing.T, program server.Program, keepLog bool) (folder string, want map[string]content) {
-	t.Helper()
-	written.Lock()
-	defer written.Unlock()
-	name := fmt.Sprint(program, " ", keepLog)
-	original := filepath.Join(written.folder, name)
-	if written.content[name] == nil {
-		folder, _, want := writeData(t, program, keepLog, []string{"documents"})
-		must(t, os.CopyFS(original, os.DirFS(folder)))
-		written.content[name] = want["documents"]
-	}
-	folder = t.TempDir()
-	must(t, os.CopyFS(folder, os.DirFS(original)))
-	return folder, map[string]content{"documents": maps.Clone(written.content[name])}
 }
 
 func check(t *testing.T, v *sqlite.Stopped) map[string]*repair.Check {
@@ -247,7 +228,7 @@ func compareContent(t *testing.T, program server.Program, folder string, want ma
 		must(t, err)
 		asked := 0
 		for id, record := range records {
-			if asked++; asked > 20 {
+			if asked++; asked > scaled(20) {
 				break
 			}
 			found, err := chroma.Query(t.Context(), collection.ID, client.Query{Embeddings: [][]float32{record.Vector}, Results: 5})
@@ -260,22 +241,46 @@ func compareContent(t *testing.T, program server.Program, folder string, want ma
 	server.StopClean(t, running)
 }
 
-// TestDamagedIndexIsBuiltAgain kills the repair at random moments, and repeats it.
+// TestDamagedIndexIsBuiltAgain kills the repair, and repeats it.
 func TestDamagedIndexIsBuiltAgain(t *testing.T) {
 	t.Parallel()
 	t.Run("EmptyBinaries", func(t *testing.T) {
 		t.Parallel()
-		damageAndRepair(t, "empty-binaries")
+		damageAndRepair(t, killInEachStep, "empty-binaries")
 	})
 	t.Run("EachDamage", func(t *testing.T) {
 		t.Parallel()
 		skip.Slow(t)
-		damageAndRepair(t, append(slices.Sorted(maps.Keys(damages())), "intact")...)
+		damageAndRepair(t, killAtRandom, append(slices.Sorted(maps.Keys(damages())), "intact")...)
 	})
 }
 
+func killInEachStep(t *testing.T, folder string) {
+	t.Helper()
+	for _, step := range []report.Step{report.StepCheckIndexes, report.StepBuildIndex, report.StepCompleteHistory} {
+		command := exec.CommandContext(t.Context(), os.Args[0])
+		command.Env = append(os.Environ(), prepareVariable+"="+folder, killVariable+"="+string(step))
+		if err := command.Run(); fmt.Sprint(err) != "signal: killed" {
+			t.Fatalf("want a kill in the step %s, got %v", step, err)
+		}
+	}
+}
+
+func killAtRandom(t *testing.T, folder string) {
+	t.Helper()
+	random := rand.New(rand.NewPCG(1, 1))
+	for range 10 {
+		command := exec.CommandContext(t.Context(), os.Args[0])
+		command.Env = append(os.Environ(), prepareVariable+"="+folder)
+		must(t, command.Start())
+		time.Sleep(time.Duration(random.Int64N(int64(time.Second))))
+		must(t, command.Process.Kill())
+		_ = command.Wait()
+	}
+}
+
 // damageAndRepair one collection for each name. A name that is not a damage leaves its collection intact.
-func damageAndRepair(t *testing.T, names ...string) {
+func damageAndRepair(t *testing.T, interrupt func(t *testing.T, folder string), names ...string) {
 	t.Helper()
 	program := server.Require(t, testVersion)
 	folder, old, want := writeData(t, program, true, names)
@@ -297,18 +302,10 @@ func damageAndRepair(t *testing.T, names ...string) {
 		}
 	}
 	must(t, v.Close())
-	random := rand.New(rand.NewPCG(1, 1))
-	for range 10 {
-		command := exec.CommandContext(t.Context(), os.Args[0])
-		command.Env = append(os.Environ(), prepareVariable+"="+folder)
-		must(t, command.Start())
-		time.Sleep(time.Duration(random.Int64N(int64(time.Second))))
-		must(t, command.Process.Kill())
-		_ = command.Wait()
-	}
+	interrupt(t, folder)
 	status, err := prepare.Run(t.Context(), folder, options())
 	if err != nil || status.State != v1alpha1.VolumeIndexRebuilt && status.State != v1alpha1.VolumeIntact {
-		t.Errorf("after ten interruptions: want no damage, got %+v: %v", status, err)
+		t.Errorf("after the interruptions: want no damage, got %+v: %v", status, err)
 	}
 	compareContent(t, program, folder, want)
 }
@@ -417,6 +414,7 @@ func TestIntactIndexCompletesTheLog(t *testing.T) {
 
 // TestCompletedLogRestoresIndex: the index is damaged, but it has the only copy of some vectors.
 func TestCompletedLogRestoresIndex(t *testing.T) {
+	skip.Slow(t)
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	folder, want := documents(t, program, true)
@@ -424,7 +422,7 @@ func TestCompletedLogRestoresIndex(t *testing.T) {
 	must(t, err)
 	defer v.Close()
 	c := check(t, v)["documents"]
-	err = v.Exec(t.Context(), `DELETE FROM embeddings_queue WHERE seq_id <= 100`)
+	err = v.Exec(t.Context(), `DELETE FROM embeddings_queue WHERE seq_id <= ?`, scaled(100))
 	must(t, err)
 	changeVectors(t, chromadb.IndexFolder(v, &c.Collection), 1000)
 	if c = check(t, v)["documents"]; c.Index != repair.IndexDamaged || c.Unusable() || c.MissingInLog == 0 {
@@ -476,7 +474,7 @@ func changeVectors(t *testing.T, index string, first int) {
 	must(t, err)
 	text, err := os.ReadFile(path)
 	must(t, err)
-	for element := first; element < first+100; element++ {
+	for element := scaled(first); element < scaled(first+100); element++ {
 		text[204*element+183] ^= 0xff // An element with 16 dimensions has 204 bytes.
 	}
 	must(t, os.WriteFile(path, text, 0o600))

@@ -143,8 +143,7 @@ func TestFilesDecideProtection(t *testing.T) {
 	running := server.Start(t, program, server.Options{Volume: folder})
 	want("after the first start", v1alpha1.VolumeEmpty, true, true)
 	chroma := client.New(running.URL)
-	_, err = chroma.CreateCollection(t.Context(), client.Collection{Name: "documents"})
-	must(t, err)
+	createScaled(t, chroma, "documents", "l2")
 	fill(t, chroma, "documents", 0)
 	content := map[string]content{"documents": contentOf(t, chroma, "documents")}
 	must(t, snapshot.Export(t.Context(), folder, io.Discard))

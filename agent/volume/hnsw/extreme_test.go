@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/test/support/sample"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestAnyValuesAreReachable builds each index twice: the second build reuses the links of the first.
@@ -27,6 +28,9 @@ func TestAnyValuesAreReachable(t *testing.T) {
 		for _, space := range []string{"l2", "cosine", "ip"} {
 			for _, tc := range []struct{ records, dimension, m int }{{1, 1, 16}, {2, 2, 2}, {200, 4, 2}, {200, 5, 16}} {
 				t.Run(fmt.Sprint(name, "-", space, "-", tc), func(t *testing.T) {
+					if name != "mixed" {
+						skip.Slow(t)
+					}
 					random, vectors := rand.New(rand.NewPCG(7, 8)), make([][]float32, tc.records)
 					for i := range vectors {
 						for range tc.dimension {

@@ -19,7 +19,7 @@ import (
 // The start ends after the repair of an entry, as if it was killed during the check.
 func TestRepairedEntryIsNoEdit(t *testing.T) {
 	t.Parallel()
-	db := openCopy(t, writeVolume(t, true))
+	db := openCopy(t, newVolume(t, true))
 	must(t, db.Exec(t.Context(), `INSERT INTO embeddings_queue (operation, topic, id, metadata)
 		SELECT ?, topic, id, '{"chroma:document":7}' FROM embeddings_queue LIMIT 1`, chromadb.OpUpdate))
 	found := &repair.Report{Kept: true}
@@ -33,7 +33,7 @@ func TestRepairedEntryIsNoEdit(t *testing.T) {
 // TestWarningSurvivesInterruption between the write into the log and the report.
 func TestWarningSurvivesInterruption(t *testing.T) {
 	t.Parallel()
-	db, options := openCopy(t, writeVolume(t, false)), optionsFor(t, current)
+	db, options := openCopy(t, newVolume(t, false)), optionsFor(t, current)
 	dateIDs(t, db.Folder(), time.Now().Add(-time.Hour))
 	_, err := checkAndRepair(t.Context(), db, options, state.State{}, 0)
 	must(t, err)
@@ -45,7 +45,7 @@ func TestWarningSurvivesInterruption(t *testing.T) {
 
 // TestInterruptionDistrustsLog: the server has deleted entries, and the agent is killed right after it has switched that off.
 func TestInterruptionDistrustsLog(t *testing.T) {
-	data, options := writeVolume(t, false), optionsFor(t, current)
+	data, options := newVolume(t, false), optionsFor(t, current)
 	for name, interrupt := range map[string]func(*sqlite.Stopped, state.State) error{
 		"Watch": func(db *sqlite.Stopped, _ state.State) error { return keeper.Keep(t.Context(), db.Folder()) },
 		"Prepare": func(db *sqlite.Stopped, last state.State) error {

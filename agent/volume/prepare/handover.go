@@ -32,7 +32,7 @@ func watchBatches(ctx context.Context, db sqlite.Writer, before chromadb.Edits, 
 }
 
 // handOver the data to the next server: write the state, and remove what could make an unknown migration fail. It is
-// the last step of Run, because the other steps need the SQL index. After an interruption, Run runs again before the
+// the last step of Run, because the other steps need the SQL index. After an interruption, Run is repeated before the
 // server starts.
 func handOver(
 	ctx context.Context, db *sqlite.Stopped, wanted compatibility.Version, last state.Migration, next state.State,

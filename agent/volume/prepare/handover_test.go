@@ -11,7 +11,7 @@ import (
 
 func TestLogWithoutDocumentsIsWatched(t *testing.T) {
 	t.Parallel()
-	data := writeVolume(t, true)
+	data := newVolume(t, true)
 	for name, watch := range map[string]func(*testing.T, *sqlite.Stopped) error{
 		"Watch": func(t *testing.T, db *sqlite.Stopped) error { return keeper.Keep(t.Context(), db.Folder()) },
 		"Prepare": func(t *testing.T, db *sqlite.Stopped) error {
@@ -38,7 +38,7 @@ func TestLogWithoutDocumentsIsWatched(t *testing.T) {
 
 func TestHandoverIsNoEdit(t *testing.T) {
 	t.Parallel()
-	data := writeVolume(t, true)
+	data := newVolume(t, true)
 	for name, tc := range map[string]struct {
 		log    state.Log
 		edited bool

@@ -4,12 +4,15 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -64,10 +67,36 @@ func writeVolume(t *testing.T, withAgent bool) (folder string) {
 	return folder
 }
 
-func copyOf(t *testing.T, original string) string {
+// written has both kinds of volumes, by whether the agent has run. A copy costs far less than a server.
+var written = struct {
+	sync.Mutex
+	volumes map[bool]fstest.MapFS
+}{volumes: map[bool]fstest.MapFS{}}
+
+// newVolume returns a copy of what writeVolume has written for the first caller.
+func newVolume(t *testing.T, withAgent bool) string {
+	t.Helper()
+	written.Lock()
+	defer written.Unlock()
+	if written.volumes[withAgent] == nil {
+		original, files := os.DirFS(writeVolume(t, withAgent)), fstest.MapFS{}
+		must(t, fs.WalkDir(original, ".", func(name string, entry fs.DirEntry, err error) error {
+			if err != nil || entry.IsDir() {
+				return err
+			}
+			data, err := fs.ReadFile(original, name)
+			files[name] = &fstest.MapFile{Data: data}
+			return err
+		}))
+		written.volumes[withAgent] = files
+	}
+	return copyOf(t, written.volumes[withAgent])
+}
+
+func copyOf(t *testing.T, original fs.FS) string {
 	t.Helper()
 	folder := t.TempDir()
-	must(t, os.CopyFS(folder, os.DirFS(original)))
+	must(t, os.CopyFS(folder, original))
 	dateIDs(t, folder, time.Now().Add(time.Minute))
 	return folder
 }
@@ -75,7 +104,7 @@ func copyOf(t *testing.T, original string) string {
 // openCopy of a volume, until the test ends.
 func openCopy(t *testing.T, original string) *sqlite.Stopped {
 	t.Helper()
-	db, err := sqlite.OpenStopped(t.Context(), copyOf(t, original))
+	db, err := sqlite.OpenStopped(t.Context(), copyOf(t, os.DirFS(original)))
 	must(t, err)
 	t.Cleanup(func() { must(t, db.Close()) })
 	return db
@@ -99,7 +128,7 @@ func stateOf(t *testing.T, folder string) state.State {
 // TestFactsThatSurviveStart names the keys of the file whose values are the same after each kind of start.
 func TestFactsThatSurviveStart(t *testing.T) {
 	t.Parallel()
-	data, earlier := writeVolume(t, true), time.Now().Add(-time.Hour)
+	data, earlier := newVolume(t, true), time.Now().Add(-time.Hour)
 	must(t, state.Update(data, func(s *state.State) {
 		s.Lasting = state.Lasting{Checked: earlier, Erased: &v1alpha1.CompactResult{Request: "1"}, BackedUp: earlier, RestartedFor: 7}
 		s.Lineage, s.Migration = "line", state.Migration{Count: 1}
@@ -147,7 +176,7 @@ func TestFactsThatSurviveStart(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			folder, options := copyOf(t, data), optionsFor(t, tc.wanted)
+			folder, options := copyOf(t, os.DirFS(data)), optionsFor(t, tc.wanted)
 			options.Host.PVC, options.Erase.Request = tc.pvc, tc.erase
 			if tc.script != "" {
 				db, err := sqlite.OpenStopped(t.Context(), folder)
