@@ -78,8 +78,8 @@ type Cluster struct {
 	tracked  map[store.Key]dependencies
 
 	current *Reconciliation
-	// asked is the first call of the last reconciliation of each composite resource.
-	asked          map[store.Key]Call
+	// asked has the calls of the last reconciliation of each composite resource.
+	asked          map[store.Key][]Call
 	lastChange     time.Time
 	lastReconciled map[store.Key]time.Time
 }
@@ -106,7 +106,7 @@ func New(config Config) (*Cluster, error) {
 	random := rand.New(rand.NewPCG(config.Seed, 0))
 	c := &Cluster{
 		config: config, random: random, queue: newQueue(config.Start), volumes: map[string]*Volume{}, backups: map[string]*Volume{}, breakers: map[store.Key]*breaker{}, failures: map[Task]int{}, pods: map[store.Key]typedPod{},
-		lastReconciled: map[store.Key]time.Time{}, asked: map[store.Key]Call{}, tracked: map[store.Key]dependencies{},
+		lastReconciled: map[store.Key]time.Time{}, asked: map[store.Key][]Call{}, tracked: map[store.Key]dependencies{},
 	}
 	var composites, claims []schema.GroupVersionKind
 	for _, composite := range config.Composites {

@@ -17,7 +17,7 @@ type draft struct {
 }
 
 func (c *Cluster) draftOf(object *unstructured.Unstructured, actor, manager string) *draft {
-	return &draft{cluster: c, object: object.DeepCopy(), by: store.Options{Actor: actor, Manager: manager}}
+	return &draft{cluster: c, object: store.Copy(object), by: store.Options{Actor: actor, Manager: manager}}
 }
 
 // mark the object with conditions.
@@ -35,7 +35,7 @@ func (d *draft) update() error {
 		return err
 	}
 	status := d.object.Object["status"]
-	d.object = stored.DeepCopy()
+	d.object = store.Copy(stored)
 	if status != nil {
 		d.object.Object["status"] = status
 	}

@@ -102,9 +102,12 @@ func (r *reconciliation) call(request *fnv1.RunFunctionRequest) (*fnv1.RunFuncti
 		return nil, err
 	}
 	request.RequiredResources = seeds
+	earlier := c.asked[r.key]
+	defer func() { c.asked[r.key] = r.record.Calls }()
+
 	var requirements *fnv1.Requirements
 	for n := range maxIterations + 1 {
-		response, err := r.callOnce(request, n == 0)
+		response, err := r.callOnce(request, earlier)
 		if err != nil {
 			return nil, err
 		}
@@ -133,29 +136,27 @@ func (r *reconciliation) call(request *fnv1.RunFunctionRequest) (*fnv1.RunFuncti
 	return nil, fmt.Errorf("requirements didn't stabilize after the maximum number of iterations (%d)", maxIterations)
 }
 
-// callOnce calls the function, and records the call.
-func (r *reconciliation) callOnce(request *fnv1.RunFunctionRequest, first bool) (*fnv1.RunFunctionResponse, error) {
-	config, call := r.cluster.config, r.cluster.asked[r.key]
-	if !first || config.Crossplane == Crossplane24 || !call.asksSame(request) {
-		call = Call{Request: request}
+// callOnce calls the function, and records the call. Crossplane 2.3 uses only the requirements of all calls but the
+// last one. So the simulator omits such a call if it repeats one of the earlier reconciliation.
+func (r *reconciliation) callOnce(request *fnv1.RunFunctionRequest, earlier []Call) (*fnv1.RunFunctionResponse, error) {
+	n := len(r.record.Calls)
+	call := Call{Request: request}
+	repeats := n < len(earlier)-1 && slices.Equal(r.record.Calls, earlier[:n]) && sameRequest(earlier[n].Request, request)
+	if repeats && r.cluster.config.Crossplane == Crossplane23 {
+		call = earlier[n]
+	} else {
 		call.Response, call.Err = r.kind.Function.RunFunction(context.Background(), request)
-	}
-	if first {
-		r.cluster.asked[r.key] = call
 	}
 	r.record.Calls = append(r.record.Calls, call)
 	return call.Response, call.Err
 }
 
-// asksSame says whether this call would return the same requirements as an earlier first call. Crossplane 2.3 uses only the
-// requirements of a first call. So the simulator can omit the call, which saves half of the time in a settled cluster.
-func (c Call) asksSame(first *fnv1.RunFunctionRequest) bool {
-	if c.Response.GetRequirements() == nil || c.Request.GetInput() != first.GetInput() {
-		return false
-	}
+// sameRequest says whether two requests have the same Input, and the same versions of all objects.
+func sameRequest(a, b *fnv1.RunFunctionRequest) bool {
 	same := func(a, b *fnv1.Resource) bool { return a.GetResource() == b.GetResource() }
-	before, now := c.Request.GetObserved(), first.GetObserved()
-	return same(before.GetComposite(), now.GetComposite()) && maps.EqualFunc(before.GetResources(), now.GetResources(), same)
+	return a.GetInput() == b.GetInput() && same(a.GetObserved().GetComposite(), b.GetObserved().GetComposite()) &&
+		maps.EqualFunc(a.GetObserved().GetResources(), b.GetObserved().GetResources(), same) &&
+		sameAnswers(a.GetRequiredResources(), b.GetRequiredResources())
 }
 
 // requireAll resources that a function has asked for. Nil: it has not asked.

@@ -215,7 +215,7 @@ func (m *managed) settle() error {
 }
 
 func (m *managed) copyToStatus(external *unstructured.Unstructured) {
-	statusOf(m.object)["atProvider"] = map[string]any{"manifest": external.DeepCopy().Object}
+	statusOf(m.object)["atProvider"] = map[string]any{"manifest": store.Copy(external).Object}
 }
 
 func (m *managed) annotate(created string) error {

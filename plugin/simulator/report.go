@@ -29,7 +29,7 @@ func (r *reconciliation) applyStatus(wanted *structpb.Struct) error {
 		r.object.SetResourceVersion("lost")
 		return err
 	}
-	r.object = stored.DeepCopy()
+	r.object = store.Copy(stored)
 	return nil
 }
 

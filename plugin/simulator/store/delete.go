@@ -37,7 +37,7 @@ func (s *Store) Delete(key Key, o DeleteOptions) error {
 	if err := s.config.Admission(&request); err != nil {
 		return err
 	}
-	after := live.DeepCopy()
+	after := Copy(live)
 	grace := gracePeriod(after, o.GracePeriodSeconds)
 	if live.GetDeletionTimestamp() == nil {
 		switch o.Propagation {

@@ -22,10 +22,14 @@ type merger struct {
 	builtin managedfields.TypeConverter
 	custom  managedfields.TypeConverter
 	fields  map[schema.GroupVersionKind]map[string]*managedfields.FieldManager
+	sets    fieldSets
 }
 
 func newMerger() *merger {
-	return &merger{builtin: applyconfigurations.NewTypeConverter(scheme.Scheme), fields: map[schema.GroupVersionKind]map[string]*managedfields.FieldManager{}}
+	return &merger{
+		builtin: applyconfigurations.NewTypeConverter(scheme.Scheme), sets: newFieldSets(),
+		fields: map[schema.GroupVersionKind]map[string]*managedfields.FieldManager{},
+	}
 }
 
 // typesOf a kind. The schema of custom kinds is parsed when it is needed first.
@@ -51,7 +55,7 @@ func (m *merger) of(kind schema.GroupVersionKind, subresource string) (*managedf
 	if err != nil {
 		return nil, err
 	}
-	made, err := managedfields.NewDefaultCRDFieldManager(types, asIs{}, asIs{}, asIs{}, kind, kind.GroupVersion(), subresource, nil)
+	made, err := managedfields.NewDefaultCRDFieldManager(managedTypes{types}, asIs{}, asIs{}, asIs{}, kind, kind.GroupVersion(), subresource, nil)
 	if err != nil {
 		return nil, fmt.Errorf("cannot make the field manager of %s: %w", kind.Kind, err)
 	}
@@ -62,6 +66,64 @@ func (m *merger) of(kind schema.GroupVersionKind, subresource string) (*managedf
 	return made, nil
 }
 
+// mergeWithManager merges with the field manager of the kind. The entries in the result's managedFields have no times.
+func (s *Store) mergeWithManager(r Request) (*unstructured.Unstructured, error) {
+	live, sent := emptyObject(r.Key.GVK), s.merger.sets.detach(r.Object)
+	var untouched map[string]any
+	if r.Before != nil {
+		live, untouched = s.merger.sets.detach(r.Before), untouchedBy(r)
+	}
+	for field := range untouched {
+		delete(live.Object, field)
+		delete(sent.Object, field)
+	}
+
+	after, err := s.merger.merge(r, live, sent)
+	if err != nil {
+		return nil, err
+	}
+	for field, value := range untouched {
+		after.Object[field] = copyValue(value)
+	}
+	return s.merger.sets.attach(after)
+}
+
+// merge calls the field manager. The result shares nothing with the live object.
+func (m *merger) merge(r Request, live, sent *managedObject) (*managedObject, error) {
+	fields, err := m.of(r.Key.GVK, r.Subresource)
+	if err != nil {
+		return nil, err
+	}
+	var merged runtime.Object
+	if r.Verb == VerbApply {
+		merged, err = fields.Apply(live.clone(), sent, r.Manager, true)
+	} else {
+		merged, err = fields.Update(live, sent, r.Manager)
+	}
+	if err != nil {
+		return nil, err
+	}
+	after, ok := merged.(*managedObject)
+	if !ok {
+		return nil, fmt.Errorf("cannot write %s: the merge gave a %T", r.Key, merged)
+	}
+	return after, nil
+}
+
+// untouchedBy returns the part of the live object that a write cannot change: its spec, or its status. A merge would
+// walk through this part several times.
+func untouchedBy(r Request) map[string]any {
+	field := subresourceStatus
+	if r.Subresource == subresourceStatus {
+		field = "spec"
+	}
+	value, found := r.Before.Object[field]
+	if !found {
+		return nil
+	}
+	return map[string]any{field: value}
+}
+
 // merge the object of a request with the live one. Errors are the API server's own.
 func (s *Store) merge(r Request) (*unstructured.Unstructured, error) {
 	if r.Verb == VerbUpdate && Same(r.Before.Object, r.Object.Object) {
@@ -70,28 +132,11 @@ func (s *Store) merge(r Request) (*unstructured.Unstructured, error) {
 	if s.config.Managed != nil && !s.config.Managed(r) {
 		return s.mergeWithoutManager(r), nil
 	}
-	fields, err := s.merger.of(r.Key.GVK, r.Subresource)
+	after, err := s.mergeWithManager(r)
 	if err != nil {
 		return nil, err
 	}
-	live := r.Before.DeepCopy()
-	if live == nil {
-		live = &unstructured.Unstructured{}
-		live.SetGroupVersionKind(r.Key.GVK)
-	}
-	var merged runtime.Object
-	if r.Verb == VerbApply {
-		merged, err = fields.Apply(live, r.Object, r.Manager, true)
-	} else {
-		merged, err = fields.Update(live, r.Object, r.Manager)
-	}
-	if err != nil {
-		return nil, err
-	}
-	after, ok := merged.(*unstructured.Unstructured)
-	if !ok {
-		return nil, fmt.Errorf("cannot write %s: the merge gave a %T", r.Key, merged)
-	}
+
 	// The field managers take the time from the wall clock.
 	times := map[writer]any{}
 	for entry := range Items(r.Before, "metadata", "managedFields") {
@@ -143,11 +188,13 @@ type asIs struct{ runtime.ObjectConvertor }
 func (asIs) ConvertToVersion(in runtime.Object, _ runtime.GroupVersioner) (runtime.Object, error) {
 	return in, nil
 }
-func (asIs) Default(runtime.Object) {}
-func (asIs) New(kind schema.GroupVersionKind) (runtime.Object, error) {
-	object := &unstructured.Unstructured{}
+func (asIs) Default(runtime.Object)                                   {}
+func (asIs) New(kind schema.GroupVersionKind) (runtime.Object, error) { return emptyObject(kind), nil }
+
+func emptyObject(kind schema.GroupVersionKind) *managedObject {
+	object := &managedObject{Unstructured: &unstructured.Unstructured{}}
 	object.SetGroupVersionKind(kind)
-	return object, nil
+	return object
 }
 
 // customSchema is what the server knows of custom kinds here. The lists that every kind has are merged by key, also in the

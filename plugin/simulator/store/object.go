@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"iter"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -96,13 +97,45 @@ func Same(a, b any) bool {
 	switch x := a.(type) {
 	case map[string]any:
 		y, ok := b.(map[string]any)
-		return ok && len(x) == len(y) && sameExcept(x, y)
+		return ok && (address(x) == address(y) || maps.EqualFunc(x, y, Same))
 	case []any:
 		y, ok := b.([]any)
 		return ok && slices.EqualFunc(x, y, Same)
 	default:
 		return a == b
 	}
+}
+
+// address identifies a map. Go cannot compare maps with ==.
+func address(of map[string]any) uintptr { return reflect.ValueOf(of).Pointer() }
+
+// Copy an object in order to change it. The sets of fields in managedFields stay shared: they are half of an object.
+func Copy(object *unstructured.Unstructured) *unstructured.Unstructured {
+	content, _ := copyValue(object.Object).(map[string]any)
+	return &unstructured.Unstructured{Object: content}
+}
+
+func copyValue(value any) any {
+	switch from := value.(type) {
+	case map[string]any:
+		out := maps.Clone(from)
+		for key, item := range from {
+			switch item.(type) {
+			case map[string]any, []any:
+				if key != fieldsV1 {
+					out[key] = copyValue(item)
+				}
+			}
+		}
+		return out
+	case []any:
+		out := slices.Clone(from)
+		for i, item := range from {
+			out[i] = copyValue(item)
+		}
+		return out
+	}
+	return value
 }
 
 // sameExcept compares two maps without some of their keys.

@@ -14,7 +14,7 @@ func (s *Store) mergeWithoutManager(r Request) *unstructured.Unstructured {
 	if intent := s.records[r.Key].applied[applier{r.Manager, r.Subresource}].intent; intent != nil {
 		last = partOf(intent, r.Subresource).Object
 	}
-	after := r.Before.DeepCopy()
+	after := Copy(r.Before)
 	overlay(after.Object, last, r.Object.Object)
 	return after
 }

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"time"
 
-	"google.golang.org/protobuf/types/known/structpb"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -39,8 +38,8 @@ type Store struct {
 // record is one stored object. The object is never changed in place, so that it can be shared.
 type record struct {
 	object *unstructured.Unstructured
-	// message is the object as functions receive it, made when it is asked for.
-	message *structpb.Struct
+	// encoded is the last version of the object that a function has received.
+	encoded encoding
 	// applied is what each manager applied last.
 	applied map[applier]applied
 }
@@ -100,23 +99,6 @@ func (s *Store) ByUID(uid types.UID) *unstructured.Unstructured {
 		}
 	}
 	return nil
-}
-
-// Message is the object as functions receive it. It is made once for each version and must not be changed.
-func (s *Store) Message(object *unstructured.Unstructured) (*structpb.Struct, error) {
-	r := s.records[KeyOf(object)]
-	current := r != nil && r.object == object
-	if current && r.message != nil {
-		return r.message, nil
-	}
-	message, err := structpb.NewStruct(object.Object)
-	if err != nil {
-		return nil, fmt.Errorf("cannot encode %s: %w", KeyOf(object), err)
-	}
-	if current {
-		r.message = message
-	}
-	return message, nil
 }
 
 // ActorRestore is who writes when objects are restored.

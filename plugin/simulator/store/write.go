@@ -83,11 +83,11 @@ func (s *Store) Apply(intent *unstructured.Unstructured, o Options) (*unstructur
 	case intent.GetUID() != "":
 		return nil, apierrors.NewConflict(key.Resource(), key.Name, fmt.Errorf("uid mismatch: the provided object specified uid %s, and no existing object was found", intent.GetUID()))
 	}
-	part := partOf(intent, o.Subresource).DeepCopy()
+	part := Copy(partOf(intent, o.Subresource))
 	unstructured.RemoveNestedField(part.Object, "metadata", "resourceVersion")
 	stored, err := s.write(Request{Options: o, Verb: VerbApply, Key: key, Object: part, Before: live})
 	if r := s.records[key]; err == nil && (live != nil || s.config.Managed != nil) && r != nil && r.object == stored {
-		r.applied[id] = applied{intent: intent.DeepCopy(), result: r.object}
+		r.applied[id] = applied{intent: Copy(intent), result: r.object}
 	}
 	return stored, err
 }
@@ -107,7 +107,7 @@ func (s *Store) Create(object *unstructured.Unstructured, o Options) (*unstructu
 	if live := s.Peek(key); live != nil {
 		return nil, alreadyExists(key, live.GetDeletionTimestamp() != nil)
 	}
-	return s.write(Request{Options: o, Verb: VerbCreate, Key: key, Object: object.DeepCopy()})
+	return s.write(Request{Options: o, Verb: VerbCreate, Key: key, Object: Copy(object)})
 }
 
 // Update an object. A resourceVersion makes it a compare-and-set.
@@ -125,7 +125,7 @@ func (s *Store) Update(object *unstructured.Unstructured, o Options) (*unstructu
 	if o.Subresource == subresourceStatus {
 		after = withStatus(live, object)
 	}
-	return s.write(Request{Options: o, Verb: VerbUpdate, Key: key, Object: after.DeepCopy(), Before: live})
+	return s.write(Request{Options: o, Verb: VerbUpdate, Key: key, Object: Copy(after), Before: live})
 }
 
 // expected compares the version and the uid that a client sends with those of the live object.
@@ -195,7 +195,7 @@ func (s *Store) store(r Request, outcome Outcome) *unstructured.Unstructured {
 	if s.records[r.Key] == nil {
 		s.records[r.Key] = &record{applied: map[applier]applied{}}
 	}
-	s.records[r.Key].object, s.records[r.Key].message = after, nil
+	s.records[r.Key].object = after
 	if deleted(after) {
 		delete(s.records, r.Key)
 		change.Outcome, change.After = OutcomeRemoved, nil
@@ -268,7 +268,7 @@ func specChanged(before, after *unstructured.Unstructured) bool {
 func ownedFields(object *unstructured.Unstructured, by applier) any {
 	for entry := range Items(object, "metadata", "managedFields") {
 		if writerOf(entry) == (writer{by.manager, string(metav1.ManagedFieldsOperationApply), by.subresource}) {
-			return entry["fieldsV1"]
+			return entry[fieldsV1]
 		}
 	}
 	return nil
