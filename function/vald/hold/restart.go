@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"maps"
 	"path"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -44,8 +45,9 @@ func (c Change) outsidePod() []string {
 
 // changedPaths returns the sorted paths at which two documents differ. A missing object equals an empty one.
 func changedPaths(from, to any, at, ignored []string) (changed []string) {
-	if slices.ContainsFunc(ignored, func(pattern string) bool {
-		matches, _ := path.Match(pattern, strings.Join(at, "/")) // The patterns are valid.
+	joined := strings.Join(at, "/")
+	if reflect.DeepEqual(from, to) || slices.ContainsFunc(ignored, func(pattern string) bool {
+		matches, _ := path.Match(pattern, joined) // The patterns are valid.
 		return matches
 	}) {
 		return nil
