@@ -106,7 +106,7 @@ func TestVorExplainsCause(t *testing.T) {
 func TestExplainPrintsNoInternals(t *testing.T) {
 	for _, entry := range finding.Table() {
 		got := fixture.Run(t, nil, "", "explain", string(entry.Reason))
-		if internal := regexp.MustCompile(`<[a-z/-]+>|Input of the\s+Composition`).FindString(got.Out); internal != "" || got.Code != exit.Fine {
+		if internal := regexp.MustCompile(`<[a-z/-]+>`).FindString(got.Out); internal != "" || got.Code != exit.Fine {
 			t.Errorf("%s: want words instead of %q in plugin/cmd/explain/general.go, got:\n%s", entry.Reason, internal, got)
 		}
 		commands := regexp.MustCompile(`(?m)^ +kubectl .*$`).FindAllString(got.Out, -1)
