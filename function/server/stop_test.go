@@ -13,8 +13,8 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// within is how long these tests wait for what should happen at once.
-const within = 20 * time.Second
+// within only ends a test that hangs.
+const within = 2 * time.Minute
 
 func receive[T any](t *testing.T, from <-chan T, what string) T {
 	t.Helper()

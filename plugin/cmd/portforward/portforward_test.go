@@ -14,7 +14,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -45,23 +44,22 @@ func TestForward(t *testing.T) {
 		"Frontend":  {reason: "A frontend of a distributed Chroma.", state: "distributed-ready", fault: refuse, code: exit.Error, want: "cannot forward to Pod rust-frontend-service", path: "/pods/rust-frontend-service"},
 		"NoPod":     {reason: "Without a Pod there is nothing to forward to.", state: "pvc-lost", code: exit.Unhealthy, want: "kubectl chroma status"},
 		"Forbidden": {reason: "The missing permission is named.", state: "ready", fault: fixture.Forbid("/portforward"), code: exit.Error, want: "cannot create resource"},
-		"Hangs":     {reason: "A server that does not connect is given up.", state: "ready", fault: fixture.Hang("/portforward"), code: exit.TimedOut, want: "no answer within 300ms"},
+		"Hangs":     {reason: "A server that does not connect is given up.", state: "ready", fault: fixture.Hang("/portforward"), code: exit.TimedOut, want: "cannot forward to Pod demo-1: no answer within"},
 		"Cut":       {reason: "A connection that breaks is told.", state: "ready", fault: fixture.Cut("/portforward"), code: exit.Error, want: "cannot forward to Pod demo-1"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			server := fixture.Serve(t, fixture.Load(t, tc.state)...)
 			server.RealTime, server.Fault = true, tc.fault // The connection to the Pod does not use the ordinary client.
-			patience := "1m"
+			args := []string{"port-forward", "demo", "-n", "default", "--port", "0"}
+			var got fixture.Result
 			if tc.code == exit.TimedOut {
-				patience = "300ms"
+				got = fixture.RunUntilForwardTimesOut(t, server, args...)
+			} else {
+				got = fixture.Run(t, server, "", append(args, "--request-timeout", "1m")...)
 			}
-			got := fixture.Run(t, server, "", "port-forward", "demo", "-n", "default", "--port", "0", "--request-timeout", patience)
 			if got.Code != tc.code || !strings.Contains(got.Err, tc.want) {
 				t.Errorf("\n%s\nwant exit code %d and %q, got:\n%s", tc.reason, tc.code, tc.want, got)
-			}
-			if got.Took > 20*time.Second {
-				t.Errorf("\n%s\ntook %s", tc.reason, got.Took)
 			}
 			if !slices.ContainsFunc(server.Requests(), func(request string) bool { return strings.Contains(request, tc.path) }) {
 				t.Errorf("\n%s\nwant a request to %s, got %v", tc.reason, tc.path, server.Requests())

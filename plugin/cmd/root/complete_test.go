@@ -40,8 +40,7 @@ func TestCompletionFromTheCluster(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			server := fixture.Serve(t, fixture.Load(t, cmp.Or(tc.state, "ready"))...)
-			flags := []string{"__complete", "--server", server.URL}
-			if got := fixture.Run(t, nil, "", append(flags, tc.args...)...); !strings.HasPrefix(got.Out, tc.want) {
+			if got := fixture.Complete(t, server, tc.args...); !strings.HasPrefix(got.Out, tc.want) {
 				t.Errorf("\n%s\nwant %q, got:\n%s", tc.reason, tc.want, got)
 			}
 		})

@@ -118,7 +118,7 @@ func TestCompletionNeedsOnlyItsPermissions(t *testing.T) {
 	for _, words := range [][]string{{"status", ""}, {"status", "vor/"}, {"volume", "adopt", ""}, {"upgrade", "check", "demo", "--image", ""}, {"status", "--namespace", ""},
 		{"token", "revoke", "demo", ""}} {
 		server := fixture.Serve(t, fixture.Load(t, "tokens")...)
-		fixture.Run(t, nil, "", append([]string{"__complete", "--server", server.URL}, words...)...)
+		fixture.Complete(t, server, words...)
 		if len(server.Requests()) == 0 {
 			t.Errorf("%v: no request was made", words)
 		}

@@ -58,7 +58,7 @@ func TestValdProbes(t *testing.T) {
 		"StatusJSON":      {saved, "status -o json", nil, exit.Fine, `"stored": 5000, "unindexed": 20`},
 		"StatusInMemory":  {"vald-completed", "status", nil, exit.Fine, "only in memory: 30000 stored and 120 not yet indexed"},
 		"StatusForbidden": {saved, "status", forbids, exit.Fine, "create pods/portforward"},
-		"StatusHangs":     {saved, "status --request-timeout 1s", hangs, exit.Fine, "cannot ask vald-agent-0, vald-agent-1"},
+		"StatusHangs":     {saved, "status", hangs, exit.Fine, "cannot ask vald-agent-0, vald-agent-1"},
 		"StatusMetrics":   {saved, "status", metrics(http.StatusNotFound), exit.Fine, "MetricsAPIMissing"},
 		"StatusIndex":     {saved, "status", loadsOtherIndex, exit.Fine, "AgentHasOtherIndex"},
 		"Check":           {saved, "check", nil, exit.Fine, "inserted, read and removed"},
@@ -87,7 +87,13 @@ func TestValdProbes(t *testing.T) {
 			if tc.before != nil {
 				tc.before(server)
 			}
-			got := fixture.Run(t, server, "", strings.Fields(tc.command+" vor/demo -n default")...)
+			args := strings.Fields(tc.command + " vor/demo -n default")
+			var got fixture.Result
+			if name == "StatusHangs" {
+				got = fixture.RunUntilForwardTimesOut(t, server, args...)
+			} else {
+				got = fixture.Run(t, server, "", append(args, "--request-timeout", "1m")...)
+			}
 			wantWords(t, got, tc.code, tc.want)
 			if diff := cmp.Diff(name == "RemoveFails", server.Vald.HasVector()); diff != "" {
 				t.Errorf("the test vector is left: -want, +got:\n%s", diff)
