@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/test/support/requests"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestRequestAboveLimitChangesNothing in a cluster without the admission policy chroma-resources.
@@ -25,6 +26,9 @@ func TestRequestAboveLimitChangesNothing(t *testing.T) {
 	}
 	for field, tc := range cases {
 		t.Run(field, func(t *testing.T) {
+			if field != "spec.resources" {
+				skip.Slow(t)
+			}
 			c, err := simulator.New(simulator.Config{Composites: []simulator.Composite{{
 				Kind: chroma.GroupVersionKind(), Function: requests.NewFunction(t, requests.Start),
 				Input: requests.Struct(t, map[string]any{"agent": map[string]any{"image": "example.org/agent:v1.0.0"}}),

@@ -11,6 +11,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/plugin/preview"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 const distributedSpec = "mode: distributed, distributed: {version: %s, postgres: {host: pg, credentialsSecret: {name: pg}}, " +
@@ -75,6 +76,7 @@ func TestLintObjectsAsSimulationDoes(t *testing.T) {
 
 // TestQuickSimulationGivesSameObjects as the one with real times and all managed fields.
 func TestQuickSimulationGivesSameObjects(t *testing.T) {
+	skip.Slow(t)
 	vald, err := os.ReadFile("../../examples/vald-single.yaml")
 	if err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 const pvcUID = "c2b5f9e0-7a3e-4f7c-bb0d-5e2b1f6d9c03"
@@ -58,6 +59,9 @@ func TestSuppliedPVCHasRecordedData(t *testing.T) {
 		"NoUID": {wanted: "1.5.9", want: unknown},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "Upgrade" {
+				skip.Slow(t)
+			}
 			file := annotated(chromaWith("image: 'docker.io/chromadb/chroma:"+tc.wanted+"'"), tc.annotations) + boundPVC(tc.uid, tc.recorded)
 			var got result
 			for _, found := range lintOf(t, file) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func podIn(c *cluster) *unstructured.Unstructured {
@@ -215,6 +216,7 @@ func TestRestoredSnapshot(t *testing.T) {
 }
 
 func TestSameSeedSameRun(t *testing.T) {
+	skip.Slow(t)
 	run := func(seed uint64) []string {
 		var log []string
 		f := &fake{}

@@ -209,6 +209,9 @@ func TestChangeWithoutFunction(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
+			if name != "FunctionFails" {
+				skip.Slow(t)
+			}
 			w := newWorld(t, singleNode, tc.claims)
 			must(t, w.Settle(steps))
 			tc.stop(w)

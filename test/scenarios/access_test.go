@@ -82,6 +82,7 @@ func TestAccessReplacesPodOnce(t *testing.T) {
 
 // TestPodWithoutLimitedTokensStays: an earlier release created it. Only the next Pod gets the volume, and a gateway restarts no server.
 func TestPodWithoutLimitedTokensStays(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, nil)
 	w.addSecret(tokensSecret)
 	w.alter = func(rsp *fnv1.RunFunctionResponse) {
@@ -116,6 +117,7 @@ func TestPodWithoutLimitedTokensStays(t *testing.T) {
 
 // TestEndpointFollowsServingPod while a refused downgrade holds the new Pod back.
 func TestEndpointFollowsServingPod(t *testing.T) {
+	skip.Slow(t)
 	const plain, secure = "http://demo-rw.default.svc:8000", "https://demo-rw.default.svc:8000"
 	withTLS := func(c *chroma.Chroma) {
 		withAccess(c)
@@ -198,6 +200,7 @@ func TestNoServerIsOpen(t *testing.T) {
 
 // TestAccessWithoutAgentKeepsServer as it was.
 func TestAccessWithoutAgentKeepsServer(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, nil)
 	w.addSecret("demo-tokens")
 	w.apply(chromaOf("demo", image159, nil))

@@ -9,6 +9,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/previous"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestForeignPVCIsUnchanged(t *testing.T) {
@@ -62,6 +63,7 @@ func TestForeignPVCNeedsDeclaredVersion(t *testing.T) {
 }
 
 func TestDeletionPolicyIsOwnerReference(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, nil)
 	for _, policy := range []chroma.PVCDeletionPolicy{chroma.PVCDelete, chroma.PVCRetain, chroma.PVCDelete, chroma.PVCRetain} {
 		w.apply(chromaOf("demo", image159, withPolicy(policy)))

@@ -9,6 +9,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // fromBackup returns an object as a backup tool creates it again: with another UID, without owners and status.
@@ -23,6 +24,7 @@ func fromBackup(object *unstructured.Unstructured) *unstructured.Unstructured {
 
 // TestRestoredPVCStartsServer with the version record of the backup, and without a question.
 func TestRestoredPVCStartsServer(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string]struct {
 		reason  string
 		restore func(*world, *unstructured.Unstructured)

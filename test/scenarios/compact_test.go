@@ -66,6 +66,7 @@ func (w *world) forgetStatus() {
 }
 
 func TestCompactIsNeverRepeated(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image159)
 	w.compact("a")
 	w.wantCompacts(2, "a")
@@ -214,6 +215,7 @@ func TestEndedCompactStaysEnded(t *testing.T) {
 }
 
 func TestLongCompactIsNoFailure(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image159)
 	w.demoVolume().CompactTime = 4 * time.Minute
 	w.annotate("demo", chroma.AnnotationCompact, "a")
@@ -230,6 +232,7 @@ func TestLongCompactIsNoFailure(t *testing.T) {
 }
 
 func TestInterruptedCompactContinues(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image159)
 	w.demoVolume().CompactTime = 2 * time.Minute
 	w.annotate("demo", chroma.AnnotationCompact, "a")
@@ -240,6 +243,7 @@ func TestInterruptedCompactContinues(t *testing.T) {
 }
 
 func TestCompactWaitsForWaking(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image159)
 	w.apply(chromaOf("demo", image159, func(c *chroma.Chroma) { c.Spec.Hibernate = true }))
 	w.compact("a")
@@ -251,6 +255,7 @@ func TestCompactWaitsForWaking(t *testing.T) {
 }
 
 func TestCompactDespiteRefusedImage(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image159)
 	w.apply(chromaOf("demo", image141, nil))
 	w.compact("a")
@@ -262,6 +267,7 @@ func TestCompactDespiteRefusedImage(t *testing.T) {
 }
 
 func TestCompactWaitsIfServerCouldNotStart(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image159)
 	w.apply(chromaOf("demo", image141, func(c *chroma.Chroma) { c.Spec.PriorityClassName = someClass }))
 	w.compact("a")
@@ -273,6 +279,7 @@ func TestCompactWaitsIfServerCouldNotStart(t *testing.T) {
 }
 
 func TestCompactNeedsNoExtraRestart(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, nil)
 	w.apply(chromaOf("demo", image158, nil))
 	w.compact("new")
@@ -283,6 +290,7 @@ func TestCompactNeedsNoExtraRestart(t *testing.T) {
 }
 
 func TestInvalidCompactChangesNothing(t *testing.T) {
+	skip.Slow(t)
 	w := ready(t, image159)
 	for _, request := range []string{strings.Repeat("a", 64), "$(HOME)", "a b"} {
 		w.compact(request)

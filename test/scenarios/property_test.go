@@ -555,14 +555,14 @@ func ranLast(of *chroma.Chroma) string {
 
 // TestSimulation plays random sequences against the real decision. SIM_ACTIONS says how many actions at least.
 func TestSimulation(t *testing.T) {
-	want := number(t, "SIM_ACTIONS", 3000)
+	want, players := number(t, "SIM_ACTIONS", 3000), runtime.GOMAXPROCS(0)
 	if testing.Short() {
-		want = 300
+		want, players = 1, 1 // One sequence, however many cores the machine has.
 	}
 	least := number(t, "SIM_LEAST", 0)
 	play := &playing{seed: uint64(number(t, "SIM_SEED", 1)), want: want, least: least, counts: map[string]int{}}
 	t.Run("sequences", func(t *testing.T) {
-		for range runtime.GOMAXPROCS(0) {
+		for range players {
 			t.Run("player", func(t *testing.T) {
 				t.Parallel()
 				for seed, more := play.next(); more; seed, more = play.next() {

@@ -8,6 +8,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func firstCommands(of finding.Finding, count int) (lines []string) {
@@ -18,6 +19,7 @@ func firstCommands(of finding.Finding, count int) (lines []string) {
 }
 
 func TestAdviceKeepsServingVald(t *testing.T) {
+	skip.Slow(t)
 	const find = "kubectl get pods -A -l app.kubernetes.io/instance="
 	for name, tc := range map[string]struct {
 		keepsOld    bool

@@ -9,9 +9,11 @@ import (
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestNewIDHoldsOnlyInSameCluster(t *testing.T) {
+	skip.Slow(t)
 	// A written is one state of the ValdRelease that the new Object had at any time.
 	type written struct {
 		Dimension int64

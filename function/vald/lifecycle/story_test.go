@@ -11,6 +11,7 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // ofPhases leaves out the conditions about Pods and saves, which have their own tests.
@@ -91,6 +92,7 @@ func TestNewClusterIsProgressing(t *testing.T) {
 
 // TestFailureKeepsValdReleases: nothing is written or deleted until the cause is fixed. Then the spec takes effect.
 func TestFailureKeepsValdReleases(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string]struct {
 		reason string
 		change func(*crossplane)

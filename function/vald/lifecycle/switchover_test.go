@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestFateOfOldVald(t *testing.T) {
@@ -142,6 +143,7 @@ func TestSwitchAwaitsConfirmation(t *testing.T) {
 
 // TestRemovalNeedsNoConfirmation: no new Vald replaces the old one.
 func TestRemovalNeedsNoConfirmation(t *testing.T) {
+	skip.Slow(t)
 	removed := edited(func(v *valdv1.ValdOperatorRelease) {
 		v.Spec.Infrastructure[0].Clusters = v.Spec.Infrastructure[0].Clusters[:1]
 	})
@@ -203,6 +205,7 @@ func TestSwitchImmediately(t *testing.T) {
 
 // TestUnreachableOldClusterIsNamed, and its Vald is deleted when the cluster can be reached again.
 func TestUnreachableOldClusterIsNamed(t *testing.T) {
+	skip.Slow(t)
 	c := newCrossplane(object())
 	c.settings.DeliverObjects = true
 	step := func() string {
@@ -228,6 +231,7 @@ func TestUnreachableOldClusterIsNamed(t *testing.T) {
 
 // TestTwoIDsOfOneCluster: the old Object is deleted without the ValdRelease, which the new Object has.
 func TestTwoIDsOfOneCluster(t *testing.T) {
+	skip.Slow(t)
 	c := newCrossplane(object())
 	c.settings.DeliverObjects = true
 	c.clusters.alias["new"] = "id-green-a"
@@ -290,6 +294,7 @@ func TestRevertedSwitchAwaitsConfirmation(t *testing.T) {
 
 // TestConfirmationHoldsForOneSwitch: the user reverts the switch before the function can delete the old Vald.
 func TestConfirmationHoldsForOneSwitch(t *testing.T) {
+	skip.Slow(t)
 	c := newCrossplane(object())
 	c.settings.DeliverObjects = true
 	move := func(id string) string {

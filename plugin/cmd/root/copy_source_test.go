@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/dataset"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // tenantsAgent returns the address of an agent that knows two tenants.
@@ -36,6 +37,7 @@ func clusterWith(t *testing.T, source shelf) *fixture.Server {
 }
 
 func TestCopyKnowsTenants(t *testing.T) {
+	skip.Slow(t)
 	from, to, data := newShelf(t), newShelf(t), dataset.Generate(1, 10, dataset.Abilities{})
 	if err := data.Load(t.Context(), from.Client); err != nil {
 		t.Fatal(err)
@@ -58,6 +60,7 @@ func TestCopyKnowsTenants(t *testing.T) {
 }
 
 func TestCopyWarnsOfDamagedSource(t *testing.T) {
+	skip.Slow(t)
 	from, to := newShelf(t), newShelf(t)
 	from.put(t, "books", map[string]string{"a": "Emma"})
 	for reason, warns := range map[string]bool{"IndexDamaged": true, "DatabaseDamaged": true, "LogIncomplete": false} {
@@ -74,6 +77,7 @@ func TestCopyWarnsOfDamagedSource(t *testing.T) {
 }
 
 func TestCopyWarnsBeforeIndexesAreLoaded(t *testing.T) {
+	skip.Slow(t)
 	from, to, data := newShelf(t), newShelf(t), dataset.Data{}
 	for i := range 60 {
 		data[dataset.Default(fmt.Sprint("user-", i))] = dataset.Collection{Space: "l2"}

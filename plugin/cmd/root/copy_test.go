@@ -28,6 +28,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // A shelf is a real server whose collections have documents by ID.
@@ -129,6 +130,9 @@ func TestCopy(t *testing.T) {
 	// each case has a collection of its own name.
 	each := func(name string, test func(t *testing.T, name string)) {
 		t.Run(name, func(t *testing.T) {
+			if name != "Story" {
+				skip.Slow(t)
+			}
 			from.put(t, name, original)
 			test(t, name)
 			from.has(t, name, original)

@@ -13,6 +13,7 @@ import (
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestExplain(t *testing.T) {
@@ -54,6 +55,7 @@ func TestExplain(t *testing.T) {
 
 // A distributed Chroma has a version instead of an image.
 func TestFixesMatchMode(t *testing.T) {
+	skip.Slow(t)
 	for state, single := range map[string]bool{"crash-loop": true, "distributed-sysdb": false} {
 		objects := fixture.Load(t, state)
 		for _, object := range objects {
@@ -79,6 +81,7 @@ func TestSharedReasonIsExplainedOnce(t *testing.T) {
 
 // TestVorExplainsCause: the conditions of a ValdOperatorRelease always have the reason Failed.
 func TestVorExplainsCause(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string][]string{
 		"vald-conflict":           {"NameConflict", "kubectl get valdrelease/default-blue -n default -o yaml"},
 		"vald-not-deployed":       {"ReleaseFailed", "ValdRelease default-blue", "kubectl get valdrelease default-blue -n default -o yaml"},

@@ -8,9 +8,11 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestCommandsEndInTime(t *testing.T) {
+	skip.Slow(t)
 	faults := map[string]struct {
 		reason string
 		fault  fixture.Fault

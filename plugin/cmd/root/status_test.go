@@ -231,6 +231,7 @@ func TestVersionRecordAheadOfServer(t *testing.T) {
 }
 
 func TestTableOfThousandsIsPaged(t *testing.T) {
+	skip.Slow(t)
 	var objects []*unstructured.Unstructured
 	for _, object := range fixture.Load(t, "ready") {
 		if object.GetKind() != "Chroma" {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // wanting another image, as a user has just written it.
@@ -71,6 +72,7 @@ func justAllowed(objects []*unstructured.Unstructured) []*unstructured.Unstructu
 }
 
 func TestWatchEndsWhenReady(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string]struct {
 		reason string
 		state  string

@@ -6,9 +6,11 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestFleetAsksOnce(t *testing.T) {
+	skip.Slow(t)
 	for answer, want := range map[string]exit.Code{"n": exit.Error, "y": exit.Fine} {
 		f := newFleet(t, false, "one/a", "one/b")
 		f.CatchUp()

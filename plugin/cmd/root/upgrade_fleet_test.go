@@ -422,6 +422,7 @@ func TestFleetMeetsOtherChanges(t *testing.T) {
 }
 
 func TestFleetBacksUpEachChromaFirst(t *testing.T) {
+	skip.Slow(t)
 	for end, want := range map[string]outcome{
 		"Complete": {exit.Refused, []string{"default/demo Upgraded", "default/plain Refused BackupNotPossible"}, []string{"default/demo"}},
 		"Failed":   {exit.Unhealthy, []string{"default/demo Failed BackupFailed", "default/plain Refused BackupNotPossible"}, nil},
@@ -502,6 +503,7 @@ func withoutWaits(got fixture.Result) fixture.Result {
 }
 
 func TestFleetAsksRegistryOncePerImage(t *testing.T) {
+	skip.Slow(t)
 	var asked []string
 	host := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.Contains(r.URL.Path, "/manifests/") {

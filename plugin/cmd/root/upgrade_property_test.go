@@ -190,6 +190,7 @@ func TestCheckGivesReasonOfFunction(t *testing.T) {
 
 // TestComparisonCanFail asks the plugin about one image, and gives the cluster another.
 func TestComparisonCanFail(t *testing.T) {
+	skip.Slow(t)
 	for name, claims := range map[string]bool{"Composite": false, "Claim": true} {
 		t.Run(name, func(t *testing.T) {
 			w := newDemoCluster(t, claims)

@@ -5,9 +5,11 @@ import (
 	"testing"
 
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestUpgradeWarnsIfProtectionMayEnd(t *testing.T) {
+	skip.Slow(t)
 	cases := map[string]struct {
 		reason, version string
 		warns           bool

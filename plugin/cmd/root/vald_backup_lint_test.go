@@ -7,9 +7,11 @@ import (
 
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 func TestLintRefusesImpossibleValdBackup(t *testing.T) {
+	skip.Slow(t)
 	const backup = "\nspec:\n  backup: {schedule: '@daily', repositorySecret: {name: a}}\n"
 	for name, tc := range map[string]struct {
 		example, old, changed, want string

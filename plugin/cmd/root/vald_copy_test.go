@@ -31,6 +31,7 @@ func addGreen(t *testing.T, server *fixture.Server) {
 }
 
 func TestValdArguments(t *testing.T) {
+	skip.Slow(t)
 	const saved, toGreen, fromGreen = "vald-saved", "copy vor/demo green/vor/demo", "copy green/vor/demo vor/demo"
 	restores := setField("ValdOperatorRelease", "demo", "New", "status", "restore", "data")
 	withTLS := setField("ValdRelease", "default-blue", true, "spec", "defaults", "server_config", "tls", "enabled")
@@ -241,6 +242,9 @@ func TestValdCopyBetweenClusters(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
+			if name != "Delete" {
+				skip.Slow(t)
+			}
 			if !cmp.Equal(tc.has, unchanged) {
 				skip.Slow(t) // Each save waits.
 			}

@@ -93,6 +93,7 @@ func TestDistributedBackupHasPullSecrets(t *testing.T) {
 }
 
 func TestDistributedRestoreLimitsBacklog(t *testing.T) {
+	skip.Slow(t)
 	w := emptyWorld(t, distributed, withAgent)
 	w.useRepository(&repository{latest: "aaaa", lacksData: true, isNew: true})
 	var got string

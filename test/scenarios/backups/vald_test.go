@@ -12,6 +12,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 const overlay = "spec.vectorEngine.vald.overlay.spec."
@@ -59,6 +60,7 @@ func TestValdBackupFollowsSwitch(t *testing.T) {
 }
 
 func TestValdWithoutAgentsSuspendsBackups(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, vald, withAgent)
 	w.set("spec.backup", scheduled)
 	w.set("metadata.annotations", valdv1.AnnotationDisposableData+": 'true'")
@@ -95,6 +97,7 @@ func TestValdPoliciesAdmitBackups(t *testing.T) {
 }
 
 func TestValdAdoptsOrphanedCronJob(t *testing.T) {
+	skip.Slow(t)
 	w := newWorld(t, vald, withAgent)
 	w.set("spec.backup", scheduled)
 	before := w.job().UID

@@ -51,6 +51,7 @@ func TestUpgradeAndDowngrade(t *testing.T) {
 
 // Even while the function is down. The next Chroma takes the lists over.
 func TestDeletionLeavesOnlyMemberLists(t *testing.T) {
+	skip.Slow(t)
 	s := start(t)
 	s.create(newer)
 	s.SetFunctionDown(true)
@@ -295,6 +296,7 @@ func conditionMessage(s *system) string {
 }
 
 func TestFailedCheckKeepsRunningSystem(t *testing.T) {
+	skip.Slow(t)
 	s := start(t)
 	s.create(newer)
 	bad := finding.Finding{Reason: finding.Timeout, Detail: "no answer"}
