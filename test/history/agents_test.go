@@ -18,7 +18,6 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
-	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -35,6 +34,7 @@ func TestMain(m *testing.M) {
 		err = eraseAsChild(folder)
 	} else if scratch, err = os.MkdirTemp("", "history-"); err == nil {
 		m.Run()
+		reportExcuses(os.Stdout)
 		err = os.RemoveAll(scratch)
 	}
 	if err != nil {
@@ -159,19 +159,25 @@ func (h *history) wantIntactForEarlierAgents(folder string) {
 		h.t.Run(release, func(t *testing.T) {
 			skip.Slow(t) // It compiles the release.
 			back := history{t: t, version: h.version}
-			status := back.prepareWithAgentOf(release, back.copyOf(folder), "other")
-			if release == firstRelease && status.State == v1alpha1.VolumeIndexRebuilt && back.firstAgentMisjudges(back.copyOf(folder), status.Collections) {
-				status.State = v1alpha1.VolumeIntact
-			}
-			if status.State != v1alpha1.VolumeIntact || status.Message != "" {
-				t.Errorf("want an intact volume, got %+v", status)
-			}
+			back.wantIntactForAgentOf(release, folder)
 		})
 	}
 }
 
-// firstAgentMisjudges says whether the first agent takes all these collections for damaged, whichever agent ran before it. It misses the
-// index of a restored collection without records, and expects normalized vectors after Chroma has forgotten the space cosine of 0.x.
+func (h *history) wantIntactForAgentOf(release, folder string) {
+	h.t.Helper()
+	status := h.prepareWithAgentOf(release, h.copyOf(folder), "other")
+	if release == firstRelease && status.State == v1alpha1.VolumeIndexRebuilt && h.firstAgentMisjudges(h.copyOf(folder), status.Collections) {
+		excuseFirstAgentCosine.use(h.t)
+		status.State = v1alpha1.VolumeIntact
+	}
+	if status.State != v1alpha1.VolumeIntact || status.Message != "" {
+		h.t.Errorf("want an intact volume, got %+v", status)
+	}
+}
+
+// firstAgentMisjudges says whether the first agent takes all these collections for damaged, whichever agent ran before it. It expects
+// normalized vectors after Chroma has forgotten the space cosine of 0.x.
 func (h *history) firstAgentMisjudges(folder string, names []string) bool {
 	db, err := chromadb.Open(h.t.Context(), folder, sqlite.OpenStopped)
 	must(h.t, err)
@@ -180,7 +186,7 @@ func (h *history) firstAgentMisjudges(folder string, names []string) bool {
 	must(h.t, err)
 	misjudged := map[string]bool{}
 	for _, c := range inspection.Collections {
-		if c.Records == 0 && c.Indexed > 0 && c.Index == repair.IndexNone || c.WasCosine && !c.Cosine() {
+		if c.WasCosine && !c.Cosine() {
 			misjudged[c.Name] = true
 		}
 	}

@@ -234,3 +234,17 @@ func TestStrayLengthsKeepDirections(t *testing.T) {
 		})
 	}
 }
+
+// TestFirstAgentAcceptsEmptyRestoredCollection: it would miss the index if the restore had kept its position.
+func TestFirstAgentAcceptsEmptyRestoredCollection(t *testing.T) {
+	t.Parallel()
+	skip.Slow(t)
+	l, s := begin(t, "1.5.9", agentNow)
+	send, records := l.create(docs, "l2", 2), l.upsertFirst(2)
+	send(records)
+	send(request{place: docs, verb: "delete", ids: records.ids})
+	restored := backUp(t, l.folder).unpack(t)
+	s.stop()
+	l.prepare(restored)
+	l.wantIntactForAgentOf(firstRelease, restored)
+}

@@ -30,15 +30,18 @@ func (l *timeline) revived(at int64, done log.Rewound) (all journal, leftOut int
 	for _, d := range l.writer.dropped {
 		before := d.journal.until(at)
 		existed, back := len(before) > 0 && at < d.began, hasPlace(done.Revived, d.place)
-		certain := !l.undated[d.place] || len(before.contents()[d.place]) > 0
+		early := back && !existed
+		missing := !back && existed && d.kept && (!l.editedCopy || !hasPlace(done.Lost, d.place))
+		if early || missing {
+			if at >= d.began || !l.undated[d.place] || len(before.contents()[d.place]) > 0 {
+				l.t.Fatalf("want the deleted %s at %d: %t, got %+v", d.place, at, existed, done)
+			}
+			excuseUndatedCollection.use(l.t)
+		}
 		switch {
-		case back && (at >= d.began || !existed && certain):
-			l.t.Fatalf("want no %s at %d, got %+v", d.place, at, done)
 		case back:
 			l.t.Log("revived", d.place)
 			all = append(append(all, request{place: d.place, verb: "create"}), before...)
-		case existed && certain && d.kept && (!l.editedCopy || !hasPlace(done.Lost, d.place)):
-			l.t.Fatalf("want the deleted %s at %d, got %+v", d.place, at, done)
 		case hasPlace(done.LeftOut, d.place):
 			leftOut++
 		}

@@ -60,10 +60,13 @@ func (s *served) differences(p place, want map[string]record) error {
 	}
 	vectors := map[string][]float32{}
 	for id, r := range want {
-		if vectors[id] = r.vector; s.normalized.has(r.vector) && !same(r.vector, got[id].vector) {
+		switch {
+		case same(r.vector, got[id].vector):
+			vectors[id] = r.vector
+		case s.normalized.has(r.vector) && same(normalized(r.vector), got[id].vector):
+			excuseNormalizedVector.use(s.t)
 			vectors[id] = normalized(r.vector)
-		}
-		if !same(vectors[id], got[id].vector) {
+		default:
 			return fmt.Errorf("the vector of %q: want %v, got %v", id, head(r.vector), head(got[id].vector))
 		}
 	}
@@ -113,15 +116,23 @@ func (s *served) searchVectors(p place, chroma *client.Client, collection client
 			if space != "l2" {
 				want++
 			}
-			if got := float64(*near.Distances[i][k]); kept && math.Abs(want-got) > 1e-3*(1+math.Abs(want)) {
-				return fmt.Errorf("the distance of %q in %s: want %v, got %v", id, space, want, got)
+			if got := float64(*near.Distances[i][k]); math.Abs(want-got) > 1e-3*(1+math.Abs(want)) {
+				if kept {
+					return fmt.Errorf("the distance of %q in %s: want %v, got %v", id, space, want, got)
+				}
+				excuseForgottenSpace.use(s.t)
 			}
 		}
 	}
-	if !kept || len(vectors) == 0 || s.created[p] {
-		return nil
-	}
-	if got := recall(space, vectors, queries, near.IDs); got < leastRecall && (!s.emptied[p] || !s.hasDeletedElements(p)) {
+	switch got := recall(space, vectors, queries, near.IDs); {
+	case len(vectors) == 0 || got >= leastRecall:
+	case !kept:
+		excuseForgottenSpace.use(s.t)
+	case s.created[p]:
+		excuseIndexOfServer.use(s.t)
+	case s.emptied[p] && s.hasDeletedElements(p):
+		excuseEmptiedCollection.use(s.t)
+	default:
 		return fmt.Errorf("the recall of %d records in %s is only %.2f", len(vectors), space, got)
 	}
 	return nil

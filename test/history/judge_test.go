@@ -39,20 +39,28 @@ func (h *history) judge() {
 	}
 }
 
+// A reference is the view that a later server must reach. With an excuse, its recall counts as 0, or its vectors as missing.
+type reference struct {
+	view
+
+	recallExcuse, vectorsExcuse excuse
+}
+
 // trial compares what the server returns after the agent, and after a backup and a restore, with what it returns alone. It returns by how much
 // the recall of each collection falls.
 func (h history) trial() map[string]float64 {
 	t := h.t
 	h.folder, h.falls = h.copyOf(h.folder), map[string]float64{}
 	s := h.serve(h.copyOf(h.folder))
-	alone := s.views(h.model)
-	s.stop()
-	for p, v := range alone {
+	alone := map[place]reference{}
+	for p, v := range s.views(h.model) {
+		want := reference{view: v}
 		if v.guesses(h.model[p]) {
-			v.recall = 0
-			alone[p] = v
+			want.recallExcuse = excuseGuessedNeighbours
 		}
+		alone[p] = want
 	}
+	s.stop()
 
 	before := h.graphs(h.folder)
 	status := h.prepare(h.folder)
@@ -92,14 +100,15 @@ func (h history) trial() map[string]float64 {
 	built = h.graphs(restored)
 	s = h.serveWithAgent(restored)
 	for p, v := range after {
-		v.recall = alone[p].recall
+		want := reference{view: v, recallExcuse: alone[p].recallExcuse}
+		want.recall = alone[p].recall
 		if _, _, name := p.parts(); slices.Contains(contents.Incomplete, name) { // An incomplete backup has only the vectors of the log.
-			v.recall = 0
+			want.recallExcuse = excuseIncompleteBackup
 			if !keptLog {
-				v.vectors = nil
+				want.vectorsExcuse = excuseBackupWithoutLog
 			}
 		}
-		alone[p] = v
+		alone[p] = want
 	}
 	h.compare("after a restore", alone, s.views(h.model), status, func(p place) bool { return built[p] != "" })
 	s.wantSparse("after a restore", h.written)
@@ -133,7 +142,7 @@ func (h *history) graphs(folder string) map[place]string {
 
 // compare what two servers return. The second one may differ only by returning what the clients wrote. The recall counts where the agent
 // has changed the index: with the same files, it differs by chance, because the server replays its log in several threads.
-func (h *history) compare(when string, before, after map[place]view, status v1alpha1.VolumeStatus, changed func(place) bool) {
+func (h *history) compare(when string, before map[place]reference, after map[place]view, status v1alpha1.VolumeStatus, changed func(place) bool) {
 	for p, written := range h.model {
 		want, got := before[p], after[p]
 		fail := func(format string, arguments ...any) {
@@ -146,13 +155,10 @@ func (h *history) compare(when string, before, after map[place]view, status v1al
 			fail("records and full-text search: -want, +got:\n%s", diff)
 		}
 		if changed(p) {
-			h.falls[when+", "+string(p)] = want.recall - got.recall
+			h.falls[when+", "+string(p)] = h.fallOfRecall(want, got)
 		}
 		for id, vector := range written {
-			problem := h.judgeVector(got.space, vector, want.vectors[id], got.vectors[id], status)
-			if problem == brokenPromise && h.lostWithoutAgent(p, id, got.vectors[id]) {
-				h.t.Logf("%s, %s: Chroma alone had lost the vector of %q", when, p, id)
-			} else if problem != "" {
+			if problem := h.judgeVector(p, id, want, got, status); problem != "" {
 				fail("the vector of %q %s: written %.8v, before %.8v, now %.8v", id, problem, head(vector), head(want.vectors[id]), head(got.vectors[id]))
 				break
 			}
@@ -160,13 +166,47 @@ func (h *history) compare(when string, before, after map[place]view, status v1al
 	}
 }
 
+func (h *history) fallOfRecall(want reference, got view) float64 {
+	fall := want.recall - got.recall
+	if want.recallExcuse == noExcuse {
+		return fall
+	}
+	if fall > recallMargin {
+		want.recallExcuse.use(h.t)
+	}
+	return -got.recall
+}
+
 func head(vector []float32) []float32 { return vector[:min(4, len(vector))] }
 
 const brokenPromise = "is wrong, although the agent has promised to lose nothing"
 
-func (h *history) judgeVector(space string, written, before, now []float32, status v1alpha1.VolumeStatus) string {
+// judgeVector returns the problem of a vector, unless it has an excuse.
+func (h *history) judgeVector(p place, id string, want reference, got view, status v1alpha1.VolumeStatus) string {
+	written, now := h.model[p][id], got.vectors[id]
+	problem := h.vectorProblem(written, want.vectors[id], now, status)
+	if want.vectorsExcuse != noExcuse {
+		remaining := h.vectorProblem(written, nil, now, status)
+		if problem != "" && remaining != problem {
+			want.vectorsExcuse.use(h.t)
+		}
+		problem = remaining
+	}
 	switch {
-	case same(written, now), space == "cosine" && !ordinary(written) && now != nil:
+	case problem != "" && got.space == "cosine" && !ordinary(written) && now != nil:
+		excuseExtremeLength.use(h.t)
+	case problem == brokenPromise && h.lostWithoutAgent(p, id, now):
+		excuseLostWithoutAgent.use(h.t)
+	default:
+		return problem
+	}
+	return ""
+}
+
+// vectorProblem is empty if the agent has done no harm, and has kept the promise of its status.
+func (h *history) vectorProblem(written, before, now []float32, status v1alpha1.VolumeStatus) string {
+	switch {
+	case same(written, now):
 		return ""
 	case same(written, before):
 		return "was right without the agent"

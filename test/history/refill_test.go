@@ -86,21 +86,8 @@ func TestRefilledCollectionsSurviveQuickCheck(t *testing.T) {
 	l.prepare(l.folder) // The first check of a new volume is a full one.
 	s := l.serveWithAgent(l.folder)
 	l.writer.chroma = s.client()
-	ids := make([]string, 265)
-	for i := range ids {
-		ids[i] = fmt.Sprint(i)
-	}
 	for i := range 40 {
-		p := docs + place(fmt.Sprint(i))
-		send := l.createWith(p, []byte(`{"hnsw":{"space":"l2","max_neighbors":4,"sync_threshold":5}}`))
-		upsert := func(ids []string) {
-			send(request{place: p, verb: "upsert", ids: ids, vectors: l.writer.vectors(len(ids), 8)})
-		}
-		upsert(ids[:125])
-		send(request{place: p, verb: "delete", ids: ids[:125]})
-		for _, some := range [][]string{ids[125:135], ids[125:135], ids[135:], ids[135:165]} {
-			upsert(some)
-		}
+		l.emptyAndRefill(docs + place(fmt.Sprint(i)))
 	}
 	want := func(when string, s *served, faults refillFaults) {
 		defer s.stop()
@@ -115,6 +102,23 @@ func TestRefilledCollectionsSurviveQuickCheck(t *testing.T) {
 		t.Errorf("want new indexes, got %+v", status)
 	}
 	want("after the agent", l.serveWithAgent(l.folder), refillFaults{})
+}
+
+// emptyAndRefill a new collection.
+func (l leak) emptyAndRefill(p place) {
+	ids := make([]string, 265)
+	for i := range ids {
+		ids[i] = fmt.Sprint(i)
+	}
+	send := l.createWith(p, []byte(`{"hnsw":{"space":"l2","max_neighbors":4,"sync_threshold":5}}`))
+	upsert := func(ids []string) {
+		send(request{place: p, verb: "upsert", ids: ids, vectors: l.writer.vectors(len(ids), 8)})
+	}
+	upsert(ids[:125])
+	send(request{place: p, verb: "delete", ids: ids[:125]})
+	for _, some := range [][]string{ids[125:135], ids[125:135], ids[135:], ids[135:165]} {
+		upsert(some)
+	}
 }
 
 // refillFaults of the collections. One collection is enough for the first two.
@@ -174,6 +178,7 @@ func (l *timeline) wantIntactAfterKill() {
 	if status.State != v1alpha1.VolumeIndexRebuilt || len(unexplained) > 0 {
 		l.t.Fatalf("after the kill, want intact data, got %+v", status)
 	}
+	excuseUnsavedUpdate.use(l.t)
 	s := l.serve(repaired)
 	defer s.stop()
 	s.emptied = l.writer.journal.emptied()

@@ -89,6 +89,7 @@ func (all stages) deletePartialFork(s *served) {
 			chroma, fork, err := p.open(s.t, s.client())
 			count, uncounted := chroma.Count(s.t.Context(), id)
 			if must(s.t, errors.Join(err, uncounted)); count < len(later.journal.contents()[p]) {
+				excusePartialFork.use(s.t)
 				s.t.Logf("delete %s, which has only %d records", p, count)
 				must(s.t, chroma.DeleteCollection(s.t.Context(), fork.Name))
 			}

@@ -251,9 +251,12 @@ func (l *timeline) choose(with agent) agent {
 	return with
 }
 
-// beginWithChroma0. Only the server can tell the documents and the metadata of such a folder.
 func (l *timeline) beginWithChroma0() {
-	archive := pick(l.Rand, "0.4.24-then-0.6.3", "0.4.8-mixed", "0.5.3-mixed", "0.6.3-added", "0.6.3-mixed", "0.6.3-readd")
+	l.beginWithArchive(pick(l.Rand, "0.4.24-then-0.6.3", "0.4.8-mixed", "0.5.3-mixed", "0.6.3-added", "0.6.3-mixed", "0.6.3-readd"))
+}
+
+// beginWithArchive of Chroma 0.x. Only the server can tell the documents and the metadata of such a folder.
+func (l *timeline) beginWithArchive(archive string) {
 	l.t.Log(archive)
 	l.history = *adopt(l.t, "testdata/"+archive+".tar.gz")
 	s := l.serve(l.copyOf(l.folder))
@@ -348,6 +351,7 @@ func (l *timeline) startWithAgent(with agent, wasProtected, damaged bool) *serve
 func (l *timeline) prepareAndErase() v1alpha1.VolumeStatus {
 	status := l.prepare(l.folder)
 	if l.replaced && l.erase.Request != "" && status.Compact != nil && status.Compact.Folders > 0 {
+		excuseReplacedDatabase.use(l.t)
 		l.erase.Request += "again"
 		return l.prepare(l.folder)
 	}
@@ -528,9 +532,14 @@ func (l *timeline) judgeRestore(folder string, at int64, done log.Rewound) {
 	s.emptied, s.normalized = written.emptied(), l.writer.forgotten.inLog
 	for p := range l.writer.model {
 		_, existed := want[p]
-		switch has := s.has(p); {
-		case has != existed && !l.undated[p], !has && len(want[p]) > 0:
-			l.t.Fatalf("%s: want %s: %t, got %t", when, p, existed, has)
+		has := s.has(p)
+		if has != existed {
+			if !l.undated[p] || len(want[p]) > 0 {
+				l.t.Fatalf("%s: want %s: %t, got %t", when, p, existed, has)
+			}
+			excuseUndatedCollection.use(l.t)
+		}
+		switch {
 		case !has:
 			delete(want, p)
 			leftOut++
