@@ -61,22 +61,18 @@ func repository(count int) []string {
 	return files
 }
 
-func TestSignalsEndCommandsAtOnce(t *testing.T) {
-	skip.Slow(t)
-	asked := make(chan struct{}, 100)
-	silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		asked <- struct{}{}
-		<-r.Context().Done()
-	}))
-	defer silent.Close()
+// A busyCommand waits for its input or for the API server, or computes for seconds.
+type busyCommand struct {
+	args       []string
+	stdin      string
+	closeStdin bool
+}
+
+func busyCommands() map[string]busyCommand {
 	// The write of more than a pipe holds returns only when the command reads.
 	comment := strings.Repeat("# padding\n", 20_000)
 	many := strings.Join(repository(3000), "")
-	cases := map[string]struct {
-		args       []string
-		stdin      string
-		closeStdin bool
-	}{
+	return map[string]busyCommand{
 		"LintReads":      {args: []string{"lint", "-f", "-"}, stdin: comment},
 		"LintComputes":   {args: []string{"lint", "-f", "-"}, stdin: many, closeStdin: true},
 		"RenderComputes": {args: []string{"render", "-f", "-"}, stdin: many, closeStdin: true},
@@ -85,38 +81,67 @@ func TestSignalsEndCommandsAtOnce(t *testing.T) {
 		"StatusWaits":    {args: []string{"status"}},
 		"CheckWaits":     {args: []string{"check", "demo"}},
 	}
-	for name, tc := range cases {
+}
+
+// interrupt the command once it is busy. It must end with code 1 and without a result. The time counts from the signal.
+func (c busyCommand) interrupt(tb testing.TB, signal syscall.Signal) time.Duration {
+	tb.Helper()
+	asked := make(chan struct{}, 100)
+	silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		asked <- struct{}{}
+		<-r.Context().Done()
+	}))
+	defer silent.Close()
+	cmd, result := plugin(tb, append(c.args, "--server", silent.URL, "--request-timeout", "1h")...), &strings.Builder{}
+	cmd.Stdout = result
+	stdin, err := cmd.StdinPipe()
+	if err != nil {
+		tb.Fatal(err)
+	}
+	if err := cmd.Start(); err != nil {
+		tb.Fatal(err)
+	}
+	watchdog := time.AfterFunc(2*time.Minute, func() { cmd.Process.Kill(); asked <- struct{}{} })
+	defer watchdog.Stop()
+	if c.stdin == "" {
+		<-asked
+	} else if _, err := io.WriteString(stdin, c.stdin); err != nil {
+		tb.Fatal(err)
+	}
+	if c.closeStdin {
+		stdin.Close()
+	}
+	sent := time.Now()
+	cmd.Process.Signal(signal)
+	cmd.Wait()
+	if code := cmd.ProcessState.ExitCode(); code != 1 || result.Len() > 0 {
+		tb.Errorf("want exit code 1 and no result, got %d and %.200q", code, result)
+	}
+	return time.Since(sent)
+}
+
+func TestSignalsEndCommands(t *testing.T) {
+	skip.Slow(t)
+	for name, command := range busyCommands() {
 		for _, signal := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
-			t.Run(name+"/"+signal.String(), func(t *testing.T) {
-				for len(asked) > 0 {
-					<-asked
-				}
-				cmd := plugin(t, append(tc.args, "--server", silent.URL)...)
-				stdin, err := cmd.StdinPipe()
-				if err != nil {
-					t.Fatal(err)
-				}
-				if err := cmd.Start(); err != nil {
-					t.Fatal(err)
-				}
-				watchdog := time.AfterFunc(20*time.Second, func() { cmd.Process.Kill(); asked <- struct{}{} })
-				defer watchdog.Stop()
-				if tc.stdin == "" {
-					<-asked
-				} else if _, err := io.WriteString(stdin, tc.stdin); err != nil {
-					t.Fatal(err)
-				}
-				if tc.closeStdin {
-					stdin.Close()
-				}
-				sent := time.Now()
-				cmd.Process.Signal(signal)
-				cmd.Wait()
-				if took, code := time.Since(sent), cmd.ProcessState.ExitCode(); took > 2*time.Second || code != 1 {
-					t.Errorf("want exit code 1 at once, got %d after %s", code, took)
-				}
-			})
+			t.Run(name+"/"+signal.String(), func(t *testing.T) { command.interrupt(t, signal) })
 		}
+	}
+}
+
+func BenchmarkInterrupt(b *testing.B) {
+	const limit = 2 * time.Second
+	for name, command := range busyCommands() {
+		b.Run(name, func(b *testing.B) {
+			var longest time.Duration
+			for b.Loop() {
+				longest = max(longest, command.interrupt(b, syscall.SIGINT))
+			}
+			b.ReportMetric(longest.Seconds(), "longest-s")
+			if longest > limit {
+				b.Errorf("the command ended after %s, want at most %s", longest, limit)
+			}
+		})
 	}
 }
 

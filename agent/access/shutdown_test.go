@@ -9,11 +9,10 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-
-	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // TestShutdownFinishesRequests as the server does: both get SIGTERM at the same time.
@@ -72,37 +71,33 @@ func TestShutdownFinishesRequests(t *testing.T) {
 // TestDrainClosesNoIdleConnection on which a request could be on its way. It tells the client with the next response instead.
 func TestDrainClosesNoIdleConnection(t *testing.T) {
 	t.Parallel()
-	skip.Slow(t)
-	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, stop := context.WithCancel(t.Context())
-	defer stop()
-	ended := make(chan error, 1)
-	go func() { ended <- Server{Drain: time.Hour}.Serve(ctx, listener, http.NotFoundHandler()) }()
-	connection, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", listener.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer connection.Close()
-	responses := bufio.NewReader(connection)
-	closes := func() bool {
-		io.WriteString(connection, "HEAD / HTTP/1.1\r\nHost: a\r\n\r\n")
-		response, err := http.ReadResponse(responses, &http.Request{Method: http.MethodHead})
-		if err != nil {
-			t.Fatal(err)
+	synctest.Test(t, func(t *testing.T) {
+		listener, began := make(pipeListener), time.Now()
+		ctx, stop := context.WithCancel(t.Context())
+		defer stop()
+		ended := make(chan error, 1)
+		go func() { ended <- Server{Drain: time.Hour}.Serve(ctx, listener, http.NotFoundHandler()) }()
+		connection, accepted := net.Pipe()
+		listener <- accepted
+		defer connection.Close()
+		responses := bufio.NewReader(connection)
+		closes := func() bool {
+			io.WriteString(connection, "HEAD / HTTP/1.1\r\nHost: a\r\n\r\n")
+			response, err := http.ReadResponse(responses, &http.Request{Method: http.MethodHead})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer response.Body.Close()
+			return response.Close
 		}
-		defer response.Body.Close()
-		return response.Close
-	}
-	before := closes()
-	stop()
-	time.Sleep(untilUnrouted + time.Second)
-	if diff := cmp.Diff([]bool{false, true}, []bool{before, closes()}); diff != "" {
-		t.Errorf("the response closes the connection: -want, +got:\n%s", diff)
-	}
-	if err := <-ended; err != nil { // Without clients, it does not wait for the hour.
-		t.Error(err)
-	}
+		before := closes()
+		stop()
+		time.Sleep(untilUnrouted + time.Second)
+		if diff := cmp.Diff([]bool{false, true}, []bool{before, closes()}); diff != "" {
+			t.Errorf("the response closes the connection: -want, +got:\n%s", diff)
+		}
+		if err := <-ended; err != nil || time.Since(began) >= time.Hour {
+			t.Errorf("without clients, want the end before the hour is over, got %v after %s", err, time.Since(began))
+		}
+	})
 }

@@ -8,6 +8,7 @@ import (
 	"crypto/x509/pkix"
 	"encoding/pem"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/function-chroma/function-chroma/internal/trust"
@@ -94,15 +95,16 @@ func TestTrustedServers(t *testing.T) {
 }
 
 func TestServerCanLagBehindRenewal(t *testing.T) {
-	folder, old, renewed := t.TempDir(), issue(t, nil, "demo-rw"), issue(t, nil, "demo-rw")
-	verify := sameCertificate(folder).VerifyConnection
-	for _, step := range []struct{ own, server *issued }{{old, old}, {renewed, renewed}, {renewed, old}} {
-		mounted.Secret(t, folder, step.own.files("", ""))
-		state := tls.ConnectionState{PeerCertificates: []*x509.Certificate{step.server.Certificate}}
-		for deadline := time.Now().Add(5 * time.Second); verify(state) != nil; time.Sleep(50 * time.Millisecond) {
-			if time.Now().After(deadline) {
-				t.Fatal(verify(state))
+	synctest.Test(t, func(t *testing.T) {
+		folder, old, renewed := t.TempDir(), issue(t, nil, "demo-rw"), issue(t, nil, "demo-rw")
+		verify := sameCertificate(folder).VerifyConnection
+		for _, step := range []struct{ own, server *issued }{{old, old}, {renewed, renewed}, {renewed, old}} {
+			mounted.Secret(t, folder, step.own.files("", ""))
+			state := tls.ConnectionState{PeerCertificates: []*x509.Certificate{step.server.Certificate}}
+			time.Sleep(5 * time.Second)
+			if err := verify(state); err != nil {
+				t.Fatal(err)
 			}
 		}
-	}
+	})
 }

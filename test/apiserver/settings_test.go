@@ -89,7 +89,7 @@ func (s *server) as(user string, groups ...string) *server {
 // wantRefusal of a request, or none. The API server takes a moment to follow a new policy or role.
 func wantRefusal(t *testing.T, name, refusal string, request func() error) {
 	t.Helper()
-	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(100 * time.Millisecond) {
+	for deadline := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
 		err := request()
 		if refusal == "" && err == nil || refusal != "" && err != nil && strings.Contains(err.Error(), refusal) {
 			return

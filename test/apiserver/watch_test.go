@@ -3,13 +3,16 @@
 package apiserver
 
 import (
+	"bufio"
+	"io"
 	"strings"
 	"testing"
-	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/plugin/cmd/root"
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 )
 
@@ -30,16 +33,34 @@ func TestWatchUpgrade(t *testing.T) {
 	settled := s.get(t, "demo").Object["status"]
 	s.phase(t, demo, settled, "Updating", "PodTerminating", "The old Pod ends.")
 	s.ready(t, pod, "False")
-	ended := make(chan fixture.Result)
-	go func() { ended <- s.run(t, "status", "demo", "--watch", "--timeout", "2m") }()
-	time.Sleep(3 * time.Second)
+
+	progress, errOut := io.Pipe()
+	defer progress.Close()
+	out, ended := &strings.Builder{}, make(chan exit.Code, 1)
+	go func() {
+		defer errOut.Close()
+		streams := genericiooptions.IOStreams{In: strings.NewReader(""), Out: out, ErrOut: errOut}
+		ended <- root.ExecuteAt(t.Context(), streams, func(string) string { return "" }, fixture.Now, []string{
+			"--request-timeout", patience.String(), "--kubeconfig", s.kubeconfig, "status", "demo", "--watch", "--timeout", patience.String(),
+		})
+	}()
+	lines := bufio.NewScanner(io.TeeReader(progress, t.Output()))
+	await := func(text string) {
+		t.Helper()
+		for lines.Scan() {
+			if strings.Contains(lines.Text(), text) {
+				return
+			}
+		}
+		t.Fatalf("the command has ended without the line %q", text)
+	}
+	await("Chroma default/demo  Updating: ")
 	s.phase(t, demo, settled, "Updating", "PodStarting", "The new Pod starts.")
-	time.Sleep(3 * time.Second)
 	s.ready(t, pod, "True")
 	s.status(t, demo, settled)
-	got := <-ended
-	if got.Code != exit.Fine || !strings.Contains(got.Err, "Chroma default/demo  Updating: ") || !strings.HasPrefix(got.Out, "Chroma default/demo  Ready") {
-		t.Errorf("want each change, then the whole status, and exit code 0, got:\n%s", got)
+	io.Copy(t.Output(), progress)
+	if code := <-ended; code != exit.Fine || !strings.HasPrefix(out.String(), "Chroma default/demo  Ready") {
+		t.Errorf("want the whole status and exit code 0, got %d:\n%s", code, out)
 	}
 }
 

@@ -4,77 +4,78 @@ package e2e
 
 import (
 	"fmt"
-	"io"
+	"net"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
+	"sync"
+	"syscall"
 	"testing"
-	"time"
+
+	corev1 "k8s.io/api/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-// TestForceDeletedPod has writes open, so the old server runs beside the new Pod.
+// TestForceDeletedPod keeps the old server running until the new Pod waits for it.
 func TestForceDeletedPod(t *testing.T) {
 	s := newScene(t, 1)
+	if s.node == nil {
+		skip.CannotRunf(t, "the test pauses a process, which it does only on its own node")
+	}
 	s.apply(manifest("demo", "1.5.9", nil))
 	s.waitReady("demo", "1.5.9")
 	s.write("demo")
-	old, server := s.pod("demo").UID, s.server("demo")
+	old, server := s.pod("demo"), s.server("demo")
 	books, err := server.CreateCollection(t.Context(), client.Collection{Name: "late"})
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	finished, stalled := s.openWrite(books.ID, "finished"), s.openWrite(books.ID, "stalled")
-	defer stalled()
-	time.Sleep(time.Second)
-
-	// The kubelet kills the old server after about two seconds.
-	s.kubectl("delete", "pod", chroma.PodName("demo"), "--force", "--grace-period=0")
-	time.Sleep(time.Second / 2)
-	if got := finished(); got != "201 Created" {
-		t.Fatalf("the old server has answered %s", got)
-	}
-	s.wait("a new Pod", time.Minute, func() (string, bool) {
-		pod := s.pod("demo")
-		return "the old one, or none", pod != nil && pod.UID != old
+	resume := s.pauseShim(old) // Otherwise the kubelet kills the old server after about two seconds.
+	defer resume()
+	s.kubectl("delete", "pod", old.Name, "--force", "--grace-period=0", "--wait=false")
+	s.wait("the new Pod waits for the old server", patience, func() (string, bool) {
+		log, _ := s.tryKubectl("logs", chroma.PodName("demo"), "-c", "prepare") // At first, there is no such container.
+		return log, strings.Contains(log, "Waiting until no other program uses the volume")
 	})
-	s.waitReady("demo", "1.5.9")
-	if log := s.kubectl("logs", chroma.PodName("demo"), "-c", "prepare"); !strings.Contains(log, "Waiting until no other program uses the volume") {
-		t.Errorf("the agent has not waited for the old server. Unless the new Pod took seconds to start, two servers ran:\n%s", log)
+	address := "http://" + net.JoinHostPort(old.Status.PodIP, "8000")
+	oldServer := client.NewVia(address, &http.Client{Transport: s.node.Transport(), Timeout: patience})
+	s.must(oldServer.Add(t.Context(), books.ID, client.Records{IDs: []string{"last"}, Embeddings: [][]float32{{1, 2, 3}}}))
+	if phase := s.pod("demo").Status.Phase; phase != corev1.PodPending {
+		t.Errorf("want a pending Pod beside the old server, got the phase %s", phase)
 	}
+
+	resume()
+	s.waitReady("demo", "1.5.9")
 	s.verify("demo")
 	if count, err := server.Count(t.Context(), books.ID); err != nil || count != 1 {
 		t.Errorf("want the last write of the old server, got %d records: %v", count, err)
 	}
 }
 
-// openWrite sends the beginning of a write. The function sends the rest, and returns the status of the answer.
-func (s *scene) openWrite(collection, id string) (finish func() string) {
+// pauseShim pauses the process through which containerd controls the containers of a Pod. They keep running, and get
+// no signal from the kubelet.
+func (s *scene) pauseShim(pod *corev1.Pod) (resume func()) {
 	s.Helper()
-	body, rest := io.Pipe()
-	address := fmt.Sprintf("%s/api/v1/namespaces/%s/services/%s:8000/proxy/api/v2/tenants/default_tenant/databases/default_database/collections/%s/add",
-		strings.TrimSuffix(s.config.Host, "/"), s.namespace, chroma.ServiceName("demo"), collection)
-	request, err := http.NewRequestWithContext(s.Context(), http.MethodPost, address, body)
-	if err != nil {
-		s.Fatal(err)
-	}
-	request.Header.Set("Content-Type", "application/json")
-	answered := make(chan string, 1)
-	go func() {
-		response, err := s.http.Do(request)
-		if err != nil {
-			answered <- err.Error()
-			return
+	processes, _ := filepath.Glob("/proc/[0-9]*")
+	for _, process := range processes {
+		groups, _ := os.ReadFile(process + "/cgroup")
+		status, _ := os.ReadFile(process + "/status")
+		_, rest, _ := strings.Cut(string(status), "\nPPid:")
+		var parent int
+		if _, err := fmt.Sscan(rest, &parent); err != nil || !strings.Contains(string(groups), string(pod.UID)) {
+			continue
 		}
-		_ = response.Body.Close()
-		answered <- response.Status
-	}()
-	fmt.Fprint(rest, `{"ids":["`+id+`"],`+strings.Repeat(" ", 64<<10)) // More than the proxies buffer.
-	return func() string {
-		fmt.Fprint(rest, `"embeddings":[[1,2,3]]}`)
-		_ = rest.Close()
-		return <-answered
+		name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", parent))
+		if strings.HasPrefix(string(name), "containerd-shim") {
+			s.must(syscall.Kill(parent, syscall.SIGSTOP))
+			return sync.OnceFunc(func() { s.must(syscall.Kill(parent, syscall.SIGCONT)) })
+		}
 	}
+	s.Fatalf("cannot find the shim of the Pod %s", pod.Name)
+	return nil
 }

@@ -11,19 +11,27 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
 
-// TestPrompt changes a Chroma five times within a minute. Each change takes effect within a second.
+// TestPrompt changes a Chroma five times within a minute. Crossplane must keep reacting to each event. TestMeasurePrompt has
+// the limits of time.
 func TestPrompt(t *testing.T) {
 	newScene(t, 1).changeFiveTimes(kindChroma)
 }
 
+// changeTimes are the steps of one change.
+type changeTimes struct {
+	// effect is the time until the change begins, gap the time without a server, and ready the time from then until Ready.
+	effect, gap, ready time.Duration
+}
+
 // changeFiveTimes within a minute. If a composite resource and its resources change too often, Crossplane's circuit breaker
 // opens and drops watch events for five minutes. With the limit that docs/install.md recommends, it stays closed.
-func (s *scene) changeFiveTimes(composite kind) {
+func (s *scene) changeFiveTimes(composite kind) map[string]changeTimes {
 	s.Helper()
 	s.pull(image("1.5.9"))
 	updates := s.countUpdates(composite)
@@ -32,9 +40,10 @@ func (s *scene) changeFiveTimes(composite kind) {
 	s.waitReady("demo", version)
 	s.logf("%s: creation: %d updates of the %s", s.Name(), updates(), composite.name)
 
+	var old types.UID
 	podStops := func() bool {
 		pod := s.pod("demo")
-		return pod == nil || pod.DeletionTimestamp != nil
+		return pod == nil || pod.DeletionTimestamp != nil || pod.UID != old
 	}
 	changes := []struct {
 		name      string
@@ -50,32 +59,27 @@ func (s *scene) changeFiveTimes(composite kind) {
 		{"image", map[string]any{"image": image("1.5.9")}, podStops},
 		{"tolerations", map[string]any{"tolerations": []any{map[string]any{"key": "database", "operator": "Exists"}}}, podStops},
 	}
+	times := map[string]changeTimes{}
 	for _, change := range changes {
-		next := time.Now().Add(12 * time.Second)
+		next := time.Now().Add(12 * time.Second) // The circuit breaker limits a rate, so the changes must not come faster.
+		old = s.pod("demo").UID
 		maps.Copy(spec, change.set)
 		if change.name == "image" {
 			version = "1.5.9"
 		}
 		s.apply(manifest("demo", version, func(all map[string]any) { maps.Copy(all, spec) }))
 		took := s.wait(change.name+" takes effect", patience, func() (string, bool) { return "", change.effective() })
-		if took > time.Second {
-			s.Errorf("%s: took effect after %s, not within 1 s", change.name, took)
-		}
 		gap := s.wait("new server", patience, func() (string, bool) {
 			pod := s.pod("demo")
 			return "", pod != nil && pod.DeletionTimestamp == nil && podReady(pod)
 		})
-		if limit := 7 * time.Second; change.name == "image" && gap > limit {
-			s.Errorf("the server was down for %.1f s, want at most %s", gap.Seconds(), limit)
-		}
 		late := s.waitReady("demo", version)
-		if limit := 2 * time.Second; late > limit {
-			s.Errorf("%s: Ready %s after the server, not within %s", change.name, late, limit)
-		}
+		times[change.name] = changeTimes{effect: took, gap: gap, ready: late}
 		s.logf("%s: %s: effective after %.2f s, %.1f s without a server, Ready %.2f s later, %d updates of the %s",
 			s.Name(), change.name, took.Seconds(), gap.Seconds(), late.Seconds(), updates(), composite.name)
 		time.Sleep(time.Until(next))
 	}
+	return times
 }
 
 // pull an image to the Node. Otherwise the time without a server would depend on whether an earlier test has used the image.

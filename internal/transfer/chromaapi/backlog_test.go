@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -18,6 +19,15 @@ import (
 	"github.com/function-chroma/function-chroma/internal/intake"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 )
+
+// inProcess answers without the network, on which the clock of synctest would stand still.
+type inProcess http.HandlerFunc
+
+func (answer inProcess) RoundTrip(request *http.Request) (*http.Response, error) {
+	response := httptest.NewRecorder()
+	answer(response, request)
+	return response.Result(), nil
+}
 
 func TestLargeRecordsWaitForCompactor(t *testing.T) {
 	t.Parallel()
@@ -50,23 +60,23 @@ func TestLargeRecordsWaitForCompactor(t *testing.T) {
 			t.Parallel()
 			var mutex sync.Mutex
 			var got []string
-			frontend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			frontend := inProcess(func(w http.ResponseWriter, r *http.Request) {
 				mutex.Lock()
 				defer mutex.Unlock()
 				if got = append(got, path.Base(r.URL.Path)); r.Method == http.MethodGet {
 					fmt.Fprintf(w, `{"num_indexed_ops": %d, "total_ops": %d}`, tc.indexed[0], batch)
 					tc.indexed = tc.indexed[min(1, len(tc.indexed)-1):]
 				}
-			}))
-			server := New(Config{URL: frontend.URL, Backlog: tc.backlog, RetryTimeout: 500 * time.Millisecond})
+			})
+			server := New(Config{URL: "http://frontend.invalid", Transport: frontend, Backlog: tc.backlog, RetryTimeout: time.Minute})
 			to := records{server: server, path: "/collection", can: abilities{MaxBatchSize: 1000}}
 			all := slices.Repeat([]transfer.Record{{ID: "a", Document: new(strings.Repeat("x", tc.size))}}, batch)
-			err := tc.write(t.Context(), to, all)
-			frontend.Close()
+			var err error
+			synctest.Test(t, func(t *testing.T) { err = tc.write(t.Context(), to, all) })
 			if !errors.Is(err, tc.wantErr) {
 				t.Errorf("want %v, got %v", tc.wantErr, err)
 			}
-			// The number of questions depends on the clock.
+			// The number of questions depends on the pauses between them.
 			got = slices.CompactFunc(got, func(a, b string) bool { return a == ask && b == ask })
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("requests: -want, +got:\n%s", diff)

@@ -180,10 +180,11 @@ func TestReadWithFaultyAgent(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			v := newStandIn(t, 1, plain, plain)
-			v.spread()
-			v.agents[1].fails(tc.fault(v))
-			v.expect(tc.want, v.read(v.store()))
+			withFakeClock(t, 1, func(v *vald) {
+				v.spread()
+				v.agents[1].fails(tc.fault(v))
+				v.expect(tc.want, v.read(v.store()))
+			})
 		})
 	}
 }
@@ -194,15 +195,19 @@ func mentions(id string) func([]byte) bool {
 
 func TestWatchEndsOnlyForSilentAgent(t *testing.T) {
 	t.Parallel()
-	v := newStandIn(t, 1, plain)
-	a := agent{client: v.agents[0].Client, timing: timing{answer: time.Second / 4}}
-	if err := a.watch(t.Context(), func(ctx context.Context) error { return sleep(ctx, 3*a.timing.answer) }); err != nil {
-		t.Errorf("a long call fails: %v", err)
-	}
-	v.agents[0].fails(once("IndexInfo", func() { <-t.Context().Done() }))
-	if err := a.watch(t.Context(), func(ctx context.Context) error { return sleep(ctx, time.Minute) }); status.Code(err) != codes.DeadlineExceeded {
-		t.Errorf("a call of a silent agent ends with %v", err)
-	}
+	withFakeClock(t, 1, func(v *vald) {
+		a := agent{client: v.agents[0].Client, timing: timing{answer: time.Second / 4}}
+		if err := a.watch(v.Context(), func(ctx context.Context) error { return sleep(ctx, 3*a.timing.answer) }); err != nil {
+			v.Errorf("a long call fails: %v", err)
+		}
+		v.agents[0].fails(func(string, func() ([][]byte, error)) ([][]byte, error) {
+			<-v.Context().Done()
+			return nil, errDead
+		})
+		if err := a.watch(v.Context(), func(ctx context.Context) error { return sleep(ctx, time.Minute) }); status.Code(err) != codes.DeadlineExceeded {
+			v.Errorf("a call of a silent agent ends with %v", err)
+		}
+	})
 }
 
 func TestReadFindsMoreAgents(t *testing.T) {

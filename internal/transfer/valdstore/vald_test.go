@@ -10,7 +10,11 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/test/bufconn"
 
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/transfer"
@@ -24,6 +28,8 @@ type vald struct {
 	real    bool
 	agents  []*server
 	gateway *server
+	// inMemory has the listeners by their addresses. It is nil if the servers use the network.
+	inMemory map[string]*bufconn.Listener
 }
 
 // A server is an agent or a gateway.
@@ -59,24 +65,61 @@ func newVald(t *testing.T, agents, replicas int, config standin.Config) *vald {
 func newStandIn(t *testing.T, replicas int, agents ...standin.Config) *vald {
 	t.Helper()
 	v := &vald{T: t}
+	v.startStandIn(replicas, agents)
+	return v
+}
+
+// withFakeClock runs a test with two agents of the stand-in. Time passes only while all goroutines wait, so the number
+// of retries does not depend on the machine.
+func withFakeClock(t *testing.T, replicas int, test func(v *vald)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		v := &vald{T: t, inMemory: map[string]*bufconn.Listener{}}
+		v.startStandIn(replicas, []standin.Config{plain, plain})
+		test(v)
+	})
+}
+
+func (v *vald) startStandIn(replicas int, agents []standin.Config) {
 	for i, config := range agents {
-		config.IndexPath = t.TempDir()
+		config.IndexPath = v.TempDir()
 		v.agents = append(v.agents, v.serve(func() standin.Answer {
 			agent, err := standin.NewAgent(fmt.Sprint("agent-", i), config)
 			v.must(err)
 			return agent.Answer
 		}))
 	}
-	gateway := standin.Gateway{Replicas: replicas, Discover: func(context.Context) ([]string, error) { return v.addresses(), nil }}
+	gateway := standin.Gateway{
+		Replicas: replicas, DialOptions: v.dialOptions(),
+		Discover: func(context.Context) ([]string, error) { return v.addresses(), nil },
+	}
 	v.gateway = v.serve(func() standin.Answer { return gateway.Answer })
-	return v
+}
+
+func (v *vald) listen() (_ net.Listener, address string) {
+	if v.inMemory != nil {
+		address = fmt.Sprintf("agent-%d.invalid:8081", len(v.inMemory))
+		v.inMemory[address] = bufconn.Listen(64 << 10)
+		return v.inMemory[address], address
+	}
+	listener, err := (&net.ListenConfig{}).Listen(v.Context(), "tcp", "127.0.0.1:0")
+	v.must(err)
+	return listener, listener.Addr().String()
+}
+
+func (v *vald) dialOptions() []grpc.DialOption {
+	if v.inMemory == nil {
+		return nil
+	}
+	return []grpc.DialOption{grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
+		return v.inMemory[address].DialContext(ctx)
+	})}
 }
 
 // serve keeps its port while the server is dead, so that no other test gets it.
 func (v *vald) serve(load func() standin.Answer) *server {
-	listener, err := (&net.ListenConfig{}).Listen(v.Context(), "tcp", "127.0.0.1:0")
-	v.must(err)
-	s := v.connect(listener.Addr().String())
+	listener, address := v.listen()
+	s := v.connect(address)
 	var running atomic.Pointer[standin.Answer]
 	s.start = func() { running.Store(new(load())) }
 	s.kill = func() { running.Store(nil) }
@@ -100,6 +143,7 @@ func (v *vald) connect(address string) *server {
 	store, err := Open(arguments.Vald{Gateway: address})
 	v.must(err)
 	v.Cleanup(store.Close)
+	store.options = append(store.options, v.dialOptions()...)
 	client, err := store.client(address)
 	v.must(err)
 	return &server{Client: client, address: address}
@@ -124,6 +168,7 @@ func (v *vald) open(agents ...string) *Store {
 	store, err := Open(arguments.Vald{Gateway: v.gateway.address, Agents: agents})
 	v.must(err)
 	v.Cleanup(store.Close)
+	store.options = append(store.options, v.dialOptions()...)
 	store.timing = timing{read: time.Second / 5, write: time.Second / 2, answer: 20 * time.Second, pause: 10 * time.Millisecond, update: time.Millisecond}
 	if v.real {
 		store.timing.read, store.timing.write, store.timing.pause = 3*time.Second, time.Minute, time.Second/10

@@ -150,23 +150,25 @@ func TestWriteWithFaults(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			v, all := newStandIn(t, 2, plain, plain), vectors(5)
-			writer := v.writer(v.store())
-			for server, fault := range map[*server]fault{v.gateway: tc.gateway, v.agents[1]: tc.agent} {
-				if fault != nil {
-					server.fails(fault)
+			withFakeClock(t, 2, func(v *vald) {
+				all := vectors(5)
+				writer := v.writer(v.store())
+				for server, fault := range map[*server]fault{v.gateway: tc.gateway, v.agents[1]: tc.agent} {
+					if fault != nil {
+						server.fails(fault)
+					}
 				}
-			}
-			err := writer.Add(t.Context(), all)
-			if err == nil {
-				err = writer.Close(t.Context())
-			}
-			if tc.want != "" {
-				v.failsWith(tc.want, err)
-				return
-			}
-			v.must(err)
-			v.hasSaved(all, 2)
+				err := writer.Add(v.Context(), all)
+				if err == nil {
+					err = writer.Close(v.Context())
+				}
+				if tc.want != "" {
+					v.failsWith(tc.want, err)
+					return
+				}
+				v.must(err)
+				v.hasSaved(all, 2)
+			})
 		})
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -18,6 +19,8 @@ type Gateway struct {
 	// Discover returns the addresses of the agents.
 	Discover func(context.Context) ([]string, error)
 	Replicas int
+	// DialOptions of the connections to the agents.
+	DialOptions []grpc.DialOption
 }
 
 // each calls all agents, the last one first. So new vectors go to new agents, as in Vald.
@@ -26,7 +29,7 @@ func (g Gateway) each(ctx context.Context, call func(ctx context.Context, addres
 	defer cancel()
 	addresses, failures := g.Discover(ctx)
 	for _, address := range slices.Backward(addresses) {
-		agent, err := valdclient.New(address)
+		agent, err := valdclient.New(address, g.DialOptions...)
 		if err != nil {
 			return err
 		}
