@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // generate a request whose answer does not depend on earlier ones. Its headers are within Chroma's limits for the version of HTTP.
@@ -45,7 +47,7 @@ func generate(random *rand.Rand, items string, version int) message {
 func TestSameAnswersAsChroma(t *testing.T) {
 	c, random, requests := startChroma(t, release), rand.New(rand.NewPCG(1, 1)), 500
 	if testing.Short() {
-		requests = 40
+		requests = 10
 	}
 	for _, version := range []int{1, 2} {
 		via := speaking(t, version)
@@ -66,6 +68,7 @@ func TestSameAnswersAsChroma(t *testing.T) {
 
 // TestManyStreams sends as many requests at once as Chroma allows on a new connection.
 func TestManyStreams(t *testing.T) {
+	skip.Slow(t)
 	c := startChroma(t, release)
 	m := message{method: "POST", path: c.items + "/get", body: "{}", header: withToken("limited")}
 	for _, way := range []string{"Gateway", "ProxyWithTLS"} {

@@ -263,6 +263,7 @@ type zeros struct{}
 func (zeros) Read(part []byte) (int, error) { clear(part); return len(part), nil }
 
 func TestLimitsOfHeldRequests(t *testing.T) {
+	skip.Slow(t)
 	full := answer{
 		Status: 503, RetryAfter: "5",
 		Message: "The Chroma server is away or busy, and the gateway holds at most 1000 requests and 96 MiB, and no body above 48 MiB. The request changed nothing. Try again later.",

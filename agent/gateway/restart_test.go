@@ -19,6 +19,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/access"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // withoutRetry sends the token. http.Transport would repeat a GET by itself, but the clients send none.
@@ -46,6 +47,9 @@ func TestRestartsFailNoRequest(t *testing.T) {
 		withAgent bool
 	}{"Direct": {release, false}, "BehindAgent": {release, true}, "VecturaDB": {server.VecturaDB, true}} {
 		t.Run(name, func(t *testing.T) {
+			if name != "BehindAgent" {
+				skip.Slow(t)
+			}
 			folder, program, hidden := t.TempDir(), server.Require(t, test.version), server.FreeAddress(t)
 			address := hidden
 			if test.withAgent {

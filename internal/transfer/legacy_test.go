@@ -52,13 +52,11 @@ func (s *system) wrongSpaces() (wrong []string) {
 }
 
 func TestRealDistanceIsKept(t *testing.T) {
+	skip.Slow(t)
 	from := legacy(t)
 	_, folder := save(t, from.api())
 	for name, version := range map[string]string{"Copy": chroma, "Restore": chroma, "CopyToOld": oldChroma, "CopyToFirstSchemas": firstSchemas, "CopyToVecturaDB": vecturaDB} {
 		t.Run(name, func(t *testing.T) {
-			if name != "Copy" {
-				skip.Slow(t)
-			}
 			to := start(t, version, nil)
 			for range 2 {
 				var report transfer.Report

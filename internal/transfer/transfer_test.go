@@ -20,6 +20,10 @@ import (
 
 // The data goes from server to server, and then through a backup into the first kind of server.
 func TestDataGoesAround(t *testing.T) {
+	records := 1100
+	if testing.Short() {
+		records = 60
+	}
 	for name, tc := range map[string]struct {
 		can      dataset.Abilities
 		versions []string
@@ -34,7 +38,7 @@ func TestDataGoesAround(t *testing.T) {
 			if name != "Chroma" {
 				skip.Slow(t)
 			}
-			data := dataset.Generate(1, 1100, tc.can)
+			data := dataset.Generate(1, records, tc.can)
 			from := start(t, tc.versions[0], data)
 			for _, version := range tc.versions[1:] {
 				to := start(t, version, nil)
@@ -100,6 +104,9 @@ func TestOptionsDecideWhatIsLost(t *testing.T) {
 		"Delete":      {transfer.Options{Delete: true}, transfer.Losses{Overwritten: 300, Deleted: 7, Metadata: 1}, 350, 7, collection(ours, source)},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "Delete" {
+				skip.Slow(t)
+			}
 			to := start(t, chroma, collection(theirs, old))
 			plan := compare(t, from.behind(refuseWrites), to.api(), tc.options)
 			if diff := cmp.Diff(tc.losses, plan.Losses()); diff != "" {

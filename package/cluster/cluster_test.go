@@ -159,9 +159,15 @@ func of(kind schema.GroupVersionKind, name string, spec map[string]any) *unstruc
 	return object
 }
 
-func TestClusterRole(t *testing.T) {
-	want := permissions{}
-	exercise(t, want, permissions{})
+// TestRoles derives the permissions from what the function composes and asks for in one simulation.
+func TestRoles(t *testing.T) {
+	ofCrossplane, ofObjects := permissions{}, permissions{}
+	exercise(t, ofCrossplane, ofObjects)
+	t.Run("Crossplane", func(t *testing.T) { checkCrossplaneRole(t, ofCrossplane) })
+	t.Run("Objects", func(t *testing.T) { checkObjectsRole(t, ofObjects) })
+}
+
+func checkCrossplaneRole(t *testing.T, want permissions) {
 	for _, version := range distributed.Versions() {
 		for _, object := range version.Objects(chart.Values{Name: "demo", Namespace: "demo"}) {
 			if object.Kind != chart.KindMemberList { // It is behind an Object.
@@ -193,10 +199,7 @@ func TestClusterRole(t *testing.T) {
 	}
 }
 
-// TestObjectsRole derives the permissions from the Objects that the function composes.
-func TestObjectsRole(t *testing.T) {
-	want := permissions{}
-	exercise(t, permissions{}, want)
+func checkObjectsRole(t *testing.T, want permissions) {
 	// The Objects of earlier releases have the policy Delete until the function rewrites them.
 	want.grant(rbacv1.PolicyRule{
 		APIGroups: []string{"chroma.cluster"}, Resources: []string{"memberlists"}, Verbs: []string{"delete"},

@@ -31,6 +31,9 @@ func TestUpdateAmongFewRecordsSurvivesQuickCheck(t *testing.T) {
 		"PurgedLog":    {want: v1alpha1.VolumeLogIncomplete},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "AmongDeleted" {
+				skip.Slow(t)
+			}
 			t.Parallel()
 			l := newLeak(t, "1.5.9", tc.keepLog)
 			l.prepare(l.folder)

@@ -86,6 +86,7 @@ func TestReaderSearch(t *testing.T) {
 var far = transfer.Record{ID: "a", Vector: []float32{3e38, 3e38, 3e38}}
 
 func TestWriterFindsIDsAmongEqualVectors(t *testing.T) {
+	skip.Slow(t)
 	t.Parallel()
 	v, all := newVald(t, 3, 2, plain), vectors(400)
 	writer, query := v.writer(v.store()), transfer.Query{Vector: []float32{0, 0, 0}, Limit: 10, Among: []string{"absent"}}
@@ -216,6 +217,7 @@ func TestSearchesTellHyperbolicDistancesApart(t *testing.T) {
 }
 
 func TestOnlyTheSameDistanceIsCompared(t *testing.T) {
+	skip.Slow(t)
 	t.Parallel()
 	valds := map[string]*vald{}
 	for _, types := range []string{

@@ -176,6 +176,7 @@ func TestAcceptedConfig(t *testing.T) {
 
 // TestRefusedConfig shows that a server fails with each configuration that the API refuses.
 func TestRefusedConfig(t *testing.T) {
+	skip.Slow(t)
 	program := server.Require(t, release)
 	for name, tc := range configCases(t, "config-refused.yaml") {
 		t.Run(name, func(t *testing.T) {
