@@ -67,6 +67,12 @@ linters:
           files: ['${base-path}/agent/*/**']
           deny:
           - {pkg: github.com/function-chroma/function-chroma/agent/cmd, desc: Move what you need to a library in agent.}
+        situations:
+          files: ['${base-path}/agent/volume/**', '!$test']
+          deny:
+          - {pkg: github.com/function-chroma/function-chroma/agent/volume/prepare, desc: Move what you need to agent/volume.}
+          - {pkg: github.com/function-chroma/function-chroma/agent/volume/keeper, desc: Move what you need to agent/volume.}
+          - {pkg: github.com/function-chroma/function-chroma/agent/volume/snapshot, desc: Move what you need to agent/volume.}
         agent-programs:
           files: ['${base-path}/agent/**', '!${base-path}/agent/restic/**', '!$test']
           deny:

@@ -63,13 +63,21 @@ help: ## Show all commands.
 # Packages start in this order: a long one at the end would leave a core idle. Many tests wait for servers, so four packages run at once.
 PACKAGES := ./test/history ./test/agent ./agent/... ./test/scenarios/... ./plugin/cmd/root ./...
 
+# make test leaves out the tests of definitions, installation, start-up, examples and test tools. They need many more libraries, and most
+# take longer to link than to run. The checks of each change include them.
+NOT_QUICK := ./apis/definition ./apis/generate ./apis/input/... ./function ./function/server ./package/... ./plugin \
+  $(addprefix ./test/,chartparity/... e2e/... gitops monitoring portable support/... trial/...)
+
+# without PACKAGES,EXCEPT: the packages that have tests, except for some.
+without = $$(go list -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' $(1) | grep -vxF "$$(go list -find $(2))")
+
 .PHONY: unit
 unit: ## Run the unit tests, which need no server and no tool.
-	UNIT_TESTS_ONLY=1 $(TEST) -short ./agent/... ./apis/... ./function/... ./internal/... ./package/... ./plugin/...
+	@UNIT_TESTS_ONLY=1 $(TEST) -short $(call without,./...,$(NOT_QUICK) ./docs ./test/...)
 
 .PHONY: test
 test: $(RESTIC) ## Run the quick tests, and one case of each guarantee with a real server.
-	$(TEST) -short -p 4 -timeout 60m $(PACKAGES)
+	@$(TEST) -short -p 4 -timeout 60m $(call without,$(PACKAGES),$(NOT_QUICK))
 
 .PHONY: test-all
 test-all: test-slow test-race ## Run all tests that need no API server. Some need root, PostgreSQL, Prometheus or a C compiler.
@@ -82,11 +90,14 @@ test-slow: $(RESTIC) $(VERSITYGW) ## Run the quick and the slow tests, without t
 SLOWEST := ./agent/volume/... ./function/vald/lifecycle ./test/history ./test/scenarios/... ./test/trial
 
 .PHONY: test-ci
-test-ci: $(RESTIC) $(VERSITYGW) ## Run the packages that have slow tests, except those in SLOWEST.
-	except=$$(go list $(SLOWEST)); \
-	  slow=$$(grep -rlE 'skip\.Slow|testing\.Short' --include='*_test.go' --exclude-dir=e2e --exclude-dir=.cache . | xargs -n1 dirname | sort -u); \
-	  $(TEST) -p 4 -timeout 30m $$(go list $$slow | grep -vxF "$$except")
+test-ci: $(RESTIC) $(VERSITYGW) ## Run what make test leaves out, except for the packages in SLOWEST.
+	@slow=$$(grep -rlE 'skip\.(Slow|Variant)|testing\.Short' --include='*_test.go' --exclude-dir=e2e --exclude-dir=.cache . | xargs -n1 dirname | sort -u); \
+	  $(TEST) -p 4 -timeout 30m $(call without,./test/agent $$slow $(NOT_QUICK),$(SLOWEST))
 	$(TEST) -run TestAnotherNodeTrustsSyncedIndexes ./agent/volume
+
+.PHONY: test-variants
+test-variants: $(RESTIC) ## Run the quick tests of the packages in SLOWEST with all their variants.
+	VARIANTS=1 $(TEST) -short -p 4 -timeout 60m $(SLOWEST)
 
 # The race detector runs on all packages except these.
 # It would mostly slow down SQLite. The tests in test/agent run the same code with the race detector.
@@ -223,7 +234,7 @@ e2e: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Run the tests on a new, real cluster. 
 	E2E_BIN=$(BIN) $(TEST) -tags e2e,$(E2E_TAGS) -count=1 -v -timeout 200m -p 1 $(if $(RUN),-run '$(RUN)') ./test/e2e/cluster ./test/e2e
 
 # The cluster tests of CI: one for each kind of guarantee, without the slow tests.
-E2E_CI := TestLeavesNothing TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \
+E2E_CI := TestLeavesNothing TestTwoClusters TestOnlyStaleCgroupsAreRemoved TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \
   TestRefusals TestWebhook TestDistributedObjects TestVald \
   TestDamagedIndexIsRebuilt TestServerStartsWithoutAgent TestMistypedTag TestBackup TestCopy TestAccess TestMonitoring TestHistory TestChart TestGateway \
   TestValdKeepsVectors TestDrainAndLostNode TestDisaster TestContinuousBackup TestUpgradeFromRelease
@@ -284,7 +295,7 @@ trial-power: ## Cut the power of Chroma or VecturaDB on Linux as root: FAILURES=
 histories: $(RESTIC) $(VERSITYGW) ## Test repairs, erasures and restores on random data: HISTORIES=500 VECTURADB_HISTORIES=100 LOST_VOLUMES=200 HISTORY_SEED=1.
 	HISTORIES=$(or $(HISTORIES),500) VECTURADB_HISTORIES=$(or $(VECTURADB_HISTORIES),100) \
 		LOST_VOLUMES=$(or $(LOST_VOLUMES),200) \
-		$(TEST) -count=1 -timeout 180m -run 'TestHistories|TestTimelines|TestLostVolumes' ./test/history
+		$(TEST) -count=1 -v -timeout 180m -run 'TestHistories|TestTimelines|TestLostVolumes' ./test/history
 
 OLD_CHROMAS := $(foreach version,0.4.24 0.5.23 0.6.3 1.0.21,$(CACHE)/old/$(version)/bin/chroma)
 

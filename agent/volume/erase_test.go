@@ -86,7 +86,7 @@ func wantErasure(t *testing.T, folder, request string, state v1alpha1.CompactSta
 
 // TestCollectionWithoutDimensionIsErased: the server never applies the log of such a collection.
 func TestCollectionWithoutDimensionIsErased(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	t.Parallel()
 	n, erase := startNightly(t, t.TempDir(), 2), options()
 	must(t, n.chroma.Delete(t.Context(), n.collection, client.Selection{IDs: []string{"x"}}))

@@ -22,7 +22,7 @@ import (
 func quickCases(t *testing.T, names ...string) {
 	t.Helper()
 	if !slices.Contains(names, path.Base(t.Name())) {
-		skip.Slow(t)
+		skip.Variant(t)
 	}
 }
 

@@ -59,7 +59,7 @@ func TestCleanedTimesAreNotRestored(t *testing.T) {
 
 // TestSecondErasureLeavesNoWords: after the first one, a merge of the full-text index keeps what marks the deleted words.
 func TestSecondErasureLeavesNoWords(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	t.Parallel()
 	n, erase := startNightly(t, t.TempDir(), 2), options()
 	n.write(1)

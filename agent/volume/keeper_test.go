@@ -336,7 +336,7 @@ func TestFullVolumeIsProtectedAgain(t *testing.T) {
 
 // TestOldEntriesGiveWayToMissingVectors of another collection, although the volume is not full.
 func TestOldEntriesGiveWayToMissingVectors(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	t.Parallel()
 	folder, _ := smallVolume(t)
 	n := startNightly(t, folder, 2000)
@@ -405,7 +405,7 @@ func TestRequestSurvivesOlderAgent(t *testing.T) {
 
 // TestUnappliedDeletionIsNotErased: the server was killed between its log and its tables.
 func TestUnappliedDeletionIsNotErased(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	t.Parallel()
 	n, erase := startNightly(t, t.TempDir(), 2), options()
 	n.write(1)

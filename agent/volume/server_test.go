@@ -414,7 +414,7 @@ func TestIntactIndexCompletesTheLog(t *testing.T) {
 
 // TestCompletedLogRestoresIndex: the index is damaged, but it has the only copy of some vectors.
 func TestCompletedLogRestoresIndex(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	t.Parallel()
 	program := server.Require(t, testVersion)
 	folder, want := documents(t, program, true)

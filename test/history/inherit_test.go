@@ -146,7 +146,7 @@ func rebuilt(table, columns string) string {
 }
 
 func TestChromaAloneLeaksLists(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	t.Parallel()
 	n := newTenants(t, "1.5.9", true)
 	if diff := cmp.Diff(map[string]bool{"collection": true, "database": true}, n.leaks(n.serve(n.folder))); diff != "" {

@@ -32,7 +32,7 @@ func TestUpdateAmongFewRecordsSurvivesQuickCheck(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if name != "AmongDeleted" {
-				skip.Slow(t)
+				skip.Variant(t)
 			}
 			t.Parallel()
 			l := newLeak(t, "1.5.9", tc.keepLog)

@@ -36,10 +36,10 @@ var buildCurrent = sync.OnceValues(func() (tree, error) {
 		return tree{}, err
 	}
 	now := tree{source: source, built: built}
-	return now, now.build(context.Background(), now.programs()...)
+	return now, now.build(context.Background(), programAgent)
 })
 
-// current tree with its programs.
+// current tree with its agent.
 func current(t *testing.T) tree {
 	t.Helper()
 	skip.NeedsProgram(t)

@@ -25,6 +25,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/releases"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 // stored are the objects that a release left in a real cluster. TestUpgradeFromRelease in test/e2e records them.
@@ -40,6 +41,9 @@ func forEachStored(t *testing.T, test func(*testing.T, stored)) {
 	for _, commit := range commits {
 		folder := filepath.Dir(commit)
 		t.Run(filepath.Base(folder), func(t *testing.T) {
+			if release := filepath.Base(folder); release != releases.A && release != releases.E {
+				skip.Slow(t)
+			}
 			objects, err := releases.ReadObjects(folder)
 			if err != nil {
 				t.Fatal(err)

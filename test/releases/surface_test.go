@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 const fileDifferences = "testdata/differences.yaml"
@@ -83,6 +85,8 @@ func surfaceOf(text string) surface {
 
 func TestSurface(t *testing.T) {
 	t.Parallel()
+	skip.Slow(t)
+	must(t, current(t).build(t.Context(), programFunction, programPlugin))
 	withData := recorded(t, fileData)
 	stored, _ := dataOf(t, withData[len(withData)-1])
 	now, err := current(t).surface(t.Context(), stored.volume())

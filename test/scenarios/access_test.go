@@ -82,7 +82,7 @@ func TestAccessReplacesPodOnce(t *testing.T) {
 
 // TestPodWithoutLimitedTokensStays: an earlier release created it. Only the next Pod gets the volume, and a gateway restarts no server.
 func TestPodWithoutLimitedTokensStays(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.addSecret(tokensSecret)
 	w.alter = func(rsp *fnv1.RunFunctionResponse) {
@@ -117,7 +117,7 @@ func TestPodWithoutLimitedTokensStays(t *testing.T) {
 
 // TestEndpointFollowsServingPod while a refused downgrade holds the new Pod back.
 func TestEndpointFollowsServingPod(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	const plain, secure = "http://demo-rw.default.svc:8000", "https://demo-rw.default.svc:8000"
 	withTLS := func(c *chroma.Chroma) {
 		withAccess(c)
@@ -200,7 +200,7 @@ func TestNoServerIsOpen(t *testing.T) {
 
 // TestAccessWithoutAgentKeepsServer as it was.
 func TestAccessWithoutAgentKeepsServer(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.addSecret("demo-tokens")
 	w.apply(chromaOf("demo", image159, nil))

@@ -63,7 +63,7 @@ func TestForeignPVCNeedsDeclaredVersion(t *testing.T) {
 }
 
 func TestDeletionPolicyIsOwnerReference(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	for _, policy := range []chroma.PVCDeletionPolicy{chroma.PVCDelete, chroma.PVCRetain, chroma.PVCDelete, chroma.PVCRetain} {
 		w.apply(chromaOf("demo", image159, withPolicy(policy)))

@@ -14,7 +14,7 @@ import (
 // TestPodOfPredecessorIsReported: it goes last. Each other object that goes meanwhile would change the
 // condition, and back.
 func TestPodOfPredecessorIsReported(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.must(w.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationBackground))
 	w.reach(func() bool { return w.Get(kindChroma, namespace, "demo") == nil })

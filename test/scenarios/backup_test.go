@@ -24,7 +24,7 @@ func fromBackup(object *unstructured.Unstructured) *unstructured.Unstructured {
 
 // TestRestoredPVCStartsServer with the version record of the backup, and without a question.
 func TestRestoredPVCStartsServer(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	cases := map[string]struct {
 		reason  string
 		restore func(*world, *unstructured.Unstructured)

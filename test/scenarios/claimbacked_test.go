@@ -39,7 +39,7 @@ func TestConditionsOfClaim(t *testing.T) {
 }
 
 func TestDeletedClaimKeepsPVC(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	for _, propagation := range []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationForeground} {
 		for _, policy := range []chroma.PVCDeletionPolicy{chroma.PVCRetain, chroma.PVCDelete} {
 			t.Run(string(propagation)+string(policy), func(t *testing.T) {
@@ -68,7 +68,7 @@ func TestDeletedClaimKeepsPVC(t *testing.T) {
 }
 
 func TestNamesUpToSixtyCharactersWork(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	for name, fresh := range map[string]func(*testing.T) *world{
 		"Namespaced":  func(t *testing.T) *world { t.Helper(); return newWorld(t, nil) },
 		"ClaimBacked": newClaimBacked,

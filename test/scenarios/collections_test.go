@@ -126,7 +126,7 @@ func TestCloneWithRefusedSettingsNeedsChroma(t *testing.T) {
 }
 
 func TestVecturaDBStartsAgainToFinishWrites(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	const preview9 = "ghcr.io/vecturadb/vecturadb:1.0.0-preview.9"
 	for name, tc := range map[string]struct {
 		first    string

@@ -66,7 +66,7 @@ func (w *world) forgetStatus() {
 }
 
 func TestCompactIsNeverRepeated(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.compact("a")
 	w.wantCompacts(2, "a")
@@ -215,7 +215,7 @@ func TestEndedCompactStaysEnded(t *testing.T) {
 }
 
 func TestLongCompactIsNoFailure(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.demoVolume().CompactTime = 4 * time.Minute
 	w.annotate("demo", chroma.AnnotationCompact, "a")
@@ -232,7 +232,7 @@ func TestLongCompactIsNoFailure(t *testing.T) {
 }
 
 func TestInterruptedCompactContinues(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.demoVolume().CompactTime = 2 * time.Minute
 	w.annotate("demo", chroma.AnnotationCompact, "a")
@@ -243,7 +243,7 @@ func TestInterruptedCompactContinues(t *testing.T) {
 }
 
 func TestCompactWaitsForWaking(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.apply(chromaOf("demo", image159, func(c *chroma.Chroma) { c.Spec.Hibernate = true }))
 	w.compact("a")
@@ -255,7 +255,7 @@ func TestCompactWaitsForWaking(t *testing.T) {
 }
 
 func TestCompactDespiteRefusedImage(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.apply(chromaOf("demo", image141, nil))
 	w.compact("a")
@@ -267,7 +267,7 @@ func TestCompactDespiteRefusedImage(t *testing.T) {
 }
 
 func TestCompactWaitsIfServerCouldNotStart(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.apply(chromaOf("demo", image141, func(c *chroma.Chroma) { c.Spec.PriorityClassName = someClass }))
 	w.compact("a")
@@ -279,7 +279,7 @@ func TestCompactWaitsIfServerCouldNotStart(t *testing.T) {
 }
 
 func TestCompactNeedsNoExtraRestart(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.apply(chromaOf("demo", image158, nil))
 	w.compact("new")
@@ -290,7 +290,7 @@ func TestCompactNeedsNoExtraRestart(t *testing.T) {
 }
 
 func TestInvalidCompactChangesNothing(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	for _, request := range []string{strings.Repeat("a", 64), "$(HOME)", "a b"} {
 		w.compact(request)

@@ -76,7 +76,7 @@ func announced(ready bool, events string) string {
 }
 
 func TestContinuousBackupFollowsServer(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newContinuous(t)
 	w.wantContinuous("1 True ContinuousCurrent", "--interval=10s", image158)
 	server := w.pod("demo").UID

@@ -11,7 +11,7 @@ import (
 
 // When hundreds of Chromas are created at once, each waits for minutes. Frequent checks would make all of them wait longer.
 func TestNewChromaWaitsForEvents(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	cases := map[string]func(w *world, waits bool){
 		"Provider":  func(w *world, waits bool) { w.SetProviderDown(waits) },
 		"Scheduler": func(w *world, waits bool) { w.SetUnschedulable(waits) },

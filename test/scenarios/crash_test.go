@@ -33,7 +33,7 @@ func TestEditDuringReconciliationIsKept(t *testing.T) {
 }
 
 func TestRetainRightBeforeDeletion(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	for _, propagation := range []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationForeground} {
 		t.Run(string(propagation), func(t *testing.T) {
 			w := newWorld(t, nil)
@@ -54,7 +54,7 @@ func TestRetainRightBeforeDeletion(t *testing.T) {
 }
 
 func TestNamespaceDeletion(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	r := newRun(t, 1, realFunction)
 	r.spec.Spec.PVCDeletionPolicy = chroma.PVCDelete
 	r.create(image159)
@@ -83,7 +83,7 @@ func (w *world) restoreStatus(status any) {
 }
 
 func TestPVCRecordOutranksRestoredStatus(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	for name, lost := range map[string]bool{"Older": false, "Lost": true} {
 		t.Run(name, func(t *testing.T) {
 			w := ready(t, image158)
@@ -132,7 +132,7 @@ func TestOlderSchemaKeepsEverything(t *testing.T) {
 
 // TestRestoredClusterFollowsVolume: the volume knows of an upgrade that the snapshot does not.
 func TestRestoredClusterFollowsVolume(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	r := newRun(t, 1, realFunction)
 	r.create(image158)
 	snapshot := r.snapshot()
@@ -218,7 +218,7 @@ func TestUnboundPVCExplainsFix(t *testing.T) {
 }
 
 func TestOutOfServiceTaintReplacesPod(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, func(c *simulator.Config) { c.Nodes = []string{"node-1", "node-2"} })
 	w.apply(chromaOf("demo", image158, nil))
 	w.settle()
@@ -259,7 +259,7 @@ func TestLostPVCKnownFromRecordObject(t *testing.T) {
 
 // TestReplacingPVCWithStaleCache follows the advice in docs/disasters.md: wait for PVCLost before you replace a PVC.
 func TestReplacingPVCWithStaleCache(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	for name, tc := range map[string]struct {
 		reason       string
 		wait, starts bool

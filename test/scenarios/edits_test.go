@@ -36,7 +36,7 @@ func (w *world) edit(image string) {
 }
 
 func TestManualEditToUnversionedImage(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image158)
 	before := w.pod("demo").GetUID()
 	w.edit("docker.io/chromadb/chroma:latest")
@@ -65,7 +65,7 @@ func TestManualEditToUnversionedImage(t *testing.T) {
 
 // TestLostPodWithUnversionedImage: a stale cache can make Crossplane forget a Pod that it has created.
 func TestLostPodWithUnversionedImage(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.SetCrossplaneDown(true)
 	w.edit("docker.io/chromadb/chroma:latest")
@@ -114,7 +114,7 @@ func TestUnknownVersionStartsNothing(t *testing.T) {
 
 // TestDeclarationSurvivesRefusedWrite: the status ends the incident before the PVC knows that the version was declared.
 func TestDeclarationSurvivesRefusedWrite(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image158)
 	w.edit(chromas + ":latest")
 	w.settleWith(preview3)
@@ -128,7 +128,7 @@ func TestDeclarationSurvivesRefusedWrite(t *testing.T) {
 
 // TestSettledDeclarationIsFinal: a later edit of the annotation must not mark a version as ready that never ran.
 func TestSettledDeclarationIsFinal(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image141)
 	w.edit(chromas + ":latest")
 	w.settle()
@@ -147,7 +147,7 @@ func TestSettledDeclarationIsFinal(t *testing.T) {
 
 // TestRejectionHidesNoEdit: only the count of restarts shows an edit that was set back, and a rejection erases it.
 func TestRejectionHidesNoEdit(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image141)
 	w.SetFunctionDown(true)
 	for _, image := range []string{image159, image141} {
@@ -169,7 +169,7 @@ func TestRejectionHidesNoEdit(t *testing.T) {
 
 // TestEditOfRejectedPodCounts as started, so the permission for a plain downgrade is not enough.
 func TestEditOfRejectedPodCounts(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image141)
 	w.annotate("demo", chroma.AnnotationAllowDowngrade, "true")
 	w.SetFunctionDown(true)
@@ -185,7 +185,7 @@ func TestEditOfRejectedPodCounts(t *testing.T) {
 }
 
 func TestIncidentCodesDiffer(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image158)
 	w.edit("docker.io/chromadb/chroma:latest")
 	first := w.chroma("demo").Status.DataVersionUnknownIncident
@@ -201,7 +201,7 @@ func TestIncidentCodesDiffer(t *testing.T) {
 
 // TestUnversionedImageAgainIsNewIncident: its tag may have moved meanwhile.
 func TestUnversionedImageAgainIsNewIncident(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image158)
 	w.edit(chromas + ":latest")
 	first := w.chroma("demo").Status.DataVersionUnknownIncident
@@ -214,7 +214,7 @@ func TestUnversionedImageAgainIsNewIncident(t *testing.T) {
 }
 
 func TestVecturaDBWithoutVersion(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.edit("ghcr.io/vecturadb/vecturadb:latest")
 	of := w.chroma("demo").Status
@@ -246,7 +246,7 @@ func TestManualUpgradeIsRecorded(t *testing.T) {
 
 // TestManualUpgradeSurvivesLostPod if its image was ready. The spec still asks for the older one.
 func TestManualUpgradeSurvivesLostPod(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	for name, tc := range map[string]struct {
 		agent string
 		fault simulator.ImageFault
@@ -274,7 +274,7 @@ func TestManualUpgradeSurvivesLostPod(t *testing.T) {
 
 // TestBlanksInVersionRecordAreNoIncident, after a user edited the annotations of a retained PVC.
 func TestBlanksInVersionRecordAreNoIncident(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)
 	w.settle()
@@ -287,7 +287,7 @@ func TestBlanksInVersionRecordAreNoIncident(t *testing.T) {
 }
 
 func TestManualDowngradeReplacesPod(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	before := w.pod("demo").GetUID()
 	w.edit(image158)
@@ -297,14 +297,14 @@ func TestManualDowngradeReplacesPod(t *testing.T) {
 }
 
 func TestManualEditToOtherProduct(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.edit("ghcr.io/vecturadb/vecturadb:1.0.0-preview.3")
 	w.want("demo", finding.UpgradeBlocked, metav1.ConditionTrue, finding.DataVersionUnknown)
 }
 
 func TestWantedImageAfterRestartIsIncident(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.SetFunctionDown(true)
 	w.edit("docker.io/chromadb/chroma:1.5.10.dev37")
@@ -336,7 +336,7 @@ func TestWebhookAddsDigest(t *testing.T) {
 }
 
 func TestWebhookRemovesTag(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.SetImageWebhook(func(string) string { return "docker.io/chromadb/chroma@sha256:" + strings.Repeat("a", 64) }, false)
 	w.apply(chromaOf("demo", image159, nil))
@@ -345,7 +345,7 @@ func TestWebhookRemovesTag(t *testing.T) {
 }
 
 func TestWebhookChangesVersion(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.SetImageWebhook(func(string) string { return image159 }, false)
 	w.apply(chromaOf("demo", image158, nil))
@@ -361,7 +361,7 @@ func TestWebhookChangesVersion(t *testing.T) {
 
 // TestEditOfStoppingPod: no image starts in a Pod that is being deleted, so the data is still of the version before.
 func TestEditOfStoppingPod(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image158)
 	w.must(w.Delete(kindPod, namespace, chroma.PodName("demo"), metav1.DeletePropagationBackground))
 	w.must(w.SetImage(namespace, chroma.PodName("demo"), image159))
@@ -375,7 +375,7 @@ func TestEditOfStoppingPod(t *testing.T) {
 
 // TestImageSetBackAfterDeclaration: the declaration was about another image, so the version that runs instead is unknown.
 func TestImageSetBackAfterDeclaration(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, preview3)
 	w.SetUnschedulable(true)
 	w.losePod()

@@ -15,7 +15,7 @@ import (
 )
 
 func TestLargerGatewayLeavesServerItsQuota(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.apply(memoryQuota("2200Mi"))
 	w.settleWith(image159, withMemory("1Gi"), withGateway)
@@ -58,7 +58,7 @@ func TestGatewayWithOtherAccessLosesItsClients(t *testing.T) {
 }
 
 func TestServerMustNotAvoidItsGateway(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	for want, selected := range map[string]map[string]string{
 		"server":  {"app.kubernetes.io/name": "chroma"},
 		"gateway": {"app.kubernetes.io/name": "chroma", "app.kubernetes.io/component": "server"},

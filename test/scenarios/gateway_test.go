@@ -119,7 +119,7 @@ func (w *world) addGatewayPod(image string) {
 }
 
 func TestGatewayIsAddedAndRemovedInOrder(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	for _, line := range simulator.Lines() {
 		t.Run(string(line), func(t *testing.T) {
 			w := newWorld(t, func(config *simulator.Config) { config.Crossplane = line })
@@ -379,7 +379,7 @@ func TestUnreadableHoldTimeoutKeepsGateway(t *testing.T) {
 
 // TestRefusedSwitchIsReportedForGateway: the server is as ready as before.
 func TestRefusedSwitchIsReportedForGateway(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	for name, switches := range map[string]func(*unstructured.Unstructured) bool{
 		"demo-rw":     func(o *unstructured.Unstructured) bool { return componentOf(o) == "gateway" },
 		"demo-access": func(o *unstructured.Unstructured) bool { return len(store.At[[]any](o, "spec", "ingress")) > 3 },
@@ -444,7 +444,7 @@ func TestGatewayReportsItsPods(t *testing.T) {
 }
 
 func TestDeletedGatewayGivesClientsBack(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.settleWith(image159, withGateway)
 	w.SetStuck(kindDeployment, namespace, "demo-gateway", true)
@@ -479,7 +479,7 @@ func TestServerNeverWaitsForBudgetOfGateway(t *testing.T) {
 }
 
 func TestDeletedChromaLeavesNoGateway(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.settleWith(image159, withGateway)
 	w.must(w.Delete(kindChroma, namespace, "demo", metav1.DeletePropagationForeground))

@@ -54,7 +54,7 @@ func TestDowngradeNeedsAnnotations(t *testing.T) {
 }
 
 func TestUntestedUpgradeNeedsAnnotation(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	const preview9, preview10 = "ghcr.io/vecturadb/vecturadb:1.0.0-preview.9", "ghcr.io/vecturadb/vecturadb:1.0.0-preview.10"
 	w := ready(t, preview9)
 	w.apply(chromaOf("demo", preview10, nil))
@@ -207,7 +207,7 @@ func TestUselessDeclarationIsExplained(t *testing.T) {
 }
 
 func TestUnknownProductNeedsDeclaration(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	const image = "registry.example.org/search/database:1.5.9"
 	w := newWorld(t, func(c *simulator.Config) {
 		c.Composites[0].Input.Fields["images"] = structpb.NewStructValue(&structpb.Struct{Fields: map[string]*structpb.Value{
@@ -232,7 +232,7 @@ func TestUnknownProductNeedsDeclaration(t *testing.T) {
 
 // TestMirrorAsDefaultImage: the Input says once which product the mirror contains.
 func TestMirrorAsDefaultImage(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	const mirror = "registry.example.org/search/database"
 	w := newWorld(t, nil)
 	input, err := structpb.NewStruct(map[string]any{

@@ -79,7 +79,7 @@ func TestInvalidSpecStartsLastReady(t *testing.T) {
 
 // TestUnknownClassKeepsRunningPod: nor does its image count as run.
 func TestUnknownClassKeepsRunningPod(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image158)
 	before := w.pod("demo").GetUID()
 	w.apply(chromaOf("demo", image159, func(c *chroma.Chroma) { c.Spec.PriorityClassName = "serch-critical" }))
@@ -103,7 +103,7 @@ func TestUnknownClassKeepsRunningPod(t *testing.T) {
 
 // TestDeletedClassKeepsRunningPod: the API deletes a class that Pods have.
 func TestDeletedClassKeepsRunningPod(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	classed := func(c *chroma.Chroma) { c.Spec.PriorityClassName = someClass }
 	w := newWorld(t, nil)
 	w.apply(priorityClass(someClass), chromaOf("demo", image158, classed))
@@ -146,7 +146,7 @@ func TestRecordPrecedesValidation(t *testing.T) {
 
 // TestInvalidSpecRecordsManualEdit: what ran, ran.
 func TestInvalidSpecRecordsManualEdit(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image141)
 	w.apply(chromaOf("demo", image141, misselected))
 	w.settle()
@@ -169,7 +169,7 @@ func TestInvalidSpecRecordsManualEdit(t *testing.T) {
 
 // TestInvalidSpecStillRetainsPVC.
 func TestInvalidSpecStillRetainsPVC(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.apply(chromaOf("demo", image158, func(c *chroma.Chroma) { c.Spec.PVCDeletionPolicy = chroma.PVCDelete }))
 	w.settle()

@@ -106,7 +106,7 @@ func TestAgentGetsWhatNamespaceAffords(t *testing.T) {
 
 // TestUpgradeWithBackupsOutlastsRefusedAgent: the try with the larger agent does not count as a refusal of the new image.
 func TestUpgradeWithBackupsOutlastsRefusedAgent(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.addSecret("demo-backup")
 	w.apply(chromaOf("demo", image158, withBackup))

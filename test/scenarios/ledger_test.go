@@ -32,7 +32,7 @@ func (w *world) recordOnPVC() map[string]string {
 }
 
 func TestRecordPrecedesPod(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image158)
 	w.apply(chromaOf("demo", image159, nil))
 	w.settle()
@@ -63,7 +63,7 @@ func TestRecordPrecedesPod(t *testing.T) {
 }
 
 func TestOnlyLedgerObjectWritesRecord(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image158)
 	w.edit("docker.io/chromadb/chroma:latest") // The record of an incident has all of its fields.
 	pvc := w.Get(kindPVC, namespace, "demo-1")

@@ -239,7 +239,7 @@ func TestUncertainHistoryAllowsNothing(t *testing.T) {
 }
 
 func TestRemovedPermissionStopsPendingVersion(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	for name, moment := range map[string]func(*run) bool{
 		"OldPodRuns": func(r *run) bool { return r.chroma("demo").Status.DataAttempt != nil },
 		"OldPodEnds": func(r *run) bool { return r.pod("demo").GetDeletionTimestamp() != nil },

@@ -136,7 +136,7 @@ func TestMistypedTagAfterDowngrade(t *testing.T) {
 
 // TestUnstartedVersionIsNoDowngrade: the checks know that no server has opened the volume, also after a user deleted the record's Object.
 func TestUnstartedVersionIsNoDowngrade(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	r := newRun(t, 1, realFunction)
 	r.SetImageFault(image158, simulator.ImageFault{Pull: true})
 	r.did(r.createXR(nil))
@@ -295,7 +295,7 @@ func (w *world) rejectPod(containers []any) {
 
 // TestVersionOfRejectedPodCounts: its status no longer shows that the server has run.
 func TestVersionOfRejectedPodCounts(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	unknown := map[string]any{"terminated": map[string]any{"exitCode": int64(137), "reason": "ContainerStatusUnknown"}}
 	for name, containers := range map[string][]any{
 		"NoStatus":      nil,

@@ -161,7 +161,7 @@ func TestRefusedPodIsRetried(t *testing.T) {
 }
 
 func TestNamesOfOthersAreNeverTouched(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	cases := map[string]*unstructured.Unstructured{
 		"ConfigMap": {Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "demo-config", "namespace": namespace}, "data": map[string]any{"mine": "yes"}}},
 		"Service":   {Object: map[string]any{"apiVersion": "v1", "kind": "Service", "metadata": map[string]any{"name": "demo-rw", "namespace": namespace}, "spec": map[string]any{"ports": []any{map[string]any{"port": int64(80)}}}}},

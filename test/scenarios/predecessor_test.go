@@ -95,7 +95,7 @@ func TestOrphansAreNoNameConflict(t *testing.T) {
 }
 
 func TestDeletionDuringOutageKeepsRecord(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	for _, propagation := range []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationOrphan} {
 		t.Run(string(propagation), func(t *testing.T) {
 			w := ready(t, image158)
@@ -123,7 +123,7 @@ func TestDeletionDuringOutageKeepsRecord(t *testing.T) {
 // The composite behind a claim has a generated name, and so a field manager of its own. The fields of the earlier
 // manager stay in an adopted Object, even if the function no longer sends them.
 func TestAdoptedObjectCreatesAcceptedPVC(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	for _, policy := range []struct{ before, after chroma.PVCDeletionPolicy }{
 		{chroma.PVCRetain, chroma.PVCRetain}, {chroma.PVCDelete, chroma.PVCRetain}, {chroma.PVCDelete, chroma.PVCDelete},
 	} {

@@ -82,7 +82,7 @@ func TestRetainedPVCSurvivesOutage(t *testing.T) {
 }
 
 func TestUsedPVCIsProtected(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.Advance(time.Hour)
@@ -98,7 +98,7 @@ func TestUsedPVCIsProtected(t *testing.T) {
 }
 
 func TestDeletionPolicyChange(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.apply(chromaOf("demo", image159, withPolicy(chroma.PVCDelete)))
 	w.settle()
@@ -129,7 +129,7 @@ func TestRecreatedChromaReadsRecord(t *testing.T) {
 }
 
 func TestRecreatedChromaUsesRecoveryImage(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image158)
 	w.deleteChroma("demo", metav1.DeletePropagationBackground)
 	w.apply(chromaOf("demo", "", nil))
@@ -218,7 +218,7 @@ func TestAdoptionNeedsBothLabels(t *testing.T) {
 // TestLostPVCSettles: the provider tries to create it every 30 seconds and notes that on the Object.
 // The notes are the provider's: kept by us they would be written back each time.
 func TestLostPVCSettles(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
 	w.losePod()
@@ -240,7 +240,7 @@ func TestLostPVCSettles(t *testing.T) {
 }
 
 func TestLostPVCIsNotReplaced(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	lost := w.pvc("demo").GetUID()
 	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
@@ -272,7 +272,7 @@ func TestLostPVCIsNotReplaced(t *testing.T) {
 }
 
 func TestReplacementPVCNeedsConfirmation(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.SetFunctionDown(true)
 	w.must(w.Delete(kindPVC, namespace, "demo-1", metav1.DeletePropagationBackground))
@@ -303,7 +303,7 @@ func TestPVCMountedByOtherPod(t *testing.T) {
 }
 
 func TestSuccessorAdoptsOrphans(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	pod, pvc := w.pod("demo").GetUID(), w.pvc("demo").GetUID()
 	w.deleteChroma("demo", metav1.DeletePropagationOrphan)
@@ -344,7 +344,7 @@ func TestPVCExpansion(t *testing.T) {
 }
 
 func TestRefusedExpansionIsRetried(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	pod := w.pod("demo").GetUID()
 	w.Refuse(&faults.Refusal{Actor: "provider-kubernetes", Kind: "PersistentVolumeClaim", Code: 403, Message: "exceeded quota: disk, requested: requests.storage=20Gi"})
@@ -366,7 +366,7 @@ func TestRefusedExpansionIsRetried(t *testing.T) {
 }
 
 func TestDeletedObjectKeepsData(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	pvc, pod := w.pvc("demo").GetUID(), w.pod("demo").GetUID()
 	object := simulatorKindObject()

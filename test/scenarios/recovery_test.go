@@ -112,7 +112,7 @@ func TestRollbackSurvivesLostPod(t *testing.T) {
 
 // TestRecoveryImageWasReady: the spec asks for something that is refused, and the Pod is lost.
 func TestRecoveryImageWasReady(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image158)
 	w.SetImageFault(image159, simulator.ImageFault{Exits: true, ExitCode: 101})
 	w.apply(chromaOf("demo", image159, nil))
@@ -127,7 +127,7 @@ func TestRecoveryImageWasReady(t *testing.T) {
 
 // TestChecksKnowUnstartedRecoveryImage: the record names 1.5.8 as recovery image, but no server was ever ready.
 func TestChecksKnowUnstartedRecoveryImage(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	r := newRun(t, 1, realFunction)
 	r.SetUnschedulable(true)
 	for _, image := range []string{image158, image159, image158} {
@@ -198,7 +198,7 @@ func TestServerRestartsWithDeclaredVersion(t *testing.T) {
 
 // TestRecoveryImageKeepsItsProduct: the repository of a mirror does not say the product, and the spec asks for another one.
 func TestRecoveryImageKeepsItsProduct(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	const mirror = "registry.example.org/search/database"
 	of := func(tag string, product chroma.Product) *unstructured.Unstructured {
 		return chromaOf("demo", mirror+":"+tag, func(c *chroma.Chroma) { c.Spec.Product = product })
@@ -216,7 +216,7 @@ func TestRecoveryImageKeepsItsProduct(t *testing.T) {
 }
 
 func TestForbiddenRecoveryImage(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	before := w.pod("demo").GetUID()
 	w.allow("ghcr.io/vecturadb/vecturadb")
@@ -258,7 +258,7 @@ func TestLostPodIsNotStartedElsewhere(t *testing.T) {
 
 // TestClonedPVCGetsRecoveryImage from the volume: the user asks for a refused image before the first server is ready.
 func TestClonedPVCGetsRecoveryImage(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	r := newRun(t, 1, realFunction)
 	r.create(image159)
 	r.did(r.clonePVC(nil))
@@ -275,7 +275,7 @@ func TestClonedPVCGetsRecoveryImage(t *testing.T) {
 
 // TestWayBackNeedsItsPermissionAgain: the Chroma is created again without its annotation, before the PVC shows that the change has ended.
 func TestWayBackNeedsItsPermissionAgain(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	r := newRun(t, 1, realFunction)
 	r.create(image159)
 	r.did(r.ask(imagePreview2))

@@ -78,7 +78,7 @@ func TestRefusedPodWaitsForRetry(t *testing.T) {
 
 // TestPVCWithoutVolumeExplainsFix runs the command of the message, too.
 func TestPVCWithoutVolumeExplainsFix(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	sized := func(size string) func(*chroma.Chroma) {
 		return func(c *chroma.Chroma) { c.Spec.Storage = storageOf(size) }
 	}
@@ -131,7 +131,7 @@ func TestLostNodeIsExplained(t *testing.T) {
 // TestLostPVCOutranksRefusedConfig: without a PVC it is not written, so that nobody learns whether the API would
 // still refuse it.
 func TestLostPVCOutranksRefusedConfig(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.Refuse(&faults.Refusal{Actor: simulator.ActorCrossplane, Kind: "ConfigMap", Code: 403, Message: "exceeded quota: few"})
 	w.apply(chromaOf("demo", image159, nil))

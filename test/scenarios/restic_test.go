@@ -75,7 +75,7 @@ func TestBackupPasswordReachesOnlyItsPods(t *testing.T) {
 
 // TestMissingBackupSecretIsReported before the first Job. The server starts without it.
 func TestMissingBackupSecretIsReported(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.apply(chromaOf("demo", image159, withBackup))
 	w.settle()
@@ -89,7 +89,7 @@ func TestMissingBackupSecretIsReported(t *testing.T) {
 
 // TestBackupResultsOutliveTheirPods, and only a complete backup becomes status.backup.
 func TestBackupResultsOutliveTheirPods(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.addSecret("demo-backup")
 	w.apply(chromaOf("demo", image159, withBackup))
@@ -132,7 +132,7 @@ func (w *world) endBackup(phase corev1.PodPhase, message string) {
 
 // TestHibernationStopsBackups although the running Pod has no agent. They start again with the agent.
 func TestHibernationStopsBackups(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	suspended := func() bool {
 		job := decode[batchv1.CronJob](t, w.Get(batchv1.SchemeGroupVersion.WithKind("CronJob"), namespace, "demo-backup"))
@@ -156,7 +156,7 @@ func TestHibernationStopsBackups(t *testing.T) {
 }
 
 func TestOnlyTheFirstPodRestores(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	names := func(w *world) (names []string) {
 		for _, container := range w.pod("copy").Spec.InitContainers {
 			names = append(names, container.Name)
@@ -354,7 +354,7 @@ func TestReadyServerNeedsNoRestore(t *testing.T) {
 
 // TestUnstartedWebhookImageKeepsRestore: a webhook set another version on a Pod that never started, so the volume is still empty.
 func TestUnstartedWebhookImageKeepsRestore(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.SetUnschedulable(true)
 	w.SetImageWebhook(func(string) string { return image159 }, false)

@@ -61,7 +61,7 @@ func TestManualEditsAreUndone(t *testing.T) {
 }
 
 func TestDeletedConfigMapIsRestored(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.apply(chromaOf("demo", image158, func(c *chroma.Chroma) { c.Spec.Config = &chroma.Config{MaxPayloadSizeBytes: new(int64(1))} }))
 	w.settle()

@@ -64,7 +64,7 @@ func TestTwoChromasWithOneName(t *testing.T) {
 }
 
 func TestPVCOfOtherChromaIsNotAdopted(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	r := newRun(t, 1, realFunction)
 	r.rival(image159, chroma.PVCDelete)
 	pvc := r.pvc("demo").GetUID()

@@ -149,7 +149,7 @@ func TestRefusedMetadataStopsNothing(t *testing.T) {
 
 // TestMetadataKeepsLastReadySpec running, because a new try of the refused spec would restart the server.
 func TestMetadataKeepsLastReadySpec(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.Faults.Admit(func(r *store.Request) error {
 		if r.Key.GVK == kindPod && r.Verb != store.VerbDelete && store.At[any](r.Object, "spec", "imagePullSecrets") != nil {
@@ -172,7 +172,7 @@ func withPullSecret(c *chroma.Chroma) {
 }
 
 func TestPullSecretBringsAgentBack(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.SetImageFault(agentImage, simulator.ImageFault{Pull: true})
 	w.apply(chromaOf("demo", image159, nil))
@@ -188,7 +188,7 @@ func TestPullSecretBringsAgentBack(t *testing.T) {
 }
 
 func TestMissingServiceAccountStopsNothing(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	pod := w.pod("demo")
 	w.addSecret("demo-backup")
@@ -211,7 +211,7 @@ func TestMissingServiceAccountStopsNothing(t *testing.T) {
 
 // TestLateServiceAccountCostsNoAgent: a GitOps tool can create the Chroma first.
 func TestLateServiceAccountCostsNoAgent(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.apply(chromaOf("demo", image159, func(c *chroma.Chroma) { c.Spec.ServiceAccountName = "chroma" }))
 	w.Advance(3 * time.Minute)
@@ -273,7 +273,7 @@ func TestIdentityEndsWithRestore(t *testing.T) {
 
 // TestSidecarBlocksNoBackup: the Job of a Pod with a classic sidecar never ends.
 func TestSidecarBlocksNoBackup(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.addSecret("demo-backup")
 	w.apply(chromaOf("demo", image159, withBackup))
@@ -320,7 +320,7 @@ func TestSidecarBlocksNoBackup(t *testing.T) {
 }
 
 func TestEnlargedPVCIsFine(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.must(w.Edit(kindPVC, namespace, "demo-1", "autoresizer", func(pvc *unstructured.Unstructured) {
 		w.must(unstructured.SetNestedField(pvc.Object, "30Gi", "spec", "resources", "requests", "storage"))

@@ -138,7 +138,7 @@ func TestStalledServerStaysIfRestartCannotHelp(t *testing.T) {
 
 // TestEarlierStallRestartsNoPod: a prepare that fails can repeat the status that the last Pod left on the volume.
 func TestEarlierStallRestartsNoPod(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	w.Agent = func(types.UID, []string) (int32, string) { return 0, `{"state":"ServerStalled","restart":true}` }
 	w.did(w.stall(true))

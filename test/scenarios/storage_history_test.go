@@ -24,7 +24,7 @@ func withHistory(history time.Duration, more ...func(*chroma.Chroma)) func(*chro
 }
 
 func TestHistoryReachesAgent(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := ready(t, image159)
 	before, last := len(w.changes), w.chroma("demo").Status.LastReadySpec
 	w.apply(chromaOf("demo", image159, withHistory(chroma.DefaultHistory)))

@@ -38,7 +38,7 @@ func (w *world) podsCreated() int {
 }
 
 func TestAllowListChecksWantedImage(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.SetImageWebhook(mirrored, false)
 	w.apply(chromaOf("demo", image158, nil))
@@ -63,7 +63,7 @@ func TestAllowListChecksWantedImage(t *testing.T) {
 }
 
 func TestRecoveryImageIsWantedImage(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.SetImageWebhook(mirrored, false)
 	w.apply(chromaOf("demo", image159, nil))
@@ -97,7 +97,7 @@ func TestWebhookOnCreateKeepsPod(t *testing.T) {
 }
 
 func TestWebhookOnUpdateIsRecorded(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, nil)
 	w.SetImageWebhook(pinned("a"), false)
 	w.apply(chromaOf("demo", image159, nil))

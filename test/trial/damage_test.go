@@ -55,7 +55,7 @@ func TestSilentDamage(t *testing.T) {
 // TestRefusedWritesHappenLater shows that a write that an older server refuses on data of a newer one is not undone: it is
 // in the log, and the newer server applies it.
 func TestRefusedWritesHappenLater(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	newer, older := require(t, "1.5.9"), require(t, "1.4.1")
 	data, err := Write(t.Context(), newer, t.TempDir())
 	if err != nil {

@@ -90,7 +90,7 @@ func wantStatus(t *testing.T, want int, err error, what string) {
 // fails the write, and keeps answering its probes. About one time in thirty they fit its memory all the same, so more of
 // them are written until it fails.
 func TestNoTemporaryFolder(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	requireMounts(t)
 	program := server.Require(t, newest)
 
@@ -131,7 +131,7 @@ func TestReadOnlyVolume(t *testing.T) {
 
 // TestFullVolume shows that probes do not notice a full volume.
 func TestFullVolume(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	requireMounts(t)
 	running := server.Start(t, server.Require(t, newest), server.Options{
 		Volume: t.TempDir(), Mounts: `mount -t tmpfs -o size=3m tmpfs "$1"`,

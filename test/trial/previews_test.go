@@ -14,7 +14,7 @@ import (
 
 // TestServersOfPyPI repeats some rows of the tables with VecturaDB and with Chroma 1.2.
 func TestServersOfPyPI(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	t.Parallel()
 	const first = "1.0.0-preview.1"
 	cases := map[string]struct {

@@ -19,7 +19,7 @@ func firstCommands(of finding.Finding, count int) (lines []string) {
 }
 
 func TestAdviceKeepsServingVald(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	const find = "kubectl get pods -A -l app.kubernetes.io/instance="
 	for name, tc := range map[string]struct {
 		keepsOld    bool

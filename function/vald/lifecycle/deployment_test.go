@@ -15,7 +15,7 @@ import (
 
 // TestCompletedMeansDeployed: the Vald Helm Operator has to report that it has deployed every ValdRelease.
 func TestCompletedMeansDeployed(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	condition := func(kind, status, reason, message string) any {
 		return map[string]any{"type": kind, "status": status, "reason": reason, "message": message}
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 func TestNewIDHoldsOnlyInSameCluster(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	// A written is one state of the ValdRelease that the new Object had at any time.
 	type written struct {
 		Dimension int64

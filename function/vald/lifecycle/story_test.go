@@ -92,7 +92,7 @@ func TestNewClusterIsProgressing(t *testing.T) {
 
 // TestFailureKeepsValdReleases: nothing is written or deleted until the cause is fixed. Then the spec takes effect.
 func TestFailureKeepsValdReleases(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	cases := map[string]struct {
 		reason string
 		change func(*crossplane)

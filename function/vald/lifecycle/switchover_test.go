@@ -143,7 +143,7 @@ func TestSwitchAwaitsConfirmation(t *testing.T) {
 
 // TestRemovalNeedsNoConfirmation: no new Vald replaces the old one.
 func TestRemovalNeedsNoConfirmation(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	removed := edited(func(v *valdv1.ValdOperatorRelease) {
 		v.Spec.Infrastructure[0].Clusters = v.Spec.Infrastructure[0].Clusters[:1]
 	})
@@ -205,7 +205,7 @@ func TestSwitchImmediately(t *testing.T) {
 
 // TestUnreachableOldClusterIsNamed, and its Vald is deleted when the cluster can be reached again.
 func TestUnreachableOldClusterIsNamed(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	c := newCrossplane(object())
 	c.settings.DeliverObjects = true
 	step := func() string {
@@ -231,7 +231,7 @@ func TestUnreachableOldClusterIsNamed(t *testing.T) {
 
 // TestTwoIDsOfOneCluster: the old Object is deleted without the ValdRelease, which the new Object has.
 func TestTwoIDsOfOneCluster(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	c := newCrossplane(object())
 	c.settings.DeliverObjects = true
 	c.clusters.alias["new"] = "id-green-a"
@@ -294,7 +294,7 @@ func TestRevertedSwitchAwaitsConfirmation(t *testing.T) {
 
 // TestConfirmationHoldsForOneSwitch: the user reverts the switch before the function can delete the old Vald.
 func TestConfirmationHoldsForOneSwitch(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	c := newCrossplane(object())
 	c.settings.DeliverObjects = true
 	move := func(id string) string {

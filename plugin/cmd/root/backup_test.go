@@ -13,8 +13,8 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 )
 
-// job that the API server reports, with the condition of its end.
-func job(condition string) fixture.Fault {
+// backupJobOf that the API server reports, with the condition of its end.
+func backupJobOf(condition string) fixture.Fault {
 	return func(w http.ResponseWriter, r *http.Request) bool {
 		if r.Method != http.MethodGet || !strings.Contains(r.URL.Path, "/jobs/") {
 			return false
@@ -70,18 +70,18 @@ func TestBackup(t *testing.T) {
 		"Create":                   {Reason: "The CronJob has all that a backup needs.", State: "backup", Args: create(), Writes: 1},
 		"Client":                   {Reason: "A client-side dry run writes nothing.", State: "backup", Args: create("--wait", "--dry-run", "client"), Want: "would be created"},
 		"Server":                   {Reason: "The API server checks a server-side dry run.", State: "backup", Args: create("--wait", "--dry-run", "server")},
-		"Waits":                    {Reason: "The Pod reports the result.", State: "backup", Args: create("--wait"), Before: says(result), Fault: job("Complete"), Want: "The backup 1a2b3c4d has 5,000 records", Writes: 1},
-		"Sidecar":                  {Reason: "The Job does not end.", State: "backup", Args: create("--wait"), Before: saysBesideSidecar(0, result), Fault: job("Running"), Want: "The backup 1a2b3c4d has 5,000 records", Writes: 1},
-		"FailsBesideSidecar":       {Reason: "No other attempt follows.", State: "backup", Args: create("--wait"), Before: saysBesideSidecar(1, "wrong password"), Fault: job("Running"), Code: exit.Unhealthy, Want: "wrong password", Writes: 1},
-		"Fails":                    {Reason: "The Pod says why.", State: "backup", Args: create("--wait"), Before: says("wrong password"), Fault: job("Failed"), Code: exit.Unhealthy, Want: "wrong password", Writes: 1},
-		"Incomplete":               {Reason: "The Job fails, but has saved the other collections.", State: "backup", Args: create("--wait"), Before: says(incompleteResult), Fault: job("Failed"), Code: exit.Unhealthy, Want: "lacks vectors of books, notes", Writes: 1},
-		"Damaged":                  {Reason: "The new backup is good.", State: "backup", Args: create("--wait"), Before: says(damagedResult), Fault: job("Complete"), Want: "Older backups may not restore", Writes: 1},
-		"NoUpgradeAfterIncomplete": {Reason: "Without a complete backup, the image stays.", State: "backup", Args: upgrade, Before: says(incompleteResult), Fault: job("Failed"), Code: exit.Unhealthy, Want: "the image was not changed", Writes: 1},
+		"Waits":                    {Reason: "The Pod reports the result.", State: "backup", Args: create("--wait"), Before: says(result), Fault: backupJobOf("Complete"), Want: "The backup 1a2b3c4d has 5,000 records", Writes: 1},
+		"Sidecar":                  {Reason: "The Job does not end.", State: "backup", Args: create("--wait"), Before: saysBesideSidecar(0, result), Fault: backupJobOf("Running"), Want: "The backup 1a2b3c4d has 5,000 records", Writes: 1},
+		"FailsBesideSidecar":       {Reason: "No other attempt follows.", State: "backup", Args: create("--wait"), Before: saysBesideSidecar(1, "wrong password"), Fault: backupJobOf("Running"), Code: exit.Unhealthy, Want: "wrong password", Writes: 1},
+		"Fails":                    {Reason: "The Pod says why.", State: "backup", Args: create("--wait"), Before: says("wrong password"), Fault: backupJobOf("Failed"), Code: exit.Unhealthy, Want: "wrong password", Writes: 1},
+		"Incomplete":               {Reason: "The Job fails, but has saved the other collections.", State: "backup", Args: create("--wait"), Before: says(incompleteResult), Fault: backupJobOf("Failed"), Code: exit.Unhealthy, Want: "lacks vectors of books, notes", Writes: 1},
+		"Damaged":                  {Reason: "The new backup is good.", State: "backup", Args: create("--wait"), Before: says(damagedResult), Fault: backupJobOf("Complete"), Want: "Older backups may not restore", Writes: 1},
+		"NoUpgradeAfterIncomplete": {Reason: "Without a complete backup, the image stays.", State: "backup", Args: upgrade, Before: says(incompleteResult), Fault: backupJobOf("Failed"), Code: exit.Unhealthy, Want: "the image was not changed", Writes: 1},
 		"NoSpec":                   {Reason: "Without spec.backup there is no repository.", State: "ready", Args: create(), Code: exit.Refused, Want: "spec.backup"},
 		"Hibernated":               {Reason: "The backup would wait for the server, and fail.", State: "hibernated", Args: create(), Code: exit.Refused, Want: "kubectl chroma wake"},
 		"Distributed":              {Reason: "It needs a repository too.", State: "distributed-ready", Args: create(), Code: exit.Refused, Want: "spec.backup"},
-		"Upgrade":                  {Reason: "The image changes after the backup.", State: "backup", Args: upgrade, Before: says(result), Fault: job("Complete"), Writes: 2},
-		"NoUpgrade":                {Reason: "Without a backup, the image stays.", State: "backup", Args: upgrade, Before: says("wrong password"), Fault: job("Failed"), Code: exit.Unhealthy, Want: "the image was not changed", Writes: 1},
+		"Upgrade":                  {Reason: "The image changes after the backup.", State: "backup", Args: upgrade, Before: says(result), Fault: backupJobOf("Complete"), Writes: 2},
+		"NoUpgrade":                {Reason: "Without a backup, the image stays.", State: "backup", Args: upgrade, Before: says("wrong password"), Fault: backupJobOf("Failed"), Code: exit.Unhealthy, Want: "the image was not changed", Writes: 1},
 	}
 	for name, tc := range cases {
 		t.Run(name, tc.Test)
@@ -156,7 +156,7 @@ func TestBackupList(t *testing.T) {
 func logged(text string) fixture.Fault {
 	return func(w http.ResponseWriter, r *http.Request) bool {
 		if !strings.HasSuffix(r.URL.Path, "/log") {
-			return job("Complete")(w, r)
+			return backupJobOf("Complete")(w, r)
 		}
 		_, _ = w.Write([]byte(text))
 		return true
@@ -171,7 +171,7 @@ func TestSnapshots(t *testing.T) {
 		"Times":       {Reason: "Newer backups say which times they cover.", State: "backup", Before: says("[]"), Fault: logged("[" + result + "," + covering("00:10:00", "00:30:00") + "]"), Want: "00:10:00Z to 2026-01-01T00:30:00Z", Writes: 1},
 		"JSON":        {Reason: "Programs get the whole ID.", State: "backup", Args: []string{"-o", "json"}, Before: says("[]"), Fault: logged("[" + covering("00:10:00", "00:30:00") + "]"), Want: `"coversTo": "2026-01-01T00:30:00Z"`, Writes: 1},
 		"None":        {Reason: "The first backup follows.", State: "backup", Before: says("[]"), Fault: logged("[]"), Want: "no backups", Writes: 1},
-		"Fails":       {Reason: "The Pod says why.", State: "backup", Before: says("wrong password"), Fault: job("Failed"), Code: exit.Unhealthy, Want: "wrong password", Writes: 1},
+		"Fails":       {Reason: "The Pod says why.", State: "backup", Before: says("wrong password"), Fault: backupJobOf("Failed"), Code: exit.Unhealthy, Want: "wrong password", Writes: 1},
 		"Distributed": {Reason: "It needs a repository too.", State: "distributed-ready", Code: exit.Refused, Want: "spec.backup"},
 	}
 	for name, tc := range cases {

@@ -74,7 +74,7 @@ func TestCopyJob(t *testing.T) {
 func TestJobPrefersImageOfFunction(t *testing.T) {
 	server := fixture.Serve(t, fixture.Load(t, "distributed-ready")...)
 	installed(server)
-	server.Fault = job("Failed")
+	server.Fault = backupJobOf("Failed")
 	for _, target := range []string{"demo", "http://b.example.org"} {
 		fixture.Run(t, server, "", "copy", "--job", "http://a.example.org", target, "-n", "default")
 	}
@@ -103,7 +103,7 @@ func TestJobIsFollowedThroughRetries(t *testing.T) {
 				server.Add(podOfJob(created, "a", ending{code: 137}))
 			case 5:
 				server.Add(podOfJob(created, "b", ending{}))
-				return job("Complete")(w, r)
+				return backupJobOf("Complete")(w, r)
 			}
 		case strings.HasSuffix(r.URL.Path, "-a/log"):
 			if reads++; reads == 1 { // The connection breaks within a line.

@@ -118,7 +118,7 @@ func startJob(
 	server := fixture.Serve(t, fixture.Load(t, state)...)
 	inTurn(before)(server)
 	server.Fault = func(w http.ResponseWriter, r *http.Request) bool {
-		return fault != nil && fault(w, r) || job("Failed")(w, r)
+		return fault != nil && fault(w, r) || backupJobOf("Failed")(w, r)
 	}
 	arguments := strings.Fields(line + " --agent-image example.org/agent -n default")
 	got := fixture.Run(t, server, "", arguments...)

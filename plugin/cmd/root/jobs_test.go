@@ -97,7 +97,7 @@ func (c jobCase) Test(t *testing.T) {
 			_, _ = io.WriteString(w, c.ending.log)
 			return true
 		default:
-			return job(map[bool]string{true: "Complete", false: "Failed"}[c.ending.code == 0])(w, r)
+			return backupJobOf(map[bool]string{true: "Complete", false: "Failed"}[c.ending.code == 0])(w, r)
 		}
 		return false
 	}

@@ -74,7 +74,7 @@ func (r *restoring) serve(w http.ResponseWriter, request *http.Request) bool {
 	case strings.HasSuffix(path, "/log"):
 		_, _ = io.WriteString(w, r.write.log)
 	default:
-		return job(map[bool]string{true: "Complete", false: "Failed"}[r.list.code == 0])(w, request)
+		return backupJobOf(map[bool]string{true: "Complete", false: "Failed"}[r.list.code == 0])(w, request)
 	}
 	return true
 }

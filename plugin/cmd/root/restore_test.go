@@ -66,9 +66,9 @@ func TestRestoreToTime(t *testing.T) {
 		creates []string
 	}{
 		"Covered":     {args: "--at 2026-01-01T01:40:00+01:00", want: "as they were at 2026-01-01T00:40:00Z", creates: []string{"at 2026-01-01T00:40:00Z"}},
-		"BackupFirst": {args: "--at 10m", fault: job("Complete"), want: "backed up first", creates: []string{backup, created}},
+		"BackupFirst": {args: "--at 10m", fault: backupJobOf("Complete"), want: "backed up first", creates: []string{backup, created}},
 		"SecondFirst": {args: "--at 0s --timeout 100ms", code: exit.TimedOut, want: "waiting for the time 2026-01-01T01:00:02Z"},
-		"BackupFails": {args: "--at 10m", result: "wrong password", fault: job("Failed"), code: exit.Unhealthy, want: notCreated + "the backup failed", creates: []string{backup}},
+		"BackupFails": {args: "--at 10m", result: "wrong password", fault: backupJobOf("Failed"), code: exit.Unhealthy, want: notCreated + "the backup failed", creates: []string{backup}},
 		"HistoryTooShort": {
 			args: "--at 10m", result: covering("00:55:00", "01:00:01"), fault: listed(last, covering("00:55:00", "01:00:01")), code: exit.Refused,
 			want: "work are 2026-01-01T00:40:00Z and 2026-01-01T00:55:00Z", creates: []string{backup, list},

@@ -435,7 +435,7 @@ func TestFleetBacksUpEachChromaFirst(t *testing.T) {
 				if strings.Contains(r.URL.Path, "/jobs/") {
 					says(result)(f.Server)
 				}
-				return job(end)(w, r)
+				return backupJobOf(end)(w, r)
 			}
 			f.apply(want, "--backup")
 			if first := f.Server.Changes()[0]; !strings.HasSuffix(first.Path, "/jobs") {

@@ -15,7 +15,7 @@ import (
 )
 
 func TestBackupsFromFirstToLast(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	for kind, tc := range map[string]struct {
 		system
 		command, log, content string
@@ -78,7 +78,7 @@ func TestBackupsFromFirstToLast(t *testing.T) {
 }
 
 func TestBackupsLeaveOtherCronJobAlone(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	for _, of := range []system{distributed, vald} {
 		t.Run(of.kind.Kind, func(t *testing.T) {
 			w := newWorld(t, of, withAgent)

@@ -93,7 +93,7 @@ func TestDistributedBackupHasPullSecrets(t *testing.T) {
 }
 
 func TestDistributedRestoreLimitsBacklog(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := emptyWorld(t, distributed, withAgent)
 	w.useRepository(&repository{latest: "aaaa", lacksData: true, isNew: true})
 	var got string

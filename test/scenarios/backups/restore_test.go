@@ -31,7 +31,7 @@ func forEachSystem(t *testing.T, test func(t *testing.T, of system)) {
 	for kind, of := range map[string]system{"SingleNode": singleNode, "Distributed": distributed, "Vald": vald} {
 		t.Run(kind, func(t *testing.T) {
 			if of != singleNode {
-				skip.Slow(t)
+				skip.Variant(t)
 			}
 			test(t, of)
 		})
@@ -87,7 +87,7 @@ func (r *repository) snapshots() map[string]bool {
 }
 
 func TestRestoreOnCreate(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	forEachSystem(t, func(t *testing.T, of system) {
 		t.Helper()
 		for want, r := range map[string]*repository{
@@ -251,7 +251,7 @@ func TestRestoreIntoServerInUse(t *testing.T) {
 }
 
 func TestRestoreWaitsForRunningBackup(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	r := &repository{latest: "aaaa"}
 	w := createWith(t, vald, scheduled, r)
 	w.wait()
@@ -282,7 +282,7 @@ func TestRestartedAgentOfValdIsFilledAgain(t *testing.T) {
 }
 
 func TestLostVolumeIsFilled(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	r := &repository{}
 	w := createWith(t, singleNode, onCreate, r)
 	w.wait()
@@ -309,7 +309,7 @@ func TestLostVolumeIsFilled(t *testing.T) {
 }
 
 func TestRepeatChecksWronglyStoredRecords(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	r := &repository{latest: "aaaa", lacksData: true, writeEnds: exit.Unhealthy}
 	w := createWith(t, vald, onCreate, r)
 	w.wait()
@@ -321,7 +321,7 @@ func TestRepeatChecksWronglyStoredRecords(t *testing.T) {
 }
 
 func TestRestoreThatCannotStartReleasesBackups(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	for cause, block := range map[string]func(w *world) chroma.ServiceAccountName{
 		"RefusedPod": func(*world) chroma.ServiceAccountName { return "typo" },
 		"NoNode":     func(w *world) chroma.ServiceAccountName { faults.Of(w.Cluster).SetUnschedulable(true); return "" },
@@ -338,7 +338,7 @@ func TestRestoreThatCannotStartReleasesBackups(t *testing.T) {
 }
 
 func TestRequestLeavesFilledVolume(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := createWith(t, singleNode, onCreate, &repository{})
 	w.Repository = func([]string) (int32, string) { return 0, "Restored the files." }
 	w.Until(1500, func() bool { return w.restore("message") != "" })
@@ -349,7 +349,7 @@ func TestRequestLeavesFilledVolume(t *testing.T) {
 }
 
 func TestHibernatedChromaRestoresWhenWoken(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := createWith(t, singleNode, onCreate, &repository{latest: "aaaa", lacksData: true, isNew: true}, "hibernate: true")
 	w.wait()
 	w.expect(finding.DataRestored, "Unknown RestoreWaiting")
@@ -360,7 +360,7 @@ func TestHibernatedChromaRestoresWhenWoken(t *testing.T) {
 
 // TestRestoreSurvivesFaults disturbs restores at random. useRepository checks the rule.
 func TestRestoreSurvivesFaults(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	forEachSystem(t, func(t *testing.T, of system) {
 		t.Helper()
 		for seed := range uint64(12) {

@@ -60,7 +60,7 @@ func TestValdBackupFollowsSwitch(t *testing.T) {
 }
 
 func TestValdWithoutAgentsSuspendsBackups(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, vald, withAgent)
 	w.set("spec.backup", scheduled)
 	w.set("metadata.annotations", valdv1.AnnotationDisposableData+": 'true'")
@@ -97,7 +97,7 @@ func TestValdPoliciesAdmitBackups(t *testing.T) {
 }
 
 func TestValdAdoptsOrphanedCronJob(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	w := newWorld(t, vald, withAgent)
 	w.set("spec.backup", scheduled)
 	before := w.job().UID

@@ -71,7 +71,7 @@ func TestOtherDataNeedsConfirmation(t *testing.T) {
 
 // The same Postgres has another name, and a version that migrated it stays in the history.
 func TestDowngradeUnderOtherAddress(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	s := start(t)
 	s.create(newer)
 	s.spec["postgres"].(map[string]any)["host"] = "db.example.com"
@@ -94,7 +94,7 @@ func TestDowngradeUnderOtherAddress(t *testing.T) {
 
 // A major upgrade of Postgres gives the server another identity. The same address can also lead to an empty server.
 func TestOtherServerAtSameAddress(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	s := start(t)
 	s.create(newer)
 	s.checks.Database = "2/sysdb"

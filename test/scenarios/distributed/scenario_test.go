@@ -51,7 +51,7 @@ func TestUpgradeAndDowngrade(t *testing.T) {
 
 // Even while the function is down. The next Chroma takes the lists over.
 func TestDeletionLeavesOnlyMemberLists(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	s := start(t)
 	s.create(newer)
 	s.SetFunctionDown(true)
@@ -296,7 +296,7 @@ func conditionMessage(s *system) string {
 }
 
 func TestFailedCheckKeepsRunningSystem(t *testing.T) {
-	skip.Slow(t)
+	skip.Variant(t)
 	s := start(t)
 	s.create(newer)
 	bad := finding.Finding{Reason: finding.Timeout, Detail: "no answer"}

@@ -1,4 +1,4 @@
-// Package skip has the only reasons to leave out a test: it is slow, it is no unit test, or it cannot run on this machine.
+// Package skip has the only reasons to leave out a test: it belongs to a longer suite, or it cannot run on this machine.
 // The linter refuses t.Skip elsewhere, because a skipped test looks like one that has passed.
 package skip
 
@@ -14,6 +14,15 @@ func Slow(tb testing.TB) {
 	tb.Helper()
 	if testing.Short() {
 		tb.Skip("It is slow: make test-all runs it.")
+	}
+}
+
+// Variant leaves a further case of a rule out of make test. The checks of each change still run it, even in a package
+// whose slow tests they omit.
+func Variant(tb testing.TB) {
+	tb.Helper()
+	if testing.Short() && os.Getenv("VARIANTS") == "" {
+		tb.Skip("It is a variant: make test-variants runs it.")
 	}
 }
 

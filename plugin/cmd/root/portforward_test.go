@@ -1,4 +1,4 @@
-package portforward_test
+package root_test
 
 import (
 	"crypto/ed25519"

@@ -1,4 +1,4 @@
-package job_test
+package root_test
 
 import (
 	"fmt"
@@ -25,8 +25,8 @@ import (
 // lost stands for the exit code of a Pod on a lost node. Such a Pod seems to run forever, and its log is silent.
 const lost exit.Code = -1
 
-// attempts serves a Job whose first Pod is alone for some minutes. Each Pod logs its number.
-func attempts(condition string, codes []exit.Code) http.HandlerFunc {
+// jobAttempts serves a Job whose first Pod is alone for some minutes. Each Pod logs its number.
+func jobAttempts(condition string, codes []exit.Code) http.HandlerFunc {
 	began := time.Now()
 	return func(w http.ResponseWriter, r *http.Request) {
 		condition, codes := condition, codes
@@ -60,7 +60,7 @@ func attempts(condition string, codes []exit.Code) http.HandlerFunc {
 	}
 }
 
-func transfer() *unstructured.Unstructured {
+func copyJob() *unstructured.Unstructured {
 	of := job.NewTransfer("copy")
 	of.Namespace, of.Name = "default", "demo"
 	return of.Object(&arguments.Copy{}, fixture.Now())
@@ -85,7 +85,7 @@ func TestRunReportsDecidingAttempt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				defer fixture.Connect("jobs.invalid", attempts(tc.condition, tc.codes))()
+				defer fixture.Connect("jobs.invalid", jobAttempts(tc.condition, tc.codes))()
 				client, err := cluster.New(&rest.Config{Host: "http://jobs.invalid"})
 				if err != nil {
 					t.Fatal(err)
@@ -93,7 +93,7 @@ func TestRunReportsDecidingAttempt(t *testing.T) {
 				o := &change.Options{Cluster: client, Timeout: 15 * time.Minute}
 				var progress strings.Builder
 				o.Streams.ErrOut = &progress
-				end, document, err := job.Run(t.Context(), o, io.Discard, transfer(), "copy")
+				end, document, err := job.Run(t.Context(), o, io.Discard, copyJob(), "copy")
 				got := result{end.Code, document, strings.Contains(progress.String(), "kubectl taint node a "), strings.Contains(end.Message, "deadline")}
 				if diff := cmp.Diff(tc.want, got); diff != "" || err != nil {
 					t.Errorf("%v: -want, +got:\n%s", err, diff)

@@ -1,4 +1,4 @@
-package live_test
+package root_test
 
 import (
 	"net/http"
@@ -16,7 +16,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/fixture"
 )
 
-func client(t *testing.T, server *fixture.Server) *cluster.Client {
+func clusterClient(t *testing.T, server *fixture.Server) *cluster.Client {
 	t.Helper()
 	out, err := cluster.New(&rest.Config{Host: server.URL})
 	if err != nil {
@@ -27,7 +27,7 @@ func client(t *testing.T, server *fixture.Server) *cluster.Client {
 
 func gather(t *testing.T, server *fixture.Server, namespace string) *live.View {
 	t.Helper()
-	v, err := live.Gather(t.Context(), client(t, server), cluster.Chroma(), namespace, "demo", fixture.Now())
+	v, err := live.Gather(t.Context(), clusterClient(t, server), cluster.Chroma(), namespace, "demo", fixture.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +65,7 @@ func TestForbiddenObjectIsNotAbsent(t *testing.T) {
 func TestOnlyClusterSaysThatRestoreLacksAgent(t *testing.T) {
 	server := fixture.Serve(t, fixture.Load(t, "restore-without-agent")...)
 	v := gather(t, server, "default")
-	answer, err := v.Ask(t.Context(), client(t, server), nil)
+	answer, err := v.Ask(t.Context(), clusterClient(t, server), nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package tenants_test
+package root_test
 
 import (
 	"encoding/json"
@@ -107,10 +107,10 @@ func TestAgentListsTenants(t *testing.T) {
 	}
 }
 
-const answer = `{"tenants":["default_tenant","acme"]}` + "\n"
+const tenantsAnswer = `{"tenants":["default_tenant","acme"]}` + "\n"
 
-// distributed returns a cluster whose Jobs end at once with a log. Without a log, they get no Pod.
-func distributed(t *testing.T, log string, fault fixture.Fault) *fixture.Server {
+// withPostgresTenants returns a cluster whose Jobs end at once with a log. Without a log, they get no Pod.
+func withPostgresTenants(t *testing.T, log string, fault fixture.Fault) *fixture.Server {
 	t.Helper()
 	server := fixture.Serve(t, fixture.Load(t, "distributed-ready")...)
 	server.Fault = func(w http.ResponseWriter, r *http.Request) bool {
@@ -148,25 +148,25 @@ func TestJobListsTenants(t *testing.T) {
 		fault        fixture.Fault
 		timeout      time.Duration
 	}{
-		"NeedsNoSecret": {log: answer, fault: fixture.Forbid("secrets")},
-		"BrokenOnce":    {log: answer, fault: fixture.Once("/log", 0, fixture.Break("/log"))},
+		"NeedsNoSecret": {log: tenantsAnswer, fault: fixture.Forbid("secrets")},
+		"BrokenOnce":    {log: tenantsAnswer, fault: fixture.Once("/log", 0, fixture.Break("/log"))},
 		"NoJobs":        {fault: fixture.Forbid("/jobs"), failure: "jobs"},
-		"NoLog":         {log: answer, fault: fixture.Forbid("/log"), failure: "cannot read the log"},
+		"NoLog":         {log: tenantsAnswer, fault: fixture.Forbid("/log"), failure: "cannot read the log"},
 		"NoPod":         {timeout: time.Second, failure: "timed out: waiting for the Pod"},
 		"NoPostgres":    {log: "agent: error: cannot connect to Postgres at pg\n", failure: "connect to Postgres at pg"},
 		"OldAgent":      {log: "agent: error: unexpected argument tenants\n", failure: "image agent:1 is too old"},
-		"CutAnswer":     {log: answer[:28], failure: "cannot read the answer"},
+		"CutAnswer":     {log: tenantsAnswer[:28], failure: "cannot read the answer"},
 		"Empty":         {log: "{}\n", failure: "has no tenant"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			with := tenants.Options{AgentImage: "agent:1", Timeout: tc.timeout}
-			wantList(t, distributed(t, tc.log, tc.fault), with, tc.failure)
+			wantList(t, withPostgresTenants(t, tc.log, tc.fault), with, tc.failure)
 		})
 	}
 }
 
 func TestJobReadsDatabaseInUseAndExpires(t *testing.T) {
-	server := distributed(t, answer, nil)
+	server := withPostgresTenants(t, tenantsAnswer, nil)
 	server.Edit("Chroma", "demo", func(object *unstructured.Unstructured) {
 		must(t, unstructured.SetNestedField(object.Object, "refused", "spec", "distributed", "postgres", "host"))
 	})
@@ -193,7 +193,7 @@ func TestJobReadsDatabaseInUseAndExpires(t *testing.T) {
 }
 
 func TestJobHasAuthorityAndPullSecrets(t *testing.T) {
-	server := distributed(t, answer, nil)
+	server := withPostgresTenants(t, tenantsAnswer, nil)
 	server.Edit("Chroma", "demo", func(object *unstructured.Unstructured) {
 		must(t, unstructured.SetNestedSlice(object.Object, []any{map[string]any{"name": "pull"}}, "spec", "imagePullSecrets"))
 	})
