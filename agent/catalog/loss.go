@@ -160,7 +160,8 @@ func (c Contents) replicas() (sum int64) {
 // which is empty unless exactly one loss matches.
 func (l Losses) Confirm(id string) (others Losses, confirmed string) {
 	matches := func(one Loss) bool { return id != "" && strings.HasPrefix(one.Before.ID, id) }
-	if others = slices.DeleteFunc(slices.Clone(l), matches); len(others) != len(l)-1 {
+	others = slices.DeleteFunc(slices.Clone(l), matches)
+	if len(others) != len(l)-1 {
 		return l, ""
 	}
 	return others, l[slices.IndexFunc(l, matches)].Before.ID

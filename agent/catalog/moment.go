@@ -15,7 +15,8 @@ type Examined map[string]log.Span
 
 // span of a snapshot, and whether it is known without a download.
 func (e Examined) span(s Snapshot) (span log.Span, known bool) {
-	if span, known = e[s.ID]; known {
+	span, known = e[s.ID]
+	if known {
 		return span, true
 	}
 	span = s.Contents().History

@@ -45,7 +45,8 @@ func ChooseOwn(all []Snapshot, choice Choice) (Snapshot, error) {
 	if err != nil || choice.byID() || !chosen.empty() {
 		return chosen, err
 	}
-	if own = slices.DeleteFunc(own, func(s Snapshot) bool { return s.Contents().Records == 0 }); len(own) > 0 {
+	own = slices.DeleteFunc(own, func(s Snapshot) bool { return s.Contents().Records == 0 })
+	if len(own) > 0 {
 		return Snapshot{}, fmt.Errorf("%w: only incomplete ones of %s have records. "+
 			"To restore the last one, name its ID: %.8s", ErrNoChoice, choice.Of, slices.MaxFunc(own, byTime).ID)
 	}

@@ -43,10 +43,12 @@ func AddToState(folder, key string, value any) (err error) {
 	if err := errors.Join(statErr, readErr, json.Unmarshal(text, &state)); err != nil {
 		return err
 	}
-	if state[key], err = json.Marshal(value); err != nil {
+	state[key], err = json.Marshal(value)
+	if err != nil {
 		return err
 	}
-	if text, err = json.Marshal(state); err != nil {
+	text, err = json.Marshal(state)
+	if err != nil {
 		return err
 	}
 	// In the copy of an older agent, only the time of this file says when the copy began.

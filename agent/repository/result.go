@@ -49,12 +49,12 @@ func (r Result) Details() string {
 
 // text with a number of bytes for a list.
 func (r Result) text(room int) string {
-	summary := fmt.Sprintf("Restored %s as it was at %s, from the snapshot %.8s of %s.",
-		r.Snapshot.Of(), coverage.Text(r.At), r.Snapshot.ID, coverage.Text(r.Snapshot.Time))
+	summary := []string{fmt.Sprintf("Restored %s as it was at %s, from the snapshot %.8s of %s.",
+		r.Snapshot.Of(), coverage.Text(r.At), r.Snapshot.ID, coverage.Text(r.Snapshot.Time))}
 	if r.Rewound.Records > 0 { // With steps, the backup ends at that second, and a 0 would read like a failure.
-		summary += fmt.Sprintf(" Records that went back: %d.", r.Rewound.Records)
+		summary = append(summary, fmt.Sprintf("Records that went back: %d.", r.Rewound.Records))
 	}
-	lines := []string{strings.Join(append([]string{summary}, r.Warnings...), " ")}
+	lines := []string{strings.Join(append(summary, r.Warnings...), " ")}
 	if r.Rewound.Misplaced > 0 {
 		lines = append(lines, fmt.Sprintf("Warning: the clock of the node has jumped, so check the data. "+
 			"The restore ends before the first write with a later time. "+

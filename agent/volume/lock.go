@@ -17,8 +17,8 @@ import (
 // The locks keep a new server from a volume that an old one still uses, after a Pod was force-deleted for example. They work between the
 // containers of one node, and end with their process. They are on the folder itself, so they need no file and no space.
 
-// untilUnlocked is how often Lock tries again.
-const untilUnlocked = 50 * time.Millisecond
+// retryDelay is how often Lock tries again.
+const retryDelay = 50 * time.Millisecond
 
 // Lock a volume for the work before a server starts. It waits while another agent has a lock, or any program has the database open: the
 // server holds no lock of ours, and can outlive its agent. It calls waiting before each pause. A file system without locks stops nothing.
@@ -33,7 +33,7 @@ func Lock(ctx context.Context, folder string, waiting func()) (unlock func(), er
 		select {
 		case <-ctx.Done():
 			return nil, errors.Join(fmt.Errorf("another program still uses the volume: %w", ctx.Err()), file.Close())
-		case <-time.After(untilUnlocked):
+		case <-time.After(retryDelay):
 		}
 	}
 	return func() { _ = file.Close() }, nil
@@ -52,7 +52,7 @@ func Occupy(folder string) (leave func()) {
 			select {
 			case <-left:
 				return
-			case <-time.After(untilUnlocked):
+			case <-time.After(retryDelay):
 			}
 		}
 		<-left

@@ -37,7 +37,7 @@ func (s saver) saveRecords(
 	if err == nil && len(problems) > 0 {
 		first := fmt.Sprintf("%.400s", problems[0])
 		if len(problems) > 1 {
-			first += fmt.Sprintf(" The log of the Job has %d more.", len(problems)-1)
+			first = sentences(first, fmt.Sprintf("The log of the Job has %d more.", len(problems)-1))
 		}
 		status.Message = sentences(first, status.Message)
 	}

@@ -90,11 +90,11 @@ func restoreFiles(
 		)
 		return strings.Join(slices.Concat([]string{summary}, done.Warnings, chosen.Warnings), " "), nil
 	}
-	message := restored(chosen)
+	sentences := []string{restored(chosen)}
 	if incomplete := chosen.Contents().Incomplete; len(incomplete) > 0 {
-		message += fmt.Sprintf(" It is incomplete: it lacks vectors of %s.", strings.Join(incomplete, ", "))
+		sentences = append(sentences, "It is incomplete: it lacks vectors of "+strings.Join(incomplete, ", ")+".")
 	}
-	return message, repo.RestoreFiles(ctx, chosen, folder, report.Log(out))
+	return strings.Join(sentences, " "), repo.RestoreFiles(ctx, chosen, folder, report.Log(out))
 }
 
 // restoreAt restores to a second, which only the backups of a volume can.

@@ -73,9 +73,9 @@ func (k *Keeper) open(ctx context.Context) error {
 	}
 	// Chroma 1.x may be migrating a folder of 0.x, or the server may have been reset.
 	migrations, err := chromadb.Layout(ctx, v)
-	complete, failed := chromadb.HasSchema(ctx, v, chromadb.HistorySchema)
-	if err != nil || failed != nil || !complete || len(migrations.Formats()) == 0 {
-		return errors.Join(log.ErrOutdated, err, failed)
+	complete, readErr := chromadb.HasSchema(ctx, v, chromadb.HistorySchema)
+	if err != nil || readErr != nil || !complete || len(migrations.Formats()) == 0 {
+		return errors.Join(log.ErrOutdated, err, readErr)
 	}
 	return nil
 }
@@ -95,7 +95,7 @@ func (k *Keeper) compact(ctx context.Context) (result round, err error) {
 		return result, err
 	}
 	version, err := k.pace.Version(ctx)
-	quiet := version == k.idle.version && now.Sub(k.idle.since).Abs() < untilAged
+	quiet := version == k.idle.version && now.Sub(k.idle.since).Abs() < idleInterval
 	if err != nil || quiet && !disk.Short() {
 		return round{reserve: reserveLeft}, err
 	}
@@ -149,7 +149,8 @@ func (k *Keeper) merge(ctx context.Context, now time.Time, disk filesystem.Space
 		return round{}, err
 	}
 	result.regained = before.Unix() <= old.Cutoff
-	if disk, err = sqlite.Space(ctx, k.compactor); err != nil || result.unfinished || !disk.Short() {
+	disk, err = sqlite.Space(ctx, k.compactor)
+	if err != nil || result.unfinished || !disk.Short() {
 		return result, err
 	}
 	// Deleted collections give way first.
@@ -160,7 +161,7 @@ func (k *Keeper) merge(ctx context.Context, now time.Time, disk filesystem.Space
 	if exhausted {
 		result.reserve = reserveNone
 	}
-	after, failed := chromadb.HistorySince(ctx, k.compactor)
+	after, readErr := chromadb.HistorySince(ctx, k.compactor)
 	result.shortened = after.After(before) && after.Unix() > old.Cutoff
-	return result, errors.Join(err, failed)
+	return result, errors.Join(err, readErr)
 }

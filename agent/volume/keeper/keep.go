@@ -52,12 +52,12 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 	}
 	noted := note(&next, compacted) || next.Record.AwaitsAnswer() != before.Record.AwaitsAnswer() ||
 		!next.Migration.Version.IsZero() && before.Migration.Version.IsZero()
-	changed, unknown := next.Record.Starts != before.Record.Starts || noted, chromadb.CheckMigrations(ctx, v)
+	changed, formatErr := next.Record.Starts != before.Record.Starts || noted, chromadb.CheckMigrations(ctx, v)
 	switch {
-	case sqlite.IsBusy(unknown): // A lock says nothing about the format.
-		return unknown
-	case unknown != nil:
-		err = releaseLog(ctx, v, &next, errors.Is(unknown, chromadb.ErrUnknownFormat) && !next.Migration.Pending)
+	case sqlite.IsBusy(formatErr): // A lock says nothing about the format.
+		return formatErr
+	case formatErr != nil:
+		err = releaseLog(ctx, v, &next, errors.Is(formatErr, chromadb.ErrUnknownFormat) && !next.Migration.Pending)
 	case next.Migration.Pending: // The server may be about to change the tables.
 	case before.KeepLog:
 		var switched bool
@@ -67,11 +67,11 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 	if err != nil {
 		return err
 	}
-	if unknown == nil && !next.Migration.Pending {
+	if formatErr == nil && !next.Migration.Pending {
 		err = errors.Join(preventReuseWhileRunning(ctx, v, next), indexAfterMigration(ctx, v, before),
 			followDeleted(ctx, v, next, compacted.expired), followBatches(ctx, v, next))
 	}
-	next.Unprotected = whyUnprotected(ctx, v, next, unknown)
+	next.Unprotected = whyUnprotected(ctx, v, next, formatErr)
 	if !changed && next.Unprotected == before.Unprotected {
 		return err
 	}
@@ -81,12 +81,12 @@ func keep(ctx context.Context, folder string, compacted round) (err error) {
 
 // whyUnprotected says why the data of a running server is not protected. The files decide, once the server has opened
 // them.
-func whyUnprotected(ctx context.Context, db sqlite.Reader, s state.State, unknown error) string {
+func whyUnprotected(ctx context.Context, db sqlite.Reader, s state.State, formatErr error) string {
 	running := s.Record.Running()
 	switch {
-	case errors.Is(unknown, chromadb.ErrUnknownFormat):
+	case errors.Is(formatErr, chromadb.ErrUnknownFormat):
 		return "The server has changed the database to a format that the agent does not know."
-	case unknown != nil, running.IsZero(), len(s.Record.Allowed) > 0, s.Migration.Pending:
+	case formatErr != nil, running.IsZero(), len(s.Record.Allowed) > 0, s.Migration.Pending:
 		return s.Unprotected
 	case running.Known():
 		return ""
@@ -145,7 +145,8 @@ func followDisk(ctx context.Context, db *sqlite.Running, next *state.State, hist
 		}); err != nil {
 			return false, err
 		}
-		if changed = true; complete {
+		changed = true
+		if complete {
 			next.Log = next.Log.After(state.VectorsProven, state.RecordsCompleted)
 		}
 	}

@@ -14,16 +14,18 @@ import (
 )
 
 const (
-	// untilCreated is how often a Keeper looks for a new database. Chroma deletes the log after the first 1,000 records.
-	untilCreated = 100 * time.Millisecond
-	// untilAnswered is how often it asks a new version, so that the first backup knows of the answer.
-	untilAnswered = time.Second
-	// untilWritten is how often it looks for entries to merge, and untilChanged for a changed setting or a full volume.
-	untilWritten, untilChanged = 2 * time.Second, 10 * time.Second
+	// creationInterval is how often a Keeper looks for a new database. Chroma deletes the log after the first 1,000
+	// records.
+	creationInterval = 100 * time.Millisecond
+	// heartbeatInterval is how often it asks a new version, so that the first backup knows of the answer.
+	heartbeatInterval = time.Second
+	// mergeInterval is how often it looks for entries to merge, and settingsInterval for a changed setting or a full
+	// volume.
+	mergeInterval, settingsInterval = 2 * time.Second, 10 * time.Second
 	// longestRound of a compaction, after which it looks at the settings and at the space again.
 	longestRound = 5 * time.Second
-	// untilAged is how often it looks for entries that have become old enough, while the server writes nothing.
-	untilAged = time.Minute
+	// idleInterval is how often it looks for entries that have become old enough, while the server writes nothing.
+	idleInterval = time.Minute
 )
 
 // A Keeper keeps the log of a running server, and compacts it. Close it before another program prepares the volume.
@@ -94,12 +96,12 @@ func note(s *state.State, r round) (changed bool) {
 func (k *Keeper) Keep(ctx context.Context) (wait time.Duration, err error) {
 	s, err := state.Read(k.Folder)
 	if err != nil {
-		return untilChanged, err
+		return settingsInterval, err
 	}
-	result, wait := round{}, untilChanged
+	result, wait := round{}, settingsInterval
 	if began := time.Now(); whyNotCompacted(s) == "" {
 		result, err = k.tryRound(ctx)
-		wait = min(max(untilWritten, 2*time.Since(began)), untilChanged)
+		wait = min(max(mergeInterval, 2*time.Since(began)), settingsInterval)
 	} else {
 		err = k.Close()
 	}
@@ -108,23 +110,23 @@ func (k *Keeper) Keep(ctx context.Context) (wait time.Duration, err error) {
 	}
 	result.answered = (s.Migration.Pending || s.Record.AwaitsAnswer()) && k.Answers != nil && k.Answers(ctx)
 	if s.Record.AwaitsAnswer() && k.Answers != nil && !result.answered {
-		wait = untilAnswered
+		wait = heartbeatInterval
 	}
 	// Clients can write as soon as the server answers, so the triggers must follow quickly.
 	if s.Migration.Pending && !result.answered {
-		wait = untilCreated
+		wait = creationInterval
 	}
 	if k.State != nil {
 		k.State.Lock()
 		defer k.State.Unlock()
 	}
-	switch failed := keep(context.WithoutCancel(ctx), k.Folder, result); {
-	case errors.Is(failed, chromadb.ErrEmpty):
-		return untilCreated, failed
-	case result.unfinished && failed == nil:
+	switch keepErr := keep(context.WithoutCancel(ctx), k.Folder, result); {
+	case errors.Is(keepErr, chromadb.ErrEmpty):
+		return creationInterval, keepErr
+	case result.unfinished && keepErr == nil:
 		return 0, err
 	default:
-		return wait, errors.Join(err, failed)
+		return wait, errors.Join(err, keepErr)
 	}
 }
 

@@ -75,7 +75,8 @@ func (r *Restart) Report(folder string) error {
 		return err
 	}
 	return state.Update(folder, func(s *state.State) {
-		if s.ReportedStart = r.Starts; len(r.Suspects) > 0 && !s.Stall.IsTorn() {
+		s.ReportedStart = r.Starts
+		if len(r.Suspects) > 0 && !s.Stall.IsTorn() {
 			s.Stall, s.Changed = &state.Stall{Collections: r.Suspects, Restart: !disk.Exhausted(), Torn: true}, true
 		}
 	})

@@ -60,7 +60,8 @@ func followEdits(
 	} else if err == nil && !edits.Watched && s.Log.HasVectors() {
 		err = db.Write(ctx, briefly(), func(db sqlite.Writer) error { return chromadb.WatchEdits(ctx, db) })
 	}
-	if changed = s.ReportLog(disk); changed && kept {
+	changed = s.ReportLog(disk)
+	if changed && kept {
 		s.Prepared.Message = "Another program has changed the log."
 	}
 	return changed, err

@@ -107,7 +107,8 @@ func checkAndRepair(
 	}
 	if disk.Full() {
 		repair.MakeRoom(ctx, db, found)
-		if disk, err = sqlite.Space(ctx, db); err != nil {
+		disk, err = sqlite.Space(ctx, db)
+		if err != nil {
 			return nil, err
 		}
 	}
