@@ -3,7 +3,7 @@ version: "2"
 run:
   # Everything, the tests included.
   tests: true
-  timeout: 20m
+  timeout: 60m # CI gives it only the CPU time that the tests leave.
 
 linters:
   default: all

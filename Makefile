@@ -297,6 +297,11 @@ histories: $(RESTIC) $(VERSITYGW) ## Test repairs, erasures and restores on rand
 		LOST_VOLUMES=$(or $(LOST_VOLUMES),200) \
 		$(TEST) -count=1 -v -timeout 180m -run 'TestHistories|TestTimelines|TestLostVolumes' ./test/history
 
+.PHONY: histories-ci
+histories-ci: $(RESTIC) $(VERSITYGW) ## Run the few histories that CI runs.
+	HISTORIES=6 VECTURADB_HISTORIES=1 LOST_VOLUMES=2 \
+		$(TEST) -count=1 -timeout 30m -run 'TestHistories|TestTimelines|TestLostVolumes' ./test/history
+
 OLD_CHROMAS := $(foreach version,0.4.24 0.5.23 0.6.3 1.0.21,$(CACHE)/old/$(version)/bin/chroma)
 
 .PHONY: applications-test

@@ -55,7 +55,7 @@ func TestEachPromiseHasQuickCase(t *testing.T) {
 			t.Errorf("promise %s: %s has no %s", promise, path, lacks)
 		}
 		if alwaysSlow(t, filepath.Join("..", path), nil, name) {
-			t.Errorf("promise %s: make test leaves out %s, because it calls skip.Slow", promise, name)
+			t.Errorf("promise %s: make test leaves out %s", promise, name)
 		}
 	}
 }
@@ -65,7 +65,7 @@ func isNumber(text string) bool {
 	return err == nil
 }
 
-// alwaysSlow says whether a test, or the t.Run of its case, calls skip.Slow without a condition. A nil source is read from the path.
+// alwaysSlow says whether a test, or the t.Run of its case, leaves the quick tests without a condition. A nil source is read from the path.
 func alwaysSlow(t *testing.T, path string, source any, name string) bool {
 	t.Helper()
 	parsed, err := parser.ParseFile(token.NewFileSet(), path, source, 0)
@@ -75,19 +75,21 @@ func alwaysSlow(t *testing.T, path string, source any, name string) bool {
 	steps := strings.Split(name, "/")
 	return slices.ContainsFunc(parsed.Decls, func(declared ast.Decl) bool {
 		function, ok := declared.(*ast.FuncDecl)
-		return ok && function.Name.Name == steps[0] && callsSlow(function.Body, steps[1:])
+		return ok && function.Name.Name == steps[0] && callsSlow(function.Body, steps[1:], steps[len(steps)-1])
 	})
 }
 
-func callsSlow(body *ast.BlockStmt, cases []string) (slow bool) {
+func callsSlow(body *ast.BlockStmt, cases []string, last string) (slow bool) {
 	ast.Inspect(body, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.IfStmt, *ast.SwitchStmt, *ast.CompositeLit: // These can concern other cases.
 			return false
 		case *ast.CallExpr:
 			switch types.ExprString(n.Fun) {
-			case "skip.Slow":
+			case "skip.Slow", "skip.Variant", "program.S3Server":
 				slow = true
+			case "quickCases":
+				slow = slow || !slices.ContainsFunc(n.Args, func(name ast.Expr) bool { return types.ExprString(name) == strconv.Quote(last) })
 			case "t.Run":
 				literal, named := n.Args[0].(*ast.BasicLit)
 				return !named || len(cases) == 0 || slices.Contains(cases, strings.Trim(literal.Value, `"`))
@@ -103,12 +105,15 @@ func TestSlowCaseIsReported(t *testing.T) {
 		body string
 		want bool
 	}{
-		"Quick":         {`t.Parallel()`, false},
-		"WholeTest":     {`skip.Slow(t)`, true},
-		"ThisCase":      {`t.Run("A", func(t *testing.T) { skip.Slow(t) })`, true},
-		"AnotherCase":   {`t.Run("B", func(t *testing.T) { skip.Slow(t) })`, false},
-		"EachCase":      {`for name := range cases { t.Run(name, func(t *testing.T) { skip.Slow(t) }) }`, true},
-		"WithCondition": {`for name := range cases { t.Run(name, func(t *testing.T) { if name != "A" { skip.Slow(t) } }) }`, false},
+		"Quick":          {`t.Parallel()`, false},
+		"WholeTest":      {`skip.Slow(t)`, true},
+		"Variant":        {`skip.Variant(t)`, true},
+		"QuickCase":      {`t.Run(name, func(t *testing.T) { quickCases(t, "A") })`, false},
+		"OtherQuickCase": {`t.Run(name, func(t *testing.T) { quickCases(t, "B") })`, true},
+		"ThisCase":       {`t.Run("A", func(t *testing.T) { skip.Slow(t) })`, true},
+		"AnotherCase":    {`t.Run("B", func(t *testing.T) { skip.Slow(t) })`, false},
+		"EachCase":       {`for name := range cases { t.Run(name, func(t *testing.T) { skip.Slow(t) }) }`, true},
+		"WithCondition":  {`for name := range cases { t.Run(name, func(t *testing.T) { if name != "A" { skip.Slow(t) } }) }`, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := alwaysSlow(t, "", "package p\nfunc TestIt(t *testing.T) { "+tc.body+" }", "TestIt/A")

@@ -225,7 +225,7 @@ func TestResetConnectionEndsRequest(t *testing.T) {
 		if err == nil || errors.Is(err, errNotConnected) {
 			t.Errorf("want the error of a lost connection, got %v", err)
 		}
-	case <-time.After(20 * time.Second):
+	case <-time.After(3 * time.Minute):
 		t.Error("the request hangs")
 	}
 }

@@ -131,7 +131,7 @@ func BenchmarkPrepareCollections(b *testing.B) {
 	afterReboots(b, folder)
 }
 
-// addToTables writes records as the server does, but a million in a minute. Prepare then builds their index.
+// addToTables writes records as the server does, but a million in a minute. prepare.Run then builds their index.
 func addToTables(b *testing.B, folder string, first, last int, next func() []float32) {
 	b.Helper()
 	v, err := chromadb.Open(b.Context(), folder, sqlite.OpenStopped)

@@ -18,7 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
-// quickCases leaves the other cases of a table to the slow tests.
+// quickCases makes variants of the other cases of a table.
 func quickCases(t *testing.T, names ...string) {
 	t.Helper()
 	if !slices.Contains(names, path.Base(t.Name())) {

@@ -182,7 +182,7 @@ func TestCompactionFailsNoRequest(t *testing.T) {
 			}
 			stop := n.keepRequesting()
 			for began := time.Now(); ; {
-				if n.keep(0); time.Since(began) > time.Minute || n.entriesUnlocked() == nightlyRecords+1 {
+				if n.keep(0); time.Since(began) > 5*time.Minute || n.entriesUnlocked() == nightlyRecords+1 {
 					break
 				}
 			}

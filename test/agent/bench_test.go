@@ -99,3 +99,21 @@ func texts(first, count int) (records client.Records) {
 	}
 	return records
 }
+
+// BenchmarkStop measures how long watch needs after SIGTERM. The next Pod waits for it.
+func BenchmarkStop(b *testing.B) {
+	const limit = 10 * time.Second
+	f := start(b, 5000)
+	f.stop()
+	var longest time.Duration
+	for b.Loop() {
+		_, stop := watch(b, f.folder)
+		began := time.Now()
+		stop()
+		longest = max(longest, time.Since(began))
+	}
+	b.ReportMetric(longest.Seconds(), "longest-s")
+	if longest > limit {
+		b.Errorf("watch ended after %s, want at most %s", longest, limit)
+	}
+}

@@ -33,6 +33,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/simulator"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 	"github.com/function-chroma/function-chroma/test/support/requests"
+	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
 const (
@@ -556,8 +557,11 @@ func ranLast(of *chroma.Chroma) string {
 // TestSimulation plays random sequences against the real decision. SIM_ACTIONS says how many actions at least.
 func TestSimulation(t *testing.T) {
 	want, players := number(t, "SIM_ACTIONS", 3000), runtime.GOMAXPROCS(0)
-	if testing.Short() {
+	switch {
+	case !skip.RunsVariants():
 		want, players = 1, 1 // One sequence, however many cores the machine has.
+	case testing.Short():
+		want = 300
 	}
 	least := number(t, "SIM_LEAST", 0)
 	play := &playing{seed: uint64(number(t, "SIM_SEED", 1)), want: want, least: least, counts: map[string]int{}}

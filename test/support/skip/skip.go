@@ -21,10 +21,13 @@ func Slow(tb testing.TB) {
 // whose slow tests they omit.
 func Variant(tb testing.TB) {
 	tb.Helper()
-	if testing.Short() && os.Getenv("VARIANTS") == "" {
+	if !RunsVariants() {
 		tb.Skip("It is a variant: make test-variants runs it.")
 	}
 }
+
+// RunsVariants says whether this run includes the tests that call Variant.
+func RunsVariants() bool { return !testing.Short() || os.Getenv("VARIANTS") != "" }
 
 // NeedsProgram leaves a test that runs a server or a tool out of make unit.
 func NeedsProgram(tb testing.TB) {
