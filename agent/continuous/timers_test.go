@@ -201,8 +201,8 @@ func TestRepeatedCauseGetsRareFullBackups(t *testing.T) {
 	withShipper(t, func(t *testing.T, w *world) {
 		w.refusal = needsFullBackup("a record is too large")
 		var got []int
-		for _, minute := range []time.Duration{1, 9, 11, 61} {
-			w.runUntil(minute * time.Minute)
+		for _, minute := range []int{1, 9, 11, 61} {
+			w.runUntil(time.Duration(minute) * time.Minute)
 			got = append(got, len(w.calls["full backup"]))
 		}
 		if diff := cmp.Diff([]int{4, 4, 5, 10}, got); diff != "" {

@@ -14,7 +14,7 @@ import (
 func TestRestoreOfUsersSnapshot(t *testing.T) {
 	skip.Slow(t)
 	parent := t.TempDir()
-	must(t, exec.CommandContext(t.Context(), "tar", "-xzf", "volume/testdata/sha256.tar.gz", "-C", parent, "1.5.9").Run(),
+	must(t, exec.CommandContext(t.Context(), "tar", "-xzf", "../../agent/volume/testdata/sha256.tar.gz", "-C", parent, "1.5.9").Run(),
 		os.WriteFile(filepath.Join(parent, "notes"), nil, 0o600))
 	secret := []string{"RESTIC_REPOSITORY=" + t.TempDir(), "RESTIC_PASSWORD=" + password}
 	plainRestic(t, secret, "init")

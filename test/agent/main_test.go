@@ -55,10 +55,15 @@ func agent(t testing.TB, arguments ...string) *exec.Cmd {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// The defaults are for a container of its own. Other users can have files there, and the tests can run in a Pod.
+	temporary := t.TempDir()
+	if arguments[0] == "watch" {
+		arguments = slices.Concat([]string{"watch", "--termination-log=" + filepath.Join(temporary, "none")}, arguments[1:])
+	}
 	command := exec.CommandContext(t.Context(), path, arguments...)
 	// With -race, the agent has the race detector too. Its exit code would not show a race, because tests kill it or expect a failure.
-	races := filepath.Join(t.TempDir(), "race")
-	command.Env = append(os.Environ(), `GORACE=atexit_sleep_ms=0 log_path="`+races+`"`)
+	races := filepath.Join(temporary, "race")
+	command.Env = append(os.Environ(), "TMPDIR="+temporary, `GORACE=atexit_sleep_ms=0 log_path="`+races+`"`)
 	t.Cleanup(func() {
 		if command.Process == nil {
 			return

@@ -41,7 +41,7 @@ func (p *pod) password() string { return filepath.Join(p.folder, "password") }
 // withRepository is a command of the agent with the variables of the Secret.
 func (p *pod) withRepository(ctx context.Context, arguments []string) *exec.Cmd {
 	c := command(ctx, p.agent(), arguments...)
-	c.Env = append(os.Environ(),
+	c.Env = append(os.Environ(), "TMPDIR="+p.folder,
 		"RESTIC_REPOSITORY="+filepath.Join(p.folder, "repository"), "RESTIC_PASSWORD="+repositoryPassword)
 	return c
 }

@@ -31,10 +31,10 @@ func TestUpdateAmongFewRecordsSurvivesQuickCheck(t *testing.T) {
 		"PurgedLog":    {want: v1alpha1.VolumeLogIncomplete},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			if name != "AmongDeleted" {
 				skip.Variant(t)
 			}
-			t.Parallel()
 			l := newLeak(t, "1.5.9", tc.keepLog)
 			l.prepare(l.folder)
 			s := l.serveWithAgent(l.folder)
