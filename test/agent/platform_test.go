@@ -63,7 +63,7 @@ func inNetwork(t *testing.T, script string) bool {
 		skip.CannotRunf(t, "needs Linux with IPv6, root, and the program ip: %v: %s", err, output)
 	}
 	test := exec.CommandContext(t.Context(), "unshare", "--net", "sh", "-c", script+`; exec "$@"`, "sh", os.Args[0], "-test.run=^"+t.Name()+"$")
-	test.Env = append(os.Environ(), inside+"=1", variableAgent+"="+agent(t).Path)
+	test.Env = append(os.Environ(), inside+"=1", variableAgent+"="+agent(t, "watch").Path)
 	if output, err := test.CombinedOutput(); err != nil {
 		t.Errorf("%v:\n%s", err, output)
 	}
