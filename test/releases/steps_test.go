@@ -105,7 +105,7 @@ func wantStepsIgnored(t *testing.T, old agent) {
 
 	steps := func() string { return plainRestic(t, stored, "snapshots", "--host=apps/demo:steps") }
 	before := steps()
-	must(t, os.Mkdir(stored.volume(), 0o755))
+	must(t, errors.Join(os.RemoveAll(stored.volume()), os.Mkdir(stored.volume(), 0o755)))
 	must(t, stored.serve(t.Context(), old, then.Version, func(chroma *client.Client, watching watcher) error {
 		must(t, errors.Join(create(t.Context(), chroma), write(t.Context(), chroma, 0)))
 		status, err := old.backup(t.Context(), stored.repository(), watching, jobArguments(t, then.Version, 1))
