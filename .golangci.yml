@@ -218,6 +218,9 @@ linters:
     # The agent reads and writes the files of its own volume.
     - path: ^agent/
       text: G304|G703
+    # The linter can miss that a version is encoded as text.
+    - path: ^agent/cmd/prepare/inspect\.go$
+      linters: [musttag]
     # These packages imitate the API server's messages. The simulator needs a seeded random generator.
     - path: ^plugin/simulator/|^test/support/(fakeapi|fixture)/
       text: error strings should not
