@@ -25,6 +25,7 @@ import (
 func withSHA256(t *testing.T, version string) string {
 	t.Helper()
 	folder := t.TempDir()
+	skip.NeedsProgram(t)
 	must(t, exec.CommandContext(t.Context(), "tar", "-xzf", "testdata/sha256.tar.gz", "-C", folder, version).Run())
 	return filepath.Join(folder, version)
 }

@@ -28,6 +28,7 @@ import (
 // legacy serves a folder of Chroma 0.6.3, from test/applications/folders.py. Each name ends with the real distance.
 func legacy(t *testing.T) *system {
 	s := &system{TB: t, volume: t.TempDir()}
+	skip.NeedsProgram(t)
 	must(t, exec.CommandContext(t.Context(), "tar", "-xzf", "testdata/0.6.3.tar.gz", "-C", s.volume).Run())
 	s.serve(chroma)
 	return s
