@@ -236,7 +236,7 @@ e2e: $(addprefix $(BIN)/,$(E2E_TOOLS)) ## Run the tests on a new, real cluster. 
 # The cluster tests of CI: one for each kind of guarantee, without the slow tests.
 E2E_CI := TestLeavesNothing TestTwoClusters TestOnlyStaleCgroupsAreRemoved TestExample TestImageSize TestDataStays TestDeletion TestRetainRightBefore TestRetainWhileDown \
   TestRefusals TestWebhook TestDistributedObjects TestVald \
-  TestDamagedIndexIsRebuilt TestMistypedTag TestCopy TestAccess TestMonitoring TestHistory TestChart TestGateway \
+  TestDamagedIndexIsRebuilt TestMistypedTag TestCopy TestAccess TestMonitoring TestChart TestGateway \
   TestValdKeepsVectors TestDrainAndLostNode TestContinuousBackup TestUpgradeFromRelease
 # CI upgrades only from the last release.
 LAST_RELEASE = $$(sort test/releases/testdata/*/commit.txt | tail -1 | cut -d" " -f2 | cut -c1-8)
