@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 
+	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
 
@@ -34,6 +35,11 @@ type collection struct {
 	// Nearest records to a vector, and the Matches of a search in documents and metadata.
 	Nearest [][]string `json:"nearest"`
 	Matches []string   `json:"matches"`
+}
+
+// repeatable returns the options of a server whose searches give the same answers after each start.
+func repeatable(volume string) server.Options {
+	return server.Options{Volume: volume, Environment: []string{server.OneIndexThread}}
 }
 
 // create the collections. Their searches visit all records, so an index that was built again gives the same answers.

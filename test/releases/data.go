@@ -163,7 +163,7 @@ func (d data) serve(
 	if status.State != v1alpha1.VolumeEmpty && status.State != v1alpha1.VolumeIntact || status.Message != "" {
 		return fmt.Errorf("want an intact volume, got %+v", status)
 	}
-	running, err := server.Run(ctx, program, server.Options{Volume: d.volume()})
+	running, err := server.Run(ctx, program, repeatable(d.volume()))
 	if err != nil {
 		return err
 	}

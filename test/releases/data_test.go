@@ -61,7 +61,7 @@ func wantRestored(t *testing.T, with agent, repository, version string, want con
 	if !slices.Contains([]v1alpha1.VolumeState{v1alpha1.VolumeIntact, v1alpha1.VolumeIndexRebuilt}, status.State) || status.Message != "" {
 		t.Errorf("want a restored volume without problems, got %+v", status)
 	}
-	running := server.Start(t, server.Require(t, version), server.Options{Volume: volume})
+	running := server.Start(t, server.Require(t, version), repeatable(volume))
 	wantContents(t, client.New(running.URL), want)
 	server.StopClean(t, running)
 }

@@ -33,7 +33,7 @@ func TestReleasesHaveExports(t *testing.T) {
 
 func TestChromaExportRestoresWhole(t *testing.T) {
 	eachWithExports(t, func(t *testing.T, stored data, then exported) {
-		running := server.Start(t, server.Require(t, chromaVersion), server.Options{Volume: t.TempDir()})
+		running := server.Start(t, server.Require(t, chromaVersion), repeatable(t.TempDir()))
 		importFrom(t, stored, "--of=apps/demo", "--server="+running.URL)
 		got, err := read(t.Context(), client.New(running.URL))
 		must(t, err)

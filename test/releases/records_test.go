@@ -30,7 +30,7 @@ func TestRecordsRestoreWhole(t *testing.T) {
 		stored, then := data(t.TempDir()), answers{}
 		must(t, stored.unpack(t.Context(), file))
 		must(t, readJSON(stored.answers(), &then))
-		running := server.Start(t, server.Require(t, then.Version), server.Options{Volume: t.TempDir()})
+		running := server.Start(t, server.Require(t, then.Version), repeatable(t.TempDir()))
 		_, err := agentOf(t, current(t), program.Restic(t)).withRepository(t.Context(), stored.repository(),
 			"import", "--server="+running.URL, "--folder="+t.TempDir(), "--of=apps/demo")
 		must(t, err)
@@ -46,7 +46,7 @@ func TestRecordsRestoreWhole(t *testing.T) {
 
 func recordRecords(t *testing.T, file string) {
 	t.Helper()
-	running := server.Start(t, server.Require(t, chromaVersion), server.Options{Volume: t.TempDir()})
+	running := server.Start(t, server.Require(t, chromaVersion), repeatable(t.TempDir()))
 	chroma, stored, folder := client.New(running.URL), data(t.TempDir()), t.TempDir()
 	must(t, errors.Join(create(t.Context(), chroma), write(t.Context(), chroma, 0)))
 	then, err := read(t.Context(), chroma)

@@ -59,7 +59,7 @@ func wantEarlierTime(t *testing.T, pod, job agent, adopted bool, stored data, th
 	}
 	tooEarly := "2020-01-01T00:00:00Z"
 	if adopted {
-		alone := server.Start(t, server.Require(t, then.Version), server.Options{Volume: fresh.volume()})
+		alone := server.Start(t, server.Require(t, then.Version), repeatable(fresh.volume()))
 		begin(client.New(alone.URL))
 		server.StopClean(t, alone)
 		tooEarly = endSecond()
@@ -102,7 +102,7 @@ func wantRewound(t *testing.T, now agent, volume, version string, want contents)
 	if status, err := now.prepare(t.Context(), volume, version); err != nil || status.State != v1alpha1.VolumeIndexRebuilt || status.Message != "" {
 		t.Errorf("want a restored volume without problems, got %+v: %v", status, err)
 	}
-	got, err := read(t.Context(), client.New(server.Start(t, server.Require(t, version), server.Options{Volume: volume}).URL))
+	got, err := read(t.Context(), client.New(server.Start(t, server.Require(t, version), repeatable(volume)).URL))
 	must(t, err)
 	if diff := cmp.Diff(want.unordered(), got.unordered(), cmpopts.EquateEmpty(), cmpopts.EquateApprox(0, 1e-6)); diff != "" {
 		t.Errorf("what the server returns: -then, +now:\n%s", diff)

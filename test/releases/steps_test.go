@@ -80,7 +80,7 @@ func TestPlainResticRestoresFullBackup(t *testing.T) {
 	stored, then := stepsOf(t, E, chromaVersion)
 	volume := t.TempDir()
 	plainRestic(t, stored, "restore", "latest", "--host=apps/demo", "--target="+volume)
-	running := server.Start(t, server.Require(t, then.Version), server.Options{Volume: volume})
+	running := server.Start(t, server.Require(t, then.Version), repeatable(volume))
 	wantContents(t, client.New(running.URL), then.Backups[0].Contents)
 }
 

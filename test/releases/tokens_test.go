@@ -60,7 +60,7 @@ func TestLimitedTokensKeepTheirLimits(t *testing.T) {
 			objects, err := ReadObjects(filepath.Join("testdata", release))
 			must(t, err)
 			stored, then := dataOf(t, release)
-			running, proxy := server.Start(t, server.Require(t, then.Version), server.Options{Volume: stored.volume()}), server.FreeAddress(t)
+			running, proxy := server.Start(t, server.Require(t, then.Version), repeatable(stored.volume())), server.FreeAddress(t)
 			watching, err := agentOf(t, current(t), "").watch(t.Context(), stored.volume(), running.URL, "--proxy="+proxy,
 				"--tokens="+mountSecret(t, objects, "shared-tokens"), "--limited-tokens="+mountSecret(t, objects, "shared-limited-tokens"))
 			must(t, err)

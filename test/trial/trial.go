@@ -152,13 +152,9 @@ func panicOf(output string) (string, bool) {
 	return message, panicked
 }
 
-// oneIndexThread makes a server insert vectors one at a time. Parallel inserts can leave a vector that no search finds.
-// Each start builds a small index again from the log, so the same data would then give other answers.
-const oneIndexThread = "RAYON_NUM_THREADS=1"
-
 // with runs a server on a folder for as long as it is used, and stops it as the kubelet does.
 func with(ctx context.Context, program server.Program, folder string, use func(*client.Client) error) error {
-	running, err := server.Run(ctx, program, server.Options{Volume: folder, Environment: []string{oneIndexThread}})
+	running, err := server.Run(ctx, program, server.Options{Volume: folder, Environment: []string{server.OneIndexThread}})
 	if err != nil {
 		return err
 	}

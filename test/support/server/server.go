@@ -43,6 +43,10 @@ type Options struct {
 	Timeout time.Duration
 }
 
+// OneIndexThread in the environment makes a server insert vectors one at a time. Parallel inserts can leave a vector
+// that no search finds. Each start inserts the end of the log again, so the same data would then give other answers.
+const OneIndexThread = "RAYON_NUM_THREADS=1"
+
 // A Server is a running Chroma server.
 type Server struct {
 	// URL is the server's address, without a slash at the end.
