@@ -912,6 +912,11 @@ spec:
                     - message: 'serviceAccountName must be the name of a ServiceAccount:
                         lowercase letters, digits, hyphens and dots'
                       rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$')
+                  skipReadBack:
+                    description: |-
+                      SkipReadBack saves the download of each full backup, for stores that charge for it. Then nothing proves that a backup
+                      restores, and a damaged backup can replace a good one.
+                    type: boolean
                   timeZone:
                     description: 'TimeZone of the schedule, like Europe/Rome. Empty:
                       the time zone of the cluster, usually UTC.'
@@ -6459,6 +6464,12 @@ spec:
                       Loss is set after a backup had less than half the records of the one before, or an agent of Vald became empty.
                       The message describes it.
                     properties:
+                      at:
+                        description: 'At is the second to restore, if the steps of
+                          that backup also have the deletion. Not set: restore the
+                          whole backup.'
+                        format: date-time
+                        type: string
                       records:
                         description: Records of the earlier backup.
                         format: int64
@@ -6496,6 +6507,11 @@ spec:
                   ownerUID:
                     description: OwnerUID is the UID of the object that was backed
                       up. Only a list of the repository has it.
+                    type: string
+                  provenAt:
+                    description: 'ProvenAt is when the backup was read back from the
+                      store, and had the saved bytes. Not set: it was not proven.'
+                    format: date-time
                     type: string
                   records:
                     description: Records of all collections.
@@ -6812,6 +6828,12 @@ spec:
                       Loss is set after a backup had less than half the records of the one before, or an agent of Vald became empty.
                       The message describes it.
                     properties:
+                      at:
+                        description: 'At is the second to restore, if the steps of
+                          that backup also have the deletion. Not set: restore the
+                          whole backup.'
+                        format: date-time
+                        type: string
                       records:
                         description: Records of the earlier backup.
                         format: int64
@@ -6849,6 +6871,11 @@ spec:
                   ownerUID:
                     description: OwnerUID is the UID of the object that was backed
                       up. Only a list of the repository has it.
+                    type: string
+                  provenAt:
+                    description: 'ProvenAt is when the backup was read back from the
+                      store, and had the saved bytes. Not set: it was not proven.'
+                    format: date-time
                     type: string
                   records:
                     description: Records of all collections.

@@ -100,7 +100,9 @@ type Backup struct {
 	Image     string         `help:"Image of the server."`
 	Keep      map[string]int `help:"Complete snapshots of this Chroma to keep, like daily=7. Without it, all stay." mapsep:"none"`
 
-	ConfirmLoss string `help:"ID of the snapshot before a loss of records. It ends the warning and the protection."`
+	ConfirmLoss  string `help:"ID of the snapshot before a loss of records. It ends the warning and the protection."`
+	Restored     string `help:"Last successful restore of the object, as SNAPSHOT@TIME. It can end the warning of a loss."`
+	SkipReadBack bool   `help:"Do not read the backup back from the store."`
 }
 
 // ConfirmLoss is the argument that the plugin adds to a Backup or an Export of any release.

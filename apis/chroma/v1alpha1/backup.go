@@ -44,6 +44,10 @@ type Backup struct {
 	// Continuous also saves new writes every few seconds. It is only for a single-node Chroma, which restarts once.
 	// +optional
 	Continuous *ContinuousBackup `json:"continuous,omitempty"`
+	// SkipReadBack saves the download of each full backup, for stores that charge for it. Then nothing proves that a backup
+	// restores, and a damaged backup can replace a good one.
+	// +optional
+	SkipReadBack bool `json:"skipReadBack,omitempty"`
 }
 
 // BackupKeep says how many backups stay in the repository. A backup stays if at least one of the fields keeps it.
@@ -162,6 +166,9 @@ type BackupStatus struct {
 	// OwnerUID is the UID of the object that was backed up. Only a list of the repository has it.
 	// +optional
 	OwnerUID string `json:"ownerUID,omitempty"`
+	// ProvenAt is when the backup was read back from the store, and had the saved bytes. Not set: it was not proven.
+	// +optional
+	ProvenAt *metav1.Time `json:"provenAt,omitempty"`
 }
 
 // A BackupMethod says how the data got into a backup.

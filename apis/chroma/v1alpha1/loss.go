@@ -14,4 +14,7 @@ type BackupLoss struct {
 	Size int64 `json:"size"`
 	// WarnUntil is a week after the last loss. Until then, the condition BackupReady is False.
 	WarnUntil metav1.Time `json:"warnUntil"`
+	// At is the second to restore, if the steps of that backup also have the deletion. Not set: restore the whole backup.
+	// +optional
+	At *metav1.Time `json:"at,omitempty"`
 }
