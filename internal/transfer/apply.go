@@ -75,6 +75,7 @@ func (w *writing) copyIDs(ctx context.Context, ids []string) error {
 		return err
 	}
 	w.failRescaledAfterFailure()
+	w.spareTarget(ids)
 	return w.copy(ctx, overwrite, listOf(w.ledger.in(ids, different)))
 }
 

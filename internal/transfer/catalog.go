@@ -56,6 +56,9 @@ type Collection struct {
 	Distributed bool `json:"distributed,omitempty"`
 	// Distance is what an Examiner has found. Empty: it is unknown.
 	Distance string `json:"distance,omitempty"`
+	// Suspect says why the source may return wrong records or lack some, like "its index has lost vectors". Such a
+	// collection only adds to a target, and is never verified. Catalog or Examine sets it. That of a target is ignored.
+	Suspect string `json:"suspect,omitempty"`
 	// Warnings are sentences about what an Examiner could not find out.
 	Warnings []string `json:"warnings,omitempty"`
 	// Probes are queries that tell the distances of the system apart, which the vector of a record may not.

@@ -53,7 +53,9 @@ func (t *task) compare(ctx context.Context, from Source, to Target) (err error) 
 	if t.found.Unfit > 0 && (!t.options.Partial || t.found.Unfit == book.listed) {
 		t.found.Refusal = t.firstUnfit
 	}
-	return t.findSurplus(ctx, target)
+	err = t.findSurplus(ctx, target)
+	t.spareTarget(t.pending)
+	return err
 }
 
 // ofTarget does not wrap an error, because ErrGone would drop the collection of the source.
@@ -150,7 +152,7 @@ func (t *task) compareShared(ctx context.Context, source, target Reader, ids []s
 					t.inspect(record)
 				case t.same(record, has) && !slices.Contains(outdated, record.ID):
 					t.settle(record.ID, equal)
-				case t.options.OnlyMissing:
+				case t.onlyAdds():
 					t.keep(record.ID)
 				case slices.Contains(rescaled, record.ID):
 					t.inspect(record)
@@ -166,7 +168,7 @@ func (t *task) compareShared(ctx context.Context, source, target Reader, ids []s
 
 // outdated returns the IDs with a replica that differs, if the task may overwrite it.
 func (t *task) outdated(ctx context.Context, target Reader, desired []Record) ([]string, error) {
-	if replicas, has := target.(Replicated); has && (t.options.Confirmed || t.options.Asks) && !t.options.OnlyMissing {
+	if replicas, has := target.(Replicated); has && (t.options.Confirmed || t.options.Asks) && !t.onlyAdds() {
 		return replicas.Outdated(ctx, desired)
 	}
 	return nil, nil

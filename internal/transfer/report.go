@@ -49,6 +49,8 @@ type CollectionReport struct {
 	SourceChanged bool `json:"sourceChanged,omitempty"`
 	// Refusal says why the target cannot hold the collection.
 	Refusal string `json:"refusal,omitempty"`
+	// Suspect says why the source may be damaged. The target then only gets the records that it lacks.
+	Suspect string `json:"suspect,omitempty"`
 	Counts
 	// Unfit counts the records that the comparison has found the target unable to hold.
 	Unfit    int      `json:"unfit,omitempty"`
@@ -110,19 +112,24 @@ func (r Report) Refused() bool {
 		slices.ContainsFunc(r.Collections, func(c CollectionReport) bool { return c.Refusal != "" })
 }
 
-// Complete says that nothing has failed, was refused, or could not be listed.
+// Complete says that nothing has failed, was refused, is suspect, or could not be listed.
 func (r Report) Complete() bool {
 	return len(r.Gaps)+len(r.Refusals) == 0 && !slices.ContainsFunc(r.Collections, CollectionReport.Incomplete)
 }
 
-// Incomplete says that the collection or one of its records has failed.
-func (c CollectionReport) Incomplete() bool { return c.Refusal != "" || c.Error != "" || c.Failed > 0 }
+// Incomplete says that the collection is suspect, or that it or one of its records has failed.
+func (c CollectionReport) Incomplete() bool { return c.Suspect != "" || c.hasFailure() }
 
-// Problems returns a sentence for each refusal and error, and for the first failed record of each collection.
+func (c CollectionReport) hasFailure() bool { return c.Refusal != "" || c.Error != "" || c.Failed > 0 }
+
+// Problems returns a sentence for each refusal, suspicion and error, and for each collection's first failed record.
 func (r Report) Problems() (all []string) {
 	for _, c := range r.Collections {
 		if c.Refusal != "" {
 			all = append(all, fmt.Sprintf("%s: %s", c.Source.Short(), c.Refusal))
+		}
+		if c.Suspect != "" {
+			all = append(all, fmt.Sprintf("%s: the source is suspect, because %s.", c.Source.Short(), c.Suspect))
 		}
 		if c.Error != "" {
 			all = append(all, fmt.Sprintf("%s: %s.", c.Source.Short(), c.Error))

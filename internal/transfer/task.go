@@ -54,7 +54,7 @@ func newTask(source Collection, existing *Collection, options Options) *task {
 func (t *task) desired() Collection {
 	desired := t.source
 	desired.Path = t.found.Target
-	if t.existing != nil && t.options.OnlyMissing && !t.existing.Metadata.within(desired.Metadata) {
+	if t.existing != nil && t.onlyAdds() && !t.existing.Metadata.within(desired.Metadata) {
 		desired.Metadata = t.existing.Metadata
 	}
 	return desired
@@ -70,6 +70,7 @@ func (t *task) stopped() bool { return t.found.Error != "" || t.found.Refusal !=
 
 func (t *task) report() CollectionReport {
 	report := t.found
+	report.Suspect = t.suspicion()
 	if l := t.ledger; l != nil {
 		report.Counts, report.Failures = l.counts(), l.failures
 		report.Surplus = t.found.Surplus
