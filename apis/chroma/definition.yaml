@@ -6461,9 +6461,13 @@ spec:
                     x-kubernetes-list-type: atomic
                   loss:
                     description: |-
-                      Loss is set after a backup had less than half the records of the one before, or an agent of Vald became empty.
+                      Loss is set after a backup had less than half the records of the one before, or an agent of Vald lost its index.
                       The message describes it.
                     properties:
+                      agent:
+                        description: Agent of Vald that has lost its index, if that
+                          is a cause.
+                        type: string
                       at:
                         description: 'At is the second to restore, if the steps of
                           that backup also have the deletion. Not set: restore the
@@ -6825,9 +6829,13 @@ spec:
                     x-kubernetes-list-type: atomic
                   loss:
                     description: |-
-                      Loss is set after a backup had less than half the records of the one before, or an agent of Vald became empty.
+                      Loss is set after a backup had less than half the records of the one before, or an agent of Vald lost its index.
                       The message describes it.
                     properties:
+                      agent:
+                        description: Agent of Vald that has lost its index, if that
+                          is a cause.
+                        type: string
                       at:
                         description: 'At is the second to restore, if the steps of
                           that backup also have the deletion. Not set: restore the
@@ -7020,6 +7028,14 @@ spec:
               restore:
                 description: Restore is the state of the last restore.
                 properties:
+                  agents:
+                    additionalProperties:
+                      format: int64
+                      type: integer
+                    description: Agents of Vald with the numbers of their vectors
+                      after the restore. Of very many agents, some are left out.
+                    type: object
+                    x-kubernetes-map-type: atomic
                   attempts:
                     description: Attempts counts the Pods that have failed or were
                       interrupted.

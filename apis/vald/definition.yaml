@@ -707,9 +707,13 @@ spec:
                     x-kubernetes-list-type: atomic
                   loss:
                     description: |-
-                      Loss is set after a backup had less than half the records of the one before, or an agent of Vald became empty.
+                      Loss is set after a backup had less than half the records of the one before, or an agent of Vald lost its index.
                       The message describes it.
                     properties:
+                      agent:
+                        description: Agent of Vald that has lost its index, if that
+                          is a cause.
+                        type: string
                       at:
                         description: 'At is the second to restore, if the steps of
                           that backup also have the deletion. Not set: restore the
@@ -898,6 +902,14 @@ spec:
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              firstStarts:
+                additionalProperties:
+                  format: date-time
+                  type: string
+                description: FirstStarts says when each agent in this cluster started
+                  before it first served. A later start is a restart.
+                type: object
+                x-kubernetes-map-type: atomic
               incompleteBackup:
                 description: IncompleteBackup is the last backup, if it lacks the
                   vectors of an agent.
@@ -945,9 +957,13 @@ spec:
                     x-kubernetes-list-type: atomic
                   loss:
                     description: |-
-                      Loss is set after a backup had less than half the records of the one before, or an agent of Vald became empty.
+                      Loss is set after a backup had less than half the records of the one before, or an agent of Vald lost its index.
                       The message describes it.
                     properties:
+                      agent:
+                        description: Agent of Vald that has lost its index, if that
+                          is a cause.
+                        type: string
                       at:
                         description: 'At is the second to restore, if the steps of
                           that backup also have the deletion. Not set: restore the
@@ -1021,6 +1037,11 @@ spec:
                 - snapshot
                 - time
                 type: object
+              lossHandledAt:
+                description: LossHandledAt is the time of the last successful restore,
+                  or of the last backup that confirmed a loss.
+                format: date-time
+                type: string
               managedGeneration:
                 description: |-
                   ManagedGeneration is the generation at the last change of the spec by a user. The ValdReleases have it as a label. Unlike
@@ -1075,6 +1096,14 @@ spec:
               restore:
                 description: Restore is the state of the last restore.
                 properties:
+                  agents:
+                    additionalProperties:
+                      format: int64
+                      type: integer
+                    description: Agents of Vald with the numbers of their vectors
+                      after the restore. Of very many agents, some are left out.
+                    type: object
+                    x-kubernetes-map-type: atomic
                   attempts:
                     description: Attempts counts the Pods that have failed or were
                       interrupted.

@@ -23,6 +23,17 @@ const (
 // It is no flag, which an older agent would refuse.
 const VariableBacklog = "COMPACTOR_BACKLOG"
 
+// VariableValdRestarts has a ValdRestart for each agent's name, as JSON. It is no flag, which an older agent would
+// refuse.
+const VariableValdRestarts = "VALD_RESTARTS"
+
+// A ValdRestart is the last start of an agent that has served before. The API of Vald does not show it.
+type ValdRestart struct {
+	Time time.Time `json:"time"`
+	// Restored is the number of vectors that the agent had after a restore that no backup has followed.
+	Restored int64 `json:"restored,omitempty"`
+}
+
 // A Chroma is how a Job reaches a server.
 type Chroma struct {
 	Server      string `help:"URL of the server."`

@@ -414,6 +414,7 @@ const (
 	MetricsAPIUnavailable Reason = "MetricsAPIUnavailable"
 	AgentHasOtherIndex    Reason = "AgentHasOtherIndex"
 	AgentLostIndex        Reason = "AgentLostIndex"
+	AgentStartedEmpty     Reason = "AgentStartedEmpty"
 )
 
 // ConfigWithoutMeaning is the reason of an event.

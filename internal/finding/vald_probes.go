@@ -23,8 +23,14 @@ func valdProbes() []Entry {
 				"kubectl chroma restore <larger> --into vor/<name> -n <namespace> --only-missing"),
 			do("Restore an earlier backup with --only-missing. To find one",
 				"kubectl chroma backup list vor/<vald-with-backups> -n <namespace>"),
+			do("If you do not need the vectors",
+				"kubectl chroma backup create vor/<name> -n <namespace> --confirm-loss <unconfirmed>"),
 			do("Without a backup, insert the vectors again, or run Vald's index correction if they have replicas. Then",
 				annotateVald+valdv1.AnnotationLossHandled+"=<lost-at>")).
 			because("An agent that cannot load its index starts empty or with an earlier save, and becomes ready."),
+		problem(AgentStartedEmpty, on(), "An agent has restarted without an index, so it has lost any vectors that it had.",
+			do("If it had none, or after you have inserted them again",
+				annotateVald+valdv1.AnnotationLossHandled+"=<lost-at>")).
+			because("An agent that never had a vector saves no index either. Only a backup or a restore tells them apart."),
 	}
 }

@@ -8,6 +8,8 @@ type Restore struct {
 	Snapshot string `json:"snapshot,omitempty"`
 	// Message has sentences for users.
 	Message string `json:"message"`
+	// Agents of Vald with the numbers of their vectors. A restore into a Vald ends with them.
+	Agents map[string]int64 `json:"agents,omitempty"`
 }
 
 // Found says what the agent has found before a restore.

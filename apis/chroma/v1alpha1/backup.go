@@ -149,7 +149,7 @@ type BackupStatus struct {
 	// Method is API if the backup has records that were read through the API. Not set: it has the files of a volume.
 	// +optional
 	Method BackupMethod `json:"method,omitempty"`
-	// Loss is set after a backup had less than half the records of the one before, or an agent of Vald became empty.
+	// Loss is set after a backup had less than half the records of the one before, or an agent of Vald lost its index.
 	// The message describes it.
 	// +optional
 	Loss *BackupLoss `json:"loss,omitempty"`

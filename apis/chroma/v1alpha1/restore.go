@@ -115,6 +115,10 @@ type RestoreStatus struct {
 	// StuckSince is when a restore into a server in use began to wait for anything but a backup.
 	// +optional
 	StuckSince *metav1.Time `json:"stuckSince,omitempty"`
+	// Agents of Vald with the numbers of their vectors after the restore. Of very many agents, some are left out.
+	// +optional
+	// +mapType=atomic
+	Agents *map[string]int64 `json:"agents,omitempty"`
 }
 
 // IDs of the restores that a spec starts.

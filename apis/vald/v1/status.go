@@ -69,6 +69,15 @@ type ValdOperatorReleaseStatus struct {
 	// +optional
 	NextRestoreID string `json:"nextRestoreID,omitempty"`
 
+	// FirstStarts says when each agent in this cluster started before it first served. A later start is a restart.
+	// +optional
+	// +mapType=atomic
+	FirstStarts map[string]metav1.Time `json:"firstStarts,omitempty"`
+
+	// LossHandledAt is the time of the last successful restore, or of the last backup that confirmed a loss.
+	// +optional
+	LossHandledAt *metav1.Time `json:"lossHandledAt,omitempty"`
+
 	// Retries of writes that the API server refused.
 	// +optional
 	// +listType=map

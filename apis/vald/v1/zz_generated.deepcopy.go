@@ -410,6 +410,17 @@ func (in *ValdOperatorReleaseStatus) DeepCopyInto(out *ValdOperatorReleaseStatus
 		*out = new(v1alpha1.RestoreStatus)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.FirstStarts != nil {
+		in, out := &in.FirstStarts, &out.FirstStarts
+		*out = make(map[string]metav1.Time, len(*in))
+		for key, val := range *in {
+			(*out)[key] = *val.DeepCopy()
+		}
+	}
+	if in.LossHandledAt != nil {
+		in, out := &in.LossHandledAt, &out.LossHandledAt
+		*out = (*in).DeepCopy()
+	}
 	if in.Retries != nil {
 		in, out := &in.Retries, &out.Retries
 		*out = make([]v1alpha1.Retry, len(*in))

@@ -43,7 +43,7 @@ func capitals(of string) string {
 		"POD": "pod restore-pod", "PVC": "pvc free-pvc owned-pvc unbound-pvc", "CONTAINER": "crashed-container working-agent", "NODE": "node",
 		"SECRET": "secret repository-secret", "KEY": "key", "USER_KEY": "user", "PASSWORD_KEY": "password", "ACCOUNT": "backup-account service-account",
 		"IMAGE": "image running", "VERSION": "version current release", "CLAIMS": "claims", "SIZE": "size", "ROLE": "role", "LABELS": "backup-pods",
-		"ID":      "larger",
+		"ID":      "larger unconfirmed",
 		"CRONJOB": "cronjob", "JOB": "job", "DEPLOYMENT": "deployment gateway", "STATEFULSET": "agents", "FUNCTION": "function",
 		"VALDRELEASE": "vald-release other-release running-release", "OLD": "from", "NEW": "to", "IDS": "ids",
 		"ANNOTATION": "unneeded", "TIME": "lost-at",
