@@ -10,6 +10,7 @@ const (
 	ContinuousCurrent     Reason = "ContinuousCurrent"
 	ContinuousStarting    Reason = "ContinuousStarting"
 	ContinuousPaused      Reason = "ContinuousPaused"
+	ContinuousUnsaved     Reason = "ContinuousUnsaved"
 	ContinuousDelayed     Reason = "ContinuousDelayed"
 	ContinuousNeedsServer Reason = "ContinuousNeedsServer"
 	ContinuousBlocked     Reason = "ContinuousBlocked"
@@ -30,7 +31,12 @@ func Continuous() []Entry {
 		waiting(ContinuousStarting, of, "The continuous backup is starting.", log).
 			because("It first creates a full backup, unless it can continue one."),
 		waiting(ContinuousPaused, of, "The continuous backup is paused.").
-			because("It has no Pod while the Chroma hibernates, or until a restore is verified."),
+			because("It has no Pod while the Chroma hibernates, or until a restore is verified. " +
+				"The condition is True if the last step before the hibernation has saved all writes."),
+		problem(ContinuousUnsaved, of, "The Chroma hibernates, but its last step has failed.",
+			do("To save all writes, correct the cause and start the server", "kubectl chroma wake <name> -n <namespace>")).
+			because("The volume has all writes. The Pod of the continuous backup stays, " +
+				"and saves what it has fetched when the store is back."),
 		problem(ContinuousDelayed, of, "The continuous backup is delayed.", log).
 			because("The delay is above a minute and above three intervals. It catches up when the cause is corrected."),
 		problem(ContinuousNeedsServer, of, "The continuous backup cannot read the server.", status),

@@ -11,6 +11,11 @@ const (
 	PathStep = "/step"
 	// PathContinuous takes POST on the port for backups with a Continuous. The answer has no body.
 	PathContinuous = "/continuous"
+	// PathStop takes POST on the port for backups. The headers of its answer come when the server's Pod begins to stop,
+	// and a Stop follows when the last step is due.
+	PathStop = "/stop"
+	// PathLastStep takes POST on the port for backups with a LastStep. The agent then ends.
+	PathLastStep = "/last-step"
 	// PathCurrent answers GET on Port in the Pod of a continuous backup: 200 within the ToleratedDelay, and otherwise 503.
 	PathCurrent = "/current"
 )
@@ -38,4 +43,29 @@ type ContinuousEvents struct {
 	Problem string `json:"problem,omitempty"`
 	// Warning is about a failure that delays nothing yet.
 	Warning string `json:"warning,omitempty"`
+	// LastStep is that of the last server that has stayed away after its stop.
+	LastStep LastStep `json:"lastStep,omitzero"`
+}
+
+// VariablePodUID tells the agent beside the server the UID of its Pod.
+const VariablePodUID = "POD_UID"
+
+// A Stop of the server asks the continuous backup for a last step.
+type Stop struct {
+	// PodUID is that of the server.
+	PodUID string `json:"podUID"`
+	// Ended says that the server can acknowledge no more writes.
+	Ended bool `json:"ended"`
+}
+
+// A LastStep says what the repository has of a server that has stopped.
+type LastStep struct {
+	// PodUID is that of the server.
+	PodUID string `json:"podUID"`
+	// Saved says that the repository has every write that the server has acknowledged.
+	Saved bool `json:"saved"`
+	// Until this time, the repository has all writes. Zero: unknown.
+	Until time.Time `json:"until,omitzero"`
+	// Cause says why later writes are not saved.
+	Cause string `json:"cause,omitempty"`
 }
