@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"github.com/alecthomas/kong"
+	"golang.org/x/sys/unix"
 
 	"github.com/function-chroma/function-chroma/agent/cmd/backup"
 	"github.com/function-chroma/function-chroma/agent/cmd/copying"
@@ -40,7 +41,15 @@ type CLI struct {
 	Announce   backup.Announce   `cmd:"" help:"Pass the events of a continuous backup to the function, from the same Pod."`
 }
 
+// dropUnusableTempDir, because the Secret of a repository can have restic's TMPDIR from another machine.
+func dropUnusableTempDir() {
+	if unix.Access(os.TempDir(), unix.W_OK) != nil {
+		_ = os.Unsetenv("TMPDIR") // It never fails on Unix.
+	}
+}
+
 func main() {
+	dropUnusableTempDir()
 	cli := CLI{}
 	parser := kong.Must(&cli, kong.Name("agent"), kong.Description("Checks, repairs and backs up the volume of a single-node Chroma."))
 	command, err := parser.Parse(withoutUnknownFlags(parser.Model, os.Args[1:]))

@@ -17,12 +17,25 @@ import (
 // If several Chromas create it at the same time, only the key of the last one works. So each key first has a password
 // of its own. The key that works gets the real password, and then all can begin.
 func (c Client) Create(ctx context.Context, creator string) error {
+	err := c.create(ctx, creator)
+	switch {
+	case LacksConfig(err): // restic init has refused, because other files exist.
+		return fmt.Errorf("the repository has lost its file config, so no backup in it can be restored. "+
+			"Remove any lifecycle rule that expires files. %s (%w)", bringBackOrReplace, err)
+	case IsWrongPassword(err):
+		return fmt.Errorf("%w. Correct %s in the Secret. If it is right, the repository has lost its key. %s",
+			err, PasswordVariable, bringBackOrReplace)
+	}
+	return err
+}
+
+func (c Client) create(ctx context.Context, creator string) error {
 	began := time.Now()
 	var delay time.Duration
 	_, err := c.asCreator(creator).run(ctx, "init")
 	if err == nil {
 		delay = 2 * time.Since(began) // The others need about as long.
-	} else if !strings.Contains(err.Error(), " already ") { // It has a master key, or a configuration.
+	} else if !strings.Contains(causeOf(err), " already ") { // It has a master key, or a configuration.
 		return err
 	}
 	for range 4 {
@@ -30,6 +43,9 @@ func (c Client) Create(ctx context.Context, creator string) error {
 		// A lost node leaves its locks in the repository. restic removes them after half an hour, so the last of the
 		// Job's three attempts succeeds.
 		err = c.Unlock(ctx)
+		if IsRefusedDeletion(err) { // Most locks do not stop a backup, and Forget reports them.
+			return nil
+		}
 		if !IsWrongPassword(err) {
 			return err
 		}
@@ -44,7 +60,7 @@ func (c Client) Create(ctx context.Context, creator string) error {
 // FinishCreation gives the key of a creator the real password.
 func (c Client) FinishCreation(ctx context.Context, creator string) error {
 	file := filepath.Join(c.Scratch, "password")
-	if err := os.WriteFile(file, []byte(Password()), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte(keyPassword()), 0o600); err != nil {
 		return fmt.Errorf("cannot create the repository: %w", err)
 	}
 	defer os.Remove(file)
@@ -59,7 +75,7 @@ func (c Client) FinishCreation(ctx context.Context, creator string) error {
 
 // asCreator returns a client with the temporary password of a creator.
 func (c Client) asCreator(creator string) Client {
-	mac := hmac.New(sha256.New, []byte(Password()))
+	mac := hmac.New(sha256.New, []byte(keyPassword()))
 	mac.Write([]byte(creator))
 	c.password = hex.EncodeToString(mac.Sum(nil))
 	return c

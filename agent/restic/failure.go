@@ -1,6 +1,7 @@
 package restic
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,11 +26,45 @@ type Failure struct {
 	Code int
 	// Message of restic, without credentials.
 	Message string
-	// noBucket is from the original message: a short password can be a part of its words.
-	noBucket bool
+	// original message, only for decisions: a short password can be a part of its words.
+	original string
+	// undeleted is the store's answer to a deletion that it has refused.
+	undeleted string
 }
 
-func (f *Failure) Error() string { return fmt.Sprintf("restic %s: %s", f.Command, f.Message) }
+// bringBackOrReplace is the fix for a repository that no password opens.
+const bringBackOrReplace = "Bring back config and keys/ from a copy or from old versions in the bucket, " +
+	"or set " + addressVariable + " to a new path"
+
+// Error has the fix first, because conditions shorten long messages.
+func (f *Failure) Error() string {
+	text := fmt.Sprintf("restic %s: %s", f.Command, f.Message)
+	switch {
+	case f.undeleted != "":
+		if !strings.Contains(f.undeleted, f.Message) {
+			text = f.undeleted + "; " + text
+		}
+		return "the store refuses deletions, so files pile up in the repository. " +
+			"Permit deletions in the bucket, like s3:DeleteObject (" + text + ")"
+	case damagedKey.MatchString(f.original):
+		return "the file config or a key of the repository is damaged, so no backup in it can be restored. " +
+			bringBackOrReplace + " (" + text + ")"
+	}
+	return text
+}
+
+// damagedKey matches restic's messages for an empty or changed file config or key.
+var damagedKey = regexp.MustCompile(
+	`config file has zero size|config or key \w+ is damaged|LoadRaw\(<key/\w+>\): invalid data`)
+
+// causeOf a Failure. It can have credentials.
+func causeOf(err error) string {
+	failure, ok := errors.AsType[*Failure](err)
+	if !ok {
+		return ""
+	}
+	return cmp.Or(failure.original, failure.Message)
+}
 
 func hasCode(err error, code int) bool {
 	failure, ok := errors.AsType[*Failure](err)
@@ -47,20 +82,28 @@ func LacksConfig(err error) bool { return hasCode(err, exitAbsent) }
 
 // LacksFolder says whether the address is a local path without a repository.
 func LacksFolder(err error) bool {
-	return LacksConfig(err) && strings.HasSuffix(err.Error(), "no such file or directory")
+	return LacksConfig(err) && strings.HasSuffix(causeOf(err), "no such file or directory")
 }
 
+// missingBucket has the words of S3 and of Azure.
+var missingBucket = regexp.MustCompile(`bucket does not exist|ContainerNotFound`)
+
 // LacksBucket says whether the store does not have the bucket.
-func LacksBucket(err error) bool {
+func LacksBucket(err error) bool { return missingBucket.MatchString(causeOf(err)) }
+
+// DoesNotOpen says whether the store answers, but has no repository that the Secret opens. No backup restores then.
+func DoesNotOpen(err error) bool {
+	return LacksBucket(err) || LacksConfig(err) || IsWrongPassword(err) || damagedKey.MatchString(causeOf(err))
+}
+
+// IsRefusedDeletion says whether the store refuses to delete files, and accepts other requests.
+func IsRefusedDeletion(err error) bool {
 	failure, ok := errors.AsType[*Failure](err)
-	return ok && failure.noBucket
+	return ok && failure.undeleted != ""
 }
 
 // IsDamage says whether Check has found damage. restic has the same exit code for a store that fails.
-func IsDamage(err error) bool {
-	failure, ok := errors.AsType[*Failure](err)
-	return ok && failure.Message == "repository contains errors"
-}
+func IsDamage(err error) bool { return causeOf(err) == "repository contains errors" }
 
 // IsFailedDeletion says whether restic has failed while it deleted. It then also notices files that the store has lost.
 func IsFailedDeletion(err error) bool {
@@ -73,15 +116,22 @@ var retried = regexp.MustCompile(`(.*) returned error, retrying after (\S+): (.+
 
 // message is the last thing that restic reports. If it was interrupted, it is why restic repeated a request.
 func message(problems []byte) string {
-	lines := strings.Split(strings.TrimSpace(string(problems)), "\n")
+	text := inOneLine(string(problems))
+	lines := strings.Split(strings.TrimSpace(text), "\n")
 	last := lines[len(lines)-1]
-	repeated := retried.FindAllStringSubmatch(string(problems), -1)
+	repeated := retried.FindAllStringSubmatch(text, -1)
 	if repeated != nil && strings.Contains(last, context.Canceled.Error()) {
 		return repeated[len(repeated)-1][3]
 	}
-	first, _, _ := strings.Cut(strings.ReplaceAll(textOf(last), "Fatal: ", ""), "\n")
+	first, _, _ := strings.Cut(strings.ReplaceAll(inOneLine(textOf(last)), "Fatal: ", ""), "\n")
 	return first
 }
+
+// azureAnswer is how an error of Azure continues after its first line, which has only the request.
+var azureAnswer = regexp.MustCompile(`\n-+\nRESPONSE \d+: (.*)\nERROR CODE:? (\w+)`)
+
+// inOneLine moves the code and the status of each such error into its first line.
+func inOneLine(text string) string { return azureAnswer.ReplaceAllString(text, " answered $2: $1") }
 
 // query of a URL. Azure has its SAS token there.
 var query = regexp.MustCompile(`\?[^\s"]+`)

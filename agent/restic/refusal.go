@@ -16,6 +16,7 @@ const mostRefusals = 3
 var refusal = regexp.MustCompile(`(?i)` + strings.Join([]string{
 	`access ?key`, `signature we calculated`, `SignatureDoesNotMatch`, `access ?denied`, `forbidden`, `unauthorized`,
 	`bucket does not exist`, `bucket is not valid`, `NoSuchBucket`, `x509: `, `HTTP response to HTTPS client`,
+	`ContainerNotFound`,
 }, "|"))
 
 // unreachable matches the causes of a wrong address, and of a store that is down.
@@ -28,6 +29,8 @@ type problems struct {
 	all    []byte
 	// judged is the length of the whole lines in all.
 	judged int
+	// report is where the last report about a request begins in all.
+	report int
 	// refusals so far, by request.
 	refusals map[string]int
 	// connectBy is the time of the last retry if the store is unreachable. Zero: restic decides.
@@ -43,8 +46,15 @@ func (p *problems) Write(part []byte) (int, error) {
 		if !whole {
 			return len(part), nil
 		}
+		text := textOf(string(line))
+		if requestResult.MatchString(text) {
+			p.report = p.judged
+		}
 		p.judged += len(line) + 1
-		repeated := retried.FindStringSubmatch(textOf(string(line)))
+		if strings.HasPrefix(text, "ERROR CODE") { // Only now has Azure named the cause.
+			text = string(p.all[p.report:p.judged])
+		}
+		repeated := retried.FindStringSubmatch(inOneLine(text))
 		if repeated != nil && p.isHopeless(repeated[1], repeated[2], withoutAddresses(repeated[3])) {
 			p.hopeless = repeated[3]
 			p.giveUp()
@@ -62,11 +72,11 @@ func (p *problems) isHopeless(request, pause, cause string) bool {
 	return !p.connectBy.IsZero() && unreachable.MatchString(cause) && delay > time.Until(p.connectBy)
 }
 
-// quoted is how Go's errors name a URL.
-var quoted = regexp.MustCompile(`"https?://[^"]*"`)
+// webAddress in an error.
+var webAddress = regexp.MustCompile(`https?://[^\s"]*`)
 
 // withoutAddresses leaves the cause: the name of a bucket can have any word.
-func withoutAddresses(text string) string { return quoted.ReplaceAllString(text, "") }
+func withoutAddresses(text string) string { return webAddress.ReplaceAllString(text, "") }
 
 // textOf a line of restic. Some commands write JSON, and others plain text.
 func textOf(line string) string {

@@ -8,16 +8,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
-	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
 )
-
-// PasswordVariable is restic's name for the password of a repository.
-const PasswordVariable = "RESTIC_PASSWORD"
 
 // A Client of one repository. The environment has its address and credentials, under restic's own names.
 type Client struct {
@@ -28,6 +24,8 @@ type Client struct {
 
 	// password instead of the one in the environment.
 	password string
+	// secret is a folder instead of secretFolder.
+	secret string
 	// compression of new data. Empty: the fastest one.
 	compression string
 	// allCPUs may be used, because no server runs.
@@ -59,6 +57,10 @@ func (c Client) stream(ctx context.Context, folder string, output io.Writer, arg
 	defer giveUp()
 	connectBy, _ := ctx.Value(connectDeadlineKey{}).(time.Time)
 	problems := &problems{giveUp: giveUp, connectBy: connectBy, refusals: map[string]int{}}
+	leftLock := c.leftLock()
+	if leftLock != "" { // That lock never ends.
+		arguments = append(slices.Clip(arguments), "--retry-lock=0")
+	}
 	//nolint:gosec // The caller names the program.
 	command := exec.CommandContext(ctx, c.Program, append([]string{"--json"}, arguments...)...)
 	command.Dir, command.Env, command.Stdout, command.Stderr = folder, environment, output, problems
@@ -66,43 +68,29 @@ func (c Client) stream(ctx context.Context, folder string, output io.Writer, arg
 	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) }
 	command.WaitDelay = 20 * time.Second
 	err = command.Run()
-	if ended, ok := errors.AsType[*exec.ExitError](err); ok {
-		text := cmp.Or(problems.hopeless, message(problems.all))
-		if errors.Is(ctx.Err(), context.DeadlineExceeded) && (text == "" || strings.Contains(text, "context canceled")) {
-			text = "the store did not answer in time"
-		}
-		return &Failure{
-			Command: arguments[0], Code: ended.ExitCode(), Message: withoutCredentials(text, os.Environ()),
-			noBucket: strings.Contains(withoutAddresses(text), "bucket does not exist"),
-		}
+	refused := refusedDeletion(problems.all)
+	refused.cause = withoutCredentials(refused.cause, environment)
+	if refused.ofLock {
+		c.rememberLeftLock(refused.cause)
 	}
-	if err != nil {
+	if err == nil {
+		return nil
+	}
+	ended, ok := errors.AsType[*exec.ExitError](err)
+	if !ok {
 		return fmt.Errorf("cannot run restic: %w", err)
 	}
-	return nil
-}
-
-// Password of the repository, without the newline that a Secret can have. restic does the same with a file.
-func Password() string { return strings.TrimSpace(os.Getenv(PasswordVariable)) }
-
-func (c Client) environment() ([]string, error) {
-	// The Secret can override these. With vectors, the fastest compression saves 15 % of the time, and needs 3 % more
-	// space.
-	environment := []string{"RESTIC_COMPRESSION=" + cmp.Or(c.compression, "fastest"), "RESTIC_PROGRESS_FPS=1"}
-	if !c.allCPUs {
-		// With two CPUs, restic is hardly faster, but on a small node a write of the server waits up to 0.8 s for it instead
-		// of 0.3 s.
-		environment = append(environment, "GOMAXPROCS=1")
+	text := cmp.Or(problems.hopeless, message(problems.all))
+	timedOut := errors.Is(ctx.Err(), context.DeadlineExceeded) &&
+		(text == "" || strings.Contains(text, "context canceled"))
+	if timedOut {
+		text = "the store did not answer in time"
 	}
-	environment = append(environment, os.Environ()...)
-	environment = append(environment, "TMPDIR="+c.Scratch, "RESTIC_CACHE_DIR="+filepath.Join(c.Scratch, "cache"),
-		PasswordVariable+"="+cmp.Or(c.password, Password()))
-	if os.Getenv("SSL_CERT_FILE") != "" {
-		return environment, nil
+	if timedOut || ended.ExitCode() == exitLocked { // restic reads all locks before it begins.
+		refused.cause = cmp.Or(refused.cause, leftLock)
 	}
-	certificates := filepath.Join(c.Scratch, "certificates.pem")
-	if err := writeRoots(certificates); err != nil {
-		return nil, err
+	return &Failure{
+		Command: arguments[0], Code: ended.ExitCode(), Message: withoutCredentials(text, environment),
+		original: withoutAddresses(text), undeleted: refused.cause,
 	}
-	return append(environment, "SSL_CERT_FILE="+certificates), nil
 }

@@ -65,6 +65,9 @@ func (c Client) ForgetQuickly(ctx context.Context, ids []string) error {
 }
 
 func (c Client) forget(ctx context.Context, ids []string, flags ...string) error {
+	if err := c.RemoveLeftLocks(ctx); err != nil {
+		return err
+	}
 	for some := range slices.Chunk(ids, 10_000) { // A command line has a limit.
 		if _, err := c.run(ctx, slices.Concat([]string{"forget", "--prune"}, flags, some)...); err != nil {
 			return err
