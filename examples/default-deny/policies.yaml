@@ -31,6 +31,14 @@ spec:
   policyTypes: [Egress]
   egress:
     - ports: [{port: 443}, {port: 7070}, {port: 5432}]
+    # With workload identity, enable the rule of your platform, here and for distributed Chroma below. IRSA and AKS need
+    # only port 443. Enable no other rule: elsewhere, 169.254.169.254 gives out the credentials of the Node.
+    # EKS Pod Identity:
+    # - {to: [{ipBlock: {cidr: 169.254.170.23/32}}, {ipBlock: {cidr: "fd00:ec2::23/128"}}], ports: [{port: 80}]}
+    # GKE with Dataplane V2:
+    # - {to: [{ipBlock: {cidr: 169.254.169.254/32}}], ports: [{port: 80}, {port: 8080}]}
+    # GKE without Dataplane V2:
+    # - {to: [{ipBlock: {cidr: 169.254.169.252/32}}], ports: [{port: 987}, {port: 988}]}
 ---
 # Only for distributed Chroma: its components reach the bucket, Postgres, and the API server on 443 or 6443.
 apiVersion: networking.k8s.io/v1

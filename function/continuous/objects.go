@@ -44,6 +44,7 @@ func (b Backup) desiredDeployment(template corev1.PodTemplateSpec) *applyappsv1.
 func (b Backup) Template(server backup.Server, rules admission.Rules) corev1.PodTemplateSpec {
 	template := b.Full.Template(server)
 	template.Labels = labels.Merge(template.Labels, b.podLabels())
+	template.Annotations = withDisposableFolder(template.Annotations)
 	pod := &template.Spec
 	pod.RestartPolicy = corev1.RestartPolicyAlways
 	pod.Tolerations = append(pod.Tolerations, workload.LeavingLostNodes(lostNodeSeconds, pod.Tolerations)...)
@@ -64,4 +65,15 @@ func (b Backup) Template(server backup.Server, rules admission.Rules) corev1.Pod
 		pod.Containers[1].Resources = b.Agent.Resources
 	}
 	return template
+}
+
+// withDisposableFolder lets the cluster autoscaler remove the Node in spite of the Pod's emptyDir. The Pod of a Job
+// lacks the annotation, so that its backup can end first.
+func withDisposableFolder(annotations map[string]string) map[string]string {
+	const key = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"
+	volumes := workload.VolumeTmp
+	if ofUser := annotations[key]; ofUser != "" {
+		volumes += "," + ofUser
+	}
+	return labels.Merge(annotations, map[string]string{key: volumes})
 }
