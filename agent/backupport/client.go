@@ -3,15 +3,11 @@ package backupport
 import (
 	"bytes"
 	"context"
-	"crypto/hmac"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
-	"os"
 	"strings"
 	"time"
 
@@ -38,15 +34,19 @@ func (c Client) Request(ctx context.Context, method, path string) (*http.Respons
 
 // Post a value to the agent, and return its answer.
 func (c Client) Post(ctx context.Context, path string, value any) (io.ReadCloser, error) {
+	return post(ctx, c, c.URL+path, value)
+}
+
+func post(ctx context.Context, via http.RoundTripper, url string, value any) (io.ReadCloser, error) {
 	text, err := json.Marshal(value)
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the request: %w", err)
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, c.URL+path, bytes.NewReader(text))
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(text))
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the request: %w", err)
 	}
-	response, err := c.RoundTrip(request)
+	response, err := via.RoundTrip(request)
 	if err != nil {
 		return nil, err
 	}
@@ -60,42 +60,22 @@ func (c Client) Post(ctx context.Context, path string, value any) (io.ReadCloser
 	return response.Body, nil
 }
 
-// RoundTrip sends a request to the agent, on a connection of its own. Both sides prove that they know the password.
+// RoundTrip sends a request to the agent, on a connection of its own.
 func (c Client) RoundTrip(request *http.Request) (*http.Response, error) {
-	ctx := request.Context()
-	request = request.Clone(ctx)
-	//nolint:gosec // The tokens replace the certificate.
-	dialer := tls.Dialer{Config: &tls.Config{MinVersion: tls.VersionTLS13, InsecureSkipVerify: true}}
-	// The server can start on another Node long before the kernel gives up the lost one.
-	dialer.NetDialer = &net.Dialer{
-		Timeout: 10 * time.Second, KeepAliveConfig: net.KeepAliveConfig{Enable: true, Interval: 5 * time.Second, Count: 4},
-	}
-	connection, err := dialer.DialContext(ctx, "tcp", request.URL.Host)
+	connection, err := dial(request.Context(), request.URL.Host)
 	if err != nil {
-		return nil, fmt.Errorf("cannot reach the agent of the server, which is down or older than this backup: %w", err)
+		return nil, err
 	}
-	secure := connection.(*tls.Conn) //nolint:forcetypeassert // A tls.Dialer returns no other type.
-	own, agent, err := tokens(os.Getenv(restic.PasswordVariable), secure.ConnectionState())
-	if err != nil {
-		return nil, errors.Join(err, connection.Close())
-	}
-	request.Header.Set("Authorization", own)
-	// A proxy in the Secret of the repository is only for restic.
-	transport := &http.Transport{
-		DisableKeepAlives: true,
-		DialTLSContext:    func(context.Context, string, string) (net.Conn, error) { return connection, nil },
-	}
+	connection.transport.DisableKeepAlives = true
 	if request.URL.Path == report.PathStep { // No keep-alive probe follows a request that the Node has not acknowledged.
-		transport.ResponseHeaderTimeout = time.Minute
+		connection.transport.ResponseHeaderTimeout = time.Minute
 	}
-	response, err := transport.RoundTrip(request)
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the answer of the agent: %w", err)
-	}
-	if response.StatusCode == http.StatusOK && !hmac.Equal([]byte(agent), []byte(response.Header.Get(headerAgent))) {
-		return nil, errors.Join(errors.New("another program answers instead of the agent"), response.Body.Close())
-	}
-	return response, nil
+	return connection.RoundTrip(request)
+}
+
+// Connect to the agent for several requests.
+func (c Client) Connect(ctx context.Context) (*Connection, error) {
+	return dial(ctx, strings.TrimPrefix(c.URL, "https://"))
 }
 
 // TextOf returns the beginning of a refusal.

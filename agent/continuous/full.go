@@ -22,6 +22,9 @@ var errIncomplete = errors.New("the full backup is incomplete")
 type fullBackups struct {
 	// running gets the result. Nil: none runs.
 	running chan fullResult
+	cancel  context.CancelFunc
+	// held says that none may start, because this Pod or that of the server stops.
+	held bool
 	// lineage of the last one.
 	lineage string
 	budget  *rate.Limiter
@@ -42,6 +45,9 @@ func (f *fullBackups) start(
 	if f.running != nil {
 		return false, f.failure
 	}
+	if f.held {
+		return false, errStopping
+	}
 	if f.budget == nil || lineage != f.lineage {
 		*f = fullBackups{lineage: lineage, budget: rate.NewLimiter(rate.Every(fullPeriod), fullBurst)}
 	}
@@ -49,12 +55,22 @@ func (f *fullBackups) start(
 		return false, cmp.Or(f.failure, errors.New("after several full backups, the next one waits for up to ten minutes"))
 	}
 	result := make(chan fullResult, 1)
-	f.running = result
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx)) // A last step interrupts the round, but can need this.
+	f.running, f.cancel = result, cancel
 	go func() {
+		defer cancel()
 		status, err := run(ctx)
 		result <- fullResult{status, err}
 	}()
 	return true, f.failure
+}
+
+// abort the running one, and wait until restic has removed its lock.
+func (f *fullBackups) abort() {
+	if f.running != nil {
+		f.cancel()
+		<-f.running
+	}
 }
 
 // hasSaved says whether the last one was of a lineage, and has saved what it could.

@@ -72,6 +72,8 @@ func (h *Health) backedUp(status *v1alpha1.BackupStatus) {
 	h.change(func() { h.events.Backup = status })
 }
 
+func (h *Health) setLastStep(last report.LastStep) { h.change(func() { h.events.LastStep = last }) }
+
 // Resume with the events of the last container of the Pod.
 func (h *Health) Resume(events report.ContinuousEvents) { h.events = events }
 

@@ -49,6 +49,8 @@ type Shipper struct {
 	Interval   time.Duration
 	// Post a value to a path of the agent.
 	Post func(ctx context.Context, path string, value any) (io.ReadCloser, error)
+	// Connect to the agent, for the last step.
+	Connect func(context.Context) (Connection, error)
 	// BackUp saves a full backup. It runs beside the steps.
 	BackUp func(context.Context) (*v1alpha1.BackupStatus, error)
 	Health *Health
@@ -70,10 +72,27 @@ type Shipper struct {
 	// rivalry is from the last list.
 	rivalry  error
 	progress report.Continuous
+	// stopped is nil while a server runs.
+	stopped *stoppedServer
 }
 
-// Run until the context ends.
+// Run until the context ends, and then save one more step.
 func (s *Shipper) Run(ctx context.Context) {
+	lasting, end := context.WithCancel(context.WithoutCancel(ctx))
+	defer end()
+	defer s.full.abort()
+	for ctx.Err() == nil {
+		server := listen(lasting, s.Connect)
+		server.interrupting(ctx, s.repeatRounds)
+		if server.hasStopped() {
+			s.lastStep(lasting, server)
+		} else {
+			s.leave(lasting, server)
+		}
+	}
+}
+
+func (s *Shipper) repeatRounds(ctx context.Context) {
 	pause, logged := time.Duration(0), ""
 	for ctx.Err() == nil {
 		began := time.Now()
@@ -81,6 +100,9 @@ func (s *Shipper) Run(ctx context.Context) {
 		next, text := began.Add(s.Interval), "The repository has all writes."
 		if err == nil {
 			pause = 0
+			if s.listAt.IsZero() { // Otherwise a last step without new writes would need the store.
+				next = began.Add(min(s.Interval, time.Second))
+			}
 		} else {
 			pause = min(max(2*pause, time.Second/2), s.Interval, 10*time.Second)
 			next, text = time.Now().Add(pause), "Delayed: "+err.Error()
@@ -89,15 +111,17 @@ func (s *Shipper) Run(ctx context.Context) {
 			s.logf("%s", text)
 			logged = text
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(time.Until(next)):
-		case result := <-s.full.running:
-			s.endFullBackup(result)
-		}
+		s.pause(ctx, time.Until(next))
 	}
-	if s.full.running != nil {
-		<-s.full.running // restic removes its lock.
+}
+
+// pause ends early with a full backup.
+func (s *Shipper) pause(ctx context.Context, length time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(length):
+	case result := <-s.full.running:
+		s.endFullBackup(result)
 	}
 }
 
@@ -113,7 +137,11 @@ func withConnectTimeout(ctx context.Context) context.Context {
 func (s *Shipper) round(ctx context.Context) error {
 	began := time.Now()
 	err := s.step(ctx)
-	s.tellAgent(ctx)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	serverRuns := s.tellAgent(ctx)
+	s.reportLastStep(serverRuns)
 	switch {
 	case errors.Is(err, errBusy):
 		s.Health.work()
@@ -169,6 +197,9 @@ func (s *Shipper) fetch(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("cannot fetch a step: %w", err)
 	}
+	if s.stopped != nil {
+		s.stopped.fetched = h.Time
+	}
 	if !h.BackedUp.Equal(s.backedUp) {
 		s.backedUp, s.listAt = h.BackedUp, time.Time{}
 	}
@@ -201,11 +232,10 @@ func (s *Shipper) lose(ctx context.Context) {
 }
 
 // tellAgent the progress, for the plugin and the metrics. Without it, they show a longer delay.
-func (s *Shipper) tellAgent(ctx context.Context) {
+func (s *Shipper) tellAgent(ctx context.Context) (heard bool) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	s.progress.IntervalSeconds = s.Interval.Seconds()
-	if answer, err := s.Post(ctx, report.PathContinuous, s.progress); err == nil {
-		_ = answer.Close()
-	}
+	answer, err := s.Post(ctx, report.PathContinuous, s.progress)
+	return err == nil && answer.Close() == nil
 }

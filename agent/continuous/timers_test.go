@@ -36,6 +36,15 @@ type world struct {
 	saveErr, forgetErr error
 	silent             bool
 
+	// pod of the server is nil if its agent knows no last step. Without the Service, only open connections work.
+	pod       *serverPod
+	noService bool
+	// slowForget never ends, and a full backup takes fullTime.
+	slowForget bool
+	fullTime   time.Duration
+	// evict the Pod of the shipper.
+	evict func()
+
 	stored []catalog.Snapshot
 	// calls are the times since the start at which the shipper has asked for something.
 	calls  map[string][]time.Duration
@@ -52,7 +61,8 @@ func withShipper(t *testing.T, test func(t *testing.T, w *world)) {
 	synctest.Test(t, func(t *testing.T) {
 		w := &world{began: time.Now(), calls: map[string][]time.Duration{}}
 		shipper := &Shipper{
-			Repository: w, Of: demo, Folder: t.TempDir(), Interval: testInterval, Post: w.post, BackUp: w.backUp, Out: io.Discard,
+			Repository: w, Of: demo, Folder: t.TempDir(), Interval: testInterval, Post: w.dialAndPost, BackUp: w.backUp, Out: io.Discard,
+			Connect: w.connect,
 			Health: &Health{Tolerated: report.ToleratedDelay(testInterval), Publish: func(events report.ContinuousEvents) {
 				defer w.call("publish")()
 				w.events = events
@@ -60,7 +70,11 @@ func withShipper(t *testing.T, test func(t *testing.T, w *world)) {
 		}
 		ctx, stop := context.WithCancel(t.Context())
 		var running sync.WaitGroup
-		running.Go(func() { shipper.Run(ctx) })
+		w.evict = stop
+		running.Go(func() {
+			shipper.Run(ctx)
+			w.call("end of the shipper")()
+		})
 		defer running.Wait()
 		defer stop()
 		synctest.Wait()
@@ -122,8 +136,16 @@ func (w *world) add(s catalog.Snapshot) string {
 	return s.ID
 }
 
-func (w *world) backUp(context.Context) (*v1alpha1.BackupStatus, error) {
-	defer w.call("full backup")()
+func (w *world) backUp(ctx context.Context) (*v1alpha1.BackupStatus, error) {
+	done := w.call("full backup")
+	finished := time.After(w.fullTime)
+	done()
+	select {
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	case <-finished:
+	}
+	defer w.call("end of a full backup")()
 	return &v1alpha1.BackupStatus{Snapshot: w.add(catalog.Draft(demo, catalog.Contents{Lineage: testLineage}, time.Now()))}, nil
 }
 
@@ -155,8 +177,14 @@ func (w *world) BackupQuickly(ctx context.Context, files restic.Files, _ string)
 	return w.add(catalog.Snapshot{Host: files.Host, Tags: files.Tags}), nil
 }
 
-func (w *world) ForgetQuickly(_ context.Context, ids []string) error {
-	defer w.call("deletion")()
+func (w *world) ForgetQuickly(ctx context.Context, ids []string) error {
+	done := w.call("deletion")
+	if w.slowForget {
+		done()
+		<-ctx.Done()
+		return ctx.Err()
+	}
+	defer done()
 	if w.forgetErr != nil {
 		return w.forgetErr
 	}

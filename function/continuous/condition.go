@@ -40,7 +40,7 @@ func (b Backup) finding(in feature.Input, server Server) finding.Finding {
 	lost, obstacle := nodes.Finding(in.Names, pod), b.Full.Obstacle(in, server.Server)
 	switch failure := cmp.Or(failureOf(pod, in.Now), b.eviction(in.Now)); {
 	case server.Spec.Hibernate:
-		return because(finding.ContinuousPaused, "The Chroma hibernates.")
+		return b.lastStep(in, server).found
 	case server.Restoring:
 		return because(finding.ContinuousPaused, "No backup runs until the restore is verified.")
 	case !lost.None(): // Its containers still seem ready.

@@ -9,6 +9,8 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
@@ -41,6 +43,9 @@ type Server struct {
 
 	// ServesSteps says that the server has a Pod that stays, and whose agent was started for a continuous backup.
 	ServesSteps bool
+	// HasPod also counts a Pod that is stopping. LastPod is the last one that an earlier reconciliation has seen.
+	HasPod  bool
+	LastPod types.UID
 	// State is the finding of the condition ServerReady, which has had its reason Since then.
 	State finding.Finding
 	Since time.Time
@@ -48,8 +53,6 @@ type Server struct {
 }
 
 func (s Server) isReady() bool { return s.State.Reason == finding.PodReady }
-
-func (s Server) pausesBackups() bool { return s.Restoring || s.Spec.Hibernate }
 
 // Wanted says whether the spec has a continuous backup.
 func (b Backup) Wanted() bool { return b.Full.Spec != nil && b.Full.Spec.Continuous != nil }
@@ -115,10 +118,13 @@ func (b Backup) Decide(in feature.Input, server Server) feature.Result {
 	found := finding.First(b.Table().WriteFinding(in.State, result.Resources), refusal, b.finding(in, server))
 	// Crossplane watches only the Deployment, whose status shows no change of a Pod that is already unready.
 	isSteady := found.Reason == finding.ContinuousCurrent && b.deployment.Status.ReadyReplicas > 0
-	if !isSteady && !server.Spec.Hibernate {
+	if !isSteady && (!server.Spec.Hibernate || b.isScaledUp()) {
 		result.TTL = feature.TTLWaiting
 	}
 	result.Conditions = b.condition(in, found)
+	if found.Reason == finding.ContinuousPaused && server.Spec.Hibernate && b.lastStep(in, server).saved {
+		result.Conditions[0].Status = metav1.ConditionTrue
+	}
 	return result
 }
 

@@ -26,7 +26,9 @@ func (b Backup) plan(in feature.Input, server Server) (protocol.Resource, findin
 	kept := protocol.Resource{Role: chroma.RoleContinuous, Ready: true}
 	podLabels := labels.Merge(b.Full.Spec.PodMetadata.OrEmpty().LabelSet(), b.podLabels())
 	switch {
-	case server.pausesBackups():
+	case server.Spec.Hibernate && !server.Restoring && b.lastStep(in, server).needsPod:
+		return kept, finding.Finding{}
+	case server.Spec.Hibernate, server.Restoring:
 		return scaledDown(in), finding.Finding{}
 	case workload.Avoids(server.Spec.Affinity, b.Full.Namespace, podLabels):
 		return scaledDown(in), refused("spec.affinity.podAntiAffinity also selects this Pod, which could keep the " +

@@ -86,6 +86,7 @@ func (a assessment) serverForContinuous(d decision) continuous.Server {
 		return continuous.Server{}
 	}
 	server := continuous.Server{Server: a.serverForBackups(d), State: d.pod.server, Since: a.Now, Rules: a.rules}
+	server.HasPod, server.LastPod = a.pod != nil, a.memory.pod.uid
 	if previous := a.memory.server(); previous.Reason == server.State.Reason {
 		server.Since = previous.Since
 	}

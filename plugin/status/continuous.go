@@ -20,6 +20,8 @@ func continuousOf(v *live.View) *v1.ContinuousBackup {
 	}
 	out := &v1.ContinuousBackup{IntervalSeconds: all.Spec.Continuous.IntervalOrDefault().Seconds()}
 	switch {
+	case v.LastStepSaved():
+		out.Message, out.DelaySeconds = "The last step has saved all writes", new(0.0)
 	case v.Volume == nil:
 		out.Message = "Unknown without an answer of the agent. backup list " + v.Name() + " shows the last step."
 	case v.Volume.Continuous == nil:

@@ -37,7 +37,8 @@ type shipping struct {
 	// work is the folder of its Pod, and probe the address of its probe.
 	work, probe string
 	interval    time.Duration
-	kill        func()
+	// kill ends its Pod at once, and evict with SIGTERM.
+	kill, evict func()
 }
 
 func startShipping(t testing.TB, version string) *shipping {
@@ -63,6 +64,7 @@ func (s *shipping) ship(more ...string) {
 		_ = syscall.Kill(-command.Process.Pid, syscall.SIGKILL)
 		_ = command.Wait()
 	})
+	s.evict = func() { must(s, command.Process.Signal(syscall.SIGTERM)) }
 	kill := s.kill
 	s.Cleanup(func() {
 		if kill(); s.Failed() || strings.Contains(output.String(), storeSecret) {

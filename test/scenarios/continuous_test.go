@@ -104,6 +104,42 @@ func TestContinuousBackupFollowsServer(t *testing.T) {
 	w.says(finding.ContinuousBackupReady, "The PVC with the data", "kubectl chroma status demo")
 }
 
+func TestHibernationAwaitsLastStep(t *testing.T) {
+	skip.Slow(t)
+	w := newContinuous(t)
+	hibernate := func() (server string) {
+		w.settleWith(image158, withContinuous)
+		w.setContinuousPod(announced(true, `{"lastStep":{"podUID":"earlier","saved":true}}`))
+		server = string(w.pod("demo").UID)
+		w.apply(chromaOf("demo", image158, func(c *chroma.Chroma) { withContinuous(c); c.Spec.Hibernate = true }))
+		w.Advance(time.Minute)
+		w.wantContinuous("1 Unknown ContinuousPaused")
+		return server
+	}
+	announce := func(server, fields string) {
+		w.setContinuousPod(announced(false, fmt.Sprintf(`{"lastStep":{"podUID":%q,%s}}`, server, fields)))
+	}
+	loseReport := func() { w.setContinuousPod(announced(false, "{}")) }
+
+	server := hibernate()
+	announce(server, `"until":"2026-01-01T00:00:07Z","cause":"connection refused"`)
+	w.Advance(10 * time.Minute)
+	w.wantContinuous("1 False ContinuousUnsaved")
+	w.says(finding.ContinuousBackupReady, "Writes after 2026-01-01T00:00:07Z", "connection refused", "chroma wake demo")
+	announce(server, `"saved":true`)
+	loseReport()
+	w.wantContinuous("0 True ContinuousPaused")
+
+	hibernate()
+	w.Advance(6 * time.Minute)
+	w.wantContinuous("0 Unknown ContinuousPaused")
+	w.says(finding.ContinuousBackupReady, "No last step is confirmed")
+
+	announce(hibernate(), `"cause":"connection refused"`)
+	loseReport()
+	w.wantContinuous("0 False ContinuousUnsaved")
+}
+
 func TestContinuousBackupNamesCause(t *testing.T) {
 	skip.Slow(t)
 	const failed = "False ContinuousPodFailed"

@@ -68,6 +68,7 @@ func (c Continuous) Run(ctx context.Context, out io.Writer) error {
 	(&continuous.Shipper{
 		Repository: repo, Of: catalog.Source{UID: c.UID, Namespace: c.Namespace, Name: c.Name}, Folder: steps,
 		Interval: interval, Post: full.agent().Post, Health: health, Out: out,
+		Connect: func(ctx context.Context) (continuous.Connection, error) { return full.agent().Connect(ctx) },
 		BackUp: func(ctx context.Context) (*v1alpha1.BackupStatus, error) {
 			defer debug.FreeOSMemory()
 			defer os.RemoveAll(full.Folder)

@@ -49,6 +49,9 @@ func (s *sidecar) forBackups(server *url.URL) http.Handler {
 	routes.Handle("GET /api/v2/", api)
 	routes.Handle("POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection}/get", api)
 	routes.Handle("POST /api/v2/tenants/{tenant}/databases/{database}/collections/{collection}/query", api)
+	if s.steps != nil {
+		return s.steps.stopper.Around(routes)
+	}
 	return routes
 }
 

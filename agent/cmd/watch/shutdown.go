@@ -33,6 +33,16 @@ func (s *sidecar) outliveServer() {
 	}
 }
 
+// serverEnded is closed when the server can acknowledge no more writes.
+func (s *sidecar) serverEnded() <-chan struct{} {
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		s.outliveServer()
+	}()
+	return ended
+}
+
 // syncIndexes once no process can write them. Without that, the next start is only slower.
 func (s *sidecar) syncIndexes(ctx context.Context, files *openfiles.Raiser, log func(error)) {
 	ended := func(context.Context) (bool, error) { return files.Unused(), nil }

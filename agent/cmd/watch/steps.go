@@ -19,6 +19,7 @@ import (
 type steps struct {
 	source  continuous.Source
 	exports continuous.Exports
+	stopper *continuous.Stopper
 	started time.Time
 	// told is the last progress. It is not worth a write to the volume.
 	told atomic.Pointer[report.Continuous]

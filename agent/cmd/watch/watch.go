@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net"
 	"net/url"
+	"os"
 	"runtime/debug"
 	"sync"
 	"time"
@@ -81,7 +82,10 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 		go files.Run(ctx, log)
 	}
 	if s.Continuous {
-		s.steps = &steps{source: continuous.Source{Folder: s.Folder, State: s.state}, started: time.Now()}
+		s.steps = &steps{
+			source: continuous.Source{Folder: s.Folder, State: s.state}, started: time.Now(),
+			stopper: continuous.NewStopper(os.Getenv(report.VariablePodUID), ctx.Done()),
+		}
 		defer s.steps.source.Close()
 		s.History = new(max(ptr.Deref(s.History, v1alpha1.DefaultHistory), continuous.LeastHistory))
 	} else if _, err := state.ChangeLineage(s.Folder, func(string) string { return "" }); err != nil {
@@ -103,10 +107,15 @@ func (s *sidecar) run(ctx context.Context, out io.Writer, log func(error)) error
 		}
 	}
 	go adminport.Serve(ctx, log, s.Address, s.forPlugin(), nil)
-	go s.serveBackups(ctx, log)
+	backups, endBackups := context.WithCancel(context.WithoutCancel(ctx))
+	defer endBackups()
+	go s.serveBackups(backups, log)
 	go s.rebuild(ctx, log)
 	go s.watchForStall(ctx, log)
 	s.keep(ctx, log)
+	if ctx.Err() != nil && s.InPod() && s.steps != nil {
+		fmt.Fprintln(out, s.steps.stopper.Wait(s.serverEnded()))
+	}
 	return nil
 }
 

@@ -8,6 +8,7 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 const (
@@ -43,6 +44,10 @@ func WithSteps(pod *applycorev1.PodApplyConfiguration) *applycorev1.PodApplyConf
 			watch, _ := arguments.Parse[arguments.Watch](container.Args) // This package wrote them.
 			watch.Continuous = true
 			container.Args = arguments.Write(&watch)
+			uid := applycorev1.ObjectFieldSelector().WithAPIVersion("v1").WithFieldPath("metadata.uid")
+			container.WithEnv(
+				applycorev1.EnvVar().WithName(report.VariablePodUID).WithValueFrom(applycorev1.EnvVarSource().WithFieldRef(uid)),
+			)
 		}
 	}
 	return pod

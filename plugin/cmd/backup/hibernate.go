@@ -19,7 +19,8 @@ func NewHibernate(f factory.Factory) *cobra.Command {
 		Use:   "hibernate NAME",
 		Short: "Stop the server of a single-node Chroma, and keep its data",
 		Long: "Stop the server of a single-node Chroma. The volume, the Service and the version record stay. " +
-			"There are no backups meanwhile.\nA continuous backup can lack the last writes until the Chroma wakes.",
+			"There are no backups meanwhile.\nA continuous backup ends with a last step. " +
+			"About a minute later, kubectl chroma status says whether that step has saved all writes.",
 		Example: `  kubectl chroma hibernate demo
 
   # Start the server again
@@ -56,8 +57,8 @@ func hibernate(o *change.Options, stop bool) func(context.Context, *live.View) (
 		if stop {
 			action.Question = fmt.Sprintf("Stop the server of %s? Its data is kept.", name)
 			if live.BackupsOf(v.Object).IsContinuous() {
-				action.Notes = []string{"writes after the last step of the continuous backup are only on the volume " +
-					"until the Chroma wakes"}
+				action.Notes = []string{"the continuous backup ends with a last step. " +
+					"About a minute later, kubectl chroma status says whether it has saved all writes"}
 			}
 		}
 		return action, nil

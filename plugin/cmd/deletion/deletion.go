@@ -95,7 +95,10 @@ func (o *options) decide(_ context.Context, v *live.View) (change.Action, error)
 	if o.lose {
 		policy, question = chroma.PVCDelete, fmt.Sprintf("Delete %s AND ALL ITS DATA (PVC %s)?", name, pvc)
 	}
-	return change.Action{Question: question, Write: func(ctx context.Context) error { return o.singleNode(ctx, v, policy) }}, nil
+	return change.Action{
+		Question: question, Notes: aboutLastStep(v),
+		Write: func(ctx context.Context) error { return o.singleNode(ctx, v, policy) },
+	}, nil
 }
 
 // composites are the Chroma and, behind a claim, its composite.

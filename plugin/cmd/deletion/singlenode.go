@@ -46,6 +46,21 @@ func (o *options) singleNode(ctx context.Context, v *live.View, policy chroma.PV
 	return o.backups(v)
 }
 
+// aboutLastStep promises nothing for a running server, because a deleted Chroma has no status for the result.
+func aboutLastStep(v *live.View) []string {
+	switch arguments := change.Arguments(v.Object); {
+	case !live.BackupsOf(v.Object).IsContinuous():
+		return nil
+	case v.LastStepSaved():
+		return []string{"the last step of the continuous backup has saved all writes"}
+	case v.Chroma.Spec.Hibernate:
+		return []string{"the last writes may be only on the volume. To see why: kubectl chroma status " + arguments}
+	default:
+		return []string{"the continuous backup tries a last step, but a deleted Chroma cannot confirm it. " +
+			"For a confirmation, first run: kubectl chroma hibernate " + arguments}
+	}
+}
+
 // backups of a deleted Chroma are kept. Those through the API restore only into a running server.
 func (o *options) backups(v *live.View) error {
 	if v.Chroma.Spec.Backup == nil {

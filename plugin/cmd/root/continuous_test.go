@@ -1,6 +1,7 @@
 package root_test
 
 import (
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -60,9 +61,23 @@ func TestLintRefusesImpossibleSteps(t *testing.T) {
 	}
 }
 
-func TestHibernateWarnsOfLastWrites(t *testing.T) {
-	server, _ := continuously(t, "backup")
-	if got := fixture.Run(t, server, "", "hibernate", "demo"); !strings.Contains(got.Err, "after the last step") {
-		t.Errorf("want a note before the question, got:\n%s", got)
+func TestOnlyConfirmedLastStepIsClaimed(t *testing.T) {
+	const deletion = "delete demo --delete-data"
+	for _, tc := range []struct{ hibernate, status, reason, command, want string }{
+		{"false", "True", "ContinuousCurrent", "hibernate demo", "status says whether"},
+		{"false", "True", "ContinuousCurrent", deletion, "cannot confirm it"},
+		{"false", "True", "ContinuousPaused", deletion, "cannot confirm it"},
+		{"true", "True", "ContinuousCurrent", deletion, "may be only on the volume"},
+		{"true", "Unknown", "ContinuousPaused", deletion, "may be only on the volume"},
+		{"true", "False", "ContinuousUnsaved", deletion, "may be only on the volume"},
+		{"true", "True", "ContinuousPaused", deletion, "backup has saved all writes"},
+		{"true", "True", "ContinuousPaused", "status demo", "Continuous   The last step has saved all writes"},
+	} {
+		server, _ := continuously(t, "backup")
+		set("Chroma", "demo", fmt.Sprintf(`{spec: {hibernate: %s}, status: {conditions: [{type: ContinuousBackupReady, status: %q, reason: %s}]}}`,
+			tc.hibernate, tc.status, tc.reason))(server)
+		if got := fixture.Run(t, server, "", strings.Fields(tc.command)...); !strings.Contains(got.Out+got.Err, tc.want) {
+			t.Errorf("%+v: got:\n%s", tc, got)
+		}
 	}
 }
