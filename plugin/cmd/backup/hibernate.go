@@ -19,7 +19,7 @@ func NewHibernate(f factory.Factory) *cobra.Command {
 		Use:   "hibernate NAME",
 		Short: "Stop the server of a single-node Chroma, and keep its data",
 		Long: "Stop the server of a single-node Chroma. The volume, the Service and the version record stay. " +
-			"There are no backups meanwhile.\nA continuous backup ends with a last step. " +
+			"There are no backups meanwhile.\nA continuous backup ends with a last step.\n" +
 			"About a minute later, kubectl chroma status says whether that step has saved all writes.",
 		Example: `  kubectl chroma hibernate demo
 
