@@ -56,8 +56,16 @@ kube-state-metrics:
                 each:
                   type: Gauge
                   gauge:
-                    path: [status, backup]
-                    valueFrom: [time]
+                    # With valueFrom, status.backup.loss.time would become a second sample of the same series.
+                    path: [status, backup, time]
+              - &proof
+                name: status_last_backup_proven_timestamp_seconds
+                help: When the last successful backup was read back from the store. 0 if it was not, or if there is none.
+                each:
+                  type: Gauge
+                  gauge:
+                    path: [status, backup, provenAt]
+                    nilIsZero: true
           # With Crossplane claims, only the XChroma tells that the function fails.
           - groupVersionKind: {group: chroma.chromadotnet.org, version: v1alpha1, kind: XChroma}
             metricNamePrefix: kube_xchroma
@@ -81,6 +89,7 @@ kube-state-metrics:
                     list: [WaitingClusterCreate, WaitingCreateVrs, Completed]
               - *conditions
               - *backup
+              - *proof
               - name: status_cluster_created
                 help: Whether the ValdRelease of a cluster exists.
                 each:

@@ -34,14 +34,14 @@ type Attempts struct {
 }
 
 // With returns the attempts after more backups, which can be nil.
-func (a Attempts) With(backups ...*chroma.BackupStatus) Attempts {
+func (a Attempts) With(now time.Time, backups ...*chroma.BackupStatus) Attempts {
 	for _, saved := range backups {
 		switch {
 		case saved == nil:
 		case len(saved.IncompleteCollections()) > 0:
-			a.Incomplete = laterBackup(a.Incomplete, saved)
+			a.Incomplete = laterBackup(a.Incomplete, saved, now)
 		default:
-			a.Complete = laterBackup(a.Complete, saved)
+			a.Complete = laterBackup(a.Complete, saved, now)
 		}
 	}
 	return a
@@ -51,9 +51,9 @@ func (a Attempts) With(backups ...*chroma.BackupStatus) Attempts {
 func (b Backups) attempts(remembered Attempts, now time.Time) Attempts {
 	a := Attempts{Complete: remembered.Complete, Incomplete: remembered.Incomplete}
 	for _, pod := range b.pods {
-		a = a.With(savedBy(pod))
+		a = a.With(now, savedBy(pod))
 	}
-	if laterBackup(a.Complete, a.Incomplete) != a.Incomplete {
+	if laterBackup(a.Complete, a.Incomplete, now) != a.Incomplete {
 		a.Incomplete = nil
 	}
 	if b.Spec != nil {
@@ -95,15 +95,8 @@ func savedBy(pod corev1.Pod) *chroma.BackupStatus {
 		backupPhase(pod) != corev1.PodSucceeded && len(saved.IncompleteCollections()) == 0 {
 		return nil
 	}
+	saved.Time = plausibleTime(saved.Time, pod)
 	return saved
-}
-
-// laterBackup returns the later of two backups, which can be nil. With the same time, it is the first one.
-func laterBackup(a, b *chroma.BackupStatus) *chroma.BackupStatus {
-	if a == nil || b != nil && a.Time.Before(&b.Time) {
-		return b
-	}
-	return a
 }
 
 // failureAfter returns the last failure after a backup. Of two with the same time, it returns the one that has the
@@ -131,7 +124,7 @@ func (b Backups) failureAfter(
 	// The time of a backup is from the clock of its node, so the CronJob's time counts too. Older Pods are those of a
 	// deleted Chroma.
 	ends := []*metav1.Time{job.LastSuccessfulTime, &b.Created}
-	if last != nil {
+	if last != nil && !isAhead(last, now) {
 		ends = append(ends, &last.Time)
 	}
 	failures = slices.DeleteFunc(failures, func(failure chroma.BackupFailure) bool {
@@ -185,7 +178,7 @@ func (a Attempts) finding(of Kind, now time.Time) finding.Finding {
 		return incompleteFinding(a.Incomplete).With(finding.Facts{"time": text(a.Incomplete.Time), "last": complete})
 	case a.Complete == nil:
 		return finding.New(finding.BackupPending, nil)
-	case a.Complete.Loss != nil && now.Before(a.Complete.Loss.WarnUntil.Time):
+	case WarnsOfLoss(a.Complete, now):
 		return finding.OfLoss(a.Complete)
 	case a.Complete.RepositoryDamage != "":
 		return finding.Finding{

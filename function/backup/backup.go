@@ -4,6 +4,7 @@ package backup
 
 import (
 	"errors"
+	"maps"
 	"slices"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -28,6 +29,8 @@ import (
 // Names of the questions of the backups.
 const (
 	askPods = "backups"
+	// AskJobs asks for the Jobs. The status of the CronJob does not list manual ones.
+	AskJobs = "backup-jobs"
 	// AskAccount asks whether the ServiceAccount of the backups exists.
 	AskAccount = "backup-account"
 	// AskRepository asks whether the Secret of the repository exists.
@@ -50,6 +53,7 @@ type Backups struct {
 
 	// cronJob is nil if none exists.
 	cronJob *batchv1.CronJob
+	jobs    []batchv1.Job
 	pods    []corev1.Pod
 }
 
@@ -75,16 +79,20 @@ type Server struct {
 	LacksVectors bool
 	// Restoring says that a restore holds the backups.
 	Restoring bool
+	// Restore is the last one, or nil.
+	Restore *chroma.RestoreStatus
 }
 
 // Observe returns the backups with the objects that exist.
 func (b Backups) Observe(state protocol.State) (Backups, error) {
-	jobErr := reconcile.DecodeOptional(state.Observed[chroma.RoleBackup], &b.cronJob)
+	cronJobErr := reconcile.DecodeOptional(state.Observed[chroma.RoleBackup], &b.cronJob)
 	pods, podsErr := reconcile.DecodeAll[corev1.Pod](state.Names[askPods].Objects)
 	b.pods = slices.DeleteFunc(pods, func(pod corev1.Pod) bool {
 		return holds(pod.Spec) || pod.Labels[chroma.LabelContinuous] != "" // They are no attempts.
 	})
-	return b, errors.Join(jobErr, podsErr)
+	jobs, jobsErr := reconcile.DecodeAll[batchv1.Job](state.Names[AskJobs].Objects)
+	b.jobs = slices.DeleteFunc(jobs, func(job batchv1.Job) bool { return holds(job.Spec.Template.Spec) })
+	return b, errors.Join(cronJobErr, podsErr, jobsErr)
 }
 
 // Table declares the composed resources of the backups.
@@ -129,6 +137,9 @@ func (b Backups) Questions(state protocol.State) map[string]reconcile.Requiremen
 	questions[askPods] = reconcile.Requirement{
 		APIVersion: "v1", Kind: "Pod", Namespace: b.Namespace, Labels: b.podSelector(),
 	}
+	questions[AskJobs] = reconcile.Requirement{
+		APIVersion: "batch/v1", Kind: "Job", Namespace: b.Namespace, Labels: b.podSelector(),
+	}
 	questions[AskRepository] = reconcile.Requirement{
 		APIVersion: "v1", Kind: "Secret", Namespace: b.Namespace, Name: b.Spec.RepositorySecret.Name,
 	}
@@ -153,7 +164,12 @@ func (b Backups) Decide(in feature.Input, server Server, remembered Attempts) (f
 		resources = append(resources, protocol.Applied(chroma.RoleBackupService, Service(b.Name, b.Namespace)))
 	}
 	result, attempts := feature.Result{Resources: in.Writable(resources...)}, b.attempts(remembered, in.Now)
+	attempts.Complete = b.restored(server).EndLoss(attempts.Complete)
 	result.Questions = nodes.Questions(b.pods...)
+	if len(b.jobsWithoutPod()) > 0 {
+		maps.Copy(result.Questions, admission.Questions(b.Namespace))
+		result.TTL = feature.TTLWaiting
+	}
 	if slices.ContainsFunc(b.pods, works) { // No event tells of its lost Node.
 		result.TTL = feature.TTLWaiting
 	}
@@ -243,7 +259,7 @@ func (b Backups) finding(in feature.Input, server Server, last Attempts) finding
 	case b.cronJob != nil && ptr.Deref(b.cronJob.Spec.Suspend, false) && !server.Spec.Hibernate:
 		return finding.New(finding.BackupSuspended, nil)
 	}
-	found := finding.First(nodes.Finding(in.Names, b.pods...), last.finding(b.Kind, in.Now))
+	found := finding.First(nodes.Finding(in.Names, b.pods...), b.attemptFinding(in, last))
 	if found.Reason == finding.BackupPending && b.cronJob == nil {
 		found.Detail = server.Delay
 	}
@@ -252,3 +268,14 @@ func (b Backups) finding(in feature.Input, server Server, last Attempts) finding
 	}
 	return found
 }
+
+// attemptFinding describes the last attempt, and one that cannot start. That hides no other problem, like a loss.
+func (b Backups) attemptFinding(in feature.Input, last Attempts) finding.Finding {
+	ended, waiting := last.finding(b.Kind, in.Now), b.startFinding(in, last.Complete)
+	if ended.Level() == finding.Problem && !waiting.None() {
+		return finding.Join([]finding.Finding{ended, waiting})
+	}
+	return finding.First(waiting, ended)
+}
+
+func (b Backups) restored(server Server) Restored { return LastRestored(server.Restore, b.cronJob) }

@@ -56,6 +56,7 @@ func (b Backups) export(job workload.AgentJob, server Server) {
 		Postgres: api.ReachPostgres(job),
 		Folder:   workload.JobFolder, UID: string(b.UID), Namespace: b.Namespace, Name: b.Name,
 		Product: string(server.Product), Image: server.Image, Keep: b.keep(),
+		Restored: b.restored(server).argument(), SkipReadBack: b.Spec.SkipReadBack,
 	}
 	if b.Kind == Vald {
 		command.Name = arguments.ValdBackupName(b.Name)

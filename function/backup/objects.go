@@ -109,6 +109,7 @@ func (b Backups) Command(server Server) arguments.Backup {
 		Agent:  fmt.Sprintf("https://%s.%s.svc:%d", b.name(), b.Namespace, report.PortBackups),
 		Folder: workload.JobFolder, UID: string(b.UID), Namespace: b.Namespace, Name: b.Name,
 		Product: string(server.Product), Image: server.Image,
+		Restored: b.restored(server).argument(), SkipReadBack: b.Spec.SkipReadBack,
 	}
 }
 

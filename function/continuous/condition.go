@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/function/feature"
 	"github.com/function-chroma/function-chroma/function/nodes"
 	"github.com/function-chroma/function-chroma/function/protocol"
@@ -38,7 +39,7 @@ func (b Backup) finding(in feature.Input, server Server) finding.Finding {
 	pod := ptr.Deref(b.activePod(), corev1.Pod{})
 	events, _ := eventsOf(pod)
 	lost, obstacle := nodes.Finding(in.Names, pod), b.Full.Obstacle(in, server.Server)
-	switch failure := cmp.Or(failureOf(pod, in.Now), b.eviction(in.Now)); {
+	switch failure := cmp.Or(failureOf(pod, in.Now), backup.StartFailure(pod, in.Now), b.eviction(in.Now)); {
 	case server.Spec.Hibernate:
 		return b.lastStep(in, server).found
 	case server.Restoring:

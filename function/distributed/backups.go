@@ -26,7 +26,7 @@ func (s system) decideBackups(restored restore.Memory) (feature.Result, backup.A
 	in := feature.Input{State: s.writes, Facts: s.facts(), Previous: feature.Conditions(status.Conditions)[finding.BackupReady]}
 	remembered := backup.Attempts{Complete: status.Backup, Incomplete: status.IncompleteBackup, Failure: status.BackupFailure}
 	server := s.serverForBackups()
-	server.Restoring = restored.HoldsBackups()
+	server.Restoring, server.Restore = restored.HoldsBackups(), restored.Status
 	return s.backups.Decide(in, server, remembered)
 }
 

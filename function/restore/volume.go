@@ -37,7 +37,8 @@ type Fill struct {
 	Result string
 }
 
-const keptVolume = "If the volume lacks records, add them with kubectl chroma restore --into and --only-missing."
+const keptVolume = "If the volume lacks records, restore the backup as a new Chroma with kubectl chroma restore " +
+	"--name, and add them with kubectl chroma copy --only-missing."
 
 // LostPVC returns the UID of the PVC that the status gives up. Empty: none.
 func (r Restore) LostPVC() string {

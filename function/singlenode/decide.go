@@ -94,7 +94,7 @@ func (a assessment) result(d decision) (reconcile.Result, error) {
 	d.routing = routing
 	next := a.nextMemory(d)
 	ofServer, server := a.serverResult(d, next.refusals.agent)
-	saved := a.memory.backups.With(a.continuous.Saved()...)
+	saved := a.memory.backups.With(a.Now, a.continuous.Saved()...)
 	ofBackups, attempts := a.backups.Decide(a.featureInput(finding.BackupReady), a.serverForBackups(d), saved)
 	ofContinuous := a.continuous.Decide(a.featureInput(finding.ContinuousBackupReady), a.serverForContinuous(d))
 	ofHistory := history.Decide(a.featureInput(finding.HistoryKept), a.chroma.Spec, historyIn(d.volume))

@@ -1,8 +1,6 @@
 package finding
 
 import (
-	"fmt"
-
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 )
@@ -27,12 +25,12 @@ func Backup() []Entry {
 			because("The backup restores all that it has. It is never the latest backup, so you restore it by its ID."),
 		problem(BackupRepositoryDamaged, on(BackupReady), "The backup from <time> succeeded, but the repository fails its check, so older backups may not restore.",
 			advise("Find out what deletes files in the store, like a lifecycle rule. Then delete the damaged backups, which restic repair snapshots --dry-run shows."), now),
-		problem(BackupShrank, on(BackupReady), "The last backup succeeded, but records seem to be lost.",
-			do("To restore the missing records",
-				"kubectl chroma restore <larger> --into <target> -n <namespace> --only-missing"),
-			do("If you do not need them", "kubectl chroma backup create <target> -n <namespace> --confirm-loss <larger>")).
-			because("A backup had less than half the records of the one before, or an agent of Vald became empty. " +
-				"The warning ends when a backup has the records again, when you confirm the loss, or after a week."),
+		lossEntry(),
+		problem(BackupCannotStart, on(BackupReady), "A backup cannot start.",
+			do("Correct the cause. To see the events", "kubectl describe jobs,pods -n <namespace> -l <backup-pods>"),
+			do("A Job keeps its settings, so delete it after a change of the spec", "kubectl delete job <job> -n <namespace>"),
+			now).
+			because("Kubernetes keeps trying for a day. A scheduled Job holds back the next ones meanwhile."),
 		problem(BackupOverdue, on(BackupReady), "The backup scheduled for <scheduled> has not succeeded within an hour. The last successful backup: <last>.",
 			do("To see why", "kubectl get jobs,pods -n <namespace> -l <backup-pods>")),
 		problem(BackupSuspended, on(BackupReady), "CronJob <cronjob> is suspended, so there are no scheduled backups.",
@@ -64,12 +62,6 @@ func Backup() []Entry {
 			because("SQLite cannot copy a database there without stopping the writes."),
 		good(BackupDisabled, on(BackupReady), "spec.backup is not set, so there are no scheduled backups. Earlier backups stay in the repository."),
 	}
-}
-
-// OfLoss describes a backup that has a loss.
-func OfLoss(last *chroma.BackupStatus) Finding {
-	facts := Facts{"larger": fmt.Sprintf("%.8s", last.Loss.Snapshot)}
-	return Finding{Reason: BackupShrank, Detail: last.Warnings(), Facts: facts}
 }
 
 // backupPods selects the Jobs and Pods of the backups of a composite.

@@ -113,6 +113,7 @@ const (
 	BackupIncomplete        Reason = "BackupIncomplete"
 	BackupRepositoryDamaged Reason = "BackupRepositoryDamaged"
 	BackupShrank            Reason = "BackupShrank"
+	BackupCannotStart       Reason = "BackupCannotStart"
 
 	BackupNeedsLocalVald  Reason = "BackupNeedsLocalVald"
 	BackupCannotReachVald Reason = "BackupCannotReachVald"

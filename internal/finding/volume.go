@@ -4,7 +4,8 @@ package finding
 //
 // <collections> are the names of the collections that a finding is about.
 func Volume() []Entry {
-	restore := do("To restore it beside this Chroma", "kubectl chroma restore ID --of <name> --name <name>-restored -n <namespace>")
+	restore := do("To restore it beside this Chroma, with the ID of its steps if it has any",
+		"kubectl chroma restore ID --of <name> --name <name>-restored -n <namespace>")
 	return append([]Entry{
 		good(Intact, on(DataIntact), "The data is intact, and a power failure cannot lose records."),
 		good(IndexRebuilt, on(DataIntact), "The vector indexes of <collections> were damaged or missing. The agent built them again from Chroma's write-ahead log, and no record is lost.").

@@ -2,25 +2,20 @@ package job
 
 import (
 	"bufio"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/fields"
 
 	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/plugin/change"
-	"github.com/function-chroma/function-chroma/plugin/live"
 )
 
 // Run a Job: create it, and print its log as progress until it has ended. The line about its creation goes to a writer.
@@ -64,7 +59,7 @@ func (f *follower) look(ctx context.Context) (state string, done bool, err error
 	}
 	f.end, done = now.end()
 	if len(now.attempts) == 0 {
-		return "waiting for the Pod of the Job" + f.warning(ctx, f.job), done, nil
+		return "waiting for the Pod of the Job" + now.startNote(ctx, f.Cluster), done, nil
 	}
 	last := now.attempts[len(now.attempts)-1]
 	if name := last.object.GetName(); name != f.pod {
@@ -74,7 +69,7 @@ func (f *follower) look(ctx context.Context) (state string, done bool, err error
 		return last.lostState(), done, nil
 	}
 	if !last.started() {
-		return "waiting for Pod " + f.pod + f.warning(ctx, last.object), done, nil
+		return "waiting for Pod " + f.pod + last.startNote(ctx, f.Cluster), done, nil
 	}
 	if err := f.print(ctx, last, done); err != nil {
 		return "", false, err
@@ -136,23 +131,6 @@ func (f *follower) copyLog(ctx context.Context, of attempt) error {
 	}
 }
 
-// warning is the end of a sentence with the last warning about an object. Only events name a missing Secret or a full quota.
-func (f *follower) warning(ctx context.Context, about *unstructured.Unstructured) string {
-	of := fields.Set{"involvedObject.kind": about.GetKind(), "involvedObject.name": about.GetName(), "type": corev1.EventTypeWarning}
-	events, _ := f.Cluster.ListWhere(ctx, cluster.Event(), about.GetNamespace(), of.String()) // The wait works without them.
-	events = slices.DeleteFunc(events, func(event *unstructured.Unstructured) bool {
-		uid, _, _ := unstructured.NestedString(event.Object, "involvedObject", "uid")
-		return uid != "" && uid != string(about.GetUID()) // An earlier Pod can have had the same name.
-	})
-	if len(events) == 0 {
-		return ""
-	}
-	last := slices.MaxFunc(events, func(a, b *unstructured.Unstructured) int {
-		return cmp.Compare(live.Text(a, "lastTimestamp"), live.Text(b, "lastTimestamp"))
-	})
-	return ": " + live.Text(last, "message")
-}
-
 // Await the end of a Job, without its log. What it does is a part of messages.
 func Await(ctx context.Context, o *change.Options, object *unstructured.Unstructured, container string, timeout time.Duration, what string) (end End, err error) {
 	err = o.Watch(ctx, timeout, what, func(ctx context.Context) (state string, done bool, err error) {
@@ -164,7 +142,7 @@ func Await(ctx context.Context, o *change.Options, object *unstructured.Unstruct
 		if last := len(now.attempts) - 1; last >= 0 && now.attempts[last].isLost() {
 			return now.attempts[last].lostState(), done, nil
 		}
-		return "waiting for " + what + now.retryNote(), done, nil
+		return "waiting for " + what + now.startNote(ctx, o.Cluster) + now.retryNote(), done, nil
 	})
 	return end, err
 }

@@ -34,7 +34,7 @@ func (l *Log) Print(ctx context.Context, namespace, pod string) (waiting string)
 		return ""
 	}
 	if !now.started() {
-		if warning := f.warning(ctx, now.object); warning != "" && now.status().RestartCount == 0 {
+		if warning := now.startNote(ctx, f.Cluster); warning != "" && now.status().RestartCount == 0 {
 			return "waiting for Pod " + pod + warning
 		}
 		return ""

@@ -115,6 +115,11 @@ func (v *View) askAbout(ctx context.Context, client *cluster.Client, change func
 		needsImage := c.Type == finding.DataRestored || c.Type == finding.ContinuousBackupReady
 		return needsImage && c.Message != ConditionOf(v.XR, string(c.Type)).Message
 	})
+	if ConditionOf(v.XR, string(finding.BackupReady)).Reason == string(finding.BackupCannotStart) {
+		result.Conditions = slices.DeleteFunc(result.Conditions, func(c reconcile.Condition) bool {
+			return c.Type == finding.BackupReady && c.Reason != finding.BackupCannotStart // The plugin reads no Jobs.
+		})
+	}
 	return answerOf(result)
 }
 
@@ -158,6 +163,9 @@ func (v *View) source(client *cluster.Client, about subject) predict.Source {
 	return func(ctx context.Context, name string, wanted reconcile.Requirement) ([]*unstructured.Unstructured, error) {
 		kind := schema.FromAPIVersionAndKind(wanted.APIVersion, wanted.Kind)
 		assumed := []*unstructured.Unstructured{store.Key{GVK: kind, Namespace: wanted.Namespace, Name: wanted.Name}.Object(nil)}
+		if name == backup.AskJobs { // They only explain a condition, which is not worth another permission.
+			return nil, nil
+		}
 		if name == backup.AskRepository { // The plugin does not read the credentials of the backups.
 			if ConditionOf(v.XR, string(finding.BackupReady)).Reason == string(finding.BackupNeedsSecret) {
 				return nil, nil

@@ -19,6 +19,29 @@ type Backups struct {
 // IsContinuous says whether the repository can have steps, which the status does not show.
 func (b Backups) IsContinuous() bool { return b.Spec != nil && b.Spec.Continuous != nil }
 
+// WhyUnproven says why a backup was not read back. Empty: it was, or it is nil.
+func (b Backups) WhyUnproven(backup *chroma.BackupStatus) string {
+	switch {
+	case backup == nil || backup.ProvenAt != nil:
+		return ""
+	case b.Spec != nil && b.Spec.SkipReadBack:
+		return "spec.backup.skipReadBack is set"
+	case backup.Message != "":
+		return "its agent has reported no proof. status.backup.message can have the cause"
+	}
+	return "its agent is too old to read it back, or spec.backup.skipReadBack was set"
+}
+
+// Reported returns the backup with an ID from the status, or nil.
+func (b Backups) Reported(id string) *chroma.BackupStatus {
+	for _, backup := range []*chroma.BackupStatus{b.Complete, b.Incomplete} {
+		if backup != nil && backup.Snapshot == id {
+			return backup
+		}
+	}
+	return nil
+}
+
 // BackupsOf an object, which can be nil.
 func BackupsOf(object *unstructured.Unstructured) (out Backups) {
 	if object == nil {
@@ -42,11 +65,17 @@ func DescribeBackup(of *unstructured.Unstructured, backup *chroma.BackupStatus) 
 	out := &v1.Backup{
 		Of: of.GetKind(), Namespace: of.GetNamespace(), Name: of.GetName(), Snapshot: backup.Snapshot, Method: cmp.Or(string(backup.Method), v1.BackupOfFiles),
 		Time: Timestamp(backup.Time.Time), Size: backup.Size, Image: backup.Image, Collections: backup.Collections, Records: backup.Records,
-		Incomplete: backup.IncompleteCollections(), Continues: backup.Continues,
+		Incomplete: backup.IncompleteCollections(), Continues: backup.Continues, Proven: new(backup.ProvenAt != nil),
+	}
+	if backup.ProvenAt != nil {
+		out.ProvenAt = Timestamp(backup.ProvenAt.Time)
 	}
 	if loss := backup.Loss; loss != nil {
 		out.Loss = &v1.BackupLoss{
 			Snapshot: loss.Snapshot, Time: Timestamp(loss.Time.Time), Size: loss.Size, Records: loss.Records,
+		}
+		if loss.At != nil {
+			out.Loss.At = Timestamp(loss.At.Time)
 		}
 	}
 	if backup.CoversFrom != nil && backup.CoversTo != nil {

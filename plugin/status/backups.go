@@ -6,6 +6,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
+	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/live"
@@ -18,6 +19,7 @@ func backupsOf(v *live.View) *v1.Backups {
 		return nil
 	}
 	out := &v1.Backups{Last: live.DescribeBackup(v.Object, all.Complete), Incomplete: live.DescribeBackup(v.Object, all.Incomplete)}
+	out.Unproven = all.WhyUnproven(all.Complete)
 	if all.Spec != nil {
 		out.Schedule = strings.TrimSpace(all.Spec.Schedule + " " + all.Spec.TimeZone)
 		out.Continuous = continuousOf(v)
@@ -26,14 +28,14 @@ func backupsOf(v *live.View) *v1.Backups {
 }
 
 // addLoss tells of lost records, unless something else needs attention. The server is healthy, so no command that
-// waits for it fails.
-func addLoss(v *live.View, out *v1.Status, conditions []v1.Condition) {
-	ready := situation{conditions: conditions}.condition(finding.BackupReady)
-	if ready.Reason != string(finding.BackupShrank) || out.Attention != "" {
+// waits for it fails. It does not read the condition, in which a later failed backup hides the loss.
+func addLoss(v *live.View, out *v1.Status) {
+	all := live.BackupsOf(v.Reported())
+	if all.Spec == nil || !backup.WarnsOfLoss(all.Complete, v.Now) || v.Restore().Runs() || out.Attention != "" {
 		return
 	}
-	out.Headline += " " + finding.Lookup(finding.BackupShrank).Message
-	for _, fix := range FindingOf(v, ready).Fixes() {
+	out.Headline += " The last complete backup shows that records seem to be lost."
+	for _, fix := range finding.OfLoss(all.Complete).With(factsOf(v)).Fixes() {
 		out.NextSteps = append(out.NextSteps, v1.NextStep{Why: fix.Purpose, Command: fix.Line()})
 	}
 }
@@ -49,6 +51,7 @@ func (p printer) backups(of *v1.Backups) {
 		p.line("Last", "none of this object is complete yet")
 	} else {
 		p.line("Last", fmt.Sprintf("%.8s  %s ago  %s records, %s", of.Last.Snapshot, p.age(of.Last.Time), humanize.Comma(of.Last.Records), size(of.Last.Size)))
+		p.line("Proven", p.proof(of))
 	}
 	if of.Last != nil && of.Last.Loss != nil {
 		loss := of.Last.Loss
@@ -58,4 +61,11 @@ func (p printer) backups(of *v1.Backups) {
 	if last := of.Incomplete; last != nil {
 		p.line("Incomplete", p.palette.Warn(fmt.Sprintf("%.8s  %s ago  not complete: %s", last.Snapshot, p.age(last.Time), terminal.Escape(strings.Join(last.Incomplete, ", ")))))
 	}
+}
+
+func (p printer) proof(of *v1.Backups) string {
+	if of.Last.ProvenAt == "" {
+		return p.palette.Warn("no: " + of.Unproven)
+	}
+	return "read back from the store " + p.age(of.Last.ProvenAt) + " ago"
 }

@@ -37,7 +37,7 @@ func Of(v *live.View) v1.Status {
 	}
 	out.Resources, out.Backups, out.Restore = resourcesOf(v), backupsOf(v), restoreOf(v.Restore())
 	judge(v, &out, conditions)
-	addLoss(v, &out, conditions)
+	addLoss(v, &out)
 	addDeprecated(v, &out)
 	return out
 }

@@ -258,6 +258,7 @@ func (d *disaster) repairRecords() {
 	defer d.watchStatus("not Ready during a repair", func(status backupState) bool { return !status.isReady() })()
 	d.obey(fine, d.showStatus(fine), "restore")
 	d.hasData()
+	d.waitReason("BackupReady", "BackupSucceeded")
 
 	undo()
 	_, overwrite, _ := strings.Cut(refusal, "To also overwrite")
@@ -298,7 +299,7 @@ func (d *disaster) showStatus(code int) (output string) {
 func (d *disaster) backUp(reason string) chroma.BackupStatus {
 	d.Helper()
 	before := d.state().Backup.Snapshot
-	d.shown(fine, "backup", "create", d.target, "--wait")
+	d.says(d.shown(fine, "backup", "create", d.target, "--wait"), "It is proven")
 	d.waitState("the backup in the status", patience, func() (string, bool) {
 		return before, d.state().Backup.Snapshot != before
 	})

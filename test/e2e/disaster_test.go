@@ -47,13 +47,15 @@ func TestLostRecords(t *testing.T) {
 	c.firstDay()
 	larger, _ := c.shrink()
 	stop := c.watchStatus("not Ready during a repair", func(status backupState) bool { return !status.isReady() })
-	_, commands, _ := strings.Cut(c.obey(refused, c.showStatus(fine), "restore"), "the restore was refused")
+	commands := c.showStatus(fine)
 	c.obey(fine, commands, "restore")
 	c.obey(fine, commands, "copy")
 	c.hasData()
 	stop()
 	c.kubectl("delete", "chroma", "restored-"+larger)
 
+	c.obey(fine, commands, "backup create")
+	c.waitReason("BackupReady", "BackupSucceeded")
 	larger = c.backUp("BackupSucceeded").Snapshot[:8]
 	c.dropCollection()
 	c.backUp("BackupShrank")

@@ -43,6 +43,7 @@ func TestMonitoring(t *testing.T) {
 	s.apply(manifest("demo", "1.5.0", func(spec map[string]any) { spec["backup"] = restoringBackup() }))
 	s.waitReady("demo", "1.5.0")
 	s.waitCondition("demo", "BackupReady", "Unknown", "BackupPending")
+	s.explainsUnschedulableBackup()
 	monitored := func(version string) map[string]any {
 		return manifest("demo", version, func(spec map[string]any) {
 			spec["access"] = map[string]any{"tokensSecret": map[string]any{"name": "demo-tokens"}}
@@ -69,6 +70,7 @@ func TestMonitoring(t *testing.T) {
 	// The waiting time needs a restart, after which Prometheus no longer has the address of the server.
 	isWaitingTime := func(query string) bool { return strings.Contains(query, "chroma_gateway_hold_duration_seconds_bucket") }
 	app.waitForData(slices.DeleteFunc(s.queries(), isWaitingTime))
+	s.says(s.shown(fine, "backup", "list", "-o", "json"), `"proven": true`)
 	app.underLoad("a restart", func() {
 		old := s.pod("demo").UID
 		s.evict(s.pod("demo").Name)
@@ -78,6 +80,28 @@ func TestMonitoring(t *testing.T) {
 		})
 	})
 	app.waitForData(slices.DeleteFunc(s.queries(), func(query string) bool { return !isWaitingTime(query) }))
+}
+
+// explainsUnschedulableBackup starts a backup of demo that fits on no node, and deletes it.
+func (s *scene) explainsUnschedulableBackup() {
+	s.Helper()
+	const cause = "Insufficient cpu"
+	setResources := func(value string) {
+		s.kubectl("patch", "chroma", "demo", "--type=merge", "-p", `{"spec":{"backup":{"resources":`+value+`}}}`)
+	}
+	setResources(`{"requests":{"cpu":"999"}}`)
+	s.waitState("the request in the CronJob", patience, func() (string, bool) {
+		cpu, _ := s.tryKubectl("get", "cronjob", "demo-backup", "-o", "jsonpath={..resources.requests.cpu}")
+		return cpu, cpu == "999"
+	})
+	output, ended := s.startChromaCommand("backup", "create", "demo", "--wait")
+	s.waitState("the scheduler's reason", patience, func() (string, bool) { return output(), strings.Contains(output(), cause) })
+	setResources("null") // The Job keeps its request. The change also saves the wait for the next reconciliation.
+	message := s.waitCondition("demo", "BackupReady", "False", "BackupCannotStart")
+	s.says(message, cause)
+	s.says(s.kubectl(strings.Fields(s.printed(message, "kubectl describe"))[1:]...), "FailedScheduling")
+	s.kubectl("delete", "jobs", "-l", "app.kubernetes.io/component=backup")
+	<-ended
 }
 
 // applyDistributed creates a distributed Chroma of stand-ins, with its Postgres and its bucket.

@@ -48,7 +48,7 @@ func (w world) decideData(
 	server, err := w.serverForBackups(wishes)
 	target := restore.Target{Server: server, Ready: deployed, BackupsStopped: backups.Stopped(w.Now)}
 	ofRestore, restored := w.decideRestore(state, wishes, target)
-	server.Restoring = restored.HoldsBackups()
+	server.Restoring, server.Restore = restored.HoldsBackups(), restored.Status
 	status := w.vor.Status
 	in := feature.Input{State: state, Facts: w.composite(), Previous: feature.Conditions(status.Conditions)[finding.BackupReady]}
 	result, attempts := backups.Decide(in, server, backup.Attempts{Complete: status.Backup, Incomplete: status.IncompleteBackup, Failure: status.BackupFailure})

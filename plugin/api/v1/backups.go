@@ -45,6 +45,10 @@ type Backup struct {
 	CoversTo string `json:"coversTo,omitempty"`
 	// An earlier backup with records that seem to be lost. Only the last complete backup has it.
 	Loss *BackupLoss `json:"loss,omitempty"`
+	// Whether the backup was read back from the store. Missing if that is unknown: only the last result is kept.
+	Proven *bool `json:"proven,omitempty"`
+	// When the backup was read back, and had the saved bytes.
+	ProvenAt string `json:"provenAt,omitempty"`
 }
 
 // BackupLoss is the last backup before a loss of records.
@@ -57,6 +61,8 @@ type BackupLoss struct {
 	Size int64 `json:"size"`
 	// The number of records.
 	Records int64 `json:"records"`
+	// The second to restore, if the steps of the backup also have the deletion.
+	At string `json:"at,omitempty"`
 }
 
 // Backups of an object in its Status.
@@ -69,6 +75,8 @@ type Backups struct {
 	Last *Backup `json:"last,omitempty"`
 	// The last backup, if it is incomplete.
 	Incomplete *Backup `json:"incomplete,omitempty"`
+	// Why the last complete backup is not proven.
+	Unproven string `json:"unproven,omitempty"`
 }
 
 // ContinuousBackup is the progress of a continuous backup.

@@ -31,7 +31,10 @@ get the password. Kubernetes deletes the Job after a minute. Only this list has 
 a full backup with its steps has a row and an ID of its own, and the time of the last step.
 
 METHOD is Files for a backup of a volume, and API for records that were read from the server. COVERS has the times that
-restore --at can reach with a backup of files. With a dash, only a restore can find them out.`,
+restore --at can reach with a backup of files. With a dash, only a restore can find them out.
+
+PROVEN is when the backup was read back from the store. Only the last result is kept, so it is unknown for earlier
+backups. Steps are not read back.`,
 		Example: `  kubectl chroma backup list -A
   kubectl chroma backup list demo`,
 		Args: factory.Arguments(0, 1, "at most one name"),
@@ -71,7 +74,7 @@ func printLast(ctx context.Context, f factory.Factory, client *cluster.Client, n
 		if last == (live.Backups{}) {
 			continue
 		}
-		backups.WarnOfLoss(f.Streams.ErrOut, of, last.Complete)
+		backups.WarnOfLoss(f.Streams.ErrOut, of, last.Complete, f.Now())
 		schedule := "-"
 		if last.Spec != nil {
 			schedule = last.Spec.Schedule
@@ -81,9 +84,11 @@ func printLast(ctx context.Context, f factory.Factory, client *cluster.Client, n
 			shown = append(shown, last.Incomplete)
 		}
 		for _, backup := range shown {
-			rows = append(rows, terminal.Plain(append([]string{of.Namespace, of.Argument(), schedule}, columns(of, backup)...)...))
-			if backup != nil {
-				list.Items = append(list.Items, *live.DescribeBackup(object, backup))
+			item := live.DescribeBackup(object, backup)
+			row := append([]string{of.Namespace, of.Argument(), schedule}, columns(of, backup)...)
+			rows = append(rows, terminal.Plain(append(row, proofColumn(item))...))
+			if item != nil {
+				list.Items = append(list.Items, *item)
 			}
 		}
 	}
@@ -101,7 +106,20 @@ func newDocument() v1.BackupList {
 	return v1.BackupList{Header: v1.HeaderOf(v1.KindBackupList), Items: []v1.Backup{}}
 }
 
-func header() []string { return []string{"BACKUP", "TIME", "IMAGE", "METHOD", "CONTENTS", "COVERS"} }
+func header() []string {
+	return []string{"BACKUP", "TIME", "IMAGE", "METHOD", "CONTENTS", "COVERS", "PROVEN"}
+}
+
+// proofColumn says when a backup was proven. Nil: there is none.
+func proofColumn(of *v1.Backup) string {
+	switch {
+	case of == nil:
+		return "-"
+	case of.Proven == nil:
+		return "unknown"
+	}
+	return cmp.Or(of.ProvenAt, "no")
+}
 
 // columns about a backup. Nil: there is none.
 func columns(whose backups.Owner, of *chroma.BackupStatus) []string {

@@ -18,6 +18,7 @@ import (
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/job"
+	"github.com/function-chroma/function-chroma/plugin/job/backups"
 	"github.com/function-chroma/function-chroma/plugin/live"
 	"github.com/function-chroma/function-chroma/plugin/live/target"
 )
@@ -241,8 +242,17 @@ func (o *restoreOptions) checkName(ctx context.Context, namespace, snapshot stri
 	if found == nil {
 		return err
 	}
+	if cmp.Or(o.of, o.name) == o.name && refusesOwnBackup(found) {
+		into = fmt.Sprintf(", with --of %s. Then kubectl chroma copy --only-missing adds the missing records", o.name)
+	}
 	return exit.Errorf(exit.Refused, "%s %s exists, and --name never restores over existing data: choose another name%s",
 		found.GetKind(), found.GetName(), into)
+}
+
+// refusesOwnBackup says whether --into would fail, because files cannot be restored into a running server.
+func refusesOwnBackup(object *unstructured.Unstructured) bool {
+	last := live.BackupsOf(object).Complete
+	return last != nil && !backups.ThroughAPI(last) && live.ConditionOf(object, "Ready").Status == "True"
 }
 
 // setImage of the new Chroma, if the flag has one. The original can be nil.

@@ -13,9 +13,11 @@ import (
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/cluster"
+	v1 "github.com/function-chroma/function-chroma/plugin/api/v1"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/factory"
 	"github.com/function-chroma/function-chroma/plugin/job"
@@ -37,14 +39,12 @@ func printSnapshots(ctx context.Context, f factory.Factory, argument, output str
 	if damage := damageIn(found); damage != "" {
 		fmt.Fprintln(f.Streams.ErrOut, "warning:", damage)
 	}
+	list, owner := newDocument(), backups.OwnerOf(v.Object)
 	for i := range found {
-		backups.WarnOfLoss(f.Streams.ErrOut, backups.OwnerOf(v.Object), &found[i])
+		backups.WarnOfLoss(f.Streams.ErrOut, owner, &found[i], f.Now())
+		list.Items = append(list.Items, describeListed(v, found[i]))
 	}
 	if output != "" {
-		list := newDocument()
-		for i := range found {
-			list.Items = append(list.Items, *live.DescribeBackup(v.Object, &found[i]))
-		}
 		return terminal.Document(f.Streams.Out, output, list)
 	}
 	if len(found) == 0 {
@@ -52,10 +52,23 @@ func printSnapshots(ctx context.Context, f factory.Factory, argument, output str
 		return err
 	}
 	rows := [][]terminal.Cell{terminal.Plain(header()...)}
-	for _, one := range found {
-		rows = append(rows, terminal.Plain(columns(backups.OwnerOf(v.Object), &one)...))
+	for i := range found {
+		rows = append(rows, terminal.Plain(append(columns(owner, &found[i]), proofColumn(&list.Items[i]))...))
 	}
 	return terminal.Table(f.Streams.Out, rows)
+}
+
+// describeListed takes the proof from the status, because the repository does not store it.
+func describeListed(v *live.View, listed chroma.BackupStatus) v1.Backup {
+	reported := live.BackupsOf(v.Reported()).Reported(listed.Snapshot)
+	if reported != nil {
+		listed.ProvenAt = reported.ProvenAt
+	}
+	item := *live.DescribeBackup(v.Object, &listed)
+	if reported == nil && listed.Continues == "" {
+		item.Proven = nil
+	}
+	return item
 }
 
 // snapshotsOf an object, the oldest first. A Job reads them from the repository.
@@ -74,7 +87,12 @@ func snapshotsOf(ctx context.Context, o *change.Options, v *live.View, timeout t
 		})
 		job.Spec.Template.Spec.Containers[0].Args = arguments.Write(&arguments.Snapshots{Of: backups.OwnerOf(v.Object).Host()})
 	})
-	return runListing(ctx, o, object, timeout)
+	found, err := runListing(ctx, o, object, timeout)
+	restored := backup.LastRestored(v.Restore(), from) // The repository learns of a restore with the next backup.
+	for i := range found {
+		found[i] = *restored.EndLoss(&found[i])
+	}
+	return found, err
 }
 
 // runListing runs a Job that prints the backups.

@@ -43,10 +43,10 @@ func capitals(of string) string {
 		"POD": "pod restore-pod", "PVC": "pvc free-pvc owned-pvc unbound-pvc", "CONTAINER": "crashed-container working-agent", "NODE": "node",
 		"SECRET": "secret repository-secret", "KEY": "key", "USER_KEY": "user", "PASSWORD_KEY": "password", "ACCOUNT": "backup-account service-account",
 		"IMAGE": "image running", "VERSION": "version current release", "CLAIMS": "claims", "SIZE": "size", "ROLE": "role", "LABELS": "backup-pods",
-		"ID":      "larger unconfirmed",
+		"ID": "larger larger-records larger-files larger-steps unconfirmed", "NEW_NAME": "restored",
 		"CRONJOB": "cronjob", "JOB": "job", "DEPLOYMENT": "deployment gateway", "STATEFULSET": "agents", "FUNCTION": "function",
 		"VALDRELEASE": "vald-release other-release running-release", "OLD": "from", "NEW": "to", "IDS": "ids",
-		"ANNOTATION": "unneeded", "TIME": "lost-at",
+		"ANNOTATION": "unneeded", "TIME": "lost-at before-loss",
 	} {
 		if slices.Contains(strings.Fields(names), strings.Trim(of, "<>")) {
 			return word

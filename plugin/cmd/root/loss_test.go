@@ -61,3 +61,38 @@ func TestStatusShowsLoss(t *testing.T) {
 		}
 	}
 }
+
+func TestAdvisedRestoreOfFilesIsAccepted(t *testing.T) {
+	files := strings.Replace(shrunkResult, `"method":"API",`, "", 1)
+	for want, last := range map[string]string{
+		"restore 99998888 --of demo":                           files,
+		"restore 99998888 --at 2025-12-31T23:00:00Z --of demo": strings.Replace(files, `"warnUntil"`, `"at":"2025-12-31T23:00:00Z","warnUntil"`, 1),
+	} {
+		server := fixture.Serve(t, fixture.Load(t, "backup")...)
+		// The condition shows only the later failure.
+		set("Chroma", "demo", `{status: {backup: `+last+`, backupFailure: {type: Failed, time: "2026-01-01T00:50:00Z"}}}`)(server)
+		restore := want + " --name restored-99998888 -n default --wait"
+		shows(t, server, "status demo", restore, "copy restored-99998888 demo -n default --all-tenants --only-missing", "--confirm-loss 99998888")
+		shows(t, server, restore+" --dry-run client", "restored-99998888 would be created")
+		shows(t, server, "restore 99998888 --name demo", "choose another name, with --of demo.")
+	}
+}
+
+func TestListWarnsUntilRestoreOrEndOfWeek(t *testing.T) {
+	const restored = `{id: a, phase: Succeeded, data: InUse, snapshot: "999988887777", time: "2026-01-01T00:40:00Z"}`
+	for name, tc := range map[string]struct {
+		listed, restore string
+		warns           bool
+	}{
+		"Restored":    {shrunkResult, restored, false},
+		"OtherBackup": {shrunkResult, strings.Replace(restored, "9999", "1111", 1), true},
+		"WeekIsOver":  {strings.Replace(shrunkResult, "01-08", "01-01", 1), "null", false},
+	} {
+		server := serveJob(t, "1", "["+tc.listed+"]")
+		set("Chroma", "demo", `{status: {restore: `+tc.restore+`}}`)(server)
+		got := shows(t, server, "backup list demo", "1a2b3c4d")
+		if strings.Contains(got, "--confirm-loss") != tc.warns {
+			t.Errorf("%s: want a warning: %t, got:\n%s", name, tc.warns, got)
+		}
+	}
+}

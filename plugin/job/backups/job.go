@@ -115,17 +115,21 @@ func Run(
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the result of the backup: %w", err)
 	}
-	if backup.Loss != nil {
-		WarnOfLoss(o.Streams.ErrOut, OwnerOf(of.Object), &backup)
-	} else if warnings := backup.Warnings(); warnings != "" {
-		fmt.Fprintln(o.Streams.ErrOut, "Warning:", warnings)
+	warned := WarnOfLoss(o.Streams.ErrOut, OwnerOf(of.Object), &backup, o.Now())
+	if !warned && backup.Warnings() != "" {
+		fmt.Fprintln(o.Streams.ErrOut, "Warning:", backup.Warnings())
 	}
 	if len(backup.IncompleteCollections()) > 0 {
 		return nil, exit.Errorf(exit.Unhealthy, "the backup %.8s was saved, but it is incomplete: it %s. "+
 			"To see how to fix this: kubectl chroma explain %s",
 			backup.Snapshot, Lacks(&backup), OwnerOf(of.Object).Arguments())
 	}
-	_, err = fmt.Fprintf(o.Streams.Out, "The backup %.8s has %s.\n", backup.Snapshot, Contents(OwnerOf(of.Object), backup))
+	proof := "It is not proven: " + live.BackupsOf(of.Object).WhyUnproven(&backup)
+	if backup.ProvenAt != nil {
+		proof = "It is proven: it was read back from the store at " + live.Timestamp(backup.ProvenAt.Time)
+	}
+	_, err = fmt.Fprintf(o.Streams.Out, "The backup %.8s has %s.\n%s.\n",
+		backup.Snapshot, Contents(OwnerOf(of.Object), backup), proof)
 	return &backup, err
 }
 

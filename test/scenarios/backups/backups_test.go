@@ -53,7 +53,7 @@ func TestBackupsFromFirstToLast(t *testing.T) {
 				"2100": {"False BackupShrank", "kubectl chroma restore 99998888 --into"},
 				"2000": {"True BackupSucceeded", "It had more."},
 			} {
-				w.backUp(corev1.PodSucceeded, `{"snapshot":"cccc","time":"NOW","size":1,"message":"It had more.","agents":{"a":0},
+				w.backUp(corev1.PodSucceeded, `{"snapshot":"cccc","time":"NOW","size":1,"method":"API","message":"It had more.","agents":{"a":0},
 					"loss":{"snapshot":"999988887777","time":"2000-01-01T00:00:00Z","warnUntil":"`+year+`-01-08T00:00:00Z"}}`)
 				w.expect(finding.BackupReady, want[0], want[1])
 			}

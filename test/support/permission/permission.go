@@ -170,9 +170,11 @@ func Commands() []Command {
 	patch := need("patch", groupChroma, "chromas")
 	return []Command{
 		{"allow", both(firm(append(reading(), patch, like("patch", groupVald, "valdoperatorreleases")), getXChromas), vald())},
-		{"backup create", both(append(firm(reading(), "get cronjobs"), need("create", "batch", "jobs"), like("get", "batch", "jobs"), like("list", "", "pods")), release())},
+		{"backup create", both(append(firm(reading(), "get cronjobs"), need("create", "batch", "jobs"),
+			like("get", "batch", "jobs"), like("list", "", "pods"), like("list", "", "events")), release())},
 		{"backup list", both(append(reading(), like("list", groupChroma, "chromas"), like("list", groupVald, "valdoperatorreleases"),
-			like("create", "batch", "jobs"), like("get", "batch", "jobs"), like("list", "", "pods"), like("get", "", "pods/log")), release())},
+			like("create", "batch", "jobs"), like("get", "batch", "jobs"), like("list", "", "pods"), like("get", "", "pods/log"),
+			like("list", "", "events")), release())},
 		{"check", both(append(deciding(), forward(),
 			like("create", "authorization.k8s.io", "subjectaccessreviews"), like("list", "storage.k8s.io", "storageclasses"), like("list", "", "nodes"),
 			like("get", "", "services/proxy"), like("create", "", "services/proxy"), like("delete", "", "services/proxy"), like("get", "", "secrets"),
@@ -219,7 +221,7 @@ func Commands() []Command {
 		{"token revoke", append(changingTokens(), like("list", "", "secrets"))},
 		{"uninstall", uninstall()},
 		{"upgrade apply", upgrading(decided(append(deciding(), patch, need("create", "", "pods"), like("create", "batch", "jobs"),
-			like("get", "batch", "jobs"), like("list", groupChroma, "chromas"))))},
+			like("get", "batch", "jobs"), like("list", "", "events"), like("list", groupChroma, "chromas"))))},
 		{"upgrade check", both(upgrading(decided(deciding())), []Rule{like("list", groupChroma, "chromas")})},
 		{"upgrade plan", both(append(upgrading(decided(deciding())), like("list", groupChroma, "chromas")), vald())},
 		{"wake", firm(append(reading(), patch), getXChromas)},

@@ -1,0 +1,38 @@
+package backups_test
+
+import (
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+
+	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/exit"
+	"github.com/function-chroma/function-chroma/internal/finding"
+	"github.com/function-chroma/function-chroma/test/support/skip"
+)
+
+func TestRestoreEndsWarningOfLoss(t *testing.T) {
+	skip.Slow(t)
+	forEachSystem(t, func(t *testing.T, of system) {
+		t.Helper()
+		r := &repository{latest: "aaaa"}
+		w := createWith(t, of, "{schedule: '@daily', repositorySecret: {name: repository}, skipReadBack: true}", r)
+		w.wait()
+		w.backUp(corev1.PodSucceeded, `{"snapshot":"cccc","time":"NOW","size":1,"method":"API",
+			"loss":{"snapshot":"aaaa","time":"2000-01-01T00:00:00Z","warnUntil":"2100-01-08T00:00:00Z"}}`)
+		w.expect(finding.BackupReady, "False BackupShrank")
+
+		request := chroma.RestoreRequest{Snapshot: "aaaa", Existing: chroma.KeepExisting}
+		w.request(request)
+		w.expect(finding.BackupReady, "True BackupSucceeded", "aaaa has been restored since")
+		want := " --restored=aaaa@" + w.restore("time") + " --skip-read-back"
+
+		r.planEnds = exit.Refused
+		w.request(request)
+		w.expect(finding.BackupReady, "True BackupSucceeded")
+		if !strings.Contains(w.command(), want) || w.restore("phase") != string(chroma.RestoreRefused) {
+			t.Errorf("want %q after a refused restore, got the phase %s and: %s", want, w.restore("phase"), w.command())
+		}
+	})
+}
