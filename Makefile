@@ -296,6 +296,7 @@ histories: $(RESTIC) $(VERSITYGW) ## Test repairs, erasures and restores on rand
 	HISTORIES=$(or $(HISTORIES),500) VECTURADB_HISTORIES=$(or $(VECTURADB_HISTORIES),100) \
 		LOST_VOLUMES=$(or $(LOST_VOLUMES),200) \
 		$(TEST) -count=1 -v -timeout 180m -run 'TestHistories|TestTimelines|TestLostVolumes' ./test/history
+	CATALOG_HISTORIES=10000 $(TEST) -count=1 -v -run TestHistories ./internal/catalog
 
 .PHONY: histories-ci
 histories-ci: $(RESTIC) $(VERSITYGW) ## Run the few histories that CI runs.

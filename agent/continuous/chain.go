@@ -9,15 +9,15 @@ import (
 	"os"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/restic"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 // A chain is a full backup with its steps, in a local folder. Each snapshot of that folder has all of them, so a
 // restore reads only one, and two writers cannot mix their steps.
 type chain struct {
-	full   catalog.Snapshot
+	full   catalog.Backup
 	folder folder
 	cursor cursor
 	// last step in the folder, and the last one in the repository.
@@ -26,13 +26,15 @@ type chain struct {
 	snapshot string
 	// size of the folder, and of the part that restic has yet to read.
 	size, unsavedSize int64
+	// overtaken says that an earlier chain has the latest data until this one has a step.
+	overtaken bool
 }
 
 // errUnusable says that only a new full backup helps.
 var errUnusable = errors.New("cannot continue the last backup")
 
 // openChain continues a full backup, or one with steps.
-func openChain(ctx context.Context, repo Repository, from catalog.Snapshot, in folder) (*chain, error) {
+func openChain(ctx context.Context, repo Repository, from catalog.Backup, in folder) (*chain, error) {
 	c := &chain{full: from, folder: in}
 	if err := in.reset(); err != nil {
 		return nil, fmt.Errorf("cannot create a folder for the steps: %w", err)
@@ -40,7 +42,7 @@ func openChain(ctx context.Context, repo Repository, from catalog.Snapshot, in f
 	if from.Steps != nil {
 		c.full, c.snapshot = *from.Steps.Full, from.Steps.Snapshot
 	}
-	ctx, cancel := context.WithTimeout(ctx, timeFor(from.Summary.Size-c.full.Summary.Size))
+	ctx, cancel := context.WithTimeout(ctx, timeFor(from.Size-c.full.Size))
 	defer cancel()
 	if err := repo.ReadState(ctx, c.full.ID, keyCursor, &c.cursor); err != nil {
 		return nil, fmt.Errorf("%w: %w", errUnusable, err)
@@ -71,12 +73,12 @@ func (c *chain) advance(s *step) {
 		peak = catalog.Peak{Records: c.last.Records, Until: s.Unchanged}
 	}
 	c.last = catalog.LastStep{
-		Peak:   peak,
+		Peak: peak, Position: max(c.last.Position, c.cursor.lastEntry()),
 		Format: Version, Number: c.last.Number + 1, Time: s.Time, Collections: s.Collections, Records: s.Records,
 	}
 }
 
-// receive an answer of the agent. It becomes a step only if clients can see a change.
+// receive an answer of the agent. It becomes a step only if it changes what a restore of latest shows to clients.
 func (c *chain) receive(answer io.Reader) (header, error) {
 	file, err := os.Create(c.folder.path("new"))
 	if err != nil {
@@ -88,7 +90,7 @@ func (c *chain) receive(answer io.Reader) (header, error) {
 	if err := cmp.Or(err, seekErr, file.Close()); err != nil {
 		return header{}, err
 	}
-	if !s.isVisible() {
+	if !s.isVisible() && !c.overtaken {
 		c.cursor.Time, c.cursor.Reading = s.Time, s.Reading
 		return s.header, nil
 	}
@@ -96,14 +98,14 @@ func (c *chain) receive(answer io.Reader) (header, error) {
 		return header{}, err
 	}
 	c.advance(&s)
-	c.size, c.unsavedSize = c.size+size, c.unsavedSize+size
+	c.size, c.unsavedSize, c.overtaken = c.size+size, c.unsavedSize+size, false
 	return s.header, nil
 }
 
 func (c *chain) isSaved() bool { return c.saved.Number == c.last.Number }
 
 // sizeLimit is where a new full backup pays off: a restore applies steps more slowly than it downloads a database.
-func (c *chain) sizeLimit() int64 { return max(c.full.Summary.Size/2, 256<<20) }
+func (c *chain) sizeLimit() int64 { return max(c.full.Size/2, 256<<20) }
 
 // timeFor some bytes to reach or leave the store. restic would wait a quarter of an hour for a silent one.
 func timeFor(size int64) time.Duration {
@@ -111,10 +113,10 @@ func timeFor(size int64) time.Duration {
 	return time.Minute + time.Duration(size/slowest)*time.Second
 }
 
-func (c *chain) save(ctx context.Context, repo Repository, of catalog.Source) error {
+func (c *chain) save(ctx context.Context, repo Repository) error {
 	ctx, cancel := context.WithTimeout(ctx, timeFor(c.unsavedSize))
 	defer cancel()
-	draft := catalog.DraftOfSteps(of, c.full, c.last)
+	draft := c.last.SnapshotAfter(c.full)
 	id, err := repo.BackupQuickly(ctx, restic.Files{
 		Folder: string(c.folder), Names: []string{folderEarlier, folderRecent}, Host: draft.Host, Tags: draft.Tags,
 	}, c.snapshot)

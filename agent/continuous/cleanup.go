@@ -5,12 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/restic"
 )
 
@@ -41,7 +39,7 @@ func (s *Shipper) maintain(ctx context.Context, began time.Time) error {
 	if s.chain != nil && s.chain.size > s.chain.sizeLimit() {
 		_ = s.needFullBackup(ctx, s.chain.cursor.Lineage, errors.New("the steps have become large"))
 	}
-	return cmp.Or(s.full.failure, s.rivalry, s.cleanup.failure)
+	return cmp.Or(s.full.failure, s.listWarning, s.cleanup.failure)
 }
 
 func (s *Shipper) cleanUp(ctx context.Context, began time.Time) {
@@ -61,8 +59,7 @@ func (s *Shipper) cleanUp(ctx context.Context, began time.Time) {
 	// Older backups can stay damaged, so only the first failure counts.
 	isFirst := c.failure == nil
 	if isFirst && restic.IsFailedDeletion(err) && restic.IsDamage(s.Repository.Check(withConnectTimeout(limited))) {
-		s.end(s.chain.full, errors.New("the store has lost files of the repository"))
-		s.lose(ctx)
+		s.abandon(ctx, s.chain.full, errors.New("the store has lost files of the repository"))
 	}
 	c.failure = fmt.Errorf("the snapshots of old steps were not deleted, so new steps get slower: %w", err)
 	s.logf("Warning: %v", c.failure)
@@ -76,12 +73,12 @@ func (s *Shipper) forgetReplaced(ctx context.Context, began time.Time) error {
 		if err != nil {
 			return err
 		}
-		repeated, obsolete := catalog.Replaced(all, s.Of, s.chain.full.ID)
-		if len(obsolete) == 0 && len(repeated) < fewSnapshots {
+		repeated := all.RepeatedSteps(s.Of)
+		if len(repeated) < fewSnapshots {
 			c.due, c.failing = false, time.Time{}
 			return nil
 		}
-		c.replaced = slices.Concat(repeated, obsolete)
+		c.replaced = repeated
 		if time.Since(began) > s.Interval/2 {
 			return nil
 		}

@@ -118,38 +118,47 @@ func changed[T any](sorted, removed, added []T, compare func(a, b T) int) []T {
 	return append(result, kept...)
 }
 
-// Mark the verified copy of a database with its cursor, and return its lineage. Empty: no steps can follow it.
-func Mark(ctx context.Context, folder string) (lineage string, err error) {
+// Mark the verified copy of a database with its cursor, and return where it stands. Without a lineage, no steps can
+// follow it.
+func Mark(ctx context.Context, folder string) (lineage string, lastEntry int64, err error) {
 	s, err := state.Read(folder)
 	if err != nil || s.Lineage == "" {
-		return "", err
+		return "", 0, err
 	}
 	db, err := chromadb.Open(ctx, folder, sqlite.OpenStopped)
 	if err != nil {
-		return "", err
+		return "", 0, err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 	if watched, err := isWatched(ctx, db, s); err != nil || !watched {
-		return "", err
+		return "", 0, err
 	}
 	c := cursor{Version: Version, Lineage: s.Lineage, Time: s.Copied, Checksum: originOf(s)}
 	if c.Schema, err = hashOfSchema(ctx, db); err != nil {
-		return "", err
+		return "", 0, err
 	}
 	if c.Logs, err = readPositions(ctx, db); err != nil {
-		return "", err
+		return "", 0, err
 	}
 	for i := range c.Logs {
 		if c.Logs[i].Anchor, err = anchorOf(ctx, db, c.Logs[i]); err != nil {
-			return "", err
+			return "", 0, err
 		}
 	}
 	rows, _, err := readRows(ctx, db)
 	c.Rows = slices.SortedFunc(maps.Keys(rows), digest.compare)
 	if err != nil {
-		return "", err
+		return "", 0, err
 	}
-	return s.Lineage, repository.AddToState(folder, keyCursor, c)
+	return s.Lineage, c.lastEntry(), repository.AddToState(folder, keyCursor, c)
+}
+
+// lastEntry of the log, in any collection.
+func (c *cursor) lastEntry() (last int64) {
+	for _, p := range c.Logs {
+		last = max(last, p.Entry)
+	}
+	return last
 }
 
 // originOf a copy is what its first step names as Previous.

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
@@ -24,11 +24,15 @@ func (s *Shipper) follow(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.listAt, s.rivalry = time.Now().Add(listInterval), catalog.Rivalry(all, s.Of)
+	s.listAt, s.listWarning = time.Now().Add(listInterval), cmp.Or(all.Unreadable(), all.Rivalry(s.Of))
 	s.cleanup.replaced = nil // The repository can have changed since.
-	full, newest := catalog.NewestOfLineage(all, s.Of, lineage)
+	newest, found := all.ToContinue(s.Of, lineage)
+	full := *newest.Full()
+	if doubt := all.Doubt(newest); found && doubt != nil {
+		s.abandon(ctx, full, doubt)
+	}
 	switch {
-	case full.ID == "":
+	case !found:
 		if s.chain != nil || s.progress.Until.IsZero() { // A new Pod can have another repository.
 			s.lose(ctx)
 		}
@@ -36,18 +40,18 @@ func (s *Shipper) follow(ctx context.Context) error {
 	case full.ID == s.ended.id:
 		s.chain = nil
 		return s.needFullBackup(ctx, lineage, s.ended.cause)
-	case s.chain != nil && full.ID == s.chain.full.ID:
+	case s.chain != nil && full.ID == s.chain.full.ID && !all.IsOvertaken(newest):
 		s.chain.compare(newest)
 		return nil
 	}
 	s.chain, err = openChain(withConnectTimeout(ctx), s.Repository, newest, folder(s.Folder))
 	if errors.Is(err, errUnusable) && s.storeAnswers(ctx) {
-		s.end(full, err)
-		s.lose(ctx)
+		s.abandon(ctx, full, err)
 	}
 	if err != nil {
 		return err
 	}
+	s.chain.overtaken = all.IsOvertaken(newest)
 	s.cleanup.due, s.full.failure = true, nil
 	s.logf("Continuing the full backup %.8s after step %d.", full.ID, s.chain.last.Number)
 	return nil
@@ -60,7 +64,7 @@ func (s *Shipper) storeAnswers(ctx context.Context) bool {
 }
 
 // compare a chain with what the repository has of it. A user can have deleted snapshots, and so can a second Pod.
-func (c *chain) compare(stored catalog.Snapshot) {
+func (c *chain) compare(stored catalog.Backup) {
 	if stored.Time.Before(c.saved.Time) {
 		c.saved, c.unsavedSize = catalog.LastStep{}, c.size
 	}

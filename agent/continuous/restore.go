@@ -9,9 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
@@ -26,7 +26,7 @@ type Restored struct {
 
 // Restore a backup with steps into a folder. With a moment, it ends with the step that has that second, for
 // snapshot.Rewind. After an error, discard the folder.
-func Restore(ctx context.Context, repo repository.Repository, from catalog.Snapshot, into string, to snapshot.Moment) (
+func Restore(ctx context.Context, repo repository.Repository, from catalog.Backup, into string, to snapshot.Moment) (
 	Restored, error,
 ) {
 	if from.Steps.Full == nil {
@@ -59,20 +59,20 @@ func Restore(ctx context.Context, repo repository.Repository, from catalog.Snaps
 	return done, errors.Join(err, os.RemoveAll(string(steps)))
 }
 
-func whatWorks(in catalog.Snapshot, bad *stepError) string {
+func whatWorks(in catalog.Backup, bad *stepError) string {
 	text := fmt.Sprintf("To give up all steps, restore the full backup %.8s from %s",
 		in.Steps.Full.ID, coverage.Text(in.Steps.Full.Time))
-	if last := bad.until.Add(-time.Second); bad.good > 0 && in.Contents().History.Covers(last) {
+	if last := bad.until.Add(-time.Second); bad.good > 0 && in.History.Covers(last) {
 		text += fmt.Sprintf(". To keep the earlier steps: kubectl chroma restore %.8s --of %s --at %s --name NAME",
-			in.ID, in.Of(), coverage.Text(last))
+			in.ID, in.Of, coverage.Text(last))
 	}
 	return text
 }
 
 // downloadNewest steps of a backup. If its Chroma still runs, it can replace their snapshot at any time.
 func downloadNewest(
-	ctx context.Context, repo repository.Repository, of catalog.Snapshot, into folder,
-) (catalog.Snapshot, error) {
+	ctx context.Context, repo repository.Repository, of catalog.Backup, into folder,
+) (catalog.Backup, error) {
 	download := func() error {
 		return errors.Join(into.reset(), repo.Restore(ctx, of.Steps.Snapshot, string(into), func(report.Progress) {}))
 	}
@@ -81,11 +81,10 @@ func downloadNewest(
 		return of, nil
 	}
 	all, _ := repo.List(ctx) // The first error says more.
-	for _, now := range all {
-		if now.ID == of.ID && now.Steps.Full != nil && !now.Time.Before(of.Time) {
-			of = now
-			return now, download()
-		}
+	now := all.WithSteps(of)
+	if now.ID != of.ID || now.Steps.Full == nil || now.Time.Before(of.Time) {
+		return of, err
 	}
-	return of, err
+	of = now
+	return now, download()
 }

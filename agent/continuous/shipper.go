@@ -9,9 +9,9 @@ import (
 	"os"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
@@ -32,8 +32,8 @@ var errBusy = errors.New("waiting for the full backup")
 
 // Repository is what a Shipper needs of a repository.Repository. With another one, tests can control the clock.
 type Repository interface {
-	List(ctx context.Context) ([]catalog.Snapshot, error)
-	ListOrCreate(ctx context.Context, of catalog.Source) ([]catalog.Snapshot, error)
+	List(ctx context.Context) (catalog.Catalog, error)
+	ListOrCreate(ctx context.Context, of catalog.Source) (catalog.Catalog, error)
 	ReadState(ctx context.Context, id, key string, value any) error
 	Restore(ctx context.Context, id, folder string, progress func(report.Progress)) error
 	BackupQuickly(ctx context.Context, files restic.Files, parent string) (id string, err error)
@@ -69,9 +69,9 @@ type Shipper struct {
 	// listAt is the next look for another full backup. It is due at once after the agent has heard of one.
 	listAt, backedUp time.Time
 	cleanup          cleanup
-	// rivalry is from the last list.
-	rivalry  error
-	progress report.Continuous
+	// listWarning is from the last list.
+	listWarning error
+	progress    report.Continuous
 	// stopped is nil while a server runs.
 	stopped *stoppedServer
 }
@@ -171,8 +171,11 @@ func (s *Shipper) step(ctx context.Context) error {
 		return cmp.Or(listErr, fetchErr)
 	}
 	if !s.chain.isSaved() {
-		if err := s.chain.save(withConnectTimeout(ctx), s.Repository, s.Of); err != nil {
+		if err := s.chain.save(withConnectTimeout(ctx), s.Repository); err != nil {
 			s.listAt = time.Time{} // The repository can have lost what the step builds on.
+			if restic.IsBadFile(err) {
+				s.abandon(ctx, s.chain.full, err)
+			}
 			return err
 		}
 	}
@@ -219,9 +222,15 @@ func (s *Shipper) fetch(ctx context.Context) error {
 }
 
 // end the steps of a full backup. Those that the store lacks can have data that a compaction has erased since.
-func (s *Shipper) end(full catalog.Snapshot, cause error) {
+func (s *Shipper) end(full catalog.Backup, cause error) {
 	s.chain, s.ended.id, s.ended.cause = nil, full.ID, cause
 	_ = os.RemoveAll(s.Folder) // The next chain reports a failure.
+}
+
+// abandon a chain that may not restore. The next full backup repairs the repository, and is read back.
+func (s *Shipper) abandon(ctx context.Context, full catalog.Backup, cause error) {
+	s.end(full, cause)
+	s.lose(ctx)
 }
 
 // lose the progress, because the repository no longer restores it.

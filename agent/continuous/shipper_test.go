@@ -17,13 +17,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/agent/volume/keeper"
 	"github.com/function-chroma/function-chroma/agent/volume/prepare"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/bulk"
 	"github.com/function-chroma/function-chroma/test/support/program"
@@ -79,15 +79,24 @@ func newRig(t testing.TB, forInit ...string) *rig {
 }
 
 func (r *rig) backUp(ctx context.Context) (*v1alpha1.BackupStatus, error) {
+	return r.copyDatabase(ctx)()
+}
+
+// copyDatabase begins a full backup.
+func (r *rig) copyDatabase(ctx context.Context) (upload func() (*v1alpha1.BackupStatus, error)) {
 	r.fullBackups++
 	copied, archive := r.TempDir(), &bytes.Buffer{}
 	_, err := r.repo.Prepare(ctx, r.Of)
-	err = errors.Join(err, snapshot.Export(ctx, r.volume, archive), snapshot.Import(copied, archive))
-	found, unverified := snapshot.Verify(ctx, copied)
-	lineage, unmarked := Mark(ctx, copied)
-	id, unsaved := r.repo.Save(ctx, copied, r.Of,
-		catalog.Contents{Records: found.Records, Copied: found.Copied, History: found.History, Lineage: lineage})
-	return &v1alpha1.BackupStatus{Snapshot: id}, errors.Join(err, unverified, unmarked, unsaved)
+	earlier, listErr := r.repo.List(ctx)
+	err = errors.Join(err, listErr, snapshot.Export(ctx, r.volume, archive), snapshot.Import(copied, archive))
+	found, verifyErr := snapshot.Verify(ctx, copied)
+	lineage, position, markErr := Mark(ctx, copied)
+	has := catalog.Contents{Records: found.Records, Copied: found.Copied, History: found.History, Lineage: lineage, Position: position}
+	draft := earlier.Draft(catalog.Request{Of: r.Of}, has, time.Now())
+	return func() (*v1alpha1.BackupStatus, error) {
+		id, saveErr := r.repo.Save(ctx, copied, &draft)
+		return &v1alpha1.BackupStatus{Snapshot: id}, errors.Join(err, verifyErr, markErr, saveErr)
+	}
 }
 
 func (r *rig) catchUp() {
@@ -122,7 +131,7 @@ func (r *rig) files(pattern string) []string {
 func (r *rig) wantRestored(records, fullBackups int) {
 	r.Helper()
 	all, err := r.repo.List(r.Context())
-	latest, unchosen := catalog.Choose(all, catalog.Choice{Of: "demo"})
+	latest, unchosen := all.Choose(catalog.Choice{Of: "demo"})
 	must(r, err, unchosen)
 	got, err := Restore(r.Context(), r.repo, latest, r.TempDir(), snapshot.Moment{Progress: func(report.Progress) {}})
 	if must(r, err); got.Records != records || len(got.Warnings) > 0 || r.fullBackups != fullBackups {

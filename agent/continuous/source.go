@@ -126,8 +126,8 @@ func (s *Source) answer(ctx context.Context, request io.Reader, to encoder) erro
 		Version: Version, Previous: from.Checksum, Time: time.Now().UTC(), Unchanged: from.Time, BackedUp: volume.BackedUp,
 		Reading: reading{Connection: s.connection},
 	}
-	if behind := from.Time.Sub(h.Time); behind >= 0 { // A restore takes the backup with the latest time.
-		return fmt.Errorf("the clock of the server's Node is behind the last backup, from %s", coverage.Text(from.Time))
+	if behind := from.Time.Sub(h.Time); behind >= 0 { // The times of a chain must grow, for a restore to a second.
+		return needsFullBackup("the clock of the server's Node is behind the last backup, from " + coverage.Text(from.Time))
 	}
 	return s.db.Snapshot(ctx, func() error {
 		if h.Reading.Version, err = s.db.Number(ctx, `PRAGMA data_version`); err != nil {

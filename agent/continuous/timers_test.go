@@ -15,9 +15,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
@@ -146,15 +146,16 @@ func (w *world) backUp(ctx context.Context) (*v1alpha1.BackupStatus, error) {
 	case <-finished:
 	}
 	defer w.call("end of a full backup")()
-	return &v1alpha1.BackupStatus{Snapshot: w.add(catalog.Draft(demo, catalog.Contents{Lineage: testLineage}, time.Now()))}, nil
+	draft := catalog.New(catalog.Listing{Snapshots: w.stored}).Draft(catalog.Request{Of: demo}, catalog.Contents{Lineage: testLineage}, time.Now())
+	return &v1alpha1.BackupStatus{Snapshot: w.add(draft.Snapshot())}, nil
 }
 
-func (w *world) List(context.Context) ([]catalog.Snapshot, error) {
+func (w *world) List(context.Context) (catalog.Catalog, error) {
 	defer w.call("list")()
-	return catalog.WithSteps(slices.Clone(w.stored)), nil
+	return catalog.New(catalog.Listing{Snapshots: w.stored}), nil
 }
 
-func (w *world) ListOrCreate(ctx context.Context, _ catalog.Source) ([]catalog.Snapshot, error) {
+func (w *world) ListOrCreate(ctx context.Context, _ catalog.Source) (catalog.Catalog, error) {
 	return w.List(ctx)
 }
 

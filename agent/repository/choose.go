@@ -1,45 +1,50 @@
 package repository
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/restic"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 )
 
+// A Chosen backup, with the warnings for its restore.
+type Chosen struct {
+	catalog.Backup
+
+	Warnings []string
+}
+
 // Choose a backup to restore.
-func (r Repository) Choose(ctx context.Context, choice catalog.Choice) (catalog.Snapshot, error) {
-	all, listErr := r.ListAll(ctx)
-	chosen, err := catalog.Choose(all, choice)
-	// The ID of a backup with steps means the latest step, so only that of a full backup needs no other snapshot.
-	if err == nil && choice.Snapshot != catalog.Latest && chosen.Steps == nil {
-		return chosen, nil
+func (r Repository) Choose(ctx context.Context, choice catalog.Choice) (Chosen, error) {
+	all, err := r.List(ctx)
+	if err != nil {
+		return Chosen{}, err
 	}
-	return chosen, cmp.Or(listErr, err)
+	chosen, err := all.Choose(choice)
+	return Chosen{Backup: chosen, Warnings: all.Warnings(chosen)}, err
 }
 
 // ChooseOwn chooses the backup for a new object. Each error except a catalog.NoBackupError is a doubt.
-func (r Repository) ChooseOwn(ctx context.Context, choice catalog.Choice) (catalog.Snapshot, error) {
+func (r Repository) ChooseOwn(ctx context.Context, choice catalog.Choice) (Chosen, error) {
 	if restic.Password() == "" {
-		return catalog.Snapshot{}, ErrNoPassword
+		return Chosen{}, ErrNoPassword
 	}
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
-	all, listErr := r.ListAll(ctx)
-	if listErr == nil {
-		return catalog.ChooseOwn(all, choice)
+	all, listErr := r.List(ctx)
+	if listErr != nil {
+		if err := r.createIfAbsent(ctx, choice.Of, listErr); err != nil {
+			return Chosen{}, err
+		}
+		all, listErr = r.List(ctx)
 	}
-	if err := r.createIfAbsent(ctx, choice.Of, listErr); err != nil {
-		return catalog.Snapshot{}, err
+	if listErr != nil {
+		return Chosen{}, listErr
 	}
-	all, err := r.ListAll(ctx)
-	if err != nil {
-		return catalog.Snapshot{}, err
-	}
-	return catalog.ChooseOwn(all, choice)
+	chosen, err := all.ChooseOwn(choice)
+	return Chosen{Backup: chosen, Warnings: all.Warnings(chosen)}, err
 }
 
 // createIfAbsent proves that a repository which does not open has never existed. restic says the same about a missing

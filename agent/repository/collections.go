@@ -12,9 +12,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 )
 
 // The list of collections is one more key in the small file of a copy. A file of its own would stay on a restored
@@ -80,8 +80,8 @@ func setOf(all []chromadb.Collection) string {
 }
 
 // collections of a snapshot. Without a list, it downloads the database.
-func (r Repository) collections(ctx context.Context, of catalog.Snapshot) (all []chromadb.Collection, err error) {
-	if of.Contents().Set == "" {
+func (r Repository) collections(ctx context.Context, of catalog.Backup) (all []chromadb.Collection, err error) {
+	if of.Set == "" {
 		return r.collectionsInDatabase(ctx, of.ID)
 	}
 	err = r.ReadState(ctx, of.ID, keyCollections, &all)

@@ -8,74 +8,66 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/restic"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 )
 
 // listTimeout is needed because restic would wait a quarter of an hour for a store that does not answer.
 const listTimeout = 2 * time.Minute
 
+// ConnectTimeout is for an unreachable store. A network can refuse a new Pod for ten seconds, until it has applied the
+// NetworkPolicies. restic doubles its pauses, so its last retry can come after half of the timeout.
+const ConnectTimeout = 20 * time.Second
+
 var errInsideContainer = errors.New("RESTIC_REPOSITORY is a path inside the container, where no backup can be. " +
 	"Set it to the address of a store, like s3:https://HOST/BUCKET")
 
-// List the backups of all objects in the repository. It leaves out those that restic cannot read.
-func (r Repository) List(ctx context.Context) ([]catalog.Snapshot, error) {
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
-	defer cancel()
-	var stored []catalog.Snapshot
-	if err := r.Snapshots(ctx, &stored); err != nil {
-		return nil, err
-	}
-	return catalog.WithSteps(stored), nil
-}
-
-// ListAll returns an error with the other backups if restic cannot read a snapshot. It tries twice, because a
-// continuous backup can have just replaced that snapshot.
-func (r Repository) ListAll(ctx context.Context) ([]catalog.Snapshot, error) {
+// List the backups of all objects in the repository. A snapshot counts as unreadable only if restic misses it twice,
+// because a continuous backup can have just replaced it.
+func (r Repository) List(ctx context.Context) (catalog.Catalog, error) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	missedBefore := sets.New[string]()
 	for {
 		ids, err := r.SnapshotIDs(ctx)
 		if err != nil {
-			return nil, err
+			return catalog.Catalog{}, err
 		}
-		all, err := r.List(ctx)
-		if err != nil {
-			return nil, err
+		var stored []catalog.Snapshot
+		if err := r.Snapshots(ctx, &stored); err != nil {
+			return catalog.Catalog{}, err
 		}
-		missing := sets.New(ids...)
-		for _, s := range all {
-			missing.Delete(s.ID)
+		missed := sets.New(ids...)
+		for _, s := range stored {
+			missed.Delete(s.ID)
 		}
-		if len(missing) == 0 {
-			return all, nil
+		if missedBefore.IsSuperset(missed) {
+			return catalog.New(catalog.Listing{Snapshots: stored, Unreadable: sets.List(missed)}), nil
 		}
-		for _, id := range sets.List(missing) {
-			if missedBefore.Has(id) {
-				return all, fmt.Errorf("restic cannot read the file snapshots/%s of the repository, which may be the latest "+
-					"backup. Bring that file back, move it out of the repository, or restore another backup by its ID", id)
-			}
-			missedBefore.Insert(id)
-		}
+		missedBefore = missedBefore.Union(missed)
 	}
 }
 
+// MayBeNew says whether a failed listing can be that of a repository whose creation has not begun, or not ended.
+func MayBeNew(listErr error) bool {
+	return restic.LacksConfig(listErr) || restic.IsWrongPassword(listErr) || restic.LacksBucket(listErr)
+}
+
 // ListOrCreate creates a missing repository first.
-func (r Repository) ListOrCreate(ctx context.Context, of catalog.Source) ([]catalog.Snapshot, error) {
+func (r Repository) ListOrCreate(ctx context.Context, of catalog.Source) (catalog.Catalog, error) {
 	all, err := r.List(ctx)
 	if restic.LacksFolder(err) {
-		return nil, errInsideContainer
+		return catalog.Catalog{}, errInsideContainer
 	}
-	if !restic.LacksConfig(err) && !restic.IsWrongPassword(err) && !restic.LacksBucket(err) {
+	if !MayBeNew(err) {
 		return all, err
 	}
 	err = r.createFor(ctx, of)
 	if restic.IsWrongPassword(err) {
-		return nil, fmt.Errorf("%w: correct %s in the Secret", err, restic.PasswordVariable)
+		return catalog.Catalog{}, fmt.Errorf("%w: correct %s in the Secret", err, restic.PasswordVariable)
 	}
 	if err != nil {
-		return nil, err
+		return catalog.Catalog{}, err
 	}
 	return r.List(ctx)
 }

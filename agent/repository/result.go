@@ -7,15 +7,15 @@ import (
 	"strings"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 )
 
 // A Result of a restore to a time.
 type Result struct {
-	Snapshot catalog.Snapshot
+	Snapshot catalog.Backup
 	At       time.Time
 	Rewound  log.Rewound
 	// Lacking collections are in earlier backups only.
@@ -50,7 +50,7 @@ func (r Result) Details() string {
 // text with a number of bytes for a list.
 func (r Result) text(room int) string {
 	summary := []string{fmt.Sprintf("Restored %s as it was at %s, from the snapshot %.8s of %s.",
-		r.Snapshot.Of(), coverage.Text(r.At), r.Snapshot.ID, coverage.Text(r.Snapshot.Time))}
+		r.Snapshot.Of, coverage.Text(r.At), r.Snapshot.ID, coverage.Text(r.Snapshot.Time))}
 	if r.Rewound.Records > 0 { // With steps, the backup ends at that second, and a 0 would read like a failure.
 		summary = append(summary, fmt.Sprintf("Records that went back: %d.", r.Rewound.Records))
 	}

@@ -1,6 +1,7 @@
 package repository
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -11,11 +12,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 )
 
@@ -25,25 +26,31 @@ const fileExamined = "examined.json"
 
 // A Download restores the files of a backup with all writes up to a moment.
 type Download func(
-	ctx context.Context, from catalog.Snapshot, folder string, to snapshot.Moment,
+	ctx context.Context, from catalog.Backup, folder string, to snapshot.Moment,
 ) (warnings []string, err error)
 
 // RestoreAt restores the records of a time into a folder, from one of all snapshots. After an error, discard the
 // folder.
 func (r Repository) RestoreAt(
-	ctx context.Context, all []catalog.Snapshot, choice catalog.Choice, to snapshot.Moment, folder string,
+	ctx context.Context, all catalog.Catalog, choice catalog.Choice, to snapshot.Moment, folder string,
 	download Download,
 ) (Result, error) {
 	examined, path := catalog.Examined{}, filepath.Join(r.Scratch, fileExamined)
 	if text, err := os.ReadFile(path); err != nil || json.Unmarshal(text, &examined) != nil {
 		examined = catalog.Examined{}
 	}
+	var damageErr error
 	for {
-		chosen, err := catalog.ChooseAt(all, choice, to.At, examined)
+		chosen, err := all.ChooseAt(choice, to.At, examined)
 		if err != nil {
-			return Result{}, err
+			return Result{}, cmp.Or(damageErr, err)
 		}
 		result, err := r.rewind(ctx, all, chosen, to, folder, download)
+		if errors.Is(err, ErrDamaged) { // A later backup can have the same second.
+			damageErr = cmp.Or(damageErr, err)
+			all = all.Without(func(b catalog.Backup) bool { return slices.Contains(b.Snapshots(), chosen.Snapshots()[0]) })
+			continue
+		}
 		refusal := log.NotCoveredError{}
 		if !errors.As(err, &refusal) && !errors.Is(err, repair.ErrIncompleteLog) &&
 			!errors.Is(err, chromadb.ErrUnknownFormat) {
@@ -59,7 +66,7 @@ func (r Repository) RestoreAt(
 
 // rewind one snapshot. It searches the earlier ones meanwhile.
 func (r Repository) rewind(
-	ctx context.Context, all []catalog.Snapshot, chosen catalog.Snapshot,
+	ctx context.Context, all catalog.Catalog, chosen catalog.Backup,
 	to snapshot.Moment, folder string,
 	download Download,
 ) (_ Result, err error) {
@@ -69,7 +76,10 @@ func (r Repository) rewind(
 	defer cancel()
 	var saved []Saved
 	searching.Go(func() { saved, result.Unsearched = r.search(ctx, all, chosen) })
-	result.Warnings, err = download(ctx, chosen, folder, to)
+	err = r.Fetch(ctx, chosen, folder, func() (err error) {
+		result.Warnings, err = download(ctx, chosen, folder, to)
+		return err
+	})
 	if err != nil {
 		return Result{}, err
 	}

@@ -11,10 +11,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/log"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 )
 
 func hour(hour int) time.Time { return time.Date(2026, 12, 18, hour, 0, 0, 0, time.UTC) }
@@ -49,7 +49,7 @@ func TestResultFitsTerminationMessage(t *testing.T) {
 	for _, length := range []int{3, 60, 290, 512} {
 		c := chromadb.Collection{Name: strings.Repeat("a", length), Tenant: "t", Database: "d"}
 		result := Result{
-			Snapshot: catalog.Snapshot{ID: strings.Repeat("1", 64), Host: strings.Repeat("n", 127)}, At: hour(10),
+			Snapshot: catalog.Backup{ID: strings.Repeat("1", 64), Of: strings.Repeat("n", 127)}, At: hour(10),
 			Rewound:    log.Rewound{Records: 1e9, Misplaced: 1e9, LeftOut: slices.Repeat([]chromadb.Collection{c}, 100)},
 			Lacking:    slices.Repeat([]Saved{{Collection: c, Snapshot: "1a2b3c4d5e"}}, 100),
 			Unsearched: append(slices.Repeat([]Unsearched{{Snapshot: "5e6f7a8b9c"}}, 100), Unsearched{Snapshot: "9f", Cause: errors.New("no answer")}),

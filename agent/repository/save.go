@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
 )
 
@@ -21,24 +21,28 @@ func (r Repository) Prepare(ctx context.Context, of catalog.Source) (damaged boo
 	}
 	// restic never saves the same data twice. So it must first learn which files the store has lost, for example
 	// through a lifecycle rule.
-	return true, r.RepairIndex(ctx)
+	return true, r.RepairIndex(ctx, 15*time.Minute)
 }
 
 func (r Repository) createFor(ctx context.Context, of catalog.Source) error {
 	err := r.Create(ctx, of.UID)
 	// ChooseOwn can have been interrupted while it created the repository.
-	if restic.IsWrongPassword(err) && r.FinishCreation(ctx, of.Namespace+"/"+of.Name) == nil {
+	if restic.IsWrongPassword(err) && r.FinishCreation(ctx, of.Of()) == nil {
 		return nil
 	}
 	return err
 }
 
 // Save the copy in a folder as a snapshot in a prepared repository, and return its ID.
-func (r Repository) Save(ctx context.Context, folder string, of catalog.Source, has catalog.Contents) (string, error) {
+func (r Repository) Save(ctx context.Context, folder string, draft *catalog.Draft) (string, error) {
+	return r.Backup(ctx, filesOf(folder, draft))
+}
+
+func filesOf(folder string, draft *catalog.Draft) restic.Files {
 	names := snapshot.Files()
-	if has.ThroughAPI() {
+	if draft.ThroughAPI() {
 		names = archive.Files()
 	}
-	draft := catalog.Draft(of, has, time.Now())
-	return r.Backup(ctx, restic.Files{Folder: folder, Names: names, Host: draft.Host, Tags: draft.Tags})
+	stored := draft.Snapshot()
+	return restic.Files{Folder: folder, Names: names, Host: stored.Host, Tags: stored.Tags}
 }

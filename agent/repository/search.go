@@ -3,8 +3,8 @@ package repository
 import (
 	"context"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 )
 
 // A Saved collection, with the best snapshot that has it.
@@ -22,9 +22,9 @@ type Unsearched struct {
 
 // search the backups before a chosen one for their collections. A failure must not stop the restore.
 func (r Repository) search(
-	ctx context.Context, all []catalog.Snapshot, chosen catalog.Snapshot,
+	ctx context.Context, all catalog.Catalog, chosen catalog.Backup,
 ) (saved []Saved, unsearched []Unsearched) {
-	read, skipped := catalog.PlanSearch(all, chosen)
+	read, skipped := all.PlanSearch(chosen)
 	seen := map[string]bool{}
 	for _, s := range read {
 		collections, err := r.collections(ctx, s)

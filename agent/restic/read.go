@@ -5,15 +5,16 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"strings"
 
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 // Snapshots decodes restic's list into a slice. restic leaves out the snapshots that it cannot read, and still
-// succeeds.
+// succeeds. Its cache would hide them.
 func (c Client) Snapshots(ctx context.Context, into any) error {
-	output, err := c.run(ctx, "snapshots", "--no-lock")
+	output, err := c.run(ctx, "snapshots", "--no-lock", "--no-cache")
 	if err != nil {
 		return err
 	}
@@ -44,6 +45,11 @@ func (c Client) RestoreMatching(ctx context.Context, id, folder, pattern string)
 // ReadFile returns a file in the top folder of a snapshot.
 func (c Client) ReadFile(ctx context.Context, id, name string) ([]byte, error) {
 	return c.run(ctx, "dump", "--no-lock", id, "/"+name)
+}
+
+// Dump writes the files of a snapshot as a tar archive. All bytes come from the store.
+func (c Client) Dump(ctx context.Context, id string, to io.Writer) error {
+	return c.stream(ctx, c.Scratch, to, "dump", "--no-lock", "--no-cache", id, "/")
 }
 
 // Find returns the paths of the files with a name in a snapshot.

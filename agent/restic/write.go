@@ -19,7 +19,8 @@ type Files struct {
 
 // Backup saves files, and returns the ID of the snapshot.
 func (c Client) Backup(ctx context.Context, files Files) (string, error) {
-	return c.backup(ctx, files, "--retry-lock=15m")
+	// All files are new anyway, and the search for a parent fails if any snapshot of the repository is unreadable.
+	return c.backup(ctx, files, "--force", "--retry-lock=15m")
 }
 
 // BackupQuickly compresses nothing, and waits for no lock, because restic's pauses are long. It reads only the files
@@ -64,6 +65,12 @@ func (c Client) ForgetQuickly(ctx context.Context, ids []string) error {
 	return c.unlockAfter(ctx, c.forget(ctx, ids, "--max-repack-size=0"))
 }
 
+// Discard a snapshot, and leave its data to the next deletion.
+func (c Client) Discard(ctx context.Context, id string) error {
+	_, err := c.run(ctx, "forget", "--retry-lock=5m", id)
+	return err
+}
+
 func (c Client) forget(ctx context.Context, ids []string, flags ...string) error {
 	if err := c.RemoveLeftLocks(ctx); err != nil {
 		return err
@@ -74,12 +81,6 @@ func (c Client) forget(ctx context.Context, ids []string, flags ...string) error
 		}
 	}
 	return nil
-}
-
-// RepairIndex makes restic forget the files that the store has lost.
-func (c Client) RepairIndex(ctx context.Context) error {
-	_, err := c.run(ctx, "repair", "index", "--retry-lock=15m")
-	return err
 }
 
 // Unlock removes the locks of dead programs.

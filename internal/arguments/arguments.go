@@ -134,6 +134,8 @@ func (*Restore) name() string { return CommandRestore }
 // Snapshots of a Chroma in the repository.
 type Snapshots struct {
 	Of string `help:"Chroma whose backups to list, as NAMESPACE/NAME." required:""`
+
+	Snapshot string `help:"ID of a snapshot with steps, to list in the place of all steps of its full backup."`
 }
 
 func (*Snapshots) name() string { return CommandSnapshots }

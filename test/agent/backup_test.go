@@ -16,9 +16,9 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/function-chroma/function-chroma/agent/backupport"
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
@@ -79,7 +79,8 @@ func TestRetentionKeepsOtherChromas(t *testing.T) {
 	add(t, f.chroma, f.collection, 0, 100)
 	last := f.mustBackup(t, secret)
 	f.environment(secret)
-	all, err := repository.Flags{Restic: restic(t)}.Open(t.TempDir()).List(t.Context())
+	stored, err := repository.Flags{Restic: restic(t)}.Open(t.TempDir()).List(t.Context())
+	all := stored.Backups("apps/demo")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,8 +88,8 @@ func TestRetentionKeepsOtherChromas(t *testing.T) {
 		t.Fatalf("want the snapshot of the other Chroma and the last two of this one, got %+v", all)
 	}
 	want := catalog.Contents{Image: "docker.io/chromadb/chroma:1.5.9", Product: "chroma", Format: "C", Collections: 1, Records: 100}
-	want.Losses, want.Copied, last.OwnerUID = []string{"none"}, all[2].Time, "demo"
-	if diff := cmp.Diff(want, all[2].Contents(), cmpopts.IgnoreFields(want, "History", "Set")); diff != "" {
+	want.Copied, last.OwnerUID, last.ProvenAt = all[2].Time, "demo", nil
+	if diff := cmp.Diff(want, all[2].Contents, cmpopts.IgnoreFields(want, "History", "Set")); diff != "" {
 		t.Errorf("the contents of the snapshot: -want, +got:\n%s", diff)
 	}
 

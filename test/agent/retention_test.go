@@ -20,7 +20,8 @@ func TestEmptyChromaKeepsBackups(t *testing.T) {
 		wantLoss(t, f.mustSave(t, secret), full, "has 500 records")
 	}
 	f.environment(secret)
-	all, err := repository.Flags{Restic: restic(t)}.Open(t.TempDir()).List(t.Context())
+	stored, err := repository.Flags{Restic: restic(t)}.Open(t.TempDir()).List(t.Context())
+	all := stored.Backups("apps/demo")
 	if err != nil || len(all) != 3 || all[0].ID != full.Snapshot {
 		t.Errorf("want the backup with the data and two without, got %+v: %v", all, err)
 	}

@@ -8,9 +8,10 @@ import (
 	"path/filepath"
 	"strconv"
 	"testing"
+	"time"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/repository"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
 	"github.com/function-chroma/function-chroma/test/support/program"
@@ -56,7 +57,8 @@ func recordRecords(t *testing.T, file string) {
 	t.Setenv("RESTIC_REPOSITORY", stored.repository())
 	t.Setenv("RESTIC_PASSWORD", password)
 	must(t, exec.CommandContext(t.Context(), program.Restic(t), "init", "--insecure-kdf", "--no-cache").Run())
-	_, err = repository.Flags{Restic: program.Restic(t)}.Open(t.TempDir()).Save(t.Context(), folder, catalog.Source{UID: "demo-uid", Namespace: "apps", Name: "demo"},
-		catalog.Contents{Format: catalog.FormatOfRecords(), Collections: len(then), Records: saved.Report.Total().Written})
+	draft := catalog.Catalog{}.Draft(catalog.Request{Of: catalog.Source{UID: "demo-uid", Namespace: "apps", Name: "demo"}},
+		catalog.Contents{Format: catalog.FormatOfRecords(), Collections: len(then), Records: saved.Report.Total().Written}, time.Now())
+	_, err = repository.Flags{Restic: program.Restic(t)}.Open(t.TempDir()).Save(t.Context(), folder, &draft)
 	must(t, errors.Join(err, stored.pack(t.Context(), file)))
 }

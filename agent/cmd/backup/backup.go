@@ -14,13 +14,13 @@ import (
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/backupport"
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/continuous"
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/termination"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/retry"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
@@ -46,9 +46,12 @@ func (b Backup) Run(ctx context.Context, out io.Writer) error {
 }
 
 func (b Backup) run(ctx context.Context, out io.Writer) (*v1alpha1.BackupStatus, error) {
-	to, err := newSaver(b.Flags, b.Folder, settings{
-		source: catalog.Source{UID: b.UID, Namespace: b.Namespace, Name: b.Name}, keep: b.Keep,
-		image: b.Image, product: b.Product, confirmLoss: b.ConfirmLoss, unscheduled: b.unscheduled,
+	to, err := newSaver(ctx, b.Flags, b.Folder, settings{
+		request: catalog.Request{
+			Of:          catalog.Source{UID: b.UID, Namespace: b.Namespace, Name: b.Name},
+			ConfirmLoss: b.ConfirmLoss, Restored: catalog.ParseRestore(b.Restored), Unscheduled: b.unscheduled,
+		},
+		keep: b.Keep, image: b.Image, product: b.Product, skipReadBack: b.SkipReadBack, log: out,
 	})
 	if err != nil {
 		return nil, err
@@ -90,7 +93,7 @@ func verifyCopy(ctx context.Context, folder string) (contents catalog.Contents, 
 		Incomplete: found.Incomplete, History: found.History, Copied: found.Copied,
 	}
 	if len(found.Incomplete) == 0 {
-		contents.Lineage, err = continuous.Mark(ctx, folder)
+		contents.Lineage, contents.Position, err = continuous.Mark(ctx, folder)
 		if err != nil {
 			return contents, 0, err
 		}

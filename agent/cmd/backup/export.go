@@ -6,13 +6,13 @@ import (
 	"io"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/records"
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/sysdb"
 	"github.com/function-chroma/function-chroma/agent/termination"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/transfer/chromaapi"
 	"github.com/function-chroma/function-chroma/internal/transfer/valdstore"
 )
@@ -32,9 +32,12 @@ func (e Export) Run(ctx context.Context, out io.Writer) error {
 }
 
 func (e Export) run(ctx context.Context, out io.Writer) (*v1alpha1.BackupStatus, error) {
-	to, err := newSaver(e.Flags, e.Folder, settings{
-		source: catalog.Source{UID: e.UID, Namespace: e.Namespace, Name: e.Name}, keep: e.Keep,
-		image: e.Image, product: e.Product, confirmLoss: e.ConfirmLoss,
+	to, err := newSaver(ctx, e.Flags, e.Folder, settings{
+		request: catalog.Request{
+			Of:          catalog.Source{UID: e.UID, Namespace: e.Namespace, Name: e.Name},
+			ConfirmLoss: e.ConfirmLoss, Restored: catalog.ParseRestore(e.Restored),
+		},
+		keep: e.Keep, image: e.Image, product: e.Product, skipReadBack: e.SkipReadBack, log: out,
 	})
 	if err != nil {
 		return nil, err

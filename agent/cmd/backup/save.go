@@ -3,28 +3,28 @@ package backup
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"sync"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 )
 
 // settings that backup and export share.
 type settings struct {
-	source         catalog.Source
+	request        catalog.Request
 	keep           map[string]int
 	image, product string
-	// confirmLoss is the ID of the backup before a loss that the user accepts.
-	confirmLoss string
-	// unscheduled says that a continuous backup has started this one.
-	unscheduled bool
+	skipReadBack   bool
+	log            io.Writer
 }
 
 // A saver puts one full backup into the repository.
@@ -34,32 +34,42 @@ type saver struct {
 	repo repository.Repository
 	// folder for the copy.
 	folder string
+	// earlier has the backups from before the data is read. It is empty if the repository did not exist.
+	earlier catalog.Catalog
 }
 
-// newSaver creates its folders below a temporary one.
-func newSaver(flags repository.Flags, temporary string, with settings) (saver, error) {
+// newSaver creates its folders below a temporary one. Call it before you read the data.
+func newSaver(ctx context.Context, flags repository.Flags, temporary string, with settings) (saver, error) {
 	if os.Getenv(restic.PasswordVariable) == "" {
 		return saver{}, repository.ErrNoPassword
 	}
 	repo, folder, err := flags.OpenWithFolder(temporary)
-	return saver{settings: with, repo: repo, folder: folder}, err
+	if err != nil {
+		return saver{}, err
+	}
+	earlier, err := repo.List(restic.WithConnectTimeout(ctx, repository.ConnectTimeout))
+	if err != nil && !repository.MayBeNew(err) {
+		return saver{}, err
+	}
+	return saver{settings: with, repo: repo, folder: folder, earlier: earlier}, nil
 }
 
 // A filler completes the copy in a folder, and says what it restores.
 type filler func(ctx context.Context, folder string) (contents catalog.Contents, size int64, err error)
 
-// save the filled folder, and delete the backups that it replaces.
+// save the filled folder, prove the backup, and only then delete the backups that it replaces.
 func (s saver) save(ctx context.Context, began time.Time, fill filler) (*v1alpha1.BackupStatus, error) {
 	// Preparing the repository mostly waits for the store, so both work at the same time.
 	filling, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var (
 		preparing  sync.WaitGroup
+		earlier    catalog.Catalog
 		damaged    bool
 		prepareErr error
 	)
 	preparing.Go(func() {
-		damaged, prepareErr = s.repo.Prepare(ctx, s.source)
+		earlier, damaged, prepareErr = s.prepare(ctx)
 		if prepareErr != nil {
 			cancel()
 		}
@@ -71,15 +81,95 @@ func (s saver) save(ctx context.Context, began time.Time, fill filler) (*v1alpha
 	}
 	contents.Image, contents.Product = s.image, s.product
 	contents.Incomplete = catalog.Abridged(contents.Incomplete)
-	status, err := s.store(ctx, contents, size)
+	draft := earlier.Draft(s.request, contents, time.Now())
+	id, savedAnew, err := s.upload(ctx, &draft)
 	if err != nil {
 		return nil, err
 	}
-	status.Time = metav1.NewTime(began.UTC().Truncate(time.Second))
-	if damaged {
+	status := draft.Status(id)
+	status.Time, status.Size = metav1.NewTime(began.UTC().Truncate(time.Second)), size
+	if err := s.conclude(ctx, &status); err != nil {
+		return nil, fmt.Errorf("the backup %.8s was saved, but a restore would not find it: %w", id, err)
+	}
+	if savedAnew {
+		status.Message = sentences(status.Message,
+			"The store did not return the data, so it was saved anew. To check the older backups: restic check --read-data")
+	}
+	if (damaged || savedAnew) && status.RepositoryDamage == "" {
 		s.checkAgain(ctx, &status)
 	}
 	return &status, nil
+}
+
+// prepare the repository, and return the earlier backups. A store can also hide a repository for a moment.
+func (s saver) prepare(ctx context.Context) (earlier catalog.Catalog, damaged bool, err error) {
+	damaged, err = s.repo.Prepare(ctx, s.request.Of)
+	if err != nil || !s.earlier.IsZero() {
+		return s.earlier, damaged, err
+	}
+	earlier, err = s.repo.List(ctx)
+	return earlier, damaged, err
+}
+
+// upload the folder, and read it back.
+func (s saver) upload(ctx context.Context, draft *catalog.Draft) (id string, savedAnew bool, err error) {
+	fmt.Fprintln(s.log, "Uploading the backup.")
+	id, err = s.repo.Save(ctx, s.folder, draft)
+	if err != nil || s.skipReadBack {
+		return id, false, err
+	}
+	fmt.Fprintf(s.log, "Reading the backup %.8s back from the store.\n", id)
+	readErr := s.repo.ReadBack(ctx, id, s.folder, draft)
+	if readErr == nil {
+		return id, false, nil
+	}
+	fmt.Fprintf(s.log, "Saving the data anew, because it cannot be read back: %v\n", readErr)
+	id, err = s.repo.SaveAnew(ctx, id, s.folder, draft)
+	if err != nil {
+		return "", false, fmt.Errorf("the store does not return the new backup, so the earlier ones stay: %w. "+
+			"Saving it anew has failed too: %w", readErr, err)
+	}
+	return id, true, nil
+}
+
+// conclude looks for a new backup as a restore would, and then applies the retention.
+func (s saver) conclude(ctx context.Context, status *v1alpha1.BackupStatus) error {
+	all, err := s.repo.List(ctx)
+	if err != nil {
+		return err
+	}
+	saved, err := all.Choose(catalog.Choice{Of: s.request.Of.Of(), Snapshot: status.Snapshot})
+	if err != nil {
+		return err
+	}
+	switch err := all.Reaches(saved); {
+	case errors.Is(err, catalog.ErrNoChoice): // Another backup would change nothing.
+		status.Message = sentences(status.Message, fmt.Sprintf("Only its ID restores this backup, because latest %v.", err))
+	case err != nil:
+		return err
+	case !s.skipReadBack:
+		status.ProvenAt = new(metav1.NewTime(time.Now().UTC().Truncate(time.Second)))
+	}
+	if err := all.Unreadable(); err != nil {
+		status.RepositoryDamage = err.Error()
+	}
+	if err := s.applyRetention(ctx, all, saved); err != nil {
+		status.Message = sentences(status.Message, "Old backups were not deleted: "+err.Error())
+	}
+	return nil
+}
+
+// applyRetention leaves the snapshots to the next backup while the repository is locked.
+func (s saver) applyRetention(ctx context.Context, all catalog.Catalog, saved catalog.Backup) error {
+	verdicts := all.Retain(saved, s.keep)
+	for i := range verdicts {
+		fmt.Fprintln(s.log, verdicts[i].String())
+	}
+	err := s.repo.Forget(ctx, verdicts.Expired())
+	if restic.IsLocked(err) && saved.Lineage == "" { // With steps, the next backup can meet a lock too.
+		return nil
+	}
+	return err
 }
 
 // checkAgain, because the new backup can have saved the lost data, and retention can have deleted the damaged backups.
@@ -94,47 +184,4 @@ func (s saver) checkAgain(ctx context.Context, status *v1alpha1.BackupStatus) {
 	default:
 		status.Message = sentences(before+", and passes it now.", status.Message)
 	}
-}
-
-// store the filled folder with its losses, and apply the retention. If the losses are unknown, it deletes nothing, and
-// the next backup finds them.
-func (s saver) store(ctx context.Context, contents catalog.Contents, size int64) (v1alpha1.BackupStatus, error) {
-	all, listErr := s.repo.List(ctx)
-	before, _ := catalog.NewestOfLineage(all, s.source, contents.Lineage)
-	contents.Interim = s.unscheduled && before.ID != ""
-	saved := catalog.Draft(s.source, contents, time.Now())
-	losses, confirmed := catalog.LossesAt(all, saved).Confirm(s.confirmLoss)
-	if listErr == nil {
-		contents.Losses = losses.Tags()
-	}
-	id, err := s.repo.Save(ctx, s.folder, s.source, contents)
-	if err != nil {
-		return v1alpha1.BackupStatus{}, err
-	}
-	saved.ID = id
-	status := statusOf(id, size, contents)
-	status.ConfirmedLoss = confirmed
-	status.Loss, status.Message = losses.Warning(saved)
-	if status.Loss == nil && confirmed == "" {
-		status.Message = catalog.PredecessorNote(all, saved)
-	}
-	retentionErr := listErr
-	if listErr == nil {
-		retentionErr = s.applyRetention(ctx, all, saved, losses)
-	}
-	if retentionErr != nil {
-		status.Message = sentences(status.Message, "Old backups were not deleted: "+retentionErr.Error())
-	}
-	return status, nil
-}
-
-// applyRetention leaves the snapshots to the next backup while the repository is locked.
-func (s saver) applyRetention(
-	ctx context.Context, earlier []catalog.Snapshot, saved catalog.Snapshot, losses catalog.Losses,
-) error {
-	err := s.repo.Forget(ctx, catalog.Expired(s.source, earlier, saved, s.keep, losses))
-	if restic.IsLocked(err) && saved.Contents().Lineage == "" { // With steps, the next backup can meet a lock too.
-		return nil
-	}
-	return err
 }

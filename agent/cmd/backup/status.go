@@ -8,9 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/termination"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 )
@@ -42,26 +39,6 @@ func abridgeAgents(status *v1alpha1.BackupStatus) {
 		}
 		delete(*status.Agents, name)
 	}
-}
-
-// statusOf a snapshot, without its time.
-func statusOf(id string, size int64, has catalog.Contents) v1alpha1.BackupStatus {
-	status := v1alpha1.BackupStatus{
-		Snapshot: id, Size: size, Image: has.Image, Collections: int64(has.Collections), Records: int64(has.Records),
-	}
-	if len(has.Incomplete) > 0 {
-		status.Incomplete = &has.Incomplete
-	}
-	if len(has.Agents) > 0 {
-		status.Agents = &has.Agents
-	}
-	if has.ThroughAPI() {
-		status.Method = v1alpha1.BackupThroughAPI
-	}
-	if !has.History.Empty() {
-		status.CoversFrom, status.CoversTo = new(metav1.NewTime(has.History.From)), new(metav1.NewTime(has.History.To))
-	}
-	return status
 }
 
 // sentences joins those that are not empty.

@@ -6,20 +6,15 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"time"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/agent/volume"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
-
-// storeTimeout is for an unreachable store. A network can refuse a new Pod for ten seconds, until it has applied the
-// NetworkPolicies. restic doubles its pauses, so its last retry can come after half of the timeout.
-const storeTimeout = 20 * time.Second
 
 // errNoFiles ends a fill whose result leaves the volume empty.
 var errNoFiles = errors.New("there are no files to restore")
@@ -70,7 +65,7 @@ func (r Restore) download(ctx context.Context, known *state.Restore, folder stri
 	if err != nil {
 		return err
 	}
-	if chosen.Contents().ThroughAPI() {
+	if chosen.ThroughAPI() {
 		known.Restore = foundRecords(chosen)
 		return nil
 	}
@@ -86,16 +81,14 @@ func (r Restore) download(ctx context.Context, known *state.Restore, folder stri
 }
 
 // chooseOnce keeps an earlier choice while that snapshot exists. After a choice, a missing backup is always an error.
-func (r Restore) chooseOnce(ctx context.Context, repo repository.Repository, earlier string) (catalog.Snapshot, error) {
-	ctx = restic.WithConnectTimeout(ctx, storeTimeout)
+func (r Restore) chooseOnce(
+	ctx context.Context, repo repository.Repository, earlier string,
+) (repository.Chosen, error) {
+	ctx = restic.WithConnectTimeout(ctx, repository.ConnectTimeout)
 	if earlier != "" && r.Snapshot == catalog.Latest {
-		all, err := repo.List(ctx)
-		if err != nil {
-			return catalog.Snapshot{}, err
-		}
-		same := choiceOf(r.Of, earlier, r.Before)
-		if _, err := catalog.Choose(all, same); err == nil {
-			return repo.Choose(ctx, same)
+		same, err := repo.Choose(ctx, choiceOf(r.Of, earlier, r.Before))
+		if !errors.Is(err, catalog.ErrNoChoice) {
+			return same, err
 		}
 	}
 	chosen, err := choose(ctx, repo, choiceOf(r.Of, r.Snapshot, r.Before), r.OnCreate)
@@ -108,7 +101,7 @@ func (r Restore) chooseOnce(ctx context.Context, repo repository.Repository, ear
 // choose a backup. For a new object, the error can be a catalog.NoBackupError.
 func choose(
 	ctx context.Context, repo repository.Repository, choice catalog.Choice, isNew bool,
-) (catalog.Snapshot, error) {
+) (repository.Chosen, error) {
 	if isNew {
 		return repo.ChooseOwn(ctx, choice)
 	}

@@ -9,12 +9,12 @@ import (
 	"io"
 	"strings"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/records"
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/sysdb"
 	"github.com/function-chroma/function-chroma/agent/termination"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/transfer"
@@ -79,18 +79,21 @@ func (i Import) run(ctx context.Context, out io.Writer) (_ string, err error) {
 }
 
 // choose a backup that has records.
-func (i Import) choose(ctx context.Context, repo repository.Repository) (catalog.Snapshot, error) {
+func (i Import) choose(ctx context.Context, repo repository.Repository) (repository.Chosen, error) {
 	chosen, err := choose(ctx, repo, choiceOf(i.Of, i.Snapshot, i.Before), i.Created != nil)
-	if err == nil && !chosen.Contents().ThroughAPI() {
+	if err == nil && !chosen.ThroughAPI() {
 		err = i.refuseFiles(chosen)
 	}
 	return chosen, err
 }
 
-func download(ctx context.Context, repo repository.Repository, chosen catalog.Snapshot, folder string, out io.Writer) (
+func download(ctx context.Context, repo repository.Repository, chosen repository.Chosen, folder string, out io.Writer) (
 	*archive.Archive, error,
 ) {
-	if err := repo.Restore(ctx, chosen.ID, folder, report.Log(out)); err != nil {
+	err := repo.Fetch(ctx, chosen.Backup, folder, func() error {
+		return repo.Restore(ctx, chosen.ID, folder, report.Log(out))
+	})
+	if err != nil {
 		return nil, err
 	}
 	from, err := archive.Open(folder)
@@ -102,7 +105,7 @@ func download(ctx context.Context, repo repository.Repository, chosen catalog.Sn
 
 // apply writes a backup to the target. For a plan, it only compares them.
 func (i Import) apply(
-	ctx context.Context, chosen catalog.Snapshot, from *archive.Archive, to transfer.Target, out io.Writer,
+	ctx context.Context, chosen repository.Chosen, from *archive.Archive, to transfer.Target, out io.Writer,
 ) (transfer.Report, error) {
 	options, err := transfer.OptionsOf(i.Choice)
 	if err != nil {
@@ -121,7 +124,7 @@ func (i Import) apply(
 }
 
 // verdict gives an error the exit code Refused or Unhealthy if it must not be retried.
-func (i Import) verdict(chosen catalog.Snapshot, result transfer.Report, err error) error {
+func (i Import) verdict(chosen repository.Chosen, result transfer.Report, err error) error {
 	total, problems := result.Total(), strings.Join(result.Problems(), " ")
 	switch {
 	case i.OnlyMissing && result.StoredWrongly(): // A retry would keep these records, like those of a client.

@@ -9,8 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
+	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -41,10 +42,10 @@ func forStatus(err error) error {
 	return exit.With(exit.CodeOf(err), errors.New(shortened(text, longestMessage)))
 }
 
-func foundRecords(chosen catalog.Snapshot) report.Restore {
+func foundRecords(chosen repository.Chosen) report.Restore {
 	return report.Restore{Found: report.FoundRecords, Snapshot: chosen.ID, Message: fmt.Sprintf(
 		"Chose the snapshot %.8s of %s from %s. Its records: %d.",
-		chosen.ID, chosen.Of(), chosen.Time.UTC().Format(time.RFC3339), chosen.Contents().Records)}
+		chosen.ID, chosen.Of, chosen.Time.UTC().Format(time.RFC3339), chosen.Records)}
 }
 
 func foundNoBackup(proof *catalog.NoBackupError) report.Restore {
@@ -88,7 +89,7 @@ func (i Import) counts(result transfer.Report) []string {
 }
 
 // refuseOtherData adds the commands that accept such data.
-func (i Import) refuseOtherData(cause error, chosen catalog.Snapshot) error {
+func (i Import) refuseOtherData(cause error, chosen repository.Chosen) error {
 	if i.Into == "" { // An older plugin does not have their flags.
 		return cause
 	}
@@ -102,11 +103,11 @@ func (i Import) refuseOtherData(cause error, chosen catalog.Snapshot) error {
 }
 
 // refuseFiles has the commands that bring a backup of files into a running Chroma.
-func (i Import) refuseFiles(chosen catalog.Snapshot) error {
+func (i Import) refuseFiles(chosen repository.Chosen) error {
 	cause := fmt.Sprintf("the backup %.8s has the files of a volume. Restore it into a new Chroma, and then", chosen.ID)
 	if i.Into == "" {
 		return exit.Errorf(exit.Refused, "%s use kubectl chroma copy: kubectl chroma restore %.8s --of %s --name NAME",
-			cause, chosen.ID, chosen.Of())
+			cause, chosen.ID, chosen.Of)
 	}
 	name := fmt.Sprintf("restored-%.8s", chosen.ID)
 	words := append([]string{"copy", name, i.targetName()}, choiceFlags(i.Choice)...)
@@ -125,13 +126,13 @@ func (i Import) refuseFiles(chosen catalog.Snapshot) error {
 	return exit.Errorf(exit.Refused, "%s\n%s", first, second)
 }
 
-func (i Import) restoreAgain(chosen catalog.Snapshot, flag string) string {
+func (i Import) restoreAgain(chosen repository.Chosen, flag string) string {
 	into := []string{"--into", i.targetName(), flag}
 	return i.command(slices.Concat(i.restoreOf(chosen), into, choiceFlags(i.Choice))...)
 }
 
-func (i Import) restoreOf(chosen catalog.Snapshot) []string {
-	of := strings.Replace(chosen.Of(), arguments.ValdBackupName(""), "", 1)
+func (i Import) restoreOf(chosen repository.Chosen) []string {
+	of := strings.Replace(chosen.Of, arguments.ValdBackupName(""), "", 1)
 	words := []string{"restore", fmt.Sprintf("%.8s", chosen.ID), "--of", of}
 	if i.Secret != "" {
 		words = append(words, "--secret", i.Secret)

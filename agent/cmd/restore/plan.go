@@ -7,8 +7,9 @@ import (
 	"io"
 	"time"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
+	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/restic"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/internal/transfer/archive"
@@ -31,7 +32,7 @@ func (i Import) plan(ctx context.Context, to transfer.Target, out io.Writer) (re
 	if err != nil {
 		return report.Restore{}, err
 	}
-	chosen, err := i.choose(restic.WithConnectTimeout(ctx, storeTimeout), repo)
+	chosen, err := i.choose(restic.WithConnectTimeout(ctx, repository.ConnectTimeout), repo)
 	if none, proven := errors.AsType[*catalog.NoBackupError](err); proven {
 		return foundNoBackup(none), nil
 	}
@@ -39,7 +40,11 @@ func (i Import) plan(ctx context.Context, to transfer.Target, out io.Writer) (re
 		return foundRecords(chosen), err
 	}
 	if len(choiceFlags(i.Choice)) == 0 {
-		manifest, err := repo.ReadFile(ctx, chosen.ID, archive.ManifestFile)
+		var manifest []byte
+		err := repo.Fetch(ctx, chosen.Backup, folder, func() (err error) {
+			manifest, err = repo.ReadFile(ctx, chosen.ID, archive.ManifestFile)
+			return err
+		})
 		if err != nil {
 			return report.Restore{}, err
 		}

@@ -13,13 +13,13 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 
-	"github.com/function-chroma/function-chroma/agent/catalog"
 	"github.com/function-chroma/function-chroma/agent/continuous"
 	"github.com/function-chroma/function-chroma/agent/node"
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/termination"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
@@ -66,35 +66,45 @@ func (r Restore) restore(ctx context.Context, folder string, out io.Writer) (str
 	if err != nil {
 		return "", err
 	}
-	if chosen.Contents().ThroughAPI() {
+	if chosen.ThroughAPI() {
 		return "", fmt.Errorf("the backup %.8s was made through the API, so it needs a running server. "+
 			"Create the Chroma again without spec.storage.source, and then run: "+
-			"kubectl chroma restore %.8[1]s --of %s --into NAME", chosen.ID, chosen.Of())
+			"kubectl chroma restore %.8[1]s --of %s --into NAME", chosen.ID, chosen.Of)
 	}
 	return restoreFiles(ctx, repo, chosen, folder, out)
 }
 
 func restoreFiles(
-	ctx context.Context, repo repository.Repository, chosen catalog.Snapshot, folder string, out io.Writer,
+	ctx context.Context, repo repository.Repository, chosen repository.Chosen, folder string, out io.Writer,
+) (message string, err error) {
+	err = repo.Fetch(ctx, chosen.Backup, folder, func() (err error) {
+		message, err = downloadFiles(ctx, repo, chosen, folder, out)
+		return err
+	})
+	return message, err
+}
+
+func downloadFiles(
+	ctx context.Context, repo repository.Repository, chosen repository.Chosen, folder string, out io.Writer,
 ) (string, error) {
 	if chosen.Steps != nil {
-		done, err := continuous.Restore(ctx, repo, chosen, folder, snapshot.Moment{Progress: report.Log(out)})
+		done, err := continuous.Restore(ctx, repo, chosen.Backup, folder, snapshot.Moment{Progress: report.Log(out)})
 		if err != nil {
 			return "", err
 		}
 		summary := fmt.Sprintf("Restored the snapshot %s of %s from %s. "+
 			"It is the full backup %.8s with %d %s, and has %d %s.",
-			chosen.ID, chosen.Of(), done.Time.Format("2006-01-02T15:04:05.000Z"), chosen.Steps.Full.ID,
+			chosen.ID, chosen.Of, done.Time.Format("2006-01-02T15:04:05.000Z"), chosen.Steps.Full.ID,
 			done.Steps, english.PluralWord(done.Steps, "step", ""),
 			done.Records, english.PluralWord(done.Records, "record", ""),
 		)
 		return strings.Join(slices.Concat([]string{summary}, done.Warnings, chosen.Warnings), " "), nil
 	}
 	sentences := []string{restored(chosen)}
-	if incomplete := chosen.Contents().Incomplete; len(incomplete) > 0 {
+	if incomplete := chosen.Incomplete; len(incomplete) > 0 {
 		sentences = append(sentences, "It is incomplete: it lacks vectors of "+strings.Join(incomplete, ", ")+".")
 	}
-	return strings.Join(sentences, " "), repo.RestoreFiles(ctx, chosen, folder, report.Log(out))
+	return strings.Join(sentences, " "), repo.RestoreFiles(ctx, chosen.Backup, folder, report.Log(out))
 }
 
 // restoreAt restores to a second, which only the backups of a volume can.
@@ -105,13 +115,7 @@ func (r Restore) restoreAt(
 	if err != nil {
 		return "", err
 	}
-	ofVolumes := slices.DeleteFunc(slices.Clone(all), func(s catalog.Snapshot) bool { return s.Contents().ThroughAPI() })
-	if chosen, err := catalog.Choose(all, choice); err == nil && chosen.Contents().ThroughAPI() {
-		if _, err := catalog.Choose(ofVolumes, choice); err != nil {
-			return "", fmt.Errorf("the backup %.8s was made through the API, and cannot restore to a second", chosen.ID)
-		}
-	}
-	download := func(ctx context.Context, from catalog.Snapshot, folder string, to snapshot.Moment) ([]string, error) {
+	download := func(ctx context.Context, from catalog.Backup, folder string, to snapshot.Moment) ([]string, error) {
 		if from.Steps == nil {
 			return nil, repo.RestoreFiles(ctx, from, folder, to.Progress)
 		}
@@ -119,7 +123,7 @@ func (r Restore) restoreAt(
 		return done.Warnings, err
 	}
 	moment := snapshot.Moment{At: r.At.Truncate(time.Second), Progress: report.Log(out)}
-	result, err := repo.RestoreAt(ctx, ofVolumes, choice, moment, folder, download)
+	result, err := repo.RestoreAt(ctx, all, choice, moment, folder, download)
 	if err != nil {
 		return "", err
 	}
@@ -138,8 +142,8 @@ func choiceOf(of, snapshot string, before *time.Time) catalog.Choice {
 }
 
 // restored returns the message about a snapshot.
-func restored(chosen catalog.Snapshot) string {
+func restored(chosen repository.Chosen) string {
 	summary := fmt.Sprintf("Restored the snapshot %s of %s from %s.",
-		chosen.ID, chosen.Of(), chosen.Time.UTC().Format(time.RFC3339))
+		chosen.ID, chosen.Of, chosen.Time.UTC().Format(time.RFC3339))
 	return strings.Join(append([]string{summary}, chosen.Warnings...), " ")
 }

@@ -12,13 +12,14 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/deleted"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
+	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
 // Rewound is what Rewind has done.
 type Rewound struct {
 	// Covered are the times that the copy could restore.
-	Covered Span
+	Covered coverage.Span
 	// Records that were changed, brought back or removed.
 	Records int
 	// Collections that the copy has now, and those that were left out, because they did not exist yet.

@@ -10,13 +10,14 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
 
-// coverage of a copy. It completes the log of one whose agent has not vouched for it.
-func coverage(
+// coveredTimes of a copy. It completes the log of one whose agent has not vouched for it.
+func coveredTimes(
 	ctx context.Context, db *sqlite.Stopped, collections []chromadb.Collection, copied time.Time,
-) (covered log.Span, err error) {
+) (covered coverage.Span, err error) {
 	s, err := state.Read(db.Folder())
 	if err != nil {
 		return covered, err
@@ -32,7 +33,7 @@ func coverage(
 		covered.From, err = provenSince(ctx, db, collections, covered.From)
 	}
 	if err != nil || !s.Copied.IsZero() {
-		return log.Span{From: covered.From, To: secondBefore(s.Copied)}, err
+		return coverage.Span{From: covered.From, To: secondBefore(s.Copied)}, err
 	}
 	last, err := db.Number(ctx, `SELECT unixepoch(created_at) FROM embeddings_queue ORDER BY seq_id DESC LIMIT 1`)
 	covered.To = secondBefore(time.Unix(max(last, copied.Unix()), 0))

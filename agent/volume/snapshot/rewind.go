@@ -40,7 +40,7 @@ func Rewind(ctx context.Context, folder string, to Moment) (done log.Rewound, er
 	if err := errors.Join(err, chromadb.EndBrokenNotes(ctx, v)); err != nil {
 		return done, err
 	}
-	done.Covered, err = coverage(ctx, v, collections, to.Copied)
+	done.Covered, err = coveredTimes(ctx, v, collections, to.Copied)
 	if err != nil {
 		return done, err
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
+	"github.com/function-chroma/function-chroma/internal/coverage"
 )
 
 // ErrNotRestorable says that a copy of the database alone does not restore all records.
@@ -35,7 +36,7 @@ type Contents struct {
 	// All collections.
 	All []chromadb.Collection
 	// History are the times that the copy restores. Empty: only Rewind can find them out.
-	History log.Span
+	History coverage.Span
 	// Copied is a time before which the copy has all writes. Zero: its agent was too old to say.
 	Copied time.Time
 }

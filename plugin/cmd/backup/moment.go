@@ -1,15 +1,12 @@
 package backup
 
 import (
-	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/exit"
-	"github.com/function-chroma/function-chroma/plugin/job/backups"
 )
 
 const latest = "latest"
@@ -57,41 +54,8 @@ func reaches(b *chroma.BackupStatus, at time.Time) bool {
 
 // refusal returns an error if the list of backups shows that the chosen ones cannot cover a time. Otherwise the agent decides.
 func refusal(all []chroma.BackupStatus, of, snapshot string, at time.Time) error {
-	id := ""
-	if snapshot != latest {
-		id = snapshot
+	if err := catalog.FromList(of, all).RefusesAt(catalog.Choice{Of: of, Snapshot: snapshot}, at); err != nil {
+		return exit.With(exit.Refused, err)
 	}
-	all = slices.DeleteFunc(slices.Clone(all), func(b chroma.BackupStatus) bool {
-		return !strings.HasPrefix(b.Snapshot, id) || len(b.IncompleteCollections()) > 0
-	})
-	if len(all) == 0 {
-		return exit.Errorf(exit.Refused, "the repository has no complete backup of %s that matches %s.", of, snapshot)
-	}
-	matches, note := len(all), ""
-	if all = slices.DeleteFunc(all, func(b chroma.BackupStatus) bool { return backups.ThroughAPI(&b) }); len(all) == 0 {
-		return exit.Errorf(exit.Refused, "%s. Name a backup of %s without --at.", noHistory, of)
-	}
-	if len(all) < matches {
-		note = " Backups through the API have no history."
-	}
-	gap, earlier := coverage.Gap{At: at}, chroma.BackupStatus{}
-	for _, b := range all {
-		if b.Continues != "" {
-			gap = gap.WithSteps(b.Snapshot, b.Time.Time)
-		}
-		switch {
-		case covers(&b, at), !hasTimes(&b) && b.Time.After(at):
-			return nil
-		case hasTimes(&b):
-			gap = gap.With(b.CoversFrom.Time, b.CoversTo.Time)
-		case b.Time.After(earlier.Time.Time):
-			earlier = b
-		}
-	}
-	message := gap.Describe(of, id) + note
-	if earlier.Time.After(gap.Before) {
-		message += fmt.Sprintf(" The backup %.8s from %s does not say which times it covers. To restore it, name its ID without --at.",
-			earlier.Snapshot, coverage.Text(earlier.Time.Time))
-	}
-	return exit.Errorf(exit.Refused, "%s", message)
+	return nil
 }

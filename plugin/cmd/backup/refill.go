@@ -12,6 +12,7 @@ import (
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/internal/arguments"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/exit"
 	"github.com/function-chroma/function-chroma/plugin/change"
 	"github.com/function-chroma/function-chroma/plugin/job"
@@ -101,9 +102,9 @@ func (o *restoreOptions) choose(
 	if o.chosen != nil {
 		return o.chosen, nil
 	}
-	all, unlisted := o.list(ctx, v, request)
+	all, listErr := o.list(ctx, v, request)
 	if ctx.Err() != nil {
-		return nil, cmp.Or(unlisted, ctx.Err())
+		return nil, cmp.Or(listErr, ctx.Err())
 	}
 	if damage := damageIn(all); damage != "" && request.Snapshot == latest {
 		return nil, exit.Errorf(exit.Refused, "nothing was changed: %s", damage)
@@ -114,16 +115,16 @@ func (o *restoreOptions) choose(
 		}
 		if at := slices.IndexFunc(all, func(b chroma.BackupStatus) bool { return b.Snapshot == known.Snapshot }); at >= 0 {
 			all[at] = *known // The repository does not have all warnings.
-		} else if unlisted != nil {
+		} else if listErr != nil {
 			all = append(all, *known)
 		}
 	}
 	listed := slices.Clone(all)
 	all = slices.DeleteFunc(all, func(b chroma.BackupStatus) bool { return !matches(&b, request.Snapshot) })
-	missesSteps := unlisted != nil && request.Snapshot == latest && live.BackupsOf(v.Object).IsContinuous()
+	missesSteps := listErr != nil && request.Snapshot == latest && live.BackupsOf(v.Object).IsContinuous()
 	switch {
-	case len(all) == 0 && unlisted != nil:
-		return nil, fmt.Errorf("cannot list the backups of %s, so nothing was changed: %w", request.Of, unlisted)
+	case len(all) == 0 && listErr != nil:
+		return nil, fmt.Errorf("cannot list the backups of %s, so nothing was changed: %w", request.Of, listErr)
 	case len(all) == 0, len(all) > 1 && request.Snapshot != latest:
 		return nil, exit.Errorf(exit.Refused, "%d backups of %s match %s, so nothing was changed. "+
 			"Name the object of the backup with --of NAMESPACE/NAME, or list the IDs: kubectl chroma backup list %s",
@@ -131,40 +132,37 @@ func (o *restoreOptions) choose(
 	case missesSteps && !o.Dry():
 		return nil, fmt.Errorf("cannot list the steps of the continuous backup, so nothing was changed: %w\n"+
 			"Fix this, and run the command again. To lose all writes after %s, name the backup %.8s instead of latest",
-			unlisted, live.Timestamp(all[0].Time.Time), all[0].Snapshot)
-	case unlisted != nil:
-		fmt.Fprintln(o.Streams.ErrOut, "note: the backup is from the status, not from the repository:", unlisted)
+			listErr, live.Timestamp(all[0].Time.Time), all[0].Snapshot)
+	case listErr != nil:
+		fmt.Fprintln(o.Streams.ErrOut, "note: the backup is from the status, not from the repository:", listErr)
 	}
-	one := latestOf(all, v.Chroma.Status.Backup, ownerUID(v))
-	if fullOf(listed, one) == nil {
+	choice := catalog.Choice{Of: request.Of, Snapshot: request.Snapshot, Owner: ownerUID(v)}
+	chosen, err := chooseListed(listed, choice, v.Chroma.Status.Backup)
+	if err != nil {
+		return nil, exit.Errorf(exit.Refused, "nothing was changed: %w", err)
+	}
+	one := &all[slices.IndexFunc(all, func(b chroma.BackupStatus) bool { return b.Snapshot == chosen.ID })]
+	if chosen.Full() == nil {
 		return nil, exit.Errorf(exit.Refused, "the repository has lost the full backup %.8s, which the steps in %.8s need, "+
 			"so nothing was changed. Bring it back, or name another ID from: kubectl chroma backup list %s",
 			one.Continues, one.Snapshot, change.Arguments(v.Object))
 	}
-	o.chosen = &chosenBackup{BackupStatus: one, isListed: unlisted == nil, aboutSteps: stepsLeftOut(listed, one)}
+	o.chosen = &chosenBackup{BackupStatus: one, isListed: listErr == nil, aboutSteps: stepsLeftOut(listed, one)}
 	if missesSteps {
 		o.chosen.aboutSteps = "Without --dry-run, the command adds the steps of the continuous backup, and says their time."
 	}
 	return o.chosen, nil
 }
 
-// latestOf some backups, the oldest first. Like the agent, it skips empty ones. Those after the object's own are from
-// another cluster. An older agent lists no UIDs, so the backup in the status counts too. It can be nil.
-func latestOf(all []chroma.BackupStatus, last *chroma.BackupStatus, uid string) *chroma.BackupStatus {
-	var own []chroma.BackupStatus
-	end := len(all)
-	for i, one := range all {
-		if uid != "" && one.OwnerUID == uid || last != nil && cmp.Or(one.Continues, one.Snapshot) == last.Snapshot {
-			own, end = append(own, one), i+1
+// chooseListed prefers the object's own backups. An older agent lists no UIDs, so the backup in the status counts too.
+// It can be nil.
+func chooseListed(all []chroma.BackupStatus, choice catalog.Choice, last *chroma.BackupStatus) (catalog.Backup, error) {
+	for i := range all {
+		if last != nil && cmp.Or(all[i].Continues, all[i].Snapshot) == last.Snapshot {
+			all[i].OwnerUID = choice.Owner
 		}
 	}
-	for _, one := range slices.Backward(slices.Concat(all[:end], own)) {
-		full := cmp.Or(fullOf(all, &one), &one)
-		if one.Records+full.Records > 0 || one.Image == "" { // A user's own snapshot has no count.
-			return &one
-		}
-	}
-	return &all[end-1]
+	return catalog.FromList(choice.Of, all).Choose(choice)
 }
 
 // matches says whether an ID or latest can mean a backup. The backup can be nil.
@@ -189,5 +187,9 @@ func (o *restoreOptions) list(
 	t.Pod.WithVolumes(backup.RepositoryVolume(request.RepositorySecret))
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
-	return runListing(ctx, &o.Options, t.Object(&arguments.Snapshots{Of: request.Of}, o.Now()), o.Timeout)
+	command := &arguments.Snapshots{Of: request.Of}
+	if request.Snapshot != latest {
+		command.Snapshot = request.Snapshot
+	}
+	return runListing(ctx, &o.Options, t.Object(command, o.Now()), o.Timeout)
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/catalog"
 )
 
 func TestLatestBackupForLostVolume(t *testing.T) {
@@ -29,8 +30,8 @@ func TestLatestBackupForLostVolume(t *testing.T) {
 		"NoOwnBackup":           {[]chroma.BackupStatus{full, other}, nil, "other"},
 		"SnapshotOfUser":        {[]chroma.BackupStatus{full, {Snapshot: "manual"}}, nil, "manual"},
 	} {
-		if got := latestOf(tc.all, tc.own, "own").Snapshot; got != tc.want {
-			t.Errorf("%s: want %s, got %s", name, tc.want, got)
+		if got, err := chooseListed(tc.all, catalog.Choice{Of: "apps/demo", Owner: "own"}, tc.own); got.ID != tc.want {
+			t.Errorf("%s: want %s, got %s: %v", name, tc.want, got.ID, err)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package backup
 
 import (
-	"cmp"
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -47,14 +46,4 @@ func damageIn(list []chroma.BackupStatus) string {
 		return ""
 	}
 	return terminal.Escape(list[0].RepositoryDamage)
-}
-
-// fullOf a backup in a list is the backup itself, unless it has steps. Nil: the repository has lost it.
-func fullOf(all []chroma.BackupStatus, one *chroma.BackupStatus) *chroma.BackupStatus {
-	for i := range all {
-		if all[i].Snapshot == cmp.Or(one.Continues, one.Snapshot) {
-			return &all[i]
-		}
-	}
-	return nil
 }

@@ -8,12 +8,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume/log"
+	"github.com/function-chroma/function-chroma/internal/coverage"
 )
 
 func hour(hour int) time.Time { return time.Date(2026, 12, 18, hour, 0, 0, 0, time.UTC) }
 
-func hours(from, to int) log.Span { return log.Span{From: hour(from), To: hour(to)} }
+func hours(from, to int) coverage.Span { return coverage.Span{From: hour(from), To: hour(to)} }
 
 // older is a snapshot without times, of the Chroma with a UID.
 func older(id, uid string, at int) Snapshot {
@@ -27,7 +27,7 @@ func covering(id, uid string, from, to int) Snapshot {
 }
 
 func incomplete(s Snapshot) Snapshot {
-	s.Host, s.Tags[0] = s.Host+incompleteHost, "incomplete-"+s.Tags[0]
+	s.Host, s.Tags[0] = s.Host+":incomplete", "incomplete-"+s.Tags[0]
 	return s
 }
 
@@ -40,7 +40,7 @@ func TestChooseAt(t *testing.T) {
 		return "several Chromas with the name apps/demo use this repository, so name the ID of a snapshot. For 2026-12-18T10:00:00Z, try " + ids
 	}
 	whole := func(id, at string) string {
-		return " The backup " + id + " has no history, so it restores only its own time, 2026-12-18T" + at + ":01:00Z: " +
+		return " The backup " + id + " has no known history. To restore its own time, 2026-12-18T" + at + ":01:00Z: " +
 			"kubectl chroma restore " + id + " --of apps/demo --name NAME"
 	}
 	cases := map[string]struct {
@@ -107,7 +107,7 @@ func TestChooseAt(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			chosen, err := ChooseAt(tc.all, Choice{Of: "demo", Snapshot: tc.id}, hour(10), tc.examined)
+			chosen, err := catalogOf(tc.all...).ChooseAt(Choice{Of: "demo", Snapshot: tc.id}, hour(10), tc.examined)
 			got := chosen.ID
 			if errors.Is(err, ErrNoChoice) {
 				got = strings.TrimPrefix(err.Error(), ErrNoChoice.Error()+": ")

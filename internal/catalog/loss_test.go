@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 )
 
@@ -17,6 +18,8 @@ type night struct {
 	records      int
 	agents       []int64
 	uid, confirm string
+	// restored is the backup that a user has restored since the last night.
+	restored string
 	// skipped days before it.
 	skipped              int
 	incomplete, oldAgent bool
@@ -27,6 +30,7 @@ type nights struct {
 	all         []Snapshot
 	day, number int
 	keepsAll    bool
+	restored    Restore
 }
 
 // backUp with keep.last: 1, and return the losses with their states.
@@ -40,17 +44,24 @@ func (r *nights) backUp(n night) (states []string) {
 	}
 	r.day += 1 + n.skipped
 	of, now := Source{UID: "u" + n.uid, Namespace: "apps", Name: "demo"}, time.Date(2026, 1, r.day, 3, 0, 0, 0, time.UTC)
-	losses, _ := LossesAt(r.all, Draft(of, contents, now)).Confirm(n.confirm)
-	if !n.oldAgent {
-		contents.Losses = losses.Tags()
+	request := Request{Of: of, ConfirmLoss: n.confirm}
+	if n.restored != "" {
+		r.restored = Restore{Snapshot: n.restored, Time: now.Add(-time.Hour)}
 	}
-	saved := Draft(of, contents, now)
+	request.Restored = r.restored
+	draft := catalogOf(r.all...).Draft(request, contents, now)
+	saved := draft.Snapshot()
+	if n.oldAgent {
+		saved = without(released(saved), tagLoss)
+	}
 	saved.ID, saved.Summary.Size = fmt.Sprintf("b%d.", r.number), int64(n.records)*1e4
 	r.number++
-	r.all = append(slices.DeleteFunc(r.all, func(s Snapshot) bool {
-		return !r.keepsAll && n.records > 0 && s.Host == saved.Host && s.UID() == of.UID && !losses.keeps(s)
-	}), saved)
-	for _, loss := range LossesAt(r.all, saved) {
+	r.all = append(r.all, saved)
+	if !r.keepsAll {
+		expired := catalogOf(r.all...).Retain(saved.backup(), map[string]int{"last": 1}).Expired()
+		r.all = slices.DeleteFunc(r.all, func(s Snapshot) bool { return slices.Contains(expired, s.ID) })
+	}
+	for _, loss := range catalogOf(r.all...).LossesAt(saved.backup()) {
 		states = append(states, loss.Before.ID+string(loss.State))
 	}
 	return states
@@ -66,38 +77,43 @@ func TestLosses(t *testing.T) {
 		nights []night
 		want   []string
 	}{
-		"First":            {[]night{of(0)}, nil},
-		"Half":             {[]night{full, of(500)}, nil},
-		"LessThanHalf":     {[]night{full, of(499)}, open},
-		"SmallOnesFollow":  {[]night{full, of(1), of(2), of(3)}, open},
-		"EmptyBetween":     {[]night{full, of(0), of(0), of(1), of(1)}, open},
-		"SecondLoss":       {[]night{full, of(400), of(1), of(1)}, []string{"b0.open", "b1.open"}},
-		"WeekFromLoss":     {[]night{full, {records: 1, skipped: 30}, {records: 1, skipped: 5}}, open},
-		"WeekEnds":         {[]night{full, of(1), {records: 1, skipped: 6}}, nil},
-		"WeekOfSecondLoss": {[]night{full, of(400), of(1), {records: 1, skipped: 5}}, []string{"b1.open"}},
-		"GrowsPastHalf":    {[]night{full, of(499), of(600)}, open},
-		"Back":             {[]night{full, of(1), of(990), of(800)}, refilled},
-		"Confirmed":        {[]night{full, of(0), {confirm: "b0"}, of(1)}, nil},
-		"ConfirmedAtOnce":  {[]night{full, {records: 1, confirm: "b0"}}, nil},
-		"ConfirmsOnlyOne":  {[]night{full, of(400), {records: 1, confirm: "b0"}}, []string{"b1.open"}},
-		"WrongID":          {[]night{full, of(1), {records: 1, confirm: "b1"}}, open},
-		"AmbiguousID":      {[]night{full, of(400), {records: 1, confirm: "b"}}, []string{"b0.open", "b1.open"}},
-		"Incomplete":       {[]night{full, {records: 1, incomplete: true}}, nil},
-		"AfterIncomplete":  {[]night{full, {records: 1, incomplete: true}, of(1)}, open},
-		"OlderAgent":       {[]night{full, {oldAgent: true}, of(1)}, open},
+		"First":              {[]night{of(0)}, nil},
+		"Half":               {[]night{full, of(500)}, nil},
+		"LessThanHalf":       {[]night{full, of(499)}, open},
+		"SmallOnesFollow":    {[]night{full, of(1), of(2), of(3)}, open},
+		"EmptyBetween":       {[]night{full, of(0), of(0), of(1), of(1)}, open},
+		"SecondLoss":         {[]night{full, of(400), of(1), of(1)}, []string{"b0.open", "b1.open"}},
+		"WeekFromLoss":       {[]night{full, {records: 1, skipped: 30}, {records: 1, skipped: 5}}, open},
+		"WeekEnds":           {[]night{full, of(1), {records: 1, skipped: 6}}, nil},
+		"WeekOfSecondLoss":   {[]night{full, of(400), of(1), {records: 1, skipped: 5}}, []string{"b1.open"}},
+		"GrowsPastHalf":      {[]night{full, of(499), of(600)}, open},
+		"OtherRecords":       {[]night{full, of(1), of(990), of(2000)}, open},
+		"RestoreOfItsBackup": {[]night{full, of(1), {records: 600, restored: "b0"}, of(500)}, refilled},
+		"OtherRestoreFills":  {[]night{full, of(1), {records: 990, restored: "other"}}, refilled},
+		"OtherRestore":       {[]night{full, of(1), {records: 1, restored: "b1"}, of(990)}, open},
+		"LossAfterRestore":   {[]night{full, {records: 1, restored: "b0"}, of(1)}, open},
+		"Confirmed":          {[]night{full, of(0), {confirm: "b0"}, of(1)}, nil},
+		"ConfirmedAtOnce":    {[]night{full, {records: 1, confirm: "b0"}}, nil},
+		"ConfirmsOnlyOne":    {[]night{full, of(400), {records: 1, confirm: "b0"}}, []string{"b1.open"}},
+		"WrongID":            {[]night{full, of(1), {records: 1, confirm: "b1"}}, open},
+		"AmbiguousID":        {[]night{full, of(400), {records: 1, confirm: "b"}}, []string{"b0.open", "b1.open"}},
+		"Incomplete":         {[]night{full, {records: 1, incomplete: true}}, nil},
+		"AfterIncomplete":    {[]night{full, {records: 1, incomplete: true}, of(1)}, open},
+		"OlderAgent":         {[]night{full, {oldAgent: true}, of(1)}, open},
 
 		"StartedEmpty":     {[]night{full, anew(0), anew(1), anew(2), {uid: "new", records: 3, skipped: 30}}, open},
 		"EmptyTwice":       {[]night{full, anew(1), {uid: "third", records: 1}}, open},
 		"EarlierEndsEmpty": {[]night{full, of(0), {skipped: 30}, anew(1)}, open},
 		"Restored":         {[]night{full, anew(990)}, nil},
-		"RestoredLater":    {[]night{full, anew(1), anew(1001)}, nil},
+		"RestoredLater":    {[]night{full, anew(1), {uid: "new", records: 1001, restored: "b0"}}, refilled},
+		"GrownAfterWeek":   {[]night{full, anew(1), {uid: "new", records: 1001, skipped: 7}}, nil},
 		"OtherCluster":     {[]night{of(1), anew(1000), of(1)}, nil},
 
 		"AgentEmpty":       {[]night{three, vald(600, 300, 0, 300)}, open},
 		"AgentGetsWrites":  {[]night{three, vald(605, 300, 5, 300), vald(700, 300, 100, 300)}, open},
-		"AgentRestored":    {[]night{three, vald(600, 300, 0, 300), vald(900, 600, 0, 300)}, refilled},
+		"AgentRestored":    {[]night{three, vald(600, 300, 0, 300), {records: 900, agents: []int64{600, 0, 300}, restored: "other"}}, refilled},
 		"ReplicaLost":      {[]night{vald(300, 300, 300), vald(300, 300, 0)}, open},
-		"ReplicaCorrected": {[]night{vald(300, 300, 300), vald(300, 300, 0), vald(300, 300, 300)}, refilled},
+		"ReplicaCorrected": {[]night{vald(300, 300, 300), vald(300, 300, 0), vald(300, 300, 300)}, open},
 		"AgentAdded":       {[]night{three, vald(890, 290, 300, 300, 0)}, nil},
 		"AgentRemoved":     {[]night{three, vald(600, 300, 300)}, nil},
 		"UnevenSameVald":   {[]night{three, vald(900, 900, 0, 0)}, refilled},
@@ -133,7 +149,7 @@ func TestRetentionKeepsLossesForAWeek(t *testing.T) {
 			delete(ends, n.confirm)
 			last = n.records
 			want := slices.DeleteFunc(slices.Clone(whole.all[:i]), func(s Snapshot) bool { return ends[s.ID] <= whole.day })
-			if diff := cmp.Diff(append(want, whole.all[i]), pruned.all); diff != "" && n.records > 0 {
+			if diff := cmp.Diff(sortedIDs(append(want, whole.all[i])), sortedIDs(pruned.all)); diff != "" && n.records > 0 {
 				t.Fatalf("the snapshots: -want, +got:\n%s", diff)
 			}
 		}
@@ -150,29 +166,41 @@ func TestWarningPutsRecentLossFirst(t *testing.T) {
 		"the agent agent-1 lost all or almost all its vectors. Retention keeps b1. until 2026-01-17T03:00:00Z. " +
 		"The backup b0. from 2026-01-01T03:00:00Z has 1000 records (10 MB), and the backup b2. has 200. " +
 		"An earlier object with the same name created b0.."
-	if diff := cmp.Diff([]string{want}, lossWarnings(r.all, Last(r.all, "apps/demo"))); diff != "" {
+	if diff := cmp.Diff([]string{want}, catalogOf(r.all...).Warnings(r.all[2].backup())); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 }
 
-func FuzzLossTags(f *testing.F) {
-	for _, seed := range []string{"none", "a/2026-01-01T03:00:00Z/1/open/", "a////", "a,b/c:1"} {
+func FuzzTags(f *testing.F) {
+	for _, seed := range []string{"none", "a/2026-01-01T03:00:00Z/1/open/", "a////", "a,b/c:1", "2026-01-01T03:00:00Z", "a", "b/1"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		all := []Snapshot{{ID: "a"}, {ID: "b", Tags: []string{"uid=1", "loss=" + text, "agent=" + text}}}
-		lossWarnings(all, all[1])
-		want := Losses{{Before: all[0], Seen: time.Unix(1, 0), Left: 3, Agent: text, State: LossOpen}}
-		got := Draft(Source{}, Contents{Losses: want.Tags(), Agents: map[string]int64{text: 7}}, time.Time{}).Contents()
-		if diff := cmp.Diff(want, parseLosses(all, got.Losses)); diff != "" || got.Agents[text] != 7 {
-			t.Errorf("with the agents %v: -want, +got:\n%s", got.Agents, diff)
+		a := Snapshot{ID: "a", Host: "apps/demo", Tags: []string{"uid=1"}}
+		b := Snapshot{ID: "b", Host: "apps/demo", Tags: []string{"uid=1", "order=2026-01-01T03:00:00Z"}}
+		steps := Snapshot{ID: "c", Host: "apps/demo:steps"}
+		for _, name := range []string{tagLoss, tagAgent, tagFollows, tagOrder, tagPeak, tagContinues, tagRecords, "steps-uid"} {
+			b.Tags, steps.Tags = append(b.Tags, tag(name, text)), append(steps.Tags, tag(name, text))
+		}
+		all := catalogOf(a, b, steps)
+		if list, err := all.List("apps/demo", text); err != nil || len(list) != 3 {
+			t.Errorf("want three backups, got %v: %v", list, err)
+		}
+		if slices.Contains(all.Retain(b.backup(), map[string]int{"last": 1}).Expired(), "b") {
+			t.Error("retention deletes the new backup")
+		}
+		want := Losses{{Before: a.backup(), Seen: time.Unix(1, 0), Left: 3, Agent: text, State: LossOpen}}
+		has := Contents{Agents: map[string]int64{text: 7}, LostAgent: text}
+		got := Backup{Of: "apps/demo", Contents: has, recordedLosses: want.tags()}.snapshot().backup()
+		if diff := cmp.Diff(want, parseLosses(catalogOf(a), got), cmpopts.IgnoreUnexported(got)) + cmp.Diff(has, got.Contents); diff != "" {
+			t.Errorf("-want, +got:\n%s", diff)
 		}
 	})
 }
 
 func TestFirstBackupNamesLargerPredecessor(t *testing.T) {
 	of := func(uid string, records int) Snapshot {
-		return Draft(Source{UID: uid, Namespace: "apps", Name: "demo"}, Contents{Records: records}, time.Unix(1, 0))
+		return fullAt(uid, 1, 0, records, uid, "")
 	}
 	for name, tc := range map[string]struct {
 		all  []Snapshot
@@ -181,24 +209,23 @@ func TestFirstBackupNamesLargerPredecessor(t *testing.T) {
 		"GrewFast": {[]Snapshot{of("old", 100)}, true}, "Restored": {[]Snapshot{of("old", 60)}, false},
 		"FirstDay": {nil, false}, "SecondBackup": {[]Snapshot{of("new", 70), of("old", 100)}, false},
 	} {
-		if got := PredecessorNote(tc.all, of("new", 60)); strings.Contains(got, " records (") != tc.want {
+		draft := catalogOf(tc.all...).Draft(Request{Of: demo("new")}, Contents{Records: 60}, oclock(2))
+		if got := draft.Status("id").Message; strings.Contains(got, " records (") != tc.want {
 			t.Errorf("%s: got %q", name, got)
 		}
 	}
 }
 
 func TestLatestNamesSkippedEmptyBackup(t *testing.T) {
-	of, now := Source{UID: "1", Namespace: "shop", Name: "demo"}, time.Now()
-	full, empty := Draft(of, Contents{Records: 2}, now), Draft(of, Contents{}, now.Add(time.Hour))
-	first := Draft(of, Contents{Records: 2}, now.Add(-time.Hour))
-	full.ID, empty.ID, first.ID = "aaaaaaaa", "bbbbbbbb", "cccccccc"
+	first, full, empty := fullAt("cccccccc", 1, 0, 2, "u", ""), fullAt("aaaaaaaa", 2, 0, 2, "u", ""), fullAt("bbbbbbbb", 3, 0, 0, "u", "")
 	for snapshot, want := range map[string]string{
 		Latest:   "aaaaaaaa Warning: the newest backup, bbbbbbbb, has no records.",
 		full.ID:  "aaaaaaaa Warning: the newest backup, bbbbbbbb, has no records.",
 		first.ID: "cccccccc",
 	} {
-		chosen, err := Choose([]Snapshot{first, full, empty}, Choice{Of: "demo", Snapshot: snapshot})
-		if diff := cmp.Diff(want, strings.Join(append([]string{chosen.ID}, chosen.Warnings...), " ")); diff != "" {
+		all := catalogOf(first, full, empty)
+		chosen, err := all.Choose(Choice{Of: "demo", Snapshot: snapshot})
+		if diff := cmp.Diff(want, strings.Join(append([]string{chosen.ID}, all.Warnings(chosen)...), " ")); diff != "" {
 			t.Errorf("%s (%v): -want, +got:\n%s", snapshot, err, diff)
 		}
 	}

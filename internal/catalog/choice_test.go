@@ -8,6 +8,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+func catalogOf(stored ...Snapshot) Catalog { return New(Listing{Snapshots: stored}) }
+
 func TestChoose(t *testing.T) {
 	day := func(day int) time.Time { return time.Date(2026, 12, day, 3, 0, 0, 0, time.UTC) }
 	all := []Snapshot{
@@ -20,6 +22,7 @@ func TestChoose(t *testing.T) {
 		{ID: "e003", Host: "apps/new", Time: day(1), Tags: []string{"records=0"}},
 		{ID: "f001", Host: "apps/demo:incomplete", Time: day(2).Add(time.Hour)}, {ID: "f002", Host: "apps/demo:incomplete", Time: day(4)},
 		{ID: "f003", Host: "apps/partial:incomplete", Time: day(1)},
+		{ID: "9999", Host: "apps/vald:steps", Tags: []string{"uid=1"}},
 		{ID: "dddd", Host: "apps/twin", Time: day(4)}, {ID: "eeee", Host: "tests/twin", Time: day(5)},
 	}
 	cases := map[string]struct {
@@ -27,6 +30,7 @@ func TestChoose(t *testing.T) {
 		want   string
 	}{
 		"Latest":           {Choice{Of: "demo", Snapshot: Latest}, "cccc"},
+		"ValdNamedSteps":   {Choice{Of: "apps/vald:steps"}, "9999"},
 		"ShortID":          {Choice{Of: "demo", Snapshot: "bb"}, "bbbb"},
 		"AmbiguousID":      {Choice{Of: "demo", Snapshot: "ccc"}, ""},
 		"Before":           {Choice{Of: "demo", Before: day(3)}, "bbbb"},
@@ -47,7 +51,7 @@ func TestChoose(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got, err := Choose(all, tc.choice)
+			got, err := catalogOf(all...).Choose(tc.choice)
 			if got.ID != tc.want || (err == nil) != (tc.want != "") {
 				t.Errorf("want %q, got %q: %v", tc.want, got.ID, err)
 			}

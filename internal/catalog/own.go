@@ -1,7 +1,9 @@
 package catalog
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -26,29 +28,26 @@ func (e *NoBackupError) Error() string {
 }
 
 // ChooseOwn chooses the backup for a new object. Each error except a NoBackupError is a doubt.
-func ChooseOwn(all []Snapshot, choice Choice) (Snapshot, error) {
+func (c Catalog) ChooseOwn(choice Choice) (Backup, error) {
 	_, name, _ := strings.Cut(choice.Of, "/")
-	var own []Snapshot
+	hasBackups := false
 	var namespaces []string
-	for _, s := range all {
-		if (Choice{Of: choice.Of}).matches(s) {
-			own = append(own, s)
-		} else if namespace, same := strings.CutSuffix(s.Of(), "/"+name); same {
+	for _, of := range slices.Sorted(maps.Keys(c.byName)) {
+		hasBackups = hasBackups || of == choice.Of || strings.HasSuffix(of, "/"+choice.Of)
+		if namespace, same := strings.CutSuffix(of, "/"+name); same {
 			namespaces = append(namespaces, namespace)
 		}
 	}
-	if len(own) == 0 {
-		slices.Sort(namespaces)
-		return Snapshot{}, &NoBackupError{Of: choice.Of, Namespaces: slices.Compact(namespaces)}
+	if !hasBackups {
+		return Backup{}, cmp.Or[error](c.hidesMatch(), &NoBackupError{Of: choice.Of, Namespaces: namespaces})
 	}
-	chosen, err := Choose(own, choice)
-	if err != nil || choice.byID() || !chosen.empty() {
+	chosen, err := c.Choose(choice)
+	if err != nil || choice.byID() || !chosen.isEmpty() {
 		return chosen, err
 	}
-	own = slices.DeleteFunc(own, func(s Snapshot) bool { return s.Contents().Records == 0 })
-	if len(own) > 0 {
-		return Snapshot{}, fmt.Errorf("%w: only incomplete ones of %s have records. "+
-			"To restore the last one, name its ID: %.8s", ErrNoChoice, choice.Of, slices.MaxFunc(own, byTime).ID)
+	if last, found := lastWhere(c.byName[chosen.Of], func(b Backup) bool { return b.Records > 0 }); found {
+		return Backup{}, fmt.Errorf("%w: only incomplete ones of %s have records. "+
+			"To restore the last one, name its ID: %.8s", ErrNoChoice, choice.Of, last.ID)
 	}
 	return chosen, nil
 }

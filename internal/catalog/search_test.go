@@ -37,10 +37,10 @@ func TestPlanSearch(t *testing.T) {
 		"CompleteFirst": {all: []Snapshot{listed("a", "1", 1, "x"), incomplete(listed("b", "1", 2, "x")), incomplete(listed("c", "1", 3, "y"))}, read: "ac"},
 		"Budget":        {all: []Snapshot{sized("a", 1, 50), sized("b", 2, 100), sized("c", 3, 150)}, read: "ca", skipped: "b"},
 		"UnknownSize":   {all: []Snapshot{sized("a", 1, 0)}, skipped: "a"},
-		"Empty":         {all: []Snapshot{tagged(sized("a", 1, 1), "collections=0")}},
+		"Empty":         {all: []Snapshot{tagged(tagged(sized("a", 1, 1), "collections=0"), "records=0")}},
 		"Many":          {all: many, read: strings.Repeat("0123456789", 3), skipped: "0"},
 	}
-	ids := func(of []Snapshot) (text string) {
+	ids := func(of []Backup) (text string) {
 		for _, s := range of {
 			text += s.ID
 		}
@@ -48,7 +48,7 @@ func TestPlanSearch(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			read, skipped := PlanSearch(append(tc.all, chosen), chosen)
+			read, skipped := catalogOf(append(tc.all, chosen)...).PlanSearch(chosen.backup())
 			if diff := cmp.Diff([]string{tc.read, tc.skipped}, []string{ids(read), ids(skipped)}); diff != "" {
 				t.Errorf("read and skipped: -want, +got:\n%s", diff)
 			}

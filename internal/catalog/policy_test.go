@@ -33,10 +33,10 @@ func TestInterimBackupsTakeNoPlace(t *testing.T) {
 			series = append(series, fullAt(fmt.Sprint("day ", day), 24*day+8, 0, 1, "u", "x"))
 			gone := beyondPolicy(series, test.keep)
 			series = slices.DeleteFunc(series, func(s Snapshot) bool {
-				return s.ID == "evening" || slices.Contains(idsOf(gone), s.ID)
+				return s.ID == "evening" || slices.Contains(sortedIDs(gone), s.ID)
 			})
 		}
-		if diff := gocmp.Diff(test.want, idsOf(series)); diff != "" {
+		if diff := gocmp.Diff(test.want, sortedIDs(series)); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", title, diff)
 		}
 	}
@@ -44,12 +44,17 @@ func TestInterimBackupsTakeNoPlace(t *testing.T) {
 
 func TestInterimBackupExpiresUnreplaced(t *testing.T) {
 	series := []Snapshot{interim(fullAt("a", 1, 0, 1, "u", "x")), fullAt("b", 2, 0, 1, "u", "y")}
-	if diff := gocmp.Diff([]string{"a"}, idsOf(beyondPolicy(series, map[string]int{"last": 1}))); diff != "" {
+	if diff := gocmp.Diff([]string{"a"}, sortedIDs(beyondPolicy(series, map[string]int{"last": 1}))); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 }
 
-func idsOf(all []Snapshot) (ids []string) {
+func beyondPolicy(series []Snapshot, keep map[string]int) []Snapshot {
+	kept := keptByPolicy(catalogOf(series...).Backups(series[0].Host), keep)
+	return slices.DeleteFunc(slices.Clone(series), func(s Snapshot) bool { return kept[s.ID] })
+}
+
+func sortedIDs(all []Snapshot) (ids []string) {
 	for _, s := range all {
 		ids = append(ids, s.ID)
 	}
@@ -91,7 +96,7 @@ func TestPolicyEqualsThatOfRestic(t *testing.T) {
 		if err := json.Unmarshal(run(arguments...), &groups); err != nil {
 			t.Fatal(err)
 		}
-		if diff := gocmp.Diff(idsOf(groups[0].Remove), idsOf(beyondPolicy(series, keep))); diff != "" {
+		if diff := gocmp.Diff(sortedIDs(groups[0].Remove), sortedIDs(beyondPolicy(series, keep))); diff != "" {
 			t.Errorf("%v: -restic, +ours:\n%s", keep, diff)
 		}
 	}

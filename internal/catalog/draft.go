@@ -1,0 +1,108 @@
+package catalog
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+)
+
+// A Request for a full backup.
+type Request struct {
+	Of Source
+	// ConfirmLoss is the ID of the backup before a loss that the user accepts, or the beginning of it.
+	ConfirmLoss string
+	// Restored is the last successful restore of the object. Zero: there is none.
+	Restored Restore
+	// Unscheduled says that a continuous backup has started this one.
+	Unscheduled bool
+}
+
+// A Restore that has succeeded. Its Snapshot can be empty.
+type Restore struct {
+	Snapshot string
+	Time     time.Time
+}
+
+// ParseRestore reads SNAPSHOT@TIME. Any other text gives a restore that ends no warning.
+func ParseRestore(text string) Restore {
+	id, at, _ := strings.Cut(text, "@")
+	return Restore{Snapshot: id, Time: moment(at)}
+}
+
+// A Draft is a full backup before it is saved. Its ID is empty.
+type Draft struct {
+	Backup
+
+	losses Losses
+	// confirmedID is the whole ID for Request.ConfirmLoss. It is empty unless exactly one loss matches.
+	confirmedID string
+	// larger is the last backup of an earlier object, if it has more records than this first one of a new object.
+	larger *Backup
+}
+
+// Draft returns the next full backup. The catalog must be from before the data was read, so that all its backups are
+// older.
+func (c Catalog) Draft(request Request, has Contents, now time.Time) Draft {
+	of := request.Of
+	_, continues := c.ToContinue(of, has.Lineage)
+	has.Interim = request.Unscheduled && continues
+	d := Draft{Backup: Backup{Contents: has, Of: of.Of(), UID: of.UID, Time: cmp.Or(has.Copied, now), hasCount: true}}
+	d.place = c.nextPlace(d.Of, d.Time)
+	d.losses = c.LossesAt(d.Backup)
+	if last, found := c.Previous(of); found {
+		d.noteRestore(request.Restored, c.lastFull(last))
+		if last.UID != of.UID && last.Records > has.Records {
+			d.larger = &last
+		}
+	}
+	d.confirm(request.ConfirmLoss)
+	if len(c.unreadable) == 0 { // Otherwise the larger backup can be the unreadable one.
+		d.recordedLosses = d.losses.tags()
+	}
+	return d
+}
+
+// noteRestore ends a warning after a restore of its backup, or after another restore that has brought the numbers
+// back. Without a restore, the same numbers can be those of other records.
+func (d *Draft) noteRestore(restored Restore, last Backup) {
+	for i := range d.losses {
+		loss := &d.losses[i]
+		ofItsBackup := loss.isNamedBy(restored.Snapshot) && restored.Time.After(loss.Seen)
+		if ofItsBackup || restored.Time.After(last.Time) && loss.isRefilledAt(d.Backup) {
+			loss.State = LossRefilled
+		}
+	}
+}
+
+func (d *Draft) confirm(id string) {
+	matches := func(one Loss) bool { return one.isNamedBy(id) }
+	others := slices.DeleteFunc(slices.Clone(d.losses), matches)
+	if len(others) != len(d.losses)-1 {
+		return
+	}
+	before := d.losses[slices.IndexFunc(d.losses, matches)].Before
+	d.losses, d.confirmed, d.confirmedID = others, before.chain, before.ID
+	if !strings.HasPrefix(before.ID, id) {
+		d.confirmedID = before.Full().ID
+	}
+}
+
+// Snapshot returns the host and the tags for restic.
+func (d *Draft) Snapshot() Snapshot { return d.snapshot() }
+
+// Status of the backup after it has got an ID.
+func (d *Draft) Status(id string) v1alpha1.BackupStatus {
+	saved := d.Backup
+	saved.ID = id
+	status := saved.status()
+	status.ConfirmedLoss = d.confirmedID
+	status.Loss, status.Message = d.losses.warning(saved)
+	// An object that has started empty can have grown too fast for a loss.
+	if status.Loss == nil && d.confirmedID == "" && d.larger != nil {
+		status.Message = Loss{Before: *d.larger}.text(saved)
+	}
+	return status
+}
