@@ -105,6 +105,10 @@ type Copy struct {
 	DeleteLast  bool   `help:"No effect. An agent that would delete after a failure refuses this flag." hidden:""`
 	DryRun      bool   `help:"Only compare."`
 	Yes         bool   `help:"Overwrite and delete. Without it, the command writes nothing if it would have to."`
+
+	// An agent that would let a damaged source overwrite or delete refuses these flags.
+	Suspect            string   `help:"Why the source is suspect. The copy then only adds records."`
+	SuspectCollections []string `help:"Limit --suspect to this name." name:"suspect-collection" sep:"none"`
 }
 
 func (*Copy) name() string { return CommandCopy }

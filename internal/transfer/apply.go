@@ -40,6 +40,7 @@ func (t *task) apply(ctx context.Context, from Source, to Target) (err error) {
 		}
 	}
 	// A source can report a failure as late as here. The surplus can then be the only copy of what has failed.
+	// A source that has become suspect since the comparison has a failed record too.
 	if closeAfter(ctx, w.from, &err); err != nil || t.ledger.now[failed] > 0 || len(t.surplus) == 0 {
 		return err
 	}
@@ -65,7 +66,6 @@ func (w *writing) copyIDs(ctx context.Context, ids []string) error {
 	if err := w.compareShared(ctx, w.from, w.to, late); err != nil {
 		return fmt.Errorf("cannot compare the records: %w", err)
 	}
-	w.settleRescaled()
 	for _, id := range w.ledger.in(late, different) {
 		if !w.options.Confirmed { // The user was not asked about it.
 			w.ledger.fail(id, "the source has got it after the comparison, and the target has another record with this ID")
@@ -74,8 +74,6 @@ func (w *writing) copyIDs(ctx context.Context, ids []string) error {
 	if err := w.copy(ctx, add, listOf(w.ledger.in(ids, missing))); err != nil {
 		return err
 	}
-	w.failRescaledAfterFailure()
-	w.spareTarget(ids)
 	return w.copy(ctx, overwrite, listOf(w.ledger.in(ids, different)))
 }
 

@@ -54,7 +54,7 @@ func (t *task) compare(ctx context.Context, from Source, to Target) (err error) 
 		t.found.Refusal = t.firstUnfit
 	}
 	err = t.findSurplus(ctx, target)
-	t.spareTarget(t.pending)
+	t.spareTarget()
 	return err
 }
 
@@ -108,7 +108,6 @@ func (t *task) compareRecords(ctx context.Context, from Source, target Reader) (
 		}
 		t.pending = withoutRepeats(t.pending)
 	}
-	t.pending = append(t.pending, t.settleRescaled()...)
 	return t.ledger.checkSum(missing, different)
 }
 
@@ -124,17 +123,28 @@ func (t *task) compareIDs(ctx context.Context, source, target Reader, ids []stri
 			if t.targetEmpty {
 				t.ledger.set(missing, t.ledger.in(batch, uncompared)...)
 			}
-			if t.admission.inspects() {
-				inspect := func(records []Record) error { t.inspect(records...); return nil }
-				if err := t.read(ctx, source, t.ledger.in(batch, missing), inspect); err != nil {
-					return err
-				}
+			if err := t.inspectMissing(ctx, source, t.ledger.in(batch, missing)); err != nil {
+				return err
 			}
 			defer t.progress.advance(len(batch))
 			return t.compareShared(ctx, source, target, t.ledger.in(batch, uncompared))
 		})
 	}
 	return group.Wait() //nolint:wrapcheck // The caller adds the context.
+}
+
+// inspectMissing also looks for lost vectors if the target has something to lose, so that the plan knows the verdict.
+func (t *task) inspectMissing(ctx context.Context, source Reader, ids []string) error {
+	if !t.admission.inspects() {
+		return nil
+	}
+	return t.read(ctx, source, ids, func(records []Record) (err error) {
+		if t.existing != nil {
+			records, err = t.withoutLost(ctx, source, records)
+		}
+		t.inspect(records...)
+		return err
+	})
 }
 
 func (t *task) compareShared(ctx context.Context, source, target Reader, ids []string) error {
@@ -144,20 +154,29 @@ func (t *task) compareShared(ctx context.Context, source, target Reader, ids []s
 			if err != nil {
 				return err
 			}
-			rescaled := t.holdRescaled(ctx, source, desired, stored)
+			var unequal []Record
 			for _, record := range desired {
+				has, found := stored[record.ID]
+				if found && t.same(record, has) && !slices.Contains(outdated, record.ID) {
+					t.settle(record.ID, equal)
+				} else {
+					unequal = append(unequal, record)
+				}
+			}
+			unequal, err = t.withoutLost(ctx, source, unequal) // Equal records are left out, because the check is slow.
+			if err != nil {
+				return err
+			}
+			for _, record := range unequal {
 				switch has, found := stored[record.ID]; {
 				case !found:
 					t.settle(record.ID, missing)
 					t.inspect(record)
-				case t.same(record, has) && !slices.Contains(outdated, record.ID):
-					t.settle(record.ID, equal)
 				case t.onlyAdds():
 					t.keep(record.ID)
-				case slices.Contains(rescaled, record.ID):
-					t.inspect(record)
 				default:
 					t.settle(record.ID, different)
+					t.countLengthOnly(record.Vector, has.Vector)
 					t.inspect(record)
 				}
 			}

@@ -1,6 +1,7 @@
 package transfer_test
 
 import (
+	"fmt"
 	"maps"
 	"math"
 	"math/rand/v2"
@@ -9,7 +10,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/function-chroma/function-chroma/internal/transfer"
 	"github.com/function-chroma/function-chroma/test/support/dataset"
@@ -62,7 +66,7 @@ func TestLostLengthsAreNotCopied(t *testing.T) {
 
 			report := run(t, damaged.api(), good.api(), confirmed)
 			wantCounts(t, report, transfer.Counts{Records: 1005, Equal: 5, Failed: 1000})
-			wantSentence(t, report.Problems(), "as a damaged index does")
+			wantSentence(t, report.Problems(), "the source is suspect")
 			good.wantData(data)
 
 			report = run(t, damaged.api(), empty.api(), confirmed)
@@ -79,82 +83,128 @@ func TestLostLengthsAreNotCopied(t *testing.T) {
 // For the lengths that a short file lacks, the server takes whatever its memory has.
 func TestStrayLengthsOverwriteNothing(t *testing.T) {
 	skip.Slow(t)
-	for name, lengths := range map[string][]float32{
-		"Extreme":  {1e21, -0.3, 4e-41, 2e-12},
-		"Positive": {1e21, 0.03},
-		"Ordinary": {-0.3, 0.03},
-	} {
-		t.Run(name, func(t *testing.T) {
-			data := cosineDocs(dataset.Generator{Rand: rand.New(rand.NewPCG(13, 0))}.Records(1000, 8))
-			damaged, good := start(t, chroma, data), start(t, chroma, data)
-			damaged.restartWithLengths(t, chroma, lengths...)
-			confirmed := transfer.Options{Confirmed: true}
-
-			wantCounts(t, run(t, damaged.api(), good.api(), confirmed), transfer.Counts{Records: 1000, Failed: 1000})
-			good.wantData(data)
-
-			wantCounts(t, run(t, good.api(), damaged.api(), confirmed), transfer.Counts{Records: 1000, Different: 1000, Written: 1000})
-			damaged.wantData(data)
-		})
-	}
-}
-
-// With few records and many deleted ones, the server searches the vectors that it returns, and so would confirm them.
-func TestLostLengthsOfSmallCollectionOverwriteNothing(t *testing.T) {
-	skip.Slow(t)
-	g := dataset.Generator{Rand: rand.New(rand.NewPCG(14, 0))}
-	kept, deleted := g.Records(99, 8), g.Records(901, 8)
-	damaged, good := start(t, chroma, cosineDocs(kept, deleted)), start(t, chroma, cosineDocs(kept))
+	g := dataset.Generator{Rand: rand.New(rand.NewPCG(13, 0))}
+	shared := g.Records(1000, 8)
+	data := cosineDocs(shared, g.Records(1, 8))
+	damaged, good := start(t, chroma, cosineDocs(shared)), start(t, chroma, data)
 	confirmed := transfer.Options{Confirmed: true, Delete: true}
-	run(t, good.api(), damaged.api(), confirmed)
+	for _, lengths := range [][]float32{{1e21, -0.3, 4e-41, 2e-12}, {-0.3, 0.03}} {
+		damaged.restartWithLengths(t, chroma, lengths...)
+		wantSentence(t, run(t, damaged.api(), good.api(), confirmed).Problems(), "its vectors contradict its searches")
 
-	for _, length := range []float32{0, -0.3} {
-		damaged.restartWithLengths(t, chroma, length)
-		wantCounts(t, run(t, damaged.api(), good.api(), confirmed), transfer.Counts{Records: 99, Failed: 99})
-		good.wantData(cosineDocs(kept))
+		saved, folder := save(t, damaged.api())
+		wantSentence(t, saved.Incomplete, "docs")
+		report, err := open(t, folder).Merge(t.Context(), good.api(), confirmed)
+		must(t, err)
+		wantSentence(t, report.Problems(), "its vectors contradict its searches")
+		good.wantData(data)
 	}
+
+	// No search shows a positive length, so the user must judge it.
+	damaged.restartWithLengths(t, chroma, 1e21, 0.03)
+	plan := compare(t, damaged.api(), good.api(), transfer.Options{})
+	if diff := cmp.Diff(transfer.Losses{Overwritten: 1000, LengthOnly: 1000}, plan.Losses()); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+	wantSentence(t, plan.Report().Warnings(), "only in length: 1000")
 }
 
-// A vector that the source cannot return splits its batch, so no batch of the others has any evidence.
-func TestOneStrayLengthStopsAllRescalings(t *testing.T) {
+func TestOneLostVectorMakesCollectionSuspect(t *testing.T) {
 	skip.Slow(t)
-	data := cosineDocs(dataset.Generator{Rand: rand.New(rand.NewPCG(16, 0))}.Records(1000, 8))
-	damaged, good := start(t, chroma, data), start(t, chroma, data)
-	damaged.restartWithLengths(t, chroma, append(slices.Repeat([]float32{0.03}, 999), float32(math.NaN()))...)
-
-	wantCounts(t, run(t, damaged.api(), good.api(), transfer.Options{Confirmed: true}), transfer.Counts{Records: 1000, Failed: 1000})
-	good.wantData(data)
-}
-
-func TestLostNewRecordStopsAllRescalings(t *testing.T) {
-	skip.Slow(t)
+	const cause = "suspect, because its index has lost vectors"
 	g := dataset.Generator{Rand: rand.New(rand.NewPCG(17, 0))}
 	shared := cosineDocs(g.Records(999, 8))
 	damaged, good := start(t, chroma, shared), start(t, chroma, shared)
 	must(t, dataset.Write(t.Context(), damaged.client, dataset.Default("docs"), "add", g.Records(1, 8)))
 	damaged.restartWithLengths(t, chroma, append(slices.Repeat([]float32{0.03}, 999), 0)...)
 
-	report := run(t, damaged.api(), good.api(), transfer.Options{Confirmed: true})
-	wantCounts(t, report, transfer.Counts{Records: 1000, Missing: 1, Different: 999, Failed: 1000})
+	_, folder := save(t, damaged.api())
+	for _, from := range []transfer.Source{damaged.api(), open(t, folder)} {
+		report, _ := transfer.Run(t.Context(), from, good.api(), transfer.Options{}, func(_ transfer.Report, losses transfer.Losses) error {
+			t.Errorf("the user is asked for %+v", losses)
+			return nil
+		})
+		wantSentence(t, report.Problems(), cause)
+		good.wantData(shared)
+	}
+
+	// Here the vector looks whole until the user has confirmed.
+	var confirmed atomic.Bool
+	plan := compare(t, damaged.behind(func(c call) (int, string) {
+		if c.verb == "POST query" && len(c.IDs) > 0 && !confirmed.Load() {
+			return http.StatusOK, `{"ids": [[]], "distances": [[]]}`
+		}
+		return 0, ""
+	}), good.api(), transfer.Options{})
+	wantSentence(t, plan.Report().Problems(), "")
+	confirmed.Store(true)
+	report, err := plan.Apply(t.Context())
+	must(t, err)
+	wantCounts(t, report, transfer.Counts{Records: 1000, Missing: 1, Different: 999, Kept: 999, Failed: 1})
 	good.wantData(shared)
 }
 
-// Chroma 0.6.3 ignores the IDs of a search, so it finds the reversed record near its own vector, and can miss the zeros.
-func TestReversedVectorConfirmsNoZeros(t *testing.T) {
-	skip.Slow(t)
-	others := dataset.Generator{Rand: rand.New(rand.NewPCG(18, 0))}.Records(100, 2)
-	from := start(t, chroma, cosineDocs(others, map[string]dataset.Record{"reversed": {Vector: []float32{-3, -4}}, "zeros": {Vector: []float32{0, 0}}}))
-	data := cosineDocs(others, map[string]dataset.Record{"reversed": {Vector: []float32{3, 4}}, "zeros": {Vector: []float32{4, 3}}})
-	to := start(t, chroma, data)
+func scaled(records map[string]dataset.Record, factor float32) map[string]dataset.Record {
+	all := map[string]dataset.Record{}
+	for id, record := range records {
+		record.Vector = slices.Clone(record.Vector)
+		for i := range record.Vector {
+			record.Vector[i] *= factor
+		}
+		all[id] = record
+	}
+	return all
+}
 
-	report := run(t, from.behind(func(c call) (int, string) {
-		if c.verb == "POST query" && slices.Equal(c.IDs, []string{"zeros"}) {
-			return http.StatusOK, `{"ids": [["other"]], "distances": [[0.5]]}`
+func TestFailureOfTargetBlamesNoSource(t *testing.T) {
+	skip.Slow(t)
+	g := dataset.Generator{Rand: rand.New(rand.NewPCG(15, 0))}
+	before := g.Records(50, 8)
+	from, to := start(t, chroma, cosineDocs(scaled(before, 2), g.Records(1, 8))), start(t, chroma, cosineDocs(before))
+	report := run(t, from.api(), to.behind(func(c call) (int, string) {
+		return map[string]int{"POST add": http.StatusUnprocessableEntity}[c.verb], "no"
+	}), transfer.Options{Confirmed: true})
+	wantCounts(t, report, transfer.Counts{Records: 51, Missing: 1, Different: 50, Written: 50, Failed: 1})
+	wantSentence(t, report.Suspects(), "")
+	to.wantData(cosineDocs(scaled(before, 2)))
+}
+
+func TestHealthySourceIsNotSuspect(t *testing.T) {
+	skip.Slow(t)
+	records, data := dataset.Generator{Rand: rand.New(rand.NewPCG(19, 0))}.Records(12, 32), dataset.Data{}
+	for _, space := range []string{"l2", "ip", "cosine"} {
+		for _, factor := range []float32{0, 1e-23, 1e18} {
+			data[dataset.Default(fmt.Sprint(space, "-", math.Float32bits(factor)))] = dataset.Collection{Space: space, Records: scaled(records, factor)}
+		}
+	}
+	from := start(t, chroma, data)
+	saved, _ := save(t, from.api())
+	wantSentence(t, saved.Report.Suspects(), "")
+	for place := range data { // With so many deleted records, Chroma searches without its index.
+		must(t, dataset.Delete(t.Context(), from.client, place, slices.Sorted(maps.Keys(records))[:6]...))
+	}
+	saved, _ = save(t, from.api())
+	wantSentence(t, saved.Report.Suspects(), "")
+}
+
+func TestWritersMakeNoSourceSuspect(t *testing.T) {
+	skip.Slow(t)
+	from := start(t, chroma, cosineDocs(zeroVectors(1)))
+	embedded := map[string]dataset.Record{"zero-0": {Vector: []float32{1, 2, 3, 4, 5, 6, 7, 8}}}
+	var searches atomic.Int64
+	saved, _ := save(t, from.behind(func(c call) (int, string) {
+		switch {
+		case c.verb != "POST query":
+		case len(c.IDs) > 0: // A client replaces its zeros after the backup has read them.
+			if err := dataset.Write(t.Context(), from.client, dataset.Default("docs"), "upsert", embedded); err != nil {
+				t.Error(err)
+			}
+		case searches.Add(1) <= 20: // Each answer has the distance from before another write.
+			return http.StatusOK, fmt.Sprintf(`{"ids": [["zero-0"]], "distances": [[0.5]], "embeddings": [[[%d,0,0,0,0,0,0,0]]]}`, searches.Load())
 		}
 		return 0, ""
-	}), to.api(), transfer.Options{Confirmed: true})
-	wantCounts(t, report, transfer.Counts{Records: 102, Equal: 100, Failed: 2})
-	to.wantData(data)
+	}))
+	wantCounts(t, saved.Report, transfer.Counts{Records: 1, Missing: 1, Written: 1})
 }
 
 func TestRescalingsOfClientsAreCopied(t *testing.T) {
@@ -186,14 +236,10 @@ func TestRescalingsOfClientsAreCopied(t *testing.T) {
 			to := start(t, chroma, before)
 			report := run(t, start(t, version, after).api(), to.api(), transfer.Options{Confirmed: true})
 			wantCounts(t, report, transfer.Counts{Records: 256, Different: 256, Written: 256})
+			wantSentence(t, report.Warnings(), `"doubled", "zeros": Vectors that differ only in length: 3.`)
 			to.wantData(after)
 		})
 	}
-	t.Run("UnlessTheCheckFails", func(t *testing.T) {
-		report := run(t, start(t, chroma, after).behind(failSearchesByID), start(t, chroma, before).api(), transfer.Options{Confirmed: true})
-		wantCounts(t, report, transfer.Counts{Records: 256, Different: 6, Written: 3, Failed: 253})
-		wantSentence(t, report.Problems(), "cannot check the length of its vector in the source: the server answers 500")
-	})
 }
 
 func failSearchesByID(c call) (int, string) {
@@ -220,4 +266,21 @@ func TestZerosOfClientsAreCopied(t *testing.T) {
 		wantSentence(t, report.Problems(), "cannot check its vector of zeros: the server answers 500")
 		to.wantData(cosineDocs(others))
 	})
+}
+
+func TestOnlyExactIndexCanContradictItself(t *testing.T) {
+	skip.Slow(t)
+	from := start(t, chroma, cosineDocs(zeroVectors(1))).behind(func(c call) (int, string) {
+		return map[string]int{"POST query": http.StatusOK}[c.verb], `{"ids": [["a"]], "distances": [[0.5]], "embeddings": [[[0,0,0,0,0,0,0,0]]]}`
+	})
+	catalog, err := from.Catalog(t.Context(), transfer.Selection{})
+	must(t, err)
+	exact, distributed, quantized := catalog.Collections[0], catalog.Collections[0], catalog.Collections[0]
+	distributed.Distributed, quantized.Schema = true, []byte(`{"quantize": true}`)
+	for name, collection := range map[string]transfer.Collection{"exact": exact, "distributed": distributed, "quantized": quantized} {
+		got, err := from.Examine(t.Context(), collection)
+		if err != nil || (got.Suspect != "") != (name == "exact") {
+			t.Errorf("%s: got the suspicion %q: %v", name, got.Suspect, err)
+		}
+	}
 }

@@ -169,7 +169,7 @@ func (p *Plan) Apply(ctx context.Context) (Report, error) {
 			t.end(err)
 		}
 	}
-	if source, live := p.from.(Relister); live && p.Report().Complete() {
+	if source, live := p.from.(Relister); live && !p.Report().HasFailure() {
 		p.findLate(ctx, source)
 	}
 	return p.Report(), cmp.Or(ctx.Err(), failure)
@@ -212,6 +212,7 @@ func (p *Plan) Losses() (sum Losses) {
 		if t.ledger != nil {
 			sum.Overwritten += t.ledger.now[different]
 		}
+		sum.LengthOnly += t.lengthOnly
 		sum.Deleted += len(t.surplus)
 		if t.overwritesMetadata() {
 			sum.Metadata++

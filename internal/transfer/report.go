@@ -112,9 +112,22 @@ func (r Report) Refused() bool {
 		slices.ContainsFunc(r.Collections, func(c CollectionReport) bool { return c.Refusal != "" })
 }
 
-// Complete says that nothing has failed, was refused, is suspect, or could not be listed.
-func (r Report) Complete() bool {
-	return len(r.Gaps)+len(r.Refusals) == 0 && !slices.ContainsFunc(r.Collections, CollectionReport.Incomplete)
+// Complete says that there is no failure, and that nothing is suspect.
+func (r Report) Complete() bool { return !r.HasFailure() && len(r.Suspects()) == 0 }
+
+// Suspects names the collections whose source is suspect.
+func (r Report) Suspects() (names []string) {
+	for _, c := range r.Collections {
+		if c.Suspect != "" {
+			names = append(names, c.Source.Short())
+		}
+	}
+	return names
+}
+
+// HasFailure says that something has failed, was refused, or could not be listed.
+func (r Report) HasFailure() bool {
+	return len(r.Gaps)+len(r.Refusals) > 0 || slices.ContainsFunc(r.Collections, CollectionReport.hasFailure)
 }
 
 // Incomplete says that the collection is suspect, or that it or one of its records has failed.
@@ -202,6 +215,8 @@ func (r Report) FoundDifference() bool {
 type Losses struct {
 	// Overwritten and Deleted count records. Metadata counts the collections whose own metadata is overwritten.
 	Overwritten, Deleted, Metadata int
+	// LengthOnly counts those of the overwritten records whose vectors change only in length.
+	LengthOnly int
 }
 
 // None says that the plan only adds.

@@ -20,6 +20,8 @@ type Options struct {
 	Partial bool
 	// OnlyMissing overwrites nothing.
 	OnlyMissing bool
+	// Suspicion adds to what the source and the engine find out themselves.
+	Suspicion Suspicion
 	// Delete the records that only the target has. Collections are never deleted.
 	Delete bool
 	// Confirmed allows all losses without a question, also those that appear after the comparison.
@@ -80,6 +82,9 @@ func (r Report) Err() error {
 		return exit.Errorf(exit.Refused, "%w. Choose the others with --collection", ErrRefused)
 	case r.Complete():
 		return nil
+	case len(r.Suspects()) > 0:
+		return exit.Errorf(exit.Unhealthy, "the source is suspect, so a copy only adds records, and is not verified. "+
+			"Repair the source, and run the same command again")
 	case r.Applied:
 		return exit.Errorf(exit.Unhealthy,
 			"the copy is not verified. Correct the causes above, and run the same command again")

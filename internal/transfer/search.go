@@ -49,7 +49,8 @@ const (
 	SearchesSame      SearchResult = "Same"
 	SearchesDifferent SearchResult = "Different"
 	SearchesRecorded  SearchResult = "Recorded"
-	// SearchesSkipped means no common record, or another distance on purpose. Otherwise a warning has the cause.
+	// SearchesSkipped means no common record, a suspect source, or another distance on purpose.
+	// Otherwise a warning has the cause.
 	SearchesSkipped SearchResult = "Skipped"
 )
 
@@ -73,7 +74,7 @@ func (c Collection) needsSearches() bool { return len(c.Probes) > 0 }
 // compareSearches checks that the target answers like the source. Equal records do not prove that.
 func (w *writing) compareSearches(ctx context.Context) error {
 	recorder, records := w.to.(Recorder)
-	if len(w.ledger.sample) == 0 || !records && w.admission.SameDistance == nil {
+	if len(w.ledger.sample) == 0 || w.suspicion() != "" || !records && w.admission.SameDistance == nil {
 		w.found.Searches = SearchesSkipped
 		return nil
 	}

@@ -51,19 +51,10 @@ type Replicated interface {
 	Outdated(ctx context.Context, desired []Record) ([]string, error)
 }
 
-// A VectorChecker is a Reader whose Get can return a vector with a wrong length, mostly 0.
+// A VectorChecker is a Reader whose Get can return zeros for a vector that it has lost.
 type VectorChecker interface {
-	// Rescaled returns the IDs whose vectors differ only in their lengths, and whether they are evidence of damage.
-	// If it cannot check that, it returns the IDs with the error.
-	Rescaled(ctx context.Context, changes []VectorChange) (ids []string, damaged bool, err error)
 	// LostVectors returns the IDs of the records whose zeros no client has written. It fails like Get.
 	LostVectors(ctx context.Context, records []Record) ([]string, error)
-}
-
-// A VectorChange is a vector of the source, and the other one that it would overwrite.
-type VectorChange struct {
-	ID               string
-	Vector, InTarget []float32
 }
 
 // A Target is a Source that accepts writes.

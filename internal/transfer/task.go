@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -30,19 +31,20 @@ type task struct {
 	progress                         meter
 	failuresInRow                    atomic.Int64
 
-	// mutex guards the fields below, and the Survey of the admission.
+	// mutex guards the fields below, source.Suspect, and the Survey of the admission.
 	mutex sync.Mutex
 	// found has the parts of the report that the ledger lacks.
 	found CollectionReport
 	// undelivered has the listed IDs that the source has not returned since its last listing.
 	undelivered []string
-	// rescaled has the IDs whose vectors differ only in their lengths. They stay uncompared until the end of a comparison.
-	rescaled []string
+	// lengthOnly counts the records to overwrite whose vectors change only in length.
+	lengthOnly int
 	// firstUnfit is the refusal for one record that the target cannot hold.
 	firstUnfit string
 }
 
 func newTask(source Collection, existing *Collection, options Options) *task {
+	source.Suspect = cmp.Or(source.Suspect, options.Suspicion.of(source.Path))
 	return &task{
 		source: source, existing: existing, options: options, targetEmpty: true,
 		progress: meter{tell: options.Progress, now: Progress{Collection: source.Path}},
@@ -77,6 +79,10 @@ func (t *task) report() CollectionReport {
 		report.Examples.Missing, report.Examples.Different = l.examples[missing], l.examples[different]
 	}
 	report.Warnings = slices.Concat(t.source.Warnings, t.admission.Warnings, report.Warnings)
+	if t.lengthOnly > 0 {
+		report.Warnings = append(report.Warnings, fmt.Sprintf("Vectors that differ only in length: %d. "+
+			"Unless a client has changed them, the index of one side is damaged.", t.lengthOnly))
+	}
 	if t.admission.Survey != nil {
 		report.Warnings = append(report.Warnings, t.admission.Survey.Warnings()...)
 	}

@@ -2,7 +2,6 @@ package transfer
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -29,10 +28,11 @@ func (w *writing) copy(ctx context.Context, may intent, list lister) error {
 		defer close(toWrite)
 		unread = list(ctx, func(ids []string) error {
 			return w.read(ctx, w.from, ids, func(records []Record) error {
-				whole, err := w.withoutLost(ctx, records)
+				whole, err := w.withoutLost(ctx, w.from, records)
 				if err != nil {
 					return err
 				}
+				w.progress.advance(len(records) - len(whole))
 				return send(ctx, toWrite, whole)
 			})
 		})
@@ -66,33 +66,6 @@ func (w *writing) copy(ctx context.Context, may intent, list lister) error {
 	return fmt.Errorf("cannot read the source: %w", unread)
 }
 
-var errLostVector = errors.New("its index has lost the vector, and returns zeros. Upsert the record there again")
-
-// withoutLost lets the records fail whose vectors the source has lost.
-func (w *writing) withoutLost(ctx context.Context, records []Record) (whole []Record, err error) {
-	checker, can := w.from.(VectorChecker)
-	if !can {
-		return records, nil
-	}
-	err = inBatches(&batchSize{}, records, func(batch []Record) error {
-		lost, err := checker.LostVectors(ctx, batch)
-		if err != nil {
-			return err
-		}
-		for _, record := range batch {
-			if slices.Contains(lost, record.ID) {
-				_ = w.failInSource(record.ID, errLostVector)
-			} else {
-				whole = append(whole, record)
-			}
-		}
-		return nil
-	}, func(record Record, err error) error {
-		return w.failInSource(record.ID, fmt.Errorf("cannot check its vector of zeros: %w", err))
-	})
-	return whole, err
-}
-
 // withoutUnfit lets the records fail that the target cannot hold. A record can have changed since the comparison.
 func (w *writing) withoutUnfit(records []Record) []Record {
 	return slices.DeleteFunc(records, func(record Record) bool {
@@ -108,6 +81,10 @@ func (w *writing) withoutUnfit(records []Record) []Record {
 func (w *writing) write(ctx context.Context, records []Record, may intent) (accepted []Record, err error) {
 	if may == add {
 		return w.correct(ctx, records, nil)
+	}
+	if w.onlyAdds() { // The source has become suspect since the comparison.
+		w.ledger.set(kept, idsOf(records)...)
+		return nil, nil
 	}
 	err = w.readBack(ctx, w.to, records, func(desired []Record, stored map[string]Record) error {
 		done, err := w.correct(ctx, desired, stored)

@@ -32,6 +32,9 @@ func (c Copy) Run(ctx context.Context, out io.Writer) error {
 	if exit.CodeOf(err) == exit.Usage { // Go ends a crashed program with the same code. The plugin changes it back.
 		err = exit.With(exit.Refused, err)
 	}
+	if len(report.Suspects()) > 0 { // Without a gap, a released plugin would call the copy verified.
+		report.Gaps = append(report.Gaps, "what the suspect source may have lost")
+	}
 	total := report.Total()
 	err = c.Report(out, fmt.Sprintf("Records in the source: %d. Written: %d. Deleted: %d.",
 		total.Records, total.Written, total.Deleted), err)
@@ -76,6 +79,7 @@ func (c Copy) transfer(
 	}
 	options.OnlyMissing, options.Delete, options.DryRun = c.OnlyMissing, c.Delete, c.DryRun
 	options.Confirmed, options.Progress = c.Yes, records.LogProgress(out)
+	options.Suspicion = transfer.Suspicion{Cause: c.Suspect, Collections: c.SuspectCollections}
 	return transfer.Run(ctx, from, to, options, func(_ transfer.Report, losses transfer.Losses) error {
 		return exit.Errorf(exit.Usage, "nothing was written. The copy needs --yes to overwrite %d records and the "+
 			"metadata of %d collections, and to delete %d records", losses.Overwritten, losses.Metadata, losses.Deleted)

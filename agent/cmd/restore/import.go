@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/function-chroma/function-chroma/agent/records"
@@ -133,14 +134,16 @@ func (i Import) verdict(chosen repository.Chosen, result transfer.Report, err er
 			"Otherwise correct the cause, and restore it with --overwrite. %.1500s", chosen.ID, problems)
 	case errors.Is(err, transfer.ErrRefused):
 		return exit.Errorf(exit.Refused, "%w. %.1500s", err, problems)
+	case !i.OnlyMissing && total.Kept > 0 && (errors.Is(err, archive.ErrOtherData) || err == nil && !result.HasFailure()):
+		return i.refuseSuspect(chosen, result)
 	case errors.Is(err, archive.ErrOtherData):
 		return i.refuseOtherData(err, chosen)
-	case err != nil || i.Plan || result.Complete():
+	case err != nil || i.Plan || !result.HasFailure(): // A suspect backup can be all that is left, so it restores.
 		return err
 	}
 	var count string
 	if verified := total.Equal + total.Written; verified < total.Records { // Verified ones can have vanished too.
-		count = fmt.Sprintf("Verified records: %d of %d. ", verified, total.Records)
+		count = fmt.Sprintf("%s: %d of %d. ", recordsLabel(result), verified, total.Records)
 	}
 	err = fmt.Errorf("the target has only a part of the backup. %sCorrect the cause, and restore %.8s again. %.1500s",
 		count, chosen.ID, problems)
@@ -172,7 +175,7 @@ func (i Import) restore(ctx context.Context, to transfer.Target, out io.Writer) 
 		sentences = append(sentences,
 			fmt.Sprintf("The backup is incomplete. It lacks all or a part of: %.800s.", strings.Join(lacks, ", ")))
 	}
-	notes := append(result.Warnings(), result.Changes()...)
+	notes := slices.Concat(result.Problems(), result.Warnings(), result.Changes())
 	if text := strings.Join(notes, " "); len(text) > 1500 {
 		notes = []string{fmt.Sprintf("%.1500s… The log of the Pod has all warnings.", text)}
 	}

@@ -58,10 +58,18 @@ func (i Import) foundData(data string) report.Restore {
 		data, i.command("restore", catalog.Latest, "--into", i.targetName(), "--only-missing"))}
 }
 
-// counts describes a complete restore.
+// recordsLabel names the records that the target has as the backup has them.
+func recordsLabel(result transfer.Report) string {
+	if len(result.Suspects()) > 0 {
+		return "Records restored from a suspect backup"
+	}
+	return "Verified records"
+}
+
+// counts describes a restore without a failure.
 func (i Import) counts(result transfer.Report) []string {
 	total := result.Total()
-	sentences := []string{fmt.Sprintf("Verified records: %d.", total.Written+total.Equal)}
+	sentences := []string{fmt.Sprintf("%s: %d.", recordsLabel(result), total.Written+total.Equal)}
 	add := func(format string, count int) {
 		if count > 0 {
 			sentences = append(sentences, fmt.Sprintf(format, count))
@@ -71,20 +79,22 @@ func (i Import) counts(result transfer.Report) []string {
 	if i.Into == "" && !i.OnlyMissing && !i.Overwrite {
 		return sentences
 	}
-	overwritten, otherMetadata := total.Different-total.Kept, 0
+	overwritten := total.Different - total.Kept
 	add("Missing records written: %d.", total.Written-overwritten)
 	add("Records overwritten: %d.", overwritten)
 	add("Records that differ from the backup and were kept: %d.", total.Kept)
+	var metadataOverwritten, metadataKept int
 	for _, collection := range result.Collections {
-		if collection.OtherMetadata {
-			otherMetadata++
+		switch {
+		case !collection.OtherMetadata:
+		case i.Overwrite && collection.Suspect == "":
+			metadataOverwritten++
+		default:
+			metadataKept++
 		}
 	}
-	if i.Overwrite {
-		add("Collections whose metadata was overwritten: %d.", otherMetadata)
-	} else {
-		add("Collections that had other metadata and kept their values: %d.", otherMetadata)
-	}
+	add("Collections whose metadata was overwritten: %d.", metadataOverwritten)
+	add("Collections that had other metadata and kept their values: %d.", metadataKept)
 	return sentences
 }
 
@@ -100,6 +110,21 @@ func (i Import) refuseOtherData(cause error, chosen repository.Chosen) error {
 		commands = fmt.Sprintf(". Restore %.8s again with --only-missing, or with --overwrite", chosen.ID)
 	}
 	return exit.Errorf(exit.Refused, "%s%s", shortened(cause.Error(), longestCause), commands)
+}
+
+// refuseSuspect ends a restore that would have to overwrite records with those of a suspect collection.
+func (i Import) refuseSuspect(chosen repository.Chosen, result transfer.Report) error {
+	code := exit.Refused
+	if result.Applied {
+		code = exit.Unhealthy
+	}
+	cause := fmt.Sprintf("the backup is suspect, so it does not overwrite the records that differ: %d. %.400s "+
+		"Choose another backup.", result.Total().Kept, strings.Join(result.Problems(), " "))
+	command := "\nTo write only the missing records: " + i.restoreAgain(chosen, "--only-missing")
+	if i.Into == "" || len(cause)+len(command) > longestMessage { // See refuseOtherData.
+		command = ""
+	}
+	return exit.Errorf(code, "%s%s", cause, command)
 }
 
 // refuseFiles has the commands that bring a backup of files into a running Chroma.

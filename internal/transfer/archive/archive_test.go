@@ -111,3 +111,20 @@ func FuzzLine(f *testing.F) {
 		}
 	})
 }
+
+func TestWarningOfReleasedAgentMakesSuspect(t *testing.T) {
+	const (
+		noDistance = `"warnings": ["A search of the source does not show its distance: `
+		damaged    = noDistance + `its vectors do not explain the answer, so its index is probably damaged."]`
+	)
+	for fields, want := range map[string]bool{
+		damaged:                                  true,
+		damaged + `, "distributed": true`:        false,
+		noDistance + `the server answers 405."]`: false,
+	} {
+		got, err := parseManifest([]byte(`{"format": "function-chroma-records", "version": 1, "collections": [{"file": "a", ` + fields + `}]}`))
+		if err != nil || (got.Collections[0].Suspect != "") != want {
+			t.Errorf("%s: want suspect %t, got %+v: %v", fields, want, got, err)
+		}
+	}
+}

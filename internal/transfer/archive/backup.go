@@ -40,6 +40,9 @@ func Save(ctx context.Context, from transfer.Source, folder string, progress fun
 	saved.Incomplete = slices.Clone(saved.Report.Gaps)
 	for i, collection := range saved.Report.Collections {
 		saved.Report.Collections[i].Warnings = slices.Concat(collection.Warnings, draft.warnings[collection.Source])
+		if collection.Suspect != "" {
+			draft.markSuspect(collection.Source, collection.Suspect)
+		}
 		if collection.Incomplete() {
 			saved.Incomplete = append(saved.Incomplete, collection.Source.Short())
 		}
@@ -47,6 +50,15 @@ func Save(ctx context.Context, from transfer.Source, folder string, progress fun
 	saved.Report.Notes = draft.surveyEmptyDatabases()
 	saved.Size, err = draft.Finish(saved.Incomplete)
 	return saved, err
+}
+
+// markSuspect is needed because a collection can become suspect while it is written.
+func (d *Draft) markSuspect(path transfer.Path, cause string) {
+	for i, listed := range d.manifest.Collections {
+		if listed.Path == path {
+			d.manifest.Collections[i].Suspect = cause
+		}
+	}
 }
 
 func (d *Draft) surveyEmptyDatabases() (warnings []string) {

@@ -59,6 +59,15 @@ type measurement struct {
 	distance      float64
 }
 
+func (m measurement) equals(other measurement) bool {
+	return m.distance == other.distance && slices.Equal(m.query, other.query) && slices.Equal(m.vector, other.vector)
+}
+
+// underflows says that the squares of the vector are too small for a float32. Even a healthy index measures it wrongly.
+func (m measurement) underflows() bool {
+	return !isZero(m.vector) && max(slices.Max(m.vector), -slices.Min(m.vector)) < 1e-19
+}
+
 // spacesOf returns the spaces that explain all measurements. For vectors of zeros, those are cosine and ip.
 func spacesOf(all []measurement, tolerance float64) []space {
 	return slices.DeleteFunc(spaces(), func(candidate space) bool {

@@ -8,23 +8,30 @@ import (
 	"github.com/function-chroma/function-chroma/internal/transfer"
 )
 
-// LostVectors names the records whose lengths a cosine index has lost. The server returns zeros for them, without an error.
-// Only a search tells them from zeros that a client has written.
+// LostVectors names the records whose lengths a cosine index has lost. The server returns zeros for them, without an
+// error. Only a search tells them from zeros that a client has written.
 func (r records) LostVectors(ctx context.Context, all []transfer.Record) ([]string, error) {
-	var zeros []string
-	for _, record := range all {
-		if r.normalizes && isZero(record.Vector) {
-			zeros = append(zeros, record.ID)
-		}
-	}
-	if len(zeros) == 0 {
+	zeros := idsWithZeros(all)
+	if !r.normalizes || len(zeros) == 0 {
 		return nil, nil
 	}
-	found, err := r.query(ctx, transfer.Query{Vector: probes(len(all[0].Vector))[0], Limit: len(zeros), Among: zeros}, "distances")
+	query := transfer.Query{Vector: probes(len(all[0].Vector))[0], Limit: len(zeros), Among: zeros}
+	found, err := r.query(ctx, query, "distances")
 	if err != nil {
 		return nil, err
 	}
-	return lostAmong(zeros, found.neighbours()), nil
+	// A client can have replaced its zeros before the search.
+	again, err := r.Get(ctx, lostAmong(zeros, found.neighbours()))
+	return lostAmong(idsWithZeros(again), found.neighbours()), err
+}
+
+func idsWithZeros(all []transfer.Record) (ids []string) {
+	for _, record := range all {
+		if isZero(record.Vector) {
+			ids = append(ids, record.ID)
+		}
+	}
+	return ids
 }
 
 // isZero includes numbers that are too small for the server to compute their length.

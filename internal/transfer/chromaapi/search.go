@@ -14,6 +14,7 @@ import (
 )
 
 // Examine finds the distance of a collection with a search. Its description and its metadata can both be wrong.
+// If no distance explains the answers, the collection is suspect.
 func (s *Server) Examine(ctx context.Context, collection transfer.Collection) (transfer.Collection, error) {
 	count, err := s.Count(ctx, collection)
 	if err != nil {
@@ -31,17 +32,16 @@ func (s *Server) Examine(ctx context.Context, collection transfer.Collection) (t
 		return collection, nil
 	}
 	collection.Probes = probes(collection.Dimension)
-	var measured []measurement
-	// A wrong guess would stay in the target, so a failure is worth some more attempts.
-	err = s.retry(ctx, time.Second, func() (transient bool, err error) {
-		measured, err = s.open(collection).measure(ctx, collection.Probes)
-		return statusOf(err) == http.StatusInternalServerError, err
-	})
-	fitting := spacesOf(measured, described.tolerance)
+	fitting, contradicts, err := s.open(collection).findSpaces(ctx, collection.Probes, described.tolerance)
+	// Only an exact index must agree with its vectors. A distributed one decides for itself whether it quantizes.
+	if contradicts && !collection.Distributed && described.tolerance == exactTolerance {
+		collection.Suspect = cmp.Or(collection.Suspect, "its vectors contradict its searches")
+		return collection, nil
+	}
 	if len(fitting) == 0 {
 		collection.Warnings = append(collection.Warnings,
 			fmt.Sprintf("A search of the source does not show its distance: %v.",
-				cmp.Or(err, errors.New("its vectors do not explain the answer, so its index is probably damaged"))))
+				cmp.Or(err, errors.New("its vectors do not explain the answer"))))
 		return collection, ctx.Err()
 	}
 	if !slices.Contains(fitting, likely) {
@@ -52,6 +52,34 @@ func (s *Server) Examine(ctx context.Context, collection transfer.Collection) (t
 	}
 	collection.Distance = string(likely)
 	return corrected(collection), nil
+}
+
+// findSpaces returns the spaces that explain the answers to some queries, or says that the vectors contradict them.
+// The server reads a vector after it has computed the distance, and a client can write in between. So only the
+// measurements that each round repeats can contradict.
+func (r records) findSpaces(
+	ctx context.Context, queries [][]float32, tolerance float64,
+) (fitting []space, contradicts bool, err error) {
+	const rounds = 10
+	var repeated []measurement
+	for round := range rounds {
+		var measured []measurement
+		// A wrong guess would stay in the target, so a failure is worth some more attempts.
+		err = r.server.retry(ctx, time.Second, func() (transient bool, err error) {
+			measured, err = r.measure(ctx, queries)
+			return statusOf(err) == http.StatusInternalServerError, err
+		})
+		fitting = spacesOf(measured, tolerance)
+		if len(measured) == 0 || len(fitting) > 0 {
+			return fitting, false, err
+		}
+		if round == 0 {
+			repeated = slices.DeleteFunc(slices.Clone(measured), measurement.underflows)
+		}
+		repeated = slices.DeleteFunc(repeated, func(m measurement) bool { return !slices.ContainsFunc(measured, m.equals) })
+	}
+	fitting = spacesOf(repeated, tolerance)
+	return fitting, len(repeated) > 0 && len(fitting) == 0, nil
 }
 
 // results has one list for each query. Chroma writes null for a number that is not finite.

@@ -63,6 +63,8 @@ type CopiedCollection struct {
 	SourceChanged bool `json:"sourceChanged,omitempty"`
 	// Why the target cannot hold the collection.
 	Refusal string `json:"refusal,omitempty"`
+	// Why the source is suspect. The copy then only adds records, and is not verified.
+	Suspect string `json:"suspect,omitempty"`
 	// The numbers of records.
 	Counts CopyCounts `json:"counts"`
 	// The first IDs of each kind of difference.

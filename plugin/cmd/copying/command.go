@@ -38,6 +38,7 @@ func New(f factory.Factory) *cobra.Command {
 		Long: `kubectl chroma copy old new copies the records of the Chroma old into the Chroma new. It reads them back, and
 compares some searches. It writes only what differs, so a second run continues an interrupted one. It asks before it
 overwrites or deletes anything. It never deletes a collection. If a record fails, it deletes nothing in that collection.
+If a collection of the source shows damage, the command only adds its missing records, and does not verify the copy.
 
 Sides: each is the NAME or NAMESPACE/NAME of a Chroma in any mode, or the URL of any Chroma server. Two URLs need
 no cluster.
@@ -132,6 +133,7 @@ func (o *options) validate(ctx context.Context, flags *pflag.FlagSet, args []str
 func (o *options) engine() transfer.Options {
 	engine, _ := transfer.OptionsOf(o.choice.Choice) // It is validated.
 	engine.OnlyMissing, engine.Delete, engine.DryRun, engine.Confirmed = o.onlyMissing, o.deleteSurplus, o.compareOnly, o.Yes
+	engine.Suspicion = reportedDamage(o.source.view)
 	return engine
 }
 

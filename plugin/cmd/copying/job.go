@@ -87,6 +87,8 @@ func (o *options) inCluster(ctx context.Context) error {
 		err = exit.Errorf(exit.Usage, "the Job would overwrite or delete data, and cannot ask you. To confirm it, use --yes")
 	case end.Code == exit.Error:
 		err = fmt.Errorf("the Job failed: %s", end.Message)
+	case end.Code == exit.Unhealthy && err == nil: // A later agent can have a cause that this plugin does not know.
+		err = exit.Errorf(exit.Unhealthy, "the Job failed: %s", end.Message)
 	}
 	return o.conclude(report, err)
 }
@@ -95,9 +97,11 @@ func (o *options) job(ctx context.Context, namespace string) (*unstructured.Unst
 	t := job.NewTransfer(container)
 	t.Namespace, t.Name = namespace, "chroma-copy"
 	t.Labels = workload.TransferSelector()
+	suspicion := o.engine().Suspicion
 	command := &arguments.Copy{
 		Choice: o.choice.Choice, OnlyMissing: o.onlyMissing, Delete: o.deleteSurplus, DryRun: o.compareOnly, Yes: o.Yes,
 		DeleteLast: o.deleteSurplus && o.Yes && !o.compareOnly,
+		Suspect:    suspicion.Cause, SuspectCollections: suspicion.Collections,
 	}
 	reach := o.chromaJob
 	if o.source.vald != nil {

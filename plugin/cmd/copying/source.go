@@ -46,15 +46,30 @@ func (o *options) listTenants(ctx context.Context) (known knownTenants) {
 	return known
 }
 
+// reportedDamage is what the condition DataIntact says against a named Chroma.
+func reportedDamage(view *live.View) (found transfer.Suspicion) {
+	if view == nil {
+		return found
+	}
+	reason := finding.Reason(live.ConditionOf(view.XR, string(finding.DataIntact)).Reason)
+	ofIndexes := reason == finding.IndexDamaged || reason == finding.IndexNotBuilt
+	if ofIndexes || reason == finding.DatabaseDamaged || reason == finding.DataMissing || reason == finding.ServerStalled {
+		found.Cause = "its condition DataIntact reports " + string(reason)
+	}
+	volume := view.Chroma.Status.Volume
+	if ofIndexes && volume != nil && !slices.Contains(volume.Collections, "…") { // A shortened list can hide any name.
+		found.Collections = volume.Collections
+	}
+	return found
+}
+
 // warnOfDamage does not refuse the source, because a copy is how users rescue what is left of it.
 func (o *options) warnOfDamage() {
-	if o.source.view == nil {
-		return
-	}
-	reason := finding.Reason(live.ConditionOf(o.source.view.XR, string(finding.DataIntact)).Reason)
-	if reason == finding.IndexDamaged || reason == finding.DatabaseDamaged {
-		fmt.Fprintf(o.Streams.ErrOut, "warning: the source %s reports %s, so it can return wrong vectors, or lack records. "+
-			"Use --only-missing, and not --delete. To see more: %s\n", o.source, reason, o.source.command("status"))
+	damage := reportedDamage(o.source.view)
+	if damage.Cause != "" {
+		fmt.Fprintf(o.Streams.ErrOut, "warning: the source %s has suspect data, because %s. To see how to repair it: %s\n"+
+			"If you have repaired it, check it again: %s\n",
+			o.source, damage.Cause, o.source.command("explain"), o.source.command("repair"))
 	}
 }
 

@@ -65,6 +65,7 @@ func details(c transfer.CollectionReport, applied bool) (lines []string) {
 		}
 	}
 	add("refused", c.Refusal)
+	add("suspect", c.Suspect)
 	if c.OtherMetadata && !applied {
 		add("differs", "the metadata of the collection")
 	}
@@ -146,10 +147,14 @@ func outcome(report transfer.Report, result v1.CopyResult, asked transfer.Option
 	if asked.OnlyMissing && sum.Different > 0 {
 		lines = append(lines, fmt.Sprintf("--only-missing keeps %s in the target.", number(sum.Different, "different record")))
 	}
-	if !asked.Delete && sum.Surplus > 0 {
+	suspect := len(report.Suspects()) > 0
+	if suspect {
+		lines = append(lines, "A suspect collection overwrites and deletes nothing in the target.")
+	}
+	if !asked.Delete && sum.Surplus > 0 && !suspect {
 		lines = append(lines, fmt.Sprintf("The target keeps %s that the source lacks. To delete such records, use --delete.", number(sum.Surplus, "record")))
 	}
-	if asked.Delete && report.Applied && sum.Deleted < sum.Surplus && !report.Complete() {
+	if asked.Delete && report.Applied && sum.Deleted < sum.Surplus && report.HasFailure() {
 		lines = append(lines, "--delete deletes nothing in a collection with a failure.")
 	}
 	if sum.Gone > 0 {
@@ -169,7 +174,7 @@ func outcome(report transfer.Report, result v1.CopyResult, asked transfer.Option
 func endangered(report transfer.Report, asked transfer.Options) string {
 	var out strings.Builder
 	for _, c := range report.Collections {
-		if c.Error != "" {
+		if c.Error != "" || c.Suspect != "" {
 			continue
 		}
 		if c.Different > 0 && !asked.OnlyMissing {
@@ -193,7 +198,12 @@ func question(losses transfer.Losses, target fmt.Stringer) string {
 	if losses.Deleted > 0 {
 		parts = append(parts, "delete "+number(losses.Deleted, "record"))
 	}
-	return fmt.Sprintf("In %s, %s?", target, english.WordSeries(parts, "and"))
+	asked := fmt.Sprintf("In %s, %s?", target, english.WordSeries(parts, "and"))
+	if losses.LengthOnly == 0 {
+		return asked
+	}
+	return fmt.Sprintf("%s would change only in length, which a client or a damaged index can cause. %s",
+		number(losses.LengthOnly, "vector"), asked)
 }
 
 func number(count int, noun string) string {

@@ -66,6 +66,12 @@ func TestCopyJob(t *testing.T) {
 		"SameName":          of("Both names are one Chroma.", "demo default/demo", "its own target", exit.Refused, nil),
 		"SameService":       of("The URL is that of the Chroma.", "http://demo-rw.default.svc.cluster.local:8000/ demo", "its own target", exit.Refused, nil),
 	}
+	cases["LaterAgent"] = of("Its exit code counts.", far+" demo", "The copy is not verified.", exit.Unhealthy, &ending{code: 4, message: "a new cause", log: copied})
+	suspect := of("The Job learns of the damage.", "demo "+far+" --delete --yes", "the source is suspect", exit.Unhealthy, &ending{code: 4, log: logOfCopy(true, transfer.CollectionReport{
+		Suspect: "its condition DataIntact reports IndexDamaged", Counts: transfer.Counts{Records: 9, Missing: 2, Written: 2, Different: 7, Kept: 7, Surplus: 1},
+	})})
+	suspect.Before = func(s *fixture.Server) { secret(s); reportDamage(s, "IndexDamaged", "books") }
+	cases["Suspect"] = suspect
 	for name, tc := range cases {
 		t.Run(name, tc.Test)
 	}

@@ -59,21 +59,53 @@ func TestCopyKnowsTenants(t *testing.T) {
 	endsWith(t, run("--all-tenants"), exit.Error, "You can also name each tenant with --tenant")
 }
 
-func TestCopyWarnsOfDamagedSource(t *testing.T) {
+func reportDamage(server *fixture.Server, reason string, collections ...string) {
+	server.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
+		condition := map[string]any{"type": "DataIntact", "status": "False", "reason": reason}
+		_ = unstructured.SetNestedSlice(u.Object, []any{condition}, "status", "conditions")
+		_ = unstructured.SetNestedStringSlice(u.Object, collections, "status", "volume", "collections")
+	})
+}
+
+func TestCopyOfDamagedSourceOnlyAdds(t *testing.T) {
 	skip.Slow(t)
 	from, to := newShelf(t), newShelf(t)
-	from.put(t, "books", map[string]string{"a": "Emma"})
-	for reason, warns := range map[string]bool{"IndexDamaged": true, "DatabaseDamaged": true, "LogIncomplete": false} {
-		server := clusterWith(t, from)
-		server.Edit("Chroma", "demo", func(u *unstructured.Unstructured) {
-			condition := map[string]any{"type": "DataIntact", "status": "False", "reason": reason}
-			_ = unstructured.SetNestedSlice(u.Object, []any{condition}, "status", "conditions")
+	source := map[string]string{"a": "Emma", "b": "Dune"}
+	from.put(t, "books", source)
+	for report, suspect := range map[string]bool{
+		"IndexDamaged books": true, "IndexDamaged other": false, "IndexDamaged other …": true,
+		"DatabaseDamaged": true, "DataMissing": true, "ServerStalled other": true, "LogIncomplete books": false,
+	} {
+		t.Run(report, func(t *testing.T) {
+			server, words := clusterWith(t, from), strings.Fields(report)
+			reportDamage(server, words[0], words[1:]...)
+			to.put(t, "books", map[string]string{"a": "good", "c": "last"})
+			got := fixture.Run(t, server, "", "copy", "-n", "default", "demo", to.url, "--delete", "--yes")
+			if !suspect {
+				endsWith(t, got, exit.Fine, "The copy is verified.")
+				to.has(t, "books", source)
+				return
+			}
+			endsWith(t, got, exit.Unhealthy, "suspect: its condition DataIntact reports "+words[0], "The copy is not verified.")
+			to.has(t, "books", map[string]string{"a": "good", "b": "Dune", "c": "last"})
 		})
-		got := fixture.Run(t, server, "", "copy", "-n", "default", "demo", to.url)
-		if got.Code != exit.Fine || strings.HasPrefix(got.Err, "warning: the source default/demo reports "+reason) != warns {
-			t.Errorf("%s: want a copy, and a warning: %t, got:\n%s", reason, warns, got)
+	}
+}
+
+func TestCopyAsksAboutLengths(t *testing.T) {
+	skip.Slow(t)
+	from, to := newShelf(t), newShelf(t)
+	for side, records := range map[shelf]map[string]dataset.Record{
+		from: {"longer": {Vector: []float32{6, 8}}, "turned": {Vector: []float32{8, 6}}, "text": {Vector: []float32{3, 4}, Document: new("a")}},
+		to:   {"longer": {Vector: []float32{3, 4}}, "turned": {Vector: []float32{3, 4}}, "text": {Vector: []float32{3, 4}}},
+	} {
+		data := dataset.Data{dataset.Default("docs"): {Space: "cosine", Records: records}}
+		if err := data.Load(t.Context(), side.Client); err != nil {
+			t.Fatal(err)
 		}
 	}
+	got := fixture.Run(t, clusterWith(t, from), "", "copy", from.url, to.url)
+	endsWith(t, got, exit.Usage, "1 vector would change only in length", "overwrite 3 records?")
 }
 
 func TestCopyWarnsBeforeIndexesAreLoaded(t *testing.T) {
