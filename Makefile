@@ -297,6 +297,7 @@ histories: $(RESTIC) $(VERSITYGW) ## Test repairs, erasures and restores on rand
 		LOST_VOLUMES=$(or $(LOST_VOLUMES),200) \
 		$(TEST) -count=1 -v -timeout 180m -run 'TestHistories|TestTimelines|TestLostVolumes' ./test/history
 	CATALOG_HISTORIES=10000 $(TEST) -count=1 -v -run TestHistories ./internal/catalog
+	EACH_FILE=1 $(TEST) -count=1 -timeout 60m -run TestEachFileDamaged ./test/agent
 
 .PHONY: histories-ci
 histories-ci: $(RESTIC) $(VERSITYGW) ## Run the few histories that CI runs.

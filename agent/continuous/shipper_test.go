@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -200,6 +201,64 @@ func TestCleanupNoticesLostFiles(t *testing.T) {
 	if r.wantRestored(r.written, 2); r.Health.events.Warning == "" {
 		t.Error("want a warning")
 	}
+}
+
+// The new full backup equals the server, but the last step of the earlier one does not.
+func TestChangeThatIsUndoneDuringFullBackup(t *testing.T) {
+	skip.Slow(t)
+	r := newRig(t, "--insecure-kdf")
+	rename := func(name string) {
+		path := "/tenants/default_tenant/databases/default_database/collections/" + r.collection
+		must(t, r.chroma.Call(t.Context(), http.MethodPut, path, map[string]string{"new_name": name}, nil))
+	}
+	wantName := func(want string) {
+		latest, err := r.repo.Choose(t.Context(), catalog.Choice{Of: "demo"})
+		must(t, err)
+		folder := t.TempDir()
+		_, err = Restore(t.Context(), r.repo, latest.Backup, folder, snapshot.Moment{Progress: func(report.Progress) {}})
+		must(t, err)
+		found, err := snapshot.Verify(t.Context(), folder)
+		if must(t, err); found.All[0].Name != want {
+			t.Errorf("want the name %s, got %s", want, found.All[0].Name)
+		}
+	}
+	r.write(5)
+	upload := r.copyDatabase(t.Context())
+	rename("temporary")
+	r.catchUp()
+	_, err := upload()
+	must(t, err)
+	wantName("temporary")
+	rename("documents")
+	r.listAt = time.Time{}
+	r.catchUp()
+	wantName("documents")
+}
+
+func TestStepsGoOnAfterFastClock(t *testing.T) {
+	skip.Slow(t)
+	r := newRig(t, "--insecure-kdf")
+	r.write(20)
+	must(t, r.fetch(t.Context()))
+	ahead := time.Now().Add(8 * time.Hour)
+	r.chain.last.Time, r.chain.cursor.Time = ahead, ahead
+	must(t, r.chain.save(t.Context(), r.repo))
+	for range 2 {
+		r.write(55)
+		r.catchUp()
+	}
+	r.wantRestored(130, 2)
+}
+
+func TestTornIndexStopsNoSteps(t *testing.T) {
+	skip.Slow(t)
+	r := newRig(t, "--insecure-kdf")
+	must(t, os.WriteFile(filepath.Join(r.repository, "index", strings.Repeat("a", 64)), nil, 0o600))
+	for range 2 {
+		r.write(5)
+		r.catchUp()
+	}
+	r.wantRestored(10, 2)
 }
 
 func TestMergedWritesNeedFullBackup(t *testing.T) {

@@ -229,10 +229,12 @@ func TestStepsAfterEvents(t *testing.T) { //nolint:tparallel // Its servers need
 			must(s, os.RemoveAll(filepath.Join(s.store.folder, "buckets", "backups", "demo")))
 			s.upsert("unsaved", 100, 10)
 		}},
-		"scheduled backup": {want: "FFS", event: func(s *shipping) {
-			endSecond()
-			s.mustBackup(s, s.secret, "--keep=last=1")
-			s.await("the cleanup", func() bool { return s.store.files("snapshots/*") == 2 })
+		"scheduled backups": {want: "FFFS", event: func(s *shipping) {
+			for range 2 { // The steps can still go on during the first one.
+				endSecond()
+				s.mustBackup(s, s.secret, "--keep=last=3")
+				s.awaitSaved()
+			}
 		}},
 		"upgrade": {version: "1.4.1", want: "FSFS", event: func(s *shipping) { restart(s, func() { s.version = version }) }},
 		"edit": {want: "FSFS", event: func(s *shipping) {
@@ -263,7 +265,7 @@ func TestStepsAfterEvents(t *testing.T) { //nolint:tparallel // Its servers need
 			_, err := s.chroma.CreateCollection(s.Context(), large)
 			must(s, err, s.chroma.DeleteCollection(s.Context(), "large"))
 		}},
-		"record beyond the memory": {want: "FFS", event: func(s *shipping) {
+		"record beyond the memory": {want: "FSFS", event: func(s *shipping) {
 			endSecond()
 			large := client.Records{IDs: []string{"1"}, Metadatas: []map[string]any{{"text": strings.Repeat("x", 5<<20)}}}
 			must(s, s.chroma.Update(s.Context(), s.collection, large))

@@ -1,0 +1,116 @@
+package catalog
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/utils/ptr"
+
+	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+)
+
+func TestLatestHasNewestData(t *testing.T) {
+	fastStep := func(s *server) {
+		s.skew = 8 * time.Hour
+		s.stepsTo(20)
+		s.skew = 0
+	}
+	for name, story := range map[string]func(s *server){
+		"FastClockInOneStep": func(s *server) { fastStep(s); s.write(130); s.backUp() },
+		"NewLineage":         func(s *server) { fastStep(s); s.lineage = "new"; s.write(130); s.backUp() },
+		"NewObject":          func(s *server) { fastStep(s); s.server("new", 130).backUp() },
+		"SlowClock":          func(s *server) { s.skew = -1000 * time.Hour; s.write(130); s.backUp() },
+		"VolumeWentBack":     func(s *server) { s.stepsTo(20, 30, 140); s.writes = 0; s.write(130); s.backUp() },
+		"AfterReleasedAgent": func(s *server) {
+			s.skew = 8 * time.Hour
+			s.backUp()
+			s.stepsTo(20)
+			for i := range s.stored {
+				s.stored[i] = released(s.stored[i])
+			}
+			s.skew = 0
+			s.write(130)
+			s.backUp()
+		},
+		"BackToReleasedAgent": func(s *server) { s.write(130); s.backUp(); s.stored[1] = released(s.stored[1]) },
+		"OlderThanUnreadable": func(s *server) { s.unreadable[s.stored[0].ID] = true; s.backUp(); s.stepsTo(130) },
+		"DeletedOnesReturn": func(s *server) {
+			deleted := s.stored
+			s.stored = nil
+			s.write(130)
+			s.backUp()
+			s.stored = append(s.stored, deleted...)
+		},
+	} {
+		s := newWorld(t).server("a", 10)
+		s.keep = nil
+		s.backUp()
+		story(s)
+		if got, err := s.list().ChooseOwn(Choice{Of: "apps/demo"}); got.Records != 130 {
+			t.Errorf("%s: want 130 records, got %d: %v", name, got.Records, err)
+		}
+	}
+}
+
+func TestFastClockCoversNoLaterTime(t *testing.T) {
+	s := newWorld(t).server("a", 10)
+	s.backUp()
+	s.skew = 8 * time.Hour
+	s.stepsTo(20)
+	s.skew = 0
+	s.backUp()
+	at := s.clock()
+	if _, err := s.list().ChooseAt(Choice{Of: "demo"}, at, nil); !strings.Contains(fmt.Sprint(err), "a clock was wrong") {
+		t.Errorf("want a question, got %v", err)
+	}
+	s.stepsTo(130)
+	if got, err := s.list().ChooseAt(Choice{Of: "demo"}, at, nil); got.Records != 130 {
+		t.Errorf("want the later steps, got %+v: %v", got, err)
+	}
+}
+
+func TestLossNamesNewestStateWithRecords(t *testing.T) {
+	type advice struct {
+		Records           int64
+		WithSteps, AtTime bool
+	}
+	for name, tc := range map[string]struct {
+		full  int
+		steps []int
+		want  advice
+	}{
+		"OnlyStepsHadThem":    {10, []int{1000, 10}, advice{1000, true, true}},
+		"FirstStepDeletes":    {1000, []int{10}, advice{1000, false, false}},
+		"UserHadDeletedSome":  {1608, []int{963}, advice{963, true, false}},
+		"DeletionAfterWrites": {1000, []int{990, 10}, advice{990, true, true}},
+	} {
+		s := newWorld(t).server("a", tc.full)
+		full := s.backUp().Snapshot
+		s.stepsTo(tc.steps...)
+		for _, records := range []int{10, 10, 5000} {
+			s.write(records)
+			loss := ptr.Deref(s.backUp().Loss, v1alpha1.BackupLoss{})
+			if diff := cmp.Diff(tc.want, advice{loss.Records, loss.Snapshot != full, loss.At != nil}); diff != "" {
+				t.Errorf("%s, with %d records: -want, +got:\n%s", name, records, diff)
+			}
+			if _, err := s.list().Choose(Choice{Of: "demo", Snapshot: loss.Snapshot}); err != nil {
+				t.Errorf("%s: %v", name, err)
+			}
+		}
+	}
+}
+
+func TestConfirmationBesideUnreadableSnapshot(t *testing.T) {
+	s := newWorld(t).server("a", 100)
+	s.unreadable["torn"] = true
+	larger := s.backUp().Snapshot
+	s.write(1)
+	read, upload := s.beginBackup(larger)
+	read()
+	if confirmed, next := upload(), s.backUp(); confirmed.ConfirmedLoss != larger || next.Loss != nil {
+		t.Errorf("want a confirmation that lasts, got %+v and %+v", confirmed, next)
+	}
+}
