@@ -30,8 +30,8 @@ func Restore(ctx context.Context, repo repository.Repository, from catalog.Backu
 	Restored, error,
 ) {
 	if from.Steps.Full == nil {
-		return Restored{}, fmt.Errorf("the steps until %s continue the full backup %.8s, which the repository has lost. "+
-			"Bring it back, or restore an earlier backup by its ID", coverage.Text(from.Time), from.Steps.FullID)
+		return Restored{}, fmt.Errorf("the steps until %s continue the full backup %.8s, which the repository has lost",
+			coverage.Text(from.Time), from.Steps.FullID)
 	}
 	steps := folder(filepath.Join(into, ".steps"))
 	full, downloading := *from.Steps.Full, sync.WaitGroup{}
@@ -50,23 +50,25 @@ func Restore(ctx context.Context, repo repository.Repository, from catalog.Backu
 	}
 	done, err := replayInto(report.WithProgress(ctx, to.Progress), into, files, from.Steps.Count, end)
 	if bad, ok := errors.AsType[*stepError](err); ok {
-		if downloadErr != nil {
-			err = fmt.Errorf("%w (%w)", err, downloadErr)
-		}
-		return done, fmt.Errorf("the backup %.8s has %d steps, but the agent %w. %s",
-			from.ID, from.Steps.Count, err, whatWorks(from, bad))
+		return done, explainBadStep(from, bad, downloadErr)
 	}
 	return done, errors.Join(err, os.RemoveAll(string(steps)))
 }
 
-func whatWorks(in catalog.Backup, bad *stepError) string {
-	text := fmt.Sprintf("To give up all steps, restore the full backup %.8s from %s",
-		in.Steps.Full.ID, coverage.Text(in.Steps.Full.Time))
-	if last := bad.until.Add(-time.Second); bad.good > 0 && in.History.Covers(last) {
-		text += fmt.Sprintf(". To keep the earlier steps: kubectl chroma restore %.8s --of %s --at %s --name NAME",
-			in.ID, in.Of, coverage.Text(last))
+// explainBadStep says what still works. After a failed download, repository.Fetch looks for a backup that is whole.
+func explainBadStep(in catalog.Backup, bad *stepError, downloadErr error) error {
+	err := fmt.Errorf("the backup %.8s has %d steps, but the agent %w", in.ID, in.Steps.Count, bad)
+	if downloadErr != nil {
+		err = fmt.Errorf("%w (%w)", err, downloadErr)
+	} else {
+		err = fmt.Errorf("%w. To give up all steps, restore the full backup %.8s from %s",
+			err, in.Steps.Full.ID, coverage.Text(in.Steps.Full.Time))
 	}
-	return text
+	if last := bad.until.Add(-time.Second); bad.good > 0 && in.History.Covers(last) {
+		return fmt.Errorf("%w. To keep the earlier steps: kubectl chroma restore %.8s --of %s --at %s --name NAME",
+			err, in.ID, in.Of, coverage.Text(last))
+	}
+	return err
 }
 
 // downloadNewest steps of a backup. If its Chroma still runs, it can replace their snapshot at any time.

@@ -96,6 +96,13 @@ func TestLossNamesNewestStateWithRecords(t *testing.T) {
 			if diff := cmp.Diff(tc.want, advice{loss.Records, loss.Snapshot != full, loss.At != nil}); diff != "" {
 				t.Errorf("%s, with %d records: -want, +got:\n%s", name, records, diff)
 			}
+			for _, id := range []string{full, idWithSteps(full)} {
+				draft := s.list().Draft(Request{Of: demo("a"), Restored: Restore{id, s.clock()}}, Contents{Records: records}, s.clock())
+				isBack := id == loss.Snapshot && loss.At == nil || records == 5000
+				if got := draft.Status("next").Loss; (got == nil) != isBack {
+					t.Errorf("%s, with %d records after a restore of %.8s: got %+v", name, records, id, got)
+				}
+			}
 			if _, err := s.list().Choose(Choice{Of: "demo", Snapshot: loss.Snapshot}); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}

@@ -70,7 +70,7 @@ func (c Catalog) Draft(request Request, has Contents, now time.Time) Draft {
 func (d *Draft) noteRestore(restored Restore, last Backup) {
 	for i := range d.losses {
 		loss := &d.losses[i]
-		ofItsBackup := loss.isNamedBy(restored.Snapshot) && restored.Time.After(loss.Seen)
+		ofItsBackup := loss.remedy().isRestoredBy(restored.Snapshot) && restored.Time.After(loss.Seen)
 		if ofItsBackup || restored.Time.After(last.Time) && loss.isRefilledAt(d.Backup) {
 			loss.State = LossRefilled
 		}

@@ -66,6 +66,11 @@ func (l Loss) remedy() remedy {
 	return remedy{Backup: *b.Steps.Full}
 }
 
+// isRestoredBy says whether the restore of an ID, or of the beginning of one, brings the records back.
+func (r remedy) isRestoredBy(id string) bool {
+	return id != "" && r.at.IsZero() && strings.HasPrefix(r.ID, id)
+}
+
 // isNamedBy says whether an ID, or the beginning of one, is that of the earlier backup with or without its steps.
 func (l Loss) isNamedBy(id string) bool {
 	return id != "" && (strings.HasPrefix(l.Before.ID, id) || strings.HasPrefix(l.Before.Full().ID, id))

@@ -340,7 +340,7 @@ func TestLostStepFailsRestore(t *testing.T) {
 		must(t, os.Remove(path))
 	}
 	folder := t.TempDir()
-	message := wantEnd(t, withID(s.secret, "1"), fillCommand(folder), 1, "cannot restore step ", "restore the full backup")
+	message := wantEnd(t, withID(s.secret, "1"), fillCommand(folder), 1, "cannot restore step ", "The newest whole backup is")
 	if !snapshot.IsEmpty(t.Context(), folder) {
 		t.Error("want an empty volume after the failure")
 	}

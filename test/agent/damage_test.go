@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"io/fs"
@@ -68,7 +69,7 @@ func (r smallRepository) path(repository string) string {
 
 // damaged returns the Secret of a copy of the repository in which some files have a fault.
 func (r smallRepository) damaged(t *testing.T, fault func(path string) error, files ...string) []string {
-	name := filepath.Base(filepath.Dir(t.TempDir()))
+	name := rand.Text()
 	must(t, os.CopyFS(r.path(name), os.DirFS(r.path("demo"))))
 	for _, file := range files {
 		must(t, fault(filepath.Join(r.path(name), file)))
