@@ -20,6 +20,9 @@ type cleanup struct {
 	// failure of the last one, since when they fail, and the time of the next try.
 	failure          error
 	failing, retryAt time.Time
+	// lockFailure says why the locks of steps stay in the repository. unlockAt is the next try.
+	lockFailure error
+	unlockAt    time.Time
 }
 
 // fewSnapshots are not worth the lock on the whole repository, for example after a restart.
@@ -33,13 +36,37 @@ const longestLock = time.Hour
 
 // maintain keeps the steps and their restore fast. Its error delays no step yet.
 func (s *Shipper) maintain(ctx context.Context, began time.Time) error {
-	if c := &s.cleanup; c.due && s.full.running == nil && time.Now().After(c.retryAt) {
+	s.removeLeftLocks(ctx)
+	if c := &s.cleanup; c.due && c.lockFailure == nil && s.full.running == nil && time.Now().After(c.retryAt) {
 		s.cleanUp(ctx, began)
 	}
 	if s.chain != nil && s.chain.size > s.chain.sizeLimit() {
 		_ = s.needFullBackup(ctx, s.chain.cursor.Lineage, errors.New("the steps have become large"))
 	}
-	return cmp.Or(s.full.failure, s.listWarning, s.cleanup.failure)
+	return cmp.Or(s.cleanup.lockFailure, s.full.failure, s.listWarning, s.cleanup.failure)
+}
+
+// unlockInterval is the time between two tries to remove locks.
+const unlockInterval = time.Minute
+
+// removeLeftLocks of steps. A step succeeds even if the store refuses to delete its lock, and each later step reads
+// that lock.
+func (s *Shipper) removeLeftLocks(ctx context.Context) {
+	c := &s.cleanup
+	if time.Now().Before(c.unlockAt) {
+		return
+	}
+	limited, cancel := context.WithTimeout(ctx, cleanupTimeout)
+	defer cancel()
+	err := s.Repository.RemoveLeftLocks(withConnectTimeout(limited))
+	if ctx.Err() != nil {
+		return
+	}
+	c.lockFailure = err
+	if err != nil {
+		c.unlockAt = time.Now().Add(unlockInterval)
+		s.logf("Warning: %v", err)
+	}
 }
 
 func (s *Shipper) cleanUp(ctx context.Context, began time.Time) {

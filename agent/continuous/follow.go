@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/internal/catalog"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
@@ -21,6 +22,10 @@ func (s *Shipper) follow(ctx context.Context) error {
 		return err
 	}
 	all, err := s.Repository.ListOrCreate(withConnectTimeout(ctx), s.Of)
+	if restic.DoesNotOpen(err) {
+		s.lose(ctx)
+		s.Health.failAtOnce(time.Now(), err)
+	}
 	if err != nil {
 		return err
 	}

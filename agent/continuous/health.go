@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/report"
 )
@@ -22,6 +23,8 @@ type Health struct {
 	saved, failing time.Time
 	events         report.ContinuousEvents
 	published      time.Time
+	// urgent says that the problem is from failAtOnce, and ofDeletions that the warning is about refused deletions.
+	urgent, ofDeletions bool
 }
 
 const (
@@ -47,9 +50,22 @@ func (h *Health) fail(began, now time.Time, cause error) {
 		h.failing = cmp.Or(h.failing, began)
 		lasts := now.Sub(h.saved) > h.Tolerated && now.Sub(h.failing) >= reportDelay
 		if lasts && (h.events.Problem == "" || now.Sub(h.published) >= correctionDelay) {
-			h.events.Problem, h.published = fmt.Sprintf("%.500s", cause), now
+			h.setProblem(now, cause, false)
 		}
 	})
+}
+
+// failAtOnce for a cause that only a user can correct. It replaces the problem of an outage before it.
+func (h *Health) failAtOnce(now time.Time, cause error) {
+	h.change(func() {
+		if h.events.Problem == "" || !h.urgent {
+			h.setProblem(now, cause, true)
+		}
+	})
+}
+
+func (h *Health) setProblem(now time.Time, cause error, urgent bool) {
+	h.events.Problem, h.published, h.urgent = fmt.Sprintf("%.500s", cause), now, urgent
 }
 
 func (h *Health) lose() { h.change(func() { h.saved = time.Time{} }) }
@@ -57,13 +73,14 @@ func (h *Health) lose() { h.change(func() { h.saved = time.Time{} }) }
 // work says that a full backup runs, and that nothing else is wrong.
 func (h *Health) work() { h.change(func() { h.failing, h.events.Problem = time.Time{}, "" }) }
 
-// warn keeps the first cause until the error is nil.
+// warn keeps the first cause until the error is nil. Only refused deletions replace it, because their harm grows.
 func (h *Health) warn(cause error) {
+	ofDeletions := restic.IsRefusedDeletion(cause)
 	h.change(func() {
 		if cause == nil {
 			h.events.Warning = ""
-		} else if h.events.Warning == "" {
-			h.events.Warning = fmt.Sprintf("%.300s", cause)
+		} else if h.events.Warning == "" || ofDeletions != h.ofDeletions {
+			h.events.Warning, h.ofDeletions = fmt.Sprintf("%.300s", cause), ofDeletions
 		}
 	})
 }

@@ -38,6 +38,7 @@ type Repository interface {
 	Restore(ctx context.Context, id, folder string, progress func(report.Progress)) error
 	BackupQuickly(ctx context.Context, files restic.Files, parent string) (id string, err error)
 	ForgetQuickly(ctx context.Context, ids []string) error
+	RemoveLeftLocks(ctx context.Context) error
 	Check(ctx context.Context) error
 }
 
@@ -147,6 +148,9 @@ func (s *Shipper) round(ctx context.Context) error {
 		s.Health.work()
 	case err != nil:
 		s.Health.fail(began, time.Now(), err)
+		if restic.IsRefusedDeletion(err) { // With too many locks, no step ends in time.
+			s.removeLeftLocks(ctx)
+		}
 	default:
 		s.Health.succeed(began)
 		s.Health.warn(s.maintain(ctx, began))

@@ -32,8 +32,9 @@ type world struct {
 	writing bool
 	// refusal of each step by the server.
 	refusal *refusal
-	// saveErr and forgetErr are those of restic. A silent store never answers an upload.
+	// The errors are those of restic. A silent store never answers an upload.
 	saveErr, forgetErr error
+	listErr, unlockErr error
 	silent             bool
 
 	// pod of the server is nil if its agent knows no last step. Without the Service, only open connections work.
@@ -152,7 +153,12 @@ func (w *world) backUp(ctx context.Context) (*v1alpha1.BackupStatus, error) {
 
 func (w *world) List(context.Context) (catalog.Catalog, error) {
 	defer w.call("list")()
-	return catalog.New(catalog.Listing{Snapshots: w.stored}), nil
+	return catalog.New(catalog.Listing{Snapshots: w.stored}), w.listErr
+}
+
+func (w *world) RemoveLeftLocks(context.Context) error {
+	defer w.call("unlock")()
+	return w.unlockErr
 }
 
 func (w *world) ListOrCreate(ctx context.Context, _ catalog.Source) (catalog.Catalog, error) {
@@ -257,5 +263,33 @@ func TestLockedCleanupWarnsAfterAnHour(t *testing.T) {
 		if w.events.Warning != "" || len(w.stored) != 2 {
 			t.Errorf("want the full backup and its last step without a warning, got %d snapshots and %+v", len(w.stored), w.events)
 		}
+	})
+}
+
+func TestLostKeyIsReportedAtOnce(t *testing.T) {
+	lost := &restic.Failure{Command: "unlock", Code: 12, Message: "wrong password or no key found"}
+	for outage, want := range map[time.Duration][]float64{0: {10.5}, 70 * time.Second: {65.5, 75.5}} {
+		withShipper(t, func(t *testing.T, w *world) {
+			w.writing, w.saveErr = true, errors.New("connection refused")
+			w.runUntil(outage)
+			w.saveErr, w.listErr = lost, lost
+			w.runUntil(time.Hour)
+			w.wantCalls(t, "publish", want...)
+			if w.events.Problem != lost.Error() {
+				t.Errorf("want the cause, got %+v", w.events)
+			}
+		})
+	}
+}
+
+func TestLeftLocksWarnWhileStepsGoOn(t *testing.T) {
+	withShipper(t, func(t *testing.T, w *world) {
+		w.writing, w.unlockErr = true, errors.New("access denied")
+		w.runUntil(30 * time.Second)
+		w.wantCalls(t, "upload", 10, 20, 30)
+		w.unlockErr = nil
+		w.runUntil(70 * time.Second)
+		w.wantCalls(t, "unlock", 10, 70)
+		w.wantCalls(t, "publish", 10, 70)
 	})
 }

@@ -53,21 +53,21 @@ func MayBeNew(listErr error) bool {
 	return restic.LacksConfig(listErr) || restic.IsWrongPassword(listErr) || restic.LacksBucket(listErr)
 }
 
-// ListOrCreate creates a missing repository first.
+// ListOrCreate creates a missing repository first. If that fails, restic.DoesNotOpen is true for the error.
 func (r Repository) ListOrCreate(ctx context.Context, of catalog.Source) (catalog.Catalog, error) {
-	all, err := r.List(ctx)
-	if restic.LacksFolder(err) {
+	all, listErr := r.List(ctx)
+	if restic.LacksFolder(listErr) {
 		return catalog.Catalog{}, errInsideContainer
 	}
-	if !MayBeNew(err) {
-		return all, err
+	if !MayBeNew(listErr) {
+		return all, listErr
 	}
-	err = r.createFor(ctx, of)
-	if restic.IsWrongPassword(err) {
-		return catalog.Catalog{}, fmt.Errorf("%w: correct %s in the Secret", err, restic.PasswordVariable)
+	err := r.createFor(ctx, of)
+	if restic.DoesNotOpen(err) {
+		return catalog.Catalog{}, err
 	}
 	if err != nil {
-		return catalog.Catalog{}, err
+		return catalog.Catalog{}, fmt.Errorf("the repository does not open (%w), and cannot be created: %w", listErr, err)
 	}
 	return r.List(ctx)
 }

@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -16,11 +15,8 @@ import (
 // badFile matches what restic says about a file of the repository that is torn, changed or missing.
 var badFile = regexp.MustCompile(`invalid data returned|too short|ciphertext verification failed|could not be loaded`)
 
-// IsBadFile says whether restic has failed because a file of the repository is damaged.
-func IsBadFile(err error) bool {
-	failure, ok := errors.AsType[*Failure](err)
-	return ok && badFile.MatchString(failure.Message)
-}
+// IsBadFile says whether restic has opened the repository, and has then failed because a file is damaged.
+func IsBadFile(err error) bool { return badFile.MatchString(causeOf(err)) && !DoesNotOpen(err) }
 
 // RepairIndex makes restic's index agree with the files that the store has. It deletes no data.
 func (c Client) RepairIndex(ctx context.Context, lockTimeout time.Duration) error {

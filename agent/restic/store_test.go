@@ -142,7 +142,7 @@ func TestLostKeyOrConfigIsNamed(t *testing.T) {
 			whole, err := os.ReadFile(found[0])
 			must(t, errors.Join(err, os.Chmod(found[0], 0o600), tc.damage(found[0])))
 			err = c.Create(t.Context(), "demo")
-			if !DoesNotOpen(err) || !strings.Contains(err.Error(), tc.want) || !strings.Contains(err.Error(), "Bring back") {
+			if !DoesNotOpen(err) || IsBadFile(err) || !strings.Contains(err.Error(), tc.want) || !strings.Contains(err.Error(), "Bring back") {
 				t.Errorf("want %q with the fix, got %v", tc.want, err)
 			}
 			must(t, os.WriteFile(found[0], whole, 0o600))
