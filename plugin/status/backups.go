@@ -20,6 +20,9 @@ func backupsOf(v *live.View) *v1.Backups {
 	}
 	out := &v1.Backups{Last: live.DescribeBackup(v.Object, all.Complete), Incomplete: live.DescribeBackup(v.Object, all.Incomplete)}
 	out.Unproven = all.WhyUnproven(all.Complete)
+	if all.Complete != nil && all.Complete.Loss == nil { // The condition shows the message of a loss.
+		out.Note = all.Complete.Message
+	}
 	if all.Spec != nil {
 		out.Schedule = strings.TrimSpace(all.Spec.Schedule + " " + all.Spec.TimeZone)
 		out.Continuous = continuousOf(v)
@@ -52,6 +55,9 @@ func (p printer) backups(of *v1.Backups) {
 	} else {
 		p.line("Last", fmt.Sprintf("%.8s  %s ago  %s records, %s", of.Last.Snapshot, p.age(of.Last.Time), humanize.Comma(of.Last.Records), size(of.Last.Size)))
 		p.line("Proven", p.proof(of))
+	}
+	if of.Note != "" {
+		p.line("Note", p.palette.Warn(terminal.Escape(of.Note)))
 	}
 	if of.Last != nil && of.Last.Loss != nil {
 		loss := of.Last.Loss

@@ -28,12 +28,18 @@ func fine(condition v1.Condition) bool {
 	return condition.Status == statusTrue
 }
 
+// hasWarning says whether a continuous backup is current, but reports something that will delay it.
+func hasWarning(condition v1.Condition) bool {
+	return condition.Reason == string(finding.ContinuousCurrent) &&
+		condition.Message != finding.Lookup(finding.ContinuousCurrent).Message
+}
+
 // conditions that are not fine, or all of them when verbose.
 func (p printer) conditions(s v1.Status) {
 	p.list("Conditions", s, slices.DeleteFunc(slices.Clone(s.Conditions), func(c v1.Condition) bool {
 		// ServerReady says why Ready is False. Responsive is False after many changes, which harms no ready server.
 		implied := c.Type == "Ready" && live.Find(s.Conditions, string(finding.ServerReady)).Type != "" || c.Type == "Responsive" && s.Healthy
-		return !p.verbose && (fine(c) || implied)
+		return !p.verbose && (fine(c) && !hasWarning(c) || implied)
 	}))
 	p.list("Conditions after the next reconciliation", s, slices.DeleteFunc(slices.Clone(s.Decision), func(c v1.Condition) bool {
 		now := live.Find(s.Conditions, c.Type)

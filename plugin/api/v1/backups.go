@@ -77,6 +77,8 @@ type Backups struct {
 	Incomplete *Backup `json:"incomplete,omitempty"`
 	// Why the last complete backup is not proven.
 	Unproven string `json:"unproven,omitempty"`
+	// What else the last complete backup has reported, for example that old backups were not deleted.
+	Note string `json:"note,omitempty"`
 }
 
 // ContinuousBackup is the progress of a continuous backup.

@@ -81,3 +81,19 @@ func TestOnlyConfirmedLastStepIsClaimed(t *testing.T) {
 		}
 	}
 }
+
+func TestStatusShowsWarningsOfWorkingBackups(t *testing.T) {
+	const current = `{conditions: [{type: ContinuousBackupReady, status: "True", reason: ContinuousCurrent, message: "New writes are backed up continuously`
+	for status, want := range map[string]bool{
+		current + `."}]}`: false,
+		current + `: the store refuses deletions."}]}`:     true,
+		`{backup: {message: the store refuses deletions}}`: true,
+	} {
+		server, _ := continuously(t, "backup")
+		set("Chroma", "demo", `{status: `+status+`}`)(server)
+		got := fixture.Run(t, server, "", "status", "demo").Out
+		if strings.Contains(got, "refuses deletions") != want || !want && strings.Contains(got, "ContinuousCurrent") {
+			t.Errorf("%s: want a warning: %t, got:\n%s", status, want, got)
+		}
+	}
+}
