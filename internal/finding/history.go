@@ -25,7 +25,8 @@ func history() []Entry {
 			do("To follow it", "kubectl logs <pod> -n <namespace> -c prepare -f")).
 			because("The agent builds the indexes again and copies the database. On a large volume this takes minutes. An interruption loses no record."),
 		good(CompactErased, on(Compacted), "The request <request> freed <freed>, and erased the data that was deleted or overwritten until then.").
-			because("Earlier backups have this data until spec.backup.keep removes them. The free blocks of the disk are not overwritten."),
+			because("Earlier backups have this data until spec.backup.keep removes them, and in a versioned bucket " +
+				"until their old versions expire. The free blocks of the disk are not overwritten."),
 		problem(CompactIncomplete, on(Compacted), "The request <request> freed <freed>, but the erasure is incomplete: the volume can still have deleted data.",
 			do("To also remove the folders *.damaged and lost-* (<folders> in all)", "kubectl chroma compact <name> --remove-folders -n <namespace>"),
 			do("Correct the cause. Then try again", "kubectl chroma compact <name> -n <namespace>")).

@@ -42,7 +42,8 @@ func NewCompact(f factory.Factory) *cobra.Command {
 vectors, cleans the full-text index and shrinks the database. The history ends. Before you confirm, the command prints the space
 that it frees, the expected downtime, and whether requests wait or fail.
 
-Earlier backups keep the deleted data until spec.backup.keep removes them. The free blocks of the disk are not overwritten.
+Earlier backups keep the deleted data until spec.backup.keep removes them, and in a versioned bucket until their old
+versions expire. The free blocks of the disk are not overwritten.
 The steps of a continuous backup from before count as earlier backups. It continues with a new full backup.
 The folders *.damaged and lost-* can have deleted vectors too. While they exist, the erasure is incomplete, and the command exits with 4.
 If the volume lacks space, or the agent does not know the version of the server, nothing changes, and the command exits with 3.

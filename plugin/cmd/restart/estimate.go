@@ -28,7 +28,8 @@ const (
 	restartTime = 5 * time.Second
 )
 
-const whatRemains = "Earlier backups keep the deleted data until spec.backup.keep removes them. The free blocks of the disk are not overwritten."
+const whatRemains = "Earlier backups keep the deleted data until spec.backup.keep removes them, " +
+	"and in a versioned bucket until their old versions expire. The free blocks of the disk are not overwritten."
 
 // whyNotCompact says why a restart would compact nothing. Nil: it would, or the agent is too old to tell.
 func whyNotCompact(v *live.View, volume report.Volume) error {
