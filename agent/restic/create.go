@@ -69,7 +69,16 @@ func (c Client) FinishCreation(ctx context.Context, creator string) error {
 	if _, err := own.run(ctx, "unlock", "--remove-all"); err != nil {
 		return err
 	}
-	_, err := own.run(ctx, "key", "passwd", "--new-password-file="+file)
+	// A store that refuses deletions would keep the exclusive lock of passwd, which stops all backups. So a command with
+	// a shared lock tries it first.
+	if _, err := own.run(ctx, "key", "list"); err != nil {
+		return err
+	}
+	change := "passwd"
+	if own.leftLock() != "" {
+		change = "add"
+	}
+	_, err := own.run(ctx, "key", change, "--new-password-file="+file)
 	return err
 }
 

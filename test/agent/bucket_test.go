@@ -84,6 +84,11 @@ func TestRefusedDeletionsAreReported(t *testing.T) {
 	if got := s.mustSave(t, secret); !strings.Contains(got.Message, fix) {
 		t.Errorf("want the scheduled backup to name %s, got %+v", fix, got)
 	}
+	newRepository := append(slices.Clone(secret), "RESTIC_REPOSITORY=s3:"+front.URL+"/other/demo")
+	if got := s.mustSave(t, newRepository); !strings.Contains(got.Message, fix) {
+		t.Errorf("want the first backup of a repository to name %s, got %+v", fix, got)
+	}
+	must(t, os.RemoveAll(filepath.Join(s.store.folder, "buckets", "other")))
 	s.upsert("newest", 5, 10)
 	s.wantPresent()
 
