@@ -23,8 +23,11 @@ func (s *Shipper) follow(ctx context.Context) error {
 	}
 	all, err := s.Repository.ListOrCreate(withConnectTimeout(ctx), s.Of)
 	if restic.DoesNotOpen(err) {
+		hasOpened := !s.progress.Until.IsZero() // Otherwise another Chroma can be creating the repository.
 		s.lose(ctx)
-		s.Health.failAtOnce(time.Now(), err)
+		if hasOpened {
+			s.Health.failAtOnce(time.Now(), err)
+		}
 	}
 	if err != nil {
 		return err

@@ -23,8 +23,8 @@ type Health struct {
 	saved, failing time.Time
 	events         report.ContinuousEvents
 	published      time.Time
-	// urgent says that the problem is from failAtOnce, and ofDeletions that the warning is about refused deletions.
-	urgent, ofDeletions bool
+	// ofDeletions says that the warning is about refused deletions.
+	ofDeletions bool
 }
 
 const (
@@ -50,22 +50,18 @@ func (h *Health) fail(began, now time.Time, cause error) {
 		h.failing = cmp.Or(h.failing, began)
 		lasts := now.Sub(h.saved) > h.Tolerated && now.Sub(h.failing) >= reportDelay
 		if lasts && (h.events.Problem == "" || now.Sub(h.published) >= correctionDelay) {
-			h.setProblem(now, cause, false)
+			h.setProblem(now, cause)
 		}
 	})
 }
 
 // failAtOnce for a cause that only a user can correct. It replaces the problem of an outage before it.
 func (h *Health) failAtOnce(now time.Time, cause error) {
-	h.change(func() {
-		if h.events.Problem == "" || !h.urgent {
-			h.setProblem(now, cause, true)
-		}
-	})
+	h.change(func() { h.setProblem(now, cause) })
 }
 
-func (h *Health) setProblem(now time.Time, cause error, urgent bool) {
-	h.events.Problem, h.published, h.urgent = fmt.Sprintf("%.500s", cause), now, urgent
+func (h *Health) setProblem(now time.Time, cause error) {
+	h.events.Problem, h.published = fmt.Sprintf("%.500s", cause), now
 }
 
 func (h *Health) lose() { h.change(func() { h.saved = time.Time{} }) }
