@@ -120,7 +120,8 @@ func (c Catalog) matching(choice Choice) ([]Backup, error) {
 	}
 	switch {
 	case len(names) == 0:
-		return nil, fmt.Errorf("%w: the repository has none of %s that matches", ErrNoChoice, choice.Of)
+		return nil, fmt.Errorf("%w: the repository has none of %s that matches %s",
+			ErrNoChoice, choice.Of, cmp.Or(choice.Snapshot, Latest))
 	case len(names) > 1:
 		return nil, fmt.Errorf("%w: choose one of %s", ErrNoChoice, strings.Join(names, ", "))
 	case choice.byID() && len(found) > 1:

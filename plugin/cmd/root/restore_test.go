@@ -77,7 +77,7 @@ func TestRestoreToTime(t *testing.T) {
 		"AgentDecides":  {args: "--at 40m", fault: listed(older, last), creates: []string{list, "at 2026-01-01T00:20:00Z"}},
 		"AfterOlder":    {args: "--at 33m", fault: listed(older, last), code: exit.Refused, want: "00:30:00Z, which is later. The backup 9f8e7d6c", creates: []string{list}},
 		"ListFails":     {args: "--at 40m", fault: fixture.Forbid("/jobs"), want: "only the agent can check", creates: []string{"at 2026-01-01T00:20:00Z"}},
-		"ByID":          {args: "7c8d --at 10m", fault: listed(last), code: exit.Refused, want: "the backup 7c8d of default/demo does not cover", creates: []string{list}},
+		"ByID":          {args: "7c8d --at 10m", fault: listed(last), code: exit.Refused, want: "the backup 7c8d9e0f of default/demo does not cover", creates: []string{list}},
 		"UnknownID":     {args: "aaaa --at 25m", fault: listed(last), code: exit.Refused, want: "that matches aaaa", creates: []string{list}},
 		"Stopped":       {args: "--at 10m", stopped: true, fault: listed(last), code: exit.Refused, want: "which is earlier. For a new backup", creates: []string{list}},
 		"Lost":          {args: "--at 10m --of apps/demo", creates: []string{created}},
