@@ -40,6 +40,7 @@ func (r Repository) SaveAnew(ctx context.Context, failed, folder string, draft *
 	if dropErr != nil {
 		return "", dropErr
 	}
+	draft.Replace(failed)
 	id, err := r.Save(ctx, folder, draft)
 	if err != nil {
 		return "", err

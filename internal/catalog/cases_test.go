@@ -37,6 +37,15 @@ func TestLatestHasNewestData(t *testing.T) {
 		},
 		"BackToReleasedAgent": func(s *server) { s.write(130); s.backUp(); s.stored[1] = released(s.stored[1]) },
 		"OlderThanUnreadable": func(s *server) { s.unreadable[s.stored[0].ID] = true; s.backUp(); s.stepsTo(130) },
+		"SavedAnewAfterStep": func(s *server) {
+			draft := s.list().Draft(Request{Of: demo(s.uid)}, Contents{Records: 10, Lineage: s.lineage}, s.clock())
+			failed := s.add(draft.Snapshot(), truth{}).ID
+			s.stepsTo(20)
+			s.forget([]string{failed})
+			draft.Replace(failed)
+			s.add(draft.Snapshot(), truth{})
+			s.stepsTo(130)
+		},
 		"DeletedOnesReturn": func(s *server) {
 			deleted := s.stored
 			s.stored = nil

@@ -90,6 +90,12 @@ func (d *Draft) confirm(id string) {
 	}
 }
 
+// Replace an earlier upload of this draft. Steps can have followed it meanwhile.
+func (d *Draft) Replace(id string) {
+	d.place.after, d.place.order = d.place.order, d.place.order.Add(time.Nanosecond)
+	d.place.follows = slices.Insert(d.place.follows, 0, linkTo(id, 0))
+}
+
 // Snapshot returns the host and the tags for restic.
 func (d *Draft) Snapshot() Snapshot { return d.snapshot() }
 
