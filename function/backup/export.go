@@ -1,6 +1,8 @@
 package backup
 
 import (
+	"encoding/json"
+
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
@@ -26,6 +28,8 @@ type API struct {
 	Backlog int
 
 	Vald arguments.Vald
+	// ValdRestarts are by the name of the agent.
+	ValdRestarts map[string]arguments.ValdRestart
 }
 
 // WithAgent returns the server with the function's own agent, for a system that runs none beside its data.
@@ -60,6 +64,10 @@ func (b Backups) export(job workload.AgentJob, server Server) {
 	}
 	if b.Kind == Vald {
 		command.Name = arguments.ValdBackupName(b.Name)
+	}
+	if len(api.ValdRestarts) > 0 {
+		text, _ := json.Marshal(api.ValdRestarts) //nolint:errchkjson // It has only numbers and the times of Pods.
+		job.Container.WithEnv(applycorev1.EnvVar().WithName(arguments.VariableValdRestarts).WithValue(string(text)))
 	}
 	job.Container.WithArgs(arguments.Write(&command)...)
 }

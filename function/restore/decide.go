@@ -125,6 +125,9 @@ func (r Restore) followPod(in feature.Input) Restore {
 
 func (r Restore) afterSuccess(message string) Restore {
 	request, result, onCreate := r.request(), readResult(message), r.status.ID == chroma.RestoreOnCreate
+	if len(result.Agents) > 0 {
+		r.status.Agents, message = &result.Agents, result.Message
+	}
 	switch phase := r.status.Phase; {
 	case message == "":
 	case phase == chroma.RestoreWriting && request.Choice.All():

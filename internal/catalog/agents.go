@@ -5,10 +5,25 @@ import (
 	"slices"
 )
 
+// LostIndex returns an agent of Vald whose loss is still reported at this backup. Empty: there is none.
+func (d *Draft) LostIndex() string { return d.losses.agentAt(d.Backup) }
+
+func (l Losses) agentAt(b Backup) string {
+	for _, one := range l {
+		if one.Agent != "" && one.State == LossOpen && b.Time.Before(one.until()) {
+			return one.Agent
+		}
+	}
+	return ""
+}
+
 // lostAgent returns an agent of Vald that has lost its index between two backups, and how such a loss begins.
 func lostAgent(before, b Backup) (string, LossState) {
 	if b.LostAgent != "" {
 		return b.LostAgent, LossOpen
+	}
+	if len(before.Samples) > 0 && len(b.Samples) > 0 { // Only backups of earlier releases are judged by their numbers.
+		return "", LossOpen
 	}
 	emptied := emptiedAgent(before, b)
 	if emptied != "" && b.Records >= before.Records && hasReplicasAgain(before, b) {

@@ -72,6 +72,8 @@ type Contents struct {
 	Set string
 	// Agents of Vald with the numbers of their vectors.
 	Agents map[string]int64
+	// Samples of the vectors of these agents, as valdstore takes them.
+	Samples map[string]string
 	// LostAgent of Vald has lost its index since the previous backup, whatever the numbers say.
 	LostAgent string
 }

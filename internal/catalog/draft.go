@@ -66,12 +66,13 @@ func (c Catalog) Draft(request Request, has Contents, now time.Time) Draft {
 }
 
 // noteRestore ends a warning after a restore of its backup, or after another restore that has brought the numbers
-// back. Without a restore, the same numbers can be those of other records.
+// back. Without a restore, the same numbers can be those of other records. For a lost index they prove nothing even
+// with one, because the restore can have been before the loss.
 func (d *Draft) noteRestore(restored Restore, last Backup) {
 	for i := range d.losses {
 		loss := &d.losses[i]
 		ofItsBackup := loss.remedy().isRestoredBy(restored.Snapshot) && restored.Time.After(loss.Seen)
-		if ofItsBackup || restored.Time.After(last.Time) && loss.isRefilledAt(d.Backup) {
+		if ofItsBackup || loss.Agent == "" && restored.Time.After(last.Time) && loss.isRefilledAt(d.Backup) {
 			loss.State = LossRefilled
 		}
 	}

@@ -109,15 +109,16 @@ func TestLosses(t *testing.T) {
 		"GrownAfterWeek":   {[]night{full, anew(1), {uid: "new", records: 1001, skipped: 7}}, nil},
 		"OtherCluster":     {[]night{of(1), anew(1000), of(1)}, nil},
 
-		"AgentEmpty":       {[]night{three, vald(600, 300, 0, 300)}, open},
-		"AgentGetsWrites":  {[]night{three, vald(605, 300, 5, 300), vald(700, 300, 100, 300)}, open},
-		"AgentRestored":    {[]night{three, vald(600, 300, 0, 300), {records: 900, agents: []int64{600, 0, 300}, restored: "other"}}, refilled},
-		"ReplicaLost":      {[]night{vald(300, 300, 300), vald(300, 300, 0)}, open},
-		"ReplicaCorrected": {[]night{vald(300, 300, 300), vald(300, 300, 0), vald(300, 300, 300)}, open},
-		"AgentAdded":       {[]night{three, vald(890, 290, 300, 300, 0)}, nil},
-		"AgentRemoved":     {[]night{three, vald(600, 300, 300)}, nil},
-		"UnevenSameVald":   {[]night{three, vald(900, 900, 0, 0)}, refilled},
-		"UnevenNewVald":    {[]night{three, {uid: "new", records: 890, agents: []int64{890, 0, 0}}}, nil},
+		"AgentEmpty":        {[]night{three, vald(600, 300, 0, 300)}, open},
+		"AgentGetsWrites":   {[]night{three, vald(605, 300, 5, 300), vald(700, 300, 100, 300)}, open},
+		"AgentRestored":     {[]night{three, vald(600, 300, 0, 300), {records: 900, agents: []int64{600, 0, 300}, restored: "b0"}}, refilled},
+		"AgentOtherRestore": {[]night{three, vald(600, 300, 0, 300), {records: 900, agents: []int64{600, 0, 300}, restored: "other"}}, open},
+		"ReplicaLost":       {[]night{vald(300, 300, 300), vald(300, 300, 0)}, open},
+		"ReplicaCorrected":  {[]night{vald(300, 300, 300), vald(300, 300, 0), vald(300, 300, 300)}, open},
+		"AgentAdded":        {[]night{three, vald(890, 290, 300, 300, 0)}, nil},
+		"AgentRemoved":      {[]night{three, vald(600, 300, 300)}, nil},
+		"UnevenSameVald":    {[]night{three, vald(900, 900, 0, 0)}, refilled},
+		"UnevenNewVald":     {[]night{three, {uid: "new", records: 890, agents: []int64{890, 0, 0}}}, nil},
 	} {
 		var repository nights
 		var got []string
@@ -179,7 +180,7 @@ func FuzzTags(f *testing.F) {
 		a := Snapshot{ID: "a", Host: "apps/demo", Tags: []string{"uid=1"}}
 		b := Snapshot{ID: "b", Host: "apps/demo", Tags: []string{"uid=1", "order=2026-01-01T03:00:00Z"}}
 		steps := Snapshot{ID: "c", Host: "apps/demo:steps"}
-		for _, name := range []string{tagLoss, tagAgent, tagFollows, tagOrder, tagPeak, tagContinues, tagRecords, "steps-uid"} {
+		for _, name := range []string{tagLoss, tagAgent, tagSample, tagFollows, tagOrder, tagPeak, tagContinues, tagRecords, "steps-uid"} {
 			b.Tags, steps.Tags = append(b.Tags, tag(name, text)), append(steps.Tags, tag(name, text))
 		}
 		all := catalogOf(a, b, steps)
@@ -190,7 +191,7 @@ func FuzzTags(f *testing.F) {
 			t.Error("retention deletes the new backup")
 		}
 		want := Losses{{Before: a.backup(), Seen: time.Unix(1, 0), Left: 3, Agent: text, State: LossOpen}}
-		has := Contents{Agents: map[string]int64{text: 7}, LostAgent: text}
+		has := Contents{Agents: map[string]int64{text: 7}, Samples: map[string]string{text: text}, LostAgent: text}
 		got := Backup{Of: "apps/demo", Contents: has, recordedLosses: want.tags()}.snapshot().backup()
 		if diff := cmp.Diff(want, parseLosses(catalogOf(a), got), cmpopts.IgnoreUnexported(got)) + cmp.Diff(has, got.Contents); diff != "" {
 			t.Errorf("-want, +got:\n%s", diff)
@@ -228,5 +229,14 @@ func TestLatestNamesSkippedEmptyBackup(t *testing.T) {
 		if diff := cmp.Diff(want, strings.Join(append([]string{chosen.ID}, all.Warnings(chosen)...), " ")); diff != "" {
 			t.Errorf("%s (%v): -want, +got:\n%s", snapshot, err, diff)
 		}
+	}
+}
+
+func TestSamplesOutrankNumbersOfAgents(t *testing.T) {
+	samples := map[string]string{"a": ""}
+	before := Backup{Contents: Contents{Records: 10, Agents: map[string]int64{"a": 10}, Samples: samples}}
+	moved := Backup{Contents: Contents{Records: 9, Agents: map[string]int64{"a": 0, "b": 9}, Samples: samples}}
+	if agent, _ := lostAgent(before, moved); agent != "" {
+		t.Errorf("want no loss after updates have moved the vectors, got one of %s", agent)
 	}
 }

@@ -73,6 +73,8 @@ const (
 	tagIncomplete = "incomplete"
 	// tagAgent appears once for each agent of Vald, with NAME:COUNT.
 	tagAgent = "agent"
+	// tagSample appears once for each of Contents.Samples, with NAME:SAMPLE.
+	tagSample = "sample"
 	// tagLoss appears once for each loss.
 	tagLoss = "loss"
 )
@@ -127,6 +129,9 @@ func (c Contents) tags() []string {
 	for _, name := range slices.Sorted(maps.Keys(c.Agents)) {
 		tags = append(tags, tag(tagAgent, fmt.Sprintf("%s:%d", url.QueryEscape(name), c.Agents[name])))
 	}
+	for _, name := range slices.Sorted(maps.Keys(c.Samples)) {
+		tags = append(tags, tag(tagSample, url.QueryEscape(name)+":"+url.QueryEscape(c.Samples[name])))
+	}
 	return tags
 }
 
@@ -154,6 +159,7 @@ func (s Snapshot) contents() Contents {
 		Copied:  moment(s.text(tagCopied)), Lineage: s.text(tagLineage), Position: int64(number(s.text(tagPosition))),
 		Interim: slices.Contains(s.Tags, tagInterim), Set: s.text(tagSet),
 		Agents: parseAgents(s.values(tagAgent)), LostAgent: unescaped(s.text(tagLostAgent)),
+		Samples: parseSamples(s.values(tagSample)),
 	}
 	for _, name := range s.values(tagIncomplete) {
 		c.Incomplete = append(c.Incomplete, unescaped(name))
@@ -200,4 +206,16 @@ func parseAgents(values []string) map[string]int64 {
 		}
 	}
 	return agents
+}
+
+func parseSamples(values []string) map[string]string {
+	if len(values) == 0 {
+		return nil
+	}
+	samples := map[string]string{}
+	for _, value := range values {
+		name, sample, _ := strings.Cut(value, ":")
+		samples[unescaped(name)] = unescaped(sample)
+	}
+	return samples
 }

@@ -37,7 +37,7 @@ func (l Losses) warning(at Backup) (*v1alpha1.BackupLoss, string) {
 	first := open[0].remedy()
 	loss := &v1alpha1.BackupLoss{
 		Snapshot: first.ID, Time: metav1.NewTime(first.Time), Records: int64(first.Records),
-		Size: first.Size, WarnUntil: metav1.NewTime(until),
+		Size: first.Size, WarnUntil: metav1.NewTime(until), Agent: open.agentAt(at),
 	}
 	if !first.at.IsZero() {
 		loss.At = new(metav1.NewTime(first.at))

@@ -21,7 +21,7 @@ func lossEntry() Entry {
 			"kubectl chroma copy <restored> <name> -n <namespace> --all-tenants --only-missing"),
 		do("To end the warning, if you have copied the records or do not need them",
 			"kubectl chroma backup create <target> -n <namespace> --confirm-loss <larger>")).
-		because("A backup had less than half the records of the one before, or an agent of Vald became empty. " +
+		because("A backup had less than half the records of the one before, or an agent of Vald lost its index. " +
 			"The warning ends when you restore the records or confirm the loss, or after a week. New records do not end it.")
 }
 

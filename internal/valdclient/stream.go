@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/vdaas/vald-client-go/v1/payload"
 )
@@ -68,4 +69,20 @@ func (c *Client) GetObjects(ctx context.Context, ids []string) (all []Vector, er
 			all = append(all, vectorOf(answer.GetVector()))
 		}
 	}
+}
+
+// HasVectorBefore says whether an agent has a vector that was last written before a time. It stops at the first one.
+func (c *Client) HasVectorBefore(ctx context.Context, moment time.Time) (has bool, _ error) {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	err := c.EachObject(ctx, func(vector Vector) {
+		if vector.Timestamp < moment.UnixNano() {
+			has = true
+			stop()
+		}
+	}, func(UnreadableError) {})
+	if has {
+		return true, nil
+	}
+	return false, err
 }

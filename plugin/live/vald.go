@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -86,15 +85,15 @@ func (v *View) LocalVald(ctx context.Context, client *cluster.Client) (found *va
 	return found, err
 }
 
-// LostIndex reports the agents of the local Vald that have lost their vectors.
+// LostIndex reports the agents of the local Vald that have restarted without their index.
 func (v *View) LostIndex(
 	ctx context.Context, client *cluster.Client, local *valdprobe.Vald, agents []valdprobe.Agent,
 ) finding.Finding {
-	status, set := ValdStatus(v.Object.Object["status"]), local.Values.Agents()
-	past := valdprobe.Past{Name: v.Name(), Backup: status.Backup, Restore: status.Restore}
-	past.Handled, _ = time.Parse(time.RFC3339, v.Object.GetAnnotations()[valdv1.AnnotationLossHandled])
-	// The other signs of a loss work without the PVCs.
-	pvcs, _ := v.ask(ctx, client, cluster.PersistentVolumeClaim(), v.Namespace(), "", values.LabelApp+"="+set.Name)
-	past.Replaced = valdprobe.ReplacedPVCs(set, pvcs)
-	return past.LostIndex(agents).With(finding.Facts{"namespace": v.Namespace()})
+	past := valdprobe.Past{
+		Name: v.Name(), Status: ValdStatus(v.Object.Object["status"]), Annotations: v.Object.GetAnnotations(), Now: v.Now,
+	}
+	// The other signs of a restart work without the PVCs.
+	past.PVCs, _ = v.ask(ctx, client, cluster.PersistentVolumeClaim(), v.Namespace(), "",
+		values.LabelApp+"="+local.Values.Agents().Name)
+	return local.LostIndex(ctx, client, agents, past).With(finding.Facts{"namespace": v.Namespace()})
 }

@@ -44,14 +44,14 @@ func withVald(ctx context.Context, client *cluster.Client, v *live.View, out v1.
 	for _, agent := range agents {
 		out.Vald.Agents = append(out.Vald.Agents, agentOf(agent))
 	}
-	for _, found := range []finding.Finding{valdprobe.OtherIndex(agents, local.Values.Index()), metrics} {
-		if !found.None() {
+	lost := v.LostIndex(ctx, client, local, agents)
+	for _, found := range []finding.Finding{valdprobe.OtherIndex(agents, local.Values.Index()), metrics, lost} {
+		if found.Reason == finding.AgentLostIndex {
+			addLostIndex(&out, found)
+		} else if !found.None() {
 			warning := v1.Check{Name: string(found.Reason), Result: v1.ResultWarning, Message: found.With(factsOf(v)).Message()}
 			out.Vald.Warnings = append(out.Vald.Warnings, warning)
 		}
-	}
-	if lost := v.LostIndex(ctx, client, local, agents); !lost.None() {
-		addLostIndex(&out, lost)
 	}
 	return out
 }

@@ -10,12 +10,14 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 	"github.com/function-chroma/function-chroma/test/e2e/cluster"
 )
@@ -25,6 +27,11 @@ func newRealValdScene(t *testing.T) *valdScene {
 	if !hasRealVald() {
 		t.Skip("E2E_VALD_IMAGES names no images of Vald") //nolint:forbidigo // Only the scheduled workflow has them.
 	}
+	return newValdSceneWithBackups(t)
+}
+
+func newValdSceneWithBackups(t *testing.T) *valdScene {
+	t.Helper()
 	s := newValdScene(t)
 	s.startStore()
 	s.createBackupSecret()
@@ -40,14 +47,7 @@ func TestValdLostIndex(t *testing.T) {
 	s.statusNames("vor/small", "")
 	saved := s.spread("saved", 50)
 	lose := func(files string, harm func(string) error) string {
-		s.waitSaved()
-		volume := read[corev1.PersistentVolumeClaim](s.scene, kindPVC, "vald-agent-pvc-vald-agent-1").Spec.VolumeName
-		paths, err := filepath.Glob(filepath.Join(s.node.Folder(), "volumes", volume, "index", files))
-		s.must(err)
-		for _, path := range paths {
-			s.must(harm(path))
-		}
-		s.kill(s.valdAgents()[1])
+		s.harmSecondAgent(files, harm)
 		s.statusNames("vor/small", "AgentLostIndex")
 		s.says(s.shown(unhealthy, "check", "vor/small", "--write=false"), "An agent has lost its index: vald-agent-1")
 		return s.shown(fine, "status", "vor/small")
@@ -55,6 +55,7 @@ func TestValdLostIndex(t *testing.T) {
 
 	s.runPrinted(lose("*/ngt-meta.kvsdb", func(path string) error { return os.Truncate(path, 9) }), "kubectl annotate")
 	s.statusNames("vor/small", "")
+	s.waitRestartsInCronJob(false)
 	s.says(s.shown(fine, "backup", "create", "vor/small", "--wait"), "With too few replicas: 50.")
 	s.shown(fine, "restore", "latest", "--into", "vor/small", "--overwrite", "--yes")
 	s.hasExactly(saved)
@@ -68,6 +69,60 @@ func TestValdLostIndex(t *testing.T) {
 	s.hasExactly(saved)
 	s.statusNames("vor/small", "")
 	s.works("check vor/small")
+}
+
+// harmSecondAgent changes files of its saved index, and kills it.
+func (s *valdScene) harmSecondAgent(files string, harm func(string) error) {
+	s.Helper()
+	s.waitSaved()
+	volume := read[corev1.PersistentVolumeClaim](s.scene, kindPVC, "vald-agent-pvc-vald-agent-1").Spec.VolumeName
+	paths, err := filepath.Glob(filepath.Join(s.node.Folder(), "volumes", volume, "index", files))
+	s.must(err)
+	for _, path := range paths {
+		s.must(harm(path))
+	}
+	s.kill(s.valdAgents()[1])
+}
+
+func (s *valdScene) waitRestartsInCronJob(want bool) {
+	s.Helper()
+	s.poll(fmt.Sprint("restarts in the CronJob: ", want), func() (string, bool) {
+		variables := s.kubectl("get", "cronjobs", "-o", "jsonpath={..env[*].name}")
+		return variables, strings.Contains(variables, arguments.VariableValdRestarts) == want
+	})
+}
+
+// TestValdLossUnderWrites empties a volume before the first backup, after it, and after a restore.
+func TestValdLossUnderWrites(t *testing.T) {
+	overlap(t)
+	s := newValdSceneWithBackups(t)
+	s.change(s.spec.With("vald.gateway.indexReplica", 2).With("backup.keep.last", 1))
+	saved := s.spread("saved", 50)
+	loseAndAdd := func(name string, count int) {
+		s.harmSecondAgent("*", os.RemoveAll)
+		maps.Copy(saved, s.spread(name, count))
+		s.waitRestartsInCronJob(true)
+	}
+	backUp := func() string { return s.shown(fine, "backup", "create", "vor/small", "--wait") }
+
+	loseAndAdd("first", 50)
+	s.says(s.shown(fine, "check", "vor/small", "--write=false"), "vald-agent-1 started empty")
+	s.says(backUp(), "The backup is suspect")
+	s.runPrinted(s.shown(fine, "status", "vor/small"), "kubectl annotate")
+	s.waitRestartsInCronJob(false)
+	backUp()
+
+	loseAndAdd("second", 200)
+	backUp()
+	backUp()
+	s.waitFor("BackupReady", "False", "BackupShrank", "vald-agent-1")
+	s.says(s.shown(unhealthy, "check", "vor/small", "--write=false"), "An agent has lost its index: vald-agent-1")
+	s.runPrinted(s.shown(fine, "status", "vor/small"), "kubectl chroma restore")
+	s.hasExactly(saved)
+	s.works("check vor/small")
+
+	loseAndAdd("third", 400)
+	s.says(s.shown(unhealthy, "check", "vor/small", "--write=false"), "had 300 vectors after the restore")
 }
 
 // TestValdAnswersWithoutNode cuts the power of each worker in turn. Nobody taints or deletes the Node.

@@ -20,6 +20,16 @@ func (s saver) saveRecords(
 ) (*v1alpha1.BackupStatus, error) {
 	transfer.LimitMemory()
 	var problems []string
+	var suspicion string
+	if vald, is := from.(*valdstore.Store); is {
+		s.review = func(ctx context.Context, earlier catalog.Catalog, contents *catalog.Contents) (err error) {
+			suspicion, err = s.judgeAgents(ctx, vald, earlier, contents)
+			if err == nil && len(contents.Incomplete) == 0 {
+				problems = append(problems, compareReplicas(ctx, vald, out)...)
+			}
+			return err
+		}
+	}
 	status, err := s.save(ctx, began, func(ctx context.Context, folder string) (catalog.Contents, int64, error) {
 		saved, err := archive.Save(ctx, from, folder, records.LogProgress(out))
 		problems = append(saved.Report.Problems(), saved.Report.Warnings()...)
@@ -28,33 +38,18 @@ func (s saver) saveRecords(
 			Format: catalog.FormatOfRecords(), Collections: len(saved.Report.Collections), Records: saved.Report.Total().Written,
 			Incomplete: saved.Incomplete,
 		}
-		if vald, is := from.(*valdstore.Store); is && len(saved.Incomplete) == 0 {
-			contents.Agents = vald.AgentCounts()
-			problems = append(problems, compareReplicas(ctx, vald, out)...)
-		}
 		return contents, saved.Size, err
 	})
-	if err == nil && len(problems) > 0 {
+	if err != nil {
+		return nil, err
+	}
+	status.Message = sentences(status.Message, suspicion)
+	if len(problems) > 0 {
 		first := fmt.Sprintf("%.400s", problems[0])
 		if len(problems) > 1 {
 			first = sentences(first, fmt.Sprintf("The log of the Job has %d more.", len(problems)-1))
 		}
 		status.Message = sentences(first, status.Message)
 	}
-	return status, err
-}
-
-// compareReplicas logs the vectors whose replicas disagree, and returns a warning. The backup is good anyway.
-func compareReplicas(ctx context.Context, vald *valdstore.Store, out io.Writer) []string {
-	found, err := vald.Disagreement(ctx)
-	if err != nil {
-		return []string{fmt.Sprintf("The replicas were not compared: %v.", err)}
-	}
-	for _, id := range found.Outdated {
-		fmt.Fprintf(out, "outdated replica: %q\n", id)
-	}
-	for _, id := range found.TooFew {
-		fmt.Fprintf(out, "too few replicas: %q\n", id)
-	}
-	return found.Warnings()
+	return status, nil
 }

@@ -36,6 +36,8 @@ type saver struct {
 	folder string
 	// earlier has the backups from before the data is read. It is empty if the repository did not exist.
 	earlier catalog.Catalog
+	// review compares the filled folder with the earlier backups, and completes its contents. It can be nil.
+	review func(ctx context.Context, earlier catalog.Catalog, contents *catalog.Contents) error
 }
 
 // newSaver creates its folders below a temporary one. Call it before you read the data.
@@ -81,6 +83,11 @@ func (s saver) save(ctx context.Context, began time.Time, fill filler) (*v1alpha
 	}
 	contents.Image, contents.Product = s.image, s.product
 	contents.Incomplete = catalog.Abridged(contents.Incomplete)
+	if s.review != nil {
+		if err := s.review(ctx, earlier, &contents); err != nil {
+			return nil, err
+		}
+	}
 	draft := earlier.Draft(s.request, contents, time.Now())
 	id, savedAnew, err := s.upload(ctx, &draft)
 	if err != nil {

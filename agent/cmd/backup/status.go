@@ -1,10 +1,8 @@
 package backup
 
 import (
-	"encoding/json"
 	"errors"
 	"io"
-	"maps"
 	"slices"
 	"strings"
 
@@ -18,7 +16,7 @@ var errIncomplete = errors.New("the backup was saved, but it is incomplete")
 
 func reportBackup(log termination.Log, out io.Writer, status *v1alpha1.BackupStatus, err error) error {
 	if status != nil && status.Agents != nil {
-		abridgeAgents(status)
+		termination.AbridgeAgents(status, *status.Agents)
 	}
 	if err := log.ReportJSON(out, status, err); err != nil {
 		return err
@@ -27,18 +25,6 @@ func reportBackup(log termination.Log, out io.Writer, status *v1alpha1.BackupSta
 		return errIncomplete
 	}
 	return nil
-}
-
-// abridgeAgents leaves out agents until the status fits. The kubelet shares 12 KB among all containers of a Pod, and a
-// service mesh adds some.
-func abridgeAgents(status *v1alpha1.BackupStatus) {
-	const room = 3000
-	for _, name := range slices.Backward(slices.Sorted(maps.Keys(*status.Agents))) {
-		if text, err := json.Marshal(status); err != nil || len(text) <= room {
-			return
-		}
-		delete(*status.Agents, name)
-	}
 }
 
 // sentences joins those that are not empty.

@@ -43,7 +43,26 @@ func (i Import) Run(ctx context.Context, out io.Writer) error {
 	if i.Into != "" {
 		message, err = shortened(message, longestMessage), forStatus(err)
 	}
+	if err == nil && i.Into != "" && !i.Plan && i.Vald.Gateway != "" {
+		return i.reportWithAgents(ctx, out, message)
+	}
 	return i.Report(out, message, err)
+}
+
+// reportWithAgents lets the function record which agents of Vald have vectors to lose.
+func (i Import) reportWithAgents(ctx context.Context, out io.Writer, message string) error {
+	vald, err := valdstore.Open(i.Vald)
+	if err != nil {
+		return i.Report(out, message, err)
+	}
+	defer vald.Close()
+	result := report.Restore{Found: report.FoundRecords, Message: message, Agents: vald.StoredCounts(ctx)}
+	termination.AbridgeAgents(result, result.Agents)
+	if len(result.Agents) == 0 {
+		return i.Report(out, message, nil)
+	}
+	fmt.Fprintln(out, message)
+	return i.ReportJSON(io.Discard, result, nil)
 }
 
 func (i Import) run(ctx context.Context, out io.Writer) (_ string, err error) {

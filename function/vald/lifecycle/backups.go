@@ -2,10 +2,12 @@ package lifecycle
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
 
@@ -15,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/reconcile"
 	"github.com/function-chroma/function-chroma/function/restore"
+	"github.com/function-chroma/function-chroma/function/vald/restarts"
 	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/finding"
@@ -45,11 +48,16 @@ func (w world) decideData(
 	if err != nil {
 		return feature.Result{}, err
 	}
-	server, err := w.serverForBackups(wishes)
+	server, serverErr := w.serverForBackups(wishes)
+	agents, agentsErr := w.servingAgents()
 	target := restore.Target{Server: server, Ready: deployed, BackupsStopped: backups.Stopped(w.Now)}
 	ofRestore, restored := w.decideRestore(state, wishes, target)
 	server.Restoring, server.Restore = restored.HoldsBackups(), restored.Status
 	status := w.vor.Status
+	status.Restore, status.FirstStarts = restored.Status, agents.FirstStarts(status.FirstStarts)
+	if server.API != nil {
+		server.API.ValdRestarts = agents.Unhandled(status, w.vor.GetAnnotations())
+	}
 	in := feature.Input{State: state, Facts: w.composite(), Previous: feature.Conditions(status.Conditions)[finding.BackupReady]}
 	result, attempts := backups.Decide(in, server, backup.Attempts{Complete: status.Backup, Incomplete: status.IncompleteBackup, Failure: status.BackupFailure})
 	if w.vor.Spec.Backup != nil {
@@ -59,7 +67,22 @@ func (w world) decideData(
 	}
 	next.Backup, next.IncompleteBackup, next.BackupFailure = attempts.Complete, attempts.Incomplete, attempts.Failure
 	next.Restore, next.NextRestoreID = restored.Status, restored.NextID
-	return feature.Merge(ofRestore, result), err
+	next.FirstStarts, next.LossHandledAt = status.FirstStarts, restarts.LossHandledAt(w.vor.Status)
+	return feature.Merge(ofRestore, result), errors.Join(serverErr, agentsErr)
+}
+
+// servingAgents are those of servingRelease. Without one, there are none.
+func (w world) servingAgents() (restarts.Agents, error) {
+	release := w.servingRelease()
+	if release == nil {
+		return restarts.Agents{}, nil
+	}
+	replicas, countErr := w.agentsOf(release)
+	pods, podsErr := reconcile.DecodeAll[corev1.Pod](ofRelease(w.Required[askPods], release.GetName()))
+	return restarts.Agents{
+		Name: values.Of(release.Object).Agents().Name, Replicas: replicas, Pods: pods,
+		Created: release.GetCreationTimestamp().Time,
+	}, errors.Join(countErr, podsErr)
 }
 
 func (w world) serverForBackups(wishes []wish) (backup.Server, error) {

@@ -93,3 +93,23 @@ func (m manifest) write(folder string) error {
 	}
 	return errors.Join(newEncoder(file).Encode(m), file.Close())
 }
+
+// MarkSuspect marks all collections of a saved archive. It is for a cause that shows only after they were read.
+func MarkSuspect(folder, cause string) error {
+	path := filepath.Join(folder, ManifestFile)
+	text, err := os.ReadFile(path) //nolint:gosec // The caller names the folder.
+	if err != nil {
+		return err
+	}
+	saved, err := parseManifest(text)
+	if err != nil {
+		return err
+	}
+	for i := range saved.Collections {
+		saved.Collections[i].Suspect = cause
+	}
+	if err := os.Remove(path); err != nil {
+		return err
+	}
+	return saved.write(folder)
+}

@@ -1,15 +1,15 @@
 package valdstore
 
-// AgentCounts says how many vectors each agent has listed to the last reader, by the name of its Pod.
-func (s *Store) AgentCounts() map[string]int64 {
-	s.lock.Lock()
-	defer s.lock.Unlock()
-	if s.compared == nil || s.compared.listed.Load() == nil {
-		return nil
-	}
+import "context"
+
+// StoredCounts says how many indexed vectors each agent has, by the name of its Pod. It omits agents that fail.
+func (s *Store) StoredCounts(ctx context.Context) map[string]int64 {
 	counts := map[string]int64{}
-	for _, m := range s.compared.members {
-		counts[m.name] = m.vectors.Load()
+	for _, a := range s.findAgents(ctx).agents {
+		count, err := a.count(ctx)
+		if err == nil {
+			counts[a.name] = count.Stored
+		}
 	}
 	return counts
 }

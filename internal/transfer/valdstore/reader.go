@@ -38,8 +38,8 @@ type member struct {
 	interrupted atomic.Bool
 	// failure is set when the agent is given up.
 	failure atomic.Pointer[error]
-	// vectors counts what the agent has listed the last time.
-	vectors atomic.Int64
+	// tally is of what the agent has listed the last time.
+	tally atomic.Pointer[tally]
 	// lost counts the vectors that the agent has listed, and that are gone after an interruption.
 	lost atomic.Int64
 	// unnamed is set if the agent cannot read a vector, and does not say which.
@@ -124,10 +124,11 @@ func (r *reader) list(ctx context.Context, into *listing) {
 		number := uint16(i)
 		r.call(ctx, m, func(ctx context.Context) error {
 			defer into.merge()
-			m.vectors.Store(0)
+			seen := &tally{}
+			defer m.tally.Store(seen)
 			return m.client.EachObject(ctx,
 				func(vector valdclient.Vector) {
-					m.vectors.Add(1)
+					seen.add(vector)
 					into.add(number, vector.ID, vector.Timestamp, digestOf(vector.Values))
 				},
 				func(cause valdclient.UnreadableError) {

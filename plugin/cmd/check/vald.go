@@ -45,10 +45,13 @@ func (c *checker) vald(ctx context.Context, argument string) error {
 	}
 	agents := local.Agents(ctx, client)
 	c.agents(agents, local.Values.Index())
-	if lost := v.LostIndex(ctx, client, local, agents); !lost.None() {
+	switch lost, logErr := v.LostIndex(ctx, client, local, agents), valdprobe.UnreadLog(agents); {
+	case lost.Reason == finding.AgentLostIndex:
 		c.addf("Indexes", failed, "%s", lost.Message())
-	} else if err := valdprobe.UnreadLog(agents); err != nil {
-		c.addf("Indexes", skipped, "%v", err)
+	case !lost.None():
+		c.addf("Indexes", warning, "%s", lost.Message())
+	case logErr != nil:
+		c.addf("Indexes", skipped, "%v", logErr)
 	}
 	// An agent can lose vectors with its Pod, and its volume can tie it to its node.
 	c.spreadByLabel(ctx, local.Pods, values.LabelApp, func(app string) bool {

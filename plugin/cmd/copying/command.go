@@ -134,6 +134,9 @@ func (o *options) engine() transfer.Options {
 	engine, _ := transfer.OptionsOf(o.choice.Choice) // It is validated.
 	engine.OnlyMissing, engine.Delete, engine.DryRun, engine.Confirmed = o.onlyMissing, o.deleteSurplus, o.compareOnly, o.Yes
 	engine.Suspicion = reportedDamage(o.source.view)
+	if o.source.vald != nil {
+		engine.Suspicion = o.source.vald.suspicion()
+	}
 	return engine
 }
 

@@ -2,19 +2,20 @@ package copying
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/function/vald/values"
 	"github.com/function-chroma/function-chroma/function/workload"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/cluster"
@@ -39,6 +40,8 @@ type vald struct {
 	view *live.View
 	// lost says that agents of the source have lost their index.
 	lost finding.Finding
+	// agentAway says that one of them could not be asked. The engine would wait for it, and it can return empty.
+	agentAway bool
 }
 
 // parseVald takes an argument like vor/NAME or NAMESPACE/vor/NAME, and ignores others.
@@ -92,7 +95,7 @@ func (o *options) runValds(ctx context.Context) error {
 		return exit.Errorf(exit.Refused, "the source and the target are the same Vald. "+
 			"Name another one, or choose its cluster with --source-context or --target-context")
 	}
-	if err := o.source.vald.findLoss(ctx); err != nil {
+	if err := o.source.vald.findLoss(ctx, o.asJob); err != nil {
 		return err
 	}
 	if lost := o.source.vald.lost; !lost.None() && o.deleteSurplus {
@@ -156,19 +159,35 @@ func (s *side) refuseOtherIndex(ctx context.Context, warnings io.Writer) error {
 }
 
 // findLoss is needed because, to the engine, an agent without its index is just empty.
-func (v *vald) findLoss(ctx context.Context) error {
+func (v *vald) findLoss(ctx context.Context, forJob bool) error {
 	running, agents, err := v.probe(ctx)
 	if err != nil {
 		return err
 	}
+	fails := func(agent valdprobe.Agent) bool { // A Job also works where the plugin can forward no port.
+		return errors.Is(agent.Err, valdprobe.ErrNotReady) || agent.Err != nil && !forJob
+	}
+	v.agentAway = len(agents) < len(v.addresses.Agents) || slices.ContainsFunc(agents, fails)
 	if v.view != nil {
 		v.lost = v.view.LostIndex(ctx, v.Client, running, agents)
 		return nil
 	}
-	// The owner is elsewhere, or there is none. The logs of the agents still show a damaged index.
-	handled, _ := time.Parse(time.RFC3339, v.Release.GetAnnotations()[valdv1.AnnotationLossHandled])
-	v.lost = valdprobe.Past{Handled: handled}.LostIndex(agents)
+	// The owner is elsewhere, or there is none. The other signs of a restart work without the PVCs.
+	pvcs, _ := v.Client.List(ctx, cluster.PersistentVolumeClaim(), v.Release.GetNamespace(),
+		values.LabelApp+"="+v.Values().Agents().Name)
+	v.lost = running.LostIndex(ctx, v.Client, agents, valdprobe.Past{Annotations: v.Release.GetAnnotations(), PVCs: pvcs})
 	return nil
+}
+
+// suspicion of a source after findLoss.
+func (v *vald) suspicion() transfer.Suspicion {
+	switch {
+	case !v.lost.None():
+		return transfer.Suspicion{Cause: "an agent has restarted without its index"}
+	case v.agentAway:
+		return transfer.Suspicion{Cause: "an agent did not answer at the start of the copy"}
+	}
+	return transfer.Suspicion{}
 }
 
 // lossMessage says how to repair or accept the loss.
@@ -257,8 +276,9 @@ func (o *options) judgeValds(report transfer.Report, failure error) error {
 			*warnings = append(*warnings, "The agents of the target have no volumes, so a restart loses the vectors.")
 		}
 	}
-	if failure == nil && !o.source.vald.lost.None() { // After a success, users delete the source.
-		return exit.Errorf(exit.Unhealthy, "the source may lack vectors. %s", o.source.vald.lossMessage())
+	if !o.source.vald.lost.None() {
+		return errors.Join(failure,
+			exit.Errorf(exit.Unhealthy, "the source may lack vectors. %s", o.source.vald.lossMessage()))
 	}
 	return failure
 }

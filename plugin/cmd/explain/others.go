@@ -56,7 +56,7 @@ func alerts() []finding.Entry {
 		entry("ChromaContinuousBackupDelayed",
 			"For 5 minutes, the continuous backup has not run, or was more than a minute and three intervals behind.", cause),
 		entry("ChromaBackupShrank",
-			"A backup has less than half the records of the one before, or an agent of Vald has become empty.", cause),
+			"A backup has less than half the records of the one before, or an agent of Vald has lost its index.", cause),
 		entry("ChromaRestoreNeedsAttention",
 			"The restore of a Chroma or a Vald is blocked or incomplete, or has held the backups for 6 hours.", cause),
 		entry("ChromaUpgradeBlocked", "The function refuses a change of the spec. The running server continues.", cause),

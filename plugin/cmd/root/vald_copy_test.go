@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -194,20 +195,40 @@ func TestValdCopyBetweenClusters(t *testing.T) {
 	type numbers = map[string]float32
 	unchanged := numbers{"b": 0, "x": 1}
 	const fromRed = "--source-context red --target-context blue "
-	damaged := inTurn(
-		setField("ValdRelease", "default-red", map[string]any{"enable_copy_on_write": true, "enable_in_memory_mode": false,
-			"index_path": "/var/ngt/index", "dimension": int64(2)}, "spec", "agent", "ngt"),
-		setField("Pod", "vald-agent-0", []any{map[string]any{
-			"name": "vald-agent", "state": map[string]any{"running": map[string]any{"startedAt": "2026-01-01T00:00:00Z"}},
-		}}, "status", "containerStatuses"),
-		func(s *fixture.Server) {
-			s.Fault = func(w http.ResponseWriter, r *http.Request) bool {
-				if r.URL.Query().Has("container") {
-					fmt.Fprintln(w, "failed to load vald primary index: unexpected EOF")
+	// An agent of red has started with this log. Without one, the user may not read it.
+	started := func(at string, restarts int64, log string) func(*fixture.Server) {
+		return inTurn(
+			setField("ValdRelease", "default-red", map[string]any{"enable_copy_on_write": true, "enable_in_memory_mode": false,
+				"index_path": "/var/ngt/index", "dimension": int64(2)}, "spec", "agent", "ngt"),
+			setField("Pod", "vald-agent-0", []any{map[string]any{
+				"name": "vald-agent", "restartCount": restarts, "state": map[string]any{"running": map[string]any{"startedAt": at}},
+			}}, "status", "containerStatuses"),
+			func(s *fixture.Server) {
+				s.Fault = func(w http.ResponseWriter, r *http.Request) bool {
+					if log == "" || !r.URL.Query().Has("container") {
+						return fixture.Forbid("/log")(w, r)
+					}
+					fmt.Fprintln(w, log)
+					return true
 				}
-				return r.URL.Query().Has("container")
+			})
+	}
+	const beforeVectors, afterVectors = "2020-01-01T00:00:00Z", "2200-01-01T00:00:00Z"
+	damaged := started(beforeVectors, 0, "failed to load vald primary index: unexpected EOF")
+	emptied := started(beforeVectors, 1, standin.LogWithoutIndex)
+	handled := inTurn(emptied,
+		setField("ValdRelease", "default-red", beforeVectors, "metadata", "annotations", "vald.vdaas.org/loss-handled"))
+	answersLate := func(s *fixture.Server) {
+		var failed atomic.Bool
+		address := s.ValdAddress
+		s.ValdAddress = func(pod string) string {
+			if pod == "vald-agent-1" && !failed.Swap(true) {
+				return address("gateway") // It does not answer the calls for an agent.
 			}
-		})
+			return address(pod)
+		}
+	}
+	const deletes, covered = fromRed + "--delete --dry-run", "Covered 2 records."
 	cases := map[string]struct {
 		args   string
 		before func(*fixture.Server)
@@ -235,6 +256,13 @@ func TestValdCopyBetweenClusters(t *testing.T) {
 		},
 		"DamagedSource":      {fromRed + "--delete --yes", damaged, exit.Refused, "annotate valdrelease default-red", unchanged},
 		"NoSuccessAfterLoss": {fromRed + "--dry-run", damaged, exit.Unhealthy, "the source may lack vectors", unchanged},
+		"EmptiedSource":      {deletes, emptied, exit.Refused, "loss-handled=" + beforeVectors, unchanged},
+		"SuspectOnlyAdds":    {fromRed + "--yes", emptied, exit.Unhealthy, "Wrote 1 record", unchanged},
+		"HandledLoss":        {deletes, handled, exit.Fine, covered, unchanged},
+		"FirstStart":         {deletes, started(beforeVectors, 0, standin.LogWithoutIndex), exit.Fine, covered, unchanged},
+		"EmptiedWithoutLog":  {deletes, started(beforeVectors, 1, ""), exit.Refused, "vald-agent-0 started empty", unchanged},
+		"LoadedWithoutLog":   {deletes, started(afterVectors, 1, ""), exit.Fine, covered, unchanged},
+		"AgentReturns":       {deletes, answersLate, exit.Unhealthy, "did not answer at the start", unchanged},
 		"NoVolumes": {
 			"--dry-run", setField("ValdRelease", "default-red", false, "spec", "agent", "persistentVolume", "enabled"),
 			exit.Fine, "a restart loses the vectors", unchanged,

@@ -59,6 +59,9 @@ func (v Vald) ask(ctx context.Context, client *cluster.Client, pod *unstructured
 	out := Agent{Name: pod.GetName()}
 	server, err := v.connect(ctx, client, "agent", pod)
 	out.Err = err
+	if err != nil && isReady(pod) { // The log needs no connection to the agent.
+		out.Start = v.startOf(ctx, client, pod)
+	}
 	if err != nil {
 		return out
 	}

@@ -1,105 +1,150 @@
 package valdprobe
 
 import (
+	"context"
 	"fmt"
 	"slices"
+	"strings"
+	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/vald/values"
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
+	"github.com/function-chroma/function-chroma/function/backup"
+	"github.com/function-chroma/function-chroma/function/vald/restarts"
+	"github.com/function-chroma/function-chroma/internal/cluster"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
-// The Past of a ValdOperatorRelease tells an agent that has lost its vectors from one that had none.
+// The Past of a Vald tells an agent that has lost its index from a new one.
 type Past struct {
-	Name string
-	// Backup and Restore are the last ones, and can be nil.
-	Backup  *chroma.BackupStatus
-	Restore *chroma.RestoreStatus
-	// Handled is the time until which a user has repaired or accepted all losses.
-	Handled time.Time
-	// Replaced says when agents got another PVC.
-	Replaced map[string]time.Time
+	// Name and Status are those of the ValdOperatorRelease. They are empty if it is in another cluster.
+	Name        string
+	Status      valdv1.ValdOperatorReleaseStatus
+	Annotations map[string]string
+	// PVCs of the agents, as far as the user may list them.
+	PVCs []*unstructured.Unstructured
+	Now  time.Time
 }
 
-// ReplacedPVCs finds PVCs that are younger than that of a later agent. Kubernetes creates them in their order.
-func ReplacedPVCs(agents values.Workload, pvcs []*unstructured.Unstructured) map[string]time.Time {
-	created, replaced := map[int64]time.Time{}, map[string]time.Time{}
-	for _, pvc := range pvcs {
-		if ordinal, is := agents.Ordinal(pvc.GetName()); is && ordinal < agents.Replicas {
-			created[ordinal] = pvc.GetCreationTimestamp().Time
+// LostIndex names the agents that have restarted without their index, and so make the Vald suspect. The reason is
+// AgentLostIndex if one is known to have had vectors, and otherwise AgentStartedEmpty.
+func (v Vald) LostIndex(ctx context.Context, client *cluster.Client, agents []Agent, past Past) finding.Finding {
+	agents = slices.Clone(agents)
+	var group sync.WaitGroup
+	for i, agent := range agents {
+		last := past.Status.Backup
+		judged := last != nil && last.Time.After(agent.Start.Time) // By now, clients can have updated all vectors.
+		if agent.Start.found == unknown && past.isUnhandled(agent) && past.hasRunBefore(agent) && !judged {
+			group.Go(func() { agents[i].Start.found = v.loadingFromVectors(ctx, client, agent.Start) })
 		}
 	}
-	const together = 10 * time.Minute // After a user has deleted all PVCs, each waits until its agent has stopped.
-	for ordinal, at := range created {
-		for other, otherAt := range created {
-			if other > ordinal && at.Sub(otherAt) > together {
-				replaced[fmt.Sprint(agents.Name, "-", ordinal)] = at
-			}
-		}
-	}
-	return replaced
+	group.Wait()
+	return past.lostIndex(agents)
 }
 
-// LostIndex names the agents that have lost vectors since the last repair.
-func (p Past) LostIndex(agents []Agent) finding.Finding {
-	var fullest int64
-	for _, agent := range agents {
-		fullest = max(fullest, agent.Stored)
-	}
+func (p Past) lostIndex(agents []Agent) finding.Finding {
 	var causes []string
-	var times []time.Time
+	var starts []time.Time
+	reason := finding.AgentStartedEmpty
 	for _, agent := range agents {
-		if cause, at := p.lossOf(agent, fullest); cause != "" && !p.isRepaired(at) {
-			causes, times = append(causes, agent.Name+" "+cause+" at "+at.UTC().Format(time.RFC3339)), append(times, at)
+		cause, hadVectors := p.lossOf(agent)
+		if cause == "" {
+			continue
 		}
+		if hadVectors {
+			reason = finding.AgentLostIndex
+		}
+		causes = append(causes, agent.Name+" "+cause+" at "+agent.Start.Time.UTC().Format(time.RFC3339))
+		starts = append(starts, agent.Start.Time)
+	}
+	facts := finding.Facts{"name": p.Name}
+	if open := p.openLoss(); open != nil {
+		facts["larger"], facts["unconfirmed"] = shortID(open.Snapshot), shortID(open.Snapshot)
+		causes = slices.Insert(causes, 0, open.Agent+" lacks the vectors that it had at the backup "+shortID(open.Snapshot))
+		return finding.Finding{Reason: finding.AgentLostIndex, Facts: facts, Detail: finding.Few(causes)}
 	}
 	if len(causes) == 0 {
 		return finding.Finding{}
 	}
-	slices.SortFunc(times, time.Time.Compare)
-	facts := finding.Facts{"name": p.Name, "lost-at": times[len(times)-1].UTC().Format(time.RFC3339)}
-	switch last := p.Backup; {
-	case last == nil:
-	case last.Time.Time.Before(times[0]):
-		facts["larger"] = fmt.Sprintf("%.8s", last.Snapshot)
-	case last.Loss != nil:
-		facts["larger"] = fmt.Sprintf("%.8s", last.Loss.Snapshot)
-	default:
+	facts["lost-at"] = slices.MaxFunc(starts, time.Time.Compare).UTC().Format(time.RFC3339)
+	switch last, restored := p.Status.Backup, p.Status.Restore; {
+	case last != nil && last.Time.Time.Before(slices.MinFunc(starts, time.Time.Compare)):
+		facts["larger"] = shortID(last.Snapshot)
+	case last != nil && last.Loss != nil:
+		facts["larger"] = shortID(last.Loss.Snapshot)
+	case last != nil:
 		facts["vald-with-backups"] = p.Name
+	// Another restore can have been from another repository.
+	case restored != nil && restored.ID == chroma.RestoreOnCreate && restored.Snapshot != "":
+		facts["larger"] = shortID(restored.Snapshot)
 	}
-	return finding.Finding{Reason: finding.AgentLostIndex, Facts: facts, Detail: finding.Few(causes)}
+	return finding.Finding{Reason: reason, Facts: facts, Detail: finding.Few(causes)}
 }
 
-// lossOf allows for a tenth of the vectors, because clients go on inserting and removing.
-func (p Past) lossOf(agent Agent, fullest int64) (cause string, at time.Time) {
-	start, has, had := agent.Start, agent.Stored+agent.Uncommitted, p.countBeforeStart(agent)
-	switch replaced, isReplaced := p.Replaced[agent.Name]; {
-	case agent.Err != nil:
-	case start.found == damaged:
-		return "found it damaged and started empty", start.Time
-	case start.found == earlierSave:
-		return "found it damaged and loaded an earlier save", start.Time
-	case start.found == nothing && 10*has < 9*had, start.found == unknown && 10*has < had:
-		return fmt.Sprintf("had %d vectors in the last backup and has %d after its start", had, has), start.Time
-	case isReplaced && 10*has < fullest:
-		return "got an empty PVC", replaced
+func shortID(id string) string { return fmt.Sprintf("%.8s", id) }
+
+// lossOf ignores how many vectors the agent has now, because the gateway gives new ones to the emptiest agent.
+func (p Past) lossOf(agent Agent) (cause string, hadVectors bool) {
+	had, when := p.countBeforeStart(agent)
+	switch found := agent.Start.found; {
+	case !p.isUnhandled(agent):
+	case found == damaged:
+		return "found it damaged and started empty", true
+	case found == earlierSave:
+		return "found it damaged and loaded an earlier save", true
+	case found == nothing && had > 0:
+		return fmt.Sprintf("had %d vectors %s and started empty", had, when), true
+	case found == nothing && p.hasRunBefore(agent):
+		return "started empty", false
 	}
-	return "", time.Time{}
+	return "", false
 }
 
-// countBeforeStart is 0 after a later backup, which reports a loss itself.
-func (p Past) countBeforeStart(agent Agent) int64 {
-	if p.Backup == nil || p.Backup.Agents == nil || !p.Backup.Time.Time.Before(agent.Start.Time) {
-		return 0
-	}
-	return (*p.Backup.Agents)[agent.Name]
+func (p Past) isUnhandled(agent Agent) bool {
+	return agent.Start.Time.After(restarts.HandledUntil(p.Status, p.Annotations))
 }
 
-// isRepaired does not count the vectors of the agent: the gateway chooses where a restore writes.
-func (p Past) isRepaired(loss time.Time) bool {
-	return !p.Handled.Before(loss) ||
-		p.Restore != nil && p.Restore.Phase == chroma.RestoreSucceeded && p.Restore.Time.After(loss)
+// countBeforeStart is from the last backup or restore before the start of an agent.
+func (p Past) countBeforeStart(agent Agent) (count int64, when string) {
+	var newest time.Time
+	note := func(at time.Time, counts *map[string]int64, name string) {
+		if counts != nil && at.After(newest) && at.Before(agent.Start.Time) {
+			newest, count, when = at, (*counts)[agent.Name], name
+		}
+	}
+	if last := p.Status.Backup; last != nil {
+		note(last.Time.Time, last.Agents, "in the last backup")
+	}
+	if last := p.Status.Restore; last != nil {
+		note(last.Time.Time, last.Agents, "after the restore")
+	}
+	return count, when
+}
+
+// hasRunBefore asks the Pod only if the function has not seen the agent, for example in another cluster.
+func (p Past) hasRunBefore(agent Agent) bool {
+	had, _ := p.countBeforeStart(agent)
+	first, known := p.Status.FirstStarts[agent.Name]
+	if had > 0 || known {
+		return had > 0 || agent.Start.Time.After(first.Time)
+	}
+	// Kubernetes creates a PVC together with the first Pod that needs it.
+	return agent.Start.restarts > 0 || slices.ContainsFunc(p.PVCs, func(pvc *unstructured.Unstructured) bool {
+		return strings.HasSuffix(pvc.GetName(), "-pvc-"+agent.Name) &&
+			agent.Start.pod.GetCreationTimestamp().Sub(pvc.GetCreationTimestamp().Time) > time.Minute
+	})
+}
+
+// openLoss is a lost index that the last backup reports, or nil. The agent can have restarted with new vectors since.
+// The function removes the loss after a restore of its backup.
+func (p Past) openLoss() *chroma.BackupLoss {
+	last := p.Status.Backup
+	if !backup.WarnsOfLoss(last, p.Now) || last.Loss.Agent == "" ||
+		restarts.Annotated(p.Annotations).After(last.Loss.Time.Time) {
+		return nil
+	}
+	return last.Loss
 }

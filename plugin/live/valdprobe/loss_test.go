@@ -1,7 +1,6 @@
 package valdprobe
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -11,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
-	"github.com/function-chroma/function-chroma/function/vald/values"
+	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/internal/valdclient"
 )
@@ -47,66 +46,97 @@ func TestLoadingInLog(t *testing.T) {
 func hour(n int) metav1.Time { return metav1.Date(2026, 1, 1, n, 0, 0, 0, time.UTC) }
 
 func TestLostIndex(t *testing.T) {
-	backup := func(at int, had int64) Past {
-		counts := map[string]int64{"vald-agent-0": had}
-		return Past{Backup: &chroma.BackupStatus{Snapshot: "1a", Time: hour(at), Agents: &counts}}
+	const agent = "vald-agent-0"
+	type fact func(*Past, *Start)
+	firstStart := func(at int) fact {
+		return func(p *Past, _ *Start) { p.Status.FirstStarts = map[string]metav1.Time{agent: hour(at)} }
 	}
-	restored := func(at int, phase chroma.RestorePhase) Past {
-		return Past{Restore: &chroma.RestoreStatus{Time: hour(at), Phase: phase}}
-	}
-	pvcs := func(hours ...int) Past {
-		all := make([]*unstructured.Unstructured, len(hours))
-		for i, at := range hours {
-			all[i] = &unstructured.Unstructured{}
-			all[i].SetName(fmt.Sprint("vald-agent-pvc-vald-agent-", i))
-			all[i].SetCreationTimestamp(hour(at))
+	backup := func(at int, had int64) fact {
+		return func(p *Past, _ *Start) {
+			p.Status.Backup = &chroma.BackupStatus{Snapshot: "1a", Time: hour(at), Agents: &map[string]int64{agent: had}}
 		}
-		return Past{Replaced: ReplacedPVCs(values.Values{}.Agents(), all)}
 	}
-	shrank := backup(6, 0)
-	shrank.Backup.Loss = &chroma.BackupLoss{Snapshot: "2b"}
+	loss := func(of string, until int) fact {
+		return func(p *Past, _ *Start) {
+			p.Status.Backup.Loss = &chroma.BackupLoss{Snapshot: "2b", Time: hour(1), Agent: of, WarnUntil: hour(until)}
+		}
+	}
+	restored := func(at int) fact {
+		return func(p *Past, _ *Start) {
+			p.Status.Restore = &chroma.RestoreStatus{
+				ID: chroma.RestoreOnCreate, Snapshot: "3c", Time: hour(at), Phase: chroma.RestoreSucceeded,
+				Agents: &map[string]int64{agent: 390},
+			}
+		}
+	}
+	handled := func(at int) fact {
+		return func(p *Past, _ *Start) {
+			p.Annotations = map[string]string{valdv1.AnnotationLossHandled: hour(at).Format(time.RFC3339)}
+		}
+	}
+	object := func(name string, created int) *unstructured.Unstructured {
+		out := &unstructured.Unstructured{}
+		out.SetName(name)
+		out.SetCreationTimestamp(hour(created))
+		return out
+	}
+	pvc := func(of string, at int) fact {
+		return func(p *Past, _ *Start) { p.PVCs = append(p.PVCs, object("vald-agent-pvc-"+of, at)) }
+	}
+	failed := func(p *Past, _ *Start) { p.Status.Restore.Phase = chroma.RestoreFailed }
+	confirmed := func(p *Past, _ *Start) { p.Status.Backup.ConfirmedLoss = "2b" }
+	crashed := func(_ *Past, s *Start) { s.restarts = 1 }
 	const (
-		annotate = "kubectl annotate valdoperatorrelease v -n n --overwrite vald.vdaas.org/loss-handled=2026-01-01T05:00:00Z"
-		restore  = "kubectl chroma restore 1a --into vor/v -n n --only-missing"
+		annotation = "kubectl annotate valdoperatorrelease v -n n --overwrite vald.vdaas.org/loss-handled=2026-01-01T05:00:00Z"
+		doubt      = "AgentStartedEmpty: " + annotation
+		annotate   = "AgentLostIndex: " + annotation
 	)
-	// The agent has started at hour 5.
+	restore := func(id string) string {
+		return "AgentLostIndex: kubectl chroma restore " + id + " --into vor/v -n n --only-missing"
+	}
+	// The agent has started at hour 5, and has 600 vectors at hour 9.
 	for name, tc := range map[string]struct {
-		past  Past
 		found loading
-		has   int64
+		facts []fact
 		want  string
 	}{
-		"New":               {Past{}, nothing, 0, ""},
-		"AlwaysEmpty":       {backup(4, 0), nothing, 0, ""},
-		"RemovedThenStart":  {backup(4, 100), intact, 0, ""},
-		"StartThenRemoved":  {backup(6, 100), nothing, 0, ""},
-		"Damaged":           {Past{}, damaged, 500, annotate},
-		"EarlierSave":       {backup(4, 100), earlierSave, 100, restore},
-		"EmptyVolume":       {backup(4, 100), nothing, 50, restore},
-		"Refilled":          {backup(4, 100), nothing, 95, ""},
-		"NoLog":             {backup(4, 100), unknown, 5, restore},
-		"NoLogHalfRemoved":  {backup(4, 100), unknown, 50, ""},
-		"LaterBackup":       {backup(6, 0), damaged, 0, "kubectl chroma backup list vor/v -n n"},
-		"LaterBackupShrank": {shrank, damaged, 0, strings.Replace(restore, "1a", "2b", 1)},
-		"Restored":          {restored(6, chroma.RestoreSucceeded), damaged, 0, ""},
-		"RestoredBefore":    {restored(4, chroma.RestoreSucceeded), damaged, 0, annotate},
-		"RestoreFailed":     {restored(6, chroma.RestoreFailed), damaged, 0, annotate},
-		"Handled":           {Past{Handled: hour(5).Time}, damaged, 0, ""},
-		"HandledBefore":     {Past{Handled: hour(4).Time}, damaged, 0, annotate},
-		"ReplacedPVC":       {pvcs(5, 1), nothing, 0, annotate},
-		"RefilledPVC":       {pvcs(5, 1), nothing, 80, ""},
-		"AddedPVC":          {pvcs(1, 5), nothing, 0, ""},
+		"FirstStart":        {nothing, []fact{firstStart(5)}, ""},
+		"CrashedAtFirst":    {nothing, []fact{firstStart(5), crashed}, ""},
+		"AddedAfterBackup":  {nothing, []fact{firstStart(5), backup(4, 0)}, ""},
+		"RestartWithIndex":  {intact, []fact{firstStart(1), backup(4, 9000)}, ""},
+		"StartThenBackup":   {nothing, []fact{backup(6, 100)}, ""},
+		"NoBackup":          {nothing, []fact{firstStart(1)}, doubt},
+		"EmptyAtBackup":     {nothing, []fact{firstStart(1), restored(2), backup(4, 0)}, doubt},
+		"LaterFirstBackup":  {nothing, []fact{firstStart(1), backup(6, 60)}, doubt},
+		"ElsewhereCrashed":  {nothing, []fact{crashed}, doubt},
+		"ElsewhereNewPod":   {nothing, []fact{pvc(agent, 1)}, doubt},
+		"ElsewhereAdded":    {nothing, []fact{pvc(agent, 5), pvc("vald-agent-1", 1)}, ""},
+		"Damaged":           {damaged, nil, annotate},
+		"EarlierSave":       {earlierSave, []fact{backup(4, 100)}, restore("1a")},
+		"MoreNewThanLost":   {nothing, []fact{backup(4, 454)}, restore("1a")},
+		"AfterRestore":      {nothing, []fact{restored(4)}, restore("3c")},
+		"LaterBackup":       {damaged, []fact{backup(6, 0)}, "AgentLostIndex: kubectl chroma backup list vor/v -n n"},
+		"LaterBackupShrank": {damaged, []fact{backup(6, 0), loss("", 20)}, restore("2b")},
+		"OpenLoss":          {intact, []fact{restored(2), backup(6, 600), loss(agent, 20)}, restore("2b")},
+		"AnnotatedLoss":     {nothing, []fact{backup(6, 600), loss(agent, 20), handled(5)}, ""},
+		"OnlyRemovals":      {intact, []fact{backup(6, 600), loss("", 20)}, ""},
+		"ExpiredLoss":       {intact, []fact{backup(6, 600), loss(agent, 8)}, ""},
+		"Confirmed":         {nothing, []fact{firstStart(1), backup(6, 600), confirmed}, ""},
+		"Restored":          {damaged, []fact{backup(6, 600), restored(7)}, ""},
+		"RestoredAnother":   {nothing, []fact{backup(6, 600), loss(agent, 20), restored(7)}, restore("2b")},
+		"RestoreFailed":     {damaged, []fact{backup(4, 100), restored(6), failed}, restore("1a")},
+		"Handled":           {damaged, []fact{handled(5)}, ""},
+		"HandledBefore":     {damaged, []fact{handled(4)}, annotate},
 	} {
 		t.Run(name, func(t *testing.T) {
-			tc.past.Name = "v"
-			start := Start{Time: hour(5).Time, found: tc.found}
-			found := tc.past.LostIndex([]Agent{
-				{Name: "vald-agent-0", Count: valdclient.Count{Stored: tc.has}, Start: start},
-				{Name: "vald-agent-1", Count: valdclient.Count{Stored: 100}},
-			})
+			past, start := Past{Name: "v", Now: hour(9).Time}, Start{Time: hour(5).Time, found: tc.found, pod: object(agent, 5)}
+			for _, add := range tc.facts {
+				add(&past, &start)
+			}
+			found := past.lostIndex([]Agent{{Name: agent, Count: valdclient.Count{Stored: 600}, Start: start}, {Name: "silent"}})
 			got := ""
 			if !found.None() {
-				got = found.With(finding.Facts{"namespace": "n"}).Fixes()[0].Line()
+				got = string(found.Reason) + ": " + found.With(finding.Facts{"namespace": "n"}).Fixes()[0].Line()
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("the next command: -want, +got:\n%s", diff)

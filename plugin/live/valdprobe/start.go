@@ -22,6 +22,9 @@ type Start struct {
 	// Err says why the log cannot be read.
 	Err   error
 	found loading
+	pod   *unstructured.Unstructured
+	// restarts are those of the container in this Pod.
+	restarts int32
 }
 
 // A loading is what an agent has found on its volume. Only its log tells: the API of Vald v1.8.0 does not, and its
@@ -47,7 +50,7 @@ func (v Vald) startOf(ctx context.Context, client *cluster.Client, object *unstr
 	name := v.Values.Agents().Name
 	for _, container := range pod.Status.ContainerStatuses {
 		if container.Name == name && container.State.Running != nil {
-			out.Time = container.State.Running.StartedAt.Time
+			out = Start{Time: container.State.Running.StartedAt.Time, pod: object, restarts: container.RestartCount}
 		}
 	}
 	level := v.Values.Text("agent.logging.level", v.Values.Text("defaults.logging.level", "debug"))
@@ -59,6 +62,23 @@ func (v Vald) startOf(ctx context.Context, client *cluster.Client, object *unstr
 		out.found, out.Err = readLoading(ctx, client, cluster.Log{Pod: object, Container: name, Tail: -1})
 	}
 	return out
+}
+
+// loadingFromVectors replaces the log: only a saved index has vectors from before the start.
+func (v Vald) loadingFromVectors(ctx context.Context, client *cluster.Client, start Start) loading {
+	ctx, cancel := context.WithTimeout(ctx, client.Timeout())
+	defer cancel()
+	server, err := v.connect(ctx, client, "agent", start.pod)
+	if err != nil {
+		return unknown
+	}
+	defer server.Close()
+	// A timeout proves no index either: an agent can have more new vectors than it lists in that time.
+	hasOlder, _ := server.HasVectorBefore(ctx, start.Time)
+	if hasOlder {
+		return intact
+	}
+	return nothing
 }
 
 func readLoading(ctx context.Context, client *cluster.Client, of cluster.Log) (loading, error) {

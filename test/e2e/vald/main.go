@@ -56,6 +56,9 @@ func runAgent(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if agent.LacksSave() {
+		log.Print(standin.LogWithoutIndex)
+	}
 	return errors.Join(serve(ctx, agent.Answer), agent.Stop())
 }
 

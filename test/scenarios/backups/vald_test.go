@@ -1,17 +1,23 @@
 package backups_test
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
 
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 	"github.com/function-chroma/function-chroma/function/vald/values"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/finding"
 	"github.com/function-chroma/function-chroma/plugin/simulator/store"
+	"github.com/function-chroma/function-chroma/test/support/faults"
 	"github.com/function-chroma/function-chroma/test/support/skip"
 )
 
@@ -112,4 +118,41 @@ func TestValdAdoptsOrphanedCronJob(t *testing.T) {
 	if w.job() != nil {
 		t.Error("the CronJob outlives its ValdOperatorRelease")
 	}
+}
+
+func TestValdBackupLearnsOfRestarts(t *testing.T) {
+	skip.Slow(t)
+	w := createWith(t, vald, onCreate, &repository{latest: "aaaa", lacksData: true})
+	expect := func(when string, want map[string]int64) {
+		t.Helper()
+		w.wait()
+		var restarts map[string]arguments.ValdRestart
+		for _, variable := range w.pod().Spec.Containers[0].Env {
+			if variable.Name == arguments.VariableValdRestarts {
+				w.must(json.Unmarshal([]byte(variable.Value), &restarts))
+			}
+		}
+		got := map[string]int64{}
+		for agent, restart := range restarts {
+			got[agent] = restart.Restored
+		}
+		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", when, diff)
+		}
+	}
+	expect("after the restore", nil)
+	if got := w.restore("message"); got != "Wrote aaaa." {
+		t.Errorf("want the text of the result, got %s", got)
+	}
+	w.set(overlay+"agent.minReplicas", "3")
+	faults.Of(w.Cluster).CrashPod(namespace, "vald-agent-1", 137, false)
+	expect("after a new agent and a crash", map[string]int64{"vald-agent-1": 390})
+	w.backUp("Succeeded", `{"snapshot": "bbbb", "time": "NOW"}`)
+	expect("after a backup", map[string]int64{"vald-agent-1": 0})
+	w.backUp("Succeeded", `{"snapshot": "cccc", "time": "NOW", "confirmedLoss": "aaaa"}`)
+	w.backUp("Succeeded", `{"snapshot": "dddd", "time": "NOW"}`)
+	faults.Of(w.Cluster).CrashPod(namespace, "vald-agent-2", 137, false)
+	expect("after a confirmation and another crash", map[string]int64{"vald-agent-2": 0})
+	w.must(w.Annotate(w.kind, namespace, name, valdv1.AnnotationLossHandled, w.Now().Format(time.RFC3339)))
+	expect("after the annotation", nil)
 }

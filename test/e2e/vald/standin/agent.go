@@ -71,6 +71,17 @@ func NewAgent(name string, config Config) (*Agent, error) {
 	return a, nil
 }
 
+// LogWithoutIndex has the phrases that an agent logs when it starts on an empty volume.
+const LogWithoutIndex = "failed to load vald primary index: " +
+	"index path exists but no file does not exists in the directory\n" +
+	"vald agent couldn't find any index from agent volume"
+
+// LacksSave says whether the agent has a volume without an index.
+func (a *Agent) LacksSave() bool {
+	_, err := os.Stat(a.file())
+	return !a.config.InMemory && err != nil
+}
+
 // Stop indexes and saves.
 func (a *Agent) Stop() error {
 	a.lock.Lock()
