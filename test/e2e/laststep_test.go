@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -21,6 +22,7 @@ func TestLastStep(t *testing.T) {
 	c.waitReason("Ready", "Available")
 	c.writeData()
 
+	c.addUnsavedRecords()
 	c.stopRepository()
 	c.stopsServer("without the store", func() { c.shown(fine, "hibernate", "demo", "--yes") })
 	c.waitReason(continuousReady, "ContinuousUnsaved", "Writes after", "connection refused")
@@ -55,6 +57,10 @@ func (c *chromaVictim) continuousPod() string {
 
 func (c *chromaVictim) addUnsavedRecords() {
 	c.waitReason(continuousReady, "ContinuousCurrent")
+	c.wait("the pause between two steps", patience, eachSecond(func() (string, bool) {
+		progress, err := c.continuousAt(c.pod("demo").Status.PodIP)
+		return fmt.Sprint(progress, err), !progress.Until.IsZero() && progress.DelaySeconds > 5
+	}))
 	c.addRecords()
 }
 
