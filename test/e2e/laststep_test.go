@@ -33,7 +33,7 @@ func TestLastStep(t *testing.T) {
 		pod := c.continuousPod()
 		return pod, pod == ""
 	}))
-	c.says(c.showStatus(fine), "The last step has saved all writes")
+	c.says(c.showStatus(unhealthy), "The last step has saved all writes")
 	c.obey(fine, status, "wake", "--wait")
 
 	c.addUnsavedRecords()
