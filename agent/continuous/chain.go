@@ -68,10 +68,7 @@ func openChain(ctx context.Context, repo Repository, from catalog.Backup, in fol
 
 func (c *chain) advance(s *step) {
 	c.cursor.advance(s)
-	peak := c.last.Peak
-	if c.last.Records >= peak.Records {
-		peak = catalog.Peak{Records: c.last.Records, Until: s.Unchanged}
-	}
+	peak := c.last.PeakAfter(c.full, s.Records, s.Unchanged)
 	c.last = catalog.LastStep{
 		Peak: peak, Position: max(c.last.Position, c.cursor.lastEntry()),
 		Format: Version, Number: c.last.Number + 1, Time: s.Time, Collections: s.Collections, Records: s.Records,

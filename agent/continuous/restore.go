@@ -42,6 +42,9 @@ func Restore(ctx context.Context, repo repository.Repository, from catalog.Backu
 	if err != nil {
 		return Restored{}, err
 	}
+	if downloadErr != nil && steps.reset() == nil {
+		_ = repo.RestoreUntilDamage(ctx, from.Steps.Snapshot, string(steps)) // The replay names the first missing step.
+	}
 	files, end := steps.open(), time.Time{}
 	defer files.close()
 	files.consumes = true

@@ -31,8 +31,6 @@ func (r Repository) ChooseOwn(ctx context.Context, choice catalog.Choice) (Chose
 	if restic.Password() == "" {
 		return Chosen{}, ErrNoPassword
 	}
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
-	defer cancel()
 	all, listErr := r.List(ctx)
 	if listErr != nil {
 		if err := r.createIfAbsent(ctx, choice.Of, listErr); err != nil {
@@ -50,6 +48,8 @@ func (r Repository) ChooseOwn(ctx context.Context, choice catalog.Choice) (Chose
 // createIfAbsent proves that a repository which does not open has never existed. restic says the same about a missing
 // repository, a lost file config, and a proxy that answers 404. Only restic init tells them apart, in any store.
 func (r Repository) createIfAbsent(ctx context.Context, of string, listErr error) error {
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
 	switch {
 	case restic.IsWrongPassword(listErr):
 		if r.FinishCreation(ctx, of) == nil {

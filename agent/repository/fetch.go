@@ -1,12 +1,14 @@
 package repository
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/function-chroma/function-chroma/agent/restic"
@@ -28,51 +30,71 @@ func (r Repository) Fetch(ctx context.Context, from catalog.Backup, folder strin
 		return downloadErr
 	}
 	all, listErr := r.List(restic.WithConnectTimeout(ctx, ConnectTimeout))
-	if listErr != nil || r.readWhole(ctx, from, readings{}) == nil { // The store is away, or the disk is full.
+	if listErr != nil || r.newInspection().isWhole(ctx, from) { // The store is away, or the disk is full.
 		return downloadErr
 	}
 	if err := errors.Join(os.RemoveAll(folder), os.MkdirAll(folder, 0o700)); err != nil {
 		return errors.Join(downloadErr, err)
 	}
-	repairErr, known := r.RepairIndex(ctx, time.Minute), readings{}
-	if r.readWhole(ctx, from, known) == nil {
+	_ = r.Unlock(ctx) // The repair fails for the same cause.
+	repairErr, repaired := r.RepairIndex(ctx, time.Minute), r.newInspection()
+	if repaired.isWhole(ctx, from) {
 		return download()
 	}
-	offer := r.offerWhole(ctx, from, all.Fallbacks(from), known)
-	if ctx.Err() != nil {
+	older := all.Fallbacks(from)
+	i := slices.IndexFunc(older, func(b catalog.Backup) bool { return repaired.isWhole(ctx, b) })
+	if repaired.storeFailed {
 		return downloadErr
 	}
+	var advice []string
 	if repairErr != nil {
-		offer = fmt.Sprintf("Run restic repair index first, which has failed here (%.400v). %s", repairErr, offer)
+		advice = append(advice, fmt.Sprintf("Run restic repair index first, which has failed here (%.400v).", repairErr))
+	}
+	if i >= 0 {
+		advice = append(advice, offer(older[i], from))
 	}
 	return fmt.Errorf("the backup %.8s is %w in the store, so nothing was restored. %s The cause: %w",
-		from.ID, ErrDamaged, offer, downloadErr)
+		from.ID, ErrDamaged, cmp.Or(strings.Join(advice, " "), noneIsWhole), downloadErr)
 }
 
-// offerWhole names the first of some backups that the store returns, and says what its restore loses.
-func (r Repository) offerWhole(ctx context.Context, damaged catalog.Backup, older []catalog.Backup, known readings) string {
-	i := slices.IndexFunc(older, func(b catalog.Backup) bool { return r.readWhole(ctx, b, known) == nil })
-	if i < 0 {
-		return "No earlier backup is whole. Bring the files of the repository back, for example from the bucket's versions."
-	}
-	whole := older[i]
-	return fmt.Sprintf("The newest whole backup is %.8s, with %d records instead of %d. It lacks the writes from %s to %s. "+
-		"To give them up, restore %.8[1]s by its ID.",
+const noneIsWhole = "No earlier backup is whole. Bring back the repository's files, for example from old versions."
+
+// offer a whole backup instead of a damaged one, and say what its restore loses.
+func offer(whole, damaged catalog.Backup) string {
+	return fmt.Sprintf("The newest whole backup is %.8s, with %d records instead of %d. "+
+		"It lacks the writes from %s to %s. To give them up, restore %.8[1]s by its ID.",
 		whole.ID, whole.Records, damaged.Records, coverage.Text(whole.Time), coverage.Text(damaged.Time))
 }
 
-// readings has the result of each snapshot that was read. Many backups with steps share one full backup.
-type readings map[string]error
+// An inspection downloads backups without storing them. restic compares each part with its checksum.
+type inspection struct {
+	repo Repository
+	// whole has the result for each snapshot. Many backups with steps share one full backup.
+	whole map[string]bool
+	// storeFailed says that a failed download proves no damage.
+	storeFailed bool
+}
 
-// readWhole downloads a backup without storing it. restic compares each part with its checksum.
-func (r Repository) readWhole(ctx context.Context, b catalog.Backup, known readings) error {
+func (r Repository) newInspection() *inspection {
+	return &inspection{repo: r, whole: map[string]bool{}}
+}
+
+func (in *inspection) isWhole(ctx context.Context, b catalog.Backup) bool {
 	for _, id := range b.Snapshots() {
-		if _, wasRead := known[id]; !wasRead {
-			known[id] = r.Dump(ctx, id, io.Discard)
+		if _, wasRead := in.whole[id]; !wasRead && !in.storeFailed {
+			in.read(ctx, id)
 		}
-		if known[id] != nil {
-			return known[id]
+		if !in.whole[id] {
+			return false
 		}
 	}
-	return nil
+	return true
+}
+
+func (in *inspection) read(ctx context.Context, id string) {
+	in.whole[id] = in.repo.Dump(ctx, id, io.Discard) == nil
+	if !in.whole[id] {
+		_, listErr := in.repo.SnapshotIDs(restic.WithConnectTimeout(ctx, ConnectTimeout))
+		in.storeFailed = listErr != nil
+	}
 }

@@ -1,8 +1,12 @@
 package repository
 
 import (
+	"archive/tar"
 	"context"
+	"errors"
 	"fmt"
+	"io"
+	"os"
 	"path"
 
 	"github.com/function-chroma/function-chroma/agent/volume/sqlite"
@@ -38,4 +42,44 @@ func (r Repository) findDatabase(ctx context.Context, in catalog.Backup) error {
 	}
 	return fmt.Errorf("the snapshot %.8s %s. To create one that you can restore, run in the folder with %s: "+
 		"restic backup --host %s *", in.ID, cause, sqlite.Database, in.Of)
+}
+
+// RestoreUntilDamage restores the files of a snapshot in the order of their names, up to the first damaged one. restic
+// restore writes no file at all if its index lacks a part of one.
+func (r Repository) RestoreUntilDamage(ctx context.Context, id, folder string) error {
+	root, err := os.OpenRoot(folder)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	return r.readArchive(ctx, id, func(archive io.Reader) error {
+		for files := tar.NewReader(archive); ; {
+			header, err := files.Next()
+			if errors.Is(err, io.EOF) {
+				return nil
+			}
+			if err != nil {
+				return err
+			}
+			if err := extractWhole(root, header, files); err != nil {
+				return err
+			}
+		}
+	})
+}
+
+// extractWhole leaves no part of a file, because each download of a damaged file can end at another byte.
+func extractWhole(root *os.Root, header *tar.Header, content io.Reader) error {
+	if header.Typeflag == tar.TypeDir {
+		return root.MkdirAll(path.Clean(header.Name), 0o700)
+	}
+	file, err := root.Create(header.Name)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(file, content)
+	if err := errors.Join(err, file.Close()); err != nil {
+		return errors.Join(err, root.Remove(header.Name))
+	}
+	return nil
 }

@@ -25,27 +25,39 @@ var errInsideContainer = errors.New("RESTIC_REPOSITORY is a path inside the cont
 // List the backups of all objects in the repository. A snapshot counts as unreadable only if restic misses it twice,
 // because a continuous backup can have just replaced it.
 func (r Repository) List(ctx context.Context) (catalog.Catalog, error) {
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
-	defer cancel()
 	missedBefore := sets.New[string]()
 	for {
-		ids, err := r.SnapshotIDs(ctx)
+		listing, err := r.listOnce(ctx)
 		if err != nil {
 			return catalog.Catalog{}, err
 		}
-		var stored []catalog.Snapshot
-		if err := r.Snapshots(ctx, &stored); err != nil {
-			return catalog.Catalog{}, err
+		if missedBefore.HasAll(listing.Unreadable...) {
+			return catalog.New(listing), nil
 		}
-		missed := sets.New(ids...)
-		for _, s := range stored {
-			missed.Delete(s.ID)
-		}
-		if missedBefore.IsSuperset(missed) {
-			return catalog.New(catalog.Listing{Snapshots: stored, Unreadable: sets.List(missed)}), nil
-		}
-		missedBefore = missedBefore.Union(missed)
+		missedBefore.Insert(listing.Unreadable...)
 	}
+}
+
+// listOnce has more time for many snapshots. Those of steps pile up while nothing may be deleted.
+func (r Repository) listOnce(ctx context.Context) (catalog.Listing, error) {
+	const timePerSnapshot = 100 * time.Millisecond
+	forIDs, cancelIDs := context.WithTimeout(ctx, listTimeout)
+	defer cancelIDs()
+	ids, err := r.SnapshotIDs(forIDs)
+	if err != nil {
+		return catalog.Listing{}, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, listTimeout+time.Duration(len(ids))*timePerSnapshot)
+	defer cancel()
+	var stored []catalog.Snapshot
+	if err := r.Snapshots(ctx, &stored); err != nil {
+		return catalog.Listing{}, err
+	}
+	missed := sets.New(ids...)
+	for _, s := range stored {
+		missed.Delete(s.ID)
+	}
+	return catalog.Listing{Snapshots: stored, Unreadable: sets.List(missed)}, nil
 }
 
 // MayBeNew says whether a failed listing can be that of a repository whose creation has not begun, or not ended.

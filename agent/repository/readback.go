@@ -19,12 +19,19 @@ import (
 
 // ReadBack compares a new snapshot in the store with the folder that it was saved from. It writes nothing to the disk.
 func (r Repository) ReadBack(ctx context.Context, id, folder string, draft *catalog.Draft) error {
+	return r.readArchive(ctx, id, func(archive io.Reader) error {
+		return compareArchive(archive, os.DirFS(folder), filesOf(folder, draft).Names)
+	})
+}
+
+// readArchive streams a snapshot as a tar archive.
+func (r Repository) readArchive(ctx context.Context, id string, read func(io.Reader) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	download, dump := io.Pipe()
 	var dumping sync.WaitGroup
 	dumping.Go(func() { dump.CloseWithError(r.Dump(ctx, id, dump)) })
-	err := compareArchive(download, os.DirFS(folder), filesOf(folder, draft).Names)
+	err := read(download)
 	cancel()
 	download.CloseWithError(err)
 	dumping.Wait()

@@ -46,12 +46,18 @@ func (f *Failure) Error() string {
 		}
 		return "the store refuses deletions, so files pile up in the repository. " +
 			"Permit deletions in the bucket, like s3:DeleteObject (" + text + ")"
+	case strings.Contains(f.original, damagedLock):
+		return "a lock of the repository is damaged. Make sure that no other restic uses the repository, " +
+			"and run restic unlock --remove-all (" + text + ")"
 	case damagedKey.MatchString(f.original):
 		return "the file config or a key of the repository is damaged, so no backup in it can be restored. " +
 			bringBackOrReplace + " (" + text + ")"
 	}
 	return text
 }
+
+// damagedLock never ends by itself, and can be that of a running deletion.
+const damagedLock = "invalid lock file"
 
 // damagedKey matches restic's messages for an empty or changed file config or key.
 var damagedKey = regexp.MustCompile(

@@ -1,6 +1,9 @@
 package restic
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestMessageHasNoCredentials(t *testing.T) {
 	environment := []string{"AWS_SECRET_ACCESS_KEY=s3cret", "RESTIC_PASSWORD=horse", "HOME=/root", "EMPTY_TOKEN="}
@@ -18,5 +21,13 @@ signal terminated received, cleaning up
 `
 	if got, want := message([]byte(problems)), "Stat: The specified bucket does not exist."; got != want {
 		t.Errorf("want %q, got %q", want, got)
+	}
+}
+
+func TestDamagedLockNamesItsFix(t *testing.T) {
+	const text = "invalid lock file: LoadRaw(<lock/1a2b3c4d5e>): invalid data returned"
+	err := &Failure{Command: "backup", Code: 1, Message: text, original: text}
+	if IsBadFile(err) || !strings.Contains(err.Error(), "restic unlock --remove-all") {
+		t.Errorf("want the command, and no new full backup, got %t: %v", IsBadFile(err), err)
 	}
 }

@@ -9,14 +9,17 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"time"
 )
 
 // badFile matches what restic says about a file of the repository that is torn, changed or missing.
 var badFile = regexp.MustCompile(`invalid data returned|too short|ciphertext verification failed|could not be loaded`)
 
-// IsBadFile says whether restic has opened the repository, and has then failed because a file is damaged.
-func IsBadFile(err error) bool { return badFile.MatchString(causeOf(err)) && !DoesNotOpen(err) }
+// IsBadFile says whether restic has failed because of damage that a full backup repairs.
+func IsBadFile(err error) bool {
+	return badFile.MatchString(causeOf(err)) && !DoesNotOpen(err) && !strings.Contains(causeOf(err), damagedLock)
+}
 
 // RepairIndex makes restic's index agree with the files that the store has. It deletes no data.
 func (c Client) RepairIndex(ctx context.Context, lockTimeout time.Duration) error {
@@ -42,7 +45,7 @@ func (c Client) DropDamagedData(ctx context.Context, id string) error {
 			return err
 		}
 	}
-	// A pack that the store refuses to return only leaves the index.
+	// A pack that the store refuses to return is removed from the index, but stays in the store.
 	_, err = c.run(ctx, "repair", "index", "--read-all-packs", "--no-cache", "--retry-lock=15m")
 	return err
 }

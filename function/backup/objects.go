@@ -103,7 +103,7 @@ func (b Backups) job(server Server) *applybatchv1.JobSpecApplyConfiguration {
 	return job.Spec(defaultResources(ptr.Deref(server.Spec.Resources, chroma.Resources{})), retries, timeout)
 }
 
-// Command backs up a single node, and deletes no backups.
+// Command backs up a single node, without the retention policy.
 func (b Backups) Command(server Server) arguments.Backup {
 	return arguments.Backup{
 		Agent:  fmt.Sprintf("https://%s.%s.svc:%d", b.name(), b.Namespace, report.PortBackups),

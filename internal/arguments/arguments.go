@@ -134,9 +134,11 @@ func (*Restore) name() string { return CommandRestore }
 // Snapshots of a Chroma in the repository.
 type Snapshots struct {
 	Of string `help:"Chroma whose backups to list, as NAMESPACE/NAME." required:""`
-
-	Snapshot string `help:"ID of a snapshot with steps, to list in the place of all steps of its full backup."`
 }
+
+// VariableListedSnapshot has the ID of a snapshot with steps. The list then ends their chain with that snapshot. It is
+// no flag, which an older agent would refuse.
+const VariableListedSnapshot = "CHROMA_LISTED_SNAPSHOT"
 
 func (*Snapshots) name() string { return CommandSnapshots }
 

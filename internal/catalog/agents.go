@@ -22,7 +22,8 @@ func lostAgent(before, b Backup) (string, LossState) {
 	if b.LostAgent != "" {
 		return b.LostAgent, LossOpen
 	}
-	if len(before.Samples) > 0 && len(b.Samples) > 0 { // Only backups of earlier releases are judged by their numbers.
+	// The numbers count only if no sample was compared: an earlier release took none, or the listing was incomplete.
+	if len(before.Samples) > 0 && len(b.Samples) > 0 && (b.ID == "" || len(b.recordedLosses) > 0) {
 		return "", LossOpen
 	}
 	emptied := emptiedAgent(before, b)

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -45,6 +46,32 @@ func TestLatestHasNewestData(t *testing.T) {
 			draft.Replace(failed)
 			s.add(draft.Snapshot(), truth{})
 			s.stepsTo(130)
+		},
+		"LaterChainReturns": func(s *server) {
+			s.backUp()
+			s.stepsTo(20)
+			away := slices.Clone(s.stored[1:])
+			s.stored = s.stored[:1]
+			s.stepsTo(130)
+			s.stored = append(s.stored, away...)
+		},
+		"LaterFullBackupIsLost": func(s *server) {
+			lost := s.backUp().Snapshot
+			s.stepsTo(20)
+			s.forget([]string{lost})
+			if s.follow(); s.followed != nil {
+				t.Error("want a new full backup after steps have lost theirs")
+			}
+			s.backUp()
+			s.stepsTo(130)
+		},
+		"FullBackupCopiedTwice": func(s *server) {
+			s.stepsTo(130)
+			for _, id := range []string{"a", "z"} {
+				twin := s.stored[0]
+				twin.ID, twin.Original = id, twin.ID
+				s.stored = append(s.stored, twin)
+			}
 		},
 		"DeletedOnesReturn": func(s *server) {
 			deleted := s.stored
@@ -93,6 +120,8 @@ func TestLossNamesNewestStateWithRecords(t *testing.T) {
 	}{
 		"OnlyStepsHadThem":    {10, []int{1000, 10}, advice{1000, true, true}},
 		"FirstStepDeletes":    {1000, []int{10}, advice{1000, false, false}},
+		"OtherRecordsFollow":  {10, []int{1000, 10, 600}, advice{1000, true, true}},
+		"RefilledByClients":   {1000, []int{10, 950}, advice{950, true, false}},
 		"UserHadDeletedSome":  {1608, []int{963}, advice{963, true, false}},
 		"DeletionAfterWrites": {1000, []int{990, 10}, advice{990, true, true}},
 	} {
@@ -106,8 +135,8 @@ func TestLossNamesNewestStateWithRecords(t *testing.T) {
 				t.Errorf("%s, with %d records: -want, +got:\n%s", name, records, diff)
 			}
 			for _, id := range []string{full, idWithSteps(full)} {
-				draft := s.list().Draft(Request{Of: demo("a"), Restored: Restore{id, s.clock()}}, Contents{Records: records}, s.clock())
-				isBack := id == loss.Snapshot && loss.At == nil || records == 5000
+				draft := s.list().Draft(Request{Of: demo("a"), Restored: Restore{id, s.clock()}}, Contents{Records: 10}, s.clock())
+				isBack := id == loss.Snapshot && loss.At == nil
 				if got := draft.Status("next").Loss; (got == nil) != isBack {
 					t.Errorf("%s, with %d records after a restore of %.8s: got %+v", name, records, id, got)
 				}

@@ -42,7 +42,7 @@ func (c Choice) matches(b Backup) bool {
 func (c Catalog) Choose(choice Choice) (Backup, error) {
 	found, err := c.matching(choice)
 	if err != nil {
-		return Backup{}, cmp.Or(c.hidesMatch(), err)
+		return Backup{}, cmp.Or(c.errIfAnyUnreadable(), err)
 	}
 	chosen, err := c.latest(found, choice.Owner)
 	if err != nil {
@@ -63,8 +63,8 @@ func (c Catalog) Choose(choice Choice) (Backup, error) {
 	return chosen, nil
 }
 
-// hidesMatch returns an error if the listing does not prove that a backup is absent.
-func (c Catalog) hidesMatch() error {
+// errIfAnyUnreadable returns an error if the listing does not prove that a backup is absent.
+func (c Catalog) errIfAnyUnreadable() error {
 	if doubt := c.Doubt(Backup{}); doubt != nil {
 		return fmt.Errorf("%w. Bring that file back, move it out of the repository, or restore another backup by its ID",
 			doubt)
@@ -120,7 +120,7 @@ func (c Catalog) matching(choice Choice) ([]Backup, error) {
 	}
 	switch {
 	case len(names) == 0:
-		return nil, fmt.Errorf("%w: the repository has none of %s that matches %s",
+		return nil, fmt.Errorf("%w: the repository has no backup of %s that matches %s",
 			ErrNoChoice, choice.Of, cmp.Or(choice.Snapshot, Latest))
 	case len(names) > 1:
 		return nil, fmt.Errorf("%w: choose one of %s", ErrNoChoice, strings.Join(names, ", "))
@@ -173,15 +173,18 @@ func (c Catalog) Fallbacks(damaged Backup) []Backup {
 	return all
 }
 
-// Reaches returns an error unless a restore of latest gets a new backup, or newer data of its object. It skips empty
-// and incomplete backups on purpose.
-func (c Catalog) Reaches(saved Backup) error {
+// CheckLatestFinds returns an error unless a restore of latest gets a new backup, or newer data of its object. It
+// skips empty and incomplete backups on purpose.
+func (c Catalog) CheckLatestFinds(saved Backup) error {
 	if !saved.isComplete() || saved.isEmpty() {
 		return nil
 	}
 	latest, err := c.Choose(Choice{Of: saved.Of})
 	if err != nil {
 		return err
+	}
+	if latest.Full() == nil {
+		return fmt.Errorf("%w: the newest steps have lost their full backup", ErrNoChoice)
 	}
 	if latest.UID != saved.UID {
 		return fmt.Errorf("%w: the latest one is %.8s, of another object with this name", ErrNoChoice, latest.ID)

@@ -53,7 +53,7 @@ func (c Catalog) Draft(request Request, has Contents, now time.Time) Draft {
 	d.place = c.nextPlace(d.Of, d.Time)
 	d.losses = c.LossesAt(d.Backup)
 	if last, found := c.Previous(of); found {
-		d.noteRestore(request.Restored, c.lastFull(last))
+		d.noteRestore(c, request.Restored, c.lastFull(last))
 		if last.UID != of.UID && last.Records > has.Records {
 			d.larger = &last
 		}
@@ -68,11 +68,15 @@ func (c Catalog) Draft(request Request, has Contents, now time.Time) Draft {
 // noteRestore ends a warning after a restore of its backup, or after another restore that has brought the numbers
 // back. Without a restore, the same numbers can be those of other records. For a lost index they prove nothing even
 // with one, because the restore can have been before the loss.
-func (d *Draft) noteRestore(restored Restore, last Backup) {
+func (d *Draft) noteRestore(c Catalog, restored Restore, last Backup) {
+	source, isKnown := lastWhere(c.byName[d.Of], func(b Backup) bool {
+		return restored.Snapshot != "" && strings.HasPrefix(b.ID, restored.Snapshot)
+	})
 	for i := range d.losses {
 		loss := &d.losses[i]
 		ofItsBackup := loss.remedy().isRestoredBy(restored.Snapshot) && restored.Time.After(loss.Seen)
-		if ofItsBackup || loss.Agent == "" && restored.Time.After(last.Time) && loss.isRefilledAt(d.Backup) {
+		mayHaveThem := loss.Agent == "" && (!isKnown || !isLoss(loss.remedy().Records, source.Records))
+		if ofItsBackup || mayHaveThem && restored.Time.After(last.Time) && loss.isRefilledAt(d.Backup) {
 			loss.State = LossRefilled
 		}
 	}

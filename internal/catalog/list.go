@@ -16,7 +16,7 @@ import (
 func (c Catalog) List(of, id string) ([]v1alpha1.BackupStatus, error) {
 	all := c.Backups(of)
 	if len(all) == 0 {
-		return []v1alpha1.BackupStatus{}, c.hidesMatch()
+		return []v1alpha1.BackupStatus{}, c.errIfAnyUnreadable()
 	}
 	if named, err := c.Choose(Choice{Of: of, Snapshot: id}); err == nil {
 		all[slices.IndexFunc(all, named.sameEntry)] = named

@@ -45,6 +45,11 @@ func (b Backup) mostRecords() int {
 	return max(b.Records, b.Full().Records, ptr.Deref(b.Steps, Steps{}).Peak.Records)
 }
 
+// recordsLeft is the number of records, or that after a fall within the steps that has not been made up for.
+func (b Backup) recordsLeft() int {
+	return min(b.Records, b.mostRecords()-ptr.Deref(b.Steps, Steps{}).Peak.Lost)
+}
+
 // A remedy is the newest state that has the lost records.
 type remedy struct {
 	Backup
@@ -57,7 +62,7 @@ func (l Loss) remedy() remedy {
 	b := l.Before
 	hasThem := func(records int) bool { return isLoss(records, l.Left) && !isLoss(b.mostRecords(), records) }
 	switch {
-	case b.Steps == nil, b.Records == b.mostRecords(), hasThem(b.Records):
+	case b.Steps == nil, b.Records == b.mostRecords(), hasThem(b.recordsLeft()):
 		return remedy{Backup: b}
 	case hasThem(b.Steps.Peak.Records):
 		b.Records, b.Time = b.Steps.Peak.Records, b.Steps.Peak.Until.Add(-time.Second)
@@ -127,7 +132,7 @@ func (c Catalog) LossesAt(b Backup) Losses {
 	}
 	recorded := parseLosses(c, b)
 	last, found := previous(c.before(b), b.UID)
-	if !found || len(b.recordedLosses) > 0 && !b.ranBeside(last.Full()) {
+	if !found || len(b.recordedLosses) > 0 && !b.overlapped(last.Full()) {
 		return recorded
 	}
 	derived := c.LossesAt(c.lastFull(last)).after(last, b)
@@ -136,9 +141,9 @@ func (c Catalog) LossesAt(b Backup) Losses {
 
 // after returns the losses that count after one more comparison.
 func (l Losses) after(last, b Backup) Losses {
-	next := Loss{Before: last, Seen: b.Time, Left: min(last.Records, b.Records)}
+	next := Loss{Before: last, Seen: b.Time, Left: min(last.recordsLeft(), b.Records)}
 	if last.Steps != nil && last.UID == b.UID && (chain{last.Steps.Full, &last}).outlasts(&b) {
-		next.Left = last.Records // The steps can have added records after the backup.
+		next.Left = last.recordsLeft() // The steps can have added records after the backup.
 	}
 	next.Agent, next.State = lostAgent(last, b)
 	if (next.Agent != "" || isLoss(last.mostRecords(), next.Left)) && !l.needs(last) {
@@ -147,6 +152,8 @@ func (l Losses) after(last, b Backup) Losses {
 	return slices.DeleteFunc(l, func(one Loss) bool {
 		// The backup of an earlier object stays for ever, so it is named until its records are back.
 		isNamed := one.Before.UID != b.UID && one.State == LossOpen && !one.isRefilledAt(b)
-		return one.Before.chain == b.confirmed || !b.Time.Before(one.until()) && !isNamed
+		// Two full backups must agree that the week is over, because one clock can be ahead.
+		isOver := b.Steps == nil && !b.Time.Before(one.until()) && !last.Full().Time.Before(one.until())
+		return one.Before.chain == b.confirmed || isOver && !isNamed
 	})
 }

@@ -84,8 +84,10 @@ func TestLosses(t *testing.T) {
 		"EmptyBetween":       {[]night{full, of(0), of(0), of(1), of(1)}, open},
 		"SecondLoss":         {[]night{full, of(400), of(1), of(1)}, []string{"b0.open", "b1.open"}},
 		"WeekFromLoss":       {[]night{full, {records: 1, skipped: 30}, {records: 1, skipped: 5}}, open},
-		"WeekEnds":           {[]night{full, of(1), {records: 1, skipped: 6}}, nil},
-		"WeekOfSecondLoss":   {[]night{full, of(400), of(1), {records: 1, skipped: 5}}, []string{"b1.open"}},
+		"WeekEnds":           {[]night{full, of(1), {records: 1, skipped: 6}, of(1)}, nil},
+		"OneFastClock":       {[]night{full, of(1), {records: 1, skipped: 30}, {records: 1, skipped: -30}}, open},
+		"RestoreOfSmallOne":  {[]night{full, of(1), {records: 990, restored: "b1"}}, open},
+		"WeekOfSecondLoss":   {[]night{full, of(400), of(1), {records: 1, skipped: 5}, of(1)}, []string{"b1.open"}},
 		"GrowsPastHalf":      {[]night{full, of(499), of(600)}, open},
 		"OtherRecords":       {[]night{full, of(1), of(990), of(2000)}, open},
 		"RestoreOfItsBackup": {[]night{full, of(1), {records: 600, restored: "b0"}, of(500)}, refilled},
@@ -106,7 +108,7 @@ func TestLosses(t *testing.T) {
 		"EarlierEndsEmpty": {[]night{full, of(0), {skipped: 30}, anew(1)}, open},
 		"Restored":         {[]night{full, anew(990)}, nil},
 		"RestoredLater":    {[]night{full, anew(1), {uid: "new", records: 1001, restored: "b0"}}, refilled},
-		"GrownAfterWeek":   {[]night{full, anew(1), {uid: "new", records: 1001, skipped: 7}}, nil},
+		"GrownAfterWeek":   {[]night{full, anew(1), {uid: "new", records: 1001, skipped: 7}, anew(1001)}, nil},
 		"OtherCluster":     {[]night{of(1), anew(1000), of(1)}, nil},
 
 		"AgentEmpty":        {[]night{three, vald(600, 300, 0, 300)}, open},
@@ -149,7 +151,7 @@ func TestRetentionKeepsLossesForAWeek(t *testing.T) {
 			}
 			delete(ends, n.confirm)
 			last = n.records
-			want := slices.DeleteFunc(slices.Clone(whole.all[:i]), func(s Snapshot) bool { return ends[s.ID] <= whole.day })
+			want := slices.DeleteFunc(slices.Clone(whole.all[:i]), func(s Snapshot) bool { return ends[s.ID] <= whole.day-1-n.skipped })
 			if diff := cmp.Diff(sortedIDs(append(want, whole.all[i])), sortedIDs(pruned.all)); diff != "" && n.records > 0 {
 				t.Fatalf("the snapshots: -want, +got:\n%s", diff)
 			}

@@ -59,7 +59,7 @@ func TestChooseAt(t *testing.T) {
 		},
 		"TooNew": {all: []Snapshot{covering("a", "1", 1, 9)}, want: refused + ". The nearest time that works is 2026-12-18T09:00:00Z, which is earlier."},
 		"TooOld": {all: []Snapshot{covering("a", "1", 11, 12)}, want: refused + ". The nearest time that works is 2026-12-18T11:00:00Z, which is later."},
-		"None":   {want: "the repository has none of demo that matches latest"},
+		"None":   {want: "the repository has no backup of demo that matches latest"},
 
 		"ByID": {all: []Snapshot{covering("a", "1", 1, 11), covering("b", "1", 1, 12)}, id: "b", want: "b"},
 		"IDIsNeverReplaced": {

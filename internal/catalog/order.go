@@ -117,8 +117,8 @@ func (b Backup) follows(other *Backup) bool {
 	return b.place.names(other.chain) || b.place.names(other.ID)
 }
 
-// ranBeside says whether each of two full backups began before the other one was saved.
-func (b Backup) ranBeside(other *Backup) bool {
+// overlapped says whether each of two full backups began before the other one was saved.
+func (b Backup) overlapped(other *Backup) bool {
 	return b.chain != other.chain && b.missed(other) && other.missed(&b)
 }
 
@@ -162,7 +162,7 @@ func compareFull(a, b *Backup) int {
 		return -1
 	case a.follows(b):
 		return 1
-	case a.Lineage != "" && a.Lineage == b.Lineage && a.ranBeside(b):
+	case a.Lineage != "" && a.Lineage == b.Lineage && a.overlapped(b):
 		return cmp.Compare(a.Position, b.Position)
 	}
 	return a.place.order.Compare(b.place.order)
@@ -171,14 +171,21 @@ func compareFull(a, b *Backup) int {
 // outlasted returns how many of the later chains began before the last step of this one.
 func (c chain) outlasted(newer []chain) (count int) {
 	for i, next := range newer {
-		if next.withSteps != nil && next.withSteps.UID == c.withSteps.UID {
-			break // The continuous backup has moved on.
+		if c.hasMovedOnTo(next) {
+			break
 		}
 		if c.outlasts(next.first()) {
 			count = i + 1
 		}
 	}
 	return count
+}
+
+// hasMovedOnTo says whether the continuous backup has left this chain for a later one. It returns to this one while
+// the repository lacks the later one.
+func (c chain) hasMovedOnTo(next chain) bool {
+	own, other := c.withSteps, next.withSteps
+	return other != nil && other.UID == own.UID && (other.place.byClock || own.Position <= other.Position)
 }
 
 // outlasts says whether the steps of a chain can have newer data than a later full backup.
@@ -192,7 +199,7 @@ func (c chain) outlasts(full *Backup) bool {
 		return steps.Time.After(full.Time)
 	}
 	seen, named := full.place.seenSteps(steps.chain)
-	wentOn := named && steps.Steps.Count > seen && !full.place.names(steps.Steps.Snapshot) || full.ranBeside(c.first())
+	wentOn := named && steps.Steps.Count > seen && !full.place.names(steps.Steps.Snapshot) || full.overlapped(c.first())
 	switch {
 	case !wentOn || !isOwn:
 		return wentOn

@@ -39,7 +39,7 @@ func (c Catalog) ChooseOwn(choice Choice) (Backup, error) {
 		}
 	}
 	if !hasBackups {
-		return Backup{}, cmp.Or[error](c.hidesMatch(), &NoBackupError{Of: choice.Of, Namespaces: namespaces})
+		return Backup{}, cmp.Or[error](c.errIfAnyUnreadable(), &NoBackupError{Of: choice.Of, Namespaces: namespaces})
 	}
 	chosen, err := c.Choose(choice)
 	if err != nil || choice.byID() || !chosen.isEmpty() {

@@ -15,11 +15,11 @@ const (
 	KeptBeforeEmpty Reason = "the new backup has no records"
 	KeptForLoss     Reason = "it has records that were lost since"
 	KeptForSteps    Reason = "new steps can still continue it"
-	KeptByPolicy    Reason = "it is within the backups to keep"
+	KeptByPolicy    Reason = "the retention policy includes it"
 
 	DeletedWithoutFull Reason = "the repository has lost the full backup of these steps"
 	DeletedAsReplaced  Reason = "a later backup restores each of its seconds"
-	DeletedByPolicy    Reason = "it is beyond the backups to keep"
+	DeletedByPolicy    Reason = "the retention policy no longer includes it"
 )
 
 // Deletes says whether a backup is deleted for this reason.

@@ -19,7 +19,7 @@ func rivals(named []Backup, uid string) []Backup {
 	var others []Backup
 	for i := range named {
 		owner := named[i].UID
-		overlaps := first[owner] < last[uid] && i > first[uid] || named[i].ranBeside(&named[first[uid]])
+		overlaps := first[owner] < last[uid] && i > first[uid] || named[i].overlapped(&named[first[uid]])
 		if owner != uid && i == last[owner] && overlaps {
 			others = append(others, named[i])
 		}

@@ -18,6 +18,7 @@ const (
 	tagSteps       = "steps"
 	tagContinues   = "continues"
 	tagPeak        = "peak"
+	tagLost        = "lost"
 )
 
 // Steps of a continuous backup, which follow a full one.
@@ -38,6 +39,24 @@ type Steps struct {
 type Peak struct {
 	Records int
 	Until   time.Time
+	// Lost is the most records that were missing after a fall below half. It is 0 once nine tenths are back, because
+	// many clients delete and refill their collections on purpose.
+	Lost int
+}
+
+// PeakAfter one more step, which leaves a number of records. The server was unchanged until a time.
+func (l LastStep) PeakAfter(full Backup, records int, unchanged time.Time) Peak {
+	peak := l.Peak
+	if l.Records >= peak.Records && peak.Lost == 0 {
+		peak = Peak{Records: l.Records, Until: unchanged}
+	}
+	switch most := max(peak.Records, full.Records); {
+	case isLoss(most, records):
+		peak.Lost = max(peak.Lost, most-records)
+	case records >= most-peak.Lost/10:
+		peak.Lost = 0
+	}
+	return peak
 }
 
 // The LastStep of a snapshot, with the state of the server after it.
@@ -56,7 +75,7 @@ func (l LastStep) SnapshotAfter(full Backup) Snapshot {
 		tag(seriesSteps.uidTag(), full.UID), tag(tagStepsFormat, l.Format), tag(tagSteps, l.Number),
 		tag(tagContinues, full.chain), tag(tagCopied, exactly(l.Time)), tag(tagPosition, l.Position),
 		tag(tagCollections, l.Collections), tag(tagRecords, l.Records),
-		tag(tagPeak, fmt.Sprintf("%d/%s", l.Peak.Records, coverage.Text(l.Peak.Until))),
+		tag(tagPeak, fmt.Sprintf("%d/%s", l.Peak.Records, coverage.Text(l.Peak.Until))), tag(tagLost, l.Peak.Lost),
 	}
 	return Snapshot{Time: l.Time, Host: seriesSteps.host(full.Of), Tags: append(tags, full.place.tags()...)}
 }
@@ -78,6 +97,8 @@ func chainsOf(snapshots []Snapshot) []chain {
 			chains = append(chains, chain{full: new(s.backup())})
 		}
 	}
+	// After restic tag, restic copy has a full backup twice. The steps belong to the twin that is sorted last.
+	slices.SortFunc(chains, func(a, b chain) int { return cmp.Compare(b.full.ID, a.full.ID) })
 	for i, one := range chains {
 		chains[i].withSteps = longest(steps[one.full.chain], one.full)
 		delete(steps, one.full.chain)
@@ -111,7 +132,7 @@ func (s Snapshot) backupAfter(full *Backup) Backup {
 	records, until, _ := strings.Cut(s.text(tagPeak), "/")
 	b.Steps = &Steps{
 		Full: full, FullID: b.chain, Snapshot: s.ID, Count: number(s.text(tagSteps)),
-		Peak: Peak{Records: number(records), Until: moment(until)},
+		Peak: Peak{Records: number(records), Until: moment(until), Lost: number(s.text(tagLost))},
 	}
 	if full == nil {
 		return b
@@ -131,10 +152,15 @@ func idWithSteps(chain string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// ToContinue returns the last full backup of a volume, with its steps if it has any.
+// ToContinue returns the last full backup of a volume, with its steps if it has any. If later steps have lost their
+// full backup, only a new one helps.
 func (c Catalog) ToContinue(of Source, lineage string) (_ Backup, found bool) {
 	full, found := lastOfLineage(c.byName[of.Of()], of.UID, lineage)
-	return c.WithSteps(full), found
+	lacksFull := func(b Backup) bool { return b.UID == of.UID && b.Full() == nil && !full.follows(&b) }
+	if !found || slices.ContainsFunc(c.after(full), lacksFull) {
+		return Backup{}, false
+	}
+	return c.WithSteps(full), true
 }
 
 func lastOfLineage(all []Backup, uid, lineage string) (_ Backup, found bool) {

@@ -63,6 +63,9 @@ func (l Loss) text(at Backup) string {
 	if from.UID != at.UID {
 		return fmt.Sprintf("%s An earlier object with the same name created %.8s.", text, from.ID)
 	}
+	if from.chain == at.chain { // The week begins with the next full backup.
+		return text
+	}
 	return fmt.Sprintf("%s Retention keeps %.8s until %s.", text, from.ID, coverage.Text(l.until()))
 }
 

@@ -141,13 +141,11 @@ func (s *server) follow() {
 }
 
 func (s *server) step() {
-	at, peak := s.clock(), s.last.Peak
+	at := s.clock()
 	if s.followed == nil || s.followed.Lineage != s.lineage || !at.After(s.last.Time) {
 		return
 	}
-	if s.last.Records >= peak.Records {
-		peak = Peak{Records: s.last.Records, Until: at.Add(-time.Second)}
-	}
+	peak := s.last.PeakAfter(*s.followed, s.records, at.Add(-time.Second))
 	s.last = LastStep{Number: s.last.Number + 1, Time: at, Position: int64(s.writes), Records: s.records, Peak: peak}
 	s.add(s.last.SnapshotAfter(*s.followed), truth{uid: s.uid, chain: s.followed.ID, writes: s.writes, records: s.records, began: s.now})
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
+	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 	"github.com/function-chroma/function-chroma/test/support/skip"
@@ -100,7 +101,7 @@ func (r smallRepository) restore(t *testing.T, secret []string, of, id string) (
 		}
 		return 0, message
 	}
-	text, _ := run(t, secret, "snapshots", "--of="+of, "--snapshot="+id)
+	text := listEndingAt(t, secret, of, id)
 	var list []v1alpha1.BackupStatus
 	must(t, json.Unmarshal([]byte(text), &list))
 	named := slices.IndexFunc(list, func(b v1alpha1.BackupStatus) bool {
@@ -122,6 +123,14 @@ func (r smallRepository) restore(t *testing.T, secret []string, of, id string) (
 		t.Errorf("%s: -want, +got:\n%s", message, diff)
 	}
 	return len(got.IDs), message
+}
+
+func listEndingAt(t *testing.T, secret []string, of, id string) string {
+	list := agent(t, "snapshots", "--of="+of, "--restic="+restic(t), "--termination-log="+os.DevNull)
+	list.Env = slices.Concat(list.Env, secret, []string{arguments.VariableListedSnapshot + "=" + id})
+	text, err := list.Output()
+	must(t, err)
+	return string(text)
 }
 
 // recover restores latest, or else the backup that the refusal offers.

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -100,9 +99,9 @@ func valdWith(t *testing.T, counts ...int) string {
 
 func TestLossesOfVald(t *testing.T) {
 	skip.Slow(t)
-	secret := []string{"RESTIC_REPOSITORY=" + t.TempDir(), "RESTIC_PASSWORD=" + password}
-	export := func(program, uid string, counts ...int) (status v1alpha1.BackupStatus) {
-		t.Setenv("RESTIC", program)
+	folder := t.TempDir()
+	secret := []string{"RESTIC_REPOSITORY=" + folder, "RESTIC_PASSWORD=" + password}
+	export := func(uid string, counts ...int) (status v1alpha1.BackupStatus) {
 		message, succeeded := run(t, secret, "export", valdWith(t, counts...), "--folder="+t.TempDir(), "--uid="+uid,
 			"--namespace=apps", "--name=demo", "--keep=last=1")
 		if json.Unmarshal([]byte(message), &status) != nil || !succeeded {
@@ -110,19 +109,18 @@ func TestLossesOfVald(t *testing.T) {
 		}
 		return status
 	}
-	working, withoutList := restic(t), filepath.Join(t.TempDir(), "restic")
-	script := fmt.Sprintf("#!/bin/sh\n[ \"$2\" != snapshots ] && exec %q \"$@\"\n", working)
-	must(t, os.WriteFile(withoutList, []byte(script), 0o700))
-
-	full := export(working, "first", 20, 10)
+	full := export("first", 20, 10)
 	if diff := cmp.Diff(&map[string]int64{"agent-0": 20, "agent-1": 10}, full.Agents); diff != "" {
 		t.Errorf("the agents: -want, +got:\n%s", diff)
 	}
-	if got := export(withoutList, "first", 20, 0); !strings.Contains(got.Message, "Old backups were not deleted") {
-		t.Errorf("without the list, want no retention, got %+v", got)
+	file := filepath.Join(folder, "snapshots", full.Snapshot)
+	must(t, flip(file))
+	if got := export("first", 20, 0); !strings.Contains(got.RepositoryDamage, "Nothing is deleted") {
+		t.Errorf("with an unreadable snapshot, want no retention, got %+v", got)
 	}
-	wantLoss(t, export(working, "first", 21, 0), full, "the agent agent-1 lost")
-	wantLoss(t, export(working, "second", 1, 0), full, "An earlier object")
+	must(t, flip(file))
+	wantLoss(t, export("first", 21, 0), full, "the agent agent-1 lost")
+	wantLoss(t, export("second", 1, 0), full, "An earlier object")
 	wantBackups(t, secret, 30, 21, 1)
 	message, _ := run(t, secret, "import", valdWith(t, 0), "--folder="+t.TempDir(), "--of=demo")
 	if !strings.Contains(message, "has 30 records") {

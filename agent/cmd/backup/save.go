@@ -102,7 +102,7 @@ func (s saver) save(ctx context.Context, began time.Time, fill filler) (*v1alpha
 		status.Message = sentences(status.Message,
 			"The store did not return the data, so it was saved anew. To check the older backups: restic check --read-data")
 	}
-	if (damaged || savedAnew) && status.RepositoryDamage == "" {
+	if damaged && status.RepositoryDamage == "" {
 		s.checkAgain(ctx, &status)
 	}
 	return &status, nil
@@ -149,9 +149,10 @@ func (s saver) conclude(ctx context.Context, status *v1alpha1.BackupStatus) erro
 	if err != nil {
 		return err
 	}
-	switch err := all.Reaches(saved); {
+	switch err := all.CheckLatestFinds(saved); {
 	case errors.Is(err, catalog.ErrNoChoice): // Another backup would change nothing.
-		status.Message = sentences(status.Message, fmt.Sprintf("Only its ID restores this backup, because latest %v.", err))
+		status.Message = sentences(status.Message,
+			fmt.Sprintf("A restore of latest would stop and ask for an ID (%v).", err))
 	case err != nil:
 		return err
 	case !s.skipReadBack:
@@ -161,7 +162,7 @@ func (s saver) conclude(ctx context.Context, status *v1alpha1.BackupStatus) erro
 		status.RepositoryDamage = err.Error()
 	}
 	if err := s.applyRetention(ctx, all, saved); err != nil {
-		status.Message = sentences(status.Message, "Old backups were not deleted: "+err.Error())
+		status.Message = sentences(status.Message, "Old backups were not deleted completely: "+err.Error())
 	}
 	return nil
 }

@@ -27,6 +27,6 @@ func (s Snapshots) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return s.Report(out, "", err)
 	}
-	list, err := all.List(s.Of, s.Snapshot)
+	list, err := all.List(s.Of, os.Getenv(arguments.VariableListedSnapshot))
 	return s.ReportJSON(out, list, err)
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
+
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/backup"
 	"github.com/function-chroma/function-chroma/internal/arguments"
@@ -187,9 +189,8 @@ func (o *restoreOptions) list(
 	t.Pod.WithVolumes(backup.RepositoryVolume(request.RepositorySecret))
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
-	command := &arguments.Snapshots{Of: request.Of}
 	if request.Snapshot != latest {
-		command.Snapshot = request.Snapshot
+		t.Container.WithEnv(applycorev1.EnvVar().WithName(arguments.VariableListedSnapshot).WithValue(request.Snapshot))
 	}
-	return runListing(ctx, &o.Options, t.Object(command, o.Now()), o.Timeout)
+	return runListing(ctx, &o.Options, t.Object(&arguments.Snapshots{Of: request.Of}, o.Now()), o.Timeout)
 }
