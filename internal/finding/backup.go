@@ -24,7 +24,7 @@ func Backup() []Entry {
 			completeLog, log, now).
 			because("The backup restores all that it has. It is never the latest backup, so you restore it by its ID."),
 		problem(BackupRepositoryDamaged, on(BackupReady), "The backup from <time> succeeded, but the repository fails its check, so older backups may not restore.",
-			advise("Find out what deletes files in the store, like a lifecycle rule. Then delete the damaged backups, for which restic check --read-data ID fails."), now),
+			advise("Find out what deletes files in the store, like a lifecycle rule. Bring the files back if you can. To test one backup, run restic check --read-data ID."), now),
 		lossEntry(),
 		problem(BackupCannotStart, on(BackupReady), "A backup cannot start.",
 			do("Correct the cause. To see the events", "kubectl describe jobs,pods -n <namespace> -l <backup-pods>"),

@@ -226,7 +226,7 @@ func TestRestoreWaitsForStore(t *testing.T) {
 		s.start()
 	})
 	message, _ := run(t, s.secret("demo", password), "restore", "--of=demo", "--folder="+t.TempDir())
-	if !strings.Contains(message, "has none of demo") {
+	if !strings.Contains(message, "has no backup of demo") {
 		t.Errorf("want the answer of the empty repository, got: %s", message)
 	}
 	<-started
