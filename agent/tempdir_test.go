@@ -10,7 +10,7 @@ func TestOnlyUsableTempDirCounts(t *testing.T) {
 	for set, want := range map[string]string{folder: folder, folder + "/missing": "/tmp"} {
 		t.Setenv("TMPDIR", set)
 		dropUnusableTempDir()
-		if got := os.TempDir(); got != want { //nolint:usetesting // The commands call it.
+		if got := os.TempDir(); got != want {
 			t.Errorf("TMPDIR=%s: want %s, got %s", set, want, got)
 		}
 	}

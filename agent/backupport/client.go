@@ -48,7 +48,7 @@ func post(ctx context.Context, via http.RoundTripper, url string, value any) (io
 	}
 	response, err := via.RoundTrip(request)
 	if err != nil {
-		return nil, err
+		return nil, err //nolint:wrapcheck // It is from this package.
 	}
 	if response.StatusCode != http.StatusOK {
 		defer response.Body.Close()

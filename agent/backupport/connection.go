@@ -81,7 +81,7 @@ func (c *Connection) Post(ctx context.Context, path string, value any) (io.ReadC
 }
 
 // Close the connection.
-func (c *Connection) Close() error { return c.socket.Close() }
+func (c *Connection) Close() error { return c.socket.Close() } //nolint:wrapcheck // It names the address.
 
 // A drained answer is read to its end when it is closed. Otherwise the transport would end the connection.
 type drained struct{ io.ReadCloser }

@@ -34,7 +34,7 @@ type listener struct {
 
 func listen(ctx context.Context, connect func(context.Context) (Connection, error)) *listener {
 	l := &listener{stopped: make(chan struct{})}
-	attempt := func(ctx context.Context) (bool, error) {
+	var attempt wait.ConditionWithContextFunc = func(ctx context.Context) (bool, error) {
 		connection, err := connect(ctx)
 		return err == nil && l.keep(ctx, connection), nil // The steps report an agent that cannot be reached.
 	}

@@ -176,7 +176,7 @@ func (s *Shipper) step(ctx context.Context) error {
 	}
 	if !s.chain.isSaved() {
 		if err := s.chain.save(withConnectTimeout(ctx), s.Repository); err != nil {
-			s.listAt = time.Time{} // The repository can have lost what the step builds on.
+			s.listAt = time.Time{}                         // The repository can have lost what the step builds on.
 			if ctx.Err() == nil && restic.IsBadFile(err) { // restic can say the same about a read that a stop interrupts.
 				s.abandon(ctx, s.chain.full, err)
 			}

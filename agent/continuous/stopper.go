@@ -75,7 +75,7 @@ func (s *Stopper) announce(response http.ResponseWriter, request *http.Request) 
 	}
 	select {
 	case <-s.due:
-		_ = json.NewEncoder(response).Encode(s.stop)
+		_ = json.NewEncoder(response).Encode(s.stop) //nolint:errchkjson // The client notices a failure.
 	case <-request.Context().Done():
 	}
 }

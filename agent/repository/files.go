@@ -1,7 +1,6 @@
 package repository
 
 import (
-	"archive/tar"
 	"context"
 	"errors"
 	"fmt"
@@ -53,33 +52,22 @@ func (r Repository) RestoreUntilDamage(ctx context.Context, id, folder string) e
 	}
 	defer root.Close()
 	return r.readArchive(ctx, id, func(archive io.Reader) error {
-		for files := tar.NewReader(archive); ; {
-			header, err := files.Next()
-			if errors.Is(err, io.EOF) {
-				return nil
-			}
-			if err != nil {
-				return err
-			}
-			if err := extractWhole(root, header, files); err != nil {
-				return err
-			}
-		}
+		return eachFile(archive, func(name string, content io.Reader) error { return extractWhole(root, name, content) })
 	})
 }
 
 // extractWhole leaves no part of a file, because each download of a damaged file can end at another byte.
-func extractWhole(root *os.Root, header *tar.Header, content io.Reader) error {
-	if header.Typeflag == tar.TypeDir {
-		return root.MkdirAll(path.Clean(header.Name), 0o700)
+func extractWhole(root *os.Root, name string, content io.Reader) error {
+	if err := root.MkdirAll(path.Dir(name), 0o700); err != nil {
+		return err
 	}
-	file, err := root.Create(header.Name)
+	file, err := root.Create(name)
 	if err != nil {
 		return err
 	}
 	_, err = io.Copy(file, content)
 	if err := errors.Join(err, file.Close()); err != nil {
-		return errors.Join(err, root.Remove(header.Name))
+		return errors.Join(err, root.Remove(name))
 	}
 	return nil
 }

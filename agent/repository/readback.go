@@ -1,16 +1,13 @@
 package repository
 
 import (
-	"archive/tar"
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
-	"sync"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -22,20 +19,6 @@ func (r Repository) ReadBack(ctx context.Context, id, folder string, draft *cata
 	return r.readArchive(ctx, id, func(archive io.Reader) error {
 		return compareArchive(archive, os.DirFS(folder), filesOf(folder, draft).Names)
 	})
-}
-
-// readArchive streams a snapshot as a tar archive.
-func (r Repository) readArchive(ctx context.Context, id string, read func(io.Reader) error) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	download, dump := io.Pipe()
-	var dumping sync.WaitGroup
-	dumping.Go(func() { dump.CloseWithError(r.Dump(ctx, id, dump)) })
-	err := read(download)
-	cancel()
-	download.CloseWithError(err)
-	dumping.Wait()
-	return err
 }
 
 // SaveAnew replaces a snapshot that could not be read back. restic saves equal data only once, so a new snapshot shares
@@ -65,27 +48,14 @@ func compareArchive(archive io.Reader, saved fs.FS, names []string) error {
 	if err != nil {
 		return err
 	}
-	for files := tar.NewReader(archive); ; {
-		header, err := files.Next()
-		if errors.Is(err, io.EOF) {
-			break
+	err = eachFile(archive, func(name string, content io.Reader) error {
+		if !missing.Has(name) {
+			return fmt.Errorf("the store returns the file %q, which was not saved", name)
 		}
-		if err != nil {
-			return err
-		}
-		if header.Typeflag == tar.TypeDir {
-			continue
-		}
-		if !missing.Has(header.Name) {
-			return fmt.Errorf("the store returns the file %q, which was not saved", header.Name)
-		}
-		missing.Delete(header.Name)
-		if err := compareFile(files, saved, header.Name); err != nil {
-			return err
-		}
-	}
-	// restic also ends the archive after a failure, which only its exit code shows.
-	if _, err := io.Copy(io.Discard, archive); err != nil {
+		missing.Delete(name)
+		return compareFile(content, saved, name)
+	})
+	if err != nil {
 		return err
 	}
 	if len(missing) > 0 {
@@ -104,7 +74,7 @@ func regularFiles(in fs.FS, names []string) (sets.Set[string], error) {
 			return err
 		})
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("cannot list the copy: %w", err)
 		}
 	}
 	return found, nil
@@ -113,7 +83,7 @@ func regularFiles(in fs.FS, names []string) (sets.Set[string], error) {
 func compareFile(download io.Reader, saved fs.FS, name string) error {
 	file, err := saved.Open(name)
 	if err != nil {
-		return err
+		return fmt.Errorf("cannot read the copy: %w", err)
 	}
 	defer file.Close()
 	const part = 256 << 10

@@ -36,7 +36,7 @@ func TestCompareArchive(t *testing.T) {
 		"Longer":      {map[string]string{"state": "", "records/1": long + "a"}, io.EOF, differs},
 		"MissingFile": {map[string]string{"records/1": long}, io.EOF, `the store does not return the file "state"`},
 		"OtherFile":   {map[string]string{"other": ""}, io.EOF, `the store returns the file "other", which was not saved`},
-		"ResticFails": {map[string]string{"state": "", "records/1": long}, errors.New("exit status 1"), "exit status 1"},
+		"ResticFails": {map[string]string{"state": "", "records/1": long}, errors.New("exit status 1"), "cannot download all files: exit status 1"},
 	} {
 		archive := &bytes.Buffer{}
 		writer := tar.NewWriter(archive)

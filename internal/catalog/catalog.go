@@ -85,7 +85,8 @@ func (c Catalog) after(b Backup) []Backup {
 
 // WithSteps returns a backup with all steps of its chain. Without steps, that is the backup itself.
 func (c Catalog) WithSteps(b Backup) Backup {
-	continued, found := lastWhere(c.byName[b.Of], func(one Backup) bool { return one.Steps != nil && one.chain == b.chain })
+	continues := func(one Backup) bool { return one.Steps != nil && one.chain == b.chain }
+	continued, found := lastWhere(c.byName[b.Of], continues)
 	if !found {
 		return b
 	}
@@ -93,9 +94,9 @@ func (c Catalog) WithSteps(b Backup) Backup {
 }
 
 func lastWhere(all []Backup, matches func(Backup) bool) (_ Backup, found bool) {
-	for i := len(all) - 1; i >= 0; i-- {
-		if matches(all[i]) {
-			return all[i], true
+	for _, b := range slices.Backward(all) {
+		if matches(b) {
+			return b, true
 		}
 	}
 	return Backup{}, false
