@@ -1,6 +1,9 @@
 package continuous
 
 import (
+	"slices"
+	"strings"
+
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -44,14 +47,19 @@ func (b Backup) desiredDeployment(template corev1.PodTemplateSpec) *applyappsv1.
 func (b Backup) Template(server backup.Server, rules admission.Rules) corev1.PodTemplateSpec {
 	template := b.Full.Template(server)
 	template.Labels = labels.Merge(template.Labels, b.podLabels())
-	template.Annotations = withDisposableFolder(template.Annotations)
+	command := b.Full.Command(server)
+	if b.hasPodOfEarlierRelease(template) {
+		command.Restored = ""
+	} else {
+		template.Annotations = withDisposableFolder(template.Annotations)
+	}
 	pod := &template.Spec
 	pod.RestartPolicy = corev1.RestartPolicyAlways
 	pod.Tolerations = append(pod.Tolerations, workload.LeavingLostNodes(lostNodeSeconds, pod.Tolerations)...)
 
 	steps := pod.Containers[0]
 	steps.Name = chroma.ContainerContinuous
-	steps.Args = arguments.Write(&arguments.Continuous{Backup: b.Full.Command(server), Interval: new(b.interval())})
+	steps.Args = arguments.Write(&arguments.Continuous{Backup: command, Interval: new(b.interval())})
 	steps.ReadinessProbe = &corev1.Probe{PeriodSeconds: 5, TimeoutSeconds: 5, FailureThreshold: 2}
 	steps.ReadinessProbe.HTTPGet = &corev1.HTTPGetAction{Path: report.PathCurrent, Port: intstr.FromInt(report.Port)}
 	pod.Containers = []corev1.Container{steps, {
@@ -67,13 +75,26 @@ func (b Backup) Template(server backup.Server, rules admission.Rules) corev1.Pod
 	return template
 }
 
+const annotationDisposable = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"
+
+// hasPodOfEarlierRelease says whether the Deployment is from before withDisposableFolder, and keeps its agent. It gets
+// the newer settings with the next agent, because an upgrade of the function restarts no Pod.
+func (b Backup) hasPodOfEarlierRelease(ofJobs corev1.PodTemplateSpec) bool {
+	if b.deployment == nil {
+		return false
+	}
+	observed := b.deployment.Spec.Template
+	hasAgent := func(c corev1.Container) bool { return c.Image == ofJobs.Spec.Containers[0].Image }
+	volumes := strings.Split(observed.Annotations[annotationDisposable], ",")
+	return !slices.Contains(volumes, workload.VolumeTmp) && slices.ContainsFunc(observed.Spec.Containers, hasAgent)
+}
+
 // withDisposableFolder lets the cluster autoscaler remove the Node in spite of the Pod's emptyDir. The Pod of a Job
 // lacks the annotation, so that its backup can end first.
 func withDisposableFolder(annotations map[string]string) map[string]string {
-	const key = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"
 	volumes := workload.VolumeTmp
-	if ofUser := annotations[key]; ofUser != "" {
+	if ofUser := annotations[annotationDisposable]; ofUser != "" {
 		volumes += "," + ofUser
 	}
-	return labels.Merge(annotations, map[string]string{key: volumes})
+	return labels.Merge(annotations, map[string]string{annotationDisposable: volumes})
 }

@@ -110,7 +110,7 @@ func TestOnlyBackupsReadData(t *testing.T) {
 	if response, err := http.Get(f.agent + report.PathExport); err != nil || response.StatusCode != http.StatusNotFound { //nolint:noctx,bodyclose // A test.
 		t.Errorf("without TLS: want no data, got %v, %v", response, err)
 	}
-	secret, stolen := []string{"RESTIC_PASSWORD=" + password}, ""
+	secret, stolen := f.store.secret("demo", password), ""
 	send := func(header string) (code int, agent string) {
 		t.Helper()
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "https://"+f.backups+report.PathExport, http.NoBody)
