@@ -41,7 +41,7 @@ func newValdSceneWithBackups(t *testing.T) *valdScene {
 
 // TestValdLostIndex damages an index before the first backup, and empties a volume after it.
 func TestValdLostIndex(t *testing.T) {
-	overlap(t)
+	overlap(t, &nodePorts)
 	s := newRealValdScene(t)
 	s.change(s.spec.With("vald.gateway.indexReplica", 2))
 	s.statusNames("vor/small", "")
@@ -94,7 +94,7 @@ func (s *valdScene) waitRestartsInCronJob(want bool) {
 
 // TestValdLossUnderWrites empties a volume before the first backup, after it, and after a restore.
 func TestValdLossUnderWrites(t *testing.T) {
-	overlap(t)
+	overlap(t, &nodePorts)
 	s := newValdSceneWithBackups(t)
 	s.change(s.spec.With("vald.gateway.indexReplica", 2).With("backup.keep.last", 1))
 	saved := s.spread("saved", 50)
