@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"net/http"
 	"os"
@@ -209,25 +210,31 @@ func TestTornStepStopsNoBackups(t *testing.T) {
 	r.wantPresent()
 }
 
-// The data does not change, so restic alone would use the damaged pack for each new backup.
+// The data does not change, so a second upload alone would use the damaged pack again.
 func TestDamagedDataIsSavedAnew(t *testing.T) {
 	f := start(t, 0)
 	add(t, f.chroma, f.collection, 0, 10)
-	secret := f.store.secret("demo", password)
-	f.mustBackup(t, secret)
-	must(t, flip(largestPack(t, f.store)))
-	restores := func() bool {
-		_, succeeded := run(t, secret, "restore", "--folder="+t.TempDir(), "--of=demo")
-		return succeeded
+	type result struct{ Proven, SavedAnew, Restores bool }
+	for skips, want := range map[bool]result{false: {true, true, true}, true: {}} {
+		name := fmt.Sprint("skips-", skips)
+		f.store.create(name)
+		secret, damaging := f.store.secret(name, password), filepath.Join(t.TempDir(), "restic")
+		must(t, os.WriteFile(damaging, fmt.Appendf(nil, `#!/bin/sh
+%q "$@" || exit
+if [ "$2" = backup ] && mkdir "$0.once" 2>/dev/null; then
+  pack=$(ls -S %q/data/*/* | head -1)
+  chmod u+w "$pack" && printf damaged | dd of="$pack" bs=1 seek=2000 conv=notrunc 2>/dev/null
+fi
+`, restic(t), filepath.Join(f.store.folder, "buckets", "backups", name)), 0o700))
+		status := f.mustSave(t, secret, "--restic="+damaging, fmt.Sprint("--skip-read-back=", skips))
+		message, restores := run(t, secret, "restore", "--folder="+t.TempDir(), "--of=demo")
+		if diff := cmp.Diff(want, result{status.ProvenAt != nil, strings.Contains(status.Message, "saved anew"), restores}); diff != "" {
+			t.Errorf("%s: %s: -want, +got:\n%s", name, message, diff)
+		}
+		if !skips {
+			plainRestic(t, secret, "check", "--read-data")
+		}
 	}
-	if status := f.mustBackup(t, secret, "--skip-read-back"); status.ProvenAt != nil || restores() {
-		t.Fatalf("without reading back, want a damaged backup without a proof, got %+v", status)
-	}
-	status := f.mustSave(t, secret)
-	if status.ProvenAt == nil || !strings.Contains(status.Message, "saved anew") || !restores() {
-		t.Errorf("want a proven backup that restores, got %+v", status)
-	}
-	plainRestic(t, secret, "check", "--read-data")
 }
 
 func largestPack(t *testing.T, in *store) string {

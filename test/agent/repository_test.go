@@ -170,8 +170,12 @@ func TestRefusalOfStoreEndsQuickly(t *testing.T) {
 					t.Errorf("want %q, got: %s", tc.want, message)
 				}
 				// restic doubles its pauses, and begins with about a second.
-				if retries := watched.retries(); len(retries) > 4 {
-					t.Errorf("want the agent to stop restic by its fourth pause, got %q", retries)
+				most := 4
+				if name == "Closed" && arguments[0] == "backup" { // It waits for the NetworkPolicies of its new Pod, like a restore.
+					most = 6
+				}
+				if retries := watched.retries(); len(retries) > most {
+					t.Errorf("want the agent to stop restic within %d pauses, got %q", most, retries)
 				}
 			})
 		}
