@@ -38,6 +38,11 @@ func (r Repository) Save(ctx context.Context, folder string, draft *catalog.Draf
 	return r.Backup(ctx, filesOf(folder, draft))
 }
 
+// SaveUnverified is faster than Save, but ReadBack must follow.
+func (r Repository) SaveUnverified(ctx context.Context, folder string, draft *catalog.Draft) (string, error) {
+	return r.BackupUnverified(ctx, filesOf(folder, draft))
+}
+
 func filesOf(folder string, draft *catalog.Draft) restic.Files {
 	names := snapshot.Files()
 	if draft.ThroughAPI() {

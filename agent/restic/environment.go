@@ -76,6 +76,9 @@ func (c Client) environment() ([]string, error) {
 		// of 0.3 s.
 		environment = append(environment, "GOMAXPROCS=1")
 	}
+	if c.frugal {
+		environment = append(environment, "GOGC=5")
+	}
 	environment = append(environment, slices.DeleteFunc(os.Environ(), isWithheld)...)
 	region := valueIn(filepath.Join(cmp.Or(c.secret, secretFolder), regionVariable))
 	environment = append(environment,

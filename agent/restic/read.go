@@ -49,6 +49,7 @@ func (c Client) ReadFile(ctx context.Context, id, name string) ([]byte, error) {
 
 // Dump writes the files of a snapshot as a tar archive. All bytes come from the store.
 func (c Client) Dump(ctx context.Context, id string, to io.Writer) error {
+	c.frugal = true // With its 64 MiB of recent data, it would need more memory than a backup.
 	return c.stream(ctx, c.Scratch, to, "dump", "--no-lock", "--no-cache", id, "/")
 }
 

@@ -2,10 +2,9 @@ package restic
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -51,11 +50,10 @@ func (c Client) DropDamagedData(ctx context.Context, id string) error {
 }
 
 // salvage moves the good parts of a pack into a new one, and deletes the pack. restic also calls a pack broken if its
-// download was interrupted, so only a whole download with a wrong checksum counts.
+// download was interrupted, so a pack stays unless the store returns all of it.
 func (c Client) salvage(ctx context.Context, pack string) error {
-	sum := sha256.New()
-	downloaded := c.stream(ctx, c.Scratch, sum, "cat", "pack", "--no-lock", "--no-cache", pack) == nil
-	if !downloaded || hex.EncodeToString(sum.Sum(nil)) == pack {
+	downloaded := c.stream(ctx, c.Scratch, io.Discard, "cat", "pack", "--no-lock", "--no-cache", pack) == nil
+	if !downloaded {
 		return nil
 	}
 	defer os.Remove(filepath.Join(c.Scratch, "pack-"+pack)) // restic leaves a copy there.

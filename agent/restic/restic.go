@@ -30,6 +30,8 @@ type Client struct {
 	compression string
 	// allCPUs may be used, because no server runs.
 	allCPUs bool
+	// frugal makes restic collect its garbage early.
+	frugal bool
 }
 
 type connectDeadlineKey struct{}

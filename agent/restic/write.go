@@ -23,6 +23,11 @@ func (c Client) Backup(ctx context.Context, files Files) (string, error) {
 	return c.backup(ctx, files, "--force", "--retry-lock=15m")
 }
 
+// BackupUnverified is for a backup that is read back. restic then need not decrypt each part before its upload.
+func (c Client) BackupUnverified(ctx context.Context, files Files) (string, error) {
+	return c.backup(ctx, files, "--force", "--retry-lock=15m", "--no-extra-verify")
+}
+
 // BackupQuickly compresses nothing, and waits for no lock, because restic's pauses are long. It reads only the files
 // that have changed since the parent snapshot. Without a parent, it reads all.
 func (c Client) BackupQuickly(ctx context.Context, files Files, parent string) (string, error) {

@@ -7,12 +7,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
-	"github.com/function-chroma/function-chroma/test/support/bulk"
-	"github.com/function-chroma/function-chroma/test/support/program"
 	"github.com/function-chroma/function-chroma/test/support/server"
 	"github.com/function-chroma/function-chroma/test/support/server/client"
 )
@@ -118,22 +115,5 @@ func BenchmarkStop(b *testing.B) {
 	b.ReportMetric(longest.Seconds(), "longest-s")
 	if longest > limit {
 		b.Errorf("watch ended after %s, want at most %s", longest, limit)
-	}
-}
-
-// BenchmarkReadBack compares the memory of a first backup of 1 GB with and without its proof. The figure is that of the
-// largest process.
-func BenchmarkReadBack(b *testing.B) {
-	f := start(b, 1000)
-	_, err := bulk.Collection(b.Context(), f.chroma, f.folder, "bulk", bulk.Gigabyte)
-	must(b, err)
-	for name, flag := range map[string]string{"proven": "--skip-read-back=false", "unproven": "--skip-read-back"} {
-		backup := agent(b, append(f.arguments(b), flag, "--restic="+program.Restic(b), "--termination-log="+os.DevNull)...)
-		backup.Env = append(backup.Env, f.store.secret(name, password)...)
-		if output, err := backup.CombinedOutput(); err != nil {
-			b.Fatalf("%v: %s", err, output)
-		}
-		b.ReportMetric(float64(backup.ProcessState.SysUsage().(*syscall.Rusage).Maxrss)/1024, "MiB-"+name)
-		b.ReportMetric((backup.ProcessState.UserTime() + backup.ProcessState.SystemTime()).Seconds(), "CPU-s-"+name)
 	}
 }

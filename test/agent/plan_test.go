@@ -71,7 +71,7 @@ func TestImportIntoChromaInUse(t *testing.T) {
 	wantEnd(t, secret, with("--plan", "--server=", created, "--of=new/big"), 0, foundJSON(report.FoundNoBackup))
 	wantEnd(t, secret, with("--plan", created), 1, "cannot read the list of tenants")
 	wantEnd(t, secret, with("--plan", "--of=new/big"), 3, "has no backup")
-	wantEnd(t, secret, with("--plan", "--collection=typo"), 3, "has no backup")
+	wantEnd(t, secret, with("--plan", "--collection=typo"), 3, "has none")
 	wantEnd(t, secret, with("--plan", "--to-database=a b"), 3, "cannot create the database")
 	wantEnd(t, secret, with("--plan", "--snapshot="+files, "--only-missing", "--database=it's", "--secret=keys"), 3,
 		"delete that Chroma and its PVC",

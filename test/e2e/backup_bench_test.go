@@ -3,11 +3,15 @@
 package e2e
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
+
+	"github.com/prometheus/procfs"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
@@ -92,7 +96,9 @@ func (s *scene) compareWithRestic() {
 			fmt.Sprintf(`{"stringData":{"RESTIC_REPOSITORY":"s3:%s/backups/round-%d"}}`, storeEndpoint, round))
 		began, name := time.Now(), fmt.Sprint("restic-", round)
 		if who == "agent" {
+			peaks := watchResticMemory(s.Context())
 			s.chromaCommand(0, "backup", "create", "demo", "--wait", "--timeout=10m")
+			s.logf("RESULT most MiB of each command of restic: %v", peaks())
 		} else {
 			s.must(s.applyText(s.Context(), fmt.Appendf(nil,
 				"apiVersion: v1\nkind: Pod\nmetadata: {name: %s, namespace: %s}\nspec: {%s}", name, s.namespace, pod)))
@@ -102,4 +108,27 @@ func (s *scene) compareWithRestic() {
 		s.logf("RESULT first backup with one CPU, by %s: %.1f s", who, time.Since(began).Seconds())
 	}
 	s.logf("RESULT first backup against plain restic: %.2f", seconds["agent"]/seconds["restic"])
+}
+
+// watchResticMemory notes the most memory of the agent's restic commands on this machine, until you ask for it.
+func watchResticMemory(ctx context.Context) (mebibytes func() map[string]uint64) {
+	ctx, cancel := context.WithCancel(ctx)
+	peaks, watching := map[string]uint64{}, sync.WaitGroup{}
+	watching.Go(func() {
+		for ; ctx.Err() == nil; time.Sleep(time.Second) {
+			processes, _ := procfs.AllProcs()
+			for _, process := range processes {
+				words, _ := process.CmdLine() // It can have ended.
+				if len(words) > 2 && words[0] == "/restic" {
+					status, _ := process.NewStatus()
+					peaks[words[2]] = max(peaks[words[2]], status.VmHWM>>20)
+				}
+			}
+		}
+	})
+	return func() map[string]uint64 {
+		cancel()
+		watching.Wait()
+		return peaks
+	}
 }

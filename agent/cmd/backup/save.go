@@ -121,9 +121,13 @@ func (s saver) prepare(ctx context.Context) (earlier catalog.Catalog, damaged bo
 // upload the folder, and read it back.
 func (s saver) upload(ctx context.Context, draft *catalog.Draft) (id string, savedAnew bool, err error) {
 	fmt.Fprintln(s.log, "Uploading the backup.")
-	id, err = s.repo.Save(ctx, s.folder, draft)
-	if err != nil || s.skipReadBack {
+	if s.skipReadBack {
+		id, err = s.repo.Save(ctx, s.folder, draft)
 		return id, false, err
+	}
+	id, err = s.repo.SaveUnverified(ctx, s.folder, draft)
+	if err != nil {
+		return "", false, err
 	}
 	fmt.Fprintf(s.log, "Reading the backup %.8s back from the store.\n", id)
 	readErr := s.repo.ReadBack(ctx, id, s.folder, draft)
