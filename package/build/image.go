@@ -21,7 +21,7 @@ import (
 const nonRoot = "65532:65532"
 
 // compression of the layer. The default level is the fastest one, and every node with a Chroma downloads the result.
-const compression = 4
+const compression = 6
 
 // programs in the runtime image: the function, the agent that runs beside each single-node Chroma, and restic for its backups.
 func programs() []string { return []string{"function", "agent", "restic"} }
