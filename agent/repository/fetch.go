@@ -20,7 +20,7 @@ import (
 var ErrDamaged = errors.New("damaged")
 
 // Fetch runs the download of a backup into a folder. If the repository is damaged, it repairs the index and tries
-// again. It never takes an older backup: its error names the newest one that is whole, so that the user decides.
+// again. It never takes an older backup: its error names the newest whole backup, so that the user decides.
 func (r Repository) Fetch(ctx context.Context, from catalog.Backup, folder string, download func() error) error {
 	downloadErr := download()
 	if downloadErr == nil {
