@@ -7053,14 +7053,19 @@ spec:
                     description: Data is InUse, Partial or New. With the last two,
                       the object is not Ready and has no backups.
                     type: string
+                  emptiedPVC:
+                    description: EmptiedPVC is the UID of a PVC whose volume has lost
+                      its data, until a server is ready again.
+                    type: string
                   failures:
                     description: Failures counts the errors in this phase. A drain
                       or a lost Node is none.
                     format: int32
                     type: integer
                   id:
-                    description: ID of the request, or source for spec.storage.source,
-                      or on-create for spec.backup.restoreOnCreate.
+                    description: |-
+                      ID of the request, source for spec.storage.source, on-create for spec.backup.restoreOnCreate, or emptied for a
+                      volume that has lost its data.
                     type: string
                   message:
                     description: Message is the last result or error of the agent.
@@ -7073,6 +7078,11 @@ spec:
                   pod:
                     description: Pod that works on the phase, or did so last. While
                       Filling, the server's Pod does.
+                    type: string
+                  replacement:
+                    description: |-
+                      Replacement is set if the restore replaces the data of a single node. It is Restoring, then BackingUp, and in the
+                      end BackedUp or NotBackedUp.
                     type: string
                   request:
                     description: Request is the value of the annotation restore, if
@@ -7225,6 +7235,10 @@ spec:
                     - request
                     - state
                     type: object
+                  emptied:
+                    description: 'Emptied: the volume has lost its database, although
+                      a server had data on it.'
+                    type: boolean
                   historyShortened:
                     description: 'HistoryShortened: the volume was short of space,
                       so the log keeps less history than spec.storage.history.'

@@ -50,11 +50,14 @@ type Backups struct {
 	// Spec is nil if the user wants no backups.
 	Spec     *chroma.Backup
 	Security settings.Security
+	// AfterReplacement says that the stored status waits for a backup of restored data.
+	AfterReplacement bool
 
-	// cronJob is nil if none exists.
-	cronJob *batchv1.CronJob
-	jobs    []batchv1.Job
-	pods    []corev1.Pod
+	// cronJob and replacementJob are nil if none exists.
+	cronJob        *batchv1.CronJob
+	replacementJob *batchv1.Job
+	jobs           []batchv1.Job
+	pods           []corev1.Pod
 }
 
 // A Server is all that the backups know about what they back up.
@@ -86,13 +89,14 @@ type Server struct {
 // Observe returns the backups with the objects that exist.
 func (b Backups) Observe(state protocol.State) (Backups, error) {
 	cronJobErr := reconcile.DecodeOptional(state.Observed[chroma.RoleBackup], &b.cronJob)
+	replacementErr := reconcile.DecodeOptional(state.Observed[chroma.RoleReplacementBackup], &b.replacementJob)
 	pods, podsErr := reconcile.DecodeAll[corev1.Pod](state.Names[askPods].Objects)
 	b.pods = slices.DeleteFunc(pods, func(pod corev1.Pod) bool {
 		return holds(pod.Spec) || pod.Labels[chroma.LabelContinuous] != "" // They are no attempts.
 	})
 	jobs, jobsErr := reconcile.DecodeAll[batchv1.Job](state.Names[AskJobs].Objects)
 	b.jobs = slices.DeleteFunc(jobs, func(job batchv1.Job) bool { return holds(job.Spec.Template.Spec) })
-	return b, errors.Join(cronJobErr, podsErr, jobsErr)
+	return b, errors.Join(cronJobErr, replacementErr, podsErr, jobsErr)
 }
 
 // Table declares the composed resources of the backups.
@@ -107,7 +111,7 @@ func (b Backups) Table() feature.Table {
 	return append(table, feature.Row{
 		Role: chroma.RoleBackupService, APIVersion: "v1", Kind: "Service", Name: b.name(),
 		Wanted: b.Spec != nil, Refusal: finding.BackupRefused,
-	})
+	}, b.replacementRow())
 }
 
 // Contents identifies what the API server can refuse of each wanted resource, by role. After a refusal, other content
@@ -119,7 +123,9 @@ func (b Backups) Contents() map[string]string {
 	schedule := b.Spec.Schedule + " " + b.Spec.TimeZone
 	contents := map[string]string{}
 	for _, row := range b.Table() {
-		contents[row.Role] = schedule
+		if row.Wanted {
+			contents[row.Role] = schedule
+		}
 	}
 	if b.Spec.Resources != nil || !b.Spec.PodMetadata.OrEmpty().IsEmpty() {
 		contents[chroma.RoleBackup] += " " + protocol.Hash([]any{b.Spec.Resources, b.Spec.PodMetadata})
@@ -162,6 +168,9 @@ func (b Backups) Decide(in feature.Input, server Server, remembered Attempts) (f
 	}
 	if b.Table().Wants(chroma.RoleBackupService) {
 		resources = append(resources, protocol.Applied(chroma.RoleBackupService, Service(b.Name, b.Namespace)))
+	}
+	if b.Table().Wants(chroma.RoleReplacementBackup) {
+		resources = append(resources, b.planReplacementJob(server))
 	}
 	result, attempts := feature.Result{Resources: in.Writable(resources...)}, b.attempts(remembered, in.Now)
 	attempts.Complete = b.restored(server).EndLoss(attempts.Complete)

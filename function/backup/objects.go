@@ -110,6 +110,7 @@ func (b Backups) Command(server Server) arguments.Backup {
 		Folder: workload.JobFolder, UID: string(b.UID), Namespace: b.Namespace, Name: b.Name,
 		Product: string(server.Product), Image: server.Image,
 		Restored: b.restored(server).argument(), SkipReadBack: b.Spec.SkipReadBack,
+		Replacement: replacementID(server.Restore),
 	}
 }
 

@@ -1,6 +1,7 @@
 package restore
 
 import (
+	"cmp"
 	"reflect"
 	"strings"
 
@@ -27,13 +28,19 @@ type Subject struct {
 	Undeployed bool
 	// Volume is that of a single node.
 	Volume Volume
+	// Backup is the state of the backup that ends a replacement.
+	Backup chroma.Replacement
 }
 
 // Begin starts or ends the restore that the spec or a request asks for, and follows the filling of a volume.
 func (r Restore) Begin(subject Subject) Restore {
+	v := subject.Volume
+	r = r.followBackup(subject.Backup).followSpec(subject).followEmptied(v)
 	// The result of a volume comes first: it decides where a request continues.
-	return r.followSpec(subject).fill(subject.Volume).accept(subject)
+	return r.fill(v).endEmptied(v).accept(subject)
 }
+
+func (r Restore) restoresOnCreate() bool { return r.Backup != nil && r.Backup.RestoreOnCreate }
 
 // HoldsDeployment says whether a new Vald must wait. Nothing can keep its clients out later.
 func (r Restore) HoldsDeployment() bool {
@@ -42,7 +49,7 @@ func (r Restore) HoldsDeployment() bool {
 }
 
 func (r Restore) followSpec(subject Subject) Restore {
-	onCreate := r.Backup != nil && r.Backup.RestoreOnCreate
+	onCreate := r.restoresOnCreate()
 	if r.status.ID == chroma.RestoreOnCreate && r.status.Runs() && !onCreate {
 		return r.withoutField()
 	}
@@ -83,8 +90,8 @@ func (r Restore) accept(subject Subject) Restore {
 	if request.ID == "" || request.ID != r.Remembered.NextID {
 		return r
 	}
-	if err == nil {
-		err = validate(request, subject.Volume)
+	if err == nil && !request.Cancel {
+		err = cmp.Or(validate(request), r.validateReplacement(request, subject.Volume))
 	}
 	r.nextID = shortHash(request.ID)
 	isFilled := r.status.AwaitsServer() && !request.Cancel && request.LostPVC == ""
@@ -93,10 +100,7 @@ func (r Restore) accept(subject Subject) Restore {
 	}
 	before, continues := r.status, r.isContinuedBy(request)
 	sameChoice := reflect.DeepEqual(r.request().Choice, request.Choice)
-	r.status = chroma.RestoreStatus{ID: request.ID, Request: text, Data: chroma.DataInUse}
-	if before.ID != "" {
-		r.status.Data = before.Data
-	}
+	r.status = statusAfter(before, request, text)
 	if continues {
 		r.status.Snapshot = before.Snapshot
 	}
@@ -105,7 +109,7 @@ func (r Restore) accept(subject Subject) Restore {
 		return r.enter(chroma.RestoreRefused, "The annotation "+chroma.AnnotationRestore+" is invalid: "+err.Error())
 	case request.Cancel:
 		return r.release(chroma.RestoreCancelled, "")
-	case request.LostPVC != "", isNew && before.Phase == chroma.RestoreFilling:
+	case request.LostPVC != "", request.Replace, isNew && before.Phase == chroma.RestoreFilling:
 		return r.enter(chroma.RestoreFilling, "")
 	case isNew && subject.Undeployed:
 		return r.enter(chroma.RestoreChoosing, "")
@@ -114,6 +118,17 @@ func (r Restore) accept(subject Subject) Restore {
 		return r.enter(chroma.RestoreWriting, "")
 	}
 	return r.enter(chroma.RestoreChecking, "")
+}
+
+// statusAfter begins the status of a request with what an earlier restore has left unfinished.
+func statusAfter(before chroma.RestoreStatus, request chroma.RestoreRequest, text string) chroma.RestoreStatus {
+	status := chroma.RestoreStatus{
+		ID: request.ID, Request: text, Data: cmp.Or(before.Data, chroma.DataInUse), EmptiedPVC: before.EmptiedPVC,
+	}
+	if request.Replace || status.LacksData() && (before.Replacement != "" || before.EmptiedPVC != "") {
+		status.Replacement = chroma.ReplacementRestoring
+	}
+	return status
 }
 
 // isContinuedBy says whether a request means the backup of which the object has a part.

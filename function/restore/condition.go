@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/feature"
@@ -23,6 +23,11 @@ func (r Restore) finding(in feature.Input, target Target, obstacle finding.Findi
 		return finding.Finding{Reason: finding.RestoreCancelled, Detail: "The status has lost its state."}
 	case s.ID == "":
 		return finding.Finding{}
+	case r.AwaitsLoss(types.UID(target.Storage)):
+		return finding.Finding{Reason: finding.RestoreWaiting, Detail: "The old PVC must be deleted first. " +
+			"If kubectl chroma restore was interrupted, run the same command again."}
+	case s.Phase == chroma.RestoreFilling && r.awaitsUser():
+		return finding.OfEmptiedVolume(r.Object.Name)
 	case s.Phase == chroma.RestoreFilling:
 		return r.fillFinding(target.Filling)
 	case s.Runs() && obstacle.Reason == finding.NameConflict:

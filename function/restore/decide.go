@@ -71,6 +71,9 @@ func (r Restore) Decide(in feature.Input, target Target) (feature.Result, Memory
 	case r.status.ID != "" && hasClosedService(in.Observed):
 		result.Unready, result.TTL = finding.New(finding.RestoreWaiting, nil), feature.TTLWaiting
 	}
+	if before := r.Remembered.Status; before != nil && before.AwaitsBackup() != next.Status.AwaitsBackup() {
+		result.TTL = ttlStep
+	}
 	if needsPod(next.Status) {
 		result.TTL = feature.Sooner(feature.TTLWaiting, r.backoff())
 		if before := r.Remembered.Status; before != nil && (before.Pod != r.status.Pod || before.ID != r.status.ID) {

@@ -45,10 +45,9 @@ func parseRequest(text string) (request chroma.RestoreRequest, err error) {
 }
 
 // validate does what a schema does for a field.
-func validate(request chroma.RestoreRequest, volume Volume) error {
+func validate(request chroma.RestoreRequest) error {
 	known := []chroma.ExistingRecords{chroma.RefuseExisting, chroma.KeepExisting, chroma.OverwriteExisting}
 	switch reserved := request.PodMetadata.OrEmpty().ReservedKeys(); {
-	case request.Cancel:
 	case !snapshotPattern.MatchString(request.Snapshot):
 		return errors.New("snapshot must be latest, or the ID of a backup")
 	case !hostPattern.MatchString(request.Of):
@@ -59,10 +58,6 @@ func validate(request chroma.RestoreRequest, volume Volume) error {
 		return errors.New("existing must be Keep or Overwrite")
 	case len(reserved) > 0:
 		return fmt.Errorf("podMetadata has the reserved key %q", reserved[0])
-	case request.LostPVC != "" && request.LostPVC != string(volume.UID):
-		return errors.New("lostPVC must equal status.pvcUID")
-	case request.LostPVC != "" && volume.Ready:
-		return errors.New("lostPVC names a volume whose server is ready")
 	}
 	return nil
 }
@@ -78,7 +73,7 @@ func (r Restore) request() chroma.RestoreRequest {
 			Of: from.Of, Snapshot: from.Snapshot, RepositorySecret: from.RepositorySecret.Name,
 			ServiceAccountName: from.ServiceAccountName, PodMetadata: from.PodMetadata, Resources: from.Resources,
 		}
-	case r.status.ID == chroma.RestoreOnCreate:
+	case r.status.ID == chroma.RestoreOnCreate, r.status.ID == chroma.RestoreEmptied:
 		name := r.Object.Name
 		if r.Kind == backup.Vald {
 			name = arguments.ValdBackupName(name)

@@ -33,6 +33,8 @@ type Memory struct {
 	// Status is nil if there never was a restore.
 	Status *chroma.RestoreStatus
 	NextID string
+	// Hibernated says that the server runs only for a restore. It is not stored.
+	Hibernated bool
 }
 
 // HoldsBackups says whether a backup could save half of the data, or delete the backup that is restored.
@@ -50,7 +52,7 @@ func (m Memory) KeepsUnready() bool {
 // KeepsClientsOut says whether clients could find a new server without its data. A filled volume needs only its server.
 func (m Memory) KeepsClientsOut() bool {
 	s := m.Status
-	return s != nil && s.Data == chroma.DataNew && !s.AwaitsServer()
+	return s != nil && s.Data == chroma.DataNew && !s.AwaitsServer() || m.ReplacesHibernated()
 }
 
 // A Restore is what a user wants, and after Observe also what exists.
@@ -59,8 +61,9 @@ type Restore struct {
 	// Object has the name and namespace that users know, and the other metadata of the composite.
 	Object metav1.ObjectMeta
 	// Backup and Source are those of the spec. Both can be nil.
-	Backup *chroma.Backup
-	Source *chroma.BackupSource
+	Backup     *chroma.Backup
+	Source     *chroma.BackupSource
+	Hibernated bool
 	// ServerSelector selects the Pods that answer the clients of a Chroma.
 	ServerSelector map[string]string
 	Agent          settings.Agent
@@ -142,7 +145,7 @@ func (r Restore) Memory() Memory {
 	if r.status.ID == "" {
 		return Memory{NextID: r.nextID}
 	}
-	return Memory{Status: &r.status, NextID: r.nextID}
+	return Memory{Status: &r.status, NextID: r.nextID, Hibernated: r.Hibernated}
 }
 
 // Table declares the composed resources that the status asks for.
@@ -195,6 +198,7 @@ func needsPod(s *chroma.RestoreStatus) bool { return s.Runs() && s.Phase != chro
 // enter returns the restore in another phase.
 func (r Restore) enter(phase chroma.RestorePhase, message string) Restore {
 	r.status.Phase, r.status.Message, r.status.Failures, r.status.Time = phase, message, 0, r.second()
+	r.status.Replacement = replacementIn(r.status)
 	return r
 }
 

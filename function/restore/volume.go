@@ -16,6 +16,10 @@ type Volume struct {
 	UID types.UID
 	// Renewed says that this reconciliation has given up another PVC.
 	Renewed bool
+	// Usable says that the PVC exists, and is not being deleted.
+	Usable bool
+	// Emptied says that the agent in the Pod has not found the data.
+	Emptied bool
 	// Inherited says that the PVC has data which this Chroma has not put there.
 	Inherited bool
 	// EarlierResult is status.restored, which is all that an earlier release or its definition keeps.
@@ -40,23 +44,14 @@ type Fill struct {
 const keptVolume = "If the volume lacks records, restore the backup as a new Chroma with kubectl chroma restore " +
 	"--name, and add them with kubectl chroma copy --only-missing."
 
-// LostPVC returns the UID of the PVC that the status gives up. Empty: none.
-func (r Restore) LostPVC() string {
-	if s := r.Remembered.Status; s != nil && s.Phase == chroma.RestoreFilling {
-		request, _ := parseRequest(s.Request)
-		return request.LostPVC
-	}
-	return ""
-}
-
 // Fill returns what the next Pod must restore before its server starts, or nil.
 func (r Restore) Fill(v Volume) *Fill {
-	if r.status.Phase != chroma.RestoreFilling || v.Inherited || r.awaitsLoss(v) {
+	if r.status.Phase != chroma.RestoreFilling || r.keepsVolume(v) || r.AwaitsLoss(v.UID) {
 		return nil
 	}
 	request := r.request()
 	fill := &Fill{ID: r.status.ID, PodID: r.status.ID, Result: r.status.Message, Source: chroma.BackupSource{
-		Of: request.Of, Snapshot: request.Snapshot,
+		Of: request.Of, Snapshot: request.Snapshot, At: request.At,
 		RepositorySecret:   chroma.SecretReference{Name: request.RepositorySecret},
 		ServiceAccountName: request.ServiceAccountName, PodMetadata: request.PodMetadata,
 	}}
@@ -64,14 +59,19 @@ func (r Restore) Fill(v Volume) *Fill {
 		fill.Source.Before, fill.Source.At = r.Source.Before, r.Source.At
 		fill.PodID = "" // The Pods of earlier releases have none, and must stay.
 	}
-	if r.status.Request != "" {
+	if r.status.ID == chroma.RestoreEmptied { // The volume can still have the agent's choice for an earlier loss.
+		fill.ID += "-" + shortHash(r.status.Time)
+		fill.PodID = fill.ID
+	}
+	if r.status.Request != "" || r.status.ID == chroma.RestoreEmptied {
 		fill.Status = r.statusCopy()
 	}
 	return fill
 }
 
-func (r Restore) awaitsLoss(v Volume) bool {
-	return v.UID != "" && r.request().LostPVC == string(v.UID)
+// keepsVolume says whether the restore leaves the volume as it is, and ends when a server is ready on it.
+func (r Restore) keepsVolume(v Volume) bool {
+	return v.Inherited && !r.IsEmptied(v.UID) || r.awaitsUser()
 }
 
 // fill follows the container restore. Restored files count as verified when a server is ready on them.
@@ -79,18 +79,17 @@ func (r Restore) fill(v Volume) Restore {
 	switch {
 	case r.status.Phase != chroma.RestoreFilling:
 		return r
-	case r.awaitsLoss(v) && v.Ready:
-		return r.enter(chroma.RestoreRefused, "The volume is not lost: its server is ready.")
-	case r.awaitsLoss(v):
-		return r
-	case v.Inherited && v.Ready:
+	case r.AwaitsLoss(v.UID):
+		return r.awaitLoss(v)
+	case r.keepsVolume(v) && v.Ready:
 		return r.release(chroma.RestoreKeptData, keptVolume)
 	}
-	if r.status.Data = chroma.DataNew; v.Renewed || v.UID == "" {
-		r.status.Message = "" // It was about another volume.
+	r.status.Data = chroma.DataNew
+	if v.Renewed || v.UID == "" || v.Emptied {
+		r.status.Message = "" // It was about data that is gone.
 		return r
 	}
-	if v.Inherited || v.PodID != r.Fill(v).PodID {
+	if r.keepsVolume(v) || v.PodID != r.Fill(v).PodID {
 		return r
 	}
 	result := readResult(v.Result)

@@ -75,7 +75,7 @@ func (a assessment) planAgent(next versioning.Candidate) (agentPlan, chroma.Retr
 		return agentPlan{}, chroma.Retry{}
 	case agent.Image == "":
 		without = "The function does not know its own image."
-	case a.filling.pending(), a.chroma.Spec.Access != nil:
+	case a.restoreNeedsAgent(), a.chroma.Spec.Access != nil:
 		// Without the agent, the server would start without its data, or open to everyone.
 	case path.Base(failed.Refused) == path.Base(agent.Image) &&
 		a.Now.Sub(failed.Last.Time) < retryAgent: // A webhook can name a mirror.
@@ -190,8 +190,8 @@ func (p *serverPod) hasAgent() bool { return objects.AgentOf(p.Pod) != nil }
 
 // agentTrouble says why the server should start without the agent. Empty: it should not.
 func (w world) agentTrouble() string {
-	if w.chroma.Spec.Access != nil {
-		return "" // The server would be open to everyone.
+	if w.chroma.Spec.Access != nil || w.restoreNeedsAgent() {
+		return "" // The server would be open to everyone, or lack its data.
 	}
 	return w.pod.agentFailure(w.filling, w.Now)
 }

@@ -37,10 +37,11 @@ func (a assessment) featureInput(condition finding.ConditionType) feature.Input 
 // server restarts.
 func (a assessment) gatewayPlacement() gateway.Placement {
 	spec := a.memory.readySpec.spec
-	if spec == nil || a.hibernates() {
+	hibernated := a.hibernates() || a.restore.Memory().ReplacesHibernated()
+	if spec == nil || hibernated {
 		spec = a.blueprint.spec
 	}
-	return gateway.Placement{Spec: withPodFields(chroma.ChromaSpec{}, *spec), Hibernated: a.hibernates()}
+	return gateway.Placement{Spec: withPodFields(chroma.ChromaSpec{}, *spec), Hibernated: hibernated}
 }
 
 func (a assessment) serverForGateway(d decision) gateway.Server {
@@ -86,6 +87,9 @@ func (a assessment) serverForContinuous(d decision) continuous.Server {
 		return continuous.Server{}
 	}
 	server := continuous.Server{Server: a.serverForBackups(d), State: d.pod.server, Since: a.Now, Rules: a.rules}
+	// The steps go on until the server of the old volume has stopped. On the new one, they follow the first backup.
+	savesLastWrites := a.pod != nil && a.restore.AwaitsLoss(a.volume.UID) && !d.restore.Status.LacksData()
+	server.Restoring = server.Restoring && !savesLastWrites || d.restore.Status.AwaitsBackup()
 	server.HasPod, server.LastPod = a.pod != nil, a.memory.pod.uid
 	if previous := a.memory.server(); previous.Reason == server.State.Reason {
 		server.Since = previous.Since

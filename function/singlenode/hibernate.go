@@ -7,7 +7,8 @@ import (
 
 // hibernates says whether the server is to be stopped. A PVC that is being deleted loses its data with its last Pod.
 func (a assessment) hibernates() bool {
-	return a.chroma.Spec.Hibernate && a.volume.State == pvc.Usable && !a.versions.Record.Newer()
+	return a.chroma.Spec.Hibernate && a.volume.State == pvc.Usable && !a.versions.Record.Newer() &&
+		!a.restore.NeedsServer(a.volume.UID)
 }
 
 // hibernate stops the server, and keeps everything else.

@@ -92,7 +92,7 @@ func observe(request reconcile.Request) (world, error) {
 	}
 	w.backups = backup.Backups{
 		Name: name, Namespace: namespace, UID: w.Owner.UID, Created: w.chroma.CreationTimestamp, Spec: spec.Backup,
-		Security: with.Security,
+		Security: with.Security, AfterReplacement: w.memory.restore.Status.AwaitsBackup(),
 	}
 	w.continuous = continuous.Backup{Full: w.backups, Agent: with.Agent}
 	if err := w.readRestore(request); err != nil {
@@ -100,6 +100,7 @@ func observe(request reconcile.Request) (world, error) {
 	}
 	ownLabels := w.restore.OwnLabels()
 	ownLabels[chroma.RoleGateway], ownLabels[chroma.RoleGatewayBudget] = gateway.Labels(name), gateway.Labels(name)
+	ownLabels[chroma.RoleReplacementBackup] = backup.Labels(name)
 	w.State = protocol.Observe(protocol.Input{
 		Owner: w.Owner, Labels: workload.Labels(name), Observed: w.ownResources(request), Names: request.Required,
 		Now:        request.Now,
@@ -145,6 +146,7 @@ func (w *world) readRestore(request reconcile.Request) (err error) {
 	w.restore = restore.Restore{
 		Object: w.chroma.ObjectMeta, Backup: w.chroma.Spec.Backup, ServerSelector: workload.ServerSelector(request.Name),
 		Agent: w.settings.Agent, Security: w.settings.Security, Remembered: w.memory.restore, Now: request.Now,
+		Hibernated: w.chroma.Spec.Hibernate,
 	}
 	if storage := w.chroma.Spec.Storage; storage != nil && storage.Source != nil {
 		w.restore.Source = &storage.Source.Backup

@@ -64,6 +64,8 @@ func (a assessment) podPlan() podPlan {
 		return a.keepWithoutVolume()
 	case a.hibernates():
 		return a.hibernate()
+	case a.pod.isStoppedByLoss():
+		return a.afterLoss()
 	case protocol.Ended(a.pod.Pod), a.pod.refusedByAgent(), a.agentTrouble() != "":
 		return a.replaceEnded()
 	case a.pod.compactionCrash() != "" && a.compaction.IsRemembered(): // The next Pod has the agent, but not the request.
@@ -136,7 +138,7 @@ func (a assessment) keep() podPlan {
 	return plan
 }
 
-// keepWithoutVolume keeps a running server. Nothing else can start.
+// keepWithoutVolume keeps a running server, unless a user has given up its volume. Nothing else can start.
 func (a assessment) keepWithoutVolume() podPlan {
 	plan := a.keep()
 	if a.versions.Record.Newer() {
@@ -149,7 +151,7 @@ func (a assessment) keepWithoutVolume() podPlan {
 	waiting := (a.pod.Status.Phase == corev1.PodPending || a.pod.Status.Phase == "") && !a.pod.runs()
 	absent := a.volume.State == pvc.Absent
 	switch {
-	case waiting && a.volume.State != pvc.Deleting, protocol.Ended(a.pod.Pod) && absent:
+	case a.restore.Loss().Declared, waiting && a.volume.State != pvc.Deleting, protocol.Ended(a.pod.Pod) && absent:
 		plan.server = a.volume.Obstacle()
 		return a.remove(plan)
 	case protocol.Ended(a.pod.Pod):
@@ -269,7 +271,7 @@ func (a assessment) podResource(plan podPlan) protocol.Resource {
 	case plan.policy == protocol.Apply:
 		manifest := a.newPod(plan).WithAnnotations(map[string]string{chroma.AnnotationConfig: a.config})
 		manifest.WithAnnotations(a.versions.Record.Attempt.PodAnnotations())
-		if a.versions.Record.WithoutAttempt().HasData() {
+		if a.needsData() {
 			manifest.WithAnnotations(map[string]string{chroma.AnnotationHasData: chroma.AnnotationTrue})
 		}
 		return protocol.Resource{Role: chroma.RolePod, Policy: protocol.Apply, Manifest: manifest}
@@ -280,6 +282,7 @@ func (a assessment) podResource(plan podPlan) protocol.Resource {
 	if plan.correct {
 		kept.Kept = corrected(kept.Kept, a.blueprint.spec, *plan.next)
 	}
+	kept.Kept = a.withNeedsData(kept.Kept)
 	return a.relabelled(kept)
 }
 
@@ -306,6 +309,9 @@ func (a assessment) newPod(plan podPlan) *applycorev1.PodApplyConfiguration {
 	}
 	if a.filling.pending() {
 		pod = objects.WithRestore(pod, *a.filling.work, a.Owner.UID)
+	}
+	if a.chroma.Spec.Backup != nil {
+		pod = objects.WithNeedsData(pod, a.needsData())
 	}
 	if identity := a.filling.identity; identity.ServiceAccount != "" {
 		pod = objects.WithIdentity(pod, identity)

@@ -134,8 +134,16 @@ func (w world) dataFinding(volume *chroma.VolumeStatus, without chroma.Retry) fi
 		return finding.New(finding.NotChecked, nil)
 	case volume == nil:
 		return finding.Finding{}
-	case prepared != nil && prepared.HadNoData() && w.pod.GetAnnotations()[chroma.AnnotationHasData] != "":
-		return finding.New(finding.DataMissing, nil)
+	case volume.Emptied && w.filling.pending():
+		return finding.Finding{Reason: finding.DataMissing, Detail: "A restore fills it."}
+	case volume.Emptied && w.restoreNeedsAgent():
+		return finding.OfEmptiedVolume(w.chroma.GetName())
+	case volume.Emptied,
+		prepared != nil && prepared.HadNoData() && w.pod.GetAnnotations()[chroma.AnnotationHasData] != "":
+		if w.chroma.Spec.Backup == nil {
+			return finding.New(finding.DataMissing, finding.Facts{"without-backups": w.chroma.GetName()})
+		}
+		return finding.New(finding.DataMissing, finding.Facts{"started-empty": w.chroma.GetName()})
 	}
 	return w.reportFinding(*volume)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/function-chroma/function-chroma/function/protocol"
 	"github.com/function-chroma/function-chroma/function/restore"
 	"github.com/function-chroma/function-chroma/function/singlenode/objects"
+	"github.com/function-chroma/function-chroma/function/singlenode/pvc"
 	"github.com/function-chroma/function-chroma/internal/finding"
 )
 
@@ -24,6 +25,8 @@ type filling struct {
 	progress finding.Finding
 	// replacesPod says that the Pod is that of another restore.
 	replacesPod bool
+	// allowsEmpty says that the Pod may begin on an empty volume, even if it has had data.
+	allowsEmpty bool
 }
 
 func (f filling) pending() bool { return f.work != nil }
@@ -34,13 +37,14 @@ func (w world) withRestore() world {
 	hasData := v.HasData()
 	seen := restore.Volume{
 		UID: v.UID, Renewed: v.Renewed, Inherited: hasData && !v.CreatedForOwner(), EarlierResult: w.memory.restored,
+		Usable: v.State == pvc.Usable, Emptied: v.State == pvc.Usable && !v.Renewed && w.pod.isStoppedByLoss(),
 	}
 	progress, result := w.pod.restoreProgress(w.Now)
 	if w.pod != nil {
 		seen.PodID, seen.Result = w.pod.GetAnnotations()[chroma.AnnotationRestoreID], result
-		seen.Ready = w.pod.isReady() && w.pod.GetDeletionTimestamp() == nil
+		seen.Ready = w.pod.isReady() && w.pod.GetDeletionTimestamp() == nil && !seen.Emptied
 	}
-	subject := restore.Subject{Volume: seen}
+	subject := restore.Subject{Volume: seen, Backup: w.backups.Replacement(w.State)}
 	switch hasSource := w.restore.Source != nil; {
 	case hasSource && w.memory.conditions[finding.DataRestored].Status == metav1.ConditionFalse:
 		subject.Origin = restore.Created // An older definition keeps only the condition.
@@ -49,9 +53,11 @@ func (w world) withRestore() world {
 		subject.Origin = restore.Created
 	}
 	w.restore = w.restore.Begin(subject)
+	w.filling.allowsEmpty = w.restore.AllowsEmpty(seen)
 	if w.filling.work = w.restore.Fill(seen); !w.filling.pending() {
 		status := w.restore.Memory().Status
-		w.filling.replacesPod = status != nil && status.Phase == chroma.RestoreCancelled && !progress.None()
+		isGivenUp := status != nil && status.Phase == chroma.RestoreCancelled || w.restore.IsEmptied(v.UID)
+		w.filling.replacesPod = isGivenUp && !progress.None()
 		return w
 	}
 	if w.filling.replacesPod = seen.PodID != w.filling.work.PodID; !w.filling.replacesPod {
@@ -91,7 +97,7 @@ func (p *serverPod) restoreProgress(now time.Time) (progress finding.Finding, me
 // restoredMessage returns status.restored: the agent's first message about the files of the current volume.
 func (a assessment) restoredMessage() string {
 	switch _, message := a.pod.restoreProgress(a.Now); {
-	case a.volume.Renewed:
+	case a.volume.Renewed, a.pod.isStoppedByLoss():
 		return ""
 	case !restore.HasRestoredFiles(message):
 		return a.memory.restored

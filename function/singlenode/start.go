@@ -70,6 +70,8 @@ func (a assessment) pending(next versioning.Candidate) finding.Finding {
 		return a.recording(next)
 	case !a.hasConfig():
 		return finding.New(finding.ConfigPending, nil)
+	case a.filling.pending() && !a.continuous.Stopped(a.Now):
+		return finding.Finding{Reason: finding.Observing, Detail: "The continuous backup must save its last step first."}
 	case refusal.Wait > 0:
 		return a.podRefused()
 	case a.Obstacle(chroma.RolePod) != protocol.None, !a.answers[chroma.RolePod].Absent():
@@ -94,7 +96,7 @@ func (a assessment) create(plan podPlan) podPlan {
 	}
 	plan.agent, plan.withoutAgent = a.planAgent(*plan.next)
 	switch without := plan.agent.Image == ""; {
-	case without && a.filling.pending():
+	case without && a.restoreNeedsAgent():
 		plan.server, plan.ttl = finding.Finding{
 			Reason: finding.RestoreNeedsAgent,
 			Detail: plan.withoutAgent.Message,

@@ -13,12 +13,14 @@ import (
 // currentVolume finds the PVC with the data. The spec must be valid.
 func (w world) currentVolume() pvc.Volume {
 	acceptances := acceptancesIn(w.chroma.GetAnnotations())
-	if lost := w.restore.LostPVC(); lost != "" { // A restore gives up a lost PVC, as the annotation accept-pvc does.
-		acceptances = append(acceptances, chroma.AcceptNewPVCPrefix+lost)
+	loss := w.restore.Loss()
+	if loss.PVC != "" { // A restore gives up a lost PVC, as the annotation accept-pvc does.
+		acceptances = append(acceptances, chroma.AcceptNewPVCPrefix+string(loss.PVC))
 	}
 	return pvc.Find(pvc.Input{
 		Owner: w.Owner, Desired: w.desiredPVC(), Observed: w.pvc, Writers: w.writers,
 		Provider: w.settings.PVCs.ProviderConfig, Remembered: w.memory.pvc, Acceptances: acceptances,
+		Replacing: loss.Declared,
 	})
 }
 

@@ -103,6 +103,7 @@ type Backup struct {
 	ConfirmLoss  string `help:"ID of the snapshot before a loss of records. It ends the warning and the protection."`
 	Restored     string `help:"Last successful restore of the object, as SNAPSHOT@TIME. It can end the warning of a loss."`
 	SkipReadBack bool   `help:"Do not read the backup back from the store."`
+	Replacement  string `help:"ID of the restore with which a user has replaced the volume."`
 }
 
 // ConfirmLoss is the argument that the plugin adds to a Backup or an Export of any release.
@@ -124,6 +125,10 @@ type Restore struct {
 // VariableRestoreID tells the restores of one volume apart. With it, the command restore may report a report.Restore. It is
 // no flag, which an older agent would refuse.
 const VariableRestoreID = "CHROMA_RESTORE_ID"
+
+// VariableNeedsData is not empty if the volume has had data. If it is empty now, restore leaves it alone, and prepare
+// keeps the server from starting.
+const VariableNeedsData = "CHROMA_NEEDS_DATA"
 
 // CommandHold comes before the arguments of a backup during a restore, so that a manual Job fails. An older agent would
 // ignore a flag, but it fails with an unknown command.

@@ -27,6 +27,7 @@ const (
 	NameConflict          Reason = "NameConflict"
 	PVCLost               Reason = "PVCLost"
 	PVCTerminating        Reason = "PVCTerminating"
+	PVCReplacing          Reason = "PVCReplacing"
 	PVCInUse              Reason = "PVCInUse"
 	PVCRefused            Reason = "PVCRefused"
 	PodRefused            Reason = "PodRefused"

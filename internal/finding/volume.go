@@ -29,10 +29,13 @@ func Volume() []Entry {
 			because("One entry that Chroma cannot apply stops the writes to all collections. The agent notices this, " +
 				"and asks the function for one restart. Before the next server starts, the agent repairs the entry. " +
 				"DataIntact then says what it repaired. The agent also asks for a restart if the server was killed during writes."),
-		problem(DataMissing, on(DataIntact), "The volume was empty when the server started, although an earlier server had data on it.",
+		problem(DataMissing, on(DataIntact, ServerReady, DataRestored), "The volume has lost the data that an earlier server had on it.",
+			do("To restore the latest backup on a new volume", "kubectl chroma restore latest --into <emptied> -n <namespace> --replace"),
+			do("The server has started empty, so newer backups lack the data. To find the ID for restore --replace",
+				"kubectl chroma backup list <started-empty> -n <namespace>"),
 			advise("If the storage still has the old data, connect it again before you write new data."),
-			do("To find the last backup with the data", "kubectl chroma backup list <name> -n <namespace>"),
-			restore).
+			do("To start without the data", "kubectl chroma restore --cancel --into <emptied> -n <namespace>"),
+			do("To go on without the data", "kubectl chroma restart <without-backups> -n <namespace>")).
 			because("The volume may now point to a different folder or disk, for example after a node was reinstalled."),
 		problem(LogIncomplete, on(DataIntact), "The data is intact, but a power failure can lose records of <collections>.",
 			do("To keep the log after the next restart", "kubectl patch chroma <unkept-log> -n <namespace> --type=merge -p", `{"spec":{"storage":{"keepLog":true}}}`),
@@ -53,4 +56,9 @@ func Volume() []Entry {
 		good(AgentDisabled, on(DataIntact), "The agent is disabled, so a power failure can damage the data.",
 			advise("To enable it, set agent.mode to Enabled in the installation's settings (the chart's value input, or install --input).")),
 	}, history()...)
+}
+
+// OfEmptiedVolume says that the server of a Chroma waits for a restore, because its volume has lost the data.
+func OfEmptiedVolume(name string) Finding {
+	return Finding{Reason: DataMissing, Detail: "The server does not start on it.", Facts: Facts{"emptied": name}}
 }

@@ -57,3 +57,8 @@ func UnlessAtRisk(status chroma.VolumeStatus, risks ...Risk) chroma.VolumeStatus
 
 // MessageFull says why the log is incomplete.
 const MessageFull = "Less than 15 % of the volume is free, so Chroma deletes the log."
+
+// Emptied keeps the server from a volume that has lost its data.
+func Emptied() chroma.VolumeStatus {
+	return chroma.VolumeStatus{State: chroma.VolumeRefused, Emptied: true, Message: "The volume has lost its database."}
+}

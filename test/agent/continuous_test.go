@@ -20,7 +20,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/coverage"
 	"github.com/function-chroma/function-chroma/internal/report"
@@ -341,7 +341,7 @@ func TestLostStepFailsRestore(t *testing.T) {
 	}
 	folder := t.TempDir()
 	message := wantEnd(t, withID(s.secret, "1"), fillCommand(folder), 1, "cannot restore step ", "The newest whole backup is")
-	if !snapshot.IsEmpty(t.Context(), folder) {
+	if !chromadb.IsEmpty(t.Context(), folder) {
 		t.Error("want an empty volume after the failure")
 	}
 	advice := regexp.MustCompile(`restore (\w+) --of \S+ --at (\S+)`).FindStringSubmatch(message)

@@ -18,7 +18,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/test/support/server"
@@ -97,7 +97,7 @@ func (r smallRepository) restore(t *testing.T, secret []string, of, id string) (
 	folder := t.TempDir()
 	message, succeeded := run(t, withID(secret, "1"), "restore", "--on-create", "--folder="+folder, "--of="+of, "--snapshot="+id)
 	if !succeeded {
-		if !snapshot.IsEmpty(t.Context(), folder) {
+		if !chromadb.IsEmpty(t.Context(), folder) {
 			t.Errorf("want an empty volume after: %s", message)
 		}
 		return 0, message

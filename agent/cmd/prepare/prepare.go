@@ -30,10 +30,10 @@ type Prepare struct {
 }
 
 // errRefused ends the agent with code 1, so that the server does not start.
-var errRefused = errors.New("the version of the server must not open the data")
+var errRefused = errors.New("the server must not open this volume")
 
-// Run writes the status of the volume. A failure does not stop the server: only a refused version does, or another
-// program on the volume.
+// Run writes the status of the volume. A failure does not stop the server: only a refused version does, an emptied
+// volume, or another program on the volume.
 func (p Prepare) Run(ctx context.Context, out io.Writer) error {
 	unlock, err := node.LockVolume(ctx, p.Folder, out)
 	if err != nil {
@@ -75,11 +75,12 @@ func (p Prepare) prepare(ctx context.Context, out io.Writer) (status v1alpha1.Vo
 		}
 	}()
 	return prepare.Run(ctx, p.Folder, prepare.Options{
-		Request:  p.Request(),
-		KeepLog:  p.KeepLog,
-		Erase:    erase.Erasure{Request: p.Compact, RemoveFolders: p.RemoveFolders},
-		Progress: report.Log(out),
-		Host:     state.Host{Boot: node.BootID(), PVC: p.PVC},
+		Request:   p.Request(),
+		KeepLog:   p.KeepLog,
+		NeedsData: os.Getenv(arguments.VariableNeedsData) != "",
+		Erase:     erase.Erasure{Request: p.Compact, RemoveFolders: p.RemoveFolders},
+		Progress:  report.Log(out),
+		Host:      state.Host{Boot: node.BootID(), PVC: p.PVC},
 	})
 }
 

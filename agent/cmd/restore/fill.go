@@ -10,6 +10,8 @@ import (
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/restic"
 	"github.com/function-chroma/function-chroma/agent/volume"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
+	"github.com/function-chroma/function-chroma/agent/volume/repair"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/agent/volume/state"
 	"github.com/function-chroma/function-chroma/internal/catalog"
@@ -32,6 +34,11 @@ func (r Restore) fillOnce(ctx context.Context, id string, out io.Writer) (report
 		return known.Restore, err
 	}
 	_, err = snapshot.Fill(ctx, r.Folder, func(folder string) error {
+		if known.Message == "" { // Later, an index can be from this restore.
+			if err := repair.KeepIndexes(r.Folder); err != nil {
+				return err
+			}
+		}
 		if err := r.download(ctx, &known, folder, out); err != nil {
 			return err
 		}
@@ -74,7 +81,7 @@ func (r Restore) download(ctx context.Context, known *state.Restore, folder stri
 		return err
 	}
 	known.Message, err = restoreFiles(ctx, repo, chosen, folder, out)
-	if err == nil && snapshot.IsEmpty(ctx, folder) {
+	if err == nil && chromadb.IsEmpty(ctx, folder) {
 		return fmt.Errorf("the database in the snapshot %.8s is empty: restore another snapshot", chosen.ID)
 	}
 	return err

@@ -17,6 +17,7 @@ import (
 	"github.com/function-chroma/function-chroma/agent/node"
 	"github.com/function-chroma/function-chroma/agent/repository"
 	"github.com/function-chroma/function-chroma/agent/termination"
+	"github.com/function-chroma/function-chroma/agent/volume/chromadb"
 	"github.com/function-chroma/function-chroma/agent/volume/snapshot"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/catalog"
@@ -37,6 +38,10 @@ func (r Restore) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	defer unlock()
+	// After a reboot, the backup of this Pod is older than the lost data. The next container reports the loss.
+	if os.Getenv(arguments.VariableNeedsData) != "" && chromadb.IsEmpty(ctx, r.Folder) {
+		return r.ReportJSON(out, report.Restore{Found: report.FoundData, Message: "The restore of this Pod has ended."}, nil)
+	}
 	if id := os.Getenv(arguments.VariableRestoreID); id != "" {
 		result, err := r.fillOnce(ctx, id, out)
 		if result.Found == "" {

@@ -70,3 +70,12 @@ func OpenAny[H sqlite.Handle](ctx context.Context, folder string, connect Connec
 	}
 	return db, nil
 }
+
+// IsEmpty says that no server has data in a folder. Damaged data counts as data, and prepare.Run reports the damage.
+func IsEmpty(ctx context.Context, folder string) bool {
+	v, err := OpenAny(ctx, folder, sqlite.OpenStopped)
+	if err == nil {
+		_ = v.Close() // It was only read.
+	}
+	return errors.Is(err, ErrEmpty)
+}

@@ -26,6 +26,8 @@ type Options struct {
 
 	// KeepLog, so that a damaged index can be built again.
 	KeepLog bool
+	// NeedsData refuses an empty volume.
+	NeedsData bool
 	// Erase deleted data, and give its space back.
 	Erase erase.Erasure
 	// Host of the next server.
@@ -37,7 +39,10 @@ type Options struct {
 // Run prepares the data in a folder for the next server: judge its version, keep the log, complete it, and build
 // damaged indexes again. The server may start unless the state is Refused.
 func Run(ctx context.Context, folder string, options Options) (v1alpha1.VolumeStatus, error) {
-	_ = volume.DiscardFill(folder) // A cancelled restore leaves its download. The server also works beside it.
+	_ = volume.DiscardFill(folder)                          // A cancelled restore leaves its download. The server also works beside it.
+	if options.NeedsData && chromadb.IsEmpty(ctx, folder) { // It comes first, because the server starts after an error.
+		return report.Emptied(), nil
+	}
 	last, err := state.Read(folder)
 	if err != nil {
 		return v1alpha1.VolumeStatus{}, err

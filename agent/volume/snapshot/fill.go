@@ -18,7 +18,7 @@ import (
 // Fill an empty volume with the files of a copy, and say whether it was empty. The database comes last, so an
 // interrupted restore starts again from the beginning. A volume with data is unchanged.
 func Fill(ctx context.Context, folder string, restore func(folder string) error) (empty bool, err error) {
-	if !IsEmpty(ctx, folder) {
+	if !chromadb.IsEmpty(ctx, folder) {
 		return false, ctx.Err()
 	}
 	if err := volume.DiscardFill(folder); err != nil {
@@ -41,15 +41,6 @@ func Fill(ctx context.Context, folder string, restore func(folder string) error)
 		return true, fmt.Errorf("cannot remove the folder of the restore: %w", err)
 	}
 	return true, nil
-}
-
-// IsEmpty says that no server has data in a folder. Damaged data counts as data, and prepare.Run reports the damage.
-func IsEmpty(ctx context.Context, folder string) bool {
-	v, err := chromadb.OpenAny(ctx, folder, sqlite.OpenStopped)
-	if err == nil {
-		_ = v.Close() // It was only read.
-	}
-	return errors.Is(err, chromadb.ErrEmpty)
 }
 
 // place files under their final names, the database last. The copy of a stopped server has indexes too. Renaming needs

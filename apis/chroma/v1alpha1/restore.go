@@ -11,6 +11,9 @@ const (
 	AnnotationRestoreID = Group + "/restore-id"
 	// AnnotationRestoreStatus is a copy of status.restore on a Pod that restores, in case the status is lost.
 	AnnotationRestoreStatus = Group + "/restore-status"
+	// AnnotationNeedsData "true" keeps the server of a Pod from starting on an empty volume. Unlike AnnotationHasData,
+	// it changes on a running Pod, because the init containers run again after a reboot of the Node.
+	AnnotationNeedsData = Group + "/needs-data"
 )
 
 // LabelClosed is in the selector of a Service while clients must not see the server. No Pod has it.
@@ -21,6 +24,12 @@ const (
 	RoleRestoreService = "restore-service"
 	RoleRestorePod     = "restore-pod-"
 )
+
+// RoleReplacementBackup is the Job that makes the data of a replaced volume the latest backup.
+const RoleReplacementBackup = "replacement-backup"
+
+// ReplacementBackupName is the name of that Job.
+func ReplacementBackupName(name string) string { return CronJobName(name, "-backup-restored") }
 
 // ContainerRestore is the container that restores, in the server's Pod or in a Pod of its own.
 const ContainerRestore = "restore"
@@ -48,6 +57,11 @@ type RestoreRequest struct {
 
 	// LostPVC is the UID in status.pvcUID. When that PVC is gone, the function creates a new one and fills it.
 	LostPVC string `json:"lostPVC,omitempty"`
+	// Replace declares the loss: the function stops the server once that PVC is being deleted, and backs up the
+	// restored data. It needs LostPVC, unless the Chroma has no volume, or one that a restore has yet to fill.
+	Replace bool `json:"replace,omitempty"`
+	// At restores the records as they were at the end of this second. It needs Replace.
+	At *metav1.Time `json:"at,omitempty"`
 	// Existing says what becomes of the records that the object has.
 	Existing ExistingRecords `json:"existing,omitempty"`
 	Choice   RestoreChoice   `json:"choice,omitzero"`
@@ -85,7 +99,8 @@ func (r RestoreRequest) Repairs() bool { return r.Existing != RefuseExisting || 
 
 // RestoreStatus is the state of the last restore.
 type RestoreStatus struct {
-	// ID of the request, or source for spec.storage.source, or on-create for spec.backup.restoreOnCreate.
+	// ID of the request, source for spec.storage.source, on-create for spec.backup.restoreOnCreate, or emptied for a
+	// volume that has lost its data.
 	ID string `json:"id"`
 	// Request is the value of the annotation restore, if it has started the restore.
 	// +optional
@@ -119,12 +134,32 @@ type RestoreStatus struct {
 	// +optional
 	// +mapType=atomic
 	Agents *map[string]int64 `json:"agents,omitempty"`
+	// EmptiedPVC is the UID of a PVC whose volume has lost its data, until a server is ready again.
+	// +optional
+	EmptiedPVC string `json:"emptiedPVC,omitempty"`
+	// Replacement is set if the restore replaces the data of a single node. It is Restoring, then BackingUp, and in the
+	// end BackedUp or NotBackedUp.
+	// +optional
+	Replacement Replacement `json:"replacement,omitempty"`
 }
 
-// IDs of the restores that a spec starts.
+// A Replacement says how far the restored data is from being the latest backup.
+type Replacement string
+
+// The states.
+const (
+	ReplacementRestoring Replacement = "Restoring"
+	ReplacementBackingUp Replacement = "BackingUp"
+	ReplacementBackedUp  Replacement = "BackedUp"
+	// ReplacementNotBackedUp leaves the abandoned data as the latest backup, until another backup succeeds.
+	ReplacementNotBackedUp Replacement = "NotBackedUp"
+)
+
+// IDs of the restores that have no request.
 const (
 	RestoreFromSource = "source"
 	RestoreOnCreate   = "on-create"
+	RestoreEmptied    = "emptied"
 )
 
 // A RestorePhase says how far a restore is.
@@ -179,3 +214,6 @@ func (s *RestoreStatus) AwaitsServer() bool {
 
 // LacksData says whether a restore has left the object empty or half filled. The status can be nil.
 func (s *RestoreStatus) LacksData() bool { return s != nil && s.Data != DataInUse }
+
+// AwaitsBackup says whether only the backup of the restored data is left. The status can be nil.
+func (s *RestoreStatus) AwaitsBackup() bool { return s != nil && s.Replacement == ReplacementBackingUp }

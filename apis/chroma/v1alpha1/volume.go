@@ -20,7 +20,7 @@ const (
 	VolumeLogIncomplete VolumeState = "LogIncomplete"
 	// VolumeNotChecked: the agent could not read the volume. The server starts all the same.
 	VolumeNotChecked VolumeState = "NotChecked"
-	// VolumeRefused: the version of the server cannot open the data, so the agent does not let the server start.
+	// VolumeRefused: the version of the server cannot open the data, or the volume was emptied, so the agent does not let the server start.
 	VolumeRefused VolumeState = "Refused"
 	// VolumeDatabaseDamaged: SQLite finds damage in chroma.sqlite3. The agent changes no data, and the server starts all the same.
 	VolumeDatabaseDamaged VolumeState = "DatabaseDamaged"
@@ -36,6 +36,9 @@ type VolumeStatus struct {
 	// WasEmpty: no server had opened the volume. A new volume that the agent does not protect has this field instead of the state Empty.
 	// +optional
 	WasEmpty bool `json:"wasEmpty,omitempty"`
+	// Emptied: the volume has lost its database, although a server had data on it.
+	// +optional
+	Emptied bool `json:"emptied,omitempty"`
 	// SparseReady: the agent has prepared a new volume for a server with sparse vectors, like VecturaDB. An older agent does not protect
 	// such a volume, and does not set this field.
 	// +optional

@@ -3,14 +3,13 @@ package objects
 import (
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
-
-	restores "github.com/function-chroma/function-chroma/function/restore"
-
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/function/backup"
+	restores "github.com/function-chroma/function-chroma/function/restore"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 )
 
@@ -67,4 +66,25 @@ func WithRestore(
 	)
 	pod.Spec.WithVolumes(backup.RepositoryVolume(source.RepositorySecret.Name))
 	return pod
+}
+
+// WithNeedsData passes the annotation needs-data to the init containers. The kubelet reads it at each of their starts.
+func WithNeedsData(pod *applycorev1.PodApplyConfiguration, needs bool) *applycorev1.PodApplyConfiguration {
+	annotation := applycorev1.EnvVarSource().WithFieldRef(applycorev1.ObjectFieldSelector().
+		WithAPIVersion("v1").WithFieldPath("metadata.annotations['" + chroma.AnnotationNeedsData + "']"))
+	for i := range pod.Spec.InitContainers {
+		pod.Spec.InitContainers[i].WithEnv(
+			applycorev1.EnvVar().WithName(arguments.VariableNeedsData).WithValueFrom(annotation))
+	}
+	if needs {
+		pod.WithAnnotations(map[string]string{chroma.AnnotationNeedsData: chroma.AnnotationTrue})
+	}
+	return pod
+}
+
+// ReadsNeedsData says whether a Pod was created WithNeedsData.
+func ReadsNeedsData(pod *corev1.Pod) bool {
+	agent := AgentOf(pod)
+	return agent != nil &&
+		slices.ContainsFunc(agent.Env, func(v corev1.EnvVar) bool { return v.Name == arguments.VariableNeedsData })
 }

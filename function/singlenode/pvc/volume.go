@@ -61,6 +61,8 @@ type Input struct {
 	Remembered Memory
 	// Acceptances allow another PVC in the place of a lost one. Each is a value of the annotation accept-pvc.
 	Acceptances []string
+	// Replacing says that a user has asked for a new volume, so the deletion of the PVC is no accident.
+	Replacing bool
 }
 
 // A Volume says which PVC has the data, and whether a server can use it.
@@ -166,6 +168,9 @@ func (v Volume) Obstacle() finding.Finding {
 		}
 		return finding.New(finding.PVCPending, nil)
 	case Deleting:
+		if v.in.Replacing {
+			return finding.New(finding.PVCReplacing, nil)
+		}
 		return finding.New(finding.PVCTerminating, nil)
 	case Taken:
 		fix := "free-pvc"

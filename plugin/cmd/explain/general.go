@@ -38,7 +38,7 @@ func InGeneral(entry finding.Entry) finding.Entry {
 // capitals for a placeholder in a command. Many placeholders are a name that only some findings have.
 func capitals(of string) string {
 	for word, names := range map[string]string{
-		"NAME":      "name target invalid-name unkept-log kept-server retry server vald-with-backups switching-vald",
+		"NAME":      "name target invalid-name unkept-log kept-server emptied started-empty without-backups retry server vald-with-backups switching-vald",
 		"NAMESPACE": "namespace events", "KIND": "type vald-kind", "KIND/NAME": "type/name xr paused rule",
 		"POD": "pod restore-pod", "PVC": "pvc free-pvc owned-pvc unbound-pvc", "CONTAINER": "crashed-container working-agent", "NODE": "node",
 		"SECRET": "secret repository-secret", "KEY": "key", "USER_KEY": "user", "PASSWORD_KEY": "password", "ACCOUNT": "backup-account service-account",
