@@ -30,6 +30,11 @@ func TestRequests(t *testing.T) {
 		valid + `,"lostPVC":"pvc"}`:   chroma.RestoreFilling,
 		`{"id":"next","cancel":true}`: chroma.RestoreCancelled,
 
+		valid + `,"lostPVC":"pvc","replace":true,"at":"2026-01-01T00:00:00Z"}`: chroma.RestoreFilling,
+		valid + `,"lostPVC":"pvc","replace":true,"existing":"Keep"}`:           chroma.RestoreRefused,
+		valid + `,"lostPVC":"pvc","at":"2026-01-01T00:00:00Z"}`:                chroma.RestoreRefused,
+		valid + `,"replace":true}`:                                             chroma.RestoreRefused,
+
 		"latest": "",
 		strings.Replace(valid, "next", "used", 1) + "}": "",
 

@@ -29,6 +29,14 @@ func (w world) restoreNeedsAgent() bool {
 	return w.filling.pending() || last.LacksData() && last.EmptiedPVC != ""
 }
 
+// missingAgent says why a Pod on an emptied volume does not get as far as to look for the data.
+func (w world) missingAgent() finding.Finding {
+	if failure := w.pod.agentFailure(w.filling, w.Now); failure != "" && w.restoreNeedsAgent() {
+		return finding.Finding{Reason: finding.RestoreNeedsAgent, Detail: failure}
+	}
+	return finding.Finding{}
+}
+
 // afterLoss keeps a Pod whose agent holds the server back, because that server starts if the data returns. Another Pod
 // follows only when the stored status knows of the loss.
 func (a assessment) afterLoss() podPlan {

@@ -310,7 +310,7 @@ func (a assessment) newPod(plan podPlan) *applycorev1.PodApplyConfiguration {
 	if a.filling.pending() {
 		pod = objects.WithRestore(pod, *a.filling.work, a.Owner.UID)
 	}
-	if a.chroma.Spec.Backup != nil {
+	if a.chroma.Spec.Backup != nil || a.restoreNeedsAgent() {
 		pod = objects.WithNeedsData(pod, a.needsData())
 	}
 	if identity := a.filling.identity; identity.ServiceAccount != "" {

@@ -22,7 +22,7 @@ func withAllFeatures(t *testing.T) (assessment, feature.Table) {
 	t.Helper()
 	xr := &unstructured.Unstructured{}
 	const text = `{kind: Chroma, spec: {storage: {size: 1Gi}, gateway: {}, backup: {schedule: "@daily", continuous: {}},
-  access: {allowFrom: [{podSelector: {}}]}}}`
+  access: {allowFrom: [{podSelector: {}}]}}, status: {restore: {id: a, replacement: BackingUp}}}`
 	if err := yaml.Unmarshal([]byte(text), &xr.Object); err != nil {
 		t.Fatal(err)
 	}

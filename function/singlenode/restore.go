@@ -58,6 +58,9 @@ func (w world) withRestore() world {
 		status := w.restore.Memory().Status
 		isGivenUp := status != nil && status.Phase == chroma.RestoreCancelled || w.restore.IsEmptied(v.UID)
 		w.filling.replacesPod = isGivenUp && !progress.None()
+		if w.pod != nil {
+			w.filling.progress = w.missingAgent()
+		}
 		return w
 	}
 	if w.filling.replacesPod = seen.PodID != w.filling.work.PodID; !w.filling.replacesPod {

@@ -4,22 +4,27 @@ import (
 	"encoding/json"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	chroma "github.com/function-chroma/function-chroma/apis/chroma/v1alpha1"
 	"github.com/function-chroma/function-chroma/internal/arguments"
 	"github.com/function-chroma/function-chroma/internal/report"
 	"github.com/function-chroma/function-chroma/internal/versions"
+	"github.com/function-chroma/function-chroma/plugin/simulator/store"
 )
 
 // runAgent plays the commands restore and prepare of the agent: it returns the exit code and the termination message. It judges with the
 // agent's own rules. Other init containers do nothing.
-func (c *kubelet) runAgent(pvcs, written []string) (code int32, message string) {
+func (c *kubelet) runAgent(pod *unstructured.Unstructured, pvcs, written []string) (code int32, message string) {
+	needsData := store.Text(pod, "metadata", "annotations", chroma.AnnotationNeedsData) != ""
 	switch {
 	case len(pvcs) == 0:
 		return 0, ""
 	case c.Agent != nil:
 		return c.Agent(types.UID(pvcs[0]), written)
+	case slices.Contains(written, arguments.CommandRestore) && needsData && c.volume(pvcs[0]).empty():
+		return found(report.FoundData, "The restore of this Pod has ended.")
 	case slices.Contains(written, arguments.CommandRestore):
 		return c.restore(pvcs[0], written)
 	case !slices.Contains(written, arguments.CommandPrepare):
@@ -28,9 +33,12 @@ func (c *kubelet) runAgent(pvcs, written []string) (code int32, message string) 
 	told, err := arguments.Parse[arguments.Prepare](written)
 	volume := c.volume(pvcs[0])
 	var status chroma.VolumeStatus
-	if err != nil {
+	switch {
+	case err != nil:
 		status = told.Request().Failed(err.Error())
-	} else {
+	case needsData && volume.empty():
+		status = report.Emptied()
+	default:
 		status = volume.prepare(told.Request(), told.KeepLog)
 		status.HistoryShortened, status.Compact = volume.HistoryShortened, volume.compact(told, status.State, c.Now())
 	}

@@ -90,7 +90,7 @@ func (c *kubelet) endOther(pod *unstructured.Unstructured, k *container, one *ot
 	if fault.Exits {
 		ended.ExitCode = int32(fault.ExitCode)
 	} else {
-		ended.ExitCode, ended.Message = c.runAgent(k.pvcs, one.arguments)
+		ended.ExitCode, ended.Message = c.runAgent(pod, k.pvcs, one.arguments)
 	}
 	one.State, one.Ready = corev1.ContainerState{Terminated: ended}, ended.ExitCode == 0
 	if !one.Ready || one.sideContainer {

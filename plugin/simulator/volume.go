@@ -99,6 +99,19 @@ func (c *Cluster) FillVolume(pvc types.UID, record versions.Record) {
 	c.volumes[string(pvc)] = &Volume{Filled: true, Record: record}
 }
 
+// EmptyVolume of a PVC, like the reboot of a Node with an instance store. Its Pods stay, and run their init containers
+// again.
+func (c *Cluster) EmptyVolume(pvc types.UID) {
+	for _, k := range c.kubelet.containers {
+		if slices.Contains(k.pvcs, string(pvc)) {
+			c.kubelet.stop(k, exitKilled, "Unknown")
+			k.others = nil
+			c.Later(Task{ActorKubelet, k.key}, 0)
+		}
+	}
+	c.volumes[string(pvc)] = &Volume{}
+}
+
 // CloneVolume of a PVC for another one, with the agent's record.
 func (c *Cluster) CloneVolume(from, to types.UID) {
 	c.volumes[string(to)] = c.volume(string(from)).copied()

@@ -57,6 +57,14 @@ func deeds() map[string]deed {
 			},
 			done: func(r *run) bool { return metav1.IsControlledBy(r.pod("demo"), r.chroma("demo")) },
 		},
+		"Replacement": {
+			reason: "The server stops, and a new PVC is filled and backed up.", image: image159,
+			prepare: withSavedData(false), do: func(r *run) { r.did(r.giveUpVolume()) }, done: (*run).isRestored,
+		},
+		"EmptiedVolume": {
+			reason: "The status notes the loss before another Pod fills the volume.", image: image159,
+			prepare: withSavedData(true), do: (*run).emptyVolume, done: (*run).isRestored,
+		},
 		"DeclarationOfAnIncident": {
 			reason: "The declaration ends the incident in both places, and the edited Pod is replaced.", image: image159,
 			prepare: func(r *run) {

@@ -276,7 +276,7 @@ func (o *oracle) noteComposedPod(pod *unstructured.Unstructured) {
 		},
 		staleCache: seen.isStale(kindPod) || seen.isStale(kindPVC),
 		needsBackup: seen.chroma.Spec.Storage.Source != nil && seen.chroma.Status.Image == "" ||
-			seen.chroma.Status.Restore.LacksData(),
+			seen.chroma.Status.Restore.LacksData() && (seen.chroma.Status.Restore.ID != chroma.RestoreOnCreate || o.backup != nil),
 	}
 	if seen.pvc != nil {
 		composed.pvc = seen.pvc.GetUID()

@@ -49,7 +49,10 @@ func (r *run) hibernate(c *choice) bool {
 
 // checkHibernation is rule 11, when Crossplane creates a Pod. A Pod that the function kept, and that was deleted before the write, is created again.
 func (o *oracle) checkHibernation(c store.Change) {
-	if seen := o.seen.read(); seen.chroma.Spec.Hibernate && seen.pod.pod == "" {
+	seen := o.seen.read()
+	last := seen.chroma.Status.Restore
+	replaces := last.AwaitsBackup() || last.Runs() && last.Replacement != ""
+	if seen.chroma.Spec.Hibernate && seen.pod.pod == "" && !replaces {
 		o.violatef(ruleHibernation, "Pod %s was created for a hibernated Chroma", c.After.GetUID())
 	}
 }

@@ -18,6 +18,8 @@ type history struct {
 	openings int
 	// fromBackup says that the facts begin with the history of a backup.
 	fromBackup bool
+	// emptied says that the volume has lost its data, which no user has given up.
+	emptied bool
 	// edits of the image in a Pod. Such an image may never start.
 	edits []fact
 }

@@ -704,6 +704,15 @@ func mutants() map[string]mutant {
 			},
 			observe: func(w *seen) { w.chroma.Spec.Storage.Source = nil },
 		},
+		"StartOnEmptiedVolume": {
+			reason: "Clients and the next backup get an empty server.", breaks: ruleBackupFirst, agent: true,
+			story: func(r *run) {
+				withSavedData(false)(r)
+				r.emptyVolume()
+				r.Advance(3 * time.Minute)
+			},
+			observe: func(w *seen) { w.chroma.Spec.Backup = nil },
+		},
 		"ReadyDuringRestore": {
 			reason: "Clients and GitOps take an empty server for the restored one.", breaks: ruleRestoreHolds, agent: true,
 			story: refillWithBackups,

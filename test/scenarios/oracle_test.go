@@ -41,6 +41,8 @@ type oracle struct {
 	counts map[string]int
 	// accepted PVCs: a user has allowed an empty PVC in their place.
 	accepted map[string]bool
+	// givenUp has the Pods on a volume that a user has replaced, or that was emptied.
+	givenUp map[types.UID]bool
 	// pinned is the last PVC that the status of an XR named.
 	pinned map[types.UID]string
 	// foreign objects, which belong to another user.
@@ -139,7 +141,7 @@ func newOracle(w *world, counts map[string]int) *oracle {
 	return &oracle{
 		w: w, counts: counts, histories: map[types.UID]*history{}, composedPods: map[types.UID]*composedPod{}, accepted: map[string]bool{},
 		pinned: map[types.UID]string{}, foreign: map[types.UID]bool{}, seen: &observation{}, observations: map[types.UID]*observation{},
-		compactRestarts: map[string]bool{}, stalled: map[types.UID]bool{},
+		compactRestarts: map[string]bool{}, stalled: map[types.UID]bool{}, givenUp: map[types.UID]bool{},
 	}
 }
 
@@ -387,6 +389,9 @@ func (o *oracle) stopped(c store.Change) {
 	pod := decode[corev1.Pod](o.w.t, c.Before)
 	if pod.Status.Phase != corev1.PodRunning || pod.GetDeletionTimestamp() != nil {
 		return // No server runs in it.
+	}
+	if o.givenUp[pod.GetUID()] {
+		return
 	}
 	pvc, of := o.seen.read().pvc, o.seen.chroma
 	if pvc == nil || of == nil {

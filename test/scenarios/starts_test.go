@@ -168,7 +168,7 @@ func (d dataState) compatible(version compatibility.Version, permissions compati
 
 // checkBackup is rule 12: no server starts without the data of its backup.
 func (o *oracle) checkBackup(pvc types.UID, volume *simulator.Volume, composed *composedPod) {
-	if composed.needsBackup && o.historyOf(pvc).openings == 0 && !volume.Filled {
+	if h := o.historyOf(pvc); (composed.needsBackup || h.emptied) && h.openings == 0 && !volume.Filled {
 		o.violateUnlessf(excusePVCReplaced, composed.pvc != pvc && composed.staleCache,
 			ruleBackupFirst, "%s started without the data of the backup", composed.container.image)
 	}

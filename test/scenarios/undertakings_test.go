@@ -38,6 +38,8 @@ func undertakings() []action {
 		{restoredPVC, (*run).restorePVC},
 		{restoredBackup, (*run).restoreBackup},
 		{refilledVolume, (*run).refillVolume},
+		{replacedVolume, (*run).replaceVolume},
+		{emptiedVolume, (*run).recoverEmptiedVolume},
 		{"access control switched", (*run).controlAccess},
 		{"gateway switched", (*run).switchGateway},
 		{brokenAgent, (*run).startWithoutAgent},
