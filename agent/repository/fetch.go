@@ -51,7 +51,7 @@ func (r Repository) Fetch(ctx context.Context, from catalog.Backup, folder strin
 		advice = append(advice, fmt.Sprintf("Run restic repair index first, which has failed here (%.400v).", repairErr))
 	}
 	if i >= 0 {
-		advice = append(advice, offer(older[i], from))
+		advice = append(advice, offer(all, older[i], from))
 	}
 	return fmt.Errorf("the backup %.8s is %w in the store, so nothing was restored. %s The cause: %w",
 		from.ID, ErrDamaged, cmp.Or(strings.Join(advice, " "), noneIsWhole), downloadErr)
@@ -60,7 +60,12 @@ func (r Repository) Fetch(ctx context.Context, from catalog.Backup, folder strin
 const noneIsWhole = "No earlier backup is whole. Bring back the repository's files, for example from old versions."
 
 // offer a whole backup instead of a damaged one, and say what its restore loses.
-func offer(whole, damaged catalog.Backup) string {
+func offer(all catalog.Catalog, whole, damaged catalog.Backup) string {
+	if all.WasReplacedBetween(whole, damaged) {
+		return fmt.Sprintf("The newest whole backup is %.8s from %s, with %d records instead of %d. The volume was "+
+			"replaced since, so this backup can have writes that you gave up. To use it, restore %.8[1]s by its ID.",
+			whole.ID, coverage.Text(whole.Time), whole.Records, damaged.Records)
+	}
 	return fmt.Sprintf("The newest whole backup is %.8s, with %d records instead of %d. "+
 		"It lacks the writes from %s to %s. To give them up, restore %.8[1]s by its ID.",
 		whole.ID, whole.Records, damaged.Records, coverage.Text(whole.Time), coverage.Text(damaged.Time))

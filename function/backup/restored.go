@@ -44,7 +44,7 @@ func wholeSnapshot(status *chroma.RestoreStatus) string {
 	var request chroma.RestoreRequest
 	_ = json.Unmarshal([]byte(status.Request), &request) // A restore that the spec has started has no request.
 	switch {
-	case !request.Choice.All():
+	case !request.Choice.All(), request.At != nil:
 		return ""
 	case status.Snapshot != "", request.Snapshot == "latest":
 		return status.Snapshot

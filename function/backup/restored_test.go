@@ -24,6 +24,7 @@ func TestOnlyRestoreOfTheLostRecordsEndsLoss(t *testing.T) {
 		"Records":       {snapshot: larger, want: outcome{larger + at, false}},
 		"Files":         {request: `{"snapshot":"99998888"}`, want: outcome{"99998888" + at, false}},
 		"UnknownBackup": {request: `{"snapshot":"latest"}`, want: outcome{at, true}},
+		"EarlierSecond": {request: `{"snapshot":"99998888","at":"2026-12-17T09:00:00Z"}`, want: outcome{at, true}},
 		"OtherBackup":   {snapshot: "1111", want: outcome{"1111" + at, true}},
 		"OneCollection": {snapshot: larger, request: `{"choice":{"collections":["docs"]}}`, want: outcome{at, true}},
 		"Failed":        {snapshot: larger, failed: true, want: outcome{"", true}},

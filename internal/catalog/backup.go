@@ -36,8 +36,11 @@ type Backup struct {
 	Steps *Steps
 
 	// chain is the first ID of the full backup, which restic copy does not change.
-	chain string
-	place place
+	chain  string
+	place  place
+	branch branch
+	// isDeclared says that the backup begins its branch: a user has chosen this data.
+	isDeclared bool
 	// hasCount tells an empty backup from one whose records nobody has counted.
 	hasCount bool
 	// recordedLosses has the values of tagLoss. Empty: they follow from the earlier backups.
@@ -109,8 +112,10 @@ func (b Backup) Full() *Backup {
 func (b Backup) isComplete() bool { return len(b.Incomplete) == 0 }
 
 // isEmpty is false for steps that have deleted all records: unlike a full backup, they cannot come from a new volume.
+// It is also false for the data that a user has chosen.
 func (b Backup) isEmpty() bool {
-	return b.hasCount && b.Records == 0 && (b.Steps == nil || b.Steps.Full != nil && b.Steps.Full.isEmpty())
+	return b.hasCount && b.Records == 0 && !b.isDeclared &&
+		(b.Steps == nil || b.Steps.Full != nil && b.Steps.Full.isEmpty())
 }
 
 // sameEntry ignores how many steps two backups have.

@@ -60,6 +60,11 @@ func (c Catalog) Choose(choice Choice) (Backup, error) {
 		return Backup{}, fmt.Errorf("%w. Bring that file back. Or give up all writes after %s, and restore the backup "+
 			"%.8s by its ID. Its records: %d", doubt, coverage.Text(chosen.Time), chosen.lastSnapshot(), chosen.Records)
 	}
+	hasMore := func(b Backup) bool { return !b.isComplete() && b.Records > 0 && choice.matches(b) }
+	if last, exists := lastWhere(c.byName[chosen.Of], hasMore); exists && chosen.isEmpty() {
+		return Backup{}, fmt.Errorf("%w: only incomplete ones of %s have records. "+
+			"To restore the last one, name its ID: %.8s", ErrNoChoice, choice.Of, last.ID)
+	}
 	return chosen, nil
 }
 

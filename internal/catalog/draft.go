@@ -16,6 +16,8 @@ type Request struct {
 	ConfirmLoss string
 	// Restored is the last successful restore of the object. Zero: there is none.
 	Restored Restore
+	// Replacement is the ID of that restore if it has replaced the volume.
+	Replacement string
 	// Unscheduled says that a continuous backup has started this one.
 	Unscheduled bool
 }
@@ -51,10 +53,11 @@ func (c Catalog) Draft(request Request, has Contents, now time.Time) Draft {
 	has.Interim = request.Unscheduled && continues
 	d := Draft{Backup: Backup{Contents: has, Of: of.Of(), UID: of.UID, Time: cmp.Or(has.Copied, now), hasCount: true}}
 	d.place = c.nextPlace(d.Of, d.Time)
+	d.branch, d.isDeclared = c.nextBranch(request, d.Time)
 	d.losses = c.LossesAt(d.Backup)
 	if last, found := c.Previous(of); found {
-		d.noteRestore(c, request.Restored, c.lastFull(last))
-		if last.UID != of.UID && last.Records > has.Records {
+		d.noteRestore(c, request, c.lastFull(last))
+		if last.UID != of.UID && last.Records > has.Records && !d.isDeclared {
 			d.larger = &last
 		}
 	}
@@ -68,15 +71,17 @@ func (c Catalog) Draft(request Request, has Contents, now time.Time) Draft {
 // noteRestore ends a warning after a restore of its backup, or after another restore that has brought the numbers
 // back. Without a restore, the same numbers can be those of other records. For a lost index they prove nothing even
 // with one, because the restore can have been before the loss.
-func (d *Draft) noteRestore(c Catalog, restored Restore, last Backup) {
+func (d *Draft) noteRestore(c Catalog, request Request, last Backup) {
+	restored := request.Restored
 	source, isKnown := lastWhere(c.byName[d.Of], func(b Backup) bool {
 		return restored.Snapshot != "" && strings.HasPrefix(b.ID, restored.Snapshot)
 	})
+	isFirstSince := d.isDeclared || request.Replacement == "" && restored.Time.After(last.Time)
 	for i := range d.losses {
 		loss := &d.losses[i]
 		ofItsBackup := loss.remedy().isRestoredBy(restored.Snapshot) && restored.Time.After(loss.Seen)
 		mayHaveThem := loss.Agent == "" && (!isKnown || !isLoss(loss.remedy().Records, source.Records))
-		if ofItsBackup || mayHaveThem && restored.Time.After(last.Time) && loss.isRefilledAt(d.Backup) {
+		if ofItsBackup || mayHaveThem && isFirstSince && loss.isRefilledAt(d.Backup) {
 			loss.State = LossRefilled
 		}
 	}

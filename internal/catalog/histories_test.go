@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// TestHistories has wrong clocks, two owners, backups that overlap, unreadable snapshots and losses.
+// TestHistories has wrong clocks, two owners, backups that overlap, unreadable snapshots, losses and replaced volumes.
 func TestHistories(t *testing.T) {
 	count, err := strconv.Atoi(os.Getenv("CATALOG_HISTORIES"))
 	if err != nil {
@@ -25,7 +25,7 @@ func TestHistories(t *testing.T) {
 		h.play()
 	}
 	t.Log(seen)
-	for _, outcome := range []string{"answer", "question", "deletion", "loss"} {
+	for _, outcome := range []string{"answer", "question", "deletion", "loss", "replacement"} {
 		if seen[outcome] < count {
 			t.Errorf("want each outcome once in a history on average, got %v", seen)
 		}
@@ -41,6 +41,8 @@ type history struct {
 	servers []*server
 	// losses are the chains after which most records were missing, with their owners. No history lasts a week.
 	losses map[string]string
+	// abandoned has the chains of replaced volumes.
+	abandoned []string
 }
 
 func (h *history) failf(format string, arguments ...any) {
@@ -53,13 +55,15 @@ func (h *history) play() {
 	h.servers, h.losses, h.deleting = []*server{h.server("a", 1000)}, map[string]string{}, h.checkDeletion
 	for i := range 16 {
 		s := h.servers[h.IntN(len(h.servers))]
-		switch event := h.IntN(24); {
+		switch event := h.IntN(26); {
 		case event == 0: // A drill, or a successor.
 			h.servers = append(h.servers[:h.IntN(2)], h.server(fmt.Sprint("owner", i), 1000))
 		case event == 1:
 			s.lineage += "+"
 		case event < 4:
 			h.loseRecords(s)
+		case event >= 24:
+			h.replaceVolume(s)
 		case event < 12:
 			h.backUp(s, h.IntN(4) == 0)
 		default:
@@ -127,6 +131,26 @@ func (h *history) loseRecords(s *server) {
 	s.follow()
 }
 
+// replaceVolume with so few records that it repairs no loss. A step and a backup of the old volume can land late.
+func (h *history) replaceVolume(s *server) {
+	h.seen["replacement"]++
+	chain := s.backUp().Snapshot
+	s.stepsTo(s.records + 1)
+	read, upload := s.beginBackup("")
+	read()
+	h.smallEvent()
+	old := s.replace(h.IntN(2))
+	h.abandoned = append(h.abandoned, chain)
+	s.backUp()
+	h.checkLatest()
+	s.write(s.records + 1)
+	s.follow()
+	for _, i := range h.Perm(4)[:h.IntN(5)] {
+		[]func(){old.step, s.step, func() { s.backUp(); s.follow() }, func() { upload() }}[i]()
+		h.checkLatest()
+	}
+}
+
 // newerThan returns a stored snapshot that certainly has newer data.
 func (h *history) newerThan(is truth, except []string) string {
 	for _, s := range h.stored {
@@ -186,7 +210,7 @@ func (h *history) checkDeletion(ids []string) {
 		gone := h.truth[id]
 		stays := func(s Snapshot) bool {
 			other := h.truth[s.ID]
-			isNeeded := h.losses[gone.chain] != ""
+			isNeeded := h.losses[gone.chain] != "" || slices.Contains(h.abandoned, gone.chain)
 			return other.uid == gone.uid && other.writes >= gone.writes && (!isNeeded || other.chain == gone.chain) &&
 				!slices.Contains(ids, s.ID) && !slices.Contains(ids, other.chain)
 		}

@@ -31,6 +31,9 @@ func (c Catalog) List(of, id string) ([]v1alpha1.BackupStatus, error) {
 	for i, b := range all {
 		status := b.status()
 		status.OwnerUID, status.RepositoryDamage = b.UID, doubt
+		if b.isDeclared && i > 0 {
+			status.ConfirmedLoss = all[i-1].ID
+		}
 		switch {
 		case b.Full() == nil:
 			status.Continues, status.Message = b.Steps.FullID, "The repository has lost the full backup of these steps."
@@ -75,7 +78,8 @@ func FromList(of string, list []v1alpha1.BackupStatus) Catalog {
 			Contents: Contents{Records: int(status.Records), Incomplete: status.IncompleteCollections()},
 			ID:       status.Snapshot, Of: of, UID: status.OwnerUID, Time: status.Time.Time,
 			chain: cmp.Or(status.Continues, status.Snapshot), place: place{byClock: true},
-			hasCount: status.Image != "", // A user's own snapshot has neither.
+			hasCount:   status.Image != "", // A user's own snapshot has neither.
+			isDeclared: status.ConfirmedLoss != "",
 		}
 		if status.Method == v1alpha1.BackupThroughAPI {
 			b.Format = FormatOfRecords()

@@ -107,7 +107,7 @@ func previous(earlier []Backup, uid string) (_ Backup, found bool) {
 	if own, found := lastWhere(earlier, func(b Backup) bool { return b.isComparable() && b.UID == uid }); found {
 		return own, true
 	}
-	return lastWhere(earlier, func(b Backup) bool { return b.isComparable() && b.mostRecords() > 0 })
+	return lastWhere(earlier, func(b Backup) bool { return b.isComparable() && (b.mostRecords() > 0 || b.isDeclared) })
 }
 
 // lastFull returns the last full backup of the same object, up to a comparable backup.
@@ -132,7 +132,7 @@ func (c Catalog) LossesAt(b Backup) Losses {
 	}
 	recorded := parseLosses(c, b)
 	last, found := previous(c.before(b), b.UID)
-	if !found || len(b.recordedLosses) > 0 && !b.overlapped(last.Full()) {
+	if !found || len(b.recordedLosses) > 0 && (!b.overlapped(last.Full()) || b.abandons(&last)) {
 		return recorded
 	}
 	derived := c.LossesAt(c.lastFull(last)).after(last, b)
@@ -146,7 +146,7 @@ func (l Losses) after(last, b Backup) Losses {
 		next.Left = last.recordsLeft() // The steps can have added records after the backup.
 	}
 	next.Agent, next.State = lostAgent(last, b)
-	if (next.Agent != "" || isLoss(last.mostRecords(), next.Left)) && !l.needs(last) {
+	if (next.Agent != "" || isLoss(last.mostRecords(), next.Left)) && !l.needs(last) && !b.abandons(&last) {
 		l = append(l, next)
 	}
 	return slices.DeleteFunc(l, func(one Loss) bool {

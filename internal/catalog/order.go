@@ -162,6 +162,8 @@ func compareFull(a, b *Backup) int {
 		return -1
 	case a.follows(b):
 		return 1
+	case a.UID == b.UID && a.branch.id != b.branch.id && a.overlapped(b):
+		return a.branch.since.Compare(b.branch.since)
 	case a.Lineage != "" && a.Lineage == b.Lineage && a.overlapped(b):
 		return cmp.Compare(a.Position, b.Position)
 	}
@@ -192,7 +194,7 @@ func (c chain) hasMovedOnTo(next chain) bool {
 func (c chain) outlasts(full *Backup) bool {
 	steps := c.withSteps
 	isOwn := steps.UID == full.UID
-	if isOwn && c.full != nil && c.full.Lineage != full.Lineage {
+	if isOwn && (full.abandons(steps) || c.full != nil && c.full.Lineage != full.Lineage) {
 		return false
 	}
 	if full.place.byClock {

@@ -41,13 +41,5 @@ func (c Catalog) ChooseOwn(choice Choice) (Backup, error) {
 	if !hasBackups {
 		return Backup{}, cmp.Or[error](c.errIfAnyUnreadable(), &NoBackupError{Of: choice.Of, Namespaces: namespaces})
 	}
-	chosen, err := c.Choose(choice)
-	if err != nil || choice.byID() || !chosen.isEmpty() {
-		return chosen, err
-	}
-	if last, found := lastWhere(c.byName[chosen.Of], func(b Backup) bool { return b.Records > 0 }); found {
-		return Backup{}, fmt.Errorf("%w: only incomplete ones of %s have records. "+
-			"To restore the last one, name its ID: %.8s", ErrNoChoice, choice.Of, last.ID)
-	}
-	return chosen, nil
+	return c.Choose(choice)
 }

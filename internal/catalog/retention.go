@@ -3,6 +3,7 @@ package catalog
 import (
 	"fmt"
 	"slices"
+	"time"
 )
 
 // A Reason says why retention keeps or deletes a backup.
@@ -14,6 +15,7 @@ const (
 	KeptInDoubt     Reason = "restic could not read all snapshots"
 	KeptBeforeEmpty Reason = "the new backup has no records"
 	KeptForLoss     Reason = "it has records that were lost since"
+	KeptAsAbandoned Reason = "its volume was replaced less than a week ago"
 	KeptForSteps    Reason = "new steps can still continue it"
 	KeptByPolicy    Reason = "the retention policy includes it"
 
@@ -74,6 +76,7 @@ func (c Catalog) Retain(saved Backup, keep map[string]int) Verdicts {
 	}
 	r.continued, _ = lastOfLineage(earlier, saved.UID, saved.Lineage)
 	r.policy = keptByPolicy(append(earlier, saved), keep)
+	r.abandoned = c.abandonedChains(saved, agreedTime(earlier, saved))
 	var verdicts Verdicts
 	for _, b := range slices.Backward(where(c.byName[saved.Of], inSeries)) {
 		reason := r.judge(b, c.WithSteps(b))
@@ -83,6 +86,14 @@ func (c Catalog) Retain(saved Backup, keep map[string]int) Verdicts {
 		verdicts = append(verdicts, Verdict{Backup: b, Reason: reason})
 	}
 	return verdicts
+}
+
+// agreedTime is the earlier time of the last two full backups, because one clock can be ahead.
+func agreedTime(earlier []Backup, saved Backup) time.Time {
+	if len(earlier) > 0 && earlier[len(earlier)-1].Time.Before(saved.Time) {
+		return earlier[len(earlier)-1].Time
+	}
+	return saved.Time
 }
 
 // currentLosses are those of a new backup, and those of any object with its name whose week has not ended.
@@ -107,6 +118,8 @@ type retention struct {
 	// sawAll says that the listings before and after the backup were complete.
 	sawAll bool
 	losses Losses
+	// abandoned has the chains of replaced volumes.
+	abandoned map[string]bool
 	// continued gets the steps until the continuous backup notices the saved one.
 	continued Backup
 	policy    map[string]bool
@@ -125,6 +138,8 @@ func (r retention) judge(b, end Backup) Reason {
 		return KeptBeforeEmpty
 	case r.losses.needs(b):
 		return KeptForLoss
+	case r.abandoned[b.chain]:
+		return KeptAsAbandoned
 	case b.chain == r.continued.chain:
 		return KeptForSteps
 	case b.Full() == nil:

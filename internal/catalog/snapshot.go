@@ -89,7 +89,10 @@ func (b Backup) snapshot() Snapshot {
 	if !b.isComplete() {
 		in = seriesIncomplete
 	}
-	tags := slices.Concat([]string{tag(in.uidTag(), b.UID)}, b.tags(), b.place.tags())
+	tags := slices.Concat([]string{tag(in.uidTag(), b.UID)}, b.tags(), b.place.tags(), b.branch.tags())
+	if b.isDeclared {
+		tags = append(tags, tagDeclared)
+	}
 	for _, loss := range b.recordedLosses {
 		tags = append(tags, tag(tagLoss, loss))
 	}
@@ -142,6 +145,7 @@ func (s Snapshot) backup() Backup {
 		Contents: s.contents(), ID: s.ID, Of: of, UID: s.text(in.uidTag()), Size: s.Summary.Size,
 		chain: cmp.Or(s.Original, s.ID), hasCount: s.text(tagRecords) != "",
 		recordedLosses: s.values(tagLoss), confirmed: s.text(tagConfirmed),
+		branch: s.branch(), isDeclared: slices.Contains(s.Tags, tagDeclared),
 	}
 	b.Time = cmp.Or(b.Copied, s.Time)
 	b.place = s.place(b.Time)

@@ -77,7 +77,8 @@ func (l LastStep) SnapshotAfter(full Backup) Snapshot {
 		tag(tagCollections, l.Collections), tag(tagRecords, l.Records),
 		tag(tagPeak, fmt.Sprintf("%d/%s", l.Peak.Records, coverage.Text(l.Peak.Until))), tag(tagLost, l.Peak.Lost),
 	}
-	return Snapshot{Time: l.Time, Host: seriesSteps.host(full.Of), Tags: append(tags, full.place.tags()...)}
+	tags = slices.Concat(tags, full.place.tags(), full.branch.tags())
+	return Snapshot{Time: l.Time, Host: seriesSteps.host(full.Of), Tags: tags}
 }
 
 // A chain is a full backup, and the same backup with its steps. One of the two can be nil.

@@ -46,6 +46,11 @@ type server struct {
 	// followed is the full backup that the steps continue, and last their end.
 	followed *Backup
 	last     LastStep
+	// replacement and restored are what the function passes to backups.
+	replacement string
+	restored    Restore
+	// undone writes are missing in the log since a replacement.
+	undone int
 }
 
 func newWorld(t *testing.T) *world {
@@ -93,6 +98,17 @@ func (w *world) forget(ids []string) {
 // write until the server has a number of records.
 func (s *server) write(records int) { s.writes, s.records = s.writes+1, records }
 
+// replace the volume with older data, and return the server of the old one. The choice counts as the newest write.
+func (s *server) replace(records int) (old *server) {
+	old = new(*s)
+	s.clock()
+	s.write(records)
+	s.replacement, s.restored = fmt.Sprint("restore", s.writes), Restore{Time: s.now}
+	s.lineage, s.undone, s.followed = s.uid+s.replacement, s.writes, nil
+	s.tellf("%s gets a new volume with %d records", s.uid, records)
+	return old
+}
+
 // beginBackup lists the repository. Other events can come between its remaining parts.
 func (s *server) beginBackup(confirm string) (read func(), upload func() v1alpha1.BackupStatus) {
 	s.tellf("%s lists", s.uid)
@@ -103,8 +119,9 @@ func (s *server) beginBackup(confirm string) (read func(), upload func() v1alpha
 		at := s.clock()
 		is.writes, is.records = s.writes, s.records
 		s.tellf("%s reads %d writes with the skew %s", s.uid, s.writes, s.skew)
-		draft = earlier.Draft(Request{Of: demo(s.uid), ConfirmLoss: confirm}, Contents{
-			Image: "chroma", Records: s.records, Copied: at, Lineage: s.lineage, Position: int64(s.writes),
+		request := Request{Of: demo(s.uid), ConfirmLoss: confirm, Replacement: s.replacement, Restored: s.restored}
+		draft = earlier.Draft(request, Contents{
+			Image: "chroma", Records: s.records, Copied: at, Lineage: s.lineage, Position: int64(s.writes - s.undone),
 			History: coverage.Span{From: at.Add(-time.Hour), To: at},
 		}, at)
 	}
@@ -146,7 +163,7 @@ func (s *server) step() {
 		return
 	}
 	peak := s.last.PeakAfter(*s.followed, s.records, at.Add(-time.Second))
-	s.last = LastStep{Number: s.last.Number + 1, Time: at, Position: int64(s.writes), Records: s.records, Peak: peak}
+	s.last = LastStep{Number: s.last.Number + 1, Time: at, Position: int64(s.writes - s.undone), Records: s.records, Peak: peak}
 	s.add(s.last.SnapshotAfter(*s.followed), truth{uid: s.uid, chain: s.followed.ID, writes: s.writes, records: s.records, began: s.now})
 }
 

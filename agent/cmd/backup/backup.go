@@ -50,6 +50,7 @@ func (b Backup) run(ctx context.Context, out io.Writer) (*v1alpha1.BackupStatus,
 		request: catalog.Request{
 			Of:          catalog.Source{UID: b.UID, Namespace: b.Namespace, Name: b.Name},
 			ConfirmLoss: b.ConfirmLoss, Restored: catalog.ParseRestore(b.Restored), Unscheduled: b.unscheduled,
+			Replacement: b.Replacement,
 		},
 		keep: b.Keep, image: b.Image, product: b.Product, skipReadBack: b.SkipReadBack, log: out,
 	})
