@@ -30,7 +30,7 @@ data:
     if server.type == nil or (not isClaim and status.observedGeneration ~= obj.metadata.generation) then return unreconciled end
 
     local restore = condition("DataRestored")
-    if restore.reason == "RestoreBlocked" or restore.reason == "RestoreIncomplete" then
+    if restore.reason == "RestoreBlocked" or restore.reason == "RestoreIncomplete" or restore.reason == "DataMissing" then
       return because("Degraded", restore)
     end
     if server.reason == "WaitingForChecks" or upgrade.reason == "WaitingForChecks" then
@@ -41,7 +41,7 @@ data:
     -- Clients cannot reach a ready server behind a gateway without Pods.
     local cause = (server.status == "True" and gateway.type ~= nil) and gateway or server
     if status.phase == "Failed" or server.reason == "PodNotReady" then return because("Degraded", cause) end
-    local waits = {Observing = true, VersionRecordPending = true, WaitingForChecks = true}
+    local waits = {Observing = true, PVCReplacing = true, VersionRecordPending = true, WaitingForChecks = true}
     if upgrade.status == "True" and not waits[upgrade.reason or ""] then return because("Degraded", upgrade) end
     if restore.status == "False" then return because("Progressing", restore) end
     if status.phase ~= "Ready" and status.phase ~= "Hibernated" then return because("Progressing", cause) end

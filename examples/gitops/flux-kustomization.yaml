@@ -21,23 +21,23 @@ spec:
       metadata.?annotations[?'crossplane.io/paused'].orValue('') == 'true' ||
       !status.?conditions.orValue([]).exists(c, c.type == 'Synced' && c.?observedGeneration.orValue(0) == metadata.generation)
     failed: &failed |
-      status.conditions.exists(c, c.type == 'DataRestored' && c.reason in ['RestoreBlocked', 'RestoreIncomplete']) ||
+      status.conditions.exists(c, c.type == 'DataRestored' && c.reason in ['RestoreBlocked', 'RestoreIncomplete', 'DataMissing']) ||
       status.?phase.orValue('') == 'Failed' ||
       status.conditions.exists(c,
         c.type == 'Synced' && c.status == 'False' ||
         c.type == 'ServerReady' && c.reason in ['FatalError', 'PodNotReady'] ||
-        c.type == 'UpgradeBlocked' && c.status == 'True' && !(c.reason in ['Observing', 'VersionRecordPending', 'WaitingForChecks'])) ||
+        c.type == 'UpgradeBlocked' && c.status == 'True' && !(c.reason in ['Observing', 'PVCReplacing', 'VersionRecordPending', 'WaitingForChecks'])) ||
       status.conditions.exists(c, c.type in ['ServerReady', 'UpgradeBlocked'] && c.reason == 'WaitingForChecks') &&
         status.conditions.exists(c, c.type in ['PostgresReady', 'ObjectStorageReady'] && c.status == 'False') ||
       status.?phase.orValue('') in ['Ready', 'Hibernated'] &&
-        !status.conditions.exists(c, c.type == 'UpgradeBlocked' && c.reason in ['Observing', 'VersionRecordPending', 'WaitingForChecks']) &&
+        !status.conditions.exists(c, c.type == 'UpgradeBlocked' && c.reason in ['Observing', 'PVCReplacing', 'VersionRecordPending', 'WaitingForChecks']) &&
         status.conditions.exists(c, c.type in ['BackupReady', 'ContinuousBackupReady', 'DataIntact', 'GatewayReady'] &&
           c.status == 'False' && c.reason != 'LogIncomplete')
     current: &current |
       !status.conditions.exists(c, c.type == 'DataRestored' && c.status == 'False') &&
       status.?phase.orValue('') in ['Ready', 'Hibernated'] &&
       !status.conditions.exists(c, c.type == 'GatewayReady' && c.reason in ['GatewayStarting', 'GatewayBudgetPending']) &&
-      status.conditions.exists(c, c.type == 'UpgradeBlocked' && !(c.reason in ['Observing', 'VersionRecordPending', 'WaitingForChecks']))
+      status.conditions.exists(c, c.type == 'UpgradeBlocked' && !(c.reason in ['Observing', 'PVCReplacing', 'VersionRecordPending', 'WaitingForChecks']))
   # Only for the claim variant.
   - apiVersion: chroma.chromadotnet.org/v1alpha1
     kind: XChroma

@@ -44,8 +44,7 @@ func (w world) withoutAccess() finding.Finding {
 
 // accessState says what keeps a Pod with access control from starting. None: nothing does.
 func (w world) accessState() finding.Finding {
-	access := w.chroma.Spec.Access
-	if access == nil || protocol.Ended(w.pod.Pod) || w.pod.refusedByAgent() {
+	if w.chroma.Spec.Access == nil || protocol.Ended(w.pod.Pod) || w.pod.refusedByAgent() {
 		return finding.Finding{}
 	}
 	if failure := w.pod.agentFailure(w.filling, w.Now); failure != "" {
@@ -59,11 +58,6 @@ func (w world) accessState() finding.Finding {
 				Detail: fmt.Sprintf("The agent does not run (%s).", found.Reason),
 			}
 		}
-	}
-	// The kubelet waits for the Secrets before it starts a container.
-	_, mounted := w.pod.mounted()
-	if w.pod.Spec.NodeName != "" && !mounted && !w.pod.isReady() && w.Now.Sub(w.pod.CreationTimestamp.Time) > bindingTime {
-		return finding.New(finding.AccessNeedsSecrets, finding.Facts{"tokens-secret": access.TokensSecret.Name})
 	}
 	return finding.Finding{}
 }

@@ -136,6 +136,7 @@ func (a assessment) serverResult(d decision, withoutAgent chroma.Retry) (feature
 	data := a.stallFinding(a.dataFinding(d.volume, withoutAgent), d.pod)
 	questions := a.questions()
 	maps.Copy(questions, d.pod.questions)
+	maps.Copy(questions, a.pod.mountQuestions(a.Now))
 	if class := d.size.NeedsClass; class != "" {
 		maps.Copy(questions, askForStorageClass(class))
 	}

@@ -106,7 +106,9 @@ func (a assessment) outdated() bool {
 
 // keep the Pod.
 func (a assessment) keep() podPlan {
-	plan := podPlan{server: finding.First(a.filling.progress, a.accessState(), a.pod.serverState(a.Now)), ttl: ttlWaiting}
+	plan := podPlan{ttl: ttlWaiting, server: finding.First(
+		a.pod.mountState(a.answers, a.Now), a.filling.progress, a.accessState(), a.pod.serverState(a.Now),
+	)}
 	if compacting := a.compaction.Running(); !compacting.None() && plan.server.Reason == finding.PodStarting {
 		plan.server.Detail = compacting.Text()
 	}
@@ -118,8 +120,8 @@ func (a assessment) keep() podPlan {
 	case plan.server.Reason == finding.PodStarting && a.memory.wasReady(): // The circuit breaker can open unnoticed.
 		plan.ttl = ttlChanging
 	}
-	if a.pvc != nil && a.pod.Spec.NodeName == "" && a.chroma.Spec.Backup != nil && isStranded(a.pvc, plan.server) {
-		plan.server = plan.server.With(finding.Facts{"stranded-pvc": a.pvc.GetName()})
+	if a.pvc != nil && !pvc.NeverBound(a.pvc) && a.chroma.Spec.Backup != nil {
+		plan.server = plan.server.With(finding.Facts{"replaceable-pvc": a.pvc.GetName()})
 	}
 	if a.pvc == nil || !pvc.NeverBound(a.pvc) || a.pod.Spec.NodeName != "" {
 		return plan

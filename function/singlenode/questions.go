@@ -19,6 +19,10 @@ const (
 	askTokens       = "tokens-secret"
 	askCertificate  = "tls-secret"
 	askAccount      = "service-account"
+
+	// The Pod can have other Secrets than the spec.
+	askPodTokens      = "pod-tokens-secret"
+	askPodCertificate = "pod-tls-secret"
 )
 
 // questions returns what Crossplane must answer before each decision. It asks for the PVC itself, because an Object's
@@ -40,8 +44,8 @@ func (w world) answered(questions map[string]reconcile.Requirement) bool {
 }
 
 // ReadOfAnswers are the fields that are read of answers which can be large, by question. No selector finds the Pods
-// that mount a PVC, so all Pods of the namespace are the answer, which can be thousands. Of a Secret, only the name is
-// read.
+// that mount a PVC, so all Pods of the namespace are the answer, which can be thousands. Of a Secret, only the name and
+// the age are read.
 func ReadOfAnswers() map[string][]string {
 	return map[string][]string{
 		askNeighbours: {
@@ -55,6 +59,8 @@ func ReadOfAnswers() map[string][]string {
 		},
 		askTokens:              {"apiVersion", "kind", "metadata.name"},
 		askCertificate:         {"apiVersion", "kind", "metadata.name"},
+		askPodTokens:           {"apiVersion", "kind", "metadata.name", "metadata.creationTimestamp"},
+		askPodCertificate:      {"apiVersion", "kind", "metadata.name", "metadata.creationTimestamp"},
 		gateway.AskTokens:      {"apiVersion", "kind", "metadata.name"},
 		gateway.AskCertificate: {"apiVersion", "kind", "metadata.name"},
 		backup.AskRepository:   {"apiVersion", "kind", "metadata.name"},

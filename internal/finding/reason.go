@@ -40,6 +40,7 @@ const (
 	SegmentationFault     Reason = "SegmentationFault"
 	IllegalInstruction    Reason = "IllegalInstruction"
 	Completed             Reason = "Completed"
+	VolumeNotMounted      Reason = "VolumeNotMounted"
 	Unschedulable         Reason = "Unschedulable"
 	Evicted               Reason = "Evicted"
 	NodeLost              Reason = "NodeLost"

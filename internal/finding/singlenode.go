@@ -5,6 +5,9 @@ import (
 	valdv1 "github.com/function-chroma/function-chroma/apis/vald/v1"
 )
 
+// OtherCausesThanMount is the detail of VolumeNotMounted while its cause is unknown.
+const OtherCausesThanMount = "A failed Pod network, a slow image pull or a long change of file owners looks the same."
+
 // SingleNode is the part of the table for a server on one volume.
 //
 // Every finding has the facts <name>, <namespace>, <pod>, <pvc> and <node>. <running> is the image of the last ready
@@ -18,6 +21,9 @@ func SingleNode() []Entry {
 	sizeBack := do("To keep the size", "kubectl patch chroma <name> -n <namespace> --type=merge -p", `{"spec":{"storage":{"size":"<size>"}}}`)
 	events := do("To see why", "kubectl events -n <events> --for=<xr>")
 	retry := advise("Correct the cause. The function retries automatically.")
+	replaceDisk := do(
+		"Only if the disk of PVC <replaceable-pvc> is gone permanently, restore the latest backup on a new one",
+		"kubectl chroma restore latest --into <name> -n <namespace> --replace")
 	return []Entry{
 		good(PodReady, on(ServerReady), "Pod <pod> is ready."),
 		waiting(PodStarting, on(ServerReady), "Pod <pod> is starting.", follow,
@@ -99,13 +105,18 @@ func SingleNode() []Entry {
 		problem(Completed, on(ServerReady), "The server in Pod <pod> exited with code 0, although it should keep running.", lastLog, goBack).
 			because("Chroma also exits with code 0 after an error in its configuration."),
 		problem(Unschedulable, on(ServerReady), "No node can run Pod <pod>.",
-			do("Only if the Node or the disk of PVC <stranded-pvc> is gone permanently, fill a new volume from the last backup",
-				"kubectl chroma restore latest --into <name> -n <namespace> --replace"),
 			do("StorageClass <missing-class> does not exist. Create it, or delete the Chroma and its empty PVC, and create the Chroma again",
 				"kubectl delete -n <namespace> chroma/<name> pvc/<pvc>"),
 			do("PVC <unbound-pvc> has no volume and no data yet. If its size or StorageClass is wrong, delete the Chroma and the PVC, and create the Chroma again",
 				"kubectl delete -n <namespace> chroma/<name> pvc/<unbound-pvc>"),
-			do("Correct the cause. To see the events of the Pod", "kubectl describe pod <pod> -n <namespace>")),
+			do("Correct the cause. To see the events of the Pod", "kubectl describe pod <pod> -n <namespace>"),
+			advise("If no Node is in the zone of PVC <replaceable-pvc>, add one there. A cloud disk keeps its data meanwhile."),
+			replaceDisk),
+		problem(VolumeNotMounted, on(ServerReady), "Pod <pod> has a node, which has not reported its volumes as mounted.",
+			replaceDisk,
+			do("Kubernetes keeps trying. To see the cause", "kubectl events -n <namespace> --for=pod/<pod>")).
+			because("The function reports this after 90 seconds. Only the events of the Pod tell a lost disk from other " +
+				"causes, and kubectl chroma status reads them."),
 		waiting(Evicted, on(ServerReady), "Pod <pod> was evicted from its node and will be replaced."),
 		problem(NodeLost, on(ServerReady, UpgradeBlocked, GatewayReady, BackupReady),
 			"Node <node> is not ready, and Pod <pod> may still run there.",

@@ -300,9 +300,11 @@ func (c *kubelet) reportPod(live *unstructured.Unstructured, k *container, phase
 		ready.kind = kind
 		setCondition(pod.object, c.Now(), ready)
 	}
+	sandbox := condition{kind: string(corev1.PodReadyToStartContainers), status: statusFalse}
 	if k.mounted {
-		setCondition(pod.object, c.Now(), condition{kind: string(corev1.PodReadyToStartContainers), status: statusTrue})
+		sandbox.status = statusTrue
 	}
+	setCondition(pod.object, c.Now(), sandbox)
 	_ = pod.updateStatus() // A change of the Pod wakes the kubelet again.
 }
 

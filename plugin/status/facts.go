@@ -20,6 +20,9 @@ import (
 // FindingOf a condition, with the facts that the object's status has. The function is not asked about a distributed Chroma,
 // so that its conditions have no findings: the plugin then builds one from the reason.
 func FindingOf(v *live.View, condition v1.Condition) finding.Finding {
+	if condition.Reason == string(finding.VolumeNotMounted) {
+		return unmountedFinding(v)
+	}
 	found := condition.Finding
 	if found.None() {
 		// Only the function knows the composed resource that the message names.
@@ -81,6 +84,9 @@ func factsOf(v *live.View) finding.Facts {
 		facts["running"] = v.Chroma.Status.Image
 		if last := v.Chroma.Status.IncompleteBackup; last == nil || last.Method != chroma.BackupThroughAPI {
 			facts["server"] = v.Name() // A restart completes the log, which only a backup of files needs.
+		}
+		if v.Chroma.Spec.Backup != nil && (v.PVCError != nil || live.Text(v.PVC, "spec", "volumeName") != "") {
+			facts["replaceable-pvc"] = facts["pvc"]
 		}
 		if v.PVC != nil {
 			facts["found-pvc"] = facts["pvc"]

@@ -83,7 +83,7 @@ func judge(v *live.View, out *v1.Status, conditions []v1.Condition) {
 	found := FindingOf(v, attention)
 	fixes := FixesOf(found)
 	text := attention.Message
-	if !attention.Finding.None() {
+	if !attention.Finding.None() || found.Reason == finding.VolumeNotMounted {
 		text = found.Text()
 	} else if len(fixes) > 0 {
 		// The message ends with the first fix, which is the first of the next steps.

@@ -157,8 +157,8 @@ func TestDelayedStepsDegradeChroma(t *testing.T) {
 func TestUnfinishedRestoreIsNotHealthy(t *testing.T) {
 	with, open := newTools(t), map[finding.Level]health{finding.Waiting: progressing, finding.Problem: degraded}
 	for _, state := range []string{"ready", "vald-completed"} {
-		for _, entry := range finding.Restore() {
-			if !slices.Contains(entry.Conditions, finding.DataRestored) {
+		for _, entry := range append(finding.Restore(), finding.Lookup(finding.DataMissing)) {
+			if !slices.Contains(entry.Conditions, finding.DataRestored) || entry.Reason == finding.DataMissing && state != "ready" {
 				continue
 			}
 			objects, reason := fixture.Load(t, state), string(entry.Reason)

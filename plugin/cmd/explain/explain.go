@@ -166,6 +166,9 @@ func conditionsOf(view *live.View, current func(string) string) ([]explanation, 
 			continue
 		}
 		one.condition, one.message = condition.Type, condition.Message
+		if found.Reason == finding.VolumeNotMounted { // The events can rule out the fix in the condition's message.
+			one.message = found.Text()
+		}
 		one.meaning = finding.Lookup(found.Reason).Background
 		// Other facts than those of every object are in the message of the condition.
 		if text := status.FindingOf(view, v1.Condition{Reason: one.reason}).Text(); !strings.Contains(text, "<") {

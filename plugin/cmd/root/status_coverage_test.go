@@ -22,6 +22,7 @@ func unseen() map[finding.Reason]string {
 		finding.Restoring:                "the simulator has no backups",
 		finding.RestoreFailed:            "the simulator has no backups",
 		finding.AccessNeedsSecrets:       "the simulator mounts every volume",
+		finding.VolumeNotMounted:         "it takes the kubelet's events, which TestStatusOfUnmountedVolume adds",
 		finding.IPv6Unsupported:          "the simulator's Pods have no addresses, so it is tested in function/distributed",
 		finding.ClaimRequired:            "it is of an XChroma that has no claim, and status knows Chromas by their claim",
 		finding.PostgresUnavailable:      "it takes a check that has passed, and is tested in function/distributed and with the real servers",
